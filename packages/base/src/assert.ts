@@ -8,8 +8,16 @@ import { KvorumError } from "./errors.ts";
  */
 export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) {
-    throw new KvorumError("invariant_broken", message);
+    broken(message);
   }
+}
+
+/**
+ * An assertion that has failed. For checks that run with every operation: behind an `if` the message is built only when it is needed.
+ * @throws KvorumError invariant_broken
+ */
+export function broken(message: string): never {
+  throw new KvorumError("invariant_broken", message);
 }
 
 /**
@@ -17,8 +25,7 @@ export function assert(condition: boolean, message: string): asserts condition {
  * @throws KvorumError invariant_broken — when the value is missing after all
  */
 export function mustExist<T>(value: T | undefined, what: string): T {
-  assert(value !== undefined, `${what} must exist`);
-  return value;
+  return value === undefined ? broken(`${what} must exist`) : value;
 }
 
 /** Proves to the compiler that a union has been exhausted; reached only by a value that escaped its type. */

@@ -1,6 +1,6 @@
 // Branded identifiers: a term cannot be passed for an index, nor a region for a datacenter.
 // Only the functions of this file cast.
-import { assert } from "./assert.ts";
+import { broken } from "./assert.ts";
 import { KvorumError } from "./errors.ts";
 
 declare const brand: unique symbol;
@@ -28,20 +28,23 @@ const NAME_PATTERN = /^[a-z][a-z0-9-]{0,62}$/;
 const CLIENT_ID_PATTERN = /^[0-9a-f]{32}$/;
 
 export function createTerm(value: number): Term {
-  assert(Number.isSafeInteger(value) && value >= 0, `a term is a safe integer ≥ 0, found ${value}`);
+  if (!(Number.isSafeInteger(value) && value >= 0)) {
+    broken(`a term is a safe integer ≥ 0, found ${value}`);
+  }
   return value as Term;
 }
 
 export function createLogIndex(value: number): LogIndex {
-  assert(
-    Number.isSafeInteger(value) && value >= 0 && value <= LOG_INDEX_MAX,
-    `a log index is an integer in 0..2^48-1, found ${value}`,
-  );
+  if (!(Number.isSafeInteger(value) && value >= 0 && value <= LOG_INDEX_MAX)) {
+    broken(`a log index is an integer in 0..2^48-1, found ${value}`);
+  }
   return value as LogIndex;
 }
 
 export function createEpoch(value: number): Epoch {
-  assert(Number.isInteger(value) && value >= 0 && value <= EPOCH_MAX, `an epoch is in 0..65535, found ${value}`);
+  if (!(Number.isInteger(value) && value >= 0 && value <= EPOCH_MAX)) {
+    broken(`an epoch is in 0..65535, found ${value}`);
+  }
   return value as Epoch;
 }
 

@@ -5,6 +5,8 @@ const SHORT_STRING_BYTES = 64;
 /** 7 * 8 = 56 bits: more than a safe integer needs. */
 const VARINT_BYTES_MAX = 8;
 const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+/** A double passes through here: a DataView for each reader would cost more than most of them read. */
+const DOUBLE = new DataView(new ArrayBuffer(8));
 
 export interface ByteReaderOptions {
   /** What the bytes are, for messages: "session frame". */
@@ -16,14 +18,13 @@ export interface ByteReaderOptions {
 /** A cursor over bytes that it does not own. Byte strings it returns are views of them, as plain Uint8Array. */
 export class ByteReader {
   readonly #bytes: Uint8Array;
-  readonly #view: DataView;
+  /** Asked for at the first view: a small array has none until then. */
+  #buffer: ArrayBufferLike | undefined;
   readonly #options: ByteReaderOptions;
   #offset = 0;
 
   constructor(bytes: Uint8Array, options: ByteReaderOptions) {
-    // A Buffer's subarray is a Buffer: slower to make, and unequal to a Uint8Array in comparisons by type.
-    this.#bytes = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    this.#bytes = bytes;
     this.#options = options;
   }
 
@@ -40,15 +41,19 @@ export class ByteReader {
   }
 
   uint16(): number {
-    return this.#view.getUint16(this.#advance(2));
+    const at = this.#advance(2);
+    return ((this.#bytes[at] as number) << 8) | (this.#bytes[at + 1] as number);
   }
 
   uint32(): number {
-    return this.#view.getUint32(this.#advance(4));
+    return this.#int32At(this.#advance(4)) >>> 0;
   }
 
   float64(): number {
-    return this.#view.getFloat64(this.#advance(8));
+    const at = this.#advance(8);
+    DOUBLE.setInt32(0, this.#int32At(at));
+    DOUBLE.setInt32(4, this.#int32At(at + 4));
+    return DOUBLE.getFloat64(0);
   }
 
   varint(): number {
@@ -79,7 +84,9 @@ export class ByteReader {
 
   raw(length: number): Uint8Array {
     const start = this.#advance(length);
-    return this.#bytes.subarray(start, start + length);
+    this.#buffer ??= this.#bytes.buffer;
+    // A Buffer's subarray is a Buffer: slower to make, and unequal to a Uint8Array in comparisons by type.
+    return new Uint8Array(this.#buffer, this.#bytes.byteOffset + start, length);
   }
 
   skip(length: number): void {
@@ -109,6 +116,14 @@ export class ByteReader {
       this.#options.code,
       `malformed ${this.#options.what}: ${problem}, at byte ${this.#offset} of ${this.#bytes.length}`,
     );
+  }
+
+  #int32At(at: number): number {
+    let value = 0;
+    for (let i = at; i < at + 4; i++) {
+      value = (value << 8) | (this.#bytes[i] as number);
+    }
+    return value;
   }
 
   #shortAscii(start: number, length: number): string | undefined {

@@ -1,6 +1,7 @@
 // Builds a byte string field by field: what the hand-written codecs of commands, sessions and peers share.
 // Integers of fixed width are big-endian; a varint has seven bits per byte, low bits first, as in protobuf.
-import { assert } from "./assert.ts";
+import { broken } from "./assert.ts";
+import { sharedBytes } from "./shared-bytes.ts";
 
 const INITIAL_CAPACITY_BYTES = 256;
 const VARINT_BYTES_MAX = 8;
@@ -9,17 +10,16 @@ const INT32_MAX = 0x7fff_ffff;
 const UTF8 = new TextEncoder();
 /** Of a writer that has given its bytes away: most write no more, and a buffer costs as much as a small frame. */
 const NO_BYTES = new Uint8Array(0);
-const NO_VIEW = new DataView(NO_BYTES.buffer);
+/** A double passes through here: a DataView for each writer would cost more than most of them write. */
+const DOUBLE = new DataView(new ArrayBuffer(8));
 
 /** A growing buffer. One owner; `take` gives away what was written and leaves the writer empty. */
 export class ByteWriter {
   #bytes: Uint8Array<ArrayBuffer>;
-  #view: DataView<ArrayBuffer>;
   #length = 0;
 
   constructor(capacityBytes: number = INITIAL_CAPACITY_BYTES) {
-    this.#bytes = new Uint8Array(capacityBytes);
-    this.#view = new DataView(this.#bytes.buffer);
+    this.#bytes = sharedBytes(capacityBytes);
   }
 
   /** Bytes written so far. */
@@ -29,7 +29,9 @@ export class ByteWriter {
 
   /** Forgets everything past `length`: takes back fields that turned out not to fit. */
   truncate(length: number): void {
-    assert(length >= 0 && length <= this.#length, `cannot cut ${this.#length} bytes to ${length}`);
+    if (!(length >= 0 && length <= this.#length)) {
+      broken(`cannot cut ${this.#length} bytes to ${length}`);
+    }
     this.#length = length;
   }
 
@@ -40,25 +42,26 @@ export class ByteWriter {
 
   uint16(value: number): void {
     this.#reserve(2);
-    this.#view.setUint16(this.#length, value);
-    this.#length += 2;
+    this.#bytes[this.#length++] = value >>> 8;
+    this.#bytes[this.#length++] = value;
   }
 
   uint32(value: number): void {
-    this.#reserve(4);
-    this.#view.setUint32(this.#length, value);
-    this.#length += 4;
+    this.uint16(value >>> 16);
+    this.uint16(value);
   }
 
   float64(value: number): void {
-    this.#reserve(8);
-    this.#view.setFloat64(this.#length, value);
-    this.#length += 8;
+    DOUBLE.setFloat64(0, value);
+    this.uint32(DOUBLE.getInt32(0));
+    this.uint32(DOUBLE.getInt32(4));
   }
 
   /** A safe integer ≥ 0 in one to eight bytes. */
   varint(value: number): void {
-    assert(Number.isSafeInteger(value) && value >= 0, `a varint holds a safe integer ≥ 0, found ${value}`);
+    if (!(Number.isSafeInteger(value) && value >= 0)) {
+      broken(`a varint holds a safe integer ≥ 0, found ${value}`);
+    }
     this.#reserve(VARINT_BYTES_MAX);
     let rest = value;
     while (rest > INT32_MAX) {
@@ -92,11 +95,10 @@ export class ByteWriter {
     }
   }
 
-  /** What was written, as a view of exactly that length; the writer starts afresh with a buffer of its own. */
+  /** What was written, in shared bytes of exactly that length; the writer starts afresh in other room. */
   take(): Uint8Array<ArrayBuffer> {
-    const taken = this.#bytes.subarray(0, this.#length);
+    const taken = this.#length === this.#bytes.length ? this.#bytes : this.#bytes.subarray(0, this.#length);
     this.#bytes = NO_BYTES;
-    this.#view = NO_VIEW;
     this.#length = 0;
     return taken;
   }
@@ -122,10 +124,9 @@ export class ByteWriter {
   #reserve(count: number): void {
     const needed = this.#length + count;
     if (needed > this.#bytes.length) {
-      const grown = new Uint8Array(Math.max(needed, 2 * this.#bytes.length, INITIAL_CAPACITY_BYTES));
-      grown.set(this.#bytes.subarray(0, this.#length));
+      const grown = sharedBytes(Math.max(needed, 2 * this.#bytes.length, INITIAL_CAPACITY_BYTES));
+      grown.set(this.#bytes);
       this.#bytes = grown;
-      this.#view = new DataView(grown.buffer);
     }
   }
 }

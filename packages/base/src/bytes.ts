@@ -48,8 +48,8 @@ export function copyBytes(bytes: Uint8Array, start: number, end: number): Uint8A
 
 export function bytesToHex(bytes: Uint8Array): string {
   let text = "";
-  for (const byte of bytes) {
-    text += HEX_DIGITS[byte];
+  for (let i = 0; i < bytes.length; i++) {
+    text += HEX_DIGITS[bytes[i] as number];
   }
   return text;
 }
@@ -61,9 +61,15 @@ export function hexToBytes(text: string): Uint8Array {
   }
   const bytes = new Uint8Array(text.length / 2);
   for (let i = 0; i < bytes.length; i++) {
-    bytes[i] = Number.parseInt(text.slice(2 * i, 2 * i + 2), 16);
+    bytes[i] = 16 * hexDigitAt(text, 2 * i) + hexDigitAt(text, 2 * i + 1);
   }
   return bytes;
+}
+
+/** The low four bits of "0" are 0, those of "a" and "A" 1; letters begin at 0x41. */
+function hexDigitAt(text: string, at: number): number {
+  const code = text.charCodeAt(at);
+  return (code & 0xf) + (code > 0x40 ? 9 : 0);
 }
 
 /** The smallest byte string after `bytes`: `bytes` and a zero byte. */

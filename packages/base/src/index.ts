@@ -1,4 +1,4 @@
-export { assert, assertNever, mustExist } from "./assert.ts";
+export { assert, assertNever, broken, mustExist } from "./assert.ts";
 export {
   type Brand,
   type ClientId,
@@ -33,5 +33,7 @@ export {
 export { Fifo } from "./fifo.ts";
 export { createPrng, type Prng } from "./prng.ts";
 export { RunningHash } from "./running-hash.ts";
+export { sharedBytes, sharedCopy } from "./shared-bytes.ts";
 export { addMs, createInstantMs, createWallMs, type InstantMs, type WallMs } from "./time.ts";
+export { times } from "./times.ts";
 export { WaitingLine } from "./waiting-line.ts";

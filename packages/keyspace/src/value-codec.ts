@@ -2,7 +2,7 @@
 // eight little-endian bytes, anything else by V8's structured clone. The store itself never looks inside.
 //
 // V8's serializer lives in node:v8, which this package may not import: it comes in as a port.
-import { KvorumError } from "@kvorum/base";
+import { KvorumError, sharedCopy } from "@kvorum/base";
 import { KvU64 } from "./kv-u64.ts";
 import { U64_VALUE_BYTES, VALUE_BYTES_MAX } from "./limits.ts";
 
@@ -58,7 +58,7 @@ export function decodeValue(encoded: EncodedValue, serializer: ValueSerializer):
 
 function encodeAnySize(value: unknown, serializer: ValueSerializer): EncodedValue {
   if (value instanceof Uint8Array) {
-    return { encoding: "bytes", data: new Uint8Array(value) };
+    return { encoding: "bytes", data: sharedCopy(value) };
   }
   if (value instanceof KvU64) {
     return { encoding: "le64", data: encodeU64(value) };

@@ -3,8 +3,8 @@
 // Byte order is commit order: within an entry by position, along the log by index, across a forced region failover by
 // epoch, so that no commit of a lost branch shares a versionstamp with one of the new.
 import {
-  assert,
   type Brand,
+  broken,
   bytesToHex,
   compareBytes,
   createEpoch,
@@ -32,7 +32,7 @@ const UINT32 = 0x1_0000_0000;
 export function createVersionstamp(parts: VersionstampParts): Versionstamp {
   const { epoch, index, position } = parts;
   if (!(Number.isInteger(position) && position >= 0 && position <= POSITION_MAX)) {
-    assert(false, `a position in an entry is 0..65535, found ${position}`);
+    broken(`a position in an entry is 0..65535, found ${position}`);
   }
   const high = Math.floor(index / UINT32);
   const low = index % UINT32;

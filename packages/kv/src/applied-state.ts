@@ -10,6 +10,7 @@ import {
   type Epoch,
   type LogIndex,
   type Term,
+  times,
   type WallMs,
 } from "@kvorum/base";
 import type { AppliedPosition } from "./command.ts";
@@ -108,7 +109,7 @@ function decodeClusterState(bytes: Uint8Array): ClusterState {
   if (rows * LINEAGE_ROW_BYTES > reader.remaining) {
     reader.fail(`${rows} epochs announced, ${reader.remaining} bytes left`);
   }
-  const lineage = Array.from({ length: rows }, () => ({
+  const lineage = times(rows, () => ({
     epoch: createEpoch(reader.uint16()),
     startIndex: createLogIndex(readUint48(reader)),
   }));

@@ -1,18 +1,23 @@
 // A client id as its 16 bytes: in commands, and as its key in the dedup table.
-import { bytesToHex, type ClientId, parseClientId } from "@kvorum/base";
+import { bytesToHex, type ClientId, copyBytes, equalBytes, hexToBytes, parseClientId } from "@kvorum/base";
 
 export const CLIENT_ID_BYTES = 16;
 
+/** The id that was converted last: commands come in runs of one client, and converting costs as much as the rest of a command. */
+let last = { clientId: parseClientId("00".repeat(CLIENT_ID_BYTES)), bytes: hexToBytes("00".repeat(CLIENT_ID_BYTES)) };
+
+/** Nobody may write to them. */
 export function clientIdToBytes(clientId: ClientId): Uint8Array {
-  const bytes = new Uint8Array(CLIENT_ID_BYTES);
-  const view = new DataView(bytes.buffer);
-  for (let i = 0; i < CLIENT_ID_BYTES; i += 4) {
-    view.setUint32(i, Number.parseInt(clientId.slice(2 * i, 2 * i + 8), 16));
+  if (clientId !== last.clientId) {
+    last = { clientId, bytes: hexToBytes(clientId) };
   }
-  return bytes;
+  return last.bytes;
 }
 
 /** @throws KvorumError invalid_argument — not 16 bytes */
 export function clientIdFromBytes(bytes: Uint8Array): ClientId {
-  return parseClientId(bytesToHex(bytes));
+  if (!equalBytes(bytes, last.bytes)) {
+    last = { clientId: parseClientId(bytesToHex(bytes)), bytes: copyBytes(bytes, 0, CLIENT_ID_BYTES) };
+  }
+  return last.clientId;
 }

@@ -1,5 +1,5 @@
 // The fields that the parts of a command share: keys, values, moments and names. Big-endian, lengths in front.
-import { assert, type ByteReader, type ByteWriter, createWallMs, type WallMs } from "@kvorum/base";
+import { type ByteReader, type ByteWriter, broken, createWallMs, type WallMs } from "@kvorum/base";
 import type { EncodedValue } from "./command.ts";
 import { UINT8_MAX, UINT16_MAX, UINT32_MAX } from "./limits.ts";
 import { codeOfEncoding, findEncoding } from "./value-encoding-code.ts";
@@ -85,6 +85,6 @@ export function assertAnnounced(reader: ByteReader, items: string, bytesMin: num
 /** Builds its message only when it must: this runs for every field. */
 export function assertFits(what: string, found: number, max: number): void {
   if (found > max) {
-    assert(false, `a command holds at most ${max} ${what}, found ${found}`);
+    broken(`a command holds at most ${max} ${what}, found ${found}`);
   }
 }

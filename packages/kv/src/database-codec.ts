@@ -36,14 +36,13 @@ export function databaseNameOf(key: Uint8Array): string {
 }
 
 export function encodeDatabaseRow({ number, records, bytes, usedAtMs }: DatabaseRow): Uint8Array {
-  const row = new Uint8Array(ROW_BYTES);
-  const view = new DataView(row.buffer);
-  view.setUint8(0, ROW_VERSION);
-  view.setUint32(1, number);
-  view.setFloat64(5, records);
-  view.setFloat64(13, bytes);
-  view.setFloat64(21, usedAtMs);
-  return row;
+  const row = new ByteWriter(ROW_BYTES);
+  row.uint8(ROW_VERSION);
+  row.uint32(number);
+  row.float64(records);
+  row.float64(bytes);
+  row.float64(usedAtMs);
+  return row.take();
 }
 
 /** @throws KvorumError data_corrupt — a row that encodeDatabaseRow did not write, or a version not known here */

@@ -48,6 +48,8 @@ export class DedupStage {
   readonly #forgotten = new Set<ClientId>();
   /** Walks the base in its order, so that all evictions of a transaction together look at each client once. */
   readonly #oldest: Iterator<ClientId>;
+  /** The last of #used. */
+  #latest: { readonly clientId: ClientId; readonly draft: SessionDraft } | undefined;
   #count: number;
 
   constructor(base: Map<ClientId, ClientSession>, options: DedupOptions) {
@@ -93,9 +95,13 @@ export class DedupStage {
 
   /** The client's draft, moved to the end of the order of use. */
   #use(clientId: ClientId, at: Versionstamp): SessionDraft {
+    if (this.#latest?.clientId === clientId) {
+      return this.#latest.draft;
+    }
     const draft = this.#used.get(clientId) ?? this.#draft(clientId, at);
     this.#used.delete(clientId);
     this.#used.set(clientId, draft);
+    this.#latest = { clientId, draft };
     return draft;
   }
 

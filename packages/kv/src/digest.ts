@@ -36,5 +36,6 @@ export function nextDigest(previous: number, entry: CommittedEntry, effect: Entr
 
 /** Eight hex digits, as status and alarms show it. */
 export function formatDigest(digest: number): string {
-  return digest.toString(16).padStart(8, "0");
+  // In halves: V8 writes a number past 31 bits as it does a fraction, which is slow.
+  return (digest >>> 16).toString(16).padStart(4, "0") + (digest & 0xffff).toString(16).padStart(4, "0");
 }

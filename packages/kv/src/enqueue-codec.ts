@@ -1,6 +1,6 @@
 // One message of a command, and the same bytes as its row in the queue: u32 length, payload · f64 due · u8 pauses, u32 each
 // in ms · u8 keys if undelivered, u16 length and key each.
-import type { ByteReader, ByteWriter } from "@kvorum/base";
+import { type ByteReader, type ByteWriter, times } from "@kvorum/base";
 import type { Enqueue } from "./command.ts";
 import {
   assertAnnounced,
@@ -49,9 +49,9 @@ export function readEnqueue(reader: ByteReader): Enqueue {
   const deliverAtMs = readMoment(reader);
   const pauses = reader.uint8();
   assertAnnounced(reader, `${pauses} pauses`, pauses * PAUSE_BYTES);
-  const backoffMs = Array.from({ length: pauses }, () => reader.uint32());
+  const backoffMs = times(pauses, () => reader.uint32());
   const keys = reader.uint8();
   assertAnnounced(reader, `${keys} keys`, keys * KEY_BYTES_MIN);
-  const keysIfUndelivered = Array.from({ length: keys }, () => readKey(reader));
+  const keysIfUndelivered = times(keys, () => readKey(reader));
   return { payload, deliverAtMs, keysIfUndelivered, backoffMs };
 }

@@ -1,29 +1,26 @@
 // The payload of a `commands` entry: the encoded commands in order, u8 version (1) · u32 count · per command u32 length
 // and its bytes. A command's place in it is its position in the versionstamp.
-import { assert, ByteReader } from "@kvorum/base";
+import { assert, ByteReader, ByteWriter } from "@kvorum/base";
 import { COMMANDS_PER_ENTRY_MAX } from "./limits.ts";
 
 const PAYLOAD_VERSION = 1;
 const HEADER_BYTES = 5;
 const LENGTH_BYTES = 4;
 
-/** Joins encoded commands, 1 to 65,536 of them, into one payload that owns its bytes. */
+/** Joins encoded commands, 1 to 65,536 of them, into one payload. */
 export function encodePayload(commands: readonly Uint8Array[]): Uint8Array {
   assert(
     commands.length > 0 && commands.length <= COMMANDS_PER_ENTRY_MAX,
     `an entry holds 1..${COMMANDS_PER_ENTRY_MAX} commands, found ${commands.length}`,
   );
-  const payload = new Uint8Array(payloadSizeBytes(commands));
-  const view = new DataView(payload.buffer);
-  view.setUint8(0, PAYLOAD_VERSION);
-  view.setUint32(1, commands.length);
-  let offset = HEADER_BYTES;
+  const payload = new ByteWriter(payloadSizeBytes(commands));
+  payload.uint8(PAYLOAD_VERSION);
+  payload.uint32(commands.length);
   for (const command of commands) {
-    view.setUint32(offset, command.length);
-    payload.set(command, offset + LENGTH_BYTES);
-    offset += LENGTH_BYTES + command.length;
+    payload.uint32(command.length);
+    payload.raw(command);
   }
-  return payload;
+  return payload.take();
 }
 
 /**

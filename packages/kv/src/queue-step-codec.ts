@@ -1,6 +1,6 @@
 // A queue step as bytes: u8 kind · for a take u32 messages · else u16 deliveries, each 10 bytes versionstamp, u16 position,
 // u32 delivery, and for a finish u8 whether it went well.
-import type { ByteReader, ByteWriter } from "@kvorum/base";
+import { type ByteReader, type ByteWriter, times } from "@kvorum/base";
 import { VERSIONSTAMP_BYTES, versionstampFromBytes } from "@kvorum/keyspace";
 import type { DeliveryId, QueueStep } from "./command.ts";
 import { assertAnnounced, assertFits, readFlag } from "./command-fields.ts";
@@ -71,5 +71,5 @@ function writeCount(writer: ByteWriter, deliveries: readonly DeliveryId[]): void
 function readDeliveries<T>(reader: ByteReader, readOne: () => T): readonly T[] {
   const count = reader.uint16();
   assertAnnounced(reader, `${count} deliveries`, count * DELIVERY_ID_BYTES);
-  return Array.from({ length: count }, readOne);
+  return times(count, readOne);
 }

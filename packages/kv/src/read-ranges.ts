@@ -36,7 +36,7 @@ export function rangesReader(reader: StateReader): RangesReader {
 
 function readKey(reader: StateReader, databaseNumber: number, key: Uint8Array): KvEntry[] {
   const record = reader.get("records", recordKey(databaseNumber, key));
-  return record === undefined ? [] : [{ key, ...decodeRecord(record) }];
+  return record === undefined ? [] : [entryOf(key, record)];
 }
 
 function readRange(reader: StateReader, databaseNumber: number, range: ReadRange): KvEntry[] {
@@ -45,5 +45,10 @@ function readRange(reader: StateReader, databaseNumber: number, range: ReadRange
   const { limit, reverse } = range;
   return reader
     .range("records", { start, end, limit, reverse })
-    .map(([key, record]) => ({ key: clientKeyOf(key), ...decodeRecord(record) }));
+    .map(([key, record]) => entryOf(clientKeyOf(key), record));
+}
+
+function entryOf(key: Uint8Array, record: Uint8Array): KvEntry {
+  const { versionstamp, value } = decodeRecord(record);
+  return { key, versionstamp, value };
 }

@@ -2,7 +2,7 @@
 // [f64 expiry] · value. The value's bytes are those the client wrote, never touched.
 //
 // Its key is u32 database number, then the client's key: a database is one range, and so is what is left of a dropped one.
-import { copyBytes, createWallMs, equalBytes, KvorumError, type WallMs } from "@kvorum/base";
+import { copyBytes, createWallMs, equalBytes, KvorumError, sharedBytes, type WallMs } from "@kvorum/base";
 import { VERSIONSTAMP_BYTES, type Versionstamp, versionstampFromBytes } from "@kvorum/keyspace";
 import type { EncodedValue } from "./command.ts";
 import { codeOfEncoding, findEncoding } from "./value-encoding-code.ts";
@@ -21,7 +21,7 @@ export interface StoredRecord {
 
 export function encodeRecord(record: StoredRecord, expireAtMs: WallMs | null): Uint8Array {
   const valueOffset = expireAtMs === null ? EXPIRY_OFFSET : EXPIRY_OFFSET + EXPIRY_BYTES;
-  const bytes = new Uint8Array(valueOffset + record.value.data.length);
+  const bytes = sharedBytes(valueOffset + record.value.data.length);
   bytes[0] = RECORD_VERSION;
   bytes[1] = codeOfEncoding(record.value.encoding);
   bytes.set(record.versionstamp, VERSIONSTAMP_OFFSET);

@@ -10,7 +10,7 @@
 // `stage` writes records, queues, dedup table and applied position through the transaction and changes nothing in memory;
 // `commit` takes over what memory must know. If the transaction throws, drop what was staged: the machine still stands
 // where the store does.
-import { assert, type Term, type WallMs } from "@kvorum/base";
+import { assert, broken, type Term, type WallMs } from "@kvorum/base";
 import { createVersionstamp } from "@kvorum/keyspace";
 import {
   type AppliedState,
@@ -131,7 +131,9 @@ export class StateMachine {
   }
 
   #commit(base: AppliedState, next: Omit<StateMachineParts, "dedup">, dedup: DedupStage): void {
-    assert(this.#state === base, `staged after index ${base.position.index}, now at ${this.#state.position.index}`);
+    if (this.#state !== base) {
+      broken(`staged after index ${base.position.index}, now at ${this.#state.position.index}`);
+    }
     this.#state = next.state;
     this.#cluster = next.cluster;
     this.#sweepDueAtMs = next.sweepDueAtMs;
@@ -141,13 +143,16 @@ export class StateMachine {
 
 function assertFollows(state: AppliedState, entry: CommittedEntry): void {
   const { epoch, index } = state.position;
-  assert(entry.index === index + 1, `the entry after ${index} is applied next, found ${entry.index}`);
-  assert(entry.epoch >= epoch, `an epoch never decreases: ${epoch} at ${index}, ${entry.epoch} at ${entry.index}`);
+  if (entry.index !== index + 1) {
+    broken(`the entry after ${index} is applied next, found ${entry.index}`);
+  }
+  if (!(entry.epoch >= epoch)) {
+    broken(`an epoch never decreases: ${epoch} at ${index}, ${entry.epoch} at ${entry.index}`);
+  }
   // Expiry and schedules follow the leader's clock, which a new leader may not set back.
-  assert(
-    entry.leaderTimeMs >= state.leaderTimeMs,
-    `leader time never decreases: ${state.leaderTimeMs} at ${index}, ${entry.leaderTimeMs} at ${entry.index}`,
-  );
+  if (!(entry.leaderTimeMs >= state.leaderTimeMs)) {
+    broken(`leader time never decreases: ${state.leaderTimeMs} at ${index}, ${entry.leaderTimeMs} at ${entry.index}`);
+  }
 }
 
 /** The first entry of an epoch extends the lineage; a configuration entry replaces the configuration. */

@@ -10,6 +10,7 @@ import {
   hexToBytes,
   LOG_INDEX_MAX,
   type LogIndex,
+  times,
 } from "@kvorum/base";
 import { type AuditWords, clientIdFromBytes, type SequenceRange } from "@kvorum/kv";
 import type { AuditWords__Output as AuditWordsMessage } from "./gen/kvorum/v1/AuditWords.ts";
@@ -50,7 +51,7 @@ export function readAuditWords(reader: ByteReader): AuditWords {
     clientId: (flags & HAS_CLIENT_ID) === 0 ? null : clientIdFromBytes(reader.raw(CLIENT_ID_BYTES)),
     clientName: reader.string(),
     callSite: reader.string(),
-    acknowledged: Array.from({ length: reader.count(RANGE_BYTES_MIN) }, () => readRange(reader)),
+    acknowledged: times(reader.count(RANGE_BYTES_MIN), () => readRange(reader)),
     seen: (flags & HAS_SEEN) === 0 ? null : { epoch: createEpoch(reader.uint16()), index: readIndex(reader) },
   };
 }

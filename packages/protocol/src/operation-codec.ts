@@ -10,7 +10,7 @@
 // Range: u8 flags (1 reverse, 2 single key) · bytes start · bytes end unless single · varint limit.
 // Stamp: u8 0 absent, 1 · versionstamp.
 // A single key is a range [key, key 00): most reads are, and the end need not travel; nor need the default database.
-import { ByteReader, ByteWriter, KvorumError, mustExist } from "@kvorum/base";
+import { ByteReader, ByteWriter, KvorumError, mustExist, times } from "@kvorum/base";
 import {
   isSingleKeyRange,
   singleKeyRange,
@@ -128,8 +128,10 @@ export function readOperation(reader: ByteReader): Operation {
 function readUnnamed(reader: ByteReader, kind: number): Operation {
   const timeoutMs = reader.varint();
   switch (kind) {
-    case COMMIT:
-      return { kind: "commit", ...readWrite(reader), timeoutMs };
+    case COMMIT: {
+      const { write, command } = readWrite(reader);
+      return { kind: "commit", write, command, timeoutMs };
+    }
     case WATCH:
       return { kind: "watch", ...readWatch(reader), timeoutMs };
     case WATCH | AUDIT_FLAG:
@@ -143,7 +145,7 @@ function readUnnamed(reader: ByteReader, kind: number): Operation {
     default: {
       const isAudited = kind >= AUDIT_FLAG;
       const consistency = readConsistency(reader, isAudited ? kind - AUDIT_FLAG : kind);
-      const ranges = Array.from({ length: reader.count(RANGE_BYTES_MIN) }, () => readRange(reader));
+      const ranges = times(reader.count(RANGE_BYTES_MIN), () => readRange(reader));
       const read = { kind: "read", ranges, consistency, timeoutMs } as const;
       return isAudited ? { ...read, audit: readAuditWords(reader) } : read;
     }
@@ -216,12 +218,12 @@ function writeWatch(writer: ByteWriter, { consistency, keys, seen, timeoutMs, da
 
 function readWatch(reader: ByteReader): Pick<Watch, "consistency" | "keys" | "seen"> {
   const consistency = readConsistency(reader, reader.uint8());
-  const keys = Array.from({ length: reader.count(1) }, () => reader.bytes());
+  const keys = times(reader.count(1), () => reader.bytes());
   const seenCount = reader.varint() - 1;
   if (seenCount > reader.remaining) {
     reader.fail(`${seenCount} versionstamps announced, ${reader.remaining} bytes left`);
   }
-  const seen = seenCount < 0 ? null : Array.from({ length: seenCount }, () => readStamp(reader));
+  const seen = seenCount < 0 ? null : times(seenCount, () => readStamp(reader));
   return { consistency, keys, seen };
 }
 
@@ -249,6 +251,6 @@ function readRange(reader: ByteReader): ReadRange {
     reader.fail(`range with unknown flags ${flags}`);
   }
   const start = reader.bytes();
-  const bounds = (flags & RANGE_SINGLE_KEY) === 0 ? { start, end: reader.bytes() } : singleKeyRange(start);
-  return { ...bounds, limit: reader.varint(), reverse: (flags & RANGE_REVERSE) !== 0 };
+  const end = (flags & RANGE_SINGLE_KEY) === 0 ? reader.bytes() : singleKeyRange(start).end;
+  return { start, end, limit: reader.varint(), reverse: (flags & RANGE_REVERSE) !== 0 };
 }

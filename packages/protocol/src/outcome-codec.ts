@@ -18,6 +18,7 @@ import {
   parseDatacenterId,
   parseRegion,
   type Region,
+  times,
 } from "@kvorum/base";
 import { VERSIONSTAMP_BYTES, type Versionstamp, versionstampFromBytes } from "@kvorum/keyspace";
 import type { DatabaseInfo, KvEntry, Outcome, Provenance, ValueEncoding } from "@kvorum/kv";
@@ -143,7 +144,7 @@ export function readOutcome(reader: ByteReader, memory: PlaceMemory): Outcome {
     case COMMITTED:
       return { kind: "committed", versionstamp: readVersionstamp(reader), datacentersDurable: reader.varint() };
     case CHECK_FAILED:
-      return { kind: "check_failed", failedChecks: Array.from({ length: reader.count(1) }, () => reader.varint()) };
+      return { kind: "check_failed", failedChecks: times(reader.count(1), () => reader.varint()) };
     case READ: {
       const provenance = readProvenance(reader, memory);
       return { kind: "read", ranges: readRanges(reader), provenance };
@@ -190,7 +191,7 @@ function writeDatabases(writer: ByteWriter, databases: readonly DatabaseInfo[]):
 }
 
 function readDatabases(reader: ByteReader): readonly DatabaseInfo[] {
-  return Array.from({ length: reader.count(DATABASE_BYTES_MIN) }, () => ({
+  return times(reader.count(DATABASE_BYTES_MIN), () => ({
     name: reader.string(),
     records: reader.varint(),
     bytes: reader.varint(),
@@ -241,9 +242,7 @@ function writeRanges(writer: ByteWriter, ranges: readonly (readonly KvEntry[])[]
 }
 
 function readRanges(reader: ByteReader): readonly (readonly KvEntry[])[] {
-  return Array.from({ length: reader.count(1) }, () =>
-    Array.from({ length: reader.count(ENTRY_BYTES_MIN) }, () => readEntry(reader)),
-  );
+  return times(reader.count(1), () => times(reader.count(ENTRY_BYTES_MIN), () => readEntry(reader)));
 }
 
 function readEntry(reader: ByteReader): KvEntry {

@@ -2,7 +2,7 @@
 //
 // Step: u8 1 take · varint messagesMax | u8 2 keep · varint count · ids | u8 3 finish · varint count · (id · u8 ok).
 // Id: versionstamp · varint position · varint delivery. Delivery: id · bytes payload.
-import type { ByteReader, ByteWriter } from "@kvorum/base";
+import { type ByteReader, type ByteWriter, times } from "@kvorum/base";
 import { VERSIONSTAMP_BYTES, versionstampFromBytes } from "@kvorum/keyspace";
 import type { Delivery, DeliveryId, QueueStep } from "@kvorum/kv";
 
@@ -84,5 +84,5 @@ function readDeliveryId(reader: ByteReader): DeliveryId {
 }
 
 function readItems<T>(reader: ByteReader, itemBytesMin: number, readItem: (reader: ByteReader) => T): readonly T[] {
-  return Array.from({ length: reader.count(itemBytesMin) }, () => readItem(reader));
+  return times(reader.count(itemBytesMin), () => readItem(reader));
 }

@@ -1,6 +1,6 @@
 // The rules of use that both state stores keep: read and transact are synchronous, never nest, and their reader or writer is
 // good only inside them. With that a snapshot needs no copy: nothing else can run in between.
-import { assert } from "@kvorum/base";
+import { assert, broken } from "@kvorum/base";
 import { KEY_SIZE_BYTES_MAX } from "./limits.ts";
 
 export class StateGuard {
@@ -8,7 +8,9 @@ export class StateGuard {
 
   /** @throws KvorumError invariant_broken — inside another read or transact, or with work that goes on asynchronously */
   run<T>(use: "reading" | "writing", work: () => T): T {
-    assert(this.#use === "idle", `a state store is ${this.#use}: read and transact do not nest`);
+    if (this.#use !== "idle") {
+      broken(`a state store is ${this.#use}: read and transact do not nest`);
+    }
     this.#use = use;
     try {
       return work();
@@ -31,7 +33,9 @@ export class StateGuard {
 /** @throws KvorumError invariant_broken — an empty key or one that LMDB would refuse */
 export function assertStateKey(key: Uint8Array): void {
   const fits = key.length >= 1 && key.length <= KEY_SIZE_BYTES_MAX;
-  assert(fits, `a state key has 1..${KEY_SIZE_BYTES_MAX} bytes, found ${key.length}`);
+  if (!fits) {
+    broken(`a state key has 1..${KEY_SIZE_BYTES_MAX} bytes, found ${key.length}`);
+  }
 }
 
 /** The result of a transaction's work. @throws KvorumError invariant_broken — a promise: its work would outlive the transaction */

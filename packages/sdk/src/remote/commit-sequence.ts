@@ -1,5 +1,5 @@
 // The numbers under which the commits of one client are applied exactly once.
-import { assert } from "@kvorum/base";
+import { broken } from "@kvorum/base";
 import { type Outcome, type SequenceRange, SequenceRanges } from "@kvorum/kv";
 
 /** Draws sequences from 1 and knows below which of them everything is finished. */
@@ -31,10 +31,9 @@ export class CommitSequence {
 
   /** The client will not retry this one any more. One whose outcome it does not know is finished and not acknowledged. */
   finish(sequence: number, outcome: Outcome): void {
-    assert(
-      sequence >= this.#finishedBelow && sequence < this.#next,
-      `sequence ${sequence} is unfinished, found ${this.#finishedBelow}..${this.#next}`,
-    );
+    if (!(sequence >= this.#finishedBelow && sequence < this.#next)) {
+      broken(`sequence ${sequence} is unfinished, found ${this.#finishedBelow}..${this.#next}`);
+    }
     if (outcome.kind === "committed" || outcome.kind === "check_failed") {
       this.#acknowledged.add(sequence);
     }

@@ -8,7 +8,7 @@ import { compareBytes } from "@kvorum/base";
 import type { StateReader, StateTable } from "@kvorum/kv";
 import type { Database, RangeOptions, Transaction } from "lmdb";
 import { syncFile } from "../disk/synced-file.ts";
-import { CopiedBytes, copiedEncoding } from "./copied-bytes.ts";
+import { COPIED_ENCODING } from "./copied-encoding.ts";
 import { type BinaryDatabase, closeEnvironment, openEnvironment } from "./environment.ts";
 
 type Tables = Readonly<Record<StateTable, Database<Uint8Array, Uint8Array>>>;
@@ -41,15 +41,14 @@ export class StateEnvironment {
    */
   static async open(directory: string): Promise<StateEnvironment> {
     const environment = openEnvironment({ directory, noSync: true });
-    const encoding = copiedEncoding(new CopiedBytes());
     try {
       const tables = {
-        records: environment.openDB({ name: "records", ...encoding }),
-        databases: environment.openDB({ name: "databases", ...encoding }),
-        queue: environment.openDB({ name: "queue", ...encoding }),
-        timers: environment.openDB({ name: "timers", ...encoding }),
-        dedup: environment.openDB({ name: "dedup", ...encoding }),
-        meta: environment.openDB({ name: "meta", ...encoding }),
+        records: environment.openDB({ name: "records", ...COPIED_ENCODING }),
+        databases: environment.openDB({ name: "databases", ...COPIED_ENCODING }),
+        queue: environment.openDB({ name: "queue", ...COPIED_ENCODING }),
+        timers: environment.openDB({ name: "timers", ...COPIED_ENCODING }),
+        dedup: environment.openDB({ name: "dedup", ...COPIED_ENCODING }),
+        meta: environment.openDB({ name: "meta", ...COPIED_ENCODING }),
       };
       return new StateEnvironment(directory, environment, tables);
     } catch (error) {

@@ -1,6 +1,6 @@
 // Region lease, epoch claims and digests as bytes: u8 kind from 20 up, then the fields in the order written here. They share
 // the raft lane with the messages of consensus, whose kinds are below 20: one byte says which codec reads the rest.
-import { type ByteReader, type ByteWriter, parseDatacenterId } from "@kvorum/base";
+import { type ByteReader, type ByteWriter, parseDatacenterId, times } from "@kvorum/base";
 import type { ControlMessage } from "@kvorum/replica";
 import { readDigest, readEpoch, readIndex, readLineage, type Writers, writeDigest, writeLineage } from "./fields.ts";
 
@@ -108,6 +108,6 @@ function readDurationMs(reader: ByteReader): number {
 
 function readNotice(reader: ByteReader): ControlMessage {
   const lineage = readLineage(reader);
-  const voters = Array.from({ length: reader.count(1) }, () => parseDatacenterId(reader.string()));
+  const voters = times(reader.count(1), () => parseDatacenterId(reader.string()));
   return { kind: "epoch_notice", lineage, voters };
 }

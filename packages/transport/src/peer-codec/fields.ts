@@ -13,6 +13,7 @@ import {
   LOG_INDEX_MAX,
   type LogIndex,
   type Term,
+  times,
 } from "@kvorum/base";
 import type { PlaceMemory } from "@kvorum/protocol";
 import { decodeEntry, ENTRY_HEADER_BYTES, type Entry } from "@kvorum/raft";
@@ -56,7 +57,7 @@ export function writeLineage(writer: ByteWriter, lineage: Lineage): void {
 }
 
 export function readLineage(reader: ByteReader): Lineage {
-  return Array.from({ length: reader.count(LINEAGE_STEP_BYTES_MIN) }, () => ({
+  return times(reader.count(LINEAGE_STEP_BYTES_MIN), () => ({
     epoch: readEpoch(reader),
     startIndex: readIndex(reader),
   }));
@@ -93,7 +94,7 @@ export function writeInstants(writer: ByteWriter, instants: readonly InstantMs[]
 }
 
 export function readInstants(reader: ByteReader): readonly InstantMs[] {
-  return Array.from({ length: reader.count(INSTANT_BYTES) }, () => readInstant(reader));
+  return times(reader.count(INSTANT_BYTES), () => readInstant(reader));
 }
 
 export function writeEntries(writer: ByteWriter, entries: readonly Entry[]): void {
@@ -105,5 +106,5 @@ export function writeEntries(writer: ByteWriter, entries: readonly Entry[]): voi
 
 /** @throws KvorumError data_corrupt — a checksum is wrong */
 export function readEntries(reader: ByteReader): readonly Entry[] {
-  return Array.from({ length: reader.count(ENTRY_HEADER_BYTES) }, () => decodeEntry(reader.bytes()));
+  return times(reader.count(ENTRY_HEADER_BYTES), () => decodeEntry(reader.bytes()));
 }

@@ -1,6 +1,6 @@
 // The messages of snapshot transfer as bytes, a part of the ship lane: u8 kind (32 and up), varint id of the subscription
 // or of the snapshot, then the fields in the order written here.
-import { type ByteReader, type ByteWriter, createWallMs } from "@kvorum/base";
+import { type ByteReader, type ByteWriter, createWallMs, times } from "@kvorum/base";
 import type { ShipLaneMessage, StateRow } from "@kvorum/replica";
 import { readBoolean, readEpoch, readIndex, readTerm, type Writers, writeBoolean } from "./fields.ts";
 
@@ -114,7 +114,7 @@ function readChunk(reader: ByteReader, snapshotId: number): SnapshotChunk {
   const checksum = reader.uint32();
   const chainedChecksum = reader.uint32();
   const isLast = readBoolean(reader);
-  const rows = Array.from({ length: reader.count(ROW_BYTES_MIN) }, () => readRow(reader));
+  const rows = times(reader.count(ROW_BYTES_MIN), () => readRow(reader));
   return { kind: "snapshot_chunk", snapshotId, chunk, rows, checksum, chainedChecksum, isLast };
 }
 
