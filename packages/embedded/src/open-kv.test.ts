@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { Worker } from "node:worker_threads";
 import { KvU64 } from "@kvorum/sdk";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { openKv } from "./open-kv.ts";
@@ -84,6 +85,12 @@ test("openKv: a program that never calls close ends by itself, and loses nothing
   expect(await ended).toEqual([0, null]);
   expect(numbers).toHaveLength(20);
   await expectWritten(path, numbers);
+});
+
+test("openKv: a worker that is ended right after a write does end", { timeout: PROCESS_TIMEOUT_MS }, async () => {
+  const worker = new Worker(PROGRAM, { argv: [await temporaryFolder(), "one"], stdout: true, execArgv: [] });
+  await once(worker.stdout, "data");
+  expect(await worker.terminate()).toBe(1);
 });
 
 test("openKv: two modules of a process may open one folder, and share it until both have closed it", async () => {

@@ -16,6 +16,19 @@ export const TAIL_VERIFIED_ENTRIES = 1024;
 export const LOG_FILE_BYTES: number = 16 * 1024 * 1024;
 /** Bytes of entries that are moved at a time from a log in LMDB into files: few enough to hold, so many that flushes cost little. */
 export const MOVED_BYTES: number = 4 * 1024 * 1024;
+/** Bytes of zeros that a log's file is given ahead of its groups: a thousand small ones, written in less time than one flush takes. */
+export const LOG_ROOM_BYTES: number = 256 * 1024;
+/** Bytes from which on a group makes no room: few such would fit, and all would be written twice. */
+export const SMALL_GROUP_BYTES: number = LOG_ROOM_BYTES / 8;
+/**
+ * A disk whose flushes take less than this, in ms, is waited for on the event loop: the way to another thread and back would add half
+ * as much again, and nobody else waits longer than behind a busy turn.
+ */
+export const QUICK_FLUSH_MS_MAX = 1;
+/** How long transactions of the state wait for others to share their commit, in ms: what a killed process applies again. */
+export const JOINED_MS_MAX = 50;
+/** Bytes of rows after which they are committed at once: a few thousand small ones, each of which may hold a page in memory. */
+export const JOINED_BYTES_MAX: number = 256 * 1024;
 /** Rows that a snapshot fetches from a table at a time: few enough that rows past the wanted bytes cost little. */
 export const SNAPSHOT_FETCH_ROWS = 64;
 /** Bytes. A failed write with less free space than this is reported as a full disk: LMDB itself says EIO to a short write. */

@@ -8,6 +8,7 @@ import type { DataIdentity } from "./folder/data-identity.ts";
 import { LmdbBranchStore } from "./lmdb/branch-store.ts";
 import type { StateOrigin } from "./lmdb/state-folders.ts";
 import { LmdbStateStore } from "./lmdb/state-store.ts";
+import { createQuickFlush, flushOnThread } from "./log-file/flush.ts";
 import { openLog } from "./log-file/open-log.ts";
 import { checkLostState } from "./lost-state.ts";
 import type { Stores } from "./stores.ts";
@@ -16,6 +17,8 @@ export interface LmdbStoresOptions {
   /** The data folder of one datacenter; made when it is missing. */
   readonly directory: string;
   readonly identity: DataIdentity;
+  /** Nobody waits for its heartbeats, so it may flush on the event loop (log-file/flush.ts). Default: false. */
+  readonly isAlone?: boolean;
 }
 
 export interface LmdbStores extends Stores {
@@ -37,7 +40,8 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
   const folder = await openDataFolder(options.directory, options.identity);
   const opened = new AsyncDisposableStack();
   try {
-    const log = opened.adopt(await openLog(folder.logDirectory, folder.refuseEarlierReleases), (store) =>
+    const flush = options.isAlone === true ? createQuickFlush() : flushOnThread;
+    const log = opened.adopt(await openLog(folder.logDirectory, folder.refuseEarlierReleases, flush), (store) =>
       store.close(),
     );
     if (folder.state.origin === "lost" || folder.state.origin === "created") {

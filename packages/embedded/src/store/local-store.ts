@@ -101,7 +101,11 @@ function holderFrom({ pid }: KvorumError["details"]): string {
 
 async function openStoresIn(directory: string): Promise<Stores> {
   try {
-    return await openLmdbStores({ directory, identity: { cluster: CLUSTER, datacenter: LOCAL_DATACENTER } });
+    return await openLmdbStores({
+      isAlone: true,
+      directory,
+      identity: { cluster: CLUSTER, datacenter: LOCAL_DATACENTER },
+    });
   } catch (thrown) {
     const error = KvorumError.from(thrown);
     if (error.code !== "data_locked") {

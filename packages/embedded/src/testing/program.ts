@@ -14,6 +14,9 @@ if (mode === "few") {
   for (let number = 0; number < COMMITS; number++) {
     await write();
   }
+} else if (mode === "one") {
+  await write();
+  setInterval(() => undefined, 1_000);
 } else if (mode === "many") {
   await Promise.all(
     Array.from({ length: WRITERS }, async () => {

@@ -37,7 +37,7 @@ export interface StateStore {
   read<T>(work: (reader: StateReader) => T): T;
   /**
    * Runs `work` in one atomic transaction, synchronously: after a crash all of it is there or nothing.
-   * Reads that follow see it; it need not be on disk yet.
+   * Reads that follow see it; it need not be on disk yet. A killed process may lose it, unless a read has followed.
    */
   transact<T>(work: (writer: StateWriter) => T): T;
   /**

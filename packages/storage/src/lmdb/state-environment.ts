@@ -10,6 +10,7 @@ import type { Database, RangeOptions, Transaction } from "lmdb";
 import { syncFile } from "../disk/synced-file.ts";
 import { COPIED_ENCODING } from "./copied-encoding.ts";
 import { type BinaryDatabase, closeEnvironment, openEnvironment } from "./environment.ts";
+import { JoinedCommits } from "./joined-commits.ts";
 
 type Tables = Readonly<Record<StateTable, Database<Uint8Array, Uint8Array>>>;
 type RangeBounds = Parameters<StateReader["range"]>[1];
@@ -23,6 +24,7 @@ export class StateEnvironment {
   readonly directory: string;
   readonly #environment: BinaryDatabase;
   readonly #tables: Tables;
+  readonly #commits: JoinedCommits;
   readonly #snapshots = new Set<SnapshotHandle>();
   /** Called when the last snapshot is closed, once the environment is to go. */
   #onUnused: (() => void) | undefined;
@@ -32,6 +34,7 @@ export class StateEnvironment {
     this.directory = directory;
     this.#environment = environment;
     this.#tables = tables;
+    this.#commits = new JoinedCommits(environment);
   }
 
   /**
@@ -62,9 +65,13 @@ export class StateEnvironment {
     return Object.values(this.#tables).reduce((sum, table) => sum + entryCountOf(table.getStats()), 0);
   }
 
-  /** Boxed, since lmdb-js takes a promise that its callback returns for a transaction that goes on, and never commits. */
+  /** `get` and `range` see its changes at once; snapshots, copies and the file after `commit`. */
   transact<T>(work: () => T): T {
-    return this.#environment.transactionSync(() => ({ value: work() })).value;
+    return this.#commits.transact(work);
+  }
+
+  commit(): void {
+    this.#commits.commit();
   }
 
   get(table: StateTable, key: Uint8Array): Uint8Array | undefined {
@@ -87,14 +94,14 @@ export class StateEnvironment {
     return pairs;
   }
 
-  /** Inside `transact` lmdb-js has done the change when it returns; the promise it makes says nothing more. */
+  /** Inside `transact`. */
   put(table: StateTable, key: Uint8Array, value: Uint8Array): void {
-    void this.#tables[table].put(key, value);
+    this.#commits.change({ table: this.#tables[table], key, value });
   }
 
   /** Inside `transact`. */
   remove(table: StateTable, key: Uint8Array): void {
-    void this.#tables[table].remove(key);
+    this.#commits.change({ table: this.#tables[table], key, value: null });
   }
 
   /** The state of this moment, for `range`, until it is given back: the file grows by what changes meanwhile. */
@@ -123,10 +130,12 @@ export class StateEnvironment {
    * read transaction. Free pages are copied too: LMDB's compacting copy would refuse a file that ever lost track of a page.
    */
   copyTo(directory: string): Promise<void> {
+    this.commit();
     return this.#environment.backup(directory, false);
   }
 
   async flush(): Promise<void> {
+    this.commit();
     await syncFile(join(this.directory, "data.mdb"));
   }
 
@@ -139,7 +148,7 @@ export class StateEnvironment {
     }
   }
 
-  /** Snapshots that are still open are of no use afterwards. Harmless when repeated. */
+  /** What is not committed is lost, and snapshots that are still open are of no use afterwards. Harmless when repeated. */
   close(): Promise<void> {
     this.#closing ??= this.#closeOnce();
     return this.#closing;
@@ -149,6 +158,7 @@ export class StateEnvironment {
     for (const snapshot of this.#snapshots) {
       this.closeSnapshot(snapshot);
     }
+    this.#commits.abort();
     await closeEnvironment(this.#environment);
   }
 }

@@ -7,6 +7,7 @@ import { assert, type KvorumError } from "@kvorum/base";
 import type { StateReader, StateWriter } from "@kvorum/kv";
 import type { StateInstall, StateSnapshot, StateStore } from "@kvorum/replica";
 import { diskErrorFrom } from "../disk/disk-error.ts";
+import { JOINED_MS_MAX } from "../limits.ts";
 import { assertStateKey, assertSynchronous, StateGuard } from "../state-guard.ts";
 import { StoreStatus } from "../store-status.ts";
 import { StateEnvironment } from "./state-environment.ts";
@@ -22,6 +23,8 @@ export class LmdbStateStore implements StateStore {
   #environment: StateEnvironment;
   #install: LmdbStateInstall | undefined;
   #isCheckpointing = false;
+  /** Runs while transactions wait for their commit (joined-commits.ts). */
+  #commitTimer: NodeJS.Timeout | undefined;
   /** Ends when what changes state.json has ended: a checkpoint of the old state must not come after the install of a new one. */
   #folderWork: Promise<void> = Promise.resolve();
   /** The states that were in use before, which open snapshots may still read. */
@@ -61,17 +64,21 @@ export class LmdbStateStore implements StateStore {
 
   get rowsEstimated(): number {
     this.#status.assertUsable();
+    this.#commit();
     return this.#environment.countRows();
   }
 
   read<T>(work: (reader: StateReader) => T): T {
     this.#status.assertUsable();
-    return this.#guard.run("reading", () => assertSynchronous(work(this.#writer)));
+    return this.#guard.run("reading", () => {
+      this.#commit();
+      return assertSynchronous(work(this.#writer));
+    });
   }
 
   transact<T>(work: (writer: StateWriter) => T): T {
     this.#status.assertUsable();
-    return this.#guard.run("writing", () => this.#commit(work));
+    return this.#guard.run("writing", () => this.#transact(work));
   }
 
   async checkpoint(): Promise<void> {
@@ -89,7 +96,10 @@ export class LmdbStateStore implements StateStore {
 
   openSnapshot(): StateSnapshot {
     this.#status.assertUsable();
-    return this.#guard.run("reading", () => new LmdbStateSnapshot(this.#environment, this.#guard));
+    return this.#guard.run("reading", () => {
+      this.#commit();
+      return new LmdbStateSnapshot(this.#environment, this.#guard);
+    });
   }
 
   async beginInstall(): Promise<StateInstall> {
@@ -128,6 +138,7 @@ export class LmdbStateStore implements StateStore {
     const replaced = { environment: this.#environment, checkpoint: this.#folders.checkpointDirectory };
     const checkpoint = await this.#copyOf(environment);
     await this.#folders.replace({ state: environment.directory, checkpoint });
+    this.#commit();
     this.#environment = environment;
     if (replaced.checkpoint !== undefined) {
       await this.#folders.remove(replaced.checkpoint);
@@ -159,7 +170,26 @@ export class LmdbStateStore implements StateStore {
     await this.#folders.remove(environment.directory);
   }
 
-  #commit<T>(work: (writer: StateWriter) => T): T {
+  #commit(): void {
+    clearTimeout(this.#commitTimer);
+    this.#commitTimer = undefined;
+    try {
+      this.#environment.commit();
+    } catch (error) {
+      throw this.#fail(error, "commit to the state");
+    }
+  }
+
+  #commitUnasked(): void {
+    try {
+      this.#commit();
+    } catch {
+      // The store has ended with it: whoever uses it next is told.
+    }
+  }
+
+  #transact<T>(work: (writer: StateWriter) => T): T {
+    this.#commitTimer ??= setTimeout(() => this.#commitUnasked(), JOINED_MS_MAX).unref();
     try {
       return this.#environment.transact(() => runWork(work, this.#writer));
     } catch (error) {

@@ -6,7 +6,7 @@
 //
 // At most one group is not flushed at any moment, so only the last one can be torn. The mark finds groups behind damage: what people
 // store never looks like one.
-import { crc32Of } from "@kvorum/base";
+import { crc32Of, sharedBytes } from "@kvorum/base";
 
 export const MARK_BYTES = 8;
 const NUMBER_OFFSET = MARK_BYTES;
@@ -32,8 +32,8 @@ export interface GroupStart {
 
 /** What stands before the body of a group. */
 export function groupHeader(mark: Uint8Array, number: number, body: Uint8Array): Uint8Array {
-  const header = new Uint8Array(GROUP_HEADER_BYTES);
-  const view = new DataView(header.buffer);
+  const header = sharedBytes(GROUP_HEADER_BYTES);
+  const view = new DataView(header.buffer, header.byteOffset);
   header.set(mark);
   view.setUint16(NUMBER_OFFSET, Math.floor(number / 2 ** 32));
   view.setUint32(NUMBER_OFFSET + 2, number % 2 ** 32);

@@ -2,7 +2,6 @@
 // loses none of it, a power cut any part.
 import {
   closeSync,
-  fdatasync,
   fstatSync,
   ftruncateSync,
   mkdirSync,
@@ -13,16 +12,16 @@ import {
   writevSync,
 } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { KvorumError } from "@kvorum/base";
 import { syncDirectory } from "../disk/synced-file.ts";
+import { type Flush, flushOnThread } from "./flush.ts";
 
 export interface LogFile {
   readonly sizeBytes: number;
   /** Bytes of their own. @throws KvorumError data_corrupt — the file ends before them */
   read(offset: number, lengthBytes: number): Uint8Array;
-  /** At its end. */
-  append(parts: readonly Uint8Array[]): void;
+  /** Over what is there, and past its end. */
+  write(offset: number, parts: readonly Uint8Array[]): void;
   /** Cuts off what lies behind `sizeBytes`. */
   truncate(sizeBytes: number): void;
   /** Resolves when all that was written before is on disk. */
@@ -40,24 +39,22 @@ export interface LogFolder {
   flushNames(): Promise<void>;
 }
 
-const flushData = promisify(fdatasync);
-
 /** Makes the folder if it is missing. */
-export function openLogFolder(directory: string): LogFolder {
+export function openLogFolder(directory: string, flush: Flush = flushOnThread): LogFolder {
   mkdirSync(directory, { recursive: true });
-  return folderOf(directory, "r+");
+  return folderOf(directory, "r+", flush);
 }
 
 /** To look at, and change nothing. */
 export function openLogFolderReadOnly(directory: string): LogFolder {
-  return folderOf(directory, "r");
+  return folderOf(directory, "r", flushOnThread);
 }
 
-function folderOf(directory: string, flags: "r" | "r+"): LogFolder {
+function folderOf(directory: string, flags: "r" | "r+", flush: Flush): LogFolder {
   return {
     names: () => readdirSync(directory).sort(),
-    open: (name) => new DiskFile(join(directory, name), flags),
-    create: (name) => new DiskFile(join(directory, name), "wx+"),
+    open: (name) => new DiskFile(join(directory, name), flags, flush),
+    create: (name) => new DiskFile(join(directory, name), "wx+", flush),
     remove: (name) => rmSync(join(directory, name), { force: true }),
     flushNames: () => syncDirectory(directory),
   };
@@ -66,9 +63,11 @@ function folderOf(directory: string, flags: "r" | "r+"): LogFolder {
 class DiskFile implements LogFile {
   readonly #path: string;
   readonly #descriptor: number;
+  readonly #flush: Flush;
   #sizeBytes: number;
 
-  constructor(path: string, flags: "r" | "r+" | "wx+") {
+  constructor(path: string, flags: "r" | "r+" | "wx+", flush: Flush) {
+    this.#flush = flush;
     this.#path = path;
     this.#descriptor = openSync(path, flags);
     this.#sizeBytes = fstatSync(this.#descriptor).size;
@@ -91,14 +90,14 @@ class DiskFile implements LogFile {
     return bytes;
   }
 
-  append(parts: readonly Uint8Array[]): void {
+  write(offset: number, parts: readonly Uint8Array[]): void {
     const wanted = parts.reduce((sum, { length }) => sum + length, 0);
-    const written = writevSync(this.#descriptor, parts, this.#sizeBytes);
+    const written = writevSync(this.#descriptor, parts, offset);
     if (written < wanted) {
       // The disk is full, or the write was too large for one call: the rest says which.
-      this.#appendRest(parts, written);
+      this.#writeRest(offset + written, Buffer.concat(parts).subarray(written));
     }
-    this.#sizeBytes += wanted;
+    this.#sizeBytes = Math.max(this.#sizeBytes, offset + wanted);
   }
 
   truncate(sizeBytes: number): void {
@@ -107,17 +106,16 @@ class DiskFile implements LogFile {
   }
 
   flush(): Promise<void> {
-    return flushData(this.#descriptor);
+    return this.#flush(this.#descriptor);
   }
 
   close(): void {
     closeSync(this.#descriptor);
   }
 
-  #appendRest(parts: readonly Uint8Array[], writtenBytes: number): void {
-    const rest = Buffer.concat(parts).subarray(writtenBytes);
+  #writeRest(offset: number, rest: Uint8Array): void {
     for (let written = 0; written < rest.length; ) {
-      written += writevSync(this.#descriptor, [rest.subarray(written)], this.#sizeBytes + writtenBytes + written);
+      written += writevSync(this.#descriptor, [rest.subarray(written)], offset + written);
     }
   }
 }

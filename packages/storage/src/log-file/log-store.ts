@@ -1,4 +1,4 @@
-// The log in files: an append is one write behind the last and one flush, on a worker thread while the event loop runs on; what arrives
+// The log in files: an append is one write behind the last and one flush; what arrives
 // meanwhile forms the next (docs/adr/0002-log-group-commit.md). Where the entries lie is kept in memory; their frames are read from the
 // operating system's cache when asked for.
 import { assert, type LogIndex, mustExist, type Term } from "@kvorum/base";
@@ -6,13 +6,13 @@ import type { Entry, HardState, LogBase } from "@kvorum/raft";
 import type { LineageRecord, LogAppend, LogStore } from "@kvorum/replica";
 import { checkAppend, checkCompaction, checkPromises, replacedFrom } from "../check-append.ts";
 import { diskErrorFrom } from "../disk/disk-error.ts";
-import { LOG_FILE_BYTES, TAIL_VERIFIED_ENTRIES } from "../limits.ts";
+import { LOG_FILE_BYTES, LOG_ROOM_BYTES, SMALL_GROUP_BYTES, TAIL_VERIFIED_ENTRIES } from "../limits.ts";
 import { logBaseFromEntry } from "../log-base.ts";
 import { StoreStatus } from "../store-status.ts";
 import { GROUP_HEADER_BYTES, groupHeader } from "./group.ts";
 import { encodeLogChange, type LogChange } from "./log-change.ts";
 import type { LogContents } from "./log-contents.ts";
-import type { LogFolder } from "./log-folder.ts";
+import type { LogFile, LogFolder } from "./log-folder.ts";
 import { readEntries, sliceEntries } from "./read-entries.ts";
 import { closeFiles, type RecoveredLog, recoverLog } from "./recover-log.ts";
 import { newSegmentHeader, segmentName } from "./segment.ts";
@@ -33,6 +33,8 @@ export class FileLogStore implements LogStore {
   readonly #status: StoreStatus;
   readonly #contents: LogContents;
   #nextNumber: number;
+  /** Where the next group goes in the last file; behind it are zeros, or nothing. */
+  #nextOffset: number;
   /** Ends when the last group that was written is flushed: there is never a second one that is not. Never rejects. */
   #flushed: Promise<unknown> = Promise.resolve();
   #isAppending = false;
@@ -48,6 +50,7 @@ export class FileLogStore implements LogStore {
     this.#status = new StoreStatus(`log store of ${directory}`);
     this.#contents = contents;
     this.#nextNumber = next.number;
+    this.#nextOffset = next.offset;
   }
 
   /**
@@ -201,14 +204,16 @@ export class FileLogStore implements LogStore {
   }
 
   async #write(change: LogChange, entries: readonly Entry[]): Promise<void> {
-    if (this.#contents.lastSegment.file.sizeBytes >= this.#fileBytes) {
+    if (this.#nextOffset >= this.#fileBytes) {
       await this.#beginFile();
     }
     const { file, mark } = this.#contents.lastSegment;
     const { body, offsets } = encodeLogChange(change, entries);
-    const bodyOffset = file.sizeBytes + GROUP_HEADER_BYTES;
-    file.append([groupHeader(mark, this.#nextNumber, body), body]);
-    this.#nextNumber += 1;
+    const bodyOffset = this.#nextOffset + GROUP_HEADER_BYTES;
+    this.#writeGroup(file, [groupHeader(mark, this.#nextNumber, body), body]);
+    if (this.#nextOffset === file.sizeBytes && body.length < SMALL_GROUP_BYTES) {
+      this.#makeRoom(file);
+    }
     await file.flush();
     const placed = entries.map(({ index, term, frame }, i) => ({
       index,
@@ -219,6 +224,23 @@ export class FileLogStore implements LogStore {
     this.#contents.take(change, placed);
   }
 
+  #writeGroup(file: LogFile, parts: readonly Uint8Array[]): void {
+    file.write(this.#nextOffset, parts);
+    this.#nextOffset += parts.reduce((sum, { length }) => sum + length, 0);
+    this.#nextNumber += 1;
+  }
+
+  /**
+   * A flush of a file that has grown writes its new length too, so small groups are written over zeros. These end where the file is
+   * full: only the last file has any, and there they are cut off like a torn group.
+   */
+  #makeRoom(file: LogFile): void {
+    const roomBytes = Math.min(LOG_ROOM_BYTES, this.#fileBytes - this.#nextOffset);
+    if (roomBytes > 0) {
+      file.write(this.#nextOffset, [new Uint8Array(roomBytes)]);
+    }
+  }
+
   /** With the records as they are. */
   async #beginFile(): Promise<void> {
     const { hardState, lineage, base, lastIndex } = this;
@@ -227,8 +249,8 @@ export class FileLogStore implements LogStore {
     const file = this.#folder.create(name);
     this.#contents.segments.push({ name, file, mark, firstIndex: lastIndex + 1 });
     const { body } = encodeLogChange({ hardState, lineage, base: { base, isEmptying: false } }, []);
-    file.append([bytes, groupHeader(mark, this.#nextNumber, body), body]);
-    this.#nextNumber += 1;
+    this.#nextOffset = 0;
+    this.#writeGroup(file, [bytes, groupHeader(mark, this.#nextNumber, body), body]);
     await file.flush();
     await this.#folder.flushNames();
   }
@@ -242,7 +264,9 @@ export class FileLogStore implements LogStore {
 
   /** A group without any change says that the one before it is whole: if it is damaged later, nobody takes it for torn. */
   async #closeOnce(): Promise<void> {
-    await this.#commit("close the log", {}, []).catch(() => {}); // a store that has failed is closed all the same
+    await this.#commit("close the log", {}, [])
+      .then(() => this.#contents.lastSegment.file.truncate(this.#nextOffset))
+      .catch(() => {}); // a store that has failed is closed all the same
     this.#status.close();
     closeFiles(this.#contents);
   }

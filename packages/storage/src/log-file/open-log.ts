@@ -8,6 +8,7 @@ import type { LogStore } from "@kvorum/replica";
 import { syncDirectory } from "../disk/synced-file.ts";
 import { MOVED_BYTES } from "../limits.ts";
 import { openOldLog } from "../lmdb/old-log.ts";
+import type { Flush } from "./flush.ts";
 import { openLogFolder } from "./log-folder.ts";
 import { FileLogStore } from "./log-store.ts";
 
@@ -21,7 +22,7 @@ export function logFilesIn(directory: string): string {
  * @param shutOut earlier releases would find no log here and begin a new one; resolves when they refuse the folder
  * @throws KvorumError data_corrupt, disk_full, disk_failed
  */
-export async function openLog(directory: string, shutOut: () => Promise<void>): Promise<LogStore> {
+export async function openLog(directory: string, shutOut: () => Promise<void>, flush?: Flush): Promise<LogStore> {
   const files = logFilesIn(directory);
   if (!existsSync(files)) {
     const isInLmdb = existsSync(join(directory, "data.mdb"));
@@ -30,7 +31,7 @@ export async function openLog(directory: string, shutOut: () => Promise<void>): 
   for (const name of LMDB_FILES) {
     await rm(join(directory, name), { force: true });
   }
-  return await FileLogStore.open(openLogFolder(files), { directory });
+  return await FileLogStore.open(openLogFolder(files, flush), { directory });
 }
 
 async function moveLog(directory: string, files: string, shutOut: () => Promise<void>): Promise<void> {

@@ -67,9 +67,10 @@ export class PowerCutFolder implements LogFolder {
         return file.written.length;
       },
       read: (offset, lengthBytes) => file.written.slice(offset, offset + lengthBytes),
-      append: (parts) => {
+      write: (offset, parts) => {
         assertAlive();
-        file.written = new Uint8Array(Buffer.concat([file.written, ...parts]));
+        const front = Buffer.concat([file.written.subarray(0, offset), ...parts]);
+        file.written = new Uint8Array(Buffer.concat([front, file.written.subarray(front.length)]));
       },
       truncate: (sizeBytes) => {
         assertAlive();

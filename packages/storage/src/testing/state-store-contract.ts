@@ -26,6 +26,7 @@ export function stateStoreContract(name: string, createHarness: CreateHarness): 
       await run(await harness.open(), harness);
     });
   registerTransactions(contract);
+  registerFailures(contract);
   registerRanges(contract);
   registerSnapshots(contract);
   registerInstalls(contract);
@@ -109,6 +110,21 @@ function registerTransactions(contract: Contract): void {
     state.transact((writer) => put(writer, { a: "after!", b: "more" }));
     expect(state.read((reader) => reader.get("records", bytes("a")))).toEqual(bytes("after!"));
     expect([value, pair]).toEqual([bytes("before"), [bytes("a"), bytes("before")]]);
+  });
+}
+
+function registerFailures(contract: Contract): void {
+  contract("a transaction that fails takes nothing of those before it, though nobody has read them", async (state) => {
+    state.transact((writer) => writer.put("records", bytes("gone"), bytes("1")));
+    state.transact((writer) => writer.put("records", bytes("kept"), bytes("2")));
+    state.transact((writer) => writer.remove("records", bytes("gone")));
+    const spoil = (writer: StateWriter): void => {
+      writer.put("records", bytes("kept"), bytes("3"));
+      throw new Error("half way");
+    };
+    expect(() => state.transact(spoil)).toThrow("half way");
+    const found = state.read((reader) => ["gone", "kept"].map((key) => reader.get("records", bytes(key))));
+    expect(found).toEqual([undefined, bytes("2")]);
   });
 }
 

@@ -1,0 +1,112 @@
+// Transactions that follow each other share one commit of LMDB. A commit copies and writes every page that was touched, 8 KiB for a row of
+// a hundred bytes, and the next entry touches the same inner pages again.
+//
+// A killed process loses what is not committed, and applies it again from the log. Whoever shows the state to anybody commits first, so
+// nothing that was seen is ever taken back.
+
+import { isMainThread } from "node:worker_threads";
+import { mustExist } from "@kvorum/base";
+import { ABORT, type Database } from "lmdb";
+import { JOINED_BYTES_MAX } from "../limits.ts";
+import type { BinaryDatabase } from "./environment.ts";
+
+export interface RowChange {
+  readonly table: Database<Uint8Array, Uint8Array>;
+  readonly key: Uint8Array;
+  /** Null: the row is removed. */
+  readonly value: Uint8Array | null;
+}
+
+/** Commits within the call, or aborts when it is given ABORT. */
+type EndTransaction = (result: unknown) => void;
+
+/** Those with an open transaction. lmdb-js closes its environments when the process exits, and would wait for them for ever. */
+const OPEN = new Set<JoinedCommits>();
+process.prependListener("exit", () => {
+  for (const commits of OPEN) {
+    commits.abort();
+  }
+});
+
+export class JoinedCommits {
+  readonly #environment: BinaryDatabase;
+  #end: EndTransaction | undefined;
+  /** Since the last commit, to be done again when a later transaction fails. LMDB's nested transactions would copy the pages after all. */
+  #changes: RowChange[] = [];
+  #sizeBytes = 0;
+
+  constructor(environment: BinaryDatabase) {
+    this.#environment = environment;
+  }
+
+  /** All of its changes stay, or none if it throws. */
+  transact<T>(work: () => T): T {
+    try {
+      return this.#attempt(work);
+    } finally {
+      // A worker can be ended without notice, and lmdb-js would wait for its transaction for ever.
+      if (this.#sizeBytes >= JOINED_BYTES_MAX || !isMainThread) {
+        this.commit();
+      }
+    }
+  }
+
+  #attempt<T>(work: () => T): T {
+    this.#end ??= this.#begin();
+    const { length } = this.#changes;
+    try {
+      return work();
+    } catch (error) {
+      const earlier = this.#changes.slice(0, length);
+      this.abort();
+      this.#end = this.#begin();
+      for (const change of earlier) {
+        this.change(change);
+      }
+      throw error;
+    }
+  }
+
+  /** Inside `transact`, where lmdb-js has done the change when it returns: the promise that it makes says nothing more. */
+  change(change: RowChange): void {
+    const { table, key, value } = change;
+    void (value === null ? table.remove(key) : table.put(key, value));
+    this.#changes.push(change);
+    this.#sizeBytes += key.length + (value?.length ?? 0);
+  }
+
+  /** Harmless when there is nothing to commit. */
+  commit(): void {
+    this.#finish(undefined);
+  }
+
+  /** Gives up all since the last commit. */
+  abort(): void {
+    this.#finish(ABORT);
+  }
+
+  #finish(result: unknown): void {
+    const end = this.#end;
+    if (end === undefined) {
+      return;
+    }
+    OPEN.delete(this);
+    this.#end = undefined;
+    this.#changes = [];
+    this.#sizeBytes = 0;
+    end(result);
+  }
+
+  /** lmdb-js keeps a transaction open until what its callback has returned is settled. */
+  #begin(): EndTransaction {
+    let end: EndTransaction | undefined;
+    this.#environment.transactionSync(() => ({
+      // biome-ignore lint/suspicious/noThenProperty: a promise would commit in a later microtask, and a read cannot wait for that
+      then: (settle: EndTransaction): void => {
+        end = settle;
+      },
+    }));
+    OPEN.add(this);
+    return mustExist(end, "the end of a transaction of lmdb-js");
+  }
+}
