@@ -63,7 +63,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       "kv-connect",
       "transport",
     ],
-    libraries: ["@hono/node-server", "hono", "pino", "prom-client", "zod"],
+    libraries: ["pino", "prom-client", "zod"],
     kind: "runtime",
   },
   sdk: { packages: ["base", "keyspace", "kv", "protocol"], libraries: [], kind: "runtime" },

@@ -1,7 +1,7 @@
 // One port for HTTP/1.1 and HTTP/2 without TLS: Deno's KV client speaks HTTP/2 from its first byte ("prior knowledge"),
 // everybody else HTTP/1.1. The first bytes of a connection tell which; Node has a server for each, and neither takes the
 // other's connections.
-import { createServer as createHttp1Server, type Server as Http1Server } from "node:http";
+import type { Server as Http1Server } from "node:http";
 import {
   constants,
   createServer as createHttp2Server,
@@ -38,6 +38,9 @@ export interface HttpServer {
   /** No new connections, no new requests; those under way may end within HTTP_CLOSE_MS_MAX. */
   close(): Promise<void>;
 }
+
+// An import would load all that the module names, its WebSocket too: a tenth of the time that a datacenter takes to start.
+const { createServer: createHttp1Server } = process.getBuiltinModule("node:http");
 
 /** How every HTTP/2 connection begins (RFC 9113 §3.4), and no HTTP/1.1 request does. */
 const HTTP2_PREFACE = "PRI ";
@@ -85,7 +88,7 @@ class Connections {
     this.#http1.timeout = HTTP_SILENCE_MS_MAX;
     this.#http2 = createHttp2Server(HTTP2_OPTIONS, (request, response) => {
       if (!request.stream.endAfterHeaders) {
-        hurryBody(request, response);
+        setImmediate(hurryBody, request, response);
       }
       onRequest(request, response);
     });
@@ -135,9 +138,12 @@ class Connections {
 /**
  * Deno's client sends the headers of a request in a packet of their own and holds the body back until that is acknowledged (Nagle's
  * algorithm), for which the kernel waits 40 ms unless something is sent back: so something is. A body that then does not come is not
- * waited for.
+ * waited for. One that came with its headers needs neither.
  */
 function hurryBody({ stream }: Http2ServerRequest, response: Http2ServerResponse): void {
+  if (stream.readableEnded || stream.destroyed || stream.closed || stream.headersSent) {
+    return;
+  }
   response.writeContinue();
   stream.setTimeout(HTTP_SILENCE_MS_MAX, () => stream.close(constants.NGHTTP2_CANCEL));
   stream.once("end", () => stream.setTimeout(0));

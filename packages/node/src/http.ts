@@ -1,9 +1,8 @@
 // The node's HTTP port: health for machines, metrics for Prometheus, and KV Connect for Deno programs, which is all that
 // is POSTed here.
-import { getRequestListener } from "@hono/node-server";
-import type { KvConnect } from "@kvorum/kv-connect";
-import { Hono } from "hono";
-import type { Registry } from "prom-client";
+import { KvorumError } from "@kvorum/base";
+import type { HttpResponse, KvConnect } from "@kvorum/kv-connect";
+import { collectDefaultMetrics, type Registry } from "prom-client";
 import { type HttpServer, startHttpServer } from "./http-server.ts";
 
 export interface HttpOptions {
@@ -17,6 +16,13 @@ export interface HttpOptions {
   readonly kvConnect: Pick<KvConnect, "handle">;
 }
 
+interface Page {
+  readonly status: number;
+  readonly type: string;
+  readonly body: string;
+}
+
+const TEXT = "text/plain; charset=UTF-8";
 /** For people who open a database's URL in a browser. */
 const PATHS =
   "/healthz says how this node is, /metrics what it counts. The URL of a database is for KV Connect, which POSTs: " +
@@ -24,16 +30,22 @@ const PATHS =
 
 /** @throws KvorumError port_busy — another process listens there */
 export function startHttp(options: HttpOptions): Promise<HttpServer> {
-  const app = new Hono();
-  app.get("/healthz", (context) => {
-    const health = options.health();
-    return context.json(health, health.ready ? 200 : 503);
-  });
-  app.get("/metrics", async (context) => {
-    return context.text(await options.metrics.metrics(), 200, { "content-type": options.metrics.contentType });
-  });
-  app.notFound((context) => context.text(PATHS, 404));
-  const others = getRequestListener(app.fetch);
+  let isScraped = false;
+  const pageAt = async (path: string | undefined): Promise<Page> => {
+    if (path === "/healthz") {
+      const health = options.health();
+      return { status: health.ready ? 200 : 503, type: "application/json", body: JSON.stringify(health) };
+    }
+    if (path !== "/metrics") {
+      return { status: 404, type: TEXT, body: PATHS };
+    }
+    if (!isScraped) {
+      // Watching the event loop wakes the process a hundred times a second: not before somebody wants to know.
+      collectDefaultMetrics({ register: options.metrics });
+      isScraped = true;
+    }
+    return { status: 200, type: options.metrics.contentType, body: await options.metrics.metrics() };
+  };
   return startHttpServer({
     host: options.host,
     port: options.port,
@@ -42,8 +54,21 @@ export function startHttp(options: HttpOptions): Promise<HttpServer> {
       if (request.method === "POST") {
         options.kvConnect.handle(request, response);
       } else {
-        void others(request as Parameters<typeof others>[0], response as Parameters<typeof others>[1]);
+        void send(response, pageAt(request.url?.split("?")[0]));
       }
     },
   });
+}
+
+/** Never rejects. */
+async function send(response: HttpResponse, page: Promise<Page>): Promise<void> {
+  response.on("error", () => {}); // whoever hung up is told nothing more
+  const { status, type, body } = await page.catch((error: unknown) => ({
+    status: 500,
+    type: TEXT,
+    body: `${KvorumError.from(error).message}\n`,
+  }));
+  response.statusCode = status;
+  response.setHeader("content-type", type);
+  response.end(body);
 }

@@ -2,7 +2,7 @@
 // a look at the replica, the hot path pays nothing. Distributions are those of lag-metrics.ts.
 import type { PeerTraffic, Totals } from "@kvorum/figures";
 import type { RegionExposure, ReplicaStatus } from "@kvorum/replica";
-import { Counter, collectDefaultMetrics, Gauge, type Registry } from "prom-client";
+import { Counter, Gauge, type Registry } from "prom-client";
 
 export interface MetricsSource {
   readonly status: () => ReplicaStatus;
@@ -12,7 +12,6 @@ export interface MetricsSource {
 }
 
 export function registerMetrics(registry: Registry, { status, totals, reads, traffic }: MetricsSource): void {
-  collectDefaultMetrics({ register: registry });
   const gauge = (name: string, help: string, read: (status: ReplicaStatus) => number): void => {
     new Gauge({
       name,
