@@ -51,7 +51,9 @@ function partsOf(url: string): string[] | null {
   const [path = ""] = url.split("?");
   const parts = path.replace(/^\//, "").replace(/\/$/, "").split("/");
   try {
-    return parts.length === 1 && parts[0] === "" ? [] : parts.map(decodeURIComponent);
+    return parts.length === 1 && parts[0] === ""
+      ? []
+      : parts.map((part) => (part.includes("%") ? decodeURIComponent(part) : part));
   } catch {
     return null;
   }

@@ -72,7 +72,7 @@ export function readAtomicWrite(reader: ByteReader): AtomicWrite {
   const enqueueCount = reader.uint16();
   assertAnnounced(
     reader,
-    `${checkCount} checks, ${mutationCount} mutations and ${enqueueCount} messages`,
+    () => `${checkCount} checks, ${mutationCount} mutations and ${enqueueCount} messages`,
     checkCount * CHECK_BYTES_MIN + mutationCount * MUTATION_BYTES_MIN + enqueueCount * ENQUEUE_BYTES_MIN,
   );
   const checks: Check[] = [];

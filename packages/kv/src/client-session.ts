@@ -3,7 +3,7 @@
 // The client says with every commit which sequences it has finished with; the results of the others are kept. A sequence
 // below that floor is refused rather than applied: its result may have been forgotten.
 //
-// A session changes by drafts: a draft is what one transaction adds, and costs what it adds, not what is remembered.
+// A session changes by drafts: a draft is what one transaction adds.
 import { assert, ByteReader, ByteWriter } from "@kvorum/base";
 import { VERSIONSTAMP_BYTES, type Versionstamp, versionstampFromBytes } from "@kvorum/keyspace";
 import type { CommandResult, CommitId } from "./command.ts";
@@ -16,8 +16,8 @@ export interface ClientSession {
   readonly lastUsed: Versionstamp;
   /** Invariant: never decreases; every remembered sequence is in floor..floor + COMMIT_WINDOW_MAX - 1. */
   readonly floor: number;
-  /** By sequence, in the order of the log. Only the commit of a draft changes it. */
-  readonly results: Map<number, CommandResult>;
+  /** By sequence, in the order of the log. */
+  readonly results: ReadonlyMap<number, CommandResult>;
 }
 
 const SESSION_VERSION = 1;
@@ -28,7 +28,7 @@ const SEQUENCE_REUSED: CommandResult = { kind: "sequence_reused" };
 
 /** A session as one transaction leaves it. The session itself stays as it was until the transaction has committed. */
 export class SessionDraft {
-  readonly #results: Map<number, CommandResult>;
+  readonly #results: ReadonlyMap<number, CommandResult>;
   readonly #added = new Map<number, CommandResult>();
   #lastUsed: Versionstamp;
   #floor: number;
@@ -64,29 +64,29 @@ export class SessionDraft {
     writer.uint8(SESSION_VERSION);
     writer.raw(this.#lastUsed);
     appendUint48(writer, this.#floor);
-    for (const results of [this.#results, this.#added]) {
-      for (const [sequence, result] of results) {
-        if (sequence >= this.#floor) {
-          appendUint48(writer, sequence);
-          writeResult(writer, result);
-        }
-      }
-    }
+    this.#forEachUnfinished((sequence, result) => {
+      appendUint48(writer, sequence);
+      writeResult(writer, result);
+    });
     return writer.take();
   }
 
-  /** The session that follows; takes over the memory of the one before, which is not used any more. */
+  /** The session that follows. */
   commit(): ClientSession {
-    for (const [sequence, result] of this.#added) {
-      this.#results.set(sequence, result);
+    const results = new Map<number, CommandResult>();
+    this.#forEachUnfinished((sequence, result) => results.set(sequence, result));
+    return { lastUsed: this.#lastUsed, floor: this.#floor, results };
+  }
+
+  /** In the order of the log. Finished sequences are mostly the oldest ones, but a client may finish them in any order. */
+  #forEachUnfinished(visit: (sequence: number, result: CommandResult) => void): void {
+    for (const results of [this.#results, this.#added]) {
+      results.forEach((result, sequence) => {
+        if (sequence >= this.#floor) {
+          visit(sequence, result);
+        }
+      });
     }
-    // Finished sequences are mostly the oldest ones, but a client may finish them in any order.
-    for (const sequence of this.#results.keys()) {
-      if (sequence < this.#floor) {
-        this.#results.delete(sequence);
-      }
-    }
-    return { lastUsed: this.#lastUsed, floor: this.#floor, results: this.#results };
   }
 }
 

@@ -2,6 +2,7 @@ import { type ClientId, createWallMs, KvorumError, parseClientId } from "@kvorum
 import { type ValueEncoding, versionstampFromBytes } from "@kvorum/keyspace";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { atomicWriteSizeBytes } from "./atomic-write-codec.ts";
 import type { AtomicWrite, Check, Command, CommitId, DeliveryId, Enqueue, Mutation, QueueStep } from "./command.ts";
 import { decodeCommand, encodeCommand } from "./command-codec.ts";
 import { SEQUENCE_MAX } from "./limits.ts";
@@ -79,11 +80,11 @@ test("decodeCommand: gives back every command", () => {
   );
 });
 
-test("encodeCommand: a write is in a buffer of its own size, and a default database by name is none", () => {
+test("encodeCommand: a write takes the room that was made for it, and a default database by name is none", () => {
   fc.assert(
     fc.property(atomicWrite, (write) => {
       const bytes = encodeCommand({ kind: "write", write });
-      expect(bytes.buffer.byteLength).toBe(bytes.length);
+      expect(bytes.length).toBe(2 + atomicWriteSizeBytes(write));
       const { database: _, ...unnamed } = write;
       const byName = encodeCommand({ kind: "write", write: { ...unnamed, database: "" } });
       expect(decodeCommand(byName)).toEqual({ kind: "write", write: unnamed });

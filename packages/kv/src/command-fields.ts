@@ -76,9 +76,9 @@ export function readFlag(reader: ByteReader): boolean {
 }
 
 /** Refuses an announced number of items that cannot be there, before any is read. */
-export function assertAnnounced(reader: ByteReader, items: string, bytesMin: number): void {
+export function assertAnnounced(reader: ByteReader, items: () => string, bytesMin: number): void {
   if (bytesMin > reader.remaining) {
-    reader.fail(`${items} announced, ${reader.remaining} bytes left`);
+    reader.fail(`${items()} announced, ${reader.remaining} bytes left`);
   }
 }
 

@@ -48,10 +48,10 @@ export function readEnqueue(reader: ByteReader): Enqueue {
   const payload = readLongBytes(reader);
   const deliverAtMs = readMoment(reader);
   const pauses = reader.uint8();
-  assertAnnounced(reader, `${pauses} pauses`, pauses * PAUSE_BYTES);
+  assertAnnounced(reader, () => `${pauses} pauses`, pauses * PAUSE_BYTES);
   const backoffMs = times(pauses, () => reader.uint32());
   const keys = reader.uint8();
-  assertAnnounced(reader, `${keys} keys`, keys * KEY_BYTES_MIN);
+  assertAnnounced(reader, () => `${keys} keys`, keys * KEY_BYTES_MIN);
   const keysIfUndelivered = times(keys, () => readKey(reader));
   return { payload, deliverAtMs, keysIfUndelivered, backoffMs };
 }

@@ -70,6 +70,6 @@ function writeCount(writer: ByteWriter, deliveries: readonly DeliveryId[]): void
 
 function readDeliveries<T>(reader: ByteReader, readOne: () => T): readonly T[] {
   const count = reader.uint16();
-  assertAnnounced(reader, `${count} deliveries`, count * DELIVERY_ID_BYTES);
+  assertAnnounced(reader, () => `${count} deliveries`, count * DELIVERY_ID_BYTES);
   return times(count, readOne);
 }

@@ -88,7 +88,8 @@ export class Replica implements Gateway {
 
   /** Any operation from any client; answered exactly once, at the latest at its timeout. Precondition: validated at the edge. */
   submit(operation: Operation, context: ClientContext, onOutcome: (outcome: Outcome) => void): void {
-    this.#submit({ operation, ...context, fromPeer: false, onOutcome });
+    const { clientRegion, source, isThere } = context;
+    this.#submit({ operation, clientRegion, source, isThere, fromPeer: false, onOutcome });
   }
 
   /**
@@ -188,8 +189,9 @@ export class Replica implements Gateway {
   }
 
   #submit(fields: Omit<ConstructorParameters<typeof Request>[0], "deadlineAtMs">): void {
-    const deadlineAtMs = addMs(this.#clock.now(), fields.operation.timeoutMs);
-    const request = new Request({ ...fields, deadlineAtMs });
+    const { operation, clientRegion, source, isThere, fromPeer, onOutcome } = fields;
+    const deadlineAtMs = addMs(this.#clock.now(), operation.timeoutMs);
+    const request = new Request({ operation, clientRegion, source, isThere, fromPeer, onOutcome, deadlineAtMs });
     if (this.#parts.ending.refuse(request, this.#role.leader)) {
       return;
     }
@@ -336,6 +338,9 @@ export class Replica implements Gateway {
   }
 
   #takeSubmitted(now: InstantMs): void {
+    if (this.#submitted.length === 0) {
+      return;
+    }
     const view = this.#leaderView(now);
     const submitted = this.#submitted;
     this.#submitted = [];
@@ -421,7 +426,8 @@ export class Replica implements Gateway {
 
   #finishTurn(now: InstantMs): void {
     this.#parts.ending.endIfDrained();
-    const wakes: number[] = [
+    const needsPulse = this.#parts.shipping.hasLearners || this.#parts.controls.isBusy || this.#parts.roles.isChanging;
+    const wakeAtMs = Math.min(
       this.#parts.participation.hasTime ? this.#role.wakeAtMs : Number.POSITIVE_INFINITY,
       // While a change of role has hold of the state its end asks for a turn; asked for before, turns would follow without a pause.
       this.#parts.router.wakeAtMs(!this.#parts.roles.isRunning) ?? Number.POSITIVE_INFINITY,
@@ -434,15 +440,13 @@ export class Replica implements Gateway {
       this.#role.kind === "learner" || this.#parts.roles.isChanging
         ? Number.POSITIVE_INFINITY
         : this.#parts.work.wakeAtMs(now),
-    ];
-    if (this.#parts.shipping.hasLearners || this.#parts.controls.isBusy || this.#parts.roles.isChanging) {
-      wakes.push(addMs(now, SHIP_HEARTBEAT_INTERVAL_MS));
-    }
+      needsPulse ? addMs(now, SHIP_HEARTBEAT_INTERVAL_MS) : Number.POSITIVE_INFINITY,
+    );
     // While a change of role has hold of the state nothing is read from it: the change's end asks for a turn.
     if (this.#parts.shipping.hasWork && !this.#parts.roles.isRunning) {
       this.#requestTurn();
     }
-    this.#timer.ringBy(createInstantMs(Math.max(now, Math.min(...wakes))));
+    this.#timer.ringBy(createInstantMs(Math.max(now, wakeAtMs)));
   }
 
   #deskView(now: InstantMs): DeskView {

@@ -99,15 +99,14 @@ export class KvSession {
   }
 
   /** @param site of the call that it is part of, if that was another one */
-  async read(ranges: readonly ReadRange[], options: KvReadOptions | undefined, site?: string): Promise<ReadOutcome> {
+  read(ranges: readonly ReadRange[], options: KvReadOptions | undefined, site?: string): Promise<ReadOutcome> {
     const level = options?.consistency ?? this.consistency;
     const timeoutMs = this.timeoutOf(options);
-    if (level === "eventual") {
-      const words = this.auditWords(site ?? this.callSite());
-      return await this.#readAt({ ranges, consistency: { level }, timeoutMs, ...words });
+    if (level === "session") {
+      return this.sessionConsistency(timeoutMs).then((consistency) => this.#readAt(ranges, consistency, timeoutMs));
     }
-    const consistency = level === "session" ? await this.sessionConsistency(timeoutMs) : this.#consistencyOf(level);
-    return await this.#readAt({ ranges, consistency, timeoutMs });
+    const audit = level === "eventual" ? this.#audit?.words(site ?? this.callSite()) : undefined;
+    return this.#readAt(ranges, this.#consistencyOf(level), timeoutMs, audit);
   }
 
   /** What a read that sees everything the session has seen must ask for. */
@@ -150,13 +149,14 @@ export class KvSession {
     return consistencyFrom(level, this.bookmarks.latest);
   }
 
-  async #readAt(read: {
-    readonly ranges: readonly ReadRange[];
-    readonly consistency: Consistency;
-    readonly timeoutMs: number;
-    readonly audit?: AuditWords;
-  }): Promise<ReadOutcome> {
-    const outcome = await this.submit({ kind: "read", ...read, database: this.database });
+  async #readAt(
+    ranges: readonly ReadRange[],
+    consistency: Consistency,
+    timeoutMs: number,
+    audit?: AuditWords,
+  ): Promise<ReadOutcome> {
+    const read = { kind: "read", ranges, consistency, timeoutMs, database: this.database } as const;
+    const outcome = await this.submit(audit === undefined ? read : { ...read, audit });
     if (outcome.kind !== "read") {
       throw errorFromOutcome(outcome);
     }
@@ -171,7 +171,7 @@ export class KvSession {
   /** Reads nothing, to learn whether what was seen before a forced failover is still there; needed once after each. */
   async #confirmBookmarks(timeoutMs: number): Promise<void> {
     for (const bookmark of this.bookmarks.unconfirmed) {
-      await this.#readAt({ ranges: [], consistency: { level: "session", bookmark }, timeoutMs });
+      await this.#readAt([], { level: "session", bookmark }, timeoutMs);
     }
     if (this.bookmarks.unconfirmed.length > 0) {
       const text = `what leads now does not know epoch ${this.bookmarks.latest.epoch}, which this session has seen`;

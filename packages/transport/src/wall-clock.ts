@@ -16,7 +16,8 @@ export function createWallClock({ offsetMs = 0, keepsAlive = true }: WallClockOp
     now: monotonicNowMs,
     wallNow: () => createWallMs(Date.now() + offsetMs),
     callAt(at: InstantMs, callback: () => void): CancelTimer {
-      const timer = setTimeout(callback, Math.max(0, at - monotonicNowMs()));
+      // Node cuts fractions off: it would ring early, and then once more.
+      const timer = setTimeout(callback, Math.max(0, Math.ceil(at - monotonicNowMs())));
       if (!keepsAlive) {
         timer.unref();
       }

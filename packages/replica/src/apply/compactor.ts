@@ -46,9 +46,17 @@ export class Compactor {
     }
     const { log, state } = this.#options;
     const { firstIndex, lastIndex, sizeBytes } = log;
-    const marks = { checkpointIndex: this.#checkpointIndex, checkpointAtMs: this.#checkpointAtMs };
     const step = nextCompaction(
-      { firstIndex, lastIndex, sizeBytes, appliedIndex, acknowledged, now, ...marks },
+      {
+        firstIndex,
+        lastIndex,
+        sizeBytes,
+        appliedIndex,
+        acknowledged,
+        now,
+        checkpointIndex: this.#checkpointIndex,
+        checkpointAtMs: this.#checkpointAtMs,
+      },
       this.#options,
     );
     if (step.kind === "compact") {

@@ -117,6 +117,9 @@ export class VisibleEntries {
   #learnCommitTimes(role: VoterRole | LearnerRole): void {
     const { commitTimes, witness, adversary } = this.#options;
     const { length } = this.#untold;
+    if (length === 0) {
+      return;
+    }
     const isUntold = ({ index }: EntryWrites): boolean =>
       role.kind === "voter" && role.awaitsCommitTime(index) && Number.isNaN(commitTimes.at(index));
     const firstUntold = this.#untold.findIndex(isUntold);

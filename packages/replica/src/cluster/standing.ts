@@ -13,7 +13,8 @@ import type { Member, Placement } from "./placement.ts";
 
 export class Standing {
   readonly #placement: Placement;
-  readonly #members: Member[];
+  /** Replaced when it changes, so that others can tell. */
+  #members: readonly Member[];
   #cluster: ClusterState;
   #configuration: Configuration;
   readonly #log: LogStore;
@@ -21,7 +22,7 @@ export class Standing {
   constructor(placement: Placement, cluster: ClusterState, log: LogStore) {
     this.#placement = placement;
     this.#log = log;
-    this.#members = [...placement.members];
+    this.#members = placement.members;
     this.#cluster = cluster;
     this.#configuration = configurationOf(cluster, placement);
   }
@@ -57,7 +58,7 @@ export class Standing {
   /** A datacenter that joined while this replica runs; harmless when it is known. */
   addMember(member: Member): void {
     if (this.findRegion(member.datacenter) === undefined) {
-      this.#members.push(member);
+      this.#members = [...this.#members, member];
     }
   }
 

@@ -68,6 +68,7 @@ export class RegionLease {
   /** How long a grant is counted here, by this clock, from the sending of its request. */
   readonly #countedMs: number;
   readonly #renewalMs: number;
+  #members: readonly Member[] = [];
   #isNeeded = false;
   /** Regions besides the own one that must grant. */
   #grantsNeeded = 0;
@@ -142,6 +143,10 @@ export class RegionLease {
 
   /** A datacenter was added to the cluster or has left it. Grants stay what they were. */
   changeMembers(members: readonly Member[]): void {
+    if (members === this.#members) {
+      return;
+    }
+    this.#members = members;
     const { durationMs, self } = this.#options;
     const others = members.filter((member) => member.region !== self.region);
     this.#isNeeded = isLeaseNeeded(members, durationMs);

@@ -1,6 +1,6 @@
 // What a range read really looked at, as far as its reader can tell.
 import { successorOf } from "@kvorum/base";
-import { AFTER_EVERY_PART, isWholeKey, singleKeyRange } from "@kvorum/keyspace";
+import { AFTER_EVERY_PART, isSingleKeyRange, isWholeKey, singleKeyRange } from "@kvorum/keyspace";
 import type { KvEntry, ReadRange } from "@kvorum/kv";
 
 /**
@@ -12,7 +12,7 @@ export function coveredRange(range: ReadRange, entries: readonly KvEntry[]): Rea
     return { ...range, ...singleKeyRange(range.start) };
   }
   const last = entries.at(-1);
-  if (last === undefined || entries.length < range.limit) {
+  if (last === undefined || entries.length < range.limit || isSingleKeyRange(range)) {
     return range;
   }
   return range.reverse ? { ...range, start: last.key } : { ...range, end: successorOf(last.key) };

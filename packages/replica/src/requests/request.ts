@@ -45,9 +45,9 @@ export class Request {
     readonly operation: Operation;
     readonly clientRegion: Region;
     /** Default: the SDK. */
-    readonly source?: ClientSource;
+    readonly source?: ClientSource | undefined;
     /** Default: always. */
-    readonly isThere?: () => boolean;
+    readonly isThere?: (() => boolean) | undefined;
     readonly deadlineAtMs: InstantMs;
     readonly fromPeer: boolean;
     readonly onOutcome: (outcome: Outcome) => void;

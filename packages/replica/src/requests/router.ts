@@ -10,6 +10,7 @@ import {
   type ErrorCode,
   type InstantMs,
   type LogIndex,
+  renewed,
   type WallMs,
 } from "@kvorum/base";
 import type { AppliedEntry, Outcome } from "@kvorum/kv";
@@ -53,7 +54,7 @@ export class Router {
   #woken: Request[] = [];
   readonly #openMax: number;
   /** Every request without an answer; bounded by #openMax. */
-  readonly #open = new Set<Request>();
+  #open = new Set<Request>();
   /** Of the commits among them; bounded by REQUESTS_OPEN_BYTES_MAX. */
   #openBytes = 0;
   readonly #close = (request: Request): void => {
@@ -266,6 +267,7 @@ export class Router {
     }
     this.#leaderBefore = view.leader;
     this.#endOverdue(view, now);
+    this.#open = renewed(this.#open);
     for (const { request } of this.#reads.takeImpatientSessions(now)) {
       this.#routeToLeader(request, view, now);
     }

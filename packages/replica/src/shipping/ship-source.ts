@@ -172,7 +172,7 @@ export class ShipSource {
 
   #send(
     subscription: Subscription,
-    shipped: Pick<ShippedEntries, "entries" | "commitAtMs">,
+    { entries, commitAtMs }: Pick<ShippedEntries, "entries" | "commitAtMs">,
     { log, epoch, provenAsOfMs, digest, now }: SourceState,
   ): void {
     subscription.sentAtMs = now;
@@ -180,7 +180,8 @@ export class ShipSource {
       kind: "ship_entries",
       subscription: subscription.id,
       epoch,
-      ...shipped,
+      entries,
+      commitAtMs,
       nextIndex: subscription.nextIndex,
       commitIndex: log.commitIndex,
       asOfMs: log.asOfMs(now),

@@ -98,7 +98,9 @@ export class Shipping {
       this.#entries.stop();
       return;
     }
-    this.#entries.pump(this.#sourceState(now));
+    if (this.#entries.hasLearners) {
+      this.#entries.pump(this.#sourceState(now));
+    }
     this.#snapshots.pump(now);
   }
 

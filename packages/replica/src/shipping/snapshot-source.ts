@@ -109,6 +109,9 @@ export class SnapshotSource {
    * @throws KvorumError data_corrupt, disk_failed — the state cannot be read; the node stops
    */
   pump(now: InstantMs): void {
+    if (this.#open.size === 0 && this.#pulls.length === 0) {
+      return;
+    }
     this.#closeIdle(now);
     const due = this.#pulls.slice(0, SNAPSHOT_TURN_CHUNKS_MAX);
     this.#pulls = this.#pulls.slice(SNAPSHOT_TURN_CHUNKS_MAX);

@@ -37,7 +37,11 @@ export class CommitSequence {
     if (outcome.kind === "committed" || outcome.kind === "check_failed") {
       this.#acknowledged.add(sequence);
     }
-    this.#finishedAbove.add(sequence);
+    if (sequence > this.#finishedBelow) {
+      this.#finishedAbove.add(sequence);
+      return;
+    }
+    this.#finishedBelow++;
     while (this.#finishedAbove.delete(this.#finishedBelow)) {
       this.#finishedBelow++;
     }

@@ -6,7 +6,7 @@
 // is told of.
 //
 // A poll, which waits at a node for something to happen, takes none of the places of operations that are to be answered soon.
-import { assert, type ClientId, type DatacenterId, KvorumError } from "@kvorum/base";
+import { assert, type ClientId, type DatacenterId, KvorumError, renewed } from "@kvorum/base";
 import { COMMIT_WINDOW_MAX, isForLeader, type Operation, type Outcome, type SequenceRange } from "@kvorum/kv";
 import {
   ATTEMPT_MS_MIN,
@@ -51,7 +51,7 @@ export class RemoteSubmitter implements Submitter {
   readonly #sequence = new CommitSequence();
   readonly #queue = new OperationQueue();
   /** Everything that is not settled. */
-  readonly #pending = new Set<PendingOperation>();
+  #pending = new Set<PendingOperation>();
   /** One per datacenter at most. */
   readonly #sessions = new Map<DatacenterId, Session>();
   /** Invariant: 0 ≤ #inFlight ≤ OPERATIONS_IN_FLIGHT_MAX. */
@@ -79,25 +79,26 @@ export class RemoteSubmitter implements Submitter {
     return this.#sequence.acknowledged;
   }
 
-  async submit(operation: Operation, signal?: AbortSignal): Promise<Outcome> {
+  submit(operation: Operation, signal?: AbortSignal): Promise<Outcome> {
     if (this.#closed || signal?.aborted) {
-      return failedOutcome("closed", "the client was closed before the operation was submitted");
+      return Promise.resolve(failedOutcome("closed", "the client was closed before the operation was submitted"));
     }
     const refusal = isPoll(operation) ? this.#refusalOfPoll() : this.#refusal();
     if (refusal !== null) {
-      return failedOutcome("resource_exhausted", refusal);
+      return Promise.resolve(failedOutcome("resource_exhausted", refusal));
     }
     const { promise, resolve } = Promise.withResolvers<Outcome>();
     const pending = this.#accept(operation, resolve);
+    if (signal === undefined) {
+      return promise;
+    }
     const callOff = (): void => {
       if (pending.status !== "settled") {
         this.#giveUp(pending, "closed", "was called off");
       }
     };
-    signal?.addEventListener("abort", callOff);
-    const outcome = await promise;
-    signal?.removeEventListener("abort", callOff);
-    return outcome;
+    signal.addEventListener("abort", callOff);
+    return promise.finally(() => signal.removeEventListener("abort", callOff));
   }
 
   close(): void {
@@ -273,6 +274,7 @@ export class RemoteSubmitter implements Submitter {
       this.#idleTimer = setTimeout(() => this.#closeSessions(), SESSION_IDLE_MS).unref();
       return;
     }
+    this.#pending = renewed(this.#pending);
     const nowMs = this.#clock.now();
     for (const pending of this.#pending) {
       if (pending.status === "in_flight" && nowMs >= pending.deadlineAtMs) {

@@ -3,7 +3,7 @@
 //
 // That makes packing adaptive without a timer: a lone operation leaves at once, and the busier the process is the longer
 // its turns are and the more a frame holds.
-import { type DatacenterId, KvorumError } from "@kvorum/base";
+import { type DatacenterId, KvorumError, renewed } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { KvConnection, SessionStream } from "@kvorum/protocol";
 import { PULSE_TIMEOUT_MS, SESSION_SILENT_MS, SESSION_STUCK_MS } from "../limits.ts";
@@ -35,7 +35,7 @@ export class Session {
   readonly #handlers: SessionHandlers;
   readonly #nowMs: () => number;
   readonly #stream: SessionStream;
-  readonly #unanswered = new Map<number, PendingOperation>();
+  #unanswered = new Map<number, PendingOperation>();
   /** How many of those are no polls: the node is to answer them soon. */
   #unansweredSoon = 0;
   #unsent: { readonly requestId: number; readonly operation: Operation }[] = [];
@@ -91,6 +91,7 @@ export class Session {
    * does not answer ends it, and so does a node that lives while its stream owes an answer and has said nothing for too long.
    */
   checkPulse(): void {
+    this.#unanswered = renewed(this.#unanswered);
     if (this.#ended || this.#unanswered.size === 0 || this.#pulse.status === "asked") {
       return;
     }

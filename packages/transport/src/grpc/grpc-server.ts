@@ -44,6 +44,7 @@ const SERVER_OPTIONS = {
   "grpc.max_receive_message_length": MESSAGE_BYTES_MAX,
   "grpc.max_send_message_length": MESSAGE_BYTES_MAX,
   "grpc.so_reuseport": 0,
+  "grpc.enable_channelz": 0,
 };
 const SERVICE_NAMES = ["", "kvorum.v1.Kv", "kvorum.v1.Replication", "kvorum.v1.Admin"];
 

@@ -82,9 +82,9 @@ export class LaneSender {
       if (next === undefined) {
         return;
       }
-      const { packed } = next;
+      const { packed, unfinished } = next;
       this.#socketBytes += packed.length;
-      stream.write({ ...next, sentAtMs: this.#options.nowMs() }, () => {
+      stream.write({ packed, unfinished, sentAtMs: this.#options.nowMs() }, () => {
         if (this.#stream === stream) {
           this.#socketBytes -= packed.length;
           this.#flush();

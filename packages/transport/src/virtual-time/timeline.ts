@@ -5,7 +5,7 @@
 // as much as a light event itself; it is done after events that settled a promise, which say so (`promiseSettled`), and
 // otherwise just begun. A reaction that is nested deeper than the drain reaches runs before the next drain's: late by an event, and in the same
 // order in every run.
-import { assert } from "@kvorum/base";
+import { broken } from "@kvorum/base";
 import { EventHeap, type ScheduledEvent } from "./event-heap.ts";
 import { GENERATIONS_AT_STANDSTILL_MAX, MICROTASK_DEPTH_ALWAYS, MICROTASK_DEPTH_MAX, STANDSTILL_MS } from "./limits.ts";
 
@@ -85,10 +85,11 @@ export class Timeline {
     if (atMs - this.#movedAtMs > STANDSTILL_MS) {
       this.#movedAtMs = atMs;
     }
-    assert(
-      generation <= GENERATIONS_AT_STANDSTILL_MAX,
-      `time stands still: within ${STANDSTILL_MS} ms of ${this.#movedAtMs} ms one event brought about the next ${generation} times`,
-    );
+    if (generation > GENERATIONS_AT_STANDSTILL_MAX) {
+      broken(
+        `time stands still: within ${STANDSTILL_MS} ms of ${this.#movedAtMs} ms one event brought about the next ${generation} times`,
+      );
+    }
     this.#generation = generation;
     this.#nowMs = atMs;
   }
