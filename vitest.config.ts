@@ -7,6 +7,8 @@
 // - `npm run test:browser`: `browser` looks at pages in a real one.
 // - `npm run test:package`: `package` installs kvorum into empty projects, as its users do.
 // - `npm run test:docker`: `docker` needs real containers.
+// - `npm run test:hosts`: `hosts` runs seven datacenters in network namespaces, with TLS and real delays.
+// - `npm run test:kubernetes`: `kubernetes` checks the manifests.
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { SummaryReporter } from "./test/reporter.ts";
@@ -68,6 +70,8 @@ export default defineConfig({
             "test/distance/**",
             "test/browser/**",
             "test/package/**",
+            "test/hosts/**",
+            "test/kubernetes/**",
           ],
           isolate: false,
           setupFiles: ["test/support/put-back.ts", "test/support/fixed-draws.ts"],
@@ -108,6 +112,26 @@ export default defineConfig({
           sequence: { groupOrder: 3 },
           testTimeout: longTestTimeoutMs,
           hookTimeout: processTestTimeoutMs,
+        },
+      },
+      {
+        test: {
+          name: "hosts",
+          include: ["test/hosts/**/*.test.ts"],
+          globalSetup: "test/support/build-kvorum.ts",
+          env: { KVORUM_PROGRAM: join(import.meta.dirname, "packages", "kvorum", "dist", "kvorum.js") },
+          fileParallelism: false,
+          testTimeout: longTestTimeoutMs,
+          hookTimeout: processTestTimeoutMs,
+        },
+      },
+      {
+        test: {
+          name: "kubernetes",
+          include: ["test/kubernetes/**/*.test.ts"],
+          fileParallelism: false,
+          testTimeout: containerTestTimeoutMs,
+          hookTimeout: containerTestTimeoutMs,
         },
       },
       {
