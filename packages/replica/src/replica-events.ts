@@ -25,6 +25,8 @@ export const REPLICA_EVENTS = {
   snapshot_failed: "A snapshot could not be taken in.",
   branch_quarantined: "Entries that a forced failover left behind were set aside here.",
   blank_start: "This replica started with an empty disk and has heard whether there is a cluster.",
+  disk_full_begun: "The disk of this replica has no room: it writes nothing new, and goes on serving reads.",
+  disk_full_ended: "The disk of this replica has room again.",
   diverged: "The state of this replica differs from the others': it serves nothing any more.",
 } as const;
 

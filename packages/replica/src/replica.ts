@@ -125,6 +125,7 @@ export class Replica implements Gateway {
       stateDigest: this.#parts.applier.stateDigest,
       diverged: this.#parts.alarm.divergence,
       lease: this.#parts.epochs.leaseStatus(now),
+      isDiskFull: false,
       openOperations: this.#parts.router.openCount,
       adversaryBoundMs: this.#parts.adversary.boundMs,
     };

@@ -79,6 +79,8 @@ export interface ReplicaStatus {
   readonly isRecovering: boolean;
   /** Of the other regions that this voter has heard of; empty at a learner. */
   readonly rpoExposure: readonly RegionExposure[];
+  /** Its disk has no room: it writes nothing new and goes on serving reads. Ends by itself once there is room. */
+  readonly isDiskFull: boolean;
   readonly openOperations: number;
   /** Eventual reads are held back by up to this much on purpose, in ms; null: the adversary is off. */
   readonly adversaryBoundMs: number | null;
@@ -100,7 +102,7 @@ export interface ReplicaView {
 /** What follows from the log and the applied position. */
 export function describeReplica(
   view: ReplicaView,
-): Omit<ReplicaStatus, "stateDigest" | "lease" | "diverged" | "openOperations" | "adversaryBoundMs"> {
+): Omit<ReplicaStatus, "stateDigest" | "lease" | "diverged" | "isDiskFull" | "openOperations" | "adversaryBoundMs"> {
   const { role, applied, commitTimes, standing, log, now } = view;
   return {
     datacenter: view.placement.datacenter,
