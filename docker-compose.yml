@@ -35,6 +35,8 @@ x-environment: &environment
   KVORUM_CLUSTER: compose
   KVORUM_TOPOLOGY: deploy
   KVORUM_ACCESS_TOKEN: ${KVORUM_ACCESS_TOKEN:-development-only}
+  # The ports are published on this machine's loopback only.
+  KVORUM_UNPROTECTED: anybody-may-read-and-write
   KVORUM_LOG_LEVEL: ${KVORUM_LOG_LEVEL:-info}
   # A setting of each datacenter: one that restarts comes back with the emulated distances.
   KVORUM_WAN: ${KVORUM_WAN:-true}

@@ -12,7 +12,7 @@ import { fileURLToPath } from "node:url";
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const outFlag = process.argv.indexOf("--out");
 const out = outFlag === -1 ? join(root, "packages/protocol/src/gen") : resolve(process.argv[outFlag + 1]);
-const protoFiles = ["kv", "replication", "admin"].map((name) => `kvorum/v1/${name}.proto`);
+const protoFiles = ["kv", "replication", "admin", "tokens"].map((name) => `kvorum/v1/${name}.proto`);
 
 rmSync(out, { recursive: true, force: true });
 const { status } = spawnSync(

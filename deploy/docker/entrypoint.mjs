@@ -6,5 +6,17 @@ import { programs } from "./programs.mjs";
 
 const [first, ...rest] = process.argv.slice(2);
 const isDatacenter = first === undefined || first === "datacenter";
+if (isDatacenter && isForTryingOut()) {
+  process.env.KVORUM_UNPROTECTED ??= "anybody-may-read-and-write";
+}
 process.argv.splice(2, process.argv.length, ...(isDatacenter ? rest : [first, ...rest]));
 await import((isDatacenter ? programs.datacenter : programs.commandLine).href);
+
+/** The image as it comes is one datacenter for a laptop or a CI job. Whoever gives it a topology, or half of a protection, speaks for it. */
+function isForTryingOut() {
+  const isSet = (name) => /^(?:KVORUM_|--)(?:config|tls|root)/i.test(name) || name.startsWith("--topology");
+  return (
+    process.env.KVORUM_TOPOLOGY === "/app/deploy/docker/single.yaml" &&
+    ![...Object.keys(process.env), ...rest].some(isSet)
+  );
+}

@@ -1,11 +1,18 @@
 // The image's health check, which needs no curl: asks the datacenter in this container whether it serves. By a plain
 // socket, since it runs every few seconds beside every datacenter: 40 ms of processor time, an HTTP client takes 90.
-import { connect } from "node:net";
+const { connect } = await import(process.env.KVORUM_TLS_CERT ? "node:tls" : "node:net");
 
 const timeoutMs = 4_000;
 
 let answer = "";
-const socket = connect({ host: "127.0.0.1", port: Number(process.env.KVORUM_HTTP_PORT), timeout: timeoutMs });
+const host = ["0.0.0.0", "::", undefined].includes(process.env.KVORUM_HOST) ? "127.0.0.1" : process.env.KVORUM_HOST;
+// It asks its own container and shows nothing, so it need not know the names in the certificate.
+const socket = connect({
+  host,
+  rejectUnauthorized: false,
+  port: Number(process.env.KVORUM_HTTP_PORT),
+  timeout: timeoutMs,
+});
 socket.setEncoding("utf8");
 socket.on("data", (text) => {
   answer += text;

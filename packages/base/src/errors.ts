@@ -27,6 +27,18 @@ export const ERROR_CODES = {
     when: "a topology, scenario or configuration file cannot be read or does not match its schema",
     remedy: "correct the file, at the line and column where the message has them",
   },
+  unauthenticated: {
+    retryable: false,
+    exitCode: 2,
+    when: "the caller's token or certificate is missing, unknown, revoked or expired",
+    remedy: "show a valid one; an operator makes tokens with kvorum token add",
+  },
+  permission_denied: {
+    retryable: false,
+    exitCode: 2,
+    when: "the caller is known, and lacks the right or the database",
+    remedy: "use a token that has it; kvorum token list shows what each may do",
+  },
   not_leader: {
     retryable: true,
     exitCode: 3,
@@ -151,7 +163,7 @@ export const ERROR_CODES = {
     retryable: false,
     exitCode: 4,
     when: "the disk refused a write for lack of space",
-    remedy: "free space and restart the node; nothing acknowledged is lost",
+    remedy: "make room on the disk and write again; nothing acknowledged is lost",
   },
   disk_failed: {
     retryable: false,

@@ -87,3 +87,13 @@ export const COMPLETION_TIMEOUT_MS = 1_000;
 export const FSYNC_SLOW_MS = 50;
 /** Seven node processes take about this much at rest, with room for their LMDB maps. */
 export const MEMORY_NEEDED_BYTES = 1_500_000_000;
+
+export const DAY_MS: number = 24 * 60 * 60 * 1000;
+/** Days for which a certificate or a token may be made: Apple's clients refuse a certificate of more. */
+export const VALID_DAYS_MAX = 825;
+/** Of a development authority, in ms: it outlasts several renewals of its certificates. */
+export const AUTHORITY_VALID_MS: number = 3650 * DAY_MS;
+/** A certificate is valid from so long before it was made, in ms: the clock of another host may be behind. */
+export const CERTIFICATE_BACKDATED_MS: number = 60 * 60 * 1000;
+/** How long a change of the tokens is waited for at each datacenter, in ms: many round trips of the longest link. */
+export const TOKEN_SPREAD_MS_MAX = 5_000;

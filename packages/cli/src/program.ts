@@ -5,6 +5,7 @@ import { createAuditCommand } from "./commands/audit.ts";
 import { createBackupCommand } from "./commands/backup.ts";
 import { createBenchCommand } from "./commands/bench.ts";
 import { createBranchCommand } from "./commands/branch.ts";
+import { createCertCommand } from "./commands/cert.ts";
 import { addCompletionCommand } from "./commands/completion.ts";
 import { createConsoleCommands } from "./commands/console.ts";
 import { createDataCommands } from "./commands/data-commands.ts";
@@ -26,6 +27,7 @@ import { createScenarioCommand } from "./commands/scenario.ts";
 import { createShellCommand } from "./commands/shell.ts";
 import { createSimCommand } from "./commands/sim.ts";
 import { createStatusCommand } from "./commands/status.ts";
+import { createTokenCommand } from "./commands/token.ts";
 import { createUpCommand } from "./commands/up.ts";
 import type { CliContext } from "./frame/cli-context.ts";
 import { examplesText } from "./input/options.ts";
@@ -69,6 +71,8 @@ export function createProgram(context: CliContext): Command {
     createFailoverCommand(context),
     createDatacenterCommand(context),
     createBranchCommand(context),
+    createCertCommand(context),
+    createTokenCommand(context),
     createRunCommand(context),
     createScenarioCommand(context),
     createReportCommand(context),

@@ -21,7 +21,7 @@ export { plugIn, unplug } from "./containers/plugs.ts";
 export type { CertificateSummary, FaultAction, FaultEffect, Place } from "./faults/fault-action.ts";
 export type { Places } from "./faults/fault-kind.ts";
 export { aimFault, type Fault, faultOf, faultSchema, type PlannedFault } from "./faults/faults.ts";
-export { writeJsonAtomic } from "./files/atomic-file.ts";
+export { writeFileAtomic, writeJsonAtomic } from "./files/atomic-file.ts";
 export { assertBackup, assertText, FILE_BEGINNING_BYTES, isGzip } from "./files/file-kind.ts";
 export { KVORUM_FOLDER } from "./files/kvorum-folder.ts";
 export { loadTopology, TOPOLOGY_DEFAULT } from "./files/load-topology.ts";

@@ -76,7 +76,11 @@ export class LiveCluster implements Cluster {
   }
 
   async openClient({ region, name, timeoutMs, bookmark, database }: ClientOptions): Promise<ClusterKv> {
-    const submitter = await openSubmitter(addressesOf(this.#initial.datacenters), { region, timeoutMs });
+    const submitter = await openSubmitter(addressesOf(this.#initial.datacenters), {
+      region,
+      timeoutMs,
+      ...this.#initial.access,
+    });
     return new Kv({ submitter, database, consistency: "strong", timeoutMs, bookmark, audit: auditOf(name) });
   }
 

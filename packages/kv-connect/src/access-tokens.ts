@@ -2,7 +2,10 @@
 // data path of one database. That one is a keyed hash, so every node of the cluster knows it for its own without having
 // heard of it: a later primary accepts an earlier one's. At its end stands what tells the client from others (client-marks.ts), which
 // opens nothing. So does a name that a program shows behind its access token, TOKEN~NAME.
+//
+// In a cluster with tokens of its own a program is given back the one that it showed: every call is judged by what that may do now.
 import { createHmac, timingSafeEqual } from "node:crypto";
+import { findBearer } from "@kvorum/access";
 import { withoutMark } from "./client-marks.ts";
 
 export interface AccessTokens {
@@ -11,7 +14,7 @@ export interface AccessTokens {
   /** What a program calls itself behind the access token; null: nothing. */
   nameShown(authorization: string | undefined): string | null;
   /** For the data path of one database, and the client that has this mark. */
-  issue(databaseId: string, clientMark: string): string;
+  issue(databaseId: string, clientMark: string, authorization?: string): string;
   /** Whether this authorization header opens the data path of a database. */
   judgeData(authorization: string | undefined, databaseId: string): Verdict;
 }
@@ -20,7 +23,6 @@ type Verdict = { readonly ok: true } | { readonly ok: false; readonly text: stri
 
 /** As long as an audit takes a name. */
 const NAME_SHOWN = /~(?<name>[\w.-]{1,64})$/;
-const BEARER = /^Bearer (?<token>\S+)$/i;
 const ACCEPTED: Verdict = { ok: true };
 
 /** @param accessToken null: nobody is asked for one, and any is accepted */
@@ -38,7 +40,7 @@ export function createAccessTokens(accessToken: string | null): AccessTokens {
     return last.secret;
   };
   const judge = (authorization: string | undefined, expected: string): Verdict => {
-    const token = BEARER.exec(authorization ?? "")?.groups?.token;
+    const token = findBearer(authorization);
     if (token === undefined) {
       return { ok: false, text: "Malformed authorization header." };
     }
@@ -58,6 +60,19 @@ export function createAccessTokens(accessToken: string | null): AccessTokens {
     judgeData: (authorization, databaseId) =>
       accessToken === null ? ACCEPTED : judge(withoutMark(authorization), expectedFor(databaseId)),
   };
+}
+
+/** Behind a guard, which has judged the request before its body was read. */
+export const GUARDED_TOKENS: AccessTokens = {
+  judgeAccess: () => ACCEPTED,
+  nameShown: (authorization) => NAME_SHOWN.exec(authorization ?? "")?.groups?.name ?? null,
+  issue: (_databaseId, clientMark, authorization) => `${tokenIn(authorization)}.${clientMark}`,
+  judgeData: () => ACCEPTED,
+};
+
+/** A token of the cluster has neither dot nor tilde: what stands behind them is a mark or a name. */
+export function tokenIn(authorization: string | undefined): string | undefined {
+  return findBearer(authorization)?.split(/[.~]/, 1)[0];
 }
 
 /** In a time that tells nothing about where they differ; that it tells their lengths apart is no help to anyone. */

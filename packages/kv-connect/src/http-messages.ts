@@ -1,6 +1,8 @@
 // The little that is asked of Node's two kinds of HTTP: a request and its response, over HTTP/1.1 or HTTP/2.
 import type { Http2Session } from "node:http2";
+import type { Socket } from "node:net";
 import type { Readable, Writable } from "node:stream";
+import { TLSSocket } from "node:tls";
 import type { Reply } from "./reply.ts";
 
 /** What IncomingMessage and Http2ServerRequest have in common. */
@@ -8,6 +10,7 @@ export interface HttpRequest extends Readable {
   readonly method?: string | undefined;
   readonly url?: string | undefined;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
+  readonly socket?: Socket;
   /** Of HTTP/2 only. */
   readonly stream?: { readonly session?: Http2Session | undefined };
 }
@@ -34,9 +37,10 @@ export function authorizationOf({ headers }: HttpRequest): string | undefined {
   return headers.authorization?.toString();
 }
 
-/** host:port, as the client wrote it in its URL. */
-export function authorityOf(request: HttpRequest): string {
-  return headerOf(request, ":authority") ?? headerOf(request, "host") ?? "";
+/** Scheme, host and port, as the client wrote them in its URL. */
+export function originOf(request: HttpRequest): string {
+  const authority = headerOf(request, ":authority") ?? headerOf(request, "host") ?? "";
+  return `${request.socket instanceof TLSSocket ? "https" : "http"}://${authority}`;
 }
 
 /** One response. To a client that has gone it does nothing. */
@@ -67,11 +71,14 @@ export class ResponseWriter {
     }
   }
 
-  reply({ status, contentType, body }: Reply): void {
+  reply({ status, contentType, body, code }: Reply): void {
     if (!this.gone) {
       this.#response.statusCode = status;
       this.#response.setHeader("content-type", contentType);
       this.#response.setHeader("content-length", body.length);
+      if (code !== undefined) {
+        this.#response.setHeader("kvorum-code", code);
+      }
       this.#response.end(body);
     }
   }

@@ -2,10 +2,12 @@
 // (Deno for ever, npm's ten times), 4xx is an error of the call.
 import type { ErrorCode } from "@kvorum/base";
 
-/** 400: never right. 503: right again later, elsewhere, or with the next leader. 500: a bug, or a node that should stop. */
+/** 4xx: never right. 503, 507: right again later, elsewhere, or with the next leader. 500: a bug, or a node that should stop. */
 export const HTTP_STATUS = {
   invalid_argument: 400,
   invalid_config: 500,
+  unauthenticated: 401,
+  permission_denied: 403,
   not_leader: 503,
   no_leader: 503,
   deadline_exceeded: 503,
@@ -26,8 +28,8 @@ export const HTTP_STATUS = {
   data_mismatch: 500,
   data_locked: 500,
   data_corrupt: 500,
-  disk_full: 500,
+  disk_full: 507,
   disk_failed: 500,
   internal: 500,
   invariant_broken: 500,
-} as const satisfies Record<ErrorCode, 400 | 500 | 503>;
+} as const satisfies Record<ErrorCode, 400 | 401 | 403 | 500 | 503 | 507>;

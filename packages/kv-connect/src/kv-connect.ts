@@ -3,9 +3,11 @@
 //
 // The shape of a request's life: its target is read from the path, it crosses the client's emulated link, it is allowed in
 // and understood, the gateway answers, the answer crosses the link. Refusals cross it too, as they would cross an ocean.
+
+import type { Guard } from "@kvorum/access";
 import { KvorumError, parseRegion, type Region } from "@kvorum/base";
 import { type AuditWords, EPHEMERAL_DATABASE_PREFIX, type Gateway, type Outcome } from "@kvorum/kv";
-import { type AccessTokens, createAccessTokens } from "./access-tokens.ts";
+import { type AccessTokens, createAccessTokens, GUARDED_TOKENS, tokenIn } from "./access-tokens.ts";
 import type { ClientAudit } from "./client-audit.ts";
 import { type ClientConnection, ClientConnections } from "./client-connection.ts";
 import { arrival, BESIDE, type ClientLink, departure } from "./client-link.ts";
@@ -16,11 +18,11 @@ import { rangesFromRequest, watchedKeysFromRequest, writeFromRequest } from "./d
 import { asksForDirections, directionsReply } from "./directions.ts";
 import { EphemeralDatabases } from "./ephemeral-databases.ts";
 import {
-  authorityOf,
   authorizationOf,
   type HttpRequest,
   type HttpResponse,
   headerOf,
+  originOf,
   ResponseWriter,
   sessionOf,
 } from "./http-messages.ts";
@@ -32,7 +34,7 @@ import {
   OPERATION_TIMEOUT_MS,
 } from "./limits.ts";
 import { metadataOf, negotiateVersion } from "./metadata.ts";
-import { OperationDesk } from "./operation-desk.ts";
+import { type Asker, OperationDesk } from "./operation-desk.ts";
 import { errorReply, jsonReply, protobufReply, type Reply, textReply } from "./reply.ts";
 import { RequestBodies } from "./request-bodies.ts";
 import { type DataCall, parseTarget, type Target } from "./target.ts";
@@ -45,6 +47,8 @@ export interface KvConnectOptions {
   readonly region: Region;
   /** What clients must show, the same at all nodes. null: any token is accepted. */
   readonly accessToken: string | null;
+  /** Of a cluster with tokens of its own; it takes the place of `accessToken`. */
+  readonly guard?: Guard | undefined;
   readonly gateway: Gateway;
   readonly audit: ClientAudit;
   /** @throws KvorumError invalid_argument — nobody knows this region */
@@ -63,7 +67,7 @@ interface Visit {
   readonly writer: ResponseWriter;
   readonly connection: ClientConnection;
   readonly target: Target;
-  readonly region: Region;
+  readonly asker: Asker;
   readonly link: ClientLink;
   readonly body: Uint8Array;
   /** null: no audit runs, or it cannot be told from others. */
@@ -84,7 +88,7 @@ export class KvConnect {
 
   constructor(options: KvConnectOptions) {
     this.#options = options;
-    this.#tokens = createAccessTokens(options.accessToken);
+    this.#tokens = options.guard === undefined ? createAccessTokens(options.accessToken) : GUARDED_TOKENS;
     this.#databaseIdOf = createDatabaseIds(options.cluster);
     this.#desk = new OperationDesk(options.gateway);
   }
@@ -100,6 +104,10 @@ export class KvConnect {
     });
   }
 
+  get isDraining(): boolean {
+    return this.#desk.draining.aborted;
+  }
+
   /** Refuses what comes from now on and ends the watches; resolves once every operation taken before is answered. */
   drain(): Promise<void> {
     return this.#desk.drain();
@@ -111,7 +119,7 @@ export class KvConnect {
       writer.reply(textReply(404, PATHS));
       return;
     }
-    const caller = this.#callerAt(target.region);
+    const caller = this.#admit(request, target);
     if ("status" in caller) {
       writer.reply(caller);
       return;
@@ -153,6 +161,20 @@ export class KvConnect {
     }
   }
 
+  /** A reply: it may not come in, and its body takes no room. */
+  #admit(request: HttpRequest, { region, database }: Target): Pick<Visit, "asker" | "link"> | Reply {
+    const { guard } = this.#options;
+    const token = guard === undefined ? undefined : tokenIn(authorizationOf(request));
+    // kvorum's own client may name its database later.
+    const verdict = guard?.judge(token, asksForDirections(request) ? { rights: [] } : { rights: [], database });
+    if (verdict?.ok === false) {
+      request.resume();
+      return errorReply(new KvorumError(verdict.code, verdict.message));
+    }
+    const caller = this.#callerAt(region);
+    return "status" in caller ? caller : { asker: { clientRegion: caller.region, token }, link: caller.link };
+  }
+
   /** Who calls from where; a reply: nobody can be there. */
   #callerAt(name: string | null): { readonly region: Region; readonly link: ClientLink } | Reply {
     if (name === null) {
@@ -175,7 +197,7 @@ export class KvConnect {
     return visit.target.call === null ? this.#exchangeMetadata(visit) : await this.#serveData(visit, visit.target.call);
   }
 
-  #exchangeMetadata({ request, target, region, body }: Visit): Reply {
+  #exchangeMetadata({ request, target, asker, body }: Visit): Reply {
     const verdict = this.#tokens.judgeAccess(authorizationOf(request));
     if (!verdict.ok) {
       return textReply(401, verdict.text);
@@ -186,9 +208,9 @@ export class KvConnect {
     }
     const database =
       target.database === EPHEMERAL_DATABASE_PREFIX ? this.#ephemeral.nameFor(sessionOf(request)) : target.database;
-    this.#touchIfEphemeral(database, region);
+    this.#touchIfEphemeral(database, asker);
     if (asksForDirections(request)) {
-      return directionsReply({ ...target, database }, this.#options.grpcAddresses());
+      return directionsReply({ ...target, database }, this.#options.grpcAddresses(), request);
     }
     const databaseId = this.#databaseIdOf(database);
     const nameShown = this.#tokens.nameShown(authorizationOf(request));
@@ -197,20 +219,24 @@ export class KvConnect {
         version: negotiation.version,
         databaseId,
         target: { ...target, database },
-        token: this.#tokens.issue(databaseId, this.#marks.markFor(sessionOf(request), nameShown)),
-        authority: authorityOf(request),
+        token: this.#tokens.issue(
+          databaseId,
+          this.#marks.markFor(sessionOf(request), nameShown),
+          authorizationOf(request),
+        ),
+        origin: originOf(request),
         nowMs: this.#options.wallNowMs(),
       }),
     );
   }
 
   async #serveData(visit: Visit, call: DataCall): Promise<Reply | null> {
-    const { target, region, body } = visit;
+    const { target, asker, body } = visit;
     const refusal = this.#refuseVisit(visit);
     if (refusal !== null) {
       return refusal;
     }
-    this.#touchIfEphemeral(target.database, region);
+    this.#touchIfEphemeral(target.database, asker);
     switch (call) {
       case "snapshot_read":
         return await this.#read(visit);
@@ -219,16 +245,16 @@ export class KvConnect {
         if (!(await visit.connection.commitTurn(body.length, visit.writer))) {
           return null;
         }
-        const outcome = await this.#desk.commit({ ...write, database: target.database }, region);
+        const outcome = await this.#desk.commit({ ...write, database: target.database }, asker);
         return { ...writeReply(outcome), ...this.#telling(visit.client, outcome) };
       }
       case "watch": {
         const { database, door } = target;
         const { link, writer } = visit;
         const keys = watchedKeysFromRequest(body);
-        const onPoll = (): void => this.#touchIfEphemeral(database, region);
+        const onPoll = (): void => this.#touchIfEphemeral(database, asker);
         const client = clientIn(authorizationOf(visit.request));
-        const parts = { keys, database, door, region, link, writer, desk: this.#desk, onPoll };
+        const parts = { keys, database, door, asker, link, writer, desk: this.#desk, onPoll };
         const failure = await streamWatch({ ...parts, client, audit: this.#options.audit });
         return failure === null ? null : failureReply(failure);
       }
@@ -252,7 +278,7 @@ export class KvConnect {
     return databaseId?.toLowerCase() === expectedId ? null : textReply(400, "Invalid database id.");
   }
 
-  async #read({ target, region, body, client, audit, connection, writer }: Visit): Promise<Reply | null> {
+  async #read({ target, asker, body, client, audit, connection, writer }: Visit): Promise<Reply | null> {
     const ranges = rangesFromRequest(body);
     const entries = ranges.reduce((sum, { limit }) => sum + limit, 0);
     if (!(await connection.readTurn(entries, writer))) {
@@ -267,7 +293,7 @@ export class KvConnect {
         database: target.database,
         ...(audit === null ? {} : { audit }),
       },
-      region,
+      asker,
     );
     if (outcome.kind !== "read") {
       return failureReply(outcome);
@@ -293,12 +319,12 @@ export class KvConnect {
    * An empty write counts as use, and makes the database. Nobody waits for it, since reads find a database empty that is
    * not made yet; one that fails is tried again with the next call.
    */
-  #touchIfEphemeral(database: string, region: Region): void {
+  #touchIfEphemeral(database: string, asker: Asker): void {
     if (!this.#ephemeral.needsTouch(database, performance.now())) {
       return;
     }
     const forget = (): void => this.#ephemeral.forgetTouch(database);
-    this.#desk.commit({ checks: [], mutations: [], database }, region).then((outcome) => {
+    this.#desk.commit({ checks: [], mutations: [], database }, asker).then((outcome) => {
       if (outcome.kind !== "committed") {
         forget();
       }

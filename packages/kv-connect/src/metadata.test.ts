@@ -37,7 +37,7 @@ test("metadataOf: relative URLs for versions 2 and 3, absolute ones for version 
     databaseId: "id",
     target: { region: "us-east4", door: "strong", database: "shop" },
     token: "t",
-    authority: "localhost:8400",
+    origin: "http://localhost:8400",
     nowMs: Date.parse("2026-01-01T00:00:00Z"),
   } as const;
   expect(metadataOf({ ...options, version: 3 })).toEqual({
@@ -61,7 +61,7 @@ test("metadataOf: behind the eventual door the strong endpoint is the eventual o
     databaseId: "id",
     target: { region: null, door: "eventual", database: "" },
     token: "t",
-    authority: "",
+    origin: "http://",
     nowMs: 0,
   });
   expect(metadata).toMatchObject({ endpoints: [{ url: "/eventual", consistency: "strong" }, { url: "/eventual" }] });

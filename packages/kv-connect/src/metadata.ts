@@ -49,8 +49,8 @@ export interface MetadataOptions {
   readonly databaseId: string;
   readonly target: Pick<Target, "region" | "door" | "database">;
   readonly token: string;
-  /** host:port of the metadata URL. */
-  readonly authority: string;
+  /** Of the metadata URL. */
+  readonly origin: string;
   readonly nowMs: number;
 }
 
@@ -61,9 +61,8 @@ export interface MetadataOptions {
  *
  * Behind an eventual door the strong endpoint serves eventual reads: native Deno has no other way to them.
  */
-export function metadataOf({ version, databaseId, target, token, authority, nowMs }: MetadataOptions): object {
-  const origin = version === 1 ? `http://${authority}` : "";
-  const url = (door: Target["door"]): string => `${origin}${endpointPath({ ...target, door })}`;
+export function metadataOf({ version, databaseId, target, token, origin, nowMs }: MetadataOptions): object {
+  const url = (door: Target["door"]): string => `${version === 1 ? origin : ""}${endpointPath({ ...target, door })}`;
   const eventual = { url: url("eventual"), consistency: "eventual" };
   return {
     version,

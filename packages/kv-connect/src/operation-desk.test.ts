@@ -6,7 +6,7 @@ import { COMMIT_MS_MAX } from "./limits.ts";
 import { OperationDesk } from "./operation-desk.ts";
 import { MemoryGateway } from "./testing/memory-gateway.ts";
 
-const region = parseRegion("us-east4");
+const asker = { clientRegion: parseRegion("us-east4") };
 const write = { checks: [], mutations: [] };
 
 afterEach(() => {
@@ -25,7 +25,7 @@ test("commit: an unknown outcome is asked for under the same commit id until it 
   const gateway = new MemoryGateway();
   const answers = [failure("outcome_unknown"), failure("no_leader"), undefined];
   gateway.intercept = () => answers.shift();
-  expect(await new OperationDesk(gateway).commit(write, region)).toMatchObject({ kind: "committed" });
+  expect(await new OperationDesk(gateway).commit(write, asker)).toMatchObject({ kind: "committed" });
   const [first, ...others] = commitIdsOf(gateway);
   expect(first).toMatchObject({ sequence: 1, finishedBelow: 1 });
   expect(others).toEqual([first, first]);
@@ -34,7 +34,7 @@ test("commit: an unknown outcome is asked for under the same commit id until it 
 test("commit: what was refused for certain is not repeated here: the client does that", async () => {
   const gateway = new MemoryGateway();
   gateway.intercept = () => failure("no_leader");
-  expect(await new OperationDesk(gateway).commit(write, region)).toMatchObject(failure("no_leader"));
+  expect(await new OperationDesk(gateway).commit(write, asker)).toMatchObject(failure("no_leader"));
   expect(gateway.operations).toHaveLength(1);
 });
 
@@ -46,7 +46,7 @@ test("commit: an outcome that stays unknown is called so in the end", async () =
     vi.advanceTimersByTime(COMMIT_MS_MAX);
     return answers.shift() ?? failure("no_leader");
   };
-  expect(await new OperationDesk(gateway).commit(write, region)).toMatchObject(failure("outcome_unknown"));
+  expect(await new OperationDesk(gateway).commit(write, asker)).toMatchObject(failure("outcome_unknown"));
 });
 
 test("drain: refuses what comes, waits for what was taken, and not for watches", async () => {
@@ -54,11 +54,11 @@ test("drain: refuses what comes, waits for what was taken, and not for watches",
   const desk = new OperationDesk(gateway);
   const watch = { kind: "watch", keys: [], seen: [], consistency: { level: "strong" }, timeoutMs: 60_000 } as const;
   gateway.intercept = ({ kind }) => (kind === "watch" ? "never" : undefined);
-  void desk.submit(watch, region); // nobody ever answers it
-  const taken = desk.commit(write, region);
+  void desk.submit(watch, asker); // nobody ever answers it
+  const taken = desk.commit(write, asker);
   await desk.drain();
   expect(await taken).toMatchObject({ kind: "committed" });
-  expect(await desk.commit(write, region)).toMatchObject({ code: "shutting_down" });
+  expect(await desk.commit(write, asker)).toMatchObject({ code: "shutting_down" });
 });
 
 test("commit ids: a commit that stays open holds up its own window, and a full window is followed by another", () => {

@@ -1,10 +1,12 @@
 // Between the data path and the gateway: operations as promises, counted, refused when the node stops; and commits whose
 // answer was lost asked for again, which nobody but this node can do safely.
 import { setTimeout as delay } from "node:timers/promises";
-import { ERROR_CODES, type Region } from "@kvorum/base";
-import type { AtomicWrite, Gateway, Operation, Outcome } from "@kvorum/kv";
+import { ERROR_CODES } from "@kvorum/base";
+import type { AtomicWrite, ClientContext, Gateway, Operation, Outcome } from "@kvorum/kv";
 import { CommitIds } from "./commit-ids.ts";
 import { COMMIT_MS_MAX, REPEAT_PAUSE_MS } from "./limits.ts";
+
+export type Asker = Pick<ClientContext, "clientRegion" | "token">;
 
 type Failure = Extract<Outcome, { readonly kind: "failed" }>;
 
@@ -30,12 +32,12 @@ export class OperationDesk {
     return this.#draining.signal;
   }
 
-  async submit(operation: Operation, clientRegion: Region): Promise<Outcome> {
+  async submit(operation: Operation, { clientRegion, token }: Asker): Promise<Outcome> {
     if (this.#draining.signal.aborted) {
       return STOPPING;
     }
     const answered = new Promise<Outcome>((resolve) =>
-      this.#gateway.submit(operation, { clientRegion, source: "kv-connect" }, resolve),
+      this.#gateway.submit(operation, { clientRegion, source: "kv-connect", token }, resolve),
     );
     if (operation.kind === "watch") {
       return await answered; // nobody waits for one when the node stops
@@ -52,13 +54,13 @@ export class OperationDesk {
    * Under a commit id of this node's, by which a second time is answered with the first one's result. Once an outcome is unknown,
    * only an answer that says what became of the commit ends it: a leader that cannot be reached has not refused it.
    */
-  async commit(write: Omit<AtomicWrite, "commitId">, clientRegion: Region): Promise<Outcome> {
+  async commit(write: Omit<AtomicWrite, "commitId">, asker: Asker): Promise<Outcome> {
     const { commitId, finish } = this.#commitIds.issue();
     const giveUpAtMs = performance.now() + COMMIT_MS_MAX;
     let unknown: Failure | null = null;
     for (;;) {
       const timeoutMs = Math.max(1, Math.ceil(giveUpAtMs - performance.now()));
-      const outcome = await this.submit({ kind: "commit", write: { ...write, commitId }, timeoutMs }, clientRegion);
+      const outcome = await this.submit({ kind: "commit", write: { ...write, commitId }, timeoutMs }, asker);
       if (outcome.kind === "failed" && outcome.code === "outcome_unknown") {
         unknown = outcome;
       }
@@ -85,5 +87,5 @@ export class OperationDesk {
 
 /** The commit may have been applied, for all that this answer says. */
 function isOpen(outcome: Outcome): boolean {
-  return outcome.kind === "failed" && ERROR_CODES[outcome.code].retryable;
+  return outcome.kind === "failed" && (ERROR_CODES[outcome.code].retryable || outcome.code === "unauthenticated");
 }

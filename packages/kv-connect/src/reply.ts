@@ -1,5 +1,5 @@
 // What a request is answered with, before it is written to either kind of connection.
-import { KvorumError } from "@kvorum/base";
+import { type ErrorCode, KvorumError } from "@kvorum/base";
 import { HTTP_STATUS } from "./http-status.ts";
 
 export interface Reply {
@@ -7,6 +7,8 @@ export interface Reply {
   /** Exactly as it is sent: npm's client compares it to the letter. */
   readonly contentType: string;
   readonly body: Uint8Array;
+  /** Of the KvorumError that it tells of. */
+  readonly code?: ErrorCode;
   /** Called once it has arrived at the client; not at all if it never does. */
   readonly onArrived?: () => void;
 }
@@ -29,5 +31,5 @@ export function protobufReply(body: Uint8Array): Reply {
 /** By the table of HTTP_STATUS; the text of a 400 is what the program is told. */
 export function errorReply(thrown: unknown): Reply {
   const { code, message } = KvorumError.from(thrown);
-  return textReply(HTTP_STATUS[code], message);
+  return { ...textReply(HTTP_STATUS[code], message), code };
 }

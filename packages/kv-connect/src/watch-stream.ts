@@ -2,7 +2,6 @@
 // stops. It is a loop of long polls at this node's replica. A bookmark goes along, so that no frame is older than the one
 // before, whichever replica answers.
 import { setTimeout as delay } from "node:timers/promises";
-import type { Region } from "@kvorum/base";
 import { bookmarkOf, type Consistency, isWatchNews, type Outcome, seenIn, type WatchOperation } from "@kvorum/kv";
 import type { ClientAudit } from "./client-audit.ts";
 import { type ClientLink, departure } from "./client-link.ts";
@@ -16,14 +15,14 @@ import {
   WATCH_FRAMES_IN_FLIGHT_MAX,
   WATCH_POLL_MS,
 } from "./limits.ts";
-import type { OperationDesk } from "./operation-desk.ts";
+import type { Asker, OperationDesk } from "./operation-desk.ts";
 import type { Door } from "./target.ts";
 
 export interface WatchOptions {
   readonly keys: readonly Uint8Array[];
   readonly database: string;
   readonly door: Door;
-  readonly region: Region;
+  readonly asker: Asker;
   readonly link: ClientLink;
   readonly writer: ResponseWriter;
   readonly desk: OperationDesk;
@@ -84,17 +83,17 @@ async function follow(options: WatchOptions, stream: FrameStream, first: ReadOut
 }
 
 function poll(
-  { keys, database, region, desk, onPoll, client, audit }: WatchOptions,
+  { keys, database, asker, desk, onPoll, client, audit }: WatchOptions,
   step: Pick<WatchOperation, "seen" | "consistency" | "timeoutMs">,
 ): Promise<Outcome> {
   onPoll();
   const words = client !== null && audit.isRunning ? { audit: audit.wordsOf(client) } : {};
-  return desk.submit({ kind: "watch", keys, database, ...step, ...words }, region);
+  return desk.submit({ kind: "watch", keys, database, ...step, ...words }, asker);
 }
 
 /** The client does better to begin anew: with another node, or on the branch that is left. */
 function isEnd(outcome: Outcome): boolean {
-  return outcome.kind === "failed" && (outcome.code === "bookmark_lost" || outcome.code === "shutting_down");
+  return outcome.kind === "failed" && ["bookmark_lost", "shutting_down", "unauthenticated"].includes(outcome.code);
 }
 
 function whenAborted(signal: AbortSignal): Promise<null> {

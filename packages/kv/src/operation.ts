@@ -113,6 +113,8 @@ export interface ClientContext {
   readonly clientRegion: Region;
   /** Absent: the SDK in the same process. */
   readonly source?: ClientSource;
+  /** What it has shown to be let in. It stays at the node that it was shown to. */
+  readonly token?: string | undefined;
   /** Whether it is still there for the answer: who is not is handed no message. Absent: it always is. */
   readonly isThere?: () => boolean;
 }

@@ -1,7 +1,10 @@
 // The composition root of a datacenter process: opens what it owns, wires it together, and stops it in order.
+
+import { type Certificates, guardedGateway } from "@kvorum/access";
 import { createPrng, parseDatacenterId } from "@kvorum/base";
 import { Figures, PeerTraffic, ReadAudit } from "@kvorum/figures";
 import { StaleReadLedger } from "@kvorum/figures/stale-read-ledger";
+import type { Gateway } from "@kvorum/kv";
 import { KvConnect } from "@kvorum/kv-connect";
 import {
   CHECKPOINT_INTERVAL_MS_MIN,
@@ -22,6 +25,7 @@ import {
   GrpcPeerTransport,
   type GrpcServer,
   monotonicNowMs,
+  type Protection,
   startGrpcServer,
 } from "@kvorum/transport";
 import { clientRegionsOf, regionOf } from "@kvorum/wan";
@@ -35,6 +39,7 @@ import type { HttpServer } from "./http-server.ts";
 import { LagMetrics } from "./lag-metrics.ts";
 import { DRAIN_MS_MAX, LEASE_READ_DRIFT_SHARE_MAX, RAFT_TIMING } from "./limits.ts";
 import { registerMetrics } from "./metrics.ts";
+import { createProtection, isCatchingUp, openCertificates } from "./protection.ts";
 
 export interface RunningNode {
   readonly grpcPort: number;
@@ -54,13 +59,14 @@ export async function startNode(
 ): Promise<RunningNode> {
   await using opened = new AsyncDisposableStack();
   const { cluster, datacenter, dataDirectory } = config;
+  const certificates = opened.use(openCertificates(config, logger));
   const stores = opened.use(await openLmdbStores({ directory: dataDirectory, identity: { cluster, datacenter } }));
   const clock = createWallClock({ offsetMs: config.wallOffsetMs });
   const log = new SlowLogStore(stores.log, clock);
   opened.defer(() => log.close());
   const emulatedWan = openWan(config);
   opened.defer(() => emulatedWan.close());
-  const transport = openTransport(config, emulatedWan);
+  const transport = openTransport({ config, emulatedWan, certificates, logger });
   opened.defer(() => transport.close());
   const registry = new Registry();
   const figures = new Figures({ now: monotonicNowMs });
@@ -86,11 +92,13 @@ export async function startNode(
   replica.configureAdversary(config.adversaryBoundMs ?? null);
   const directory = new Directory(config.peers);
   const observed = { config, directory, replica, log, state: stores.state, figures, audit, reads, traffic };
-  const grpc = await openGrpc({ ...observed, emulatedWan, transport, logger });
+  const protection = createProtection({ config, certificates, replica, state: stores.state, logger });
+  const gateway = guardedGateway(replica, protection.guard);
+  const grpc = await openGrpc({ ...observed, gateway, protection, emulatedWan, transport, logger });
   opened.defer(() => grpc.stop(DRAIN_MS_MAX));
-  const kvConnect = openKvConnect({ config, directory, replica, audit, emulatedWan, logger });
+  const kvConnect = openKvConnect({ config, directory, gateway, protection, audit, emulatedWan, logger });
   registerMetrics(registry, { status: () => replica.status, totals: figures.totals, reads, traffic });
-  const http = await openHttp({ config, replica, registry, kvConnect });
+  const http = await openHttp({ config, replica, registry, kvConnect, protection });
   opened.defer(() => http.close());
   logger.info({ grpcPort: grpc.port, httpPort: http.port, dataDirectory }, "serving");
   const parts = opened.move();
@@ -188,7 +196,14 @@ function openWan(config: NodeConfig): EmulatedWan {
   return emulatedWan;
 }
 
-function openTransport(config: NodeConfig, emulatedWan: EmulatedWan): GrpcPeerTransport {
+interface TransportParts {
+  readonly config: NodeConfig;
+  readonly emulatedWan: EmulatedWan;
+  readonly certificates: Certificates | undefined;
+  readonly logger: Logger;
+}
+
+function openTransport({ config, emulatedWan, certificates, logger }: TransportParts): GrpcPeerTransport {
   const others = config.peers.filter((peer) => peer.datacenter !== config.datacenter);
   return new GrpcPeerTransport({
     cluster: config.cluster,
@@ -196,10 +211,14 @@ function openTransport(config: NodeConfig, emulatedWan: EmulatedWan): GrpcPeerTr
     peers: others.map((peer) => ({ datacenter: parseDatacenterId(peer.datacenter), address: peer.grpc })),
     emulatedWan,
     nowMs: monotonicNowMs,
+    certificates,
+    onUnreached: (peer, reason) => logger.warn({ peer, reason }, "peer_unreached"),
   });
 }
 
 interface GrpcParts {
+  readonly gateway: Gateway;
+  readonly protection: Protection;
   readonly config: NodeConfig;
   readonly directory: Directory;
   readonly replica: Replica;
@@ -214,15 +233,16 @@ interface GrpcParts {
   readonly logger: Logger;
 }
 
-function openGrpc({ logger, ...parts }: GrpcParts): Promise<GrpcServer> {
+function openGrpc({ logger, gateway, protection, ...parts }: GrpcParts): Promise<GrpcServer> {
   const { config, directory, replica, emulatedWan, transport } = parts;
   const { cluster, datacenter, topology } = config;
   return startGrpcServer({
     host: config.host,
     port: config.grpcPort,
     identity: { cluster, datacenter, region: regionOf(topology, datacenter) },
+    protection,
     services: {
-      gateway: replica,
+      gateway,
       admin: createAdmin({
         ...parts,
         onWanConfigured: (change) => logger.info({ change }, "wan_configured"),
@@ -245,16 +265,26 @@ function isReady({ leader, appliedIndex }: ReplicaStatus): boolean {
 interface KvConnectParts {
   readonly config: NodeConfig;
   readonly directory: Directory;
-  readonly replica: Replica;
+  readonly gateway: Gateway;
+  readonly protection: Protection;
   readonly audit: ReadAudit;
   readonly emulatedWan: EmulatedWan;
   readonly logger: Logger;
 }
 
-function openKvConnect({ config, directory, replica, audit, emulatedWan, logger }: KvConnectParts): KvConnect {
+function openKvConnect({
+  config,
+  directory,
+  gateway,
+  protection,
+  audit,
+  emulatedWan,
+  logger,
+}: KvConnectParts): KvConnect {
   const { cluster, datacenter, topology, wallOffsetMs } = config;
   const accessToken = config.accessToken ?? null;
-  if (accessToken === null) {
+  const guard = config.protection.rootToken === null ? undefined : protection.guard;
+  if (accessToken === null && guard === undefined) {
     logger.warn("no access token is set: KV Connect takes whatever token a client shows");
   }
   const { wallNow } = createWallClock({ offsetMs: wallOffsetMs });
@@ -262,7 +292,8 @@ function openKvConnect({ config, directory, replica, audit, emulatedWan, logger 
     cluster,
     region: regionOf(topology, datacenter),
     accessToken,
-    gateway: replica,
+    guard,
+    gateway,
     audit,
     openClientLink: (region) => emulatedWan.openClientLink(region),
     clientRegions: () => clientRegionsOf(topology),
@@ -276,16 +307,19 @@ interface HttpParts {
   readonly replica: Replica;
   readonly registry: Registry;
   readonly kvConnect: KvConnect;
+  readonly protection: Protection;
 }
 
-function openHttp({ config, replica, registry, kvConnect }: HttpParts): Promise<HttpServer> {
+function openHttp({ config, replica, registry, kvConnect, protection }: HttpParts): Promise<HttpServer> {
   return startHttp({
     host: config.host,
     port: config.httpPort,
     sharedPort: config.sharedHttpPort ?? null,
     metrics: registry,
     health: () => ({ ready: true, datacenter: config.datacenter, role: replica.status.role }),
+    isReady: () => !kvConnect.isDraining && !isCatchingUp(replica.status),
     kvConnect,
+    protection,
   });
 }
 

@@ -66,6 +66,7 @@ test("readConfig: without a file the environment is enough, and each datacenter 
     KVORUM_TOPOLOGY: "deploy",
     KVORUM_DATA_DIRECTORY: "/data",
     KVORUM_HOST: "0.0.0.0",
+    KVORUM_UNPROTECTED: "anybody-may-read-and-write",
     KVORUM_GRPC_PORT: "7400",
     KVORUM_HTTP_PORT: "8400",
   });

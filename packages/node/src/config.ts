@@ -26,6 +26,7 @@ import {
   REGION_LEASE_MS_MAX,
   WALL_OFFSET_MS_MAX,
 } from "./limits.ts";
+import { type ProtectionConfig, protectionFrom, protectionSchema } from "./protection-config.ts";
 
 export interface NodeConfig {
   readonly cluster: string;
@@ -59,6 +60,7 @@ export interface NodeConfig {
   readonly logKeptBytes: number;
   /** What KV Connect clients must show, the same at all nodes. Absent: any token is accepted. */
   readonly accessToken: string | undefined;
+  readonly protection: ProtectionConfig;
   /** Added to the wall clock, in ms: a wrong clock, for tests. Nothing but leader time may notice. */
   readonly wallOffsetMs: number;
   readonly logLevel: LogLevel;
@@ -100,6 +102,7 @@ const settingsSchema = z.strictObject({
     .string()
     .regex(/^[\x21-\x7e]+$/, "printable characters without spaces")
     .optional(),
+  ...protectionSchema.shape,
   wallOffsetMs: z.coerce.number().int().min(-WALL_OFFSET_MS_MAX).max(WALL_OFFSET_MS_MAX).default(0),
   logLevel: z.enum(LOG_LEVELS).default("info"),
   logFile: z.string().optional(),
@@ -124,6 +127,13 @@ const OVERRIDES = {
   "operations-open-max": "operationsOpenMax",
   "log-kept-bytes": "logKeptBytes",
   "access-token": "accessToken",
+  "tls-cert": "tlsCert",
+  "tls-key": "tlsKey",
+  "tls-ca": "tlsCa",
+  "client-certificates": "clientCertificates",
+  "root-token": "rootToken",
+  "root-token-file": "rootTokenFile",
+  unprotected: "unprotected",
   "wall-offset-ms": "wallOffsetMs",
   "log-level": "logLevel",
   "log-file": "logFile",
@@ -132,6 +142,8 @@ const OVERRIDES = {
 export const USAGE = `usage: kvorum-node [--config FILE] [--cluster ID] [--datacenter NAME] [--topology NAME|FILE] [--data-directory DIR]
                    [--host HOST] [--grpc-port N] [--http-port N] [--shared-http-port N] [--seed N] [--wan true|false]
                    [--adversary-bound-ms N] [--reads read_index|lease] [--region-lease-ms N] [--log-kept-bytes N] [--access-token TOKEN]
+                   [--tls-cert FILE --tls-key FILE --tls-ca FILE] [--client-certificates optional|required]
+                   [--root-token-file FILE | --root-token TOKEN] [--unprotected anybody-may-read-and-write]
                    [--wall-offset-ms N] [--log-level LEVEL] [--log-file FILE]
 
 Runs one datacenter of a kvorum cluster. Every flag also exists as a variable: --grpc-port is KVORUM_GRPC_PORT.`;
@@ -219,6 +231,7 @@ function createConfig(settings: Settings, origin: SettingsOrigin): NodeConfig {
     sharedHttpPort: settings.sharedHttpPort,
     adversaryBoundMs: settings.adversaryBoundMs,
     accessToken: settings.accessToken,
+    protection: protectionFrom(settings, origin.folder),
     logFile: settings.logFile,
   };
 }
@@ -241,13 +254,16 @@ function configurationOf({ configuration }: Settings, topology: Topology, { sour
   return { voters, outgoing: [], learners };
 }
 
-function hostsNamedAfter(topology: Topology, { grpcPort, httpPort }: Settings): NonNullable<Settings["peers"]> {
+function hostsNamedAfter(
+  topology: Topology,
+  { grpcPort, httpPort, tlsCert }: Settings,
+): NonNullable<Settings["peers"]> {
   return topology.regions.flatMap(({ region, datacenters }) =>
     datacenters.map((datacenter) => ({
       datacenter,
       region,
       grpc: `${datacenter}:${grpcPort}`,
-      http: `http://${datacenter}:${httpPort}`,
+      http: `${tlsCert === undefined ? "http" : "https"}://${datacenter}:${httpPort}`,
     })),
   );
 }

@@ -1,6 +1,6 @@
-// One port for HTTP/1.1 and HTTP/2 without TLS: Deno's KV client speaks HTTP/2 from its first byte ("prior knowledge"),
+// One port for HTTP/1.1 and HTTP/2. Without TLS Deno's KV client speaks HTTP/2 from its first byte ("prior knowledge"),
 // everybody else HTTP/1.1. The first bytes of a connection tell which; Node has a server for each, and neither takes the
-// other's connections.
+// other's connections. With TLS the handshake tells.
 import type { Server as Http1Server } from "node:http";
 import {
   constants,
@@ -11,6 +11,8 @@ import {
   type ServerHttp2Session,
 } from "node:http2";
 import { createServer, type ListenOptions, type Server, type Socket } from "node:net";
+import { createServer as createTlsServer } from "node:tls";
+import type { ServerTls } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
 import type { HttpRequest, HttpResponse } from "@kvorum/kv-connect";
 import {
@@ -30,6 +32,8 @@ export interface HttpServerOptions {
    * kernel gives each new connection to one that lives. null: there is none.
    */
   readonly sharedPort: number | null;
+  /** Absent or null: clear text. */
+  readonly tls?: ServerTls | null;
   readonly onRequest: (request: HttpRequest, response: HttpResponse) => void;
 }
 
@@ -47,9 +51,9 @@ const HTTP2_PREFACE = "PRI ";
 
 /** @throws KvorumError port_busy — another process listens there */
 export async function startHttpServer(options: HttpServerOptions): Promise<HttpServer> {
-  const { host, port, sharedPort, onRequest } = options;
+  const { host, port, sharedPort, tls = null, onRequest } = options;
   const connections = new Connections(onRequest);
-  const accept = (socket: Socket): void => connections.accept(socket);
+  const accept = tls === null ? (socket: Socket): void => connections.accept(socket, sniff) : secured(connections, tls);
   await using listeners = new AsyncDisposableStack();
   const own = listeners.use(await listen(accept, { host, port }));
   if (sharedPort !== null) {
@@ -69,11 +73,41 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
   };
 }
 
+/** Takes a connection through its handshake. One without a certificate is refused later, in words. */
+function secured(
+  connections: Connections,
+  { certificates, wantsClientCertificates }: ServerTls,
+): (socket: Socket) => void {
+  const server = createTlsServer(
+    {
+      ...certificates.current,
+      ALPNProtocols: ["h2", "http/1.1"],
+      requestCert: wantsClientCertificates,
+      rejectUnauthorized: false,
+      handshakeTimeout: FIRST_BYTES_MS_MAX,
+    },
+    (socket) => connections.accept(socket, (_, onKnown) => onKnown(socket.alpnProtocol === "h2")),
+  );
+  server.on("tlsClientError", (_, socket) => socket.destroy());
+  certificates.onReplaced(({ isTrustChanged }) => {
+    server.setSecureContext(certificates.current);
+    if (isTrustChanged && wantsClientCertificates) {
+      connections.destroy();
+    }
+  });
+  return (socket) => {
+    connections.carry(socket);
+    server.emit("connection", socket);
+  };
+}
+
 /** What is connected. Node's own lists of it are empty, since neither of the two servers listens itself. */
 class Connections {
   readonly #http1: Http1Server;
   readonly #http2: Http2Server;
   readonly #sockets = new Set<Socket>();
+  /** Those beneath TLS, from before their handshake. */
+  readonly #carriers = new Set<Socket>();
   /** Of HTTP/1.1, within a request. */
   readonly #busy = new Set<Socket>();
   /** By socket: those of HTTP/2, whose sessions know what is under way. */
@@ -96,14 +130,14 @@ class Connections {
     this.#http2.on("sessionError", () => {});
   }
 
-  accept(socket: Socket): void {
+  accept(socket: Socket, tell: typeof sniff): void {
     this.#sockets.add(socket);
     socket.once("close", () => {
       this.#sockets.delete(socket);
       this.#sessions.delete(socket);
     });
     socket.on("error", () => socket.destroy());
-    sniff(socket, (isHttp2) => {
+    tell(socket, (isHttp2) => {
       if (isHttp2) {
         this.#http2.once("session", (session: ServerHttp2Session) => {
           session.setLocalWindowSize(HTTP2_CONNECTION_WINDOW_BYTES);
@@ -114,6 +148,11 @@ class Connections {
         this.#http1.emit("connection", socket);
       }
     });
+  }
+
+  carry(socket: Socket): void {
+    this.#carriers.add(socket);
+    socket.once("close", () => this.#carriers.delete(socket));
   }
 
   /** Requests under way go on; an HTTP/2 connection ends behind its last one, and its client is told. */
@@ -129,7 +168,7 @@ class Connections {
   }
 
   destroy(): void {
-    for (const socket of this.#sockets) {
+    for (const socket of [...this.#sockets, ...this.#carriers]) {
       socket.destroy();
     }
   }

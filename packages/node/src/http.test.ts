@@ -1,3 +1,4 @@
+import { NO_GUARD } from "@kvorum/access";
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
 import { startHttp } from "./http.ts";
@@ -10,6 +11,8 @@ test("http: KV Connect gets what is POSTed, machines their health, and people a 
     sharedPort: null,
     metrics: new Registry(),
     health: () => ({ ready: false, datacenter: "us-east4-a", role: "follower" }),
+    isReady: () => true,
+    protection: { guard: NO_GUARD, tls: null, onRefused: () => {} },
     kvConnect: {
       handle: (request, response) => {
         posted.push(request.url);
@@ -24,6 +27,7 @@ test("http: KV Connect gets what is POSTed, machines their health, and people a 
   const health = await call("/healthz", "GET");
   expect([health.status, await health.json()]).toMatchObject([503, { role: "follower" }]);
   expect((await call("/metrics", "GET")).status).toBe(200);
+  expect((await call("/readyz", "GET")).status).toBe(200);
   const lost = await call("/us-east4", "GET");
   expect([lost.status, await lost.text()]).toEqual([404, expect.stringContaining("Deno.openKv()")]);
   await http.close();

@@ -1,7 +1,11 @@
 // The node's HTTP port: health for machines, metrics for Prometheus, and KV Connect for Deno programs, which is all that
 // is POSTed here.
+
+import { TLSSocket } from "node:tls";
+import { findBearer, NO_CERTIFICATE, type Refusal } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
-import type { HttpResponse, KvConnect } from "@kvorum/kv-connect";
+import { HTTP_STATUS, type HttpRequest, type HttpResponse, type KvConnect } from "@kvorum/kv-connect";
+import type { Protection } from "@kvorum/transport";
 import { collectDefaultMetrics, type Registry } from "prom-client";
 import { type HttpServer, startHttpServer } from "./http-server.ts";
 
@@ -13,6 +17,9 @@ export interface HttpOptions {
   readonly metrics: Registry;
   /** Whether the node serves, and what it is, for /healthz. */
   readonly health: () => { readonly ready: boolean; readonly datacenter: string; readonly role: string };
+  /** Whether clients should be sent here, for /readyz. */
+  readonly isReady: () => boolean;
+  readonly protection: Omit<Protection, "tokens">;
   readonly kvConnect: Pick<KvConnect, "handle">;
 }
 
@@ -20,8 +27,11 @@ interface Page {
   readonly status: number;
   readonly type: string;
   readonly body: string;
+  /** Of a refusal. */
+  readonly code?: string;
 }
 
+const UNCERTIFIED: Refusal = { ok: false, code: "unauthenticated", message: NO_CERTIFICATE };
 const TEXT = "text/plain; charset=UTF-8";
 /** For people who open a database's URL in a browser. */
 const PATHS =
@@ -30,45 +40,70 @@ const PATHS =
 
 /** @throws KvorumError port_busy — another process listens there */
 export function startHttp(options: HttpOptions): Promise<HttpServer> {
-  let isScraped = false;
-  const pageAt = async (path: string | undefined): Promise<Page> => {
-    if (path === "/healthz") {
-      const health = options.health();
-      return { status: health.ready ? 200 : 503, type: "application/json", body: JSON.stringify(health) };
+  const { host, port, sharedPort, protection, kvConnect } = options;
+  const scrape = createScrape(options);
+  const onRequest = (request: HttpRequest, response: HttpResponse): void => {
+    const path = request.method === "POST" ? null : request.url?.split("?")[0];
+    if (path === "/healthz" || path === "/readyz") {
+      void send(response, healthPage(options, path));
+    } else if (protection.tls?.wantsClientCertificates === true && !hasCertificate(request)) {
+      protection.onRefused(UNCERTIFIED);
+      void send(response, refusalPage(UNCERTIFIED));
+    } else if (path === null) {
+      kvConnect.handle(request, response);
+    } else {
+      void send(response, path === "/metrics" ? scrape(request) : { status: 404, type: TEXT, body: PATHS });
     }
-    if (path !== "/metrics") {
-      return { status: 404, type: TEXT, body: PATHS };
+  };
+  return startHttpServer({ host, port, sharedPort, tls: protection.tls, onRequest });
+}
+
+function healthPage({ health, isReady }: HttpOptions, path: "/healthz" | "/readyz"): Page {
+  const said = path === "/healthz" ? health() : { ...health(), ready: isReady() };
+  return { status: said.ready ? 200 : 503, type: "application/json", body: JSON.stringify(said) };
+}
+
+function createScrape({ metrics, protection }: HttpOptions): (request: HttpRequest) => Promise<Page> {
+  let isScraped = false;
+  return async ({ headers }) => {
+    const verdict = protection.guard.judge(findBearer(headers.authorization?.toString()), { rights: ["monitor"] });
+    if (!verdict.ok) {
+      return refusalPage(verdict);
     }
     if (!isScraped) {
       // Watching the event loop wakes the process a hundred times a second: not before somebody wants to know.
-      collectDefaultMetrics({ register: options.metrics });
+      collectDefaultMetrics({ register: metrics });
       isScraped = true;
     }
-    return { status: 200, type: options.metrics.contentType, body: await options.metrics.metrics() };
+    return { status: 200, type: metrics.contentType, body: await metrics.metrics() };
   };
-  return startHttpServer({
-    host: options.host,
-    port: options.port,
-    sharedPort: options.sharedPort,
-    onRequest: (request, response) => {
-      if (request.method === "POST") {
-        options.kvConnect.handle(request, response);
-      } else {
-        void send(response, pageAt(request.url?.split("?")[0]));
-      }
-    },
-  });
+}
+
+function hasCertificate({ socket }: HttpRequest): boolean {
+  // A resumed session of TLS 1.3 counts as authorized without any certificate.
+  return (
+    socket instanceof TLSSocket && socket.authorized && Date.parse(socket.getPeerCertificate().valid_to) >= Date.now()
+  );
+}
+
+function refusalPage({ code, message }: Refusal): Page {
+  return { status: HTTP_STATUS[code], type: TEXT, body: `${message}\n`, code };
 }
 
 /** Never rejects. */
-async function send(response: HttpResponse, page: Promise<Page>): Promise<void> {
+async function send(response: HttpResponse, page: Page | Promise<Page>): Promise<void> {
   response.on("error", () => {}); // whoever hung up is told nothing more
-  const { status, type, body } = await page.catch((error: unknown) => ({
-    status: 500,
-    type: TEXT,
-    body: `${KvorumError.from(error).message}\n`,
-  }));
+  const { status, type, body, code } = await Promise.resolve(page).catch(
+    (error: unknown): Page => ({
+      status: 500,
+      type: TEXT,
+      body: `${KvorumError.from(error).message}\n`,
+    }),
+  );
   response.statusCode = status;
   response.setHeader("content-type", type);
+  if (code !== undefined) {
+    response.setHeader("kvorum-code", code);
+  }
   response.end(body);
 }

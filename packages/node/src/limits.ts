@@ -84,3 +84,8 @@ export const HTTP2_OPTIONS = {
 export const HTTP2_CONNECTION_WINDOW_BYTES = 8 * 1024 * 1024;
 /** Answers under way get this long to leave when the node stops, in ms; what is still open then is cut off. */
 export const HTTP_CLOSE_MS_MAX = 1_000;
+
+/** Least time between two lines about callers that were turned away, in ms. */
+export const REFUSAL_LOG_INTERVAL_MS = 1_000;
+/** A datacenter that has more entries than this to apply is still catching up: above what a busy moment leaves. */
+export const CAUGHT_UP_LAG_ENTRIES_MAX = 1_000;

@@ -14,7 +14,9 @@ import {
   branchFromMessage,
   logPositionFromMessage,
 } from "./branch-messages.ts";
+import type { ClientAccess } from "./client-access.ts";
 import type { AdminConnection } from "./connections.ts";
+import { dial } from "./dial.ts";
 import type { ApplyBranchProgress__Output } from "./gen/kvorum/v1/ApplyBranchProgress.ts";
 import type { BranchBatch__Output } from "./gen/kvorum/v1/BranchBatch.ts";
 import type { CommitBatch__Output } from "./gen/kvorum/v1/CommitBatch.ts";
@@ -28,7 +30,7 @@ import type { RemoveMemberResponse__Output } from "./gen/kvorum/v1/RemoveMemberR
 import type { StartAuditResponse__Output } from "./gen/kvorum/v1/StartAuditResponse.ts";
 import type { StateChunk__Output } from "./gen/kvorum/v1/StateChunk.ts";
 import type { StopAuditResponse__Output } from "./gen/kvorum/v1/StopAuditResponse.ts";
-import { type CallAttempt, CHANNEL_CREDENTIALS, CHANNEL_OPTIONS, callStream, callUnary } from "./grpc-call.ts";
+import { type CallAttempt, callStream, callUnary } from "./grpc-call.ts";
 import {
   ADMIN_TIMEOUT_MS_DEFAULT,
   APPLY_BRANCH_TIMEOUT_MS,
@@ -57,8 +59,8 @@ interface CallFrame {
 }
 
 /** Dials lazily, at the first call, and again by itself for as long as calls are made. Never throws by itself. */
-export function connectAdmin(address: string): OperatorConnection {
-  const client = new (loadServices().Admin)(address, CHANNEL_CREDENTIALS, CHANNEL_OPTIONS);
+export function connectAdmin(address: string, access: ClientAccess = {}): OperatorConnection {
+  const client = dial(loadServices().Admin, address, access);
   const calls = new OpenCalls();
   const frame: CallFrame = {
     client,

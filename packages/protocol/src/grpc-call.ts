@@ -1,12 +1,11 @@
 // What every client connection shares: the options of a channel, and calls as promises and
 // iterators that fail with KvorumError.
-import {
-  type CallOptions,
-  type ChannelOptions,
-  type ClientReadableStream,
-  type ClientUnaryCall,
-  credentials,
-  type requestCallback,
+import type {
+  CallOptions,
+  ChannelOptions,
+  ClientReadableStream,
+  ClientUnaryCall,
+  requestCallback,
 } from "@grpc/grpc-js";
 import { KvorumError, mustExist } from "@kvorum/base";
 import {
@@ -20,9 +19,6 @@ import {
 } from "./limits.ts";
 import type { OpenCalls } from "./open-calls.ts";
 import { errorFromStatus } from "./status-codes.ts";
-
-/** Nodes listen on loopback or inside a private network: no TLS. */
-export const CHANNEL_CREDENTIALS = credentials.createInsecure();
 
 /** Each connection has a socket of its own, so that closing or stalling one leaves the others alone. */
 export const CHANNEL_OPTIONS: ChannelOptions = {

@@ -20,6 +20,7 @@ export type {
   NodeAudit,
 } from "./audit-types.ts";
 export { branchApplyProgressToMessage, branchCommandToMessage, branchToMessage } from "./branch-messages.ts";
+export { type ClientAccess, type ClientTls, completeAccess } from "./client-access.ts";
 export { clusterViewToMessage } from "./cluster-messages.ts";
 export type {
   AdminConnection,
@@ -44,6 +45,7 @@ export type {
   StaleReadFigures,
 } from "./connections.ts";
 export { databasesToMessage, operationFromDropDatabase, operationFromListDatabases } from "./database-messages.ts";
+export { type DialOptions, dial } from "./dial.ts";
 export type { AdminHandlers as AdminServiceHandlers } from "./gen/kvorum/v1/Admin.ts";
 export type { KvHandlers as KvServiceHandlers } from "./gen/kvorum/v1/Kv.ts";
 export type { PeerFrame as PeerFrameInput, PeerFrame__Output as PeerFrame } from "./gen/kvorum/v1/PeerFrame.ts";
@@ -52,9 +54,9 @@ export type {
   SessionFrame as SessionFrameInput,
   SessionFrame__Output as SessionFrame,
 } from "./gen/kvorum/v1/SessionFrame.ts";
+export type { TokensHandlers as TokenServiceHandlers } from "./gen/kvorum/v1/Tokens.ts";
 export type { WatchRequest__Output as WatchRequest } from "./gen/kvorum/v1/WatchRequest.ts";
 export type { WatchResponse } from "./gen/kvorum/v1/WatchResponse.ts";
-export { CHANNEL_CREDENTIALS, CHANNEL_OPTIONS } from "./grpc-call.ts";
 export { connectKv } from "./kv-connection.ts";
 export {
   AUDIT_PREFIX_PARTS_MAX,
@@ -68,7 +70,7 @@ export {
   STREAM_WINDOW_BYTES,
   TRACED_INDEXES_MAX,
 } from "./limits.ts";
-export { CLIENT_REGION_KEY, CLUSTER_KEY, DATACENTER_KEY, FRAME_PARTS_KEY } from "./metadata-keys.ts";
+export { AUTHORIZATION_KEY, CLIENT_REGION_KEY, CLUSTER_KEY, DATACENTER_KEY, FRAME_PARTS_KEY } from "./metadata-keys.ts";
 export { nodeStatusToMessage } from "./node-status-message.ts";
 export {
   decodeOperations,
@@ -113,5 +115,6 @@ export {
 export { loadServices, type ProtocolServices } from "./services.ts";
 export { isStateTable, stateChunkToMessage } from "./state-messages.ts";
 export { errorFromStatus, errorToStatus } from "./status-codes.ts";
+export { connectTokens, grantFromMessage, grantToMessage, type TokenConnection } from "./token-connection.ts";
 export { tracedIndexesFromMessage, tracesToMessage } from "./trace-messages.ts";
 export { atomicWriteToMessage, operationFromAtomicWrite } from "./write-messages.ts";

@@ -8,21 +8,22 @@
 // is off.
 import type { ChannelOptions } from "@grpc/grpc-js";
 import { KvorumError } from "@kvorum/base";
-import { CHANNEL_CREDENTIALS, CHANNEL_OPTIONS } from "./grpc-call.ts";
+import type { ClientAccess } from "./client-access.ts";
+import { dial } from "./dial.ts";
 import { TIMER_LATE_MS_MAX } from "./limits.ts";
 import { loadServices, type ProtocolServices } from "./services.ts";
 
 export type KvClient = InstanceType<ProtocolServices["Kv"]>;
 
-const OPTIONS: ChannelOptions = { ...CHANNEL_OPTIONS, "grpc.keepalive_time_ms": -1 };
+const OPTIONS: ChannelOptions = { "grpc.keepalive_time_ms": -1 };
 
 export class KvChannel {
-  readonly #address: string;
+  readonly #dial: () => KvClient;
   #client: KvClient;
 
-  constructor(address: string) {
-    this.#address = address;
-    this.#client = dial(address);
+  constructor(address: string, access: ClientAccess = {}) {
+    this.#dial = () => dial(loadServices().Kv, address, { ...access, channel: OPTIONS });
+    this.#client = this.#dial();
   }
 
   /** To be asked for at every call. */
@@ -47,7 +48,7 @@ export class KvChannel {
         return await this.ping(timeoutMs, pingOnce);
       }
       if (client === this.#client) {
-        this.#client = dial(this.#address);
+        this.#client = this.#dial();
         client.close();
       }
       throw error;
@@ -58,8 +59,4 @@ export class KvChannel {
   close(): void {
     this.#client.close();
   }
-}
-
-function dial(address: string): KvClient {
-  return new (loadServices().Kv)(address, CHANNEL_CREDENTIALS, OPTIONS);
 }

@@ -1,6 +1,7 @@
 // A client's connection to the Kv service of one node.
 import { Metadata } from "@grpc/grpc-js";
 import { parseDatacenterId } from "@kvorum/base";
+import type { ClientAccess } from "./client-access.ts";
 import { clusterViewFromMessage } from "./cluster-messages.ts";
 import type { KvConnection, KvConnectionOptions } from "./connections.ts";
 import type { PingResponse__Output } from "./gen/kvorum/v1/PingResponse.ts";
@@ -11,9 +12,9 @@ import { OpenCalls } from "./open-calls.ts";
 import { createSessionStream } from "./session-stream.ts";
 
 /** Dials lazily, at the first call, and again by itself for as long as calls are made. Never throws by itself. */
-export function connectKv(options: KvConnectionOptions): KvConnection {
+export function connectKv(options: KvConnectionOptions, access: ClientAccess = {}): KvConnection {
   const { address, clientRegion } = options;
-  const channel = new KvChannel(address);
+  const channel = new KvChannel(address, access);
   const calls = new OpenCalls();
   const metadata = new Metadata();
   if (clientRegion !== null) {

@@ -8,3 +8,6 @@ export const DATACENTER_KEY = "kvorum-datacenter";
 export const CLUSTER_KEY = "kvorum-cluster";
 /** Either end of a lane says by its presence that it takes frames in parts. Earlier releases want them whole. */
 export const FRAME_PARTS_KEY = "kvorum-frame-parts";
+
+/** "Bearer TOKEN", as in HTTP. */
+export const AUTHORIZATION_KEY = "authorization";

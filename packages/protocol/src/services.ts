@@ -8,16 +8,18 @@ import { type FrameCodec, peerFrameCodec, sessionFrameCodec } from "./frame-code
 import type { ProtoGrpcType as AdminProto } from "./gen/admin.ts";
 import type { ProtoGrpcType as KvProto } from "./gen/kv.ts";
 import type { ProtoGrpcType as ReplicationProto } from "./gen/replication.ts";
+import type { ProtoGrpcType as TokensProto } from "./gen/tokens.ts";
 
 /** Client constructors (each with its `service` definition), and the schema as reflection serves it. */
 export interface ProtocolServices {
   readonly Kv: KvProto["kvorum"]["v1"]["Kv"];
   readonly Replication: ReplicationProto["kvorum"]["v1"]["Replication"];
   readonly Admin: AdminProto["kvorum"]["v1"]["Admin"];
+  readonly Tokens: TokensProto["kvorum"]["v1"]["Tokens"];
   readonly packageDefinition: PackageDefinition;
 }
 
-const PROTO_FILES = ["kv", "replication", "admin"].map((name) => `kvorum/v1/${name}.proto`);
+const PROTO_FILES = ["kv", "replication", "admin", "tokens"].map((name) => `kvorum/v1/${name}.proto`);
 const PROTO_FOLDER = fileURLToPath(new URL("../../../proto/", import.meta.url));
 
 /**
@@ -44,7 +46,10 @@ function load(): ProtocolServices {
   const packageDefinition = loadSync(PROTO_FILES, LOADER_OPTIONS);
   setCodec(packageDefinition["kvorum.v1.Kv"], ["Session"], sessionFrameCodec);
   setCodec(packageDefinition["kvorum.v1.Replication"], ["Append", "Ship", "Forward"], peerFrameCodec);
-  const proto = loadPackageDefinition(packageDefinition) as unknown as KvProto & ReplicationProto & AdminProto;
+  const proto = loadPackageDefinition(packageDefinition) as unknown as KvProto &
+    ReplicationProto &
+    AdminProto &
+    TokensProto;
   return { ...proto.kvorum.v1, packageDefinition };
 }
 

@@ -5,6 +5,20 @@ import { Metadata, type ServiceError, type StatusObject, status } from "@grpc/gr
 import { type ErrorCode, isErrorCode, KvorumError } from "@kvorum/base";
 
 const CODE_KEY = "kvorum-code";
+const LAST_ERROR =
+  /^No connection established\. Last error: (?:Error[^:]*: )?(?<reason>.+?)(?: \(\d{4}-[^)]*\))?\. Resolution note/s;
+/** What OpenSSL and HTTP/2 say of a connection that was not made, in words that tell what to do. */
+const CONNECTION_FAILURES: readonly (readonly [RegExp, string])[] = [
+  [/wrong version number|packet length too long/, "it speaks no TLS"],
+  [
+    /self-signed|unable to verify|unable to get/,
+    "its certificate is of an authority that is not trusted here: name that in tls.ca or KVORUM_TLS_CA",
+  ],
+  [
+    /^Failed to connect|ECONNRESET|Protocol error/,
+    "it hung up; one that speaks TLS wants kvorums:// or the setting tls",
+  ],
+];
 const DETAILS_KEY = "kvorum-details";
 /** Status messages travel in HTTP/2 trailers, of which the whole block is bounded to 16 KiB by most peers. */
 const MESSAGE_CHARACTERS_MAX = 1_000;
@@ -16,6 +30,8 @@ const MESSAGE_CHARACTERS_MAX = 1_000;
 const STATUS_OF_CODE = {
   invalid_argument: status.INVALID_ARGUMENT,
   invalid_config: status.INVALID_ARGUMENT,
+  unauthenticated: status.UNAUTHENTICATED,
+  permission_denied: status.PERMISSION_DENIED,
   not_leader: status.UNAVAILABLE,
   no_leader: status.UNAVAILABLE,
   deadline_exceeded: status.DEADLINE_EXCEEDED,
@@ -36,7 +52,7 @@ const STATUS_OF_CODE = {
   data_mismatch: status.FAILED_PRECONDITION,
   data_locked: status.FAILED_PRECONDITION,
   data_corrupt: status.DATA_LOSS,
-  disk_full: status.INTERNAL,
+  disk_full: status.RESOURCE_EXHAUSTED,
   disk_failed: status.INTERNAL,
   internal: status.INTERNAL,
   invariant_broken: status.INTERNAL,
@@ -86,7 +102,11 @@ function reasonOf({ code, details }: ServiceError): string {
   if (code === status.DEADLINE_EXCEEDED) {
     return "no answer in time";
   }
-  return details.includes("ECONNREFUSED") ? "connection refused" : details;
+  if (details.includes("ECONNREFUSED")) {
+    return "connection refused";
+  }
+  const reason = LAST_ERROR.exec(details)?.groups?.reason;
+  return reason === undefined ? details : (CONNECTION_FAILURES.find(([sign]) => sign.test(reason))?.[1] ?? reason);
 }
 
 function isServiceError(error: unknown): error is ServiceError {

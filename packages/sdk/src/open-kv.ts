@@ -1,6 +1,7 @@
 // openKv(): a Kv over whatever the target names. Stores of this process are opened by whoever has a storage engine, which this package
 // has not.
 import { KvorumError } from "@kvorum/base";
+import { type ClientAccess, completeAccess } from "@kvorum/protocol";
 import { type AuditOptions, auditFrom } from "./audit/audit-options.ts";
 import { Kv, type KvParts } from "./kv.ts";
 import type { KvConsistencyLevel } from "./kv-types.ts";
@@ -11,8 +12,8 @@ import { askForDirections } from "./remote/directions.ts";
 import type { Submitter } from "./submitter.ts";
 import { type KvTarget, parseTarget, type StoreTarget } from "./target.ts";
 
-/** The same for every target. `region`, `accessToken` and the audit mean something to a cluster only; a store ignores them. */
-export interface OpenKvOptions extends AuditOptions {
+/** The same for every target. `region`, `accessToken`, `tls` and the audit mean something to a cluster only; a store ignores them. */
+export interface OpenKvOptions extends AuditOptions, ClientAccess {
   /** Where the client is, a region of the link matrix. Default: what the URL says, else beside whichever datacenter it talks to. */
   readonly region?: string | undefined;
   /** Made by its first write. 1 to 64 of A-Z a-z 0-9 . _ : -. Default: what the URL says, else the one without a name. */
@@ -21,8 +22,6 @@ export interface OpenKvOptions extends AuditOptions {
   readonly consistency?: KvConsistencyLevel | undefined;
   /** How long finding a cluster may take in ms, and a call that does not say, retries included. Default: 5000. */
   readonly timeoutMs?: number | undefined;
-  /** What a cluster's KV Connect URL is opened with. Default: the environment's DENO_KV_ACCESS_TOKEN. */
-  readonly accessToken?: string | undefined;
 }
 
 /** Opens a store of this process. */
@@ -35,6 +34,7 @@ export type OpenStore = (store: StoreTarget) => Promise<Submitter>;
  * KVORUM_KV_PATH says
  * @throws TypeError — a target or option that makes no sense, or a path, which openKv of the package kvorum opens
  * @throws KvorumError unreachable — no address answered in time, or no datacenter can serve; the message has each one's reason
+ * @throws KvorumError unauthenticated — the cluster wants another token or certificate
  * @example
  * await using kv = await openKv("127.0.0.1:4100", { region: "europe-west3" });
  * await kv.set(["user", 1], { name: "Ada" });
@@ -66,7 +66,7 @@ export async function openKvWith(
     case "folder":
       return new Kv({ submitter: await openStore(parsed), database, consistency, timeoutMs });
     case "cluster": {
-      const submitter = await openCluster(parsed, { clientRegion, timeoutMs });
+      const submitter = await openCluster(parsed, { ...options, clientRegion, timeoutMs });
       return new Kv({ submitter, database, consistency, timeoutMs, audit });
     }
     case "kv_connect":
@@ -80,16 +80,23 @@ async function openByUrl(
   options: OpenKvOptions,
   timeoutMs: number,
 ): Promise<Pick<KvParts, "submitter" | "database" | "consistency">> {
-  const { accessToken = process.env.DENO_KV_ACCESS_TOKEN } = options;
+  const isHttps = /^https:/i.test(url);
+  if (options.tls !== undefined && !isHttps) {
+    throw new TypeError(`with the option tls a URL begins with https://: received ${url}`);
+  }
+  const { accessToken = process.env.DENO_KV_ACCESS_TOKEN || undefined, tls = isHttps ? {} : undefined } = options;
+  const access = completeAccess({ accessToken, tls }, process.env);
   const startedAtMs = performance.now();
-  const said = await askForDirections({ url, accessToken, timeoutMs });
+  const said = await askForDirections({ url, ...access, timeoutMs });
   const { database = said.database, consistency = said.consistency, region = said.region ?? undefined } = options;
   if (said.database !== "" && database !== said.database) {
     const [named, wanted] = [said.database, database].map((name) => JSON.stringify(name));
     throw new TypeError(`the URL names the database ${named}, the options ${wanted}: received ${url}`);
   }
   const leftMs = Math.max(1, timeoutMs - (performance.now() - startedAtMs));
-  const place = { clientRegion: clientRegionFrom(region), timeoutMs: leftMs };
+  // Behind a proxy that ends TLS the cluster itself may have none; who has asked for TLS by name gets nothing less.
+  const grpcTls = said.isClearText && options.tls === undefined ? undefined : access.tls;
+  const place = { ...access, tls: grpcTls, clientRegion: clientRegionFrom(region), timeoutMs: leftMs };
   try {
     return { submitter: await openCluster(said.cluster, place), database, consistency };
   } catch (error) {

@@ -1,9 +1,10 @@
 // openSubmitter(): the remote client of a cluster, without the Kv API on top of it.
 import { randomBytes } from "node:crypto";
 import { bytesToHex, type ClientId, parseClientId, type Region } from "@kvorum/base";
-import { connectKv } from "@kvorum/protocol";
+import { type ClientAccess, completeAccess, connectKv } from "@kvorum/protocol";
 import { TIMEOUT_MS_DEFAULT } from "./limits.ts";
 import { assertTimeout, clientRegionFrom } from "./options.ts";
+import type { Connect } from "./remote/discovery.ts";
 import { RemoteSubmitter } from "./remote/remote-submitter.ts";
 import { Router } from "./remote/router.ts";
 import type { Submitter } from "./submitter.ts";
@@ -11,7 +12,7 @@ import { type ClusterTarget, parseAddresses } from "./target.ts";
 
 const CLIENT_ID_BYTES = 16;
 
-export interface OpenSubmitterOptions {
+export interface OpenSubmitterOptions extends ClientAccess {
   /** Where the client is, a region of the link matrix. Default: beside whichever datacenter it talks to. */
   readonly region?: string | undefined;
   /** How long opening may take in ms. Default: 5000. */
@@ -26,20 +27,32 @@ export interface OpenSubmitterOptions {
  */
 export async function openSubmitter(
   target: string | readonly string[],
-  { region, timeoutMs = TIMEOUT_MS_DEFAULT }: OpenSubmitterOptions = {},
+  { region, timeoutMs = TIMEOUT_MS_DEFAULT, accessToken, tls }: OpenSubmitterOptions = {},
 ): Promise<Submitter> {
   assertTimeout(timeoutMs);
-  return await openCluster(parseAddresses(target), { clientRegion: clientRegionFrom(region), timeoutMs });
+  return await openCluster(parseAddresses(target), {
+    clientRegion: clientRegionFrom(region),
+    timeoutMs,
+    accessToken,
+    tls,
+  });
 }
 
 /** @throws KvorumError unreachable — as openSubmitter */
 export async function openCluster(
-  { seeds, addresses }: ClusterTarget,
-  { clientRegion, timeoutMs }: { readonly clientRegion: Region | null; readonly timeoutMs: number },
+  { seeds, addresses, wantsTls }: ClusterTarget,
+  {
+    clientRegion,
+    timeoutMs,
+    accessToken,
+    tls,
+  }: ClientAccess & { readonly clientRegion: Region | null; readonly timeoutMs: number },
 ): Promise<Submitter> {
+  const access = completeAccess({ accessToken, tls: tls ?? (wantsTls ? {} : undefined) }, process.env);
+  const connect: Connect = (options) => connectKv(options, access);
   const clientId = createClientId();
   const nowMs = (): number => performance.now();
-  const router = await Router.open({ seeds, addresses, clientId, clientRegion, timeoutMs, connect: connectKv, nowMs });
+  const router = await Router.open({ seeds, addresses, clientId, clientRegion, timeoutMs, connect, nowMs });
   return new RemoteSubmitter({ clientId, router, nowMs, random: Math.random });
 }
 

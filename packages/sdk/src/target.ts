@@ -1,6 +1,7 @@
 // What a program opens, by what it gives to openKv(): Deno's rules for paths, and three ways to write a cluster.
 //
-// A cluster is "host:port" or "kvorum://host:port", or several of either, comma separated or as a list. One with a name before it,
+// A cluster is "host:port" or "kvorum://host:port", or several of either, comma separated or as a list; "kvorums://" speaks TLS.
+// One with a name before it,
 // "us-east4-a=127.0.0.1:7410", is how that datacenter is reached from here: behind a port mapping the address that the cluster has for
 // it leads nowhere. Or it is the URL that its clients of KV Connect have.
 import { join } from "node:path";
@@ -22,6 +23,8 @@ export interface ClusterTarget {
   readonly seeds: readonly string[];
   /** host:port of the named ones, which are taken before what the cluster says. */
   readonly addresses: ReadonlyMap<DatacenterId, string>;
+  /** Some address was written with kvorums://. */
+  readonly wantsTls?: true;
 }
 
 export type Target = StoreTarget | ClusterTarget | { readonly kind: "kv_connect"; readonly url: string };
@@ -32,11 +35,11 @@ const DEFAULT_VARIABLE = "KVORUM_KV_PATH";
 const DEFAULT_DIRECTORY = join(".kvorum", "kv");
 
 const MEMORY = ":memory:";
-const CLUSTER_SCHEME = "kvorum://";
+const CLUSTER_SCHEME = /^kvorums?:\/\//;
 /** A single letter before the colon is a drive. */
 const SCHEME_PATTERN = /^([a-z][a-z0-9+.-]+):\/\//i;
 /** What nobody would call a folder: host:port, whatever stands before it, and a URL that has lost its scheme. */
-const ADDRESS_LIKE_PATTERN = /^(?:[^=/]*=)?(?:kvorum:\/\/)?(?:\[[^\]/]*\]|[A-Za-z0-9._-]+):[0-9]+(?:\/|$)/;
+const ADDRESS_LIKE_PATTERN = /^(?:[^=/]*=)?(?:kvorums?:\/\/)?(?:\[[^\]/]*\]|[A-Za-z0-9._-]+):[0-9]+(?:\/|$)/;
 const ADDRESS_PATTERN = /^(?:\[[0-9a-fA-F:.]+\]|[A-Za-z0-9._-]+):([0-9]{1,5})$/;
 const PORT_MAX = 65_535;
 
@@ -64,6 +67,7 @@ export function parseAddresses(given: string | readonly string[]): ClusterTarget
     kind: "cluster",
     seeds: [...new Set(entries.map(({ address }) => address))],
     addresses: new Map(entries.flatMap(({ name, address }) => (name === null ? [] : [[name, address] as const]))),
+    ...(partsOf(given).some((part) => part.includes("kvorums://")) ? { wantsTls: true } : {}),
   };
 }
 
@@ -89,6 +93,7 @@ function parseText(text: string): Target {
         ? parseAddresses(text)
         : { kind: "folder", directory: text };
     case "kvorum":
+    case "kvorums":
       return parseAddresses(text);
     case "http":
     case "https":
@@ -124,7 +129,7 @@ function parseEntry(text: string): { readonly name: DatacenterId | null; readonl
 }
 
 function parseAddress(text: string): string {
-  const address = (text.startsWith(CLUSTER_SCHEME) ? text.slice(CLUSTER_SCHEME.length) : text).replace(/\/$/, "");
+  const address = text.replace(CLUSTER_SCHEME, "").replace(/\/$/, "");
   const port = Number(ADDRESS_PATTERN.exec(address)?.[1]);
   if (!(port >= 1 && port <= PORT_MAX)) {
     throw new TypeError(`an address is "host:port" or "kvorum://host:port": received ${JSON.stringify(text)}`);

@@ -8,7 +8,7 @@ import {
   type StartedTestContainer,
   Wait,
 } from "testcontainers";
-import { CONTAINER_START_TIMEOUT_MS, HTTP_PORT } from "./limits.ts";
+import { CONTAINER_START_TIMEOUT_MS, HTTP_PORT, UNPROTECTED } from "./limits.ts";
 import { topologyFile } from "./topology-file.ts";
 
 export interface DatacenterContainerOptions {
@@ -30,7 +30,7 @@ export function startDatacenter(options: DatacenterContainerOptions): Promise<St
   // testcontainers puts a container with aliases on the default network as well, and maps its ports there.
   return new GenericContainer(image)
     .withCopyContentToContainer([{ target, content }])
-    .withEnvironment({ ...environment, KVORUM_TOPOLOGY: target, KVORUM_DATACENTER: datacenter })
+    .withEnvironment({ ...UNPROTECTED, ...environment, KVORUM_TOPOLOGY: target, KVORUM_DATACENTER: datacenter })
     .withLabels({ ...labels })
     .withNetwork(network)
     .withNetworkAliases(datacenter)

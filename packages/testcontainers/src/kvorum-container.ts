@@ -3,7 +3,7 @@ import { parseRegion } from "@kvorum/base";
 import { GenericContainer, Wait } from "testcontainers";
 import { Claim } from "./claim.ts";
 import { ensureImage, explainStartFailure, kvorumImage } from "./image.ts";
-import { CONTAINER_START_TIMEOUT_MS, GRPC_PORT, HTTP_PORT } from "./limits.ts";
+import { CONTAINER_START_TIMEOUT_MS, GRPC_PORT, HTTP_PORT, UNPROTECTED } from "./limits.ts";
 import { StartedKvorumContainer } from "./started-kvorum-container.ts";
 import { topologyFile } from "./topology-file.ts";
 
@@ -16,6 +16,7 @@ export class KvorumContainer extends GenericContainer {
   /** @param image default: the variable KVORUM_IMAGE, else kvorum's own, which the first start builds */
   constructor(image: string = kvorumImage()) {
     super(image);
+    this.withEnvironment(UNPROTECTED);
     this.withExposedPorts(GRPC_PORT, HTTP_PORT);
     this.withWaitStrategy(Wait.forHttp("/healthz", HTTP_PORT).forResponsePredicate(leads));
     this.withStartupTimeout(CONTAINER_START_TIMEOUT_MS);

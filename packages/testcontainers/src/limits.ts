@@ -35,3 +35,6 @@ export const REMOVE_PAUSE_MS = 250;
 
 /** Of an access token that is drawn: 128 bits. */
 export const ACCESS_TOKEN_BYTES = 16;
+
+/** What a datacenter of a test is told: it has neither TLS nor tokens, and listens beyond its container. */
+export const UNPROTECTED = { KVORUM_UNPROTECTED: "anybody-may-read-and-write" } as const;

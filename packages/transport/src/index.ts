@@ -6,6 +6,7 @@ export {
   type EmulatedWanOptions,
   type InboundFrame,
 } from "./emulated-wan/emulated-wan.ts";
+export type { Protection } from "./grpc/grpc-server.ts";
 export { type GrpcServer, type GrpcServerOptions, startGrpcServer } from "./grpc/grpc-server.ts";
 export type { AdminHandlers, NodeIdentity, NodeServices } from "./grpc/node-services.ts";
 export {
@@ -15,6 +16,7 @@ export {
   type PeerAddress,
   type PeerInbox,
 } from "./grpc/peer-transport.ts";
+export type { TokenHandlers } from "./grpc/token-service.ts";
 export { HeldMessages } from "./held-messages.ts";
 export { MemoryNetwork, type MemoryNetworkOptions, type Transmission } from "./memory/memory-network.ts";
 export { messageBytes } from "./memory/message-bytes.ts";

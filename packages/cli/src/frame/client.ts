@@ -119,7 +119,11 @@ export async function connect(
   record: ClusterRecord,
   options: Pick<ClientOptions, "region" | "timeout">,
 ): Promise<Submitter> {
-  return openSubmitter(await addressesOf(record), { region: regionFrom(record, options), timeoutMs: options.timeout });
+  return openSubmitter(await addressesOf(record), {
+    region: regionFrom(record, options),
+    timeoutMs: options.timeout,
+    ...record.access,
+  });
 }
 
 function regionFrom({ topology }: ClusterRecord, { region }: Pick<ClientOptions, "region">): Region {

@@ -67,6 +67,11 @@ export function seedsOption(description: string): Option {
   });
 }
 
+/** A parser for an option that may be repeated. */
+export function collect(text: string, before: readonly string[] = []): readonly string[] {
+  return [...before, text];
+}
+
 /** A parser of whole numbers for commander; anything else is a usage error. */
 export function integerBetween(low: number, high: number): (text: string) => number {
   return (text) => {

@@ -2,6 +2,7 @@
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { type ClientAccess, completeAccess } from "@kvorum/protocol";
 import { z } from "zod";
 import { loadTopology } from "../files/load-topology.ts";
 import { readTextFile } from "../files/text-file.ts";
@@ -13,6 +14,10 @@ const fileSchema = z.strictObject({
   /** A preset, or a file beside this one. */
   topology: z.string(),
   seed: z.number().int().default(1),
+  /** Files, from the folder of this one. */
+  tls: z.strictObject({ ca: z.string(), cert: z.string(), key: z.string() }).partial().optional(),
+  /** KVORUM_TOKEN wins. */
+  tokenFile: z.string().optional(),
   datacenters: z.array(
     z.strictObject({
       datacenter: z.string().transform(parseDatacenterId),
@@ -26,7 +31,7 @@ const fileSchema = z.strictObject({
 
 /** @throws KvorumError invalid_config — the file is not of that form; docs/several-hosts.md shows one */
 export function readHostCluster(path: string): ClusterRecord {
-  const file = parse(path);
+  const { tls, tokenFile, ...file } = parse(path);
   return {
     ...file,
     folder: join(tmpdir(), `kvorum-remote-${file.id}`),
@@ -37,9 +42,22 @@ export function readHostCluster(path: string): ClusterRecord {
     settings: {},
     regionPorts: {},
     accessToken: null,
+    access: accessFrom({ tls, tokenFile }, dirname(resolve(path))),
     topology: loadTopology(dirname(resolve(path)), file.topology),
     site: HOST_SITE,
   };
+}
+
+function accessFrom(
+  { tls, tokenFile }: Pick<z.output<typeof fileSchema>, "tls" | "tokenFile">,
+  folder: string,
+): ClientAccess {
+  const beside = (file: string | undefined): string | undefined => file && resolve(folder, file);
+  const accessToken = process.env.KVORUM_TOKEN || (tokenFile && readTextFile(resolve(folder, tokenFile), tokenFile));
+  return completeAccess(
+    { accessToken, tls: tls && { ca: beside(tls.ca), cert: beside(tls.cert), key: beside(tls.key) } },
+    process.env,
+  );
 }
 
 function parse(path: string): z.output<typeof fileSchema> {

@@ -21,7 +21,9 @@ export class ClusterConnections implements Operator, Disposable {
   readonly #connections: ReadonlyMap<DatacenterId, OperatorConnection>;
 
   constructor(record: ClusterRecord) {
-    this.#connections = new Map(record.datacenters.map((node) => [node.datacenter, connectAdmin(grpcAddressOf(node))]));
+    this.#connections = new Map(
+      record.datacenters.map((node) => [node.datacenter, connectAdmin(grpcAddressOf(node), record.access)]),
+    );
   }
 
   /** Dialed at its first call. */

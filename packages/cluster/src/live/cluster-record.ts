@@ -1,5 +1,6 @@
 // What is known of a cluster of real datacenters: who takes part, where they are reached, and where they run.
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
+import type { ClientAccess } from "@kvorum/protocol";
 import { meantPlaceText, type Topology } from "@kvorum/wan";
 import type { NodeSettings } from "./node-settings.ts";
 import type { Site } from "./site.ts";
@@ -35,6 +36,8 @@ export interface ClusterRecord {
   readonly regionPorts: Readonly<Record<string, number>>;
   /** What KV Connect clients must show; null: nobody here knows it, or none was drawn. */
   readonly accessToken: string | null;
+  /** What a protected cluster is shown; it holds secrets, and is never printed or saved. */
+  readonly access?: ClientAccess;
   readonly site: Site;
 }
 

@@ -1,7 +1,11 @@
 // From the URL that clients of KV Connect have to the cluster behind it. A node that is asked in this media type, where KV Connect asks
 // for a database's metadata, says instead where the datacenters' gRPC ports are, and what the URL stands for.
-import { KvorumError } from "@kvorum/base";
+
+import type { IncomingMessage } from "node:http";
+import { text as readText } from "node:stream/consumers";
+import { isErrorCode, KvorumError } from "@kvorum/base";
 import { DIRECTIONS_TYPE } from "@kvorum/kv";
+import type { ClientAccess } from "@kvorum/protocol";
 import { type ClusterTarget, parseAddresses } from "../target.ts";
 
 /** Of an answer that is no directions, in characters: enough for the sentence of a server, too little for its page. */
@@ -10,6 +14,8 @@ const ELSEWHERE = "databases of Deno Deploy and denokv are opened by openKv of @
 
 export interface Directions {
   readonly cluster: ClusterTarget;
+  /** Its gRPC ports have no TLS. */
+  readonly isClearText: boolean;
   /** null: beside the datacenter that answers there. */
   readonly region: string | null;
   readonly consistency: "strong" | "eventual";
@@ -17,10 +23,8 @@ export interface Directions {
   readonly database: string;
 }
 
-export interface DirectionsOptions {
+export interface DirectionsOptions extends ClientAccess {
   readonly url: string;
-  /** As KV Connect wants it. undefined: none is shown. */
-  readonly accessToken: string | undefined;
   readonly timeoutMs: number;
 }
 
@@ -31,38 +35,43 @@ export interface DirectionsOptions {
 export async function askForDirections(options: DirectionsOptions): Promise<Directions> {
   const { url } = options;
   const { response, text } = await post(options);
-  const type = response.headers.get("content-type");
-  if (response.ok && type === DIRECTIONS_TYPE) {
+  const { statusCode = 0, headers } = response;
+  const code = String(headers["kvorum-code"]);
+  if (isErrorCode(code)) {
+    throw new KvorumError(code, `open ${url}: ${text.trim()}`);
+  }
+  if (statusCode === 200 && headers["content-type"] === DIRECTIONS_TYPE) {
     return directionsFrom(text);
   }
-  throw new KvorumError("invalid_argument", `open ${url}: ${refusalFrom(options, response, text)} (${ELSEWHERE})`);
+  throw new KvorumError("invalid_argument", `open ${url}: ${refusalFrom(options, statusCode, text)} (${ELSEWHERE})`);
 }
 
-function refusalFrom({ accessToken }: DirectionsOptions, { ok, status }: Response, text: string): string {
+function refusalFrom({ accessToken }: DirectionsOptions, status: number, text: string): string {
   if (status === 401) {
     const received = accessToken === undefined ? "none" : "another one";
     return `it wants the access token that \`kvorum up\` printed, in DENO_KV_ACCESS_TOKEN or accessToken: received ${received}`;
   }
-  return ok
+  return status < 300
     ? "no kvorum cluster of this release answers there"
     : `it answers ${status}: ${text.trim().slice(0, REASON_LENGTH_MAX)}`;
 }
 
-/** A redirection is not followed: the token is for this server. */
+/** A redirection is not followed: the token is for this server. Not `fetch`, which takes no authority of one's own. */
 async function post({
   url,
   accessToken,
+  tls,
   timeoutMs,
-}: DirectionsOptions): Promise<{ readonly response: Response; readonly text: string }> {
+}: DirectionsOptions): Promise<{ readonly response: IncomingMessage; readonly text: string }> {
   const authorization = accessToken === undefined ? {} : { authorization: `Bearer ${accessToken}` };
   try {
-    const response = await fetch(url, {
-      method: "POST",
-      headers: { accept: DIRECTIONS_TYPE, ...authorization },
-      redirect: "manual",
-      signal: AbortSignal.timeout(timeoutMs),
-    });
-    return { response, text: await response.text() };
+    const { request } = tls === undefined ? await import("node:http") : await import("node:https");
+    const headers = { accept: DIRECTIONS_TYPE, ...authorization };
+    const options = { method: "POST", headers, agent: false, signal: AbortSignal.timeout(timeoutMs), ...tls };
+    const response = await new Promise<IncomingMessage>((resolve, reject) =>
+      request(url, options, resolve).on("error", reject).end(),
+    );
+    return { response, text: await readText(response) };
   } catch (error) {
     throw new KvorumError(
       "unreachable",
@@ -73,11 +82,11 @@ async function post({
 }
 
 function directionsFrom(text: string): Directions {
-  const { grpc, region, consistency, database } = JSON.parse(text);
-  return { cluster: parseAddresses(grpc), region, consistency, database };
+  const { grpc, tls, region, consistency, database } = JSON.parse(text);
+  return { cluster: parseAddresses(grpc), isClearText: tls !== true, region, consistency, database };
 }
 
-/** `fetch` says "fetch failed", and why in its cause. */
+/** A request that was aborted says why in its cause. */
 function causeOf(error: unknown): string {
   const { message, cause } = KvorumError.from(error);
   const inner = cause instanceof Error && cause.cause instanceof Error ? cause.cause.message : "";

@@ -22,6 +22,7 @@ export interface Discovery {
  * Asks all seeds at once.
  * @throws KvorumError unreachable — none answered; the message has each seed's reason
  * @throws KvorumError invalid_argument — the cluster refuses this client: it has no such region
+ * @throws KvorumError unauthenticated — it wants another token or certificate
  */
 export async function discoverCluster(options: DiscoveryOptions): Promise<Discovery> {
   const { seeds, clientRegion, timeoutMs, connect } = options;
@@ -49,7 +50,7 @@ function failureFrom(error: unknown, seeds: readonly string[]): KvorumError {
   const reasons = thrown.map((reason) => KvorumError.from(reason));
   const lines = reasons.map(({ message }, i) => `${seeds[i]} (${message})`);
   return (
-    reasons.find(({ code }) => code === "invalid_argument") ??
+    reasons.find(({ code }) => code === "invalid_argument" || code === "unauthenticated") ??
     new KvorumError("unreachable", `no cluster found: tried ${lines.join(", ")}`, { cause: reasons[0] })
   );
 }

@@ -250,6 +250,13 @@ export class RemoteSubmitter implements Submitter {
     if (this.#closed) {
       return;
     }
+    if (error.code === "unauthenticated") {
+      // The stream was refused before anything on it was read.
+      for (const pending of lost) {
+        this.#onOutcome(pending, failedOutcome(error.code, error.message), target);
+      }
+      return;
+    }
     if (!reachable) {
       this.#router.reportDown(target, error);
     }

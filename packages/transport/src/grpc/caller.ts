@@ -1,12 +1,14 @@
 // Who calls, and over which emulated link: read from the metadata of a client's call.
 import type { Metadata } from "@grpc/grpc-js";
+import { findBearer } from "@kvorum/access";
 import { parseRegion, type Region } from "@kvorum/base";
-import { CLIENT_REGION_KEY } from "@kvorum/protocol";
+import { AUTHORIZATION_KEY, CLIENT_REGION_KEY, CLUSTER_KEY, DATACENTER_KEY } from "@kvorum/protocol";
 import type { ClientLink, ClientMessage, EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 
 export interface Caller {
   readonly region: Region;
   readonly link: ClientLink;
+  readonly token: string | undefined;
 }
 
 /** The link of a client that names no region: it stands beside the datacenter. */
@@ -20,12 +22,23 @@ export function callerFrom(
   metadata: Metadata,
   here: { readonly region: Region; readonly emulatedWan: Pick<EmulatedWan, "openClientLink"> },
 ): Caller {
+  const token = tokenFrom(metadata);
   const [text] = metadata.get(CLIENT_REGION_KEY);
   if (text === undefined) {
-    return { region: here.region, link: BESIDE };
+    return { region: here.region, link: BESIDE, token };
   }
   const region = parseRegion(text.toString());
-  return { region, link: here.emulatedWan.openClientLink(region) };
+  return { region, link: here.emulatedWan.openClientLink(region), token };
+}
+
+export function tokenFrom(metadata: Metadata): string | undefined {
+  return findBearer(metadata.get(AUTHORIZATION_KEY)[0]?.toString());
+}
+
+/** Who a peer says that it is. */
+export function peerFrom(metadata: Metadata): { readonly cluster: string; readonly datacenter: string } {
+  const named = (key: string): string => metadata.get(key)[0]?.toString() ?? "";
+  return { cluster: named(CLUSTER_KEY), datacenter: named(DATACENTER_KEY) };
 }
 
 /** Resolves when a request of this weight has crossed the caller's link; never if the link is cut. */

@@ -63,6 +63,13 @@ export class ClientConnections {
     }
   }
 
+  /** Whoever may still come in connects again. */
+  endAll(): void {
+    for (const { session } of this.#connections.values()) {
+      session.destroy();
+    }
+  }
+
   close(): void {
     clearInterval(this.#timer);
   }

@@ -26,8 +26,8 @@ export async function receive<Received extends Operation>(caller: Caller, parse:
   return request.value;
 }
 
-export function submit(intake: OperationIntake, { region }: Caller, operation: Operation): Promise<Outcome> {
-  return new Promise((resolve) => intake.submit(operation, { clientRegion: region, source: "grpc" }, resolve));
+export function submit(intake: OperationIntake, { region, token }: Caller, operation: Operation): Promise<Outcome> {
+  return new Promise((resolve) => intake.submit(operation, { clientRegion: region, source: "grpc", token }, resolve));
 }
 
 /** What an outcome weighs on the link: the packed form is close to the unary message. */

@@ -8,12 +8,11 @@ import { encodeKey, singleKeyRange } from "@kvorum/keyspace";
 import type { Gateway, Operation, Outcome } from "@kvorum/kv";
 import {
   AUDIT_PREFIX_PARTS_MAX,
-  CHANNEL_CREDENTIALS,
-  CHANNEL_OPTIONS,
   CLIENT_REGION_KEY,
   connectAdmin,
   connectKv,
   decodeOutcomes,
+  dial,
   encodeOperations,
   errorFromStatus,
   type KvConnection,
@@ -214,7 +213,7 @@ test("gRPC server: stop gives up watches and takes at once, and what else was ta
 
 test("gRPC server: a stopping node ends a foreign client's watch with a status that says to ask elsewhere", async () => {
   await using node = await run();
-  const client = new (loadServices().Kv)(node.address, CHANNEL_CREDENTIALS, CHANNEL_OPTIONS);
+  const client = dial(loadServices().Kv, node.address, {});
   const call = client.watch({ keys: [{ encoded: KEY }] });
   const failed = new Promise((resolve) => call.on("error", (error) => resolve(errorFromStatus(error, "watch"))));
   await once(call, "data");
@@ -233,7 +232,7 @@ test("gRPC server: a watch polls with what it has seen; strong stays strong, any
     },
   };
   await using node = await run({ gateway });
-  const client = new (loadServices().Kv)(node.address, CHANNEL_CREDENTIALS, CHANNEL_OPTIONS);
+  const client = dial(loadServices().Kv, node.address, {});
   for (const [level, first, second] of [
     ["CONSISTENCY_STRONG", { level: "strong" }, { level: "strong" }],
     ["CONSISTENCY_EVENTUAL", { level: "eventual" }, { level: "session", bookmark: { epoch: 0, index: 0 } }],
@@ -254,7 +253,7 @@ test("gRPC server: a client that sends its last operation and closes its side st
   const held: (() => void)[] = [];
   const hold = ({ deliver }: { readonly deliver: () => void }): void => void held.push(deliver);
   await using node = await run({}, { openClientLink: () => ({ receive: hold, send: hold }) });
-  const client = new (loadServices().Kv)(node.address, CHANNEL_CREDENTIALS, CHANNEL_OPTIONS);
+  const client = dial(loadServices().Kv, node.address, {});
   const metadata = new Metadata();
   metadata.set(CLIENT_REGION_KEY, "far-away1");
   const call = client.session(metadata);
@@ -287,7 +286,7 @@ test("gRPC server: a client that takes no outcomes is not read from, and served 
   const write = { commitId: null, checks: [], mutations: [{ kind: "set", key: KEY, value }] } as const;
   map.submit({ kind: "commit", timeoutMs: 1, write }, undefined, () => undefined);
   await using node = await run({ gateway });
-  const client = new (loadServices().Kv)(node.address, CHANNEL_CREDENTIALS, CHANNEL_OPTIONS);
+  const client = dial(loadServices().Kv, node.address, {});
   const call = client.session();
   for (let frame = 0; frame < frames; frame++) {
     const items = Array.from({ length: operationsPerFrame }, (_, requestId) => ({
@@ -400,7 +399,7 @@ test("gRPC server: requests and answers of a client's region cross its link, bot
   stream.send([{ requestId: 1, operation: readOperation }]);
   await outcomeOf(1);
   expect(crossed.splice(0)).toEqual(["far-away1 in true", "far-away1 out true"]);
-  const client = new (loadServices().Kv)(node.address, CHANNEL_CREDENTIALS, CHANNEL_OPTIONS);
+  const client = dial(loadServices().Kv, node.address, {});
   const metadata = new Metadata();
   metadata.set(CLIENT_REGION_KEY, "far-away1");
   const watch = client.watch({ keys: [{ encoded: KEY }] }, metadata);
@@ -442,7 +441,7 @@ test("gRPC server: a client of a region without figures is told so, on a session
 
 test("gRPC server: a session that sends a malformed frame is ended with what is wrong", async () => {
   await using node = await run();
-  const client = new (loadServices().Kv)(node.address, CHANNEL_CREDENTIALS, CHANNEL_OPTIONS);
+  const client = dial(loadServices().Kv, node.address, {});
   const call = client.session();
   const failed = new Promise((resolve) => call.on("error", (error) => resolve(errorFromStatus(error, "session"))));
   call.write({ packed: new Uint8Array([9, 9, 9]) });

@@ -1,21 +1,31 @@
-// The gRPC server of a node: Kv, Replication and Admin, with health checks and reflection.
-import { logVerbosity, type Metadata, Server, ServerCredentials, setLogVerbosity } from "@grpc/grpc-js";
+// The gRPC server of a node: Kv, Replication, Admin and Tokens, with health checks and reflection.
+
+import { isIPv6 } from "node:net";
+import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from "@grpc/grpc-js";
 import { ReflectionService } from "@grpc/reflection";
 import { KvorumError, mustExist } from "@kvorum/base";
-import { CLUSTER_KEY, DATACENTER_KEY, errorToStatus, loadServices, MESSAGE_BYTES_MAX } from "@kvorum/protocol";
+import { errorToStatus, loadServices, MESSAGE_BYTES_MAX } from "@kvorum/protocol";
 import type { PeerLane } from "@kvorum/replica";
 import { HealthImplementation, service as healthService } from "grpc-health-check";
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 import { CLOSE_MS_MAX } from "../limits.ts";
 import { createAdminService } from "./admin-service.ts";
+import { peerFrom } from "./caller.ts";
 import { ClientConnections } from "./client-connections.ts";
+import { createGate, type GateOptions } from "./gate.ts";
 import { Handshakes } from "./handshakes.ts";
 import { createKvService, type KvServiceOptions } from "./kv-service.ts";
 import type { NodeIdentity, NodeServices } from "./node-services.ts";
 import { OperationIntake } from "./operation-intake.ts";
 import type { AcceptedLane, PeerInbox } from "./peer-transport.ts";
 import { onConnection, widenWindows } from "./server-connections.ts";
+import { ReplaceableCredentials } from "./server-credentials.ts";
 import type { Session } from "./session.ts";
+import { createTokenService, type TokenHandlers } from "./token-service.ts";
+
+export interface Protection extends GateOptions {
+  readonly tokens: TokenHandlers;
+}
 
 export interface GrpcServerOptions {
   /** 127.0.0.1 unless the node is to be reached from other machines. */
@@ -25,6 +35,8 @@ export interface GrpcServerOptions {
   readonly identity: NodeIdentity;
   readonly services: NodeServices;
   readonly emulatedWan: Pick<EmulatedWan, "openClientLink" | "networkRttMs">;
+  /** Absent: clear text, for anybody. */
+  readonly protection?: Protection;
 }
 
 export interface GrpcServer {
@@ -52,7 +64,9 @@ const SERVICE_NAMES = ["", "kvorum.v1.Kv", "kvorum.v1.Replication", "kvorum.v1.A
 export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcServer> {
   setLogVerbosity(logVerbosity.NONE); // what grpc-js would print on stderr, it also reports as errors
   const handshakes = new Handshakes(options.emulatedWan);
-  const server = new Server({ ...SERVER_OPTIONS, interceptors: [handshakes.interceptor] });
+  const { protection } = options;
+  const gates = protection === undefined ? [] : [createGate(protection)];
+  const server = new Server({ ...SERVER_OPTIONS, interceptors: [...gates, handshakes.interceptor] });
   const intake = new OperationIntake(options.services.gateway);
   const sessions = new Set<Session>();
   const connections = new ClientConnections();
@@ -62,6 +76,11 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
     widenWindows(session);
     handshakes.follow(session);
     connections.follow(session);
+  });
+  protection?.tls?.certificates.onReplaced(({ isTrustChanged }) => {
+    if (isTrustChanged) {
+      connections.endAll();
+    }
   });
   const setServing = (serving: boolean): void => {
     for (const name of SERVICE_NAMES) {
@@ -87,13 +106,16 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
 
 function addServices(
   server: Server,
-  { identity, services, emulatedWan }: GrpcServerOptions,
+  { identity, services, emulatedWan, protection }: GrpcServerOptions,
   kept: Pick<KvServiceOptions, "intake" | "sessions" | "connections">,
 ): HealthImplementation {
-  const { Kv, Replication, Admin, packageDefinition } = loadServices();
+  const { Kv, Replication, Admin, Tokens, packageDefinition } = loadServices();
   const { peerInbox } = services;
   server.addService(Kv.service, createKvService({ identity, services, emulatedWan, ...kept }));
   server.addService(Admin.service, createAdminService(services.admin));
+  if (protection !== undefined) {
+    server.addService(Tokens.service, createTokenService(protection.tokens));
+  }
   server.addService(Replication.service, {
     Append: (call: AcceptedLane) => acceptPeer(peerInbox, "raft", call),
     Ship: (call: AcceptedLane) => acceptPeer(peerInbox, "ship", call),
@@ -107,18 +129,18 @@ function addServices(
 }
 
 function acceptPeer(peerInbox: PeerInbox, lane: PeerLane, call: AcceptedLane): void {
-  const named = (key: string, metadata: Metadata): string => metadata.get(key)[0]?.toString() ?? "";
-  const caller = { cluster: named(CLUSTER_KEY, call.metadata), datacenter: named(DATACENTER_KEY, call.metadata) };
   try {
-    peerInbox.accept(caller, lane, call);
+    peerInbox.accept(peerFrom(call.metadata), lane, call);
   } catch (error) {
     call.emit("error", errorToStatus(KvorumError.from(error)));
   }
 }
 
-function bind(server: Server, { host, port }: GrpcServerOptions): Promise<number> {
+function bind(server: Server, { host, port, protection }: GrpcServerOptions): Promise<number> {
+  const tls = protection?.tls ?? null;
+  const credentials = tls === null ? ServerCredentials.createInsecure() : new ReplaceableCredentials(tls);
   return new Promise((resolve, reject) => {
-    server.bindAsync(`${host}:${port}`, ServerCredentials.createInsecure(), (error, bound) => {
+    server.bindAsync(`${isIPv6(host) ? `[${host}]` : host}:${port}`, credentials, (error, bound) => {
       if (error === null) {
         resolve(bound);
         return;

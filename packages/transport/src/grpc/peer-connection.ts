@@ -3,10 +3,11 @@
 import { type ClientDuplexStream, Metadata } from "@grpc/grpc-js";
 import { assert, type DatacenterId, type InstantMs } from "@kvorum/base";
 import {
-  CHANNEL_CREDENTIALS,
-  CHANNEL_OPTIONS,
   CLUSTER_KEY,
   DATACENTER_KEY,
+  type DialOptions,
+  dial,
+  errorFromStatus,
   FRAME_PARTS_KEY,
   loadServices,
   type PeerFrame,
@@ -26,6 +27,10 @@ export interface PeerConnectionOptions {
   readonly local: DatacenterId;
   /** host:port of the peer */
   readonly address: string;
+  /** Asked at every dial: certificates are replaced. */
+  readonly access: () => DialOptions;
+  /** The peer has not accepted a stream, for another reason than the time before. */
+  readonly onUnreached: (reason: string) => void;
   readonly nowMs: () => InstantMs;
   /** Called for each message dropped for want of room. */
   readonly onDrop: () => void;
@@ -53,6 +58,7 @@ export class PeerConnection {
   readonly #senders = new Map<PeerLane, LaneSender>();
   #state: State = { status: "idle" };
   #redialMs = REDIAL_MS_MIN;
+  #toldReason = "";
 
   constructor(options: PeerConnectionOptions) {
     this.#options = options;
@@ -86,6 +92,13 @@ export class PeerConnection {
     }
   }
 
+  /** Gives up the connection that there is, and makes another. */
+  redial(): void {
+    if (this.#state.status === "linked") {
+      this.#lose(this.#state.link);
+    }
+  }
+
   close(): void {
     const state = this.#state;
     this.#state = { status: "closed" };
@@ -107,7 +120,7 @@ export class PeerConnection {
   }
 
   #dial(): void {
-    const client = new (loadServices().Replication)(this.#options.address, CHANNEL_CREDENTIALS, CHANNEL_OPTIONS);
+    const client = dial(loadServices().Replication, this.#options.address, this.#options.access());
     const dialTimer = setTimeout(() => this.#lose(link), DIAL_TIMEOUT_MS);
     const link: Link = { client, calls: new Map(), dialTimer, answered: false };
     this.#state = { status: "linked", link };
@@ -127,6 +140,7 @@ export class PeerConnection {
     call.on("metadata", (said: Metadata) => {
       if (this.#isCurrent(link)) {
         link.answered = true;
+        this.#toldReason = "";
         this.#redialMs = REDIAL_MS_MIN;
         clearTimeout(link.dialTimer);
         this.#senderOf(lane).attach(call, said);
@@ -137,8 +151,20 @@ export class PeerConnection {
         receiver.receive(frame);
       }
     });
-    call.on("error", () => this.#lose(link));
+    call.on("error", (error) => {
+      if (this.#isCurrent(link) && !link.answered) {
+        this.#tell(errorFromStatus(error, `dial ${this.#options.address}`).message);
+      }
+      this.#lose(link);
+    });
     call.on("status", () => this.#lose(link));
+  }
+
+  #tell(reason: string): void {
+    if (reason !== this.#toldReason) {
+      this.#toldReason = reason;
+      this.#options.onUnreached(reason);
+    }
   }
 
   #callerMetadata(): Metadata {

@@ -2,6 +2,7 @@
 // them (peer-messages.ts) go back on the stream that the peer dialed. What comes in is held by the emulated WAN until the link's model
 // says it has arrived.
 import { Metadata, type ServerDuplexStream } from "@grpc/grpc-js";
+import { peerName, type ServerTls } from "@kvorum/access";
 import { assert, type DatacenterId, type InstantMs, KvorumError } from "@kvorum/base";
 import { FRAME_PARTS_KEY, type PeerFrame, type PeerFrameInput } from "@kvorum/protocol";
 import type { MessageHandler, PeerLane, PeerMessage, PeerTransport } from "@kvorum/replica";
@@ -35,6 +36,9 @@ export interface GrpcPeerTransportOptions {
   readonly peers: readonly PeerAddress[];
   readonly emulatedWan: Pick<EmulatedWan, "receive" | "isCut">;
   readonly nowMs: () => InstantMs;
+  /** Absent: clear text. */
+  readonly certificates?: ServerTls["certificates"] | undefined;
+  readonly onUnreached?: (peer: DatacenterId, reason: string) => void;
 }
 
 /** A peer as this node sees it: the connection dialed to it, and the streams that it opened here. */
@@ -59,6 +63,11 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
   constructor(options: GrpcPeerTransportOptions) {
     this.#options = options;
     this.#peers = new Map(options.peers.map((peer) => [peer.datacenter, this.#createPeer(peer)]));
+    options.certificates?.onReplaced(({ isTrustChanged }) => {
+      for (const { dialed } of isTrustChanged ? this.#peers.values() : []) {
+        dialed.redial();
+      }
+    });
   }
 
   onMessage(handler: MessageHandler): void {
@@ -154,13 +163,22 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
   }
 
   #createPeer({ datacenter, address }: PeerAddress): Peer {
-    const { cluster, local, nowMs } = this.#options;
+    const { cluster, local, nowMs, certificates, onUnreached } = this.#options;
     assert(datacenter !== local, `${local} is not its own peer`);
     const openReceiver = (lane: PeerLane): LaneReceiver => this.#openReceiver(peer, lane);
     const peer: Peer = {
       id: datacenter,
       address,
-      dialed: new PeerConnection({ cluster, local, address, nowMs, onDrop: this.#onDrop, openReceiver }),
+      dialed: new PeerConnection({
+        cluster,
+        local,
+        address,
+        nowMs,
+        onDrop: this.#onDrop,
+        openReceiver,
+        access: () => ({ tls: certificates?.current, peerName: peerName({ cluster, datacenter }) }),
+        onUnreached: (reason) => onUnreached?.(datacenter, reason),
+      }),
       accepted: new Map(),
     };
     return peer;

@@ -91,7 +91,8 @@ export class Session {
       return;
     }
     this.#operationsInFlight += 1;
-    this.#gateway.submit(operation, { clientRegion: this.#caller.region, source: "sdk" }, (outcome: Outcome) => {
+    const { region, token } = this.#caller;
+    this.#gateway.submit(operation, { clientRegion: region, source: "sdk", token }, (outcome: Outcome) => {
       this.#operationsInFlight -= 1;
       this.#complete({ requestId, outcome }, arrivedAtMs);
     });

@@ -1,0 +1,158 @@
+// The certificate of a datacenter, its key and the authorities that it trusts, from files that may be replaced while it runs. Files that
+// do not fit together, as in the middle of a replacement, change nothing.
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { createSecureContext } from "node:tls";
+import { decodeText, KvorumError } from "@kvorum/base";
+import { CERTIFICATE_LOOK_INTERVAL_MS } from "./limits.ts";
+import { hasPeerName } from "./peer-name.ts";
+
+/** Paths, or what the files hold: PEM. `cert` may go on with intermediates, `ca` may be several. */
+export interface TlsParts {
+  readonly cert: string;
+  readonly key: string;
+  readonly ca: string;
+}
+
+/** `isTrustChanged`: whoever is connected was let in by other authorities. */
+export type OnReplaced = (change: { readonly isTrustChanged: boolean }) => void;
+
+export interface CertificatesOptions {
+  readonly files: TlsParts;
+  /** What the certificate must name (peer-name.ts). */
+  readonly name: string;
+  /** The files have changed and cannot be used; told once for each reason. */
+  readonly onUnfit: (reason: string) => void;
+}
+
+/** What a listener is given. */
+export interface ServerTls {
+  readonly certificates: Pick<Certificates, "current" | "onReplaced">;
+  /** Clients must show a certificate too, as peers always do. */
+  readonly wantsClientCertificates: boolean;
+}
+
+export const NO_CERTIFICATE =
+  "a certificate of this cluster's authority is wanted: none was shown, an expired one, or one of another authority";
+
+const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
+
+export class Certificates implements Disposable {
+  readonly #options: CertificatesOptions;
+  readonly #listeners: OnReplaced[] = [];
+  readonly #timer: NodeJS.Timeout;
+  #current: TlsParts;
+  #toldUnfit = "";
+
+  /** @throws KvorumError invalid_config — a file cannot be read, or peers would refuse the certificate; says why */
+  constructor(options: CertificatesOptions) {
+    this.#options = options;
+    this.#current = readParts(options.files);
+    checkParts(this.#current, options);
+    this.#timer = setInterval(() => this.look(), CERTIFICATE_LOOK_INTERVAL_MS).unref();
+  }
+
+  get current(): TlsParts {
+    return this.#current;
+  }
+
+  get expiresAt(): Date {
+    return new X509Certificate(this.#current.cert).validToDate;
+  }
+
+  onReplaced(listener: OnReplaced): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Reads the files again. */
+  look(): void {
+    const next = this.#findReplacement();
+    if (next !== null) {
+      const isTrustChanged = next.ca !== this.#current.ca;
+      this.#current = next;
+      this.#toldUnfit = "";
+      for (const listener of this.#listeners) {
+        listener({ isTrustChanged });
+      }
+    }
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer);
+  }
+
+  #findReplacement(): TlsParts | null {
+    const { cert, key, ca } = this.#current;
+    try {
+      const found = readParts(this.#options.files);
+      if (found.cert === cert && found.key === key && found.ca === ca) {
+        return null;
+      }
+      checkParts(found, this.#options);
+      return found;
+    } catch (error) {
+      const { message } = KvorumError.from(error);
+      if (message !== this.#toldUnfit) {
+        this.#toldUnfit = message;
+        this.#options.onUnfit(message);
+      }
+      return null;
+    }
+  }
+}
+
+/** @throws KvorumError invalid_config — it cannot be read, or is no PEM */
+export function readPemFile(path: string): string {
+  if (path.includes("-----BEGIN")) {
+    refuse("the path of a PEM file is wanted, found what such a file holds");
+  }
+  const text = attempt(`${path} cannot be read as PEM`, () => decodeText(readFileSync(path), path));
+  return text.includes("-----BEGIN") ? text : refuse(`${path} is no PEM: it has no line -----BEGIN`);
+}
+
+function readParts({ cert, key, ca }: TlsParts): TlsParts {
+  return { cert: readPemFile(cert), key: readPemFile(key), ca: readPemFile(ca) };
+}
+
+function checkParts(parts: TlsParts, { files, name }: CertificatesOptions): void {
+  const chain = certificatesIn(parts.cert, files.cert);
+  const authorities = certificatesIn(parts.ca, files.ca);
+  const [own] = chain;
+  const key = attempt(`${files.key} holds no private key without a passphrase`, () => createPrivateKey(parts.key));
+  if (!own.checkPrivateKey(key)) {
+    refuse(`${files.key} is not the key of ${files.cert}`);
+  }
+  if (!hasPeerName(own.subjectAltName, name)) {
+    refuse(`${files.cert} must name URI:${name}, found ${own.subjectAltName ?? "no names"}`);
+  }
+  const now = new Date();
+  if (now < own.validFromDate || now > own.validToDate) {
+    refuse(
+      `${files.cert} is valid from ${own.validFromDate.toISOString()} to ${own.validToDate.toISOString()}, not now`,
+    );
+  }
+  if (!chain.some((link) => authorities.some(({ publicKey }) => link.verify(publicKey)))) {
+    refuse(`${files.cert} is signed by none of the authorities in ${files.ca}`);
+  }
+  attempt(`${files.cert} cannot be used`, () => createSecureContext(parts));
+}
+
+function certificatesIn(pem: string, path: string): readonly [X509Certificate, ...X509Certificate[]] {
+  const blocks = pem.match(PEM_CERTIFICATE) ?? [];
+  const [first, ...rest] = attempt(`${path} is damaged`, () => blocks.map((block) => new X509Certificate(block)));
+  return [first ?? refuse(`${path} holds no certificate`), ...rest];
+}
+
+function attempt<T>(failure: string, work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    return refuse(`${failure} (${KvorumError.from(error).message})`);
+  }
+}
+
+function refuse(message: string): never {
+  throw new KvorumError("invalid_config", `TLS: ${message}`, {
+    remedy: "name the right files; kvorum cert makes some",
+  });
+}

@@ -1,0 +1,103 @@
+// What a token may do, and what an operation needs.
+import { KvorumError } from "@kvorum/base";
+import { type Operation, validateDatabaseName } from "@kvorum/kv";
+import { TOKEN_DATABASES_MAX } from "./limits.ts";
+
+/** `monitor`: metrics and status. `operate`: that, and all that changes the cluster, copies it or makes tokens. */
+export const RIGHTS = ["read", "write", "monitor", "operate"] as const;
+export type Right = (typeof RIGHTS)[number];
+
+export const EVERY_DATABASE = "*";
+
+export interface Grant {
+  /** No secret: it stands in lists and logs. */
+  readonly name: string;
+  readonly rights: readonly Right[];
+  /** Names, "" for the default one; one that ends in * stands for all that begin so. */
+  readonly databases: readonly string[];
+  /** Since 1970; null: never. */
+  readonly expiresAtMs: number | null;
+}
+
+export interface Need {
+  readonly rights: readonly Right[];
+  /** Absent: none in particular. */
+  readonly database?: string;
+}
+
+export const ROOT_GRANT: Grant = { name: "root", rights: RIGHTS, databases: [EVERY_DATABASE], expiresAtMs: null };
+
+const NAME = /^[a-z0-9][a-z0-9-]{0,62}$/;
+
+/** @throws KvorumError invalid_argument — a name, right or database that is none, or rights that do not go with the databases */
+export function parseGrant(given: Omit<Grant, "rights"> & { readonly rights: readonly string[] }): Grant {
+  const { name, databases, expiresAtMs } = given;
+  validateTokenName(name);
+  const rights = RIGHTS.filter((right) => given.rights.includes(right));
+  if (rights.length === 0 || rights.length < new Set(given.rights).size) {
+    refuse(`a token has some of the rights ${RIGHTS.join(", ")}, found ${JSON.stringify(given.rights.join())}`);
+  }
+  if (databases.length === 0 || databases.length > TOKEN_DATABASES_MAX) {
+    refuse(`a token names 1 to ${TOKEN_DATABASES_MAX} databases, found ${databases.length}`);
+  }
+  for (const database of databases) {
+    validateDatabaseName(database.replace(/\*$/, ""));
+  }
+  if ((rights.includes("monitor") || rights.includes("operate")) && !databases.includes(EVERY_DATABASE)) {
+    refuse(
+      "the rights monitor and operate show the whole cluster: a token that has them cannot be for some databases only",
+    );
+  }
+  if (expiresAtMs !== null && Number.isNaN(new Date(expiresAtMs).getTime())) {
+    refuse(`a token expires at a time in ms since 1970, found ${expiresAtMs}`);
+  }
+  return { name, rights, databases, expiresAtMs };
+}
+
+/** @throws KvorumError invalid_argument — without the name, which may be a whole token given by mistake */
+export function validateTokenName(name: string): void {
+  if (name === ROOT_GRANT.name) {
+    refuse("the root token is a setting of the datacenters (KVORUM_ROOT_TOKEN_FILE): it is changed there");
+  }
+  if (!NAME.test(name)) {
+    refuse("a token's name is 1 to 63 lower-case letters, digits and hyphens, no hyphen first");
+  }
+}
+
+export function needOf(operation: Operation): Need {
+  switch (operation.kind) {
+    case "read":
+    case "watch":
+      return { rights: ["read"], database: operation.database ?? "" };
+    case "commit":
+      return { rights: ["write"], database: operation.write.database ?? "" };
+    case "drop_database":
+      return { rights: ["write"], database: operation.database };
+    case "queue":
+      return { rights: ["read", "write"], database: operation.database ?? "" };
+    case "list_databases":
+      return { rights: ["read"] };
+  }
+}
+
+/** What the grant lacks, in words that are the same whether a database exists or not; null: nothing. */
+export function findLack(grant: Grant, { rights, database }: Need): string | null {
+  if (database !== undefined && !opens(grant, database)) {
+    const named = database === "" ? "the default database" : `the database ${JSON.stringify(database)}`;
+    return `the token ${grant.name} is not for ${named}`;
+  }
+  const missing = rights.find((right) => !has(grant, right));
+  return missing === undefined ? null : `the token ${grant.name} may ${grant.rights.join(" and ")}, not ${missing}`;
+}
+
+export function opens({ databases }: Grant, database: string): boolean {
+  return databases.some((name) => (name.endsWith("*") ? database.startsWith(name.slice(0, -1)) : name === database));
+}
+
+function has({ rights }: Grant, right: Right): boolean {
+  return rights.includes(right) || (right === "monitor" && rights.includes("operate"));
+}
+
+function refuse(message: string): never {
+  throw new KvorumError("invalid_argument", message);
+}

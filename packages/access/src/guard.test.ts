@@ -1,0 +1,56 @@
+import { expect, test } from "vitest";
+import { parseGrant } from "./grant.ts";
+import { TokenGuard } from "./guard.ts";
+import { TOKEN_BELIEVED_MS } from "./limits.ts";
+import { createToken, hashOfToken } from "./token.ts";
+
+const SHOP = { name: "shop", rights: ["read"], databases: ["", "shop-*"], expiresAtMs: 9_000 };
+const READ = { rights: ["read"], database: "shop-1" } as const;
+const token = createToken("shop");
+
+function createDatacenter() {
+  const kept = new Map([["shop", { grant: parseGrant(SHOP), hash: hashOfToken(token) }]]);
+  const world = { kept, nowMs: 5_000, isCatchingUp: false };
+  const guard = new TokenGuard({
+    rootToken: createToken("root"),
+    tokens: { find: (name) => kept.get(name) },
+    isCatchingUp: () => world.isCatchingUp,
+    wallNowMs: () => world.nowMs,
+    onRefused: () => {},
+  });
+  return { world, guard };
+}
+
+test("guard: a token opens the databases that it names, until the moment at which it expires", () => {
+  const { world, guard } = createDatacenter();
+  world.nowMs = 8_999;
+  expect(
+    ["", "shop-", "shop-1", "shop", "my-shop-1"].filter((database) => guard.judge(token, { ...READ, database }).ok),
+  ).toEqual(["", "shop-", "shop-1"]);
+  world.nowMs = 9_000;
+  expect(guard.judge(token, READ)).toMatchObject({ code: "unauthenticated" });
+});
+
+test("guard: a revocation counts a moment later, also when the clock is set back", () => {
+  for (const stepMs of [TOKEN_BELIEVED_MS, -1_000]) {
+    const { world, guard } = createDatacenter();
+    expect(guard.judge(token, READ).ok).toBe(true);
+    world.kept.clear();
+    world.nowMs += stepMs;
+    expect(guard.judge(token, READ)).toMatchObject({ code: "unauthenticated" });
+  }
+});
+
+test("guard: a wrong secret is answered as an unknown name is, and a datacenter that catches up sends both elsewhere", () => {
+  const { world, guard } = createDatacenter();
+  expect(guard.judge(createToken("shop"), READ)).toEqual(guard.judge(createToken("nobody"), READ));
+  world.isCatchingUp = true;
+  expect(guard.judge(createToken("new"), READ)).toMatchObject({ code: "unreachable" });
+});
+
+test("grants: rights that show the whole cluster are not given for a part of it", () => {
+  expect(() => parseGrant({ ...SHOP, rights: ["operate"] })).toThrow("whole cluster");
+  expect(() => parseGrant({ ...SHOP, rights: ["read", "wirte"] })).toThrow("wirte");
+  expect(() => parseGrant({ ...SHOP, databases: ["@tokens"] })).toThrow("a database's name");
+  expect(() => parseGrant({ ...SHOP, name: "root" })).toThrow("a setting of the datacenters");
+});

@@ -1,0 +1,93 @@
+// Judges the token that a caller shows. Nothing that it says contains a token, or tells a name that exists from one that does not.
+import { findLack, type Grant, type Need, ROOT_GRANT } from "./grant.ts";
+import { TOKEN_BELIEVED_MS } from "./limits.ts";
+import { findTokenName, hashOfToken, isTokenOf } from "./token.ts";
+import type { TokenTable } from "./token-table.ts";
+
+export interface Refusal {
+  readonly ok: false;
+  readonly code: "unauthenticated" | "permission_denied" | "unreachable";
+  readonly message: string;
+}
+
+export type Verdict = { readonly ok: true; readonly grant: Grant } | Refusal;
+
+export interface Guard {
+  judge(token: string | undefined, need: Need): Verdict;
+}
+
+const ALLOWED_ALL: Verdict = { ok: true, grant: ROOT_GRANT };
+
+/** Of a cluster without a root token. */
+export const NO_GUARD: Guard = { judge: () => ALLOWED_ALL };
+
+export interface TokenGuardOptions {
+  readonly rootToken: string;
+  readonly tokens: Pick<TokenTable, "find">;
+  /** Whether this datacenter is still being filled, and may lack tokens that have long been valid. */
+  readonly isCatchingUp: () => boolean;
+  readonly wallNowMs: () => number;
+  readonly onRefused: (refusal: Refusal) => void;
+}
+
+export class TokenGuard implements Guard {
+  readonly #options: TokenGuardOptions;
+  readonly #rootHash: Uint8Array;
+  /** Valid ones only, so strangers cannot fill it. A Map compares two texts only where their seeded hashes are equal. */
+  #believed = new Map<string, Grant>();
+  #believedSinceMs = 0;
+
+  constructor(options: TokenGuardOptions) {
+    this.#options = options;
+    this.#rootHash = hashOfToken(options.rootToken);
+  }
+
+  judge(token: string | undefined, need: Need): Verdict {
+    if (token === undefined) {
+      return this.#refuse("unauthenticated", "this cluster wants a token, and none was shown");
+    }
+    const nowMs = this.#options.wallNowMs();
+    const grant = this.#grantOf(token, nowMs);
+    if (grant === undefined) {
+      return this.#options.isCatchingUp()
+        ? this.#refuse("unreachable", "this datacenter is catching up and does not know the token yet")
+        : this.#refuse("unauthenticated", "the token is none of this cluster, or it was revoked");
+    }
+    if (grant.expiresAtMs !== null && nowMs >= grant.expiresAtMs) {
+      return this.#refuse(
+        "unauthenticated",
+        `the token ${grant.name} expired at ${new Date(grant.expiresAtMs).toISOString()}`,
+      );
+    }
+    const lack = findLack(grant, need);
+    return lack === null ? { ok: true, grant } : this.#refuse("permission_denied", lack);
+  }
+
+  #grantOf(token: string, nowMs: number): Grant | undefined {
+    // Either way: the clock may have been set back.
+    if (Math.abs(nowMs - this.#believedSinceMs) >= TOKEN_BELIEVED_MS) {
+      this.#believed = new Map();
+      this.#believedSinceMs = nowMs;
+    }
+    const grant = this.#believed.get(token) ?? this.#lookUp(token);
+    if (grant !== undefined) {
+      this.#believed.set(token, grant);
+    }
+    return grant;
+  }
+
+  #lookUp(token: string): Grant | undefined {
+    if (isTokenOf(token, this.#rootHash)) {
+      return ROOT_GRANT;
+    }
+    const name = findTokenName(token);
+    const kept = name === undefined ? undefined : this.#options.tokens.find(name);
+    return kept !== undefined && isTokenOf(token, kept.hash) ? kept.grant : undefined;
+  }
+
+  #refuse(code: Refusal["code"], message: string): Refusal {
+    const refusal = { ok: false, code, message } as const;
+    this.#options.onRefused(refusal);
+    return refusal;
+  }
+}

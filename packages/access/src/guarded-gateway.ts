@@ -1,0 +1,38 @@
+// The one door of all clients' operations, whichever protocol brought them. Each is judged by itself, so a token that is revoked or
+// expires ends streams and watches that are open.
+import type { Gateway, Outcome } from "@kvorum/kv";
+import { needOf, opens } from "./grant.ts";
+import type { Guard, Refusal, Verdict } from "./guard.ts";
+import { TOKEN_DATABASE } from "./token-table.ts";
+
+export function guardedGateway(gateway: Gateway, guard: Guard): Gateway {
+  return {
+    submit(operation, context, onOutcome): void {
+      const need = needOf(operation);
+      const verdict = guard.judge(context.token, need);
+      if (!verdict.ok) {
+        onOutcome(outcomeOf(verdict));
+      } else if (operation.kind === "watch" || operation.kind === "queue" || operation.kind === "list_databases") {
+        // A watch or a take may have waited for longer than its token has lasted.
+        gateway.submit(operation, context, (outcome) => onOutcome(shown(outcome, guard.judge(context.token, need))));
+      } else {
+        gateway.submit(operation, context, onOutcome);
+      }
+    },
+  };
+}
+
+function shown(outcome: Outcome, verdict: Verdict): Outcome {
+  if (!verdict.ok) {
+    return outcomeOf(verdict);
+  }
+  if (outcome.kind !== "databases") {
+    return outcome;
+  }
+  const databases = outcome.databases.filter(({ name }) => name !== TOKEN_DATABASE && opens(verdict.grant, name));
+  return { kind: "databases", databases };
+}
+
+function outcomeOf({ code, message }: Refusal): Outcome {
+  return { kind: "failed", code, message, leader: null };
+}

@@ -1,0 +1,67 @@
+// kvorum cert: an authority, certificates and a root token for a topology.
+import { resolve } from "node:path";
+import { loadTopology } from "@kvorum/cluster";
+import { datacentersOf } from "@kvorum/wan";
+import { Command } from "commander";
+import type { CliContext } from "../frame/cli-context.ts";
+import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { collect, examplesText, integerBetween, jsonOption } from "../input/options.ts";
+import { DAY_MS, VALID_DAYS_MAX } from "../limits.ts";
+import { formatTable } from "../output/table.ts";
+
+interface CertOptions extends OutputOptions {
+  readonly topology: string;
+  readonly id: string;
+  readonly out: string;
+  readonly host?: readonly string[];
+  readonly days: number;
+}
+
+export function createCertCommand(context: CliContext): Command {
+  return new Command("cert")
+    .description(
+      "make a development authority, certificates for a topology and a root token; again: renew the certificates",
+    )
+    .option("--topology <name|file>", "a preset, or a YAML file", "deploy")
+    .option("--id <cluster>", "what the datacenters have as KVORUM_CLUSTER", "kvorum")
+    .option("--out <dir>", "where the files go", "secrets")
+    .option(
+      "--host <host>",
+      "a further name or address by which clients come: DATACENTER=HOST, or for all HOST with {datacenter} in it; may be repeated",
+      collect,
+    )
+    .option("--days <number>", "how long the certificates are valid", integerBetween(1, VALID_DAYS_MAX), 365)
+    .addOption(jsonOption())
+    .addHelpText("after", examplesText("kvorum cert", "kvorum cert --id ours --host '{datacenter}.kv.example.com'"))
+    .action((options: CertOptions) => runCommand(context, options, () => makeSecrets(context, options)));
+}
+
+async function makeSecrets(
+  context: CliContext,
+  { topology, id, out, host = [], days }: CertOptions,
+): Promise<CommandReport> {
+  const { writeSecrets } = await import("../security/write-secrets.ts");
+  const folder = resolve(context.folder, out);
+  const expiresAt = new Date(Date.now() + days * DAY_MS);
+  const datacenters = datacentersOf(loadTopology(context.folder, topology));
+  const written = await writeSecrets({ folder, cluster: id, datacenters, hosts: host, expiresAt });
+  const table = formatTable(
+    [
+      { title: "file", align: "left" },
+      { title: "for", align: "left" },
+    ],
+    [
+      ["ca.crt", "every datacenter and client (KVORUM_TLS_CA)"],
+      ["ca.key", "you alone: it makes certificates"],
+      ["root.token", "every datacenter (KVORUM_ROOT_TOKEN_FILE), and the first operator"],
+      ...written.datacenters.map(({ datacenter, hosts }) => [`${datacenter}.crt, .key`, hosts.join(", ")]),
+      ["client.crt, .key", "clients, where certificates are required of them"],
+    ],
+    context.paint,
+  );
+  const authority = written.isAuthorityNew ? "a new authority" : "the authority that was there";
+  return {
+    document: { folder, cluster: id, expiresAt: expiresAt.toISOString(), ...written },
+    text: `${table}in ${folder}: for the cluster ${id}, by ${authority}, valid until ${expiresAt.toISOString().slice(0, 10)}\n`,
+  };
+}

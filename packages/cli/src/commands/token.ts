@@ -1,0 +1,112 @@
+// kvorum token add | list | revoke: who may do what in a cluster.
+import {
+  createToken,
+  EVERY_DATABASE,
+  type Grant,
+  hashOfToken,
+  parseGrant,
+  RIGHTS,
+  validateTokenName,
+} from "@kvorum/access";
+import { mustFindCluster, readClusterStatus } from "@kvorum/cluster";
+import { Command } from "commander";
+import type { CliContext } from "../frame/cli-context.ts";
+import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { wholeMsBetween } from "../input/duration-argument.ts";
+import { clusterOption, collect, examplesText, integerBetween, jsonOption } from "../input/options.ts";
+import { DAY_MS, VALID_DAYS_MAX } from "../limits.ts";
+import { formatTable } from "../output/table.ts";
+import { ClusterTokens } from "../security/cluster-tokens.ts";
+
+interface TokenOptions extends OutputOptions {
+  readonly cluster?: string;
+}
+
+interface AddOptions extends TokenOptions {
+  readonly rights: string;
+  readonly database?: readonly string[];
+  readonly expiresIn?: number;
+}
+
+export function createTokenCommand(context: CliContext): Command {
+  const commands = [
+    new Command("add")
+      .description("make a token and print it, this once; the cluster keeps only its hash")
+      .argument("<name>", "whose it is: lower-case letters, digits and hyphens")
+      .option("--rights <rights>", `some of ${RIGHTS.join(",")}`, "read,write")
+      .option(
+        "--database <name>",
+        'one that it opens: "" is the default one, shop-* all that begin so; may be repeated (default: all)',
+        collect,
+      )
+      .option("--expires-in <duration>", "such as 90d or 12h (default: never)", parseLifetimeMs)
+      .addHelpText("after", examplesText("kvorum token add shop --database shop --expires-in 90d --cluster ours.json"))
+      .action((name: string, options: AddOptions) => runCommand(context, options, () => add(context, name, options))),
+    new Command("list")
+      .description("the names of the tokens, and what each may do")
+      .addHelpText("after", examplesText("kvorum token list --cluster ours.json"))
+      .action((options: TokenOptions) => runCommand(context, options, () => list(context, options))),
+    new Command("revoke")
+      .description("end a token, for connections and watches that are open too")
+      .argument("<name>", "as token list prints it")
+      .addHelpText("after", examplesText("kvorum token revoke shop --cluster ours.json"))
+      .action((name: string, options: TokenOptions) =>
+        runCommand(context, options, () => revoke(context, name, options)),
+      ),
+  ];
+  const token = new Command("token").description("tokens of people and programs, in a cluster that has a root token");
+  for (const command of commands) {
+    token.addCommand(command.addOption(clusterOption()).addOption(jsonOption()));
+  }
+  return token;
+}
+
+async function add(context: CliContext, name: string, options: AddOptions): Promise<CommandReport> {
+  const grant = parseGrant({
+    name,
+    rights: options.rights.split(",").map((right) => right.trim()),
+    databases: options.database ?? [EVERY_DATABASE],
+    expiresAtMs: options.expiresIn === undefined ? null : Date.now() + options.expiresIn,
+  });
+  const token = createToken(name);
+  using tokens = await openTokens(context, options);
+  const behind = await tokens.add({ grant, hash: hashOfToken(token) });
+  if (behind.length > 0) {
+    context.stderr.write(`not yet known at ${behind.join(", ")}: they accept it when they have caught up\n`);
+  }
+  return { document: { ...grant, token, behind }, text: `${token}\n` };
+}
+
+async function list(context: CliContext, options: TokenOptions): Promise<CommandReport> {
+  using tokens = await openTokens(context, options);
+  const grants = await tokens.list();
+  const columns = ["token", "rights", "databases", "expires"].map((title) => ({ title, align: "left" }) as const);
+  const text =
+    grants.length === 0 ? "none but the root token\n" : formatTable(columns, grants.map(rowOf), context.paint);
+  return { document: { tokens: grants }, text };
+}
+
+async function revoke(context: CliContext, name: string, options: TokenOptions): Promise<CommandReport> {
+  validateTokenName(name);
+  using tokens = await openTokens(context, options);
+  const behind = await tokens.revoke(name);
+  const where =
+    behind.length === 0 ? " at every datacenter" : `; ${behind.join(", ")} may accept it until they have caught up`;
+  return { document: { name, behind }, text: `revoked ${name}${where}\n` };
+}
+
+async function openTokens({ folder }: CliContext, { cluster }: TokenOptions): Promise<ClusterTokens> {
+  const record = mustFindCluster(folder, cluster);
+  return new ClusterTokens(record, (await readClusterStatus(record)).leader);
+}
+
+function rowOf({ name, rights, databases, expiresAtMs }: Grant): readonly string[] {
+  const expires = expiresAtMs === null ? "never" : new Date(expiresAtMs).toISOString();
+  return [name, rights.join(","), databases.map((database) => database || '""').join(" "), expires];
+}
+
+function parseLifetimeMs(text: string): number {
+  return text.endsWith("d")
+    ? integerBetween(1, VALID_DAYS_MAX)(text.slice(0, -1)) * DAY_MS
+    : wholeMsBetween(1, VALID_DAYS_MAX * DAY_MS)(text);
+}

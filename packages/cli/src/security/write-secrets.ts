@@ -1,0 +1,109 @@
+// The folder that `kvorum cert` fills. An authority and a root token that are there stay, so running it again renews the certificates.
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { existsSync } from "node:fs";
+import { chmod } from "node:fs/promises";
+import { isIP } from "node:net";
+import { join } from "node:path";
+import { createToken, peerName, readPemFile } from "@kvorum/access";
+import { KvorumError } from "@kvorum/base";
+import { requireOutputFolder, writeFileAtomic } from "@kvorum/cluster";
+import { type Certified, certify, createAuthority } from "./authority.ts";
+
+export interface SecretsPlan {
+  readonly folder: string;
+  readonly cluster: string;
+  readonly datacenters: readonly string[];
+  /** Each DATACENTER=HOST, or a HOST of all, in which {datacenter} stands for the name. */
+  readonly hosts: readonly string[];
+  readonly expiresAt: Date;
+}
+
+export interface WrittenSecrets {
+  readonly isAuthorityNew: boolean;
+  readonly datacenters: readonly { readonly datacenter: string; readonly hosts: readonly string[] }[];
+}
+
+/** For port forwardings and health checks. */
+const LOOPBACK = ["localhost", "127.0.0.1", "::1"];
+const HOST_NAME = /^(?:\*\.)?[a-z0-9-]+(?:\.[a-z0-9-]+)*$/i;
+const READ_BY_ALL = 0o644;
+
+/** @throws KvorumError invalid_argument — a host that is none, or a folder that cannot be used; nothing was written then */
+export async function writeSecrets(plan: SecretsPlan): Promise<WrittenSecrets> {
+  const { folder, cluster, expiresAt } = plan;
+  const datacenters = plan.datacenters.map((datacenter) => ({ datacenter, hosts: hostsOf(datacenter, plan) }));
+  requireOutputFolder(folder);
+  const isAuthorityNew = !["ca.crt", "ca.key"].some((file) => existsSync(join(folder, file)));
+  if (isAuthorityNew) {
+    await writePair(join(folder, "ca"), await createAuthority());
+  }
+  const authority = readAuthority(folder);
+  for (const { datacenter: name, hosts } of datacenters) {
+    const datacenter = { peerName: peerName({ cluster, datacenter: name }), hosts };
+    await writePair(join(folder, name), await certify(authority, { name, expiresAt, datacenter }));
+  }
+  await writePair(join(folder, "client"), await certify(authority, { name: "client", expiresAt, datacenter: null }));
+  await writeUnlessThere(join(folder, "root.token"), `${createToken("root")}\n`);
+  await writeUnlessThere(join(folder, ".gitignore"), "*.key\n*.token\n");
+  return { isAuthorityNew, datacenters };
+}
+
+function hostsOf(datacenter: string, { hosts, datacenters }: SecretsPlan): readonly string[] {
+  if (datacenter === "ca" || datacenter === "client") {
+    throw new KvorumError(
+      "invalid_argument",
+      `a datacenter cannot be called ${datacenter} here: ${datacenter}.key is another file`,
+    );
+  }
+  const given = hosts.flatMap((text) => {
+    const equalsAt = text.indexOf("=");
+    const owner = equalsAt < 0 ? datacenter : text.slice(0, equalsAt);
+    const host = text.slice(equalsAt + 1).replaceAll("{datacenter}", datacenter);
+    if (!datacenters.includes(owner)) {
+      throw new KvorumError("invalid_argument", `--host ${text}: the topology has ${datacenters.join(", ")}`);
+    }
+    if (isIP(host) === 0 && !HOST_NAME.test(host)) {
+      throw new KvorumError(
+        "invalid_argument",
+        `--host ${text}: expected a host name or an IP address, without scheme or port`,
+      );
+    }
+    return owner === datacenter ? [host] : [];
+  });
+  return [...new Set([datacenter, ...given, ...LOOPBACK])];
+}
+
+function readAuthority(folder: string): Certified {
+  const authority = { cert: readPemFile(join(folder, "ca.crt")), key: readPemFile(join(folder, "ca.key")) };
+  if (!canSign(authority)) {
+    throw new KvorumError(
+      "invalid_argument",
+      `ca.crt and ca.key in ${folder} are no authority that kvorum cert made: name another folder`,
+    );
+  }
+  return authority;
+}
+
+function canSign({ cert, key }: Certified): boolean {
+  try {
+    const privateKey = createPrivateKey(key);
+    return (
+      privateKey.asymmetricKeyDetails?.namedCurve === "prime256v1" &&
+      new X509Certificate(cert).checkPrivateKey(privateKey)
+    );
+  } catch {
+    return false;
+  }
+}
+
+async function writePair(stem: string, { cert, key }: Certified): Promise<void> {
+  await writeFileAtomic(`${stem}.key`, key);
+  await writeFileAtomic(`${stem}.crt`, cert);
+  await chmod(`${stem}.crt`, READ_BY_ALL);
+}
+
+async function writeUnlessThere(file: string, text: string): Promise<void> {
+  if (!existsSync(file)) {
+    await writeFileAtomic(file, text);
+  }
+}

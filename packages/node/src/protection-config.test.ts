@@ -1,0 +1,36 @@
+import { expect, test } from "vitest";
+import { type ProtectionConfig, protectionFrom, protectionSchema } from "./protection-config.ts";
+
+const TLS = { tlsCert: "a.crt", tlsKey: "a.key", tlsCa: "ca.crt" };
+const ROOT = { rootToken: "0123456789abcdef".repeat(2) };
+
+function protectionOf(host: string, settings: object = {}): ProtectionConfig {
+  return protectionFrom({ ...settings, ...protectionSchema.parse(settings), host }, "/etc/kvorum");
+}
+
+test("protection: loopback needs none, anything else both TLS and tokens", () => {
+  for (const host of ["127.0.0.1", "127.8.0.1", "::1", "localhost"]) {
+    expect(protectionOf(host).isExposed).toBe(false);
+  }
+  for (const host of ["0.0.0.0", "::", "", "127.example.com"]) {
+    expect(() => protectionOf(host, ROOT)).toThrow("needs TLS");
+    expect(() => protectionOf(host, TLS)).toThrow("needs a root token");
+    expect(protectionOf(host, { ...TLS, ...ROOT })).toMatchObject({
+      isExposed: false,
+      tlsFiles: { ca: "/etc/kvorum/ca.crt" },
+    });
+  }
+});
+
+test("protection: doing without is said in words, not by a yes", () => {
+  expect(protectionOf("0.0.0.0", { unprotected: "anybody-may-read-and-write" }).isExposed).toBe(true);
+  expect(() => protectionOf("0.0.0.0", { unprotected: "true" })).toThrow("anybody-may-read-and-write");
+});
+
+test("protection: half of TLS, a weak root token and a second kind of token are refused", () => {
+  expect(() => protectionOf("::1", { tlsCert: "a.crt" })).toThrow("TLS needs all of");
+  expect(() => protectionOf("::1", { clientCertificates: "required" })).toThrow("TLS needs all of");
+  expect(() => protectionOf("::1", { rootToken: "" })).toThrow("32 or more");
+  expect(() => protectionOf("::1", { ...ROOT, accessToken: "other" })).toThrow("leave it out");
+  expect(protectionOf("::1", { rootToken: `${ROOT.rootToken}\r\n` })).toMatchObject(ROOT);
+});

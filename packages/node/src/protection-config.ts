@@ -1,0 +1,105 @@
+// The settings that say who gets in, and the rule that nothing listens beyond loopback without them unless somebody has said so.
+import { readFileSync } from "node:fs";
+import { isIPv4 } from "node:net";
+import { resolve } from "node:path";
+import { ROOT_TOKEN_LENGTH_MIN, type TlsParts } from "@kvorum/access";
+import { decodeText, KvorumError } from "@kvorum/base";
+import { z } from "zod";
+
+export interface ProtectionConfig {
+  /** Paths; null: clear text. */
+  readonly tlsFiles: TlsParts | null;
+  readonly wantsClientCertificates: boolean;
+  /** Opens everything, the same at all nodes; null: nobody is asked for a token of the cluster. */
+  readonly rootToken: string | null;
+  /** It listens beyond loopback without TLS or without tokens, as it was told to. */
+  readonly isExposed: boolean;
+}
+
+const CONSENT = "anybody-may-read-and-write";
+/** Hex, base64 and base64url. KV Connect puts a dot or a tilde behind a token. */
+const ROOT_TOKEN = /^[\w+/=-]+$/;
+
+export const protectionSchema = z.object({
+  tlsCert: z.string().min(1).optional(),
+  tlsKey: z.string().min(1).optional(),
+  tlsCa: z.string().min(1).optional(),
+  clientCertificates: z.enum(["optional", "required"]).default("optional"),
+  rootToken: z.string().optional(),
+  rootTokenFile: z.string().min(1).optional(),
+  unprotected: z.literal(CONSENT).optional(),
+});
+type Settings = z.output<typeof protectionSchema> & {
+  readonly host: string;
+  readonly accessToken?: string | undefined;
+};
+
+/**
+ * @param folder where relative paths start
+ * @throws KvorumError invalid_config — settings that do not go together, or leave the node open to other machines
+ */
+export function protectionFrom(settings: Settings, folder: string): ProtectionConfig {
+  const tlsFiles = tlsFilesFrom(settings, folder);
+  const rootToken = rootTokenFrom(settings, folder);
+  const missing = [
+    ...(tlsFiles === null ? ["TLS (KVORUM_TLS_CERT, KVORUM_TLS_KEY, KVORUM_TLS_CA)"] : []),
+    ...(rootToken === null ? ["a root token (KVORUM_ROOT_TOKEN_FILE)"] : []),
+  ];
+  const isExposed = missing.length > 0 && !isLoopback(settings.host);
+  if (isExposed && settings.unprotected === undefined) {
+    refuse(
+      `other machines can reach ${settings.host}, so this datacenter needs ${missing.join(" and ")}: kvorum cert makes the files. ` +
+        `In a network that you trust, say KVORUM_UNPROTECTED=${CONSENT} instead`,
+    );
+  }
+  return { tlsFiles, rootToken, isExposed, wantsClientCertificates: settings.clientCertificates === "required" };
+}
+
+function tlsFilesFrom({ tlsCert, tlsKey, tlsCa, clientCertificates }: Settings, folder: string): TlsParts | null {
+  if (tlsCert !== undefined && tlsKey !== undefined && tlsCa !== undefined) {
+    return { cert: resolve(folder, tlsCert), key: resolve(folder, tlsKey), ca: resolve(folder, tlsCa) };
+  }
+  if ((tlsCert ?? tlsKey) !== undefined || clientCertificates === "required") {
+    refuse("TLS needs all of KVORUM_TLS_CERT, KVORUM_TLS_KEY and KVORUM_TLS_CA");
+  }
+  // The authority alone is what a client of some other cluster has in its environment.
+  return null;
+}
+
+function rootTokenFrom({ rootToken, rootTokenFile, accessToken }: Settings, folder: string): string | null {
+  if (rootToken !== undefined && rootTokenFile !== undefined) {
+    refuse("the root token is given by KVORUM_ROOT_TOKEN or by KVORUM_ROOT_TOKEN_FILE, found both");
+  }
+  const token = (rootTokenFile === undefined ? rootToken : readTokenFile(resolve(folder, rootTokenFile)))?.trim();
+  if (token === undefined) {
+    return null;
+  }
+  if (token.length < ROOT_TOKEN_LENGTH_MIN || !ROOT_TOKEN.test(token)) {
+    refuse(
+      `a root token is ${ROOT_TOKEN_LENGTH_MIN} or more of A-Z a-z 0-9 _ - + / =, such as openssl rand -hex 32 prints`,
+    );
+  }
+  if (accessToken !== undefined) {
+    refuse(
+      "with a root token KVORUM_ACCESS_TOKEN opens nothing: leave it out, and give programs tokens of kvorum token add",
+    );
+  }
+  return token;
+}
+
+function readTokenFile(path: string): string {
+  try {
+    return decodeText(readFileSync(path), path);
+  } catch (error) {
+    // Without the path, which may be the token itself by mistake.
+    return refuse(`the file that KVORUM_ROOT_TOKEN_FILE names cannot be read (${Reflect.get(Object(error), "code")})`);
+  }
+}
+
+function isLoopback(host: string): boolean {
+  return host === "localhost" || host === "::1" || (isIPv4(host) && host.startsWith("127."));
+}
+
+function refuse(message: string): never {
+  throw new KvorumError("invalid_config", message);
+}

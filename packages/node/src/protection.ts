@@ -1,0 +1,84 @@
+// The certificates, tokens and guard of a node, and what they write into its log: names and reasons, never a secret.
+import { Certificates, NO_GUARD, peerName, type Refusal, TokenGuard, TokenTable } from "@kvorum/access";
+import { KvorumError } from "@kvorum/base";
+import type { Replica, ReplicaStatus, StateStore } from "@kvorum/replica";
+import type { Protection, TokenHandlers } from "@kvorum/transport";
+import type { Logger } from "pino";
+import type { NodeConfig } from "./config.ts";
+import { CAUGHT_UP_LAG_ENTRIES_MAX, REFUSAL_LOG_INTERVAL_MS } from "./limits.ts";
+
+export interface ProtectionParts {
+  readonly config: NodeConfig;
+  readonly certificates: Certificates | undefined;
+  readonly replica: Replica;
+  readonly state: StateStore;
+  readonly logger: Logger;
+}
+
+/** @throws KvorumError invalid_config — the files cannot be used */
+export function openCertificates(config: NodeConfig, logger: Logger): Certificates | undefined {
+  const files = config.protection.tlsFiles;
+  if (files === null) {
+    return undefined;
+  }
+  const onUnfit = (reason: string): void => logger.warn({ reason }, "certificate_kept");
+  const certificates = new Certificates({ files, name: peerName(config), onUnfit });
+  certificates.onReplaced((change) =>
+    logger.info({ ...change, expiresAt: certificates.expiresAt }, "certificate_replaced"),
+  );
+  return certificates;
+}
+
+export function createProtection({ config, certificates, replica, state, logger }: ProtectionParts): Protection {
+  const { rootToken, wantsClientCertificates, isExposed } = config.protection;
+  if (isExposed) {
+    logger.warn({ host: config.host }, "unprotected: whoever reaches this datacenter may read and write");
+  }
+  const tls = certificates === undefined ? null : { certificates, wantsClientCertificates };
+  const onRefused = createRefusalLog(logger);
+  if (rootToken === null) {
+    return { tls, onRefused, guard: NO_GUARD, tokens: { add: refuseTokens, revoke: refuseTokens, list: refuseTokens } };
+  }
+  const tokens = new TokenTable({ state, gateway: replica, region: replica.status.region });
+  const guard = new TokenGuard({
+    rootToken,
+    tokens,
+    isCatchingUp: () => isCatchingUp(replica.status),
+    wallNowMs: Date.now,
+    onRefused,
+  });
+  return { tls, onRefused, guard, tokens: logged(tokens, logger) };
+}
+
+export function isCatchingUp({ appliedIndex, lagEntries }: ReplicaStatus): boolean {
+  return appliedIndex === 0 || lagEntries > CAUGHT_UP_LAG_ENTRIES_MAX;
+}
+
+function logged(tokens: TokenTable, logger: Logger): TokenHandlers {
+  return {
+    add: (token) => tokens.add(token).then(() => logger.info({ grant: token.grant }, "token_added")),
+    revoke: (name) => tokens.revoke(name).then(() => logger.info({ grant: { name } }, "token_revoked")),
+    list: () => tokens.list(),
+  };
+}
+
+/** Strangers must not be able to fill the disk: a line stands for all refusals since the one before. */
+function createRefusalLog(logger: Logger): (refusal: Refusal) => void {
+  let loggedAtMs = Number.NEGATIVE_INFINITY;
+  let refusals = 0;
+  return ({ code, message }) => {
+    refusals += 1;
+    if (performance.now() - loggedAtMs >= REFUSAL_LOG_INTERVAL_MS) {
+      logger.warn({ code, reason: message, refusals }, "access_refused");
+      loggedAtMs = performance.now();
+      refusals = 0;
+    }
+  };
+}
+
+function refuseTokens(): never {
+  throw new KvorumError(
+    "invalid_argument",
+    "this cluster asks nobody for a token: its datacenters were started without KVORUM_ROOT_TOKEN_FILE",
+  );
+}

@@ -1,0 +1,54 @@
+// What a client shows to a cluster and whom it trusts, from its options and else from its environment.
+import { readPemFile } from "@kvorum/access";
+import { KvorumError } from "@kvorum/base";
+
+/** Each is PEM, or the path of a file with it. */
+export interface ClientTls {
+  /** The authorities that sign the cluster's certificates. Default: those that Node trusts. */
+  readonly ca?: string | undefined;
+  /** With `key`, for a cluster that wants certificates of its clients. */
+  readonly cert?: string | undefined;
+  readonly key?: string | undefined;
+}
+
+export interface ClientAccess {
+  /** Default: KVORUM_TOKEN; for a KV Connect URL before that DENO_KV_ACCESS_TOKEN. */
+  readonly accessToken?: string | undefined;
+  /** Switches TLS on, as kvorums:// and https:// do. Its parts default to KVORUM_TLS_CA, KVORUM_TLS_CLIENT_CERT, KVORUM_TLS_CLIENT_KEY. */
+  readonly tls?: ClientTls | undefined;
+}
+
+const TOKEN = /^[\x21-\x7e]+$/;
+
+/**
+ * As connections take it: defaults filled in, files read. Harmless when repeated.
+ * @throws KvorumError invalid_argument — a token that no header can carry, or half of a client's certificate
+ * @throws KvorumError invalid_config — a file cannot be read
+ */
+export function completeAccess(
+  given: ClientAccess,
+  environment: Readonly<Record<string, string | undefined>>,
+): ClientAccess {
+  // One that was read from a file ends with its line.
+  const accessToken = (given.accessToken ?? environment.KVORUM_TOKEN)?.trim() || undefined;
+  if (accessToken !== undefined && !TOKEN.test(accessToken)) {
+    throw new KvorumError("invalid_argument", "a token is printable ASCII without spaces, and this one is not");
+  }
+  if (given.tls === undefined) {
+    return { accessToken };
+  }
+  const ca = pemOf(given.tls.ca ?? environment.KVORUM_TLS_CA);
+  const cert = pemOf(given.tls.cert ?? environment.KVORUM_TLS_CLIENT_CERT);
+  const key = pemOf(given.tls.key ?? environment.KVORUM_TLS_CLIENT_KEY);
+  if ((cert === undefined) !== (key === undefined)) {
+    throw new KvorumError("invalid_argument", "TLS: a client shows a certificate and its key, found one of them only");
+  }
+  return { accessToken, tls: { ca, cert, key } };
+}
+
+function pemOf(given: string | undefined): string | undefined {
+  if (given === undefined || given === "") {
+    return undefined;
+  }
+  return given.includes("-----BEGIN") ? given : readPemFile(given);
+}

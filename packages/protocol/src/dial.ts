@@ -1,0 +1,82 @@
+// How a channel is opened: with or without TLS, whose certificate it expects, and which token its calls show.
+import { isIP } from "node:net";
+import { checkServerIdentity, createSecureContext, type PeerCertificate, type SecureContext } from "node:tls";
+import {
+  type ChannelCredentials,
+  type ChannelOptions,
+  type ClientOptions,
+  credentials,
+  InterceptingCall,
+  type Interceptor,
+} from "@grpc/grpc-js";
+import { hasPeerName } from "@kvorum/access";
+import { KvorumError } from "@kvorum/base";
+import type { ClientAccess, ClientTls } from "./client-access.ts";
+import { CHANNEL_OPTIONS } from "./grpc-call.ts";
+import { AUTHORIZATION_KEY } from "./metadata-keys.ts";
+
+export interface DialOptions extends ClientAccess {
+  /** What the certificate there must name. Default: the host of the address. */
+  readonly peerName?: string;
+  readonly channel?: ChannelOptions;
+}
+
+type Service<Client> = new (address: string, credentials: ChannelCredentials, options: ClientOptions) => Client;
+
+/** TLS forbids asking for a server by its IP address, which grpc-js would do. The name is sent, and neither looked up nor checked. */
+const NAMELESS = { "grpc.ssl_target_name_override": "kvorum.invalid" };
+
+/**
+ * Connects at the first call.
+ * @param address host:port
+ * @throws KvorumError invalid_argument — a certificate or key that cannot be used
+ */
+export function dial<Client>(
+  service: Service<Client>,
+  address: string,
+  { accessToken, tls, peerName, channel }: DialOptions,
+): Client {
+  const options = {
+    ...CHANNEL_OPTIONS,
+    ...channel,
+    interceptors: accessToken === undefined ? [] : [showing(accessToken)],
+  };
+  if (tls === undefined) {
+    return new service(address, credentials.createInsecure(), options);
+  }
+  const host = address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
+  const secure = credentials.createFromSecureContext(contextOf(tls), {
+    checkServerIdentity: (_, shown) =>
+      peerName === undefined ? checkServerIdentity(host, shown) : checkPeer(peerName, shown),
+  });
+  return new service(address, secure, isIP(host) === 0 ? options : { ...options, ...NAMELESS });
+}
+
+function contextOf({ ca, cert, key }: ClientTls): SecureContext {
+  try {
+    return createSecureContext({ ca, cert, key });
+  } catch (cause) {
+    throw new KvorumError(
+      "invalid_argument",
+      `TLS: the client's certificate and key cannot be used (${KvorumError.from(cause).message})`,
+      { cause },
+    );
+  }
+}
+
+function checkPeer(name: string, { subjectaltname }: PeerCertificate): Error | undefined {
+  return hasPeerName(subjectaltname, name)
+    ? undefined
+    : new Error(`the certificate must name ${name}, found ${subjectaltname}`);
+}
+
+/** Not call credentials, which gRPC sends over TLS only: a cluster on loopback may have tokens without it. */
+function showing(token: string): Interceptor {
+  return (options, nextCall) =>
+    new InterceptingCall(nextCall(options), {
+      start: (metadata, listener, next) => {
+        metadata.set(AUTHORIZATION_KEY, `Bearer ${token}`);
+        next(metadata, listener);
+      },
+    });
+}

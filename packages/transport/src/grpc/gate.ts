@@ -1,0 +1,92 @@
+// Who may begin which call: peers by their certificate, everybody else by a token. What is not named here needs the right `operate`.
+import type { PeerCertificate } from "node:tls";
+import { type Metadata, ServerInterceptingCall, type ServerInterceptor } from "@grpc/grpc-js";
+import {
+  type Guard,
+  hasPeerName,
+  NO_CERTIFICATE,
+  peerName,
+  type Refusal,
+  type Right,
+  type ServerTls,
+} from "@kvorum/access";
+import { KvorumError } from "@kvorum/base";
+import { errorToStatus } from "@kvorum/protocol";
+import { peerFrom, tokenFrom } from "./caller.ts";
+
+export interface GateOptions {
+  readonly guard: Guard;
+  /** Null: clear text, and a peer is who it says it is. */
+  readonly tls: ServerTls | null;
+  /** For its certificate; the guard tells of tokens itself. */
+  readonly onRefused: (refusal: Refusal) => void;
+}
+
+/** By the beginning of a method's path; the first counts. Operations of Kv are judged one by one, later. */
+const CALLERS: readonly (readonly [path: string, who: "anybody" | "peer" | readonly Right[]])[] = [
+  ["/grpc.health.v1.Health/", "anybody"],
+  // A client whose token has run out is to be told so, and not to take every datacenter for dead.
+  ["/kvorum.v1.Kv/Ping", "anybody"],
+  ["/kvorum.v1.Replication/", "peer"],
+  ["/kvorum.v1.Kv/", []],
+  ["/grpc.reflection.", []],
+  ["/kvorum.v1.Admin/GetStatus", ["monitor"]],
+];
+
+interface Knock {
+  readonly path: string;
+  readonly said: Metadata;
+  /** Undefined unless it is valid and of a trusted authority. */
+  readonly certificate: () => PeerCertificate | undefined;
+}
+
+export function createGate(options: GateOptions): ServerInterceptor {
+  return ({ path }, call) =>
+    new ServerInterceptingCall(call, {
+      start: (next) =>
+        next({
+          onReceiveMetadata: (said, accept) => {
+            const refusal = refusalOf(
+              { path, said, certificate: () => call.getAuthContext().sslPeerCertificate },
+              options,
+            );
+            if (refusal === null) {
+              accept(said);
+            } else {
+              call.sendStatus(errorToStatus(new KvorumError(refusal.code, refusal.message)));
+            }
+          },
+        }),
+    });
+}
+
+function refusalOf({ path, said, certificate }: Knock, { guard, tls, onRefused }: GateOptions): Refusal | null {
+  const who = CALLERS.find(([start]) => path.startsWith(start))?.[1] ?? ["operate"];
+  if (who === "anybody") {
+    return null;
+  }
+  if (tls !== null && (who === "peer" || tls.wantsClientCertificates)) {
+    const refusal = judgeCertificate(certificate(), who === "peer" ? peerName(peerFrom(said)) : null);
+    if (refusal !== null) {
+      onRefused(refusal);
+      return refusal;
+    }
+  }
+  const verdict = who === "peer" ? null : guard.judge(tokenFrom(said), { rights: who });
+  return verdict?.ok === false ? verdict : null;
+}
+
+/** @param name that it must have; null: any */
+function judgeCertificate(shown: PeerCertificate | undefined, name: string | null): Refusal | null {
+  // A connection may outlast the certificate that it began with.
+  if (shown === undefined || Date.parse(shown.valid_to) < Date.now()) {
+    return { ok: false, code: "unauthenticated", message: NO_CERTIFICATE };
+  }
+  return name === null || hasPeerName(shown.subjectaltname, name)
+    ? null
+    : {
+        ok: false,
+        code: "permission_denied",
+        message: `a peer calls as ${name}, its certificate names ${shown.subjectaltname ?? "nobody"}`,
+      };
+}
