@@ -76,3 +76,8 @@ assert(
 assert(SESSION_FRAME_BYTES < SESSION_OUTGOING_BYTES_MAX, "a frame of outcomes does not stop its session");
 assert(DIAL_TIMEOUT_ALIVE_MS < DIAL_TIMEOUT_MS, "who is known to live has less time to answer");
 assert(REDIAL_MS_MIN <= REDIAL_MS_MAX, "the first pause is the shortest");
+
+/** Two monotonic clocks that began within this, in ms, are one: the wall clock that says so counts whole ms. */
+export const SAME_CLOCK_MS_MAX = 5;
+/** How often a node looks whether its wall clock was set, in ms: for so long lag across hosts is wrong by that step. */
+export const CLOCK_LOOK_INTERVAL_MS = 10_000;

@@ -8,6 +8,8 @@ import { FRAME_OVERHEAD_BYTES } from "../limits.ts";
 export interface LaneReceiverOptions {
   readonly from: DatacenterId;
   readonly emulatedWan: Pick<EmulatedWan, "receive">;
+  /** Added to the sender's stamps (peer-clock.ts). Default: 0. */
+  readonly clockShiftMs?: number;
   readonly onFrame: (packed: Uint8Array) => void;
   /** A part of a frame has arrived, and it is not the last one. */
   readonly onPart: () => void;
@@ -29,7 +31,7 @@ export class LaneReceiver {
   }
 
   receive({ packed, sentAtMs, unfinished }: PeerFrame): void {
-    const { from, emulatedWan, onPart } = this.#options;
+    const { from, emulatedWan, onPart, clockShiftMs = 0 } = this.#options;
     const incoming = this.#incoming;
     const continues = incoming.parts.length > 0;
     incoming.parts.push(packed);
@@ -44,7 +46,13 @@ export class LaneReceiver {
         this.#finish(incoming);
       }
     };
-    emulatedWan.receive({ from, sentAtMs, sizeBytes: packed.length + FRAME_OVERHEAD_BYTES, continues, deliver });
+    emulatedWan.receive({
+      from,
+      sentAtMs: sentAtMs + clockShiftMs,
+      sizeBytes: packed.length + FRAME_OVERHEAD_BYTES,
+      continues,
+      deliver,
+    });
   }
 
   #finish({ parts, arrived }: Incoming): void {

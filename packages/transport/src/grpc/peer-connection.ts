@@ -18,6 +18,7 @@ import type { PeerLane, PeerMessage } from "@kvorum/replica";
 import { DIAL_TIMEOUT_ALIVE_MS, DIAL_TIMEOUT_MS, REDIAL_MS_MAX, REDIAL_MS_MIN } from "../limits.ts";
 import type { LaneReceiver } from "./lane-receiver.ts";
 import { LaneSender } from "./lane-sender.ts";
+import { sayClock } from "./peer-clock.ts";
 
 type ReplicationClient = InstanceType<ProtocolServices["Replication"]>;
 type LaneCall = ClientDuplexStream<PeerFrameInput, PeerFrame>;
@@ -35,7 +36,7 @@ export interface PeerConnectionOptions {
   /** Called for each message dropped for want of room. */
   readonly onDrop: () => void;
   /** Makes the receiver of answers for a stream of this lane. */
-  readonly openReceiver: (lane: PeerLane) => Pick<LaneReceiver, "receive">;
+  readonly openReceiver: (lane: PeerLane, said: Metadata) => Pick<LaneReceiver, "receive">;
 }
 
 /** A dialed channel and its streams. `answered`: the peer has accepted a stream on it. */
@@ -134,7 +135,6 @@ export class PeerConnection {
       return;
     }
     const call = startCall(link.client, lane, this.#callerMetadata());
-    const receiver = this.#options.openReceiver(lane);
     link.calls.set(lane, call);
     // The peer sends its headers as soon as it accepts the stream: only then is it certain that somebody listens.
     call.on("metadata", (said: Metadata) => {
@@ -144,11 +144,12 @@ export class PeerConnection {
         this.#redialMs = REDIAL_MS_MIN;
         clearTimeout(link.dialTimer);
         this.#senderOf(lane).attach(call, said);
-      }
-    });
-    call.on("data", (frame: PeerFrame) => {
-      if (this.#isCurrent(link)) {
-        receiver.receive(frame);
+        const receiver = this.#options.openReceiver(lane, said);
+        call.on("data", (frame: PeerFrame) => {
+          if (this.#isCurrent(link)) {
+            receiver.receive(frame);
+          }
+        });
       }
     });
     call.on("error", (error) => {
@@ -172,6 +173,7 @@ export class PeerConnection {
     metadata.set(CLUSTER_KEY, this.#options.cluster);
     metadata.set(DATACENTER_KEY, this.#options.local);
     metadata.set(FRAME_PARTS_KEY, "yes");
+    sayClock(metadata);
     return metadata;
   }
 

@@ -7,10 +7,12 @@ import { assert, type DatacenterId, type InstantMs, KvorumError } from "@kvorum/
 import { FRAME_PARTS_KEY, type PeerFrame, type PeerFrameInput } from "@kvorum/protocol";
 import type { MessageHandler, PeerLane, PeerMessage, PeerTransport } from "@kvorum/replica";
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
+import { CLOCK_LOOK_INTERVAL_MS, SAME_CLOCK_MS_MAX } from "../limits.ts";
 import { decodePeerFrame } from "../peer-codec/peer-frame.ts";
 import { rowOf } from "../peer-codec/peer-messages.ts";
 import { LaneReceiver } from "./lane-receiver.ts";
 import { LaneSender } from "./lane-sender.ts";
+import { byOwnClock, clockOriginMs, clockShiftMs, sayClock } from "./peer-clock.ts";
 import { PeerConnection } from "./peer-connection.ts";
 
 export type AcceptedLane = ServerDuplexStream<PeerFrame, PeerFrameInput>;
@@ -59,6 +61,8 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
   #droppedMessages = 0;
   #droppedFrames = 0;
   #closed = false;
+  /** From the first peer on another machine on. */
+  #clockTimer: NodeJS.Timeout | undefined;
 
   constructor(options: GrpcPeerTransportOptions) {
     this.#options = options;
@@ -93,7 +97,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     const peer = this.#mustBePeer(caller);
     const before = peer.accepted.get(lane);
     const sender = new LaneSender({ nowMs: this.#options.nowMs, onDrop: this.#onDrop });
-    const receiver = this.#openReceiver(peer, lane);
+    const receiver = this.#openReceiver(peer, lane, call.metadata);
     const accepted = { call, sender };
     peer.accepted.set(lane, accepted);
     before?.call.end();
@@ -117,6 +121,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     });
     const said = new Metadata();
     said.set(FRAME_PARTS_KEY, "yes");
+    sayClock(said);
     call.sendMetadata(said);
     sender.attach(call, call.metadata);
     peer.dialed.hurry();
@@ -156,6 +161,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
   /** Ends every stream; nothing is sent or delivered any more. */
   close(): void {
     this.#closed = true;
+    clearInterval(this.#clockTimer);
     this.endAccepted();
     for (const peer of this.#peers.values()) {
       peer.dialed.close();
@@ -165,7 +171,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
   #createPeer({ datacenter, address }: PeerAddress): Peer {
     const { cluster, local, nowMs, certificates, onUnreached } = this.#options;
     assert(datacenter !== local, `${local} is not its own peer`);
-    const openReceiver = (lane: PeerLane): LaneReceiver => this.#openReceiver(peer, lane);
+    const openReceiver = (lane: PeerLane, said: Metadata): LaneReceiver => this.#openReceiver(peer, lane, said);
     const peer: Peer = {
       id: datacenter,
       address,
@@ -184,11 +190,34 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     return peer;
   }
 
-  #openReceiver(peer: Peer, lane: PeerLane): LaneReceiver {
+  /** When the wall clock is set, what lanes to other machines have said of it is wrong: they begin anew. */
+  #watchClock(): NodeJS.Timeout {
+    let originMs = clockOriginMs();
+    return setInterval(() => {
+      if (Math.abs(clockOriginMs() - originMs) > SAME_CLOCK_MS_MAX) {
+        originMs = clockOriginMs();
+        for (const peer of this.#peers.values()) {
+          endStreams(peer);
+          peer.dialed.redial();
+        }
+      }
+    }, CLOCK_LOOK_INTERVAL_MS).unref();
+  }
+
+  #openReceiver(peer: Peer, lane: PeerLane, said: Metadata): LaneReceiver {
+    const shiftMs = clockShiftMs(said);
+    if (shiftMs !== 0) {
+      this.#clockTimer ??= this.#watchClock();
+    }
+    const read = (packed: Uint8Array): readonly PeerMessage[] => {
+      const messages = this.#decode(peer, lane, packed);
+      return shiftMs === 0 ? messages : messages.map((message) => byOwnClock(message, shiftMs, this.#options.nowMs()));
+    };
     return new LaneReceiver({
       from: peer.id,
       emulatedWan: this.#options.emulatedWan,
-      onFrame: (packed) => this.#deliver(peer, () => this.#decode(peer, lane, packed)),
+      onFrame: (packed) => this.#deliver(peer, () => read(packed)),
+      clockShiftMs: shiftMs,
       onPart: () => this.#deliver(peer, () => [{ kind: "part", lane }]),
     });
   }

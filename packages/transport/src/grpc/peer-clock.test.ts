@@ -1,0 +1,27 @@
+import { Metadata } from "@grpc/grpc-js";
+import { createInstantMs, createLogIndex } from "@kvorum/base";
+import { expect, test } from "vitest";
+import { byOwnClock, clockOriginMs, clockShiftMs, sayClock } from "./peer-clock.ts";
+
+test("peer clock: nothing is shifted on one machine or for who says nothing, an hour for one that started an hour later", () => {
+  const said = new Metadata();
+  expect(clockShiftMs(said)).toBe(0);
+  sayClock(said);
+  expect(clockShiftMs(said)).toBe(0);
+  sayClock(said, clockOriginMs() + 3_600_000);
+  expect(clockShiftMs(said)).toBeCloseTo(3_600_000, -1);
+});
+
+test("peer clock: what is unknown stays so, and nothing has happened in the future", () => {
+  const told = {
+    kind: "commit_times",
+    firstIndex: createLogIndex(1),
+    commitIndex: createLogIndex(2),
+    commitAtMs: [Number.NaN, 10].map(createInstantMs),
+    asOfMs: createInstantMs(90),
+  } as const;
+  expect(byOwnClock(told, 1_000, createInstantMs(1_050))).toMatchObject({
+    commitAtMs: [Number.NaN, 1_010],
+    asOfMs: 1_050,
+  });
+});

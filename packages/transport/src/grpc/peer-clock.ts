@@ -1,0 +1,35 @@
+// Instants of another machine, by the clock of this one. Monotonic clocks count from each machine's start, so both ends of a lane say
+// where theirs began on the wall clock. Lag and ages across hosts are then as exact as the wall clocks agree. No promise rests on them.
+import type { Metadata } from "@grpc/grpc-js";
+import { createInstantMs, type InstantMs, times } from "@kvorum/base";
+import type { PeerMessage } from "@kvorum/replica";
+import { SAME_CLOCK_MS_MAX } from "../limits.ts";
+import { monotonicNowMs } from "../monotonic-clock.ts";
+
+const CLOCK_ORIGIN_KEY = "kvorum-clock-origin-ms";
+/** A process that is interrupted between the two readings finds too little. */
+const ORIGIN_READINGS = 3;
+
+/** When the monotonic clock showed zero, in ms since 1970. It moves only when the wall clock is set. */
+export function clockOriginMs(): number {
+  return Math.max(...times(ORIGIN_READINGS, () => Date.now() - monotonicNowMs()));
+}
+
+export function sayClock(said: Metadata, originMs: number = clockOriginMs()): void {
+  said.set(CLOCK_ORIGIN_KEY, originMs.toFixed(3));
+}
+
+/** What is added to the instants of who has said this. Nothing on one machine, and for earlier releases, which say nothing. */
+export function clockShiftMs(said: Metadata): number {
+  const shiftMs = Number(said.get(CLOCK_ORIGIN_KEY)[0]) - clockOriginMs();
+  return Math.abs(shiftMs) > SAME_CLOCK_MS_MAX ? shiftMs : 0;
+}
+
+/** None of its instants is later than `now`, however far the other wall clock is ahead. Echoes are of the own clock already. */
+export function byOwnClock(message: PeerMessage, shiftMs: number, now: InstantMs): PeerMessage {
+  if (message.kind !== "commit_times" && message.kind !== "ship_entries") {
+    return message;
+  }
+  const shifted = (atMs: InstantMs): InstantMs => createInstantMs(Math.min(atMs + shiftMs, now));
+  return { ...message, commitAtMs: message.commitAtMs.map(shifted), asOfMs: shifted(message.asOfMs) };
+}
