@@ -43,6 +43,7 @@ export {
   grpcAddressOf,
   httpUrlOf,
   mustFindDatacenter,
+  speaksTls,
 } from "./live/cluster-record.ts";
 export { readClusterStatus } from "./live/cluster-status.ts";
 export { readSlowDisks } from "./live/disk-settings.ts";

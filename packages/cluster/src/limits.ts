@@ -31,6 +31,8 @@ export const PORT_BLOCK = 32;
 export const ADMIN_TIMEOUT_MS = 5_000;
 /** A status call to a live node on this machine; a paused one must not hold up the table. */
 export const STATUS_TIMEOUT_MS = 1_000;
+/** The first status call to another host: a name is looked up, and TCP and TLS shake hands across an ocean. */
+export const HOST_DIAL_TIMEOUT_MS = 5_000;
 /** How long a look waits for a datacenter, in ms: one that is frozen must not hide what the others say. */
 export const LOOK_TIMEOUT_MS = 500;
 /** One /healthz request on loopback. */

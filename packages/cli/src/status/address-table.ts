@@ -1,5 +1,11 @@
 // Where programs open a cluster: an address for openKv() and one for Deno in every region with datacenters.
-import { type ClusterRecord, grpcAddressOf, type KvConnectUrls } from "@kvorum/cluster";
+import {
+  type ClusterRecord,
+  type DatacenterRecord,
+  grpcAddressOf,
+  type KvConnectUrls,
+  speaksTls,
+} from "@kvorum/cluster";
 import type { Paint } from "../output/paint.ts";
 import { type Column, formatTable } from "../output/table.ts";
 
@@ -13,7 +19,11 @@ const COLUMNS: readonly Column[] = [
 export function formatAddresses(record: ClusterRecord, urls: KvConnectUrls, paint: Paint): string {
   const rows = record.topology.regions.map(({ region }) => {
     const first = record.datacenters.find((node) => node.region === region);
-    return [region, first === undefined ? "" : grpcAddressOf(first), urls[region]?.url ?? ""];
+    return [region, first === undefined ? "" : addressOf(first), urls[region]?.url ?? ""];
   });
   return formatTable(COLUMNS, rows, paint);
+}
+
+function addressOf(node: DatacenterRecord): string {
+  return `${speaksTls(node) ? "kvorums://" : ""}${grpcAddressOf(node)}`;
 }

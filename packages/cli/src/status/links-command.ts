@@ -44,7 +44,7 @@ interface Measured {
 }
 
 async function measure(record: ClusterRecord, signal: AbortSignal): Promise<Measured> {
-  const admins = (await runningNodes(record)).map((node) => connectAdmin(grpcAddressOf(node)));
+  const admins = (await runningNodes(record)).map((node) => connectAdmin(grpcAddressOf(node), record.access));
   const closeAll = (): void => {
     for (const admin of admins) {
       admin.close();

@@ -56,8 +56,9 @@ export async function certify(input: CertificateInput): Promise<LostWrites> {
     return first;
   }
   const addresses = addressesOf(await runningNodes(record));
-  const submitter = opened.adopt(await openSubmitter(addresses, { timeoutMs: PROBE_TIMEOUT_MS }), (open) =>
-    open.close(),
+  const submitter = opened.adopt(
+    await openSubmitter(addresses, { timeoutMs: PROBE_TIMEOUT_MS, ...record.access }),
+    (open) => open.close(),
   );
   return lostWrites({ ...facts, keyAtFork: await readKeysAtFork(submitter, checked, facts) });
 }

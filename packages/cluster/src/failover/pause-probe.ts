@@ -41,7 +41,7 @@ export class PauseProbe implements Disposable {
     if (addresses.length === 0) {
       throw new KvorumError("unreachable", `none of the ${record.datacenters.length} datacenters of ${record.id} runs`);
     }
-    const kv = await openKv(addresses, { timeoutMs: PROBE_TIMEOUT_MS });
+    const kv = await openKv(addresses, { timeoutMs: PROBE_TIMEOUT_MS, ...record.access });
     return new PauseProbe(storeOf(kv));
   }
 

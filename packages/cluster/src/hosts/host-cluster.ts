@@ -32,8 +32,10 @@ const fileSchema = z.strictObject({
 /** @throws KvorumError invalid_config — the file is not of that form; docs/several-hosts.md shows one */
 export function readHostCluster(path: string): ClusterRecord {
   const { tls, tokenFile, ...file } = parse(path);
+  const access = accessFrom({ tls, tokenFile }, dirname(resolve(path)));
   return {
     ...file,
+    datacenters: file.datacenters.map((node) => ({ ...node, access: () => access })),
     folder: join(tmpdir(), `kvorum-remote-${file.id}`),
     keepsData: true,
     startedAtMs: 0,
@@ -42,7 +44,7 @@ export function readHostCluster(path: string): ClusterRecord {
     settings: {},
     regionPorts: {},
     accessToken: null,
-    access: accessFrom({ tls, tokenFile }, dirname(resolve(path))),
+    access,
     topology: loadTopology(dirname(resolve(path)), file.topology),
     site: HOST_SITE,
   };

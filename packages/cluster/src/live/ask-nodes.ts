@@ -9,7 +9,7 @@ export async function withAdmin<T>(
   node: DatacenterRecord,
   exchange: (admin: OperatorConnection) => Promise<T>,
 ): Promise<T> {
-  const admin = connectAdmin(grpcAddressOf(node));
+  const admin = connectAdmin(grpcAddressOf(node), node.access?.());
   try {
     return await exchange(admin);
   } finally {

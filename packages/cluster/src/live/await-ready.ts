@@ -46,6 +46,7 @@ async function commitOnce(record: ClusterRecord): Promise<void> {
   await using kv = await openKv(record.datacenters.map(grpcAddressOf), {
     region: record.topology.primaryRegion,
     timeoutMs: CLUSTER_READY_TIMEOUT_MS,
+    ...record.access,
   });
   await kv.delete(READY_KEY);
 }

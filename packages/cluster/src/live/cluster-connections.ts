@@ -4,7 +4,7 @@ import { type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
 import { connectAdmin, type LogPosition, type NodeStatus, type OperatorConnection } from "@kvorum/protocol";
 import type { ControlRequest } from "@kvorum/replica";
 import type { ClusterClock } from "../cluster.ts";
-import { STATUS_TIMEOUT_MS } from "../limits.ts";
+import { HOST_DIAL_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "../limits.ts";
 import type { Operator } from "../steps/operator.ts";
 import { type ClusterRecord, grpcAddressOf } from "./cluster-record.ts";
 import { liveClock } from "./live-clock.ts";
@@ -19,8 +19,11 @@ export interface Answered<Answer> {
 export class ClusterConnections implements Operator, Disposable {
   readonly clock: ClusterClock = liveClock;
   readonly #connections: ReadonlyMap<DatacenterId, OperatorConnection>;
+  /** Other hosts that were not asked for their status yet. */
+  readonly #undialed: Set<DatacenterId>;
 
   constructor(record: ClusterRecord) {
+    this.#undialed = new Set(record.site.kind === "hosts" ? record.datacenters.map((node) => node.datacenter) : []);
     this.#connections = new Map(
       record.datacenters.map((node) => [node.datacenter, connectAdmin(grpcAddressOf(node), record.access)]),
     );
@@ -59,10 +62,15 @@ export class ClusterConnections implements Operator, Disposable {
     });
   }
 
+  /** @throws KvorumError unreachable, deadline_exceeded — no answer within a second, or the time to connect to another host */
+  statusOf(datacenter: DatacenterId): Promise<NodeStatus> {
+    return this.of(datacenter).getStatus(this.#undialed.delete(datacenter) ? HOST_DIAL_TIMEOUT_MS : STATUS_TIMEOUT_MS);
+  }
+
   /** What every node says that answers within a second. */
   async statuses(): Promise<readonly NodeStatus[]> {
     const answers = await Promise.allSettled(
-      [...this.#connections.values()].map((connection) => connection.getStatus(STATUS_TIMEOUT_MS)),
+      [...this.#connections.keys()].map((datacenter) => this.statusOf(datacenter)),
     );
     return answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
   }

@@ -12,6 +12,8 @@ export interface DatacenterRecord {
   readonly host: string;
   readonly grpcPort: number;
   readonly httpPort: number;
+  /** That of its cluster. A function, so that a datacenter can be printed and saved without the secrets. */
+  readonly access?: () => ClientAccess;
 }
 
 export interface ClusterRecord {
@@ -54,7 +56,12 @@ export function grpcAddressOf(datacenter: DatacenterRecord): string {
 
 /** Base URL of a node's HTTP listener. */
 export function httpUrlOf(datacenter: DatacenterRecord): string {
-  return `http://${datacenter.host}:${datacenter.httpPort}`;
+  return `${speaksTls(datacenter) ? "https" : "http"}://${datacenter.host}:${datacenter.httpPort}`;
+}
+
+/** Whether both of its listeners do. */
+export function speaksTls(datacenter: DatacenterRecord): boolean {
+  return datacenter.access?.().tls !== undefined;
 }
 
 /** What clients are given. By name: behind port mappings (containers) the cluster's own idea of its addresses leads nowhere. */

@@ -1,7 +1,6 @@
 // The state of every datacenter of a cluster, asked from all nodes at once.
 import { learnersOf, votersOf } from "@kvorum/wan";
 import type { ClusterStatus } from "../cluster.ts";
-import { STATUS_TIMEOUT_MS } from "../limits.ts";
 import { type DatacenterAnswer, describeCluster } from "../steps/describe-cluster.ts";
 import { ClusterConnections } from "./cluster-connections.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
@@ -26,8 +25,7 @@ async function readStatus(
   connections: ClusterConnections,
   { node: { datacenter, region }, pid, state }: LocatedNode,
 ): Promise<DatacenterAnswer> {
-  const admin = connections.of(datacenter);
   // Silence is the answer: the datacenter is down.
-  const node = state === "running" ? await admin.getStatus(STATUS_TIMEOUT_MS).catch(() => null) : null;
+  const node = state === "running" ? await connections.statusOf(datacenter).catch(() => null) : null;
   return { datacenter, region, pid, process: state, node };
 }

@@ -1,5 +1,6 @@
 // Whether a node serves, as its HTTP listener says.
-import { get } from "node:http";
+import { get as getPlain } from "node:http";
+import { get as getEncrypted } from "node:https";
 import { setTimeout as delay } from "node:timers/promises";
 import { HEALTH_TIMEOUT_MS, NODE_START_TIMEOUT_MS, POLL_INTERVAL_MS } from "../limits.ts";
 import { type DatacenterRecord, httpUrlOf } from "./cluster-record.ts";
@@ -19,12 +20,18 @@ export async function waitUntilServing(node: DatacenterRecord, signal: AbortSign
 
 /** Whether the node answers /healthz with 200. */
 export function isServing(node: DatacenterRecord): Promise<boolean> {
+  const tls = node.access?.().tls;
+  const get = tls === undefined ? getPlain : getEncrypted;
   return new Promise((resolve) => {
     // Without an agent no idle connection is left behind that would keep this process alive.
-    const request = get(`${httpUrlOf(node)}/healthz`, { agent: false, timeout: HEALTH_TIMEOUT_MS }, (response) => {
-      response.resume();
-      resolve(response.statusCode === 200);
-    });
+    const request = get(
+      `${httpUrlOf(node)}/healthz`,
+      { ...tls, agent: false, timeout: HEALTH_TIMEOUT_MS },
+      (response) => {
+        response.resume();
+        resolve(response.statusCode === 200);
+      },
+    );
     request.once("timeout", () => request.destroy());
     request.once("error", () => resolve(false));
     request.once("close", () => resolve(false));

@@ -18,10 +18,23 @@ export function linkToleranceMs(configuredRttMs: number): number {
   return Math.max(LINK_TOLERANCE_MS, configuredRttMs * LINK_TOLERANCE_FRACTION);
 }
 
-/** Whether a link was measured and is what it is configured to be. */
+/** No delay is emulated on it: its round trip is that of the network itself. */
+export function isLinkReal({ configuredRttMs }: LinkRow): boolean {
+  return configuredRttMs === 0;
+}
+
+/** The round trip that a link stands for, in ms: as configured, of a real one as measured. */
+export function rttMsOf(link: LinkRow): number | null {
+  return isLinkReal(link) ? link.measuredRttMs : link.configuredRttMs;
+}
+
+/** Whether a link was measured and is what it is configured to be. A real one only has to answer. */
 export function isLinkTrue(link: LinkRow): boolean {
   const { configuredRttMs, measuredRttMs } = link;
-  return measuredRttMs !== null && Math.abs(measuredRttMs - configuredRttMs) <= linkToleranceMs(configuredRttMs);
+  return (
+    measuredRttMs !== null &&
+    (isLinkReal(link) || Math.abs(measuredRttMs - configuredRttMs) <= linkToleranceMs(configuredRttMs))
+  );
 }
 
 /** Who can measure: a node of a cluster, or an operator's connection. */
@@ -73,7 +86,10 @@ export function linksCheck(links: readonly LinkRow[], busy: string | null): Chec
   const off = links.filter((link) => !isLinkTrue(link));
   const [worst] = off.toSorted((a, b) => distanceMsOf(b) - distanceMsOf(a));
   const check = {
-    name: "links: every median within max(1 ms, 2 %) of its configuration",
+    name:
+      links.length > 0 && links.every(isLinkReal)
+        ? "links: the emulated WAN is off, and every real link answers"
+        : "links: every median within max(1 ms, 2 %) of its configuration",
     ok: links.length > 0 && worst === undefined,
     detail:
       worst === undefined

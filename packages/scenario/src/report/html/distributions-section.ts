@@ -4,6 +4,7 @@
 import { CdfChart, type CdfSeries, type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
 import { distributionOf, isMeasured, REGION_FIGURES, type RegionFigure } from "../figures.ts";
+import { rttMsOf } from "../links.ts";
 import type { RegionRow, Visibility } from "../region-schema.ts";
 import type { Report } from "../report.ts";
 import { coloredRegions } from "./colored-regions.ts";
@@ -129,7 +130,8 @@ function oneWayMs(report: Report, region: string): number | null {
   const link = report.links.find(
     ({ from, to }) => regionOf.get(from) === primaryRegion && regionOf.get(to) === region && region !== primaryRegion,
   );
-  return link === undefined ? null : link.configuredRttMs / 2;
+  const rttMs = link === undefined ? null : rttMsOf(link);
+  return rttMs === null ? null : rttMs / 2;
 }
 
 function capitalized(text: string): string {

@@ -1,4 +1,5 @@
 // Where it all happened: the regions on a map of the world.
+
 import {
   type ColoredRegion,
   formatMs,
@@ -13,6 +14,7 @@ import {
   wayBetween,
 } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
+import { rttMsOf } from "../links.ts";
 import type { Report } from "../report.ts";
 import { coloredRegions } from "./colored-regions.ts";
 
@@ -62,7 +64,7 @@ function rttToPrimaryMs({ topology, links }: Report, region: string): number | n
     topology.regions.find((row) => row.region === name)?.datacenters.map(({ datacenter }) => datacenter) ?? [];
   const [sources, targets] = [datacentersIn(topology.primaryRegion), datacentersIn(region)];
   const link = links.find(({ from, to }) => sources.includes(from) && targets.includes(to));
-  return link === undefined || region === topology.primaryRegion ? null : link.configuredRttMs;
+  return link === undefined || region === topology.primaryRegion ? null : rttMsOf(link);
 }
 
 function regionMark({ region, datacenters, x, y }: ColoredRegion & Point, isPrimary: boolean): Markup {
