@@ -3,6 +3,7 @@ import { RUN_MINUTES_MAX } from "@kvorum/simulator/limits";
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { examplesText, jsonOption, numberBetween, seedOption, seedsOption } from "../input/options.ts";
+import { parseShard } from "../simulation/shard.ts";
 import type { SimOptions } from "../simulation/sim-command.ts";
 
 export function createSimCommand(context: CliContext): Command {
@@ -11,6 +12,18 @@ export function createSimCommand(context: CliContext): Command {
     .addOption(seedOption())
     .addOption(
       seedsOption("every seed of a range A..B, one after another").conflicts(["seed", "history", "shrink", "replay"]),
+    )
+    .addOption(
+      new Option(
+        "--shard <index/count>",
+        "run one part of --seeds, counted from 0; --merge takes its --json",
+      ).argParser(parseShard),
+    )
+    .addOption(
+      new Option(
+        "--merge [files...]",
+        "make one result of all shards, from files or from logs that are piped in",
+      ).conflicts(["seed", "seeds", "shard", "minutes", "topology", "history", "shrink", "replay"]),
     )
     .addOption(
       new Option("--minutes <minutes>", "virtual time per seed in which anything may fail").argParser(
@@ -29,7 +42,12 @@ export function createSimCommand(context: CliContext): Command {
     .addOption(jsonOption())
     .addHelpText(
       "after",
-      examplesText("kvorum sim --seed 11", "kvorum sim --seeds 1..200 --json", "kvorum sim --seed 7 --topology deploy"),
+      examplesText(
+        "kvorum sim --seed 11",
+        "kvorum sim --seeds 1..200 --json",
+        "kvorum sim --seeds 1..200 --shard 0/4 --json",
+        "kvorum sim --seed 7 --topology deploy",
+      ),
     )
     .addHelpText(
       "after",

@@ -1,18 +1,15 @@
-// Running seeds, as `kvorum sim` does it: draws, runs, and says how it went, at length only where something broke.
-import { execFileSync } from "node:child_process";
+// Running seeds, as `kvorum sim` does it: one, a range, or a shard of a range.
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { KvorumError } from "@kvorum/base";
 import { KVORUM_FOLDER, loadTopology, readTextFile } from "@kvorum/cluster";
 import {
-  CorpusTally,
   decodeRegression,
-  describeFailure,
   describeTopology,
   drawRunPlan,
   encodeHistory,
   encodeRegression,
-  type RunOutcome,
   type RunPlan,
   type RunResult,
   run,
@@ -22,15 +19,25 @@ import {
 import { RUN_MINUTES_DEFAULT } from "@kvorum/simulator/limits";
 import type { CliContext, ExitCode } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
-import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { type OutputOptions, runCommand } from "../frame/run-command.ts";
+import type { SeedRange } from "../input/options.ts";
 import { SHRINK_MS_MAX } from "../limits.ts";
 import { createProgressLine } from "../output/progress-line.ts";
-import { formatTable } from "../output/table.ts";
-import { VERSION } from "../version.ts";
+import { addCorpus, type Corpus, corpusFromSeed, EMPTY_CORPUS, probesMissedBy } from "./corpus.ts";
+import { findCommit } from "./find-commit.ts";
+import { describeShard, mergeShards } from "./merge-shards.ts";
+import { readShards, STANDARD_INPUT } from "./read-shards.ts";
+import { summarizeSeed, type TimedRun } from "./seed-summary.ts";
+import { countSeeds, type Shard, seedsOfShard } from "./shard.ts";
+import { createShardResult } from "./shard-result.ts";
+import { reportCorpus, reportSeed, type SimReport } from "./sim-report.ts";
 
 export interface SimOptions extends OutputOptions {
   readonly seed?: number;
-  readonly seeds?: { readonly first: number; readonly last: number };
+  readonly seeds?: SeedRange;
+  readonly shard?: Shard;
+  /** True: no files were named. */
+  readonly merge?: readonly string[] | true;
   readonly minutes?: number;
   readonly topology?: string;
   readonly history?: string;
@@ -38,13 +45,6 @@ export interface SimOptions extends OutputOptions {
   readonly replay?: string;
 }
 
-interface TimedRun {
-  readonly result: RunResult;
-  readonly wallMs: number;
-}
-
-/** The simulator's own exit codes: scripts tell a broken promise from a cluster that does not get on. */
-const EXIT_CODES = { ok: 0, wrong: 129, stuck: 128, crashed: 127 } as const satisfies Record<RunOutcome, ExitCode>;
 const SEED_DEFAULT = 1;
 const MS_PER_MINUTE = 60_000;
 /** Where the tests look for stories of failures; an installed kvorum has no such folder. */
@@ -53,21 +53,29 @@ const REGRESSIONS_FOLDER = join(KVORUM_FOLDER, "test", "fuzz", "regressions");
 export async function runSimCommand(context: CliContext, options: SimOptions): Promise<void> {
   let exitCode: ExitCode = 0;
   await runCommand(context, options, async () => {
-    const done = options.seeds === undefined ? await runOne(context, options) : await runMany(context, options);
-    exitCode = done.exitCode;
-    return done.report;
+    const report = await simulate(context, options);
+    exitCode = report.exitCode;
+    return { document: report.document, text: report.text };
   });
   if (exitCode !== 0) {
     context.setExitCode(exitCode);
   }
 }
 
-interface Done {
-  readonly report: CommandReport;
-  readonly exitCode: ExitCode;
+function simulate(context: CliContext, options: SimOptions): Promise<SimReport> {
+  if (options.merge !== undefined) {
+    return mergeFiles(context, options.merge === true ? [STANDARD_INPUT] : options.merge);
+  }
+  if (options.seeds !== undefined) {
+    return runRange(context, options, options.seeds);
+  }
+  if (options.shard !== undefined) {
+    throw new KvorumError("invalid_argument", "--shard needs --seeds, the range that all shards share");
+  }
+  return runOne(context, options);
 }
 
-async function runOne(context: CliContext, options: SimOptions): Promise<Done> {
+async function runOne(context: CliContext, options: SimOptions): Promise<SimReport> {
   const plan =
     options.replay === undefined
       ? planOf(context, options, options.seed ?? SEED_DEFAULT)
@@ -81,14 +89,11 @@ async function runOne(context: CliContext, options: SimOptions): Promise<Done> {
     writeFileSync(resolve(context.folder, options.history), encodeHistory(result));
   }
   const replay = replayCommand(options, result.plan.seed);
-  return {
-    report: { document: documentOf(timed, replay), text: textOf(context, timed, replay) },
-    exitCode: EXIT_CODES[result.outcome],
-  };
+  return reportSeed(summarizeSeed(timed, replay), { paint: context.paint, commit: findCommit() });
 }
 
 /** Writes the shortest story that fails likewise where tests find it, and reports that run. */
-async function shrinkAndSave(context: CliContext, failed: RunResult): Promise<Done> {
+async function shrinkAndSave(context: CliContext, failed: RunResult): Promise<SimReport> {
   const startAtMs = performance.now();
   const { regression, result, runs, isCutShort } = await shrinkInTime(context, failed);
   const wallMs = performance.now() - startAtMs;
@@ -98,16 +103,14 @@ async function shrinkAndSave(context: CliContext, failed: RunResult): Promise<Do
   const file = join(folder, name);
   writeFileSync(file, encodeRegression(regression));
   const replay = `npx kvorum sim --replay ${relative(context.folder, file)}`;
-  const timed = { result, wallMs };
+  const report = reportSeed(summarizeSeed({ result, wallMs }, replay), { paint: context.paint, commit: findCommit() });
   const { faults, clients, topology } = regression.plan;
   const shrunk = `  shrunk in ${runs} runs to ${faults.length} faults, ${clients.length} clients; ${describeTopology(topology)}\n`;
   const more = isCutShort ? `  not every step was tried; to go on: ${replay} --shrink\n` : "";
   return {
-    report: {
-      document: { ...documentOf(timed, replay), regression: file, shrinkRuns: runs, shrinkCutShort: isCutShort },
-      text: textOf(context, timed, replay) + shrunk + more,
-    },
-    exitCode: EXIT_CODES[result.outcome],
+    document: { ...report.document, regression: file, shrinkRuns: runs, shrinkCutShort: isCutShort },
+    text: report.text + shrunk + more,
+    exitCode: report.exitCode,
   };
 }
 
@@ -130,48 +133,44 @@ async function shrinkInTime(context: CliContext, failed: RunResult): Promise<Shr
   return shrunk;
 }
 
-async function runMany(context: CliContext, options: SimOptions): Promise<Done> {
-  const { first, last } = options.seeds ?? { first: SEED_DEFAULT, last: SEED_DEFAULT };
+async function runRange(context: CliContext, options: SimOptions, seeds: SeedRange): Promise<SimReport> {
+  const { paint } = context;
+  const { shard, minutes = RUN_MINUTES_DEFAULT, topology = null } = options;
+  const commit = findCommit();
+  const corpus = await runSeeds(context, options, shard === undefined ? seeds : seedsOfShard(seeds, shard));
+  if (shard === undefined) {
+    return reportCorpus(corpus, probesMissedBy(corpus), { paint, commit });
+  }
+  const firstTraceHash = (await run(planOf(context, options, seeds.first))).traceHash;
+  const whole = { seeds, shards: shard.count, minutes, topology, commit, firstTraceHash };
+  // What this shard never met another may have: the merge judges that.
+  return {
+    ...reportCorpus(corpus, [], { paint, commit }),
+    document: createShardResult({ index: shard.index, whole, corpus }),
+  };
+}
+
+async function runSeeds(context: CliContext, options: SimOptions, seeds: SeedRange): Promise<Corpus> {
   const progress = createProgressLine(context.stderr, context.errorPaint);
-  const tally = new CorpusTally();
-  const failures: TimedRun[] = [];
-  let wallMs = 0;
-  for (let seed = first; seed <= last; seed++) {
+  let corpus = EMPTY_CORPUS;
+  for (let seed = seeds.first; seed <= seeds.last; seed++) {
     const timed = await runTimed(planOf(context, options, seed));
-    tally.take(timed.result);
-    wallMs += timed.wallMs;
-    if (timed.result.outcome !== "ok") {
-      failures.push(timed);
-    }
-    progress.show(`seeds ${first}..${last}: ${failures.length} failed`, (seed - first + 1) / (last - first + 1));
+    corpus = addCorpus(corpus, corpusFromSeed(summarizeSeed(timed, replayCommand(options, seed))));
+    progress.show(
+      `seeds ${seeds.first}..${seeds.last}: ${corpus.failed.length} failed`,
+      corpus.runs / countSeeds(seeds),
+    );
   }
   progress.clear();
-  return summaryOf(context, options, { tally, failures, wallMs });
+  return corpus;
 }
 
-interface Corpus {
-  readonly tally: CorpusTally;
-  readonly failures: readonly TimedRun[];
-  readonly wallMs: number;
-}
-
-function summaryOf(context: CliContext, options: SimOptions, { tally, failures, wallMs }: Corpus): Done {
-  const failed = failures.map((timed) => {
-    const replay = replayCommand(options, timed.result.plan.seed);
-    return { ...documentOf(timed, replay), probes: undefined };
-  });
-  const { probesMissed, runs, virtualMs } = tally;
-  const ok = failures.length === 0 && probesMissed.length === 0;
-  const texts = failures.map((timed) => textOf(context, timed, replayCommand(options, timed.result.plan.seed)));
-  const missed = probesMissed.length === 0 ? "" : `never met: ${probesMissed.join(", ")}\n`;
-  const worst = failures.map(({ result }) => EXIT_CODES[result.outcome]).toSorted((a, b) => b - a)[0];
-  return {
-    report: {
-      document: { ok, runs, failed, probesMissed, virtualMs, wallMs, probes: tally.probes },
-      text: `${texts.join("\n")}${missed}${runs} seeds, ${failures.length} failed, ${tally.operations} operations; ${speedText(virtualMs, wallMs)}\n`,
-    },
-    exitCode: worst ?? (ok ? 0 : 1),
-  };
+async function mergeFiles(context: CliContext, files: readonly string[]): Promise<SimReport> {
+  const { whole, corpus, doubled } = mergeShards(await readShards(context.folder, files));
+  for (const shard of doubled) {
+    context.stderr.write(`doubled with the same result, counted once: ${describeShard(shard)}\n`);
+  }
+  return reportCorpus(corpus, probesMissedBy(corpus), { paint: context.paint, commit: whole.commit });
 }
 
 function planOf(context: CliContext, options: SimOptions, seed: number): RunPlan {
@@ -188,76 +187,10 @@ async function runTimed(plan: RunPlan): Promise<TimedRun> {
   return { result, wallMs: performance.now() - startAtMs };
 }
 
-function documentOf({ result, wallMs }: TimedRun, replay: string) {
-  const { plan, outcome, phase, violations, traceHash, virtualMs, operations, faults, probes } = result;
-  return {
-    seed: plan.seed,
-    ok: outcome === "ok",
-    outcome,
-    traceHash,
-    virtualMs,
-    wallMs,
-    operations,
-    faults,
-    violations,
-    probes,
-    topology: describeTopology(plan.topology),
-    phase,
-    failure: describeFailure(result),
-    replay,
-  };
-}
-
-function textOf(context: CliContext, { result, wallMs }: TimedRun, replay: string): string {
-  const { plan, traceHash, operations, faults, virtualMs } = result;
-  const failure = describeFailure(result);
-  const figures = `${operations} operations, ${faults} faults; ${speedText(virtualMs, wallMs)}`;
-  if (failure === null) {
-    return `${context.paint.good("✓")} seed ${plan.seed} (${describeTopology(plan.topology)}): ${figures}; trace ${traceHash}\n`;
-  }
-  const rows = result.lastEvents.map(({ atMs, who, what, detail }) => [atMs.toFixed(3), who, what, detail]);
-  const columns = [
-    { title: "ms", align: "right" },
-    { title: "who", align: "left" },
-    { title: "what", align: "left" },
-    { title: "detail", align: "left" },
-  ] as const;
-  return [
-    `${context.paint.bad("✗")} ${failure}\n`,
-    `  ${describeTopology(plan.topology)}; ${figures}; trace ${traceHash}; commit ${findCommit()}\n`,
-    `  the last events:\n${formatTable(columns, rows, context.paint)}`,
-    `  replay: ${replay}\n`,
-  ].join("");
-}
-
-function speedText(virtualMs: number, wallMs: number): string {
-  const ratio = Math.round(virtualMs / Math.max(wallMs, 1));
-  return `${(virtualMs / 1000).toFixed(1)} s of virtual time in ${(wallMs / 1000).toFixed(2)} s: ${ratio}x`;
-}
-
 function replayCommand({ minutes, topology }: SimOptions, seed: number): string {
   const options = [
     ...(minutes === undefined ? [] : [` --minutes ${minutes}`]),
     ...(topology === undefined ? [] : [` --topology ${topology}`]),
   ];
   return `npx kvorum sim --seed ${seed}${options.join("")}`;
-}
-
-/** What the code was: a seed means nothing without it. */
-function findCommit(): string {
-  // An installed kvorum may lie in the repository of somebody's program.
-  if (!existsSync(join(KVORUM_FOLDER, ".git"))) {
-    return `v${VERSION}`;
-  }
-  try {
-    const words = ["describe", "--always", "--dirty"];
-    return execFileSync("git", words, {
-      cwd: KVORUM_FOLDER,
-      encoding: "utf8",
-      stdio: ["ignore", "pipe", "ignore"],
-    }).trim();
-  } catch {
-    // No git on this machine.
-    return `v${VERSION}`;
-  }
 }

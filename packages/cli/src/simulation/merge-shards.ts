@@ -1,0 +1,81 @@
+// Shards become the result of their whole range, or are refused with all that is wrong. A part never passes for the whole.
+import { KvorumError } from "@kvorum/base";
+import { addCorpus, type Corpus, EMPTY_CORPUS } from "./corpus.ts";
+import type { FoundShard, Whole } from "./shard-result.ts";
+
+/** Shards of each kind that a message names, so that it fits a screen. Its details name all. */
+const SHARDS_NAMED_MAX = 20;
+
+export interface MergedShards {
+  readonly whole: Whole;
+  readonly corpus: Corpus;
+  /** Results that came again and are not counted: Kubernetes may start two pods for one index. */
+  readonly doubled: readonly FoundShard[];
+}
+
+/**
+ * The range is the one that most of them belong to.
+ * @throws KvorumError invalid_argument — shards are missing, foreign, or doubled with another result
+ */
+export function mergeShards(found: readonly FoundShard[]): MergedShards {
+  const groups = Map.groupBy(found, ({ whole }) => describeWhole(whole));
+  const [own = [], ...others] = [...groups.values()].sort((a, b) => b.length - a.length);
+  const whole = own[0]?.whole;
+  if (whole === undefined) {
+    throw new KvorumError("invalid_argument", "found no result of a shard to merge", {
+      remedy: "give it the output of `kvorum sim --seeds A..B --shard INDEX/COUNT --json`",
+    });
+  }
+  const firstByIndex = new Map(own.toReversed().map((shard) => [shard.index, shard]));
+  const indexes = Array.from({ length: whole.shards }, (_, index) => index);
+  const doubled = own.filter((shard) => firstByIndex.get(shard.index) !== shard);
+  refuseMisfits(whole, {
+    missing: indexes.filter((index) => !firstByIndex.has(index)),
+    doubled: doubled.filter(({ index, corpus }) => verdictOf(corpus) !== verdictOf(firstByIndex.get(index)?.corpus)),
+    foreign: others.flat(),
+  });
+  const corpus = indexes.flatMap((index) => firstByIndex.get(index)?.corpus ?? []).reduce(addCorpus, EMPTY_CORPUS);
+  return { whole, corpus, doubled };
+}
+
+/** `shard 3 (pods.log:8)` */
+export function describeShard({ index, place }: FoundShard): string {
+  return `shard ${index} (${place})`;
+}
+
+interface Misfits {
+  readonly missing: readonly number[];
+  readonly doubled: readonly FoundShard[];
+  readonly foreign: readonly FoundShard[];
+}
+
+function refuseMisfits(whole: Whole, { missing, doubled, foreign }: Misfits): void {
+  const lines = [
+    ...(missing.length === 0 ? [] : [`missing: shard ${shorten(missing.map(String)).join(", ")}`]),
+    ...shorten(doubled.map((shard) => `doubled with another result: ${describeShard(shard)}`)),
+    ...shorten(foreign.map((shard) => `foreign: ${describeShard(shard)} is of ${describeWhole(shard.whole)}`)),
+  ];
+  if (lines.length === 0) {
+    return;
+  }
+  const placesOf = (shards: readonly FoundShard[]) => shards.map(({ index, place }) => ({ index, place }));
+  throw new KvorumError("invalid_argument", [`cannot merge ${describeWhole(whole)}`, ...lines].join("\n  "), {
+    details: { missing, doubled: placesOf(doubled), foreign: placesOf(foreign) },
+    remedy: `it takes one result for each of --shard 0/${whole.shards} to ${whole.shards - 1}/${whole.shards}, all of the same code and options`,
+  });
+}
+
+function shorten(items: readonly string[]): readonly string[] {
+  const more = items.length - SHARDS_NAMED_MAX;
+  return more > 0 ? [...items.slice(0, SHARDS_NAMED_MAX), `and ${more} more`] : items;
+}
+
+/** Equal for two runs of the same seeds, however long each took. */
+function verdictOf(corpus: Corpus | undefined): string {
+  return JSON.stringify(corpus, (name, value: unknown) => (name === "wallMs" ? undefined : value));
+}
+
+function describeWhole({ seeds, shards, minutes, topology, commit, firstTraceHash }: Whole): string {
+  const how = `${minutes} min, topology ${topology ?? "drawn"}, commit ${commit}, first trace ${firstTraceHash}`;
+  return `seeds ${seeds.first}..${seeds.last} in ${shards} shards (${how})`;
+}

@@ -1,0 +1,52 @@
+// How one seed's run went, as plain data: it is reported here, or travels in a shard's result.
+import { describeFailure, describeTopology, type RunResult } from "@kvorum/simulator";
+import { z } from "zod";
+
+export const traceHashSchema = z.string().regex(/^[0-9a-f]{16}$/);
+
+export const seedSummarySchema = z.object({
+  seed: z.int(),
+  ok: z.boolean(),
+  outcome: z.enum(["ok", "wrong", "stuck", "crashed"]),
+  traceHash: traceHashSchema,
+  virtualMs: z.number(),
+  wallMs: z.number(),
+  operations: z.int(),
+  faults: z.int(),
+  violations: z.array(z.object({ judge: z.string(), message: z.string() })).readonly(),
+  probes: z.record(z.string(), z.number()),
+  topology: z.string(),
+  phase: z.string(),
+  failure: z.string().nullable(),
+  /** The command that runs it again. */
+  replay: z.string(),
+  lastEvents: z.array(z.object({ atMs: z.number(), who: z.string(), what: z.string(), detail: z.string() })).readonly(),
+});
+export type SeedSummary = Readonly<z.output<typeof seedSummarySchema>>;
+
+export interface TimedRun {
+  readonly result: RunResult;
+  readonly wallMs: number;
+}
+
+/** Leaves out plan and history, which are large. */
+export function summarizeSeed({ result, wallMs }: TimedRun, replay: string): SeedSummary {
+  const { plan, outcome, phase, violations, traceHash, virtualMs, operations, faults, probes, lastEvents } = result;
+  return {
+    seed: plan.seed,
+    ok: outcome === "ok",
+    outcome,
+    traceHash,
+    virtualMs,
+    wallMs,
+    operations,
+    faults,
+    violations,
+    probes,
+    topology: describeTopology(plan.topology),
+    phase,
+    failure: describeFailure(result),
+    replay,
+    lastEvents,
+  };
+}

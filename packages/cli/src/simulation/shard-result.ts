@@ -1,0 +1,83 @@
+// What `kvorum sim --shard --json` prints: one line, which is found again among the other lines of a log.
+import { KvorumError } from "@kvorum/base";
+import { SEEDS_MAX } from "@kvorum/simulator/limits";
+import { z } from "zod";
+import { corpusSchema } from "./corpus.ts";
+import { traceHashSchema } from "./seed-summary.ts";
+import { countSeeds, seedsOfShard } from "./shard.ts";
+
+const FORMAT_VERSION = 1;
+const BEGINNING = '{"kvorumShard":';
+
+/** What all shards of one range have in common. */
+const wholeSchema = z.object({
+  seeds: z.object({ first: z.int().min(0), last: z.int().min(0) }),
+  shards: z.int().min(1).max(SEEDS_MAX),
+  minutes: z.number(),
+  topology: z.string().nullable(),
+  commit: z.string(),
+  /** Of the range's first seed, which every shard runs. It tells apart code and topologies that go by one name. */
+  firstTraceHash: traceHashSchema,
+});
+export type Whole = Readonly<z.output<typeof wholeSchema>>;
+
+const shardResultSchema = z.object({
+  kvorumShard: z.literal(FORMAT_VERSION),
+  index: z.int().min(0),
+  whole: wholeSchema,
+  corpus: corpusSchema,
+});
+export type ShardResult = Readonly<z.output<typeof shardResultSchema>>;
+
+export interface FoundShard extends ShardResult {
+  /** File and line. */
+  readonly place: string;
+}
+
+/** Its JSON begins with what `findShardResult` looks for. */
+export function createShardResult(result: Omit<ShardResult, "kvorumShard">): ShardResult {
+  return { kvorumShard: FORMAT_VERSION, ...result };
+}
+
+/**
+ * The result that a line ends with. A pod's name or a time may stand before it.
+ * @throws KvorumError invalid_argument — it begins like one and is none
+ */
+export function findShardResult({
+  line,
+  place,
+}: {
+  readonly line: string;
+  readonly place: string;
+}): FoundShard | undefined {
+  const start = line.indexOf(BEGINNING);
+  if (start === -1) {
+    return undefined;
+  }
+  const refusal = (why: string) =>
+    new KvorumError("invalid_argument", `${place}: a shard's result cannot be read: ${why}`, {
+      remedy: "leave that line out, and run its shard again with this release",
+    });
+  const parsed = shardResultSchema.safeParse(parseJson(line.slice(start), refusal));
+  if (!parsed.success) {
+    throw refusal(parsed.error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; "));
+  }
+  const { index, whole, corpus } = parsed.data;
+  if (!coversItsSeeds(parsed.data)) {
+    throw refusal(`${corpus.runs} runs are not shard ${index}/${whole.shards} of ${countSeeds(whole.seeds)} seeds`);
+  }
+  return { ...parsed.data, place };
+}
+
+function parseJson(text: string, refusal: (why: string) => KvorumError): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (cause) {
+    throw refusal(`it is cut or damaged (${KvorumError.from(cause).message})`);
+  }
+}
+
+function coversItsSeeds({ index, whole: { seeds, shards }, corpus }: ShardResult): boolean {
+  const exists = index < shards && shards <= countSeeds(seeds);
+  return exists && corpus.runs === countSeeds(seedsOfShard(seeds, { index, count: shards }));
+}
