@@ -1,0 +1,12 @@
+# What every region is made of. Its Secret comes from ../secret.sh.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - namespace.yaml
+  - stateful-set.yaml
+  - services.yaml
+  - disruption-budget.yaml
+  - network-policy.yaml
+  - ../settings
+components:
+  - ../image

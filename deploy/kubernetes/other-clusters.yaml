@@ -1,0 +1,18 @@
+# For a region in a Kubernetes cluster of its own. Labels mean nothing across clusters, so the others are known by address.
+# Put in the pod ranges of the other two.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: other-clusters
+spec:
+  podSelector:
+    matchLabels: { app.kubernetes.io/name: kvorum }
+  policyTypes: [Ingress, Egress]
+  ingress:
+    - from: &others
+        - ipBlock: { cidr: 10.20.0.0/16 }
+        - ipBlock: { cidr: 10.30.0.0/16 }
+      ports: [{ port: 7400 }, { port: 8400 }]
+  egress:
+    - to: *others
+      ports: [{ port: 7400 }, { port: 8400 }]

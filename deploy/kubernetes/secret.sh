@@ -1,0 +1,23 @@
+#!/usr/bin/env bash
+# Prints the Secret of one region, from a folder that `kvorum cert` wrote. The keys of the authority and of other regions stay out.
+#
+#   deploy/kubernetes/secret.sh FOLDER REGION | kubectl apply --server-side -f -
+set -euo pipefail
+shopt -s extglob nullglob
+
+fail() {
+  echo "$*" >&2
+  exit 2
+}
+
+[ "$#" -eq 2 ] || fail "usage: $0 FOLDER REGION"
+readonly folder="$1" region="$2"
+
+files=()
+for certificate in "$folder/$region"-+([0-9]).crt; do
+  files+=("$certificate" "${certificate%.crt}.key")
+done
+[ "${#files[@]}" -gt 0 ] || fail "$folder has no certificate of $region: expected $region-0.crt"
+files+=("$folder/ca.crt" "$folder/root.token")
+
+kubectl create secret generic kvorum --namespace "kvorum-$region" "${files[@]/#/--from-file=}" --dry-run=client --output yaml

@@ -1,0 +1,83 @@
+// A real Kubernetes cluster for one test file, in Linux namespaces of its own.
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { ENVIRONMENT, findMissing, run } from "./tools.ts";
+
+const NAMESPACES = ["--net", "--pid", "--mount-proc", "--kill-child"];
+const CONTROL_PLANE = [
+  "ip",
+  "openssl",
+  "etcd",
+  "kubectl",
+  "kube-apiserver",
+  "kube-scheduler",
+  "kube-controller-manager",
+];
+/** Less than the time of a test, so that kubectl says what it waited for. */
+const WAIT_TIMEOUT = "--timeout=240s";
+
+/** Why no control plane runs here, with these programs beside it. */
+export function findObstacle(programs: readonly string[]): string | undefined {
+  const hasNamespaces = spawnSync("unshare", [...NAMESPACES, "true"]).status === 0;
+  return hasNamespaces ? findMissing([...CONTROL_PLANE, ...programs]) : "needs root on Linux, to make namespaces";
+}
+
+export class TestCluster implements AsyncDisposable {
+  readonly folder = mkdtempSync(join(tmpdir(), "kvorum-k8s-"));
+  readonly #env = { ...ENVIRONMENT, HOME: this.folder, KUBECONFIG: join(this.folder, "kubeconfig") };
+  #process: ChildProcess | undefined;
+  #ended: Promise<unknown> | undefined;
+
+  /** With `images.tar` in its folder it has a kubelet; without, it is a control plane alone. */
+  async start(): Promise<void> {
+    const script = join(import.meta.dirname, "control-plane.sh");
+    const child = spawn("unshare", [...NAMESPACES, script], { cwd: this.folder, env: this.#env });
+    this.#process = child;
+    this.#ended = once(child, "exit");
+    const failure = await Promise.race([once(child.stdout, "data").then(() => null), text(child.stderr)]);
+    if (failure !== null) {
+      throw new Error(`Kubernetes did not start: ${failure}`);
+    }
+  }
+
+  /** @param words separated by spaces */
+  kubectl(words: string, input = ""): Promise<string> {
+    const inside = ["nsenter", `--target=${this.#process?.pid}`, "--net"];
+    return run([...inside, "kubectl", ...words.split(" ")], { env: this.#env, input });
+  }
+
+  async wait(words: string): Promise<void> {
+    await this.kubectl(`wait ${WAIT_TIMEOUT} ${words}`);
+  }
+
+  async create(items: readonly object[]): Promise<void> {
+    await this.kubectl("create -f -", JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+  }
+
+  /** Folders of this machine, in place of a cloud's disks. */
+  async addVolumes(count: number): Promise<void> {
+    const volumes = Array.from({ length: count }, (_, index) => {
+      const name = `volume-${index}`;
+      const path = join(this.folder, name);
+      mkdirSync(path);
+      chmodSync(path, 0o777);
+      const spec = { capacity: { storage: "10Gi" }, accessModes: ["ReadWriteOnce"], hostPath: { path } };
+      return { apiVersion: "v1", kind: "PersistentVolume", metadata: { name }, spec };
+    });
+    await this.create(volumes);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#process?.stdin?.end();
+    await this.#ended;
+    const list = join(this.folder, "cgroups");
+    if (existsSync(list)) {
+      await run(["find", ...readFileSync(list, "utf8").trim().split("\n"), "-type", "d", "-delete"]);
+    }
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+}
