@@ -10,8 +10,6 @@ spec:
   podManagementPolicy: Parallel
   # One pod at a time. A leader hands the lead over at SIGTERM.
   updateStrategy: { type: RollingUpdate }
-  # A new pod has a new address, and CoreDNS may give out the old one for 30 s. The next pod stays that long.
-  minReadySeconds: 35
   selector:
     matchLabels: { app.kubernetes.io/name: kvorum }
   template:
@@ -77,6 +75,9 @@ spec:
             failureThreshold: 6
           readinessProbe:
             httpGet: { path: /readyz, port: https, scheme: HTTPS }
+            # A new pod has a new address, and CoreDNS may give out the old one for 30 s. No other pod may go until then.
+            # minReadySeconds would not hold back a drain.
+            initialDelaySeconds: 35
             periodSeconds: 3
             timeoutSeconds: 3
           # No limit of CPU: a leader that is throttled misses its heartbeats.

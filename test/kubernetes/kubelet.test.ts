@@ -1,0 +1,93 @@
+// docs/kubernetes.md step by step, on a real kubelet. Each test goes on where the one before it ended.
+import { join } from "node:path";
+import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { IMAGE, saveImages } from "./support/save-images.ts";
+import { DATACENTERS, REGIONS, SETTINGS_FOLDER } from "./support/settings.ts";
+import { startCounter } from "./support/start-counter.ts";
+import { findObstacle, TestCluster } from "./support/test-cluster.ts";
+import { timeless } from "./support/timeless.ts";
+import { run } from "./support/tools.ts";
+
+const KVORUM = [process.execPath, "packages/cli/bin/kvorum.mjs"];
+const obstacle =
+  process.env.KVORUM_KUBELET === "1"
+    ? findObstacle(["docker", "containerd", "kubelet", "kube-proxy", "coredns", "iptables"])
+    : "takes minutes and needs Docker: KVORUM_KUBELET=1 runs it";
+const cluster = new TestCluster();
+const keys = join(cluster.folder, "keys");
+
+beforeEach(({ skip }) => skip(obstacle !== undefined, obstacle));
+afterAll(() => cluster[Symbol.asyncDispose]());
+beforeAll(async () => {
+  if (obstacle === undefined) {
+    await saveImages(join(cluster.folder, "images.tar"));
+    await cluster.start();
+  }
+});
+
+async function manifestsOf(folder: string): Promise<string> {
+  return (await cluster.kubectl(`kustomize ${folder}`)).replaceAll(/(?<= image: )\S+/g, IMAGE);
+}
+
+/** The command line in a pod of Singapore. */
+async function ask(words: string): Promise<Record<string, unknown>> {
+  const program = "-n kvorum-asia-southeast1 exec asia-southeast1-0 -- node deploy/docker/entrypoint.mjs";
+  return JSON.parse(await cluster.kubectl(`${program} ${words} --cluster /etc/kvorum/settings/cluster.json --json`));
+}
+
+async function rolledOut(region: string): Promise<void> {
+  await cluster.kubectl(`-n kvorum-${region} rollout status statefulset/${region} --timeout=240s`);
+}
+
+test("job: its merged logs equal one run of the same seeds", async () => {
+  const job = await manifestsOf("deploy/kubernetes/simulation");
+  await cluster.kubectl("apply -f -", job.replace("1..100000", "1..10").replaceAll(/\b200\b/g, "3"));
+  await cluster.wait("-n kvorum-simulation job/simulation --for=jsonpath={.status.conditions[0].status}=True");
+  const input = await cluster.kubectl("-n kvorum-simulation logs -l job-name=simulation --tail=-1 --ignore-errors");
+  const merged = await run([...KVORUM, "sim", "--merge", "--json"], { input });
+  expect(timeless(merged)).toEqual(timeless(await run([...KVORUM, "sim", "--seeds=1..10", "--json"])));
+});
+
+test("regions: seven pods become one cluster, with TLS and a token", async () => {
+  const hosts = (await run([process.execPath, "deploy/kubernetes/hosts.mjs"])).trim().split("\n");
+  await run([
+    ...KVORUM,
+    "cert",
+    `--topology=${SETTINGS_FOLDER}/topology.yaml`,
+    "--id=kvorum",
+    `--out=${keys}`,
+    ...hosts,
+  ]);
+  await cluster.addVolumes(DATACENTERS.length);
+  await cluster.kubectl("apply -f -", await manifestsOf("deploy/kubernetes"));
+  for (const { region } of REGIONS) {
+    await cluster.kubectl("apply --server-side -f -", await run(["deploy/kubernetes/secret.sh", keys, region]));
+  }
+  await Promise.all(REGIONS.map(({ region }) => rolledOut(region)));
+  await ask('set ["user"] "Ada"');
+  expect(await ask("status")).toMatchObject({
+    datacenters: DATACENTERS.map(({ datacenter }) => ({ datacenter, up: true })),
+  });
+});
+
+test("rolling update: the leader hands over, and every write succeeds once", async () => {
+  await startCounter(cluster, keys);
+  const { leader } = await ask("status");
+  // It ends with the leader's container.
+  const log = cluster.kubectl(`-n kvorum-us-east4 logs ${leader} --follow`);
+  await cluster.kubectl("-n kvorum-us-east4 rollout restart statefulset");
+  await rolledOut("us-east4");
+  expect(await log).toMatch(/SIGTERM.*handed_over.*"stopped"/s);
+  await ask('set ["stop"] true');
+  const seen = await cluster.kubectl("logs counter --follow");
+  process.stdout.write(`during the rolling update: ${seen}\n`);
+  const { acknowledged, stored } = JSON.parse(seen);
+  expect(acknowledged).toBeGreaterThan(1);
+  expect(stored).toBe(acknowledged);
+});
+
+test("volumes: when all pods go at once, the cluster comes back with its data", async () => {
+  await cluster.kubectl("delete pods -A -l app.kubernetes.io/name=kvorum");
+  await Promise.all(REGIONS.map(({ region }) => rolledOut(region)));
+  expect(await ask('get ["user"]')).toMatchObject({ value: "Ada" });
+});

@@ -1,0 +1,23 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { findMissing, run } from "./support/tools.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "kvorum secret "));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+test("secret: it holds no key of the authority or of another region", async ({ skip }) => {
+  const missing = findMissing(["kubectl"]);
+  skip(missing !== undefined, missing);
+  const own = ["ca.crt", "root.token", "us-0.crt", "us-0.key"];
+  for (const name of [...own, "ca.key", "client.key", "us-west-0.crt", "us-west-0.key"]) {
+    writeFileSync(join(folder, name), "text");
+  }
+  const secret = await run(["deploy/kubernetes/secret.sh", folder, "us"]);
+  expect(secret.match(/\S+\.(?:crt|key|token)/g)).toEqual(own);
+});
+
+test("secret: a region without certificates is refused", async () => {
+  await expect(run(["deploy/kubernetes/secret.sh", folder, "mars"])).rejects.toThrow("expected mars-0.crt");
+});
