@@ -39,16 +39,7 @@ async function rolledOut(region: string): Promise<void> {
   await cluster.kubectl(`-n kvorum-${region} rollout status statefulset/${region} --timeout=240s`);
 }
 
-test("job: its merged logs equal one run of the same seeds", async () => {
-  const job = await manifestsOf("deploy/kubernetes/simulation");
-  await cluster.kubectl("apply -f -", job.replace("1..100000", "1..10").replaceAll(/\b200\b/g, "3"));
-  await cluster.wait("-n kvorum-simulation job/simulation --for=jsonpath={.status.conditions[0].status}=True");
-  const input = await cluster.kubectl("-n kvorum-simulation logs -l job-name=simulation --tail=-1 --ignore-errors");
-  const merged = await run([...KVORUM, "sim", "--merge", "--json"], { input });
-  expect(timeless(merged)).toEqual(timeless(await run([...KVORUM, "sim", "--seeds=1..10", "--json"])));
-});
-
-test("regions: seven pods become one cluster, with TLS and a token", async () => {
+async function applyNewCertificates(): Promise<void> {
   const hosts = (await run([process.execPath, "deploy/kubernetes/hosts.mjs"])).trim().split("\n");
   await run([
     ...KVORUM,
@@ -58,16 +49,47 @@ test("regions: seven pods become one cluster, with TLS and a token", async () =>
     `--out=${keys}`,
     ...hosts,
   ]);
-  await cluster.addVolumes(DATACENTERS.length);
-  await cluster.kubectl("apply -f -", await manifestsOf("deploy/kubernetes"));
   for (const { region } of REGIONS) {
     await cluster.kubectl("apply --server-side -f -", await run(["deploy/kubernetes/secret.sh", keys, region]));
   }
+}
+
+test("job: its merged logs equal one run of the same seeds", async () => {
+  const job = await manifestsOf("deploy/kubernetes/simulation");
+  await cluster.kubectl("apply -f -", job.replace("1..100000", "1..10").replaceAll(/\b200\b/g, "3"));
+  await cluster.wait("-n kvorum-simulation job/simulation --for=jsonpath={.status.conditions[0].status}=True");
+  const input = await cluster.kubectl("-n kvorum-simulation logs -l job-name=simulation --tail=-1 --ignore-errors");
+  const merged = await run([...KVORUM, "sim", "--merge", "--json"], { input });
+  expect(timeless(merged)).toEqual(timeless(await run([...KVORUM, "sim", "--seeds=1..10", "--json"])));
+});
+
+test("job: a shard with a failed seed is not tried again, and the others go on", async () => {
+  await cluster.kubectl("-n kvorum-simulation delete job/simulation --cascade=foreground");
+  const job = (await manifestsOf("deploy/kubernetes/simulation"))
+    .replaceAll(/\b200\b/g, "3")
+    .replace(/^( +)name: shard$/m, '$&\n$1command: [sh, -c, "[ $JOB_COMPLETION_INDEX != 0 ] || exit 129"]');
+  await cluster.kubectl("apply -f -", job);
+  await cluster.wait("-n kvorum-simulation job/simulation --for=jsonpath={.status.conditions[0].status}=True");
+  const { status } = JSON.parse(await cluster.kubectl("-n kvorum-simulation get job/simulation -o json"));
+  expect(status).toMatchObject({ failedIndexes: "0", completedIndexes: "1,2" });
+  expect((await cluster.kubectl("-n kvorum-simulation get pods -o name")).match(/simulation-0-/g)).toHaveLength(1);
+});
+
+test("regions: seven pods become one cluster, with TLS and a token", async () => {
+  await cluster.addVolumes(DATACENTERS.length);
+  await cluster.kubectl("apply -f -", await manifestsOf("deploy/kubernetes"));
+  await applyNewCertificates();
   await Promise.all(REGIONS.map(({ region }) => rolledOut(region)));
   await ask('set ["user"] "Ada"');
   expect(await ask("status")).toMatchObject({
     datacenters: DATACENTERS.map(({ datacenter }) => ({ datacenter, up: true })),
   });
+});
+
+test("secret: renewed certificates reach a pod that runs", async () => {
+  await applyNewCertificates();
+  const log = () => cluster.kubectl("-n kvorum-us-east4 logs us-east4-0");
+  await expect.poll(log, { interval: 2_000, timeout: 120_000 }).toContain("certificate_replaced");
 });
 
 test("rolling update: the leader hands over, and every write succeeds once", async () => {
