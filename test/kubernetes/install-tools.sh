@@ -27,7 +27,8 @@ from_debian() {
 }
 
 from_conda() {
-  has "$1" && return
+  # Not one from elsewhere: the parts of Kubernetes must be of one version.
+  has "$prefix/bin/$1" && return
   need micromamba "$1"
   local verb=create
   [ ! -d "$prefix/conda-meta" ] || verb=install
