@@ -117,13 +117,6 @@ export class DatacenterProcess {
     this.#wipes += 1;
   }
 
-  /** Fills its disk, and resolves when it has ended because of that. */
-  async runOutOfDisk(timeoutMs: number): Promise<void> {
-    this.#isEndExpected = true;
-    this.disk?.fill();
-    await this.ended(timeoutMs);
-  }
-
   /** Takes effect at the next start. */
   setWallOffset(offsetMs: number): void {
     this.#wallOffsetMs = offsetMs;

@@ -13,7 +13,7 @@ import {
   type ProcessFault,
   sayFault,
 } from "./fault-plan.ts";
-import { CATCH_UP_TIMEOUT_MS, DISK_FULL_TIMEOUT_MS } from "./limits.ts";
+import { CATCH_UP_TIMEOUT_MS } from "./limits.ts";
 import { waitUntil } from "./wait-until.ts";
 
 export interface FaultReport {
@@ -121,11 +121,10 @@ async function inflictOne(
       await operated.inflict({ kind: "wipe", datacenters });
       return await untilWhole(cluster, [process]);
     case "disk_full":
-      await process.runOutOfDisk(DISK_FULL_TIMEOUT_MS);
+      process.disk?.fill();
       await pass(fault.holdMs, signal);
       process.disk?.free();
-      await operated.inflict(start);
-      return;
+      return await untilWhole(cluster, [process]);
   }
   return assertNever(fault);
 }

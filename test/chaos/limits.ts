@@ -8,8 +8,6 @@ export const STOP_TIMEOUT_MS = 15_000;
 export const READY_TIMEOUT_MS = 30_000;
 /** A replica that lost its disk is whole again by then: a few thousand entries over the emulated WAN. */
 export const CATCH_UP_TIMEOUT_MS = 60_000;
-/** Clients go on writing, so a full disk stops its node within a few commits. */
-export const DISK_FULL_TIMEOUT_MS = 30_000;
 /** Once everything is healed and nobody writes any more all replicas agree by then. */
 export const AGREE_TIMEOUT_MS = 60_000;
 /** Pause between two looks at the cluster. */

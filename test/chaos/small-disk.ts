@@ -18,15 +18,15 @@ export class SmallDisk implements Disposable {
   }
 
   /** Null where nothing can be mounted: not root, or no tmpfs. */
-  static mount(folder: string): SmallDisk | null {
+  static mount(folder: string, sizeBytes: number = SMALL_DISK_BYTES): SmallDisk | null {
     mkdirSync(folder, { recursive: true });
-    const { status } = spawnSync("mount", ["-t", "tmpfs", "-o", `size=${SMALL_DISK_BYTES}`, "tmpfs", folder]);
+    const { status } = spawnSync("mount", ["-t", "tmpfs", "-o", `size=${sizeBytes}`, "tmpfs", folder]);
     return status === 0 ? new SmallDisk(folder) : null;
   }
 
   /** Leaves not a byte for anybody else. */
   fill(): void {
-    const file = openSync(this.#filler, "w");
+    const file = openSync(this.#filler, "a");
     try {
       for (const chunk of [FILLER_CHUNK, FILLER_CRUMB]) {
         writeUntilFull(file, chunk);
@@ -34,6 +34,10 @@ export class SmallDisk implements Disposable {
     } finally {
       closeSync(file);
     }
+  }
+
+  resize(sizeBytes: number): void {
+    spawnSync("mount", ["-o", `remount,size=${sizeBytes}`, this.folder]);
   }
 
   /** Gives the space back. */

@@ -1,9 +1,15 @@
 // The node's log: one JSON line per event, to a file or to standard output.
-import { type DestinationStream, destination, type Logger, pino } from "pino";
+import { destination, type Logger, pino } from "pino";
 import type { NodeConfig } from "./config.ts";
 
-/** Writes are synchronous, so that the last lines before a crash are there. */
+/** Bytes of lines that wait while the log cannot be written, a few thousand lines; later ones are dropped. */
+const UNWRITTEN_BYTES_MAX = 1024 * 1024;
+
+/** Writes are synchronous, so that the last lines before a crash are there. A log on a full disk stops nothing. */
 export function createLogger(config: NodeConfig): Logger {
-  const stream: DestinationStream = destination({ dest: config.logFile ?? 1, sync: true, mkdir: true });
+  const stream = destination({ dest: config.logFile ?? 1, sync: true, mkdir: true, maxLength: UNWRITTEN_BYTES_MAX });
+  // What was refused is tried again with the next line, even with one that is dropped.
+  stream.on("error", () => undefined);
+  stream.on("drop", () => stream.write(""));
   return pino({ level: config.logLevel, base: { datacenter: config.datacenter, pid: process.pid } }, stream);
 }

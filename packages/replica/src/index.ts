@@ -30,6 +30,7 @@ export {
 export type { CatchUpStatus, Divergence, ReplicaStatus } from "./operator/status.ts";
 export type { Branch, BranchStore } from "./ports/branch-store.ts";
 export type { CancelTimer, Clock } from "./ports/clock.ts";
+export { type DiskRoom, isLackOfRoom, lackOfRoom } from "./ports/disk-room.ts";
 export type { LineageRecord, LogAppend, LogStore } from "./ports/log-store.ts";
 export type {
   ControlMessage,

@@ -211,3 +211,14 @@ export const BLANK_START_GRACE_MS = 2_000;
 export const NEWS_INTERVAL_MS = 1_000;
 /** Questions whose answers a replica still takes: a source, one on trial, and the latest of those that it asks around with. */
 export const QUESTIONS_OPEN_MAX = 16;
+
+/** A ping of this number says that its sender's disk is full: far above that of every other. */
+export const DISK_FULL_PING_ID = 2 ** 47;
+/** A full voter says so this often, in ms: with every heartbeat. */
+export const DISK_FULL_REPEAT_MS = 100;
+/** How long that is believed, in ms: several may be lost or late, and writes go on soon after the last. */
+export const DISK_FULL_BELIEVED_MS = 1_000;
+/** Writes of one term that a follower takes from the reserve of its disk, in bytes: one of the largest value, or hundreds of small ones. */
+export const APPEND_RATION_BYTES = 96 * 1024;
+/** A checkpoint that found no room is tried again after this, in ms: finding that out costs one look at the disk. */
+export const CHECKPOINT_RETRY_MS = 1_000;

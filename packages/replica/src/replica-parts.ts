@@ -13,6 +13,7 @@ import { LeaderlessProbe } from "./failover/leaderless-probe.ts";
 import { CommitTimes } from "./log/commit-times.ts";
 import { SerialLog } from "./log/serial-log.ts";
 import { ControlDesk } from "./operator/control-desk.ts";
+import { ENDLESS_ROOM, isLackOfRoom } from "./ports/disk-room.ts";
 import { SourceLine } from "./pulling/source-line.ts";
 import type { ReplicaOptions } from "./replica-options.ts";
 import { GuestOperations } from "./requests/guest-operations.ts";
@@ -25,6 +26,7 @@ import { DivergenceAlarm } from "./shipping/divergence-alarm.ts";
 import { Shipping } from "./shipping/shipping.ts";
 import { SourcePlan } from "./shipping/source-plan.ts";
 import { Adversary } from "./staleness/adversary.ts";
+import { DiskDesk } from "./turn/disk-desk.ts";
 import { LeaderWork } from "./turn/leader-work.ts";
 import { LeadershipWatch } from "./turn/leadership-watch.ts";
 import { LinkProbe } from "./turn/link-probe.ts";
@@ -63,10 +65,11 @@ export interface ReplicaParts {
   readonly mail: RoleMail;
   readonly work: LeaderWork;
   readonly ending: OrderlyStop;
+  readonly disk: DiskDesk;
 }
 
 export function createReplicaParts(options: ReplicaOptions, standing: Standing, hooks: LoopHooks): ReplicaParts {
-  const { placement, settings, ports, observer, witness = null, onFatal } = options;
+  const { placement, settings, ports, observer, witness = null } = options;
   const { clock, state, transport } = ports;
   const now = clock.now();
   const self = placement.datacenter;
@@ -86,7 +89,10 @@ export function createReplicaParts(options: ReplicaOptions, standing: Standing, 
     questions: new OpenQuestions(now),
     line: new SourceLine(),
     onPersisted: hooks.requestTurn,
-    onFatal,
+    // A write that waited for room is given up when the replica stops.
+    onFatal: (error: unknown): void =>
+      desks.ending.isStopped && isLackOfRoom(error) ? undefined : options.onFatal(error),
+    room: state.room ?? ENDLESS_ROOM,
     now,
     self,
     want: (change: RoleChange): boolean => roles.want(change),
@@ -105,6 +111,7 @@ export function createReplicaParts(options: ReplicaOptions, standing: Standing, 
     leadership: new LeadershipWatch({ ...shared, epochs }),
     compactor: new Compactor({ ...settings, ...shared, onDone: hooks.requestTurn }),
     ending: new OrderlyStop(shared),
+    disk: new DiskDesk({ ...shared, ...hooks }),
   };
   const participation = new Participation({ ...shared, ...desks });
   const sources = new SourcePlan({ ...shared, ...desks });
@@ -119,7 +126,7 @@ export function createReplicaParts(options: ReplicaOptions, standing: Standing, 
     readServer: new ReadServer({ ...shared, ...placement }),
     controls: new ControlDesk({ self, standing, epochs }),
     probe: new LinkProbe(clock, transport),
-    work: new LeaderWork(shared),
+    work: new LeaderWork(parts),
     mail: new RoleMail({ ...parts, roles, appliedIndex: () => shared.applier.appliedIndex }),
   };
 }

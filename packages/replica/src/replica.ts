@@ -21,7 +21,7 @@ import { type CommitRecord, commitRecordsBetween } from "./apply/commit-records.
 import { freshnessAgeMs } from "./cluster/freshness.ts";
 import { Standing } from "./cluster/standing.ts";
 import type { DeskView } from "./failover/epoch-desk.ts";
-import { INQUIRY_PING_ID_MIN, SHIP_HEARTBEAT_INTERVAL_MS } from "./limits.ts";
+import { DISK_FULL_PING_ID, INQUIRY_PING_ID_MIN, SHIP_HEARTBEAT_INTERVAL_MS } from "./limits.ts";
 import { isMarkedLost } from "./log/hard-state.ts";
 import { checkBookmark, epochAt } from "./log/lineage.ts";
 import type { ControlRequest, ControlResult } from "./operator/control.ts";
@@ -125,7 +125,7 @@ export class Replica implements Gateway {
       stateDigest: this.#parts.applier.stateDigest,
       diverged: this.#parts.alarm.divergence,
       lease: this.#parts.epochs.leaseStatus(now),
-      isDiskFull: false,
+      isDiskFull: this.#parts.disk.isFull,
       openOperations: this.#parts.router.openCount,
       adversaryBoundMs: this.#parts.adversary.boundMs,
     };
@@ -182,6 +182,7 @@ export class Replica implements Gateway {
   stop(): void {
     this.#parts.ending.stop();
     this.#timer.cancel();
+    this.#parts.disk.stop();
     this.#parts.shipping.closeSnapshots();
   }
 
@@ -209,6 +210,8 @@ export class Replica implements Gateway {
       this.#options.ports.transport.send(from, { kind: "pong", pingId: message.pingId });
     } else if (message.kind === "pong" && message.pingId < INQUIRY_PING_ID_MIN) {
       this.#parts.probe.returned(from, message.pingId);
+    } else if (message.kind === "ping" && message.pingId === DISK_FULL_PING_ID) {
+      this.#parts.disk.heardFull(from, this.#clock.now());
     } else {
       this.#inbox.push({ from, message });
       this.#requestTurn();
@@ -250,6 +253,7 @@ export class Replica implements Gateway {
       }
       this.#parts.router.sweep(this.#leaderView(now), now);
       this.#parts.leadership.look(this.#role, now);
+      this.#parts.disk.tick(this.#role, now);
       this.#finishTurn(now);
     } catch (error) {
       this.stop();

@@ -1,22 +1,28 @@
-// A disk that is really full: a file system of two megabytes in memory. Mounting it takes root and a kernel that lets us, so
+// A disk that is really full: a file system of three megabytes in memory. Mounting it takes root and a kernel that lets us, so
 // elsewhere the test is skipped; what remains there is the mapping of error codes (disk-error.test.ts).
 import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { KvorumError, parseDatacenterId } from "@kvorum/base";
-import { expect, test } from "vitest";
+import { isLackOfRoom } from "@kvorum/replica";
+import { expect, onTestFinished, type TestContext, test, vi } from "vitest";
+import { FolderRoom } from "./disk/folder-room.ts";
+import { padFile } from "./disk/pad-file.ts";
+import { openLog } from "./log-file/open-log.ts";
 import { openLmdbStores } from "./open-stores.ts";
 import type { Stores } from "./stores.ts";
 import { createTestEntries, createTestEntry } from "./testing/entries.ts";
 import { createTemporaryFolder, type TemporaryFolder } from "./testing/temporary-folder.ts";
 
-const DISK_SIZE = "2m";
+const DISK_SIZE = "3m";
+const KEY = Uint8Array.of(1);
 const ENTRY_SIZE_BYTES = 50_000;
 const APPENDS_MAX = 200;
 const IDENTITY = { cluster: "test", datacenter: parseDatacenterId("us-east4-a") };
 
 test.skipIf(!canMount())(
-  "a full disk: appends fail as disk_full, nothing acknowledged is lost (skipped where tmpfs cannot be mounted)",
+  "a full disk: appends fail as disk_full while nobody attends, nothing acknowledged is lost (skipped where tmpfs cannot be mounted)",
   async () => {
     await using disk = await mountSmallDisk();
     const stores = await openLmdbStores({ directory: disk.path, identity: IDENTITY });
@@ -29,42 +35,111 @@ test.skipIf(!canMount())(
   },
 );
 
-test.skipIf(!canMount())(
-  "a full disk: a state transaction fails as disk_full and leaves nothing of itself (skipped where tmpfs cannot be mounted)",
-  async () => {
-    await using disk = await mountSmallDisk();
-    const stores = await openLmdbStores({ directory: disk.path, identity: IDENTITY });
-    stores.state.transact((writer) => writer.put("records", Uint8Array.of(1), Uint8Array.of(1)));
-    const fill = (): void =>
-      stores.state.transact((writer) => {
-        for (const entry of createTestEntries(1, 200, 1)) {
-          writer.put("records", Uint8Array.of(2, entry.index), new Uint8Array(ENTRY_SIZE_BYTES));
-        }
-      });
-    const refused = expect.objectContaining({ code: "disk_full" });
-    expect(fill).toThrow(refused);
-    expect(() => stores.state.read(() => undefined)).toThrow(refused);
-    await expect(stores.close()).rejects.toMatchObject({ code: "disk_full" });
-  },
-);
+test("a full disk: an append waits while somebody attends, and is whole afterwards", async (context) => {
+  await using disk = await mountOrSkip(context);
+  const stores = await openOn(disk);
+  stores.state.room?.attend(() => undefined);
+  const appended = stores.log.append({
+    hardState: undefined,
+    entries: [createTestEntry({ index: 1, term: 1, sizeBytes: 3_000_000 })],
+  });
+  await vi.waitFor(() => expect(stores.state.room?.isExhausted).toBe(true));
+  expect(stores.log.lastIndex).toBe(0);
+  enlarge(disk);
+  await appended;
+  await stores.close();
+  await using reopened = await openOn(disk);
+  expect(reopened.log.lastIndex).toBe(1);
+});
 
-test.skipIf(!canMount())(
-  "a full disk: a checkpoint fails as disk_full, and the one before it stays (skipped where tmpfs cannot be mounted)",
-  async () => {
-    await using disk = await mountSmallDisk();
-    const stores = await openLmdbStores({ directory: disk.path, identity: IDENTITY });
-    const fill = (bytes: number): void =>
-      stores.state.transact((writer) => writer.put("records", Uint8Array.of(1), new Uint8Array(bytes)));
-    fill(1);
-    await stores.state.checkpoint();
-    fill(1_200_000);
-    await expect(stores.state.checkpoint()).rejects.toMatchObject({ code: "disk_full" });
-    await expect(stores.close()).rejects.toMatchObject({ code: "disk_full" });
-    await using reopened = await openLmdbStores({ directory: disk.path, identity: IDENTITY });
-    expect(reopened.stateOrigin).toBe("restored");
-    expect(reopened.state.read((reader) => reader.get("records", Uint8Array.of(1)))).toHaveLength(1);
-  },
-);
+test("a full disk: changes of the state are read from memory, and committed once there is room", async (context) => {
+  await using disk = await mountOrSkip(context);
+  await using stores = await openOn(disk);
+  stores.state.room?.attend(() => undefined);
+  putValue(stores, 3_000_000);
+  expect(lengthOfValue(stores.state)).toBe(3_000_000);
+  expect(() => stores.state.openSnapshot()).toThrow(expect.objectContaining({ code: "disk_full" }));
+  await expect(stores.state.checkpoint()).rejects.toSatisfy(isLackOfRoom);
+  enlarge(disk);
+  await vi.waitFor(() => expect(stores.state.room?.isFull).toBe(false), { timeout: 20_000 });
+  expect(lengthOfValue(stores.state.openSnapshot())).toBe(3_000_000);
+});
+
+test("a full disk: a checkpoint is refused, and the one before it is restored after a power cut", async (context) => {
+  await using disk = await mountOrSkip(context);
+  const stores = await openOn(disk);
+  stores.state.room?.attend(() => undefined);
+  putValue(stores, 1);
+  await stores.state.checkpoint();
+  fillUp(disk);
+  putValue(stores, 2);
+  await expect(stores.state.checkpoint()).rejects.toSatisfy(isLackOfRoom);
+  expect(lengthOfValue(stores.state)).toBe(2);
+  await stores.close();
+  writeFileSync(join(disk.path, "lock"), "");
+  fillUp(disk);
+  await using reopened = await openOn(disk);
+  expect([reopened.stateOrigin, lengthOfValue(reopened.state)]).toEqual(["restored", 1]);
+});
+
+test("a full disk: a received state that does not fit leaves the one in use", async (context) => {
+  await using disk = await mountOrSkip(context);
+  await using stores = await openOn(disk);
+  putValue(stores, 1);
+  expect(lengthOfValue(stores.state)).toBe(1);
+  const large = await stores.state.beginInstall();
+  const rows = [{ table: "records", key: KEY, value: new Uint8Array(3_000_000) }] as const;
+  expect(() => large.put(rows)).toThrow(expect.objectContaining({ code: "disk_full" }));
+  await large.abort();
+  const late = await stores.state.beginInstall();
+  fillUp(disk);
+  await expect(late.finish()).rejects.toSatisfy(isLackOfRoom);
+  expect(lengthOfValue(stores.state)).toBe(1);
+  enlarge(disk);
+  const install = await stores.state.beginInstall();
+  install.put(rows);
+  await install.finish();
+  expect(lengthOfValue(stores.state)).toBe(3_000_000);
+});
+
+test("a full disk: a flush that fails for lack of room is never repeated", async () => {
+  await using folder = await createTemporaryFolder();
+  const flush = vi.fn(async () => undefined);
+  const room = new FolderRoom(folder.path);
+  const log = await openLog(folder.path, async () => undefined, flush, room);
+  onTestFinished(room.attend(() => undefined));
+  flush.mockClear().mockRejectedValueOnce(Object.assign(new Error("full"), { code: "ENOSPC", syscall: "fdatasync" }));
+  const append = { hardState: undefined, entries: createTestEntries(1, 1, 1) };
+  await expect(log.append(append)).rejects.not.toSatisfy(isLackOfRoom);
+  await expect(log.append(append)).rejects.toMatchObject({ code: "disk_full" });
+  await log.close();
+  expect(flush).toHaveBeenCalledOnce();
+});
+
+function openOn({ path }: TemporaryFolder): ReturnType<typeof openLmdbStores> {
+  return openLmdbStores({ directory: path, identity: IDENTITY });
+}
+
+function putValue({ state }: Stores, bytes: number): void {
+  state.transact((writer) => writer.put("records", KEY, new Uint8Array(bytes)));
+}
+
+function lengthOfValue(state: Pick<Stores["state"], "read">): number | undefined {
+  return state.read((reader) => reader.get("records", KEY)?.length);
+}
+
+function fillUp({ path }: TemporaryFolder): void {
+  padFile(join(path, "filler"), 4_000_000);
+}
+
+function enlarge({ path }: TemporaryFolder): void {
+  execFileSync("mount", ["-o", "remount,size=64m", path]);
+}
+
+function mountOrSkip(context: TestContext): Promise<TemporaryFolder> {
+  context.skip(!canMount(), "a small file system cannot be mounted here: not root, or no tmpfs");
+  return mountSmallDisk();
+}
 
 /** Returns the last index that was acknowledged. */
 async function appendUntilRefused({ log }: Stores): Promise<number> {

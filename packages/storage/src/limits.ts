@@ -46,3 +46,30 @@ assert(TREE_NODE_ITEMS_MAX >= 4, "a tree node must be splittable into two of at 
 
 /** The longest that a flush may be made to take longer, in ms: beyond several elections a disk is not slow but gone. */
 export const FLUSH_DELAY_MS_MAX = 10_000;
+
+/** The share of a disk that is left free, for writes that are under way when it becomes full. */
+export const MARGIN_SHARE: number = 1 / 16;
+/** Bytes of that margin: at least the largest entry, at most what a follower's window of 8 MiB takes in log and state. */
+export const MARGIN_BYTES_MIN: number = 1024 * 1024;
+export const MARGIN_BYTES_MAX: number = 64 * 1024 * 1024;
+/** What a byte of an entry takes on disk, about: one in the log, two in the half-full pages of the state. */
+export const DISK_BYTES_PER_ENTRY_BYTE = 3;
+/** The free space is looked at this often, in ms: an idle store hardly wakes, and nobody waits long once there is room. */
+export const ROOM_LOOK_INTERVAL_MS = 250;
+/** And after so many bytes of entries: one system call for a thousand small writes, well within the least margin. */
+export const ROOM_LOOK_BYTES: number = 256 * 1024;
+/** Bytes of the ballast: written in a millisecond, and enough for the writes of a quiet store between two looks. */
+export const BALLAST_BYTES: number = 1024 * 1024;
+/** Bytes in which it is released: a few blocks of any file system, for the lock and state.json of a restart. */
+export const BALLAST_STEP_BYTES: number = 32 * 1024;
+/** Bytes of it that no large write gets: several restarts and their elections. */
+export const BALLAST_KEPT_BYTES: number = 8 * BALLAST_STEP_BYTES;
+/** Bytes of zeros in one write: the cost of the call vanishes. */
+export const PAD_WRITE_BYTES: number = 1024 * 1024;
+/** Pages that a commit may take whatever its rows: the paths to the roots of its tables, and LMDB's list of free pages. */
+export const COMMIT_PAGES = 16;
+/** Bytes of zeros ahead in the state's file: at least a few small commits, at most what is written in a few ms. */
+export const SPARE_BYTES_MIN: number = 512 * 1024;
+export const SPARE_BYTES_MAX: number = 8 * 1024 * 1024;
+/** Bytes that a new LMDB environment takes with its lock file and empty tables, twice over. */
+export const NEW_ENVIRONMENT_BYTES: number = 256 * 1024;

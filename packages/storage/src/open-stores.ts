@@ -2,6 +2,7 @@
 import { KvorumError } from "@kvorum/base";
 import type { LogStore, StateStore } from "@kvorum/replica";
 import { diskErrorFrom } from "./disk/disk-error.ts";
+import { FolderRoom } from "./disk/folder-room.ts";
 import { syncDirectory } from "./disk/synced-file.ts";
 import { type DataFolder, openDataFolder } from "./folder/data-folder.ts";
 import type { DataIdentity } from "./folder/data-identity.ts";
@@ -41,14 +42,15 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
   const opened = new AsyncDisposableStack();
   try {
     const flush = options.isAlone === true ? createQuickFlush() : flushOnThread;
-    const log = opened.adopt(await openLog(folder.logDirectory, folder.refuseEarlierReleases, flush), (store) =>
+    const room = new FolderRoom(options.directory);
+    const log = opened.adopt(await openLog(folder.logDirectory, folder.refuseEarlierReleases, flush, room), (store) =>
       store.close(),
     );
     if (folder.state.origin === "lost" || folder.state.origin === "created") {
       checkLostState(log, options.directory);
     }
-    const state = opened.adopt(await LmdbStateStore.open(folder.state), (store) => store.close());
-    const branches = opened.adopt(await LmdbBranchStore.open(folder.branchDirectory), (store) => store.close());
+    const state = opened.adopt(await LmdbStateStore.open(folder.state, room), (store) => store.close());
+    const branches = opened.adopt(await LmdbBranchStore.open(folder.branchDirectory, room), (store) => store.close());
     await syncDirectory(folder.logDirectory);
     return joinStores(folder, { log, state, branches });
   } catch (error) {

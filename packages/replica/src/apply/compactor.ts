@@ -1,5 +1,7 @@
 // Carries compaction out over the ports: a checkpoint of the state, then the cut of the log, one at a time.
 import { createLogIndex, type InstantMs, type LogIndex } from "@kvorum/base";
+import { CHECKPOINT_RETRY_MS } from "../limits.ts";
+import { isLackOfRoom } from "../ports/disk-room.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { StateStore } from "../ports/state-store.ts";
 import { type CompactionOptions, nextCompaction } from "./compaction.ts";
@@ -27,6 +29,8 @@ export class Compactor {
   #checkpointIndex: LogIndex;
   #checkpointAtMs: InstantMs;
   #isRunning = false;
+  /** After a checkpoint that found no room. */
+  #retryAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: CompactorOptions) {
     this.#options = options;
@@ -41,7 +45,7 @@ export class Compactor {
 
   /** Starts what is due; `onDone` or `onFatal` follows. */
   tick({ appliedIndex, acknowledged, now }: CompactorView): void {
-    if (this.#isRunning) {
+    if (this.#isRunning || now < this.#retryAtMs) {
       return;
     }
     const { log, state } = this.#options;
@@ -64,10 +68,13 @@ export class Compactor {
     } else if (step.kind === "checkpoint") {
       this.#checkpointAtMs = now;
       this.#run(
-        state.checkpoint().then(() => {
-          this.#checkpointIndex = appliedIndex;
-          return log.compact(step.through);
-        }),
+        state.checkpoint().then(
+          () => {
+            this.#checkpointIndex = appliedIndex;
+            return log.compact(step.through);
+          },
+          (error: unknown) => this.#putOff(error, now),
+        ),
       );
     }
   }
@@ -76,6 +83,13 @@ export class Compactor {
   stateReplaced(baseIndex: LogIndex, now: InstantMs): void {
     this.#checkpointIndex = createLogIndex(baseIndex);
     this.#checkpointAtMs = now;
+  }
+
+  #putOff(error: unknown, now: InstantMs): void {
+    if (!isLackOfRoom(error)) {
+      throw error;
+    }
+    this.#retryAtMs = now + CHECKPOINT_RETRY_MS;
   }
 
   #run(step: Promise<void>): void {

@@ -1,5 +1,6 @@
 // What part this replica takes in its cluster at this moment: one state, and what follows from it, for everybody who must know.
 import type { DatacenterId } from "@kvorum/base";
+import type { DiskRoom } from "../ports/disk-room.ts";
 import type { LogStore } from "../ports/log-store.ts";
 
 /** The first that holds, from top to bottom. */
@@ -21,11 +22,15 @@ export type Part =
 
 export interface ParticipationOptions {
   readonly log: Pick<LogStore, "lineage">;
+  readonly room: DiskRoom;
   readonly alarm: { readonly divergence: object | null };
   readonly epochs: { readonly isStartingBlank: boolean; readonly isFrozen: boolean };
   readonly catchUp: { readonly isBusy: boolean };
   readonly ending: { readonly isEnding: boolean };
-  readonly roles: () => { readonly isChanging: boolean; readonly role: { readonly kind: "voter" | "learner" } };
+  readonly roles: () => {
+    readonly isChanging: boolean;
+    readonly role: { readonly kind: "voter" | "learner"; readonly isLeader: boolean };
+  };
 }
 
 export class Participation {
@@ -87,11 +92,17 @@ export class Participation {
     return kind === "active" || kind === "leaving";
   }
 
+  /** Its disk takes no entries while others may go on: its learners do better elsewhere. */
+  get isFallingBehind(): boolean {
+    const { room, roles, epochs } = this.#options;
+    return room.isExhausted && !roles().role.isLeader && !epochs.isFrozen;
+  }
+
   /** Whether others may rely on it for entries and snapshots. What a frozen one has may be about to be given up: only its claimant takes it. */
   isSourceFor(learner: DatacenterId): boolean {
     const { part } = this;
     return part.kind === "frozen"
       ? part.claimant === learner && !part.isFetching
-      : part.kind === "active" || part.kind === "blank";
+      : (part.kind === "active" || part.kind === "blank") && !this.isFallingBehind;
   }
 }

@@ -12,6 +12,7 @@ import {
   SNAPSHOT_SOURCE_SILENCE_MS_MAX,
   SNAPSHOT_WINDOW_CHUNKS,
 } from "../limits.ts";
+import { isLackOfRoom } from "../ports/disk-room.ts";
 import type { PeerTransport, ShipLaneMessage, SnapshotChunk, SnapshotManifest } from "../ports/peer-transport.ts";
 import type { StateInstall } from "../ports/state-store.ts";
 import { CHAIN_START, chainChecksum, checksumOfRows } from "./snapshot-checksum.ts";
@@ -31,7 +32,7 @@ export type SnapshotFetchState =
   /** Every row was written: finish the install, and start the log after `base`. */
   | { readonly kind: "received"; readonly base: LogBase }
   /** Abort the install, and begin anew, at another source if there is one. */
-  | { readonly kind: "failed"; readonly reason: "snapshot_gone" | "source_silent" | "snapshot_corrupt" };
+  | { readonly kind: "failed"; readonly reason: "snapshot_gone" | "source_silent" | "snapshot_corrupt" | "disk_full" };
 
 export interface SnapshotProgress {
   /** Chunks and rows written so far. */
@@ -191,7 +192,10 @@ export class SnapshotFetch {
         this.#state = { kind: "failed", reason: "snapshot_corrupt" };
         return;
       }
-      this.#options.install.put(message.rows);
+      if (!this.#put(message)) {
+        this.#state = { kind: "failed", reason: "disk_full" };
+        return;
+      }
       this.#rows += message.rows.length;
       this.#ahead.delete(this.#nextChunk);
       this.#nextChunk++;
@@ -199,6 +203,19 @@ export class SnapshotFetch {
     }
     if (this.#nextChunk > this.#lastChunk) {
       this.#state = { kind: "received", base: this.#options.manifest.base };
+    }
+  }
+
+  /** @returns whether there was room */
+  #put({ rows }: SnapshotChunk): boolean {
+    try {
+      this.#options.install.put(rows);
+      return true;
+    } catch (error) {
+      if (isLackOfRoom(error)) {
+        return false;
+      }
+      throw error;
     }
   }
 

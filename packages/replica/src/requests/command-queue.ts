@@ -1,6 +1,6 @@
 // The leader's commands (commits, queue steps, drops of databases): what waits becomes one entry per turn (group commit); an
 // entry applied answers its requests.
-import { type LogIndex, mustExist, type Term } from "@kvorum/base";
+import { type DatacenterId, type LogIndex, mustExist, type Term } from "@kvorum/base";
 import { type CommandResult, encodeCommand, encodePayload, type Operation, type Outcome } from "@kvorum/kv";
 import type { Proposal } from "@kvorum/raft";
 import { COMMANDS_QUEUED_BYTES_MAX, ENTRY_COMMANDS_MAX, ENTRY_PAYLOAD_BYTES_MAX } from "../limits.ts";
@@ -16,8 +16,15 @@ interface Proposed {
   readonly requests: readonly Request[];
 }
 
+interface NoRoom {
+  readonly ok: false;
+  readonly reason: "disk_full";
+  /** Whose disks. */
+  readonly full: readonly DatacenterId[];
+}
+
 /** Appends a payload to the log, or says why not. */
-export type Propose = (payload: Uint8Array) => Proposal;
+export type Propose = (payload: Uint8Array) => Proposal | NoRoom;
 
 /** An entry was applied: what became of its commands, in order. */
 export interface AppliedCommands {
@@ -76,7 +83,9 @@ export class CommandQueue {
       const group = this.#takeGroup();
       const proposal = append(encodePayload(group.map((waiting) => waiting.command)));
       if (!proposal.ok) {
-        return this.#refuse(group, proposal.reason);
+        return proposal.reason === "disk_full"
+          ? this.#refuseAll(group, proposal)
+          : this.#refuse(group, proposal.reason);
       }
       const requests = group.map((waiting) => waiting.request);
       for (const request of requests) {
@@ -172,6 +181,15 @@ export class CommandQueue {
     this.#waiting = this.#waiting.slice(count);
     this.#waitingBytes -= bytes;
     return group;
+  }
+
+  /** Takes are not refused: they go back to wait. */
+  #refuseAll(group: readonly Waiting[], { full }: NoRoom): readonly Request[] {
+    const requests = [...group.map(({ request }) => request), ...this.takeWaiting()];
+    for (const request of requests.filter(({ operation }) => !isLongPoll(operation))) {
+      request.fail("disk_full", `${nameOf(request.operation)} refused: no room on the disk of ${full.join(", ")}`);
+    }
+    return requests.filter(({ answered }) => !answered);
   }
 
   #refuse(group: readonly Waiting[], reason: Extract<Proposal, { readonly ok: false }>["reason"]): readonly Request[] {

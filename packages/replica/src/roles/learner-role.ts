@@ -17,6 +17,7 @@ import type { CommittedLog } from "../log/committed-log.ts";
 import { isMarkedLost } from "../log/hard-state.ts";
 import type { SerialLog } from "../log/serial-log.ts";
 import type { ReplicaObserver } from "../observer.ts";
+import type { DiskRoom } from "../ports/disk-room.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { PeerTransport, ShipLaneMessage, ShippedEntries } from "../ports/peer-transport.ts";
 import { type LogPosition, SourceFollower, type SourceFollowerOptions } from "../pulling/source-follower.ts";
@@ -26,6 +27,7 @@ export interface LearnerRoleOptions {
   readonly line: SourceFollowerOptions["line"];
   readonly questions: SourceFollowerOptions["questions"];
   readonly log: LogStore;
+  readonly room: DiskRoom;
   readonly writes: SerialLog;
   readonly transport: PeerTransport;
   readonly commitTimes: CommitTimes;
@@ -135,6 +137,11 @@ export class LearnerRole implements CommittedLog {
     const mayTake = message.epoch === this.epoch && this.#options.mayTakeFrom(source);
     if (!mayTake || !this.#follower.accepts(message, now)) {
       return false;
+    }
+    if (this.#options.room.isExhausted) {
+      // It still learns who leads and how far it lags. With room it finds the gap, and pulls again.
+      this.#learn(message);
+      return true;
     }
     message.entries.forEach((entry, i) => {
       this.#take(entry, message.commitAtMs[i] ?? createInstantMs(Number.NaN), now);

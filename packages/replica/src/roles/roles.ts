@@ -22,6 +22,7 @@ import type { SerialLog } from "../log/serial-log.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { Branch, BranchStore } from "../ports/branch-store.ts";
 import type { Clock } from "../ports/clock.ts";
+import { type DiskRoom, isLackOfRoom } from "../ports/disk-room.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { Lineage, PeerTransport } from "../ports/peer-transport.ts";
 import type { StateInstall, StateStore } from "../ports/state-store.ts";
@@ -53,6 +54,7 @@ export interface RolesOptions {
   readonly log: LogStore;
   readonly writes: SerialLog;
   readonly state: StateStore;
+  readonly room: DiskRoom;
   readonly branches: BranchStore;
   readonly transport: PeerTransport;
   readonly commitTimes: CommitTimes;
@@ -207,7 +209,16 @@ export class Roles {
       return;
     }
     this.#options.onStateLeaving();
-    await install.finish();
+    try {
+      await install.finish();
+    } catch (error) {
+      if (!isLackOfRoom(error)) {
+        throw error;
+      }
+      this.#options.observer.event("snapshot_failed", { reason: "disk_full" });
+      this.#role = role.kind === "voter" ? role : this.#createLearner();
+      return;
+    }
     await startLogAfter(this.#options, base);
     this.#options.onStateReplaced();
     if (role.kind === "voter") {

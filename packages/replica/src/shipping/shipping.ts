@@ -98,7 +98,9 @@ export class Shipping {
       this.#entries.stop();
       return;
     }
-    if (this.#entries.hasLearners) {
+    if (this.#options.participation.isFallingBehind) {
+      this.#entries.stop();
+    } else if (this.#entries.hasLearners) {
       this.#entries.pump(this.#sourceState(now));
     }
     this.#snapshots.pump(now);

@@ -8,6 +8,7 @@ import {
   SNAPSHOT_TURN_CHUNKS_MAX,
   SNAPSHOTS_OPEN_MAX,
 } from "../limits.ts";
+import { isLackOfRoom } from "../ports/disk-room.ts";
 import type { PeerTransport, ShipLaneMessage } from "../ports/peer-transport.ts";
 import type { StateStore } from "../ports/state-store.ts";
 import { ServedSnapshot } from "./served-snapshot.ts";
@@ -68,7 +69,7 @@ export class SnapshotSource {
 
   /**
    * Offers the newest open snapshot that the learner can go on from, or a new one; repeated offers are the same. Refuses as
-   * overloaded when too many are open.
+   * overloaded when too many are open, or the disk has no room to open one.
    */
   offer(learner: DatacenterId, { subscription, base, baseIndexMin, rowsTotal }: SnapshotOffer, now: InstantMs): void {
     this.#closeIdle(now);
@@ -139,10 +140,17 @@ export class SnapshotSource {
     const snapshotId = this.#nextId++;
     const { state, chunkBytes } = this.#options;
     const manifest = { snapshotId, base, rowsTotal };
-    const served = new ServedSnapshot({ manifest, state: state.openSnapshot(), chunkBytes });
-    const snapshot = { served, usedAtMs: now };
-    this.#open.set(snapshotId, snapshot);
-    return snapshot;
+    try {
+      const served = new ServedSnapshot({ manifest, state: state.openSnapshot(), chunkBytes });
+      const snapshot = { served, usedAtMs: now };
+      this.#open.set(snapshotId, snapshot);
+      return snapshot;
+    } catch (error) {
+      if (isLackOfRoom(error)) {
+        return undefined;
+      }
+      throw error;
+    }
   }
 
   #closeIdle(now: InstantMs): void {

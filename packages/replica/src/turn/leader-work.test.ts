@@ -13,6 +13,7 @@ function workWithDueTake() {
     clock: { wallNow: () => createWallMs(5_000) },
     state: { read: () => null },
     applier: { appliedIndex: createLogIndex(1), sweepDueAtMs: null },
+    disk: { clearWay: () => null },
     router: {
       takeDue: () => looks.push("looked"),
       propose: () => undefined,

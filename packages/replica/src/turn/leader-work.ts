@@ -3,23 +3,27 @@ import { createWallMs, type InstantMs, type WallMs } from "@kvorum/base";
 import { isLeaseOver, queueReadyAtMs } from "@kvorum/kv";
 import type { Applier } from "../apply/applier.ts";
 import type { Clock } from "../ports/clock.ts";
+import type { DiskRoom } from "../ports/disk-room.ts";
 import type { StateStore } from "../ports/state-store.ts";
 import type { Propose } from "../requests/command-queue.ts";
 import type { LeaderView, Router } from "../requests/router.ts";
 import { Sweeper } from "../requests/sweeper.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
+import type { DiskDesk } from "./disk-desk.ts";
 
 export interface LeaderWorkOptions {
   readonly clock: Clock;
   readonly state: StateStore;
   readonly applier: Applier;
   readonly router: Router;
+  readonly disk: DiskDesk;
+  readonly room: DiskRoom;
 }
 
 export class LeaderWork {
   readonly #options: LeaderWorkOptions;
   readonly #sweeper = new Sweeper();
-  /** As of the last turn. While false nothing is due: the region lease comes with a message, and that with a turn. */
+  /** As of the last turn. While false nothing is due: the region lease comes with a turn, and so does room on a disk. */
   #mayServe = false;
 
   constructor(options: LeaderWorkOptions) {
@@ -37,11 +41,11 @@ export class LeaderWork {
 
   /** Of a voter that does not lead: what it would have proposed goes to whoever does. */
   propose(role: VoterRole, view: LeaderView, now: InstantMs): void {
-    const { clock, router, applier } = this.#options;
+    const { clock, router, applier, disk } = this.#options;
     const wallNow = clock.wallNow();
-    this.#mayServe = view.mayServe;
-    const append: Propose = (payload) => role.propose(payload, wallNow, now);
-    if (view.mayServe) {
+    this.#mayServe = view.mayServe && (!view.isLeader || disk.clearWay(role, now) === null);
+    const append: Propose = (payload) => this.#append(role, payload, wallNow, now);
+    if (this.#mayServe) {
       router.takeDue((database) => this.#options.state.read((reader) => queueReadyAtMs(reader, database)), wallNow);
     }
     router.propose(append, view, now);
@@ -49,12 +53,25 @@ export class LeaderWork {
       const { appliedIndex, sweepDueAtMs } = applier;
       const endsLeases = (): boolean => this.#endsLeases(wallNow);
       this.#sweeper.tick(
-        { mayServe: view.mayServe, term: role.term, appliedIndex, sweepDueAtMs, endsLeases, wallNow, now },
+        { mayServe: this.#mayServe, term: role.term, appliedIndex, sweepDueAtMs, endsLeases, wallNow, now },
         append,
       );
     } else {
       this.#sweeper.rest();
     }
+  }
+
+  #append(role: VoterRole, payload: Uint8Array, wallNow: WallMs, now: InstantMs): ReturnType<Propose> {
+    const { disk, room } = this.#options;
+    const full = disk.clearWay(role, now);
+    if (full !== null) {
+      return { ok: false, reason: "disk_full", full };
+    }
+    const proposal = role.propose(payload, wallNow, now);
+    if (proposal.ok) {
+      room.expect(payload.length);
+    }
+    return proposal;
   }
 
   /** Whether a sweep now would take messages from listeners. Leader time is ahead of a clock that was set back. */

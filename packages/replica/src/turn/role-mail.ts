@@ -9,15 +9,18 @@ import type { Standing } from "../cluster/standing.ts";
 import type { LeaderlessProbe } from "../failover/leaderless-probe.ts";
 import { VOTE_REQUEST_HELD_MS_MAX } from "../limits.ts";
 import { currentEpoch } from "../log/lineage.ts";
+import type { DiskRoom } from "../ports/disk-room.ts";
 import type { MessagePart, RaftLaneMessage, ShipLaneMessage, ShippedEntries } from "../ports/peer-transport.ts";
 import type { Roles } from "../roles/roles.ts";
 import type { AgeProofs } from "../shipping/age-proofs.ts";
 import type { CatchUp } from "../shipping/catch-up.ts";
 import type { DivergenceAlarm } from "../shipping/divergence-alarm.ts";
+import { AppendRation } from "./append-ration.ts";
 
 export interface RoleMailOptions {
   readonly standing: Standing;
   readonly roles: Roles;
+  readonly room: DiskRoom;
   readonly participation: Participation;
   readonly catchUp: CatchUp;
   readonly leaderless: LeaderlessProbe;
@@ -37,6 +40,7 @@ type SourceAnswer = Extract<
 
 export class RoleMail {
   readonly #options: RoleMailOptions;
+  readonly #ration: AppendRation;
   /**
    * A candidate's latest request that came before this replica could vote in its epoch. To raft it is one that the network delayed.
    * Dropped, it would cost an election timeout: of two voters of a new region both must vote, and one has only just heard of the epoch.
@@ -45,6 +49,7 @@ export class RoleMail {
 
   constructor(options: RoleMailOptions) {
     this.#options = options;
+    this.#ration = new AppendRation(options.room);
   }
 
   /** However long a message takes on a slow link, who sends it is not silent meanwhile. */
@@ -76,7 +81,9 @@ export class RoleMail {
     } else if (message.epoch < role.epoch) {
       return;
     } else if (role.kind === "voter") {
-      role.step(message.message, now);
+      if (message.message.kind !== "append" || this.#ration.takes(message.message)) {
+        role.step(message.message, now);
+      }
     } else if (this.#isMeantForVoter(from, message.message)) {
       roles.want({ kind: "vote" });
       this.hold(from, message, now);
@@ -150,7 +157,7 @@ export class RoleMail {
         }
         break;
       case "snapshot_offer":
-        if (this.#isWanted(purpose)) {
+        if (this.#isWanted(purpose) && !this.#options.room.isFull) {
           this.#options.catchUp.offered(from, message, this.#options.appliedIndex());
           if (role.kind === "learner") {
             role.stop();

@@ -10,6 +10,9 @@ const LMDB_PAGE_NOTFOUND = -30797;
 const LMDB_INVALID = -30793;
 const CORRUPT_CODES: ReadonlySet<unknown> = new Set([LMDB_CORRUPTED, LMDB_PAGE_NOTFOUND, LMDB_INVALID]);
 const FULL_CODES: ReadonlySet<unknown> = new Set(["ENOSPC", "EDQUOT", constants.errno.ENOSPC, constants.errno.EDQUOT]);
+/** Of a failed copy lmdb-js gives only the words of the C library. */
+const FULL_TEXT = /^(?:No space left on device|Dis[ck] quota exceeded)/;
+const WRITING_CALLS: ReadonlySet<unknown> = new Set(["write", "writev", "open", "mkdir", "copyfile"]);
 
 /**
  * The KvorumError for a failed open, write or flush: disk_full, data_corrupt, or disk_failed for everything else.
@@ -29,8 +32,18 @@ export function diskErrorFrom(
     return new KvorumError("data_corrupt", message, { cause: thrown });
   }
   const saysLittle = code === constants.errno.EIO || code === undefined;
-  const full = FULL_CODES.has(code) || (saysLittle && isFull(context.directory));
+  const full = FULL_CODES.has(code) || FULL_TEXT.test(reason) || (saysLittle && isFull(context.directory));
   return new KvorumError(full ? "disk_full" : "disk_failed", message, { cause: thrown });
+}
+
+/** Whether the disk had no room for a write or a new file. That may be tried again. A failed flush is never one, whatever its code. */
+export function isRefusedWrite(thrown: unknown): boolean {
+  return (
+    thrown instanceof Error &&
+    "syscall" in thrown &&
+    WRITING_CALLS.has(thrown.syscall) &&
+    FULL_CODES.has(codeOf(thrown))
+  );
 }
 
 /** lmdb-js rejects a failed commit with an error that promises the real one. */

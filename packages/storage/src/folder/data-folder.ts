@@ -4,12 +4,16 @@
 //   lock            the process that has it open (folder-lock.ts)
 //   log/files/      the log (log-file/); beside it holder/, the container that has the folder open (container-lock.ts)
 //   state.json …    the state and its checkpoint (state-folders.ts)
+//   ballast         room that is held back for a full disk (disk/ballast.ts)
 //   branches/       the LMDB environment of quarantined branches, once there is one
 import { access, constants, mkdir } from "node:fs/promises";
 import { join } from "node:path";
+import { Ballast } from "../disk/ballast.ts";
 import { diskErrorFrom } from "../disk/disk-error.ts";
+import { diskSpaceOf } from "../disk/disk-space.ts";
 import { isOfThisBoot } from "../disk/process-mark.ts";
 import { syncDirectory } from "../disk/synced-file.ts";
+import { BALLAST_STEP_BYTES } from "../limits.ts";
 import { type FolderEnd, StateFolders } from "../lmdb/state-folders.ts";
 import { holdAmongContainers } from "./container-lock.ts";
 import { checkIdentity, type DataIdentity, readIdentity, writeIdentity } from "./data-identity.ts";
@@ -40,6 +44,9 @@ export async function openDataFolder(directory: string, identity: DataIdentity):
     await mkdir(directory, { recursive: true });
     await access(directory, constants.R_OK | constants.W_OK | constants.X_OK);
     await checkIdentity(directory, identity);
+    if (diskSpaceOf(directory).freeBytes < BALLAST_STEP_BYTES / 2) {
+      new Ballast(directory).release(BALLAST_STEP_BYTES);
+    }
     const lock = await acquireFolderLock(join(directory, "lock"));
     try {
       return await prepareFolder(directory, identity, lock);

@@ -9,7 +9,9 @@ import type { Database } from "lmdb";
 import { decodeBranch, encodeBranch } from "../branch-codec.ts";
 import { checkBranch, compareBranches } from "../check-branch.ts";
 import { commitErrorOf, diskErrorFrom } from "../disk/disk-error.ts";
+import type { FolderRoom } from "../disk/folder-room.ts";
 import { syncDirectory } from "../disk/synced-file.ts";
+import { DISK_BYTES_PER_ENTRY_BYTE, NEW_ENVIRONMENT_BYTES } from "../limits.ts";
 import { StoreStatus } from "../store-status.ts";
 import { type Batch, commitBatch } from "./batch.ts";
 import { BINARY, type BinaryDatabase, closeEnvironment, openEnvironment } from "./environment.ts";
@@ -24,6 +26,7 @@ interface Tables {
 
 export class LmdbBranchStore implements BranchStore {
   readonly #directory: string;
+  readonly #room: FolderRoom | undefined;
   readonly #status: StoreStatus;
   #tables: Tables | undefined;
   /** By id. */
@@ -31,7 +34,8 @@ export class LmdbBranchStore implements BranchStore {
   #saveInFlight: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
 
-  private constructor(directory: string) {
+  private constructor(directory: string, room: FolderRoom | undefined) {
+    this.#room = room;
     this.#directory = directory;
     this.#status = new StoreStatus(`branch store of ${directory}`);
   }
@@ -41,8 +45,8 @@ export class LmdbBranchStore implements BranchStore {
    * @throws KvorumError data_corrupt — what is known of a branch fails its checksum
    * @throws KvorumError disk_full, disk_failed — the operating system refused
    */
-  static async open(directory: string): Promise<LmdbBranchStore> {
-    const store = new LmdbBranchStore(directory);
+  static async open(directory: string, room?: FolderRoom): Promise<LmdbBranchStore> {
+    const store = new LmdbBranchStore(directory, room);
     if (await exists(directory)) {
       try {
         store.#load(store.#openTables());
@@ -96,6 +100,7 @@ export class LmdbBranchStore implements BranchStore {
   }
 
   async #persist(branch: Branch, entries: readonly Entry[]): Promise<void> {
+    await this.#room?.untilFits(NEW_ENVIRONMENT_BYTES + branch.bytes * DISK_BYTES_PER_ENTRY_BYTE);
     try {
       await mkdir(this.#directory, { recursive: true });
       const tables = this.#openTables();

@@ -2,13 +2,13 @@
 // a hundred bytes, and the next entry touches the same inner pages again.
 //
 // A killed process loses what is not committed, and applies it again from the log. Whoever shows the state to anybody commits first, so
-// nothing that was seen is ever taken back.
-
+// nothing that was seen is ever taken back. Only a full disk makes an exception: then the changes are held in memory, and read there.
 import { isMainThread } from "node:worker_threads";
 import { mustExist } from "@kvorum/base";
 import { ABORT, type Database } from "lmdb";
 import { JOINED_BYTES_MAX } from "../limits.ts";
 import type { BinaryDatabase } from "./environment.ts";
+import type { SparePages } from "./spare-pages.ts";
 
 export interface RowChange {
   readonly table: Database<Uint8Array, Uint8Array>;
@@ -30,13 +30,21 @@ process.prependListener("exit", () => {
 
 export class JoinedCommits {
   readonly #environment: BinaryDatabase;
+  readonly #spare: SparePages;
+  #isHeld = false;
   #end: EndTransaction | undefined;
   /** Since the last commit, to be done again when a later transaction fails. LMDB's nested transactions would copy the pages after all. */
   #changes: RowChange[] = [];
   #sizeBytes = 0;
 
-  constructor(environment: BinaryDatabase) {
+  constructor(environment: BinaryDatabase, spare: SparePages) {
     this.#environment = environment;
+    this.#spare = spare;
+  }
+
+  /** The last commit found no room. Its changes are seen only inside `transact`. */
+  get isHeld(): boolean {
+    return this.#isHeld;
   }
 
   /** All of its changes stay, or none if it throws. */
@@ -45,26 +53,40 @@ export class JoinedCommits {
       return this.#attempt(work);
     } finally {
       // A worker can be ended without notice, and lmdb-js would wait for its transaction for ever.
-      if (this.#sizeBytes >= JOINED_BYTES_MAX || !isMainThread) {
+      if ((this.#sizeBytes >= JOINED_BYTES_MAX && !this.#isHeld) || !isMainThread) {
         this.commit();
       }
     }
   }
 
   #attempt<T>(work: () => T): T {
-    this.#end ??= this.#begin();
+    this.#resume();
     const { length } = this.#changes;
     try {
       return work();
     } catch (error) {
-      const earlier = this.#changes.slice(0, length);
-      this.abort();
-      this.#end = this.#begin();
-      for (const change of earlier) {
-        this.change(change);
-      }
+      this.#changes.length = length;
+      this.#finish(ABORT);
+      this.#resume();
       throw error;
     }
+  }
+
+  /** Sees to an open transaction that has all changes since the last commit. */
+  #resume(): void {
+    if (this.#end === undefined) {
+      this.#end = this.#begin();
+      for (const change of this.#takeChanges()) {
+        this.change(change);
+      }
+    }
+  }
+
+  #takeChanges(): readonly RowChange[] {
+    const changes = this.#changes;
+    this.#changes = [];
+    this.#sizeBytes = 0;
+    return changes;
   }
 
   /** Inside `transact`, where lmdb-js has done the change when it returns: the promise that it makes says nothing more. */
@@ -77,11 +99,23 @@ export class JoinedCommits {
 
   /** Harmless when there is nothing to commit. */
   commit(): void {
-    this.#finish(undefined);
+    if (this.#end === undefined && !this.#isHeld) {
+      return;
+    }
+    this.#isHeld = !this.#spare.reserve({ rows: this.#changes.length, sizeBytes: this.#sizeBytes });
+    if (!this.#isHeld) {
+      this.#resume();
+      this.#takeChanges();
+      this.#finish(undefined);
+    } else if (!isMainThread) {
+      this.#finish(ABORT);
+    }
   }
 
   /** Gives up all since the last commit. */
   abort(): void {
+    this.#isHeld = false;
+    this.#takeChanges();
     this.#finish(ABORT);
   }
 
@@ -92,8 +126,6 @@ export class JoinedCommits {
     }
     OPEN.delete(this);
     this.#end = undefined;
-    this.#changes = [];
-    this.#sizeBytes = 0;
     end(result);
   }
 

@@ -7,10 +7,12 @@ import { join } from "node:path";
 import { compareBytes } from "@kvorum/base";
 import type { StateReader, StateTable } from "@kvorum/kv";
 import type { Database, RangeOptions, Transaction } from "lmdb";
+import type { FolderRoom } from "../disk/folder-room.ts";
 import { syncFile } from "../disk/synced-file.ts";
 import { COPIED_ENCODING } from "./copied-encoding.ts";
 import { type BinaryDatabase, closeEnvironment, openEnvironment } from "./environment.ts";
 import { JoinedCommits } from "./joined-commits.ts";
+import { SparePages } from "./spare-pages.ts";
 
 type Tables = Readonly<Record<StateTable, Database<Uint8Array, Uint8Array>>>;
 type RangeBounds = Parameters<StateReader["range"]>[1];
@@ -24,17 +26,19 @@ export class StateEnvironment {
   readonly directory: string;
   readonly #environment: BinaryDatabase;
   readonly #tables: Tables;
+  readonly #spare: SparePages;
   readonly #commits: JoinedCommits;
   readonly #snapshots = new Set<SnapshotHandle>();
   /** Called when the last snapshot is closed, once the environment is to go. */
   #onUnused: (() => void) | undefined;
   #closing: Promise<void> | undefined;
 
-  private constructor(directory: string, environment: BinaryDatabase, tables: Tables) {
+  private constructor(directory: string, environment: BinaryDatabase, tables: Tables, room: FolderRoom) {
     this.directory = directory;
     this.#environment = environment;
     this.#tables = tables;
-    this.#commits = new JoinedCommits(environment);
+    this.#spare = new SparePages(environment, directory, room);
+    this.#commits = new JoinedCommits(environment, this.#spare);
   }
 
   /**
@@ -42,7 +46,7 @@ export class StateEnvironment {
    * @throws KvorumError data_corrupt — the file is damaged
    * @throws KvorumError disk_full, disk_failed — the operating system refused
    */
-  static async open(directory: string): Promise<StateEnvironment> {
+  static async open(directory: string, room: FolderRoom): Promise<StateEnvironment> {
     const environment = openEnvironment({ directory, noSync: true });
     try {
       const tables = {
@@ -53,11 +57,21 @@ export class StateEnvironment {
         dedup: environment.openDB({ name: "dedup", ...COPIED_ENCODING }),
         meta: environment.openDB({ name: "meta", ...COPIED_ENCODING }),
       };
-      return new StateEnvironment(directory, environment, tables);
+      return new StateEnvironment(directory, environment, tables, room);
     } catch (error) {
       await closeEnvironment(environment);
       throw error;
     }
+  }
+
+  /** The last commit found no room (joined-commits.ts). */
+  get isHeld(): boolean {
+    return this.#commits.isHeld;
+  }
+
+  /** What a copy takes. */
+  get usedBytes(): number {
+    return this.#spare.usedBytes;
   }
 
   /** Rows of all tables. */
@@ -126,11 +140,10 @@ export class StateEnvironment {
   }
 
   /**
-   * Copies the state of this moment, or a later one, into an empty folder; not flushed. A thread of its own does it, in one
+   * Copies what is committed now, or later, into an empty folder; not flushed. A thread of its own does it, in one
    * read transaction. Free pages are copied too: LMDB's compacting copy would refuse a file that ever lost track of a page.
    */
   copyTo(directory: string): Promise<void> {
-    this.commit();
     return this.#environment.backup(directory, false);
   }
 

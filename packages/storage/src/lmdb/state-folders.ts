@@ -15,6 +15,7 @@ import { replaceFile, syncDirectory, syncFile } from "../disk/synced-file.ts";
 const POINTER_FILE = "state.json";
 const DATA_FILE = "data.mdb";
 const FORMAT_VERSION = 1;
+const NO_BOOT = "none";
 const FOLDER_NAME = /^(state|checkpoint)-(\d+)$/;
 
 interface StatePointer {
@@ -137,6 +138,11 @@ async function preparePointer(
   const bootId = readBootId();
   if (found !== undefined && origin === "kept") {
     return { ...found, bootId };
+  }
+  if (found !== undefined) {
+    // The state that is not trusted goes first: a full disk has no room for two. Without a boot it stays distrusted after a crash here.
+    await replaceFile(join(directory, POINTER_FILE), pointerText({ ...found, bootId: NO_BOOT }));
+    await rm(join(directory, found.state), { recursive: true, force: true });
   }
   const checkpoint = found?.checkpoint ?? null;
   const number = found === undefined ? 0 : Math.max(numberOf(found.state), numberOf(checkpoint)) + 1;

@@ -10,7 +10,9 @@ export interface InstallActions {
   /** Puts the environment in place of the store's own, which owns it from then on. */
   readonly takeIn: (environment: StateEnvironment) => Promise<void>;
   readonly discard: (environment: StateEnvironment) => Promise<void>;
-  /** Ends the store, and returns the error to throw. */
+  /** @throws KvorumError disk_full — the environment has no room to grow */
+  readonly checkRoom: (environment: StateEnvironment) => void;
+  /** Ends the store unless only room was missing, and returns the error to throw. */
   readonly fail: (error: unknown, attempt: string) => KvorumError;
   readonly onEnd: () => void;
 }
@@ -44,13 +46,15 @@ export class LmdbStateInstall implements StateInstall {
     } catch (error) {
       throw this.#actions.fail(error, "write a received state");
     }
+    this.#actions.checkRoom(environment);
   }
 
   async finish(): Promise<void> {
     const environment = this.#mustBeOpen();
     this.#environment = undefined;
-    await this.#guarded("take in a received state", () => this.#actions.takeIn(environment));
-    this.#actions.onEnd();
+    await this.#guarded("take in a received state", () => this.#actions.takeIn(environment)).finally(
+      this.#actions.onEnd,
+    );
   }
 
   async abort(): Promise<void> {

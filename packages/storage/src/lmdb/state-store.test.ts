@@ -1,4 +1,5 @@
 import type { StateStore } from "@kvorum/replica";
+import { FolderRoom } from "../disk/folder-room.ts";
 import { stateStoreContract } from "../testing/state-store-contract.ts";
 import { createTemporaryFolder } from "../testing/temporary-folder.ts";
 import { StateFolders } from "./state-folders.ts";
@@ -9,7 +10,7 @@ stateStoreContract("lmdb", async () => {
   let state: StateStore | undefined;
   return {
     open: async () => {
-      state = await LmdbStateStore.open(await StateFolders.open(folder.path, "closed"));
+      state = await LmdbStateStore.open(await StateFolders.open(folder.path, "closed"), new FolderRoom(folder.path));
       return state;
     },
     [Symbol.asyncDispose]: async () => {

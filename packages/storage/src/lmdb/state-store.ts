@@ -5,9 +5,10 @@
 // `transact` are synchronous and never nest, so everything inside one `read` is one snapshot.
 import { assert, type KvorumError } from "@kvorum/base";
 import type { StateReader, StateWriter } from "@kvorum/kv";
-import type { StateInstall, StateSnapshot, StateStore } from "@kvorum/replica";
-import { diskErrorFrom } from "../disk/disk-error.ts";
-import { JOINED_MS_MAX } from "../limits.ts";
+import { isLackOfRoom, lackOfRoom, type StateInstall, type StateSnapshot, type StateStore } from "@kvorum/replica";
+import { diskErrorFrom, isRefusedWrite } from "../disk/disk-error.ts";
+import type { FolderRoom } from "../disk/folder-room.ts";
+import { JOINED_MS_MAX, NEW_ENVIRONMENT_BYTES } from "../limits.ts";
 import { assertStateKey, assertSynchronous, StateGuard } from "../state-guard.ts";
 import { StoreStatus } from "../store-status.ts";
 import { StateEnvironment } from "./state-environment.ts";
@@ -15,7 +16,11 @@ import type { StateFolders } from "./state-folders.ts";
 import { LmdbStateInstall } from "./state-install.ts";
 import { LmdbStateSnapshot } from "./state-snapshot.ts";
 
+/** A state that did not fit is fetched again once so many times its size are free: itself, its checkpoint, and more than the last time. */
+const RETRY_ROOM_FACTOR = 3;
+
 export class LmdbStateStore implements StateStore {
+  readonly room: FolderRoom;
   readonly #folders: StateFolders;
   readonly #status: StoreStatus;
   readonly #writer: StateWriter;
@@ -31,7 +36,8 @@ export class LmdbStateStore implements StateStore {
   readonly #retired = new Set<StateEnvironment>();
   #closing: Promise<void> | undefined;
 
-  private constructor(folders: StateFolders, environment: StateEnvironment) {
+  private constructor(folders: StateFolders, environment: StateEnvironment, room: FolderRoom) {
+    this.room = room;
     this.#folders = folders;
     this.#environment = environment;
     this.#status = new StoreStatus(`state store of ${folders.stateDirectory}`);
@@ -54,9 +60,9 @@ export class LmdbStateStore implements StateStore {
    * @throws KvorumError data_corrupt — the file is damaged
    * @throws KvorumError disk_full, disk_failed — the operating system refused
    */
-  static async open(folders: StateFolders): Promise<LmdbStateStore> {
+  static async open(folders: StateFolders, room: FolderRoom): Promise<LmdbStateStore> {
     try {
-      return new LmdbStateStore(folders, await StateEnvironment.open(folders.stateDirectory));
+      return new LmdbStateStore(folders, await StateEnvironment.open(folders.stateDirectory, room), room);
     } catch (error) {
       throw diskErrorFrom(error, { attempt: "open the state", directory: folders.stateDirectory });
     }
@@ -71,8 +77,10 @@ export class LmdbStateStore implements StateStore {
   read<T>(work: (reader: StateReader) => T): T {
     this.#status.assertUsable();
     return this.#guard.run("reading", () => {
-      this.#commit();
-      return assertSynchronous(work(this.#writer));
+      if (!this.#environment.isHeld) {
+        this.#commit();
+      }
+      return this.#environment.isHeld ? this.#transact(work) : assertSynchronous(work(this.#writer));
     });
   }
 
@@ -98,6 +106,9 @@ export class LmdbStateStore implements StateStore {
     this.#status.assertUsable();
     return this.#guard.run("reading", () => {
       this.#commit();
+      if (this.#environment.isHeld) {
+        throw lackOfRoom(`open a snapshot of ${this.#environment.directory}: no room for its last changes`);
+      }
       return new LmdbStateSnapshot(this.#environment, this.#guard);
     });
   }
@@ -106,7 +117,11 @@ export class LmdbStateStore implements StateStore {
     this.#status.assertUsable();
     assert(this.#install === undefined, "one state is received at a time");
     const install = new LmdbStateInstall({
-      open: async () => StateEnvironment.open(await this.#folders.create("state")),
+      open: async () => {
+        await this.room.untilFits(2 * NEW_ENVIRONMENT_BYTES);
+        return await StateEnvironment.open(await this.#folders.create("state"), this.room);
+      },
+      checkRoom: (environment) => this.#checkRoomToReceive(environment),
       takeIn: (environment) => this.#inTurn(() => this.#takeIn(environment)),
       discard: (environment) => this.#discard(environment),
       fail: (error, attempt) => this.#fail(error, attempt),
@@ -126,8 +141,8 @@ export class LmdbStateStore implements StateStore {
 
   async #takeCheckpoint(): Promise<void> {
     const previous = this.#folders.checkpointDirectory;
-    const directory = await this.#copyOf(this.#environment);
-    await this.#folders.replace({ checkpoint: directory });
+    this.#commit();
+    await this.#putCopyInPlace(this.#environment, {});
     if (previous !== undefined) {
       await this.#folders.remove(previous);
     }
@@ -136,8 +151,16 @@ export class LmdbStateStore implements StateStore {
   /** A received state comes with its checkpoint: the one of the old state must not be taken for it after a power cut. */
   async #takeIn(environment: StateEnvironment): Promise<void> {
     const replaced = { environment: this.#environment, checkpoint: this.#folders.checkpointDirectory };
-    const checkpoint = await this.#copyOf(environment);
-    await this.#folders.replace({ state: environment.directory, checkpoint });
+    try {
+      environment.commit();
+      await this.#putCopyInPlace(environment, { state: environment.directory });
+    } catch (error) {
+      if (isLackOfRoom(error)) {
+        this.room.demand(RETRY_ROOM_FACTOR * environment.usedBytes);
+        await this.#discard(environment);
+      }
+      throw error;
+    }
     this.#commit();
     this.#environment = environment;
     if (replaced.checkpoint !== undefined) {
@@ -147,14 +170,44 @@ export class LmdbStateStore implements StateStore {
     void this.#retire(replaced.environment); // as long as its snapshots last; what fails here is left to the next open
   }
 
+  /** A received state needs room for its checkpoint too. */
+  #checkRoomToReceive({ isHeld, usedBytes, directory }: StateEnvironment): void {
+    if (isHeld || !this.room.fits(usedBytes)) {
+      this.room.demand(RETRY_ROOM_FACTOR * usedBytes);
+      throw lackOfRoom(`receive a state in ${directory}: no room after ${usedBytes} bytes`);
+    }
+  }
+
+  /** Makes a copy of what is committed the checkpoint. Without room all stays as it was. */
+  async #putCopyInPlace(environment: StateEnvironment, change: { readonly state?: string }): Promise<void> {
+    const { isHeld, usedBytes, directory } = environment;
+    const noRoom = lackOfRoom(`copy the state in ${directory}: no room for ${usedBytes} bytes`);
+    if (isHeld || !this.room.fits(usedBytes)) {
+      throw noRoom;
+    }
+    const checkpoint = await this.#copyOf(environment).catch((error: unknown) => {
+      throw diskErrorFrom(error, { attempt: "copy the state", directory }).code === "disk_full" ? noRoom : error;
+    });
+    try {
+      await this.#folders.replace({ ...change, checkpoint });
+    } catch (error) {
+      if (!isRefusedWrite(error)) {
+        throw error;
+      }
+      await this.#folders.remove(checkpoint);
+      throw noRoom;
+    }
+  }
+
   /** A copy that fails, since the disk is full for instance, leaves nothing: the next open needs a little space itself. */
   async #copyOf(environment: StateEnvironment): Promise<string> {
     const directory = await this.#folders.create("checkpoint");
     try {
       await environment.copyTo(directory);
     } catch (error) {
+      const failure = diskErrorFrom(error, { attempt: "copy the state", directory });
       await this.#folders.remove(directory);
-      throw error;
+      throw failure;
     }
     return directory;
   }
@@ -178,15 +231,20 @@ export class LmdbStateStore implements StateStore {
     } catch (error) {
       throw this.#fail(error, "commit to the state");
     }
-  }
-
-  #commitUnasked(): void {
-    try {
-      this.#commit();
-    } catch {
-      // The store has ended with it: whoever uses it next is told.
+    if (this.#environment.isHeld) {
+      this.room.putOff(this.#commitUnasked);
     }
   }
+
+  /** @returns whether nothing is left to try again */
+  readonly #commitUnasked = (): boolean => {
+    try {
+      this.#commit();
+      return !this.#environment.isHeld;
+    } catch {
+      return true; // The store has ended with it: whoever uses it next is told.
+    }
+  };
 
   #transact<T>(work: (writer: StateWriter) => T): T {
     this.#commitTimer ??= setTimeout(() => this.#commitUnasked(), JOINED_MS_MAX).unref();
@@ -214,10 +272,14 @@ export class LmdbStateStore implements StateStore {
   }
 
   #fail(error: unknown, attempt: string): KvorumError {
+    if (isLackOfRoom(error)) {
+      return error;
+    }
     return this.#status.fail(diskErrorFrom(error, { attempt, directory: this.#folders.stateDirectory }));
   }
 
   async #closeOnce(): Promise<void> {
+    this.room.leave();
     await Promise.allSettled([this.#folderWork, this.#install?.abort()]); // their callers get their errors
     try {
       this.#status.assertUsable();

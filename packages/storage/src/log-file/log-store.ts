@@ -5,7 +5,8 @@ import { assert, type LogIndex, mustExist, type Term } from "@kvorum/base";
 import type { Entry, HardState, LogBase } from "@kvorum/raft";
 import type { LineageRecord, LogAppend, LogStore } from "@kvorum/replica";
 import { checkAppend, checkCompaction, checkPromises, replacedFrom } from "../check-append.ts";
-import { diskErrorFrom } from "../disk/disk-error.ts";
+import { diskErrorFrom, isRefusedWrite } from "../disk/disk-error.ts";
+import type { FolderRoom } from "../disk/folder-room.ts";
 import { LOG_FILE_BYTES, LOG_ROOM_BYTES, SMALL_GROUP_BYTES, TAIL_VERIFIED_ENTRIES } from "../limits.ts";
 import { logBaseFromEntry } from "../log-base.ts";
 import { StoreStatus } from "../store-status.ts";
@@ -24,12 +25,15 @@ export interface FileLogOptions {
   readonly directory: string;
   /** Bytes after which the log goes on in another file. */
   readonly fileBytes?: number;
+  /** Without it a write that finds no room ends the store. */
+  readonly room?: FolderRoom | undefined;
 }
 
 export class FileLogStore implements LogStore {
   readonly #folder: LogFolder;
   readonly #directory: string;
   readonly #fileBytes: number;
+  readonly #room: FolderRoom | undefined;
   readonly #status: StoreStatus;
   readonly #contents: LogContents;
   #nextNumber: number;
@@ -43,7 +47,8 @@ export class FileLogStore implements LogStore {
   #closing: Promise<void> | undefined;
 
   private constructor(folder: LogFolder, options: Required<FileLogOptions>, { contents, next }: RecoveredLog) {
-    const { directory, fileBytes } = options;
+    const { directory, fileBytes, room } = options;
+    this.#room = room;
     this.#folder = folder;
     this.#directory = directory;
     this.#fileBytes = fileBytes;
@@ -60,11 +65,11 @@ export class FileLogStore implements LogStore {
    */
   static async open(
     folder: LogFolder,
-    { directory, fileBytes = LOG_FILE_BYTES }: FileLogOptions,
+    { directory, fileBytes = LOG_FILE_BYTES, room }: FileLogOptions,
   ): Promise<FileLogStore> {
     try {
       const recovered = recoverLog(folder);
-      const log = new FileLogStore(folder, { directory, fileBytes }, recovered);
+      const log = new FileLogStore(folder, { directory, fileBytes, room }, recovered);
       try {
         await log.#begin(recovered);
       } catch (error) {
@@ -210,7 +215,9 @@ export class FileLogStore implements LogStore {
     const { file, mark } = this.#contents.lastSegment;
     const { body, offsets } = encodeLogChange(change, entries);
     const bodyOffset = this.#nextOffset + GROUP_HEADER_BYTES;
-    this.#writeGroup(file, [groupHeader(mark, this.#nextNumber, body), body]);
+    const parts = [groupHeader(mark, this.#nextNumber, body), body];
+    await this.#withRoom(GROUP_HEADER_BYTES + body.length, () => this.#writeGroup(file, parts));
+    this.#room?.wrote(body.length);
     if (this.#nextOffset === file.sizeBytes && body.length < SMALL_GROUP_BYTES) {
       this.#makeRoom(file);
     }
@@ -222,6 +229,18 @@ export class FileLogStore implements LogStore {
       lengthBytes: frame.length,
     }));
     this.#contents.take(change, placed);
+  }
+
+  /** A refused write is repeated with the same bytes at the same place. Until then it is a torn group, of which nobody was told. */
+  async #withRoom(bytes: number, write: () => void): Promise<void> {
+    try {
+      write();
+    } catch (error) {
+      if (this.#room === undefined || !isRefusedWrite(error)) {
+        throw error;
+      }
+      await this.#room.repeat(bytes, write);
+    }
   }
 
   #writeGroup(file: LogFile, parts: readonly Uint8Array[]): void {
@@ -236,8 +255,16 @@ export class FileLogStore implements LogStore {
    */
   #makeRoom(file: LogFile): void {
     const roomBytes = Math.min(LOG_ROOM_BYTES, this.#fileBytes - this.#nextOffset);
-    if (roomBytes > 0) {
+    if (roomBytes <= 0 || this.#room?.isFull === true) {
+      return;
+    }
+    try {
       file.write(this.#nextOffset, [new Uint8Array(roomBytes)]);
+    } catch (error) {
+      if (!isRefusedWrite(error)) {
+        throw error;
+      }
+      file.truncate(this.#nextOffset);
     }
   }
 
@@ -246,11 +273,14 @@ export class FileLogStore implements LogStore {
     const { hardState, lineage, base, lastIndex } = this;
     const name = segmentName(this.#nextNumber);
     const { bytes, mark } = newSegmentHeader();
-    const file = this.#folder.create(name);
-    this.#contents.segments.push({ name, file, mark, firstIndex: lastIndex + 1 });
+    await this.#withRoom(bytes.length, () => {
+      this.#contents.segments.push({ name, file: this.#folder.create(name), mark, firstIndex: lastIndex + 1 });
+    });
+    const { file } = this.#contents.lastSegment;
     const { body } = encodeLogChange({ hardState, lineage, base: { base, isEmptying: false } }, []);
     this.#nextOffset = 0;
-    this.#writeGroup(file, [bytes, groupHeader(mark, this.#nextNumber, body), body]);
+    const parts = [bytes, groupHeader(mark, this.#nextNumber, body), body];
+    await this.#withRoom(body.length, () => this.#writeGroup(file, parts));
     await file.flush();
     await this.#folder.flushNames();
   }

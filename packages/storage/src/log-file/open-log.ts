@@ -5,6 +5,7 @@ import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { LogIndex } from "@kvorum/base";
 import type { LogStore } from "@kvorum/replica";
+import type { FolderRoom } from "../disk/folder-room.ts";
 import { syncDirectory } from "../disk/synced-file.ts";
 import { MOVED_BYTES } from "../limits.ts";
 import { openOldLog } from "../lmdb/old-log.ts";
@@ -22,7 +23,12 @@ export function logFilesIn(directory: string): string {
  * @param shutOut earlier releases would find no log here and begin a new one; resolves when they refuse the folder
  * @throws KvorumError data_corrupt, disk_full, disk_failed
  */
-export async function openLog(directory: string, shutOut: () => Promise<void>, flush?: Flush): Promise<LogStore> {
+export async function openLog(
+  directory: string,
+  shutOut: () => Promise<void>,
+  flush?: Flush,
+  room?: FolderRoom,
+): Promise<LogStore> {
   const files = logFilesIn(directory);
   if (!existsSync(files)) {
     const isInLmdb = existsSync(join(directory, "data.mdb"));
@@ -31,7 +37,7 @@ export async function openLog(directory: string, shutOut: () => Promise<void>, f
   for (const name of LMDB_FILES) {
     await rm(join(directory, name), { force: true });
   }
-  return await FileLogStore.open(openLogFolder(files, flush), { directory });
+  return await FileLogStore.open(openLogFolder(files, flush), { directory, room });
 }
 
 async function moveLog(directory: string, files: string, shutOut: () => Promise<void>): Promise<void> {

@@ -1,0 +1,34 @@
+// Whether the disk under a replica's stores has room. Asking costs nothing.
+import { KvorumError } from "@kvorum/base";
+
+export interface DiskRoom {
+  /** Nothing new is to be written. What is under way may still fit. */
+  readonly isFull: boolean;
+  /** Not even that fits: only a small reserve is left. Implies `isFull`. */
+  readonly isExhausted: boolean;
+  /** So many bytes are about to be appended and applied. They count as taken at once. */
+  expect(bytes: number): void;
+  /**
+   * Calls `onChange` when `isFull` changes. While somebody attends, a write to the log that finds no room waits for it.
+   * @returns ends that: what waits fails with `lackOfRoom`
+   */
+  attend(onChange: () => void): () => void;
+}
+
+/** For work that was left undone since it does not fit. Unlike a failed flush it has harmed nothing. */
+export function lackOfRoom(message: string): KvorumError {
+  return new KvorumError("disk_full", message, { details: { isHarmless: true } });
+}
+
+/** Whether `lackOfRoom` has made it. */
+export function isLackOfRoom(thrown: unknown): thrown is KvorumError {
+  return thrown instanceof KvorumError && thrown.code === "disk_full" && thrown.details.isHarmless === true;
+}
+
+/** Of stores that cannot tell. */
+export const ENDLESS_ROOM: DiskRoom = {
+  isFull: false,
+  isExhausted: false,
+  expect: () => undefined,
+  attend: () => () => undefined,
+};

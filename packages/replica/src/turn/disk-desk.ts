@@ -1,0 +1,117 @@
+// What a replica does about full disks, its own and those of the other voters (docs/limits.md).
+//
+// Writes need room at the leader and at a majority of the voters. A full leader hands over if the others are such a majority.
+//
+// A full voter says so again and again, with a ping of a number of its own. A node of an earlier release only answers it.
+import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
+import { type Configuration, votersOf } from "@kvorum/raft";
+import { DISK_FULL_BELIEVED_MS, DISK_FULL_PING_ID, DISK_FULL_REPEAT_MS, HAND_OVER_MS_MAX } from "../limits.ts";
+import type { DiskRoom } from "../ports/disk-room.ts";
+import type { PeerTransport } from "../ports/peer-transport.ts";
+import { type HandOverOptions, nextInLine } from "../roles/hand-over.ts";
+import type { LearnerRole } from "../roles/learner-role.ts";
+import type { VoterRole } from "../roles/voter-role.ts";
+
+export interface DiskDeskOptions extends HandOverOptions {
+  readonly room: DiskRoom;
+  readonly transport: PeerTransport;
+  readonly requestTurn: () => void;
+}
+
+export class DiskDesk {
+  /** The replica has stopped: no write waits for room any more. */
+  readonly stop: () => void;
+  readonly #options: DiskDeskOptions;
+  /** Other voters that said they are full, and until when that is believed. */
+  readonly #fullUntilMs = new Map<DatacenterId, InstantMs>();
+  #wasFull = false;
+  #tellAtMs = Number.NEGATIVE_INFINITY;
+  #handOverAtMs = Number.NEGATIVE_INFINITY;
+  /** The commit index when a hand-over was last thought of. */
+  #committedBefore = 0;
+
+  constructor(options: DiskDeskOptions) {
+    this.#options = options;
+    this.stop = options.room.attend(options.requestTurn);
+  }
+
+  get isFull(): boolean {
+    return this.#options.room.isFull;
+  }
+
+  heardFull(voter: DatacenterId, now: InstantMs): void {
+    this.#fullUntilMs.set(voter, addMs(now, DISK_FULL_BELIEVED_MS));
+  }
+
+  /** Once a turn. */
+  tick(role: VoterRole | LearnerRole, now: InstantMs): void {
+    if (this.isFull !== this.#wasFull) {
+      this.#wasFull = this.isFull;
+      this.#options.observer.event(this.isFull ? "disk_full_begun" : "disk_full_ended", {});
+    }
+    if (this.isFull && role.kind === "voter" && now >= this.#tellAtMs) {
+      this.#tellAtMs = addMs(now, DISK_FULL_REPEAT_MS);
+      this.#tellVoters(role.status.configuration);
+    }
+  }
+
+  /**
+   * Hands the lead over if that helps; writes wait for the next leader then.
+   * @returns whose full disks stop writes; null: nobody's
+   */
+  clearWay(leader: VoterRole, now: InstantMs): readonly DatacenterId[] | null {
+    if (!this.isFull && this.#fullUntilMs.size === 0) {
+      return null;
+    }
+    this.#forgetOldWords(now);
+    const full = votersOf(leader.status.configuration).filter((voter) => this.#isFullAt(voter));
+    if (!this.isFull) {
+      return full.length === 0 || this.#hasMajorityRoom(leader) ? null : full;
+    }
+    if (now >= this.#handOverAtMs) {
+      this.#handOverAtMs = addMs(now, HAND_OVER_MS_MAX);
+      this.#handOver(leader, now);
+    }
+    return leader.status.transferTo === null ? full : null;
+  }
+
+  /** A leader whose own log cannot take what is committed answers no strong read: then even a full voter does better. */
+  #handOver(leader: VoterRole, now: InstantMs): void {
+    const { status } = leader;
+    const isStuck = status.persistedIndex < this.#committedBefore;
+    this.#committedBefore = status.commitIndex;
+    const line = nextInLine(status, this.#options);
+    const withRoom = this.#hasMajorityRoom(leader) ? line.find((voter) => !this.#isFullAt(voter)) : undefined;
+    const to = withRoom ?? (isStuck ? line[0] : undefined);
+    if (to !== undefined && leader.transferLeadership(to, now).ok) {
+      this.#options.observer.event("hand_over", { to, term: status.term });
+    }
+  }
+
+  #hasMajorityRoom({ status: { configuration, progress } }: VoterRole): boolean {
+    const canWrite = (voter: DatacenterId): boolean =>
+      !this.#isFullAt(voter) && progress.get(voter)?.recentlyActive !== false;
+    return [configuration.voters, configuration.outgoing].every(
+      (voters) => voters.length === 0 || voters.filter(canWrite).length > voters.length / 2,
+    );
+  }
+
+  #isFullAt(voter: DatacenterId): boolean {
+    return voter === this.#options.self ? this.isFull : this.#fullUntilMs.has(voter);
+  }
+
+  #forgetOldWords(now: InstantMs): void {
+    for (const [voter, untilMs] of this.#fullUntilMs) {
+      if (untilMs <= now) {
+        this.#fullUntilMs.delete(voter);
+      }
+    }
+  }
+
+  #tellVoters(configuration: Configuration): void {
+    const { self, transport } = this.#options;
+    for (const voter of votersOf(configuration).filter((each) => each !== self)) {
+      transport.send(voter, { kind: "ping", pingId: DISK_FULL_PING_ID });
+    }
+  }
+}

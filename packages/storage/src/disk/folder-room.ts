@@ -1,0 +1,195 @@
+// The room on the disk of one data folder (docs/limits.md). The stores write through it, and the replica asks it.
+//
+// It looks at the free space now and then, so that writes stop while a margin is left. Another program may take the margin between two
+// looks. Then a write is refused: it gets room from the ballast, or waits. Only writes are repeated, never a flush.
+import { type DiskRoom, lackOfRoom } from "@kvorum/replica";
+import { DISK_BYTES_PER_ENTRY_BYTE, ROOM_LOOK_BYTES, ROOM_LOOK_INTERVAL_MS } from "../limits.ts";
+import { Ballast } from "./ballast.ts";
+import { isRefusedWrite } from "./disk-error.ts";
+import { diskSpaceOf } from "./disk-space.ts";
+
+/** In margins. A full disk has room again only well above where it became full, so that it does not waver. */
+const EXHAUSTED_BELOW = 0.5;
+const ROOMY_FROM = 1.5;
+
+type Level = "roomy" | "full" | "exhausted";
+
+export class FolderRoom implements DiskRoom {
+  readonly #directory: string;
+  readonly #ballast: Ballast;
+  #level: Level = "roomy";
+  #attendance: { readonly onChange: () => void; readonly timer: NodeJS.Timeout } | undefined;
+  /** Work that found no room. Each tries again and says whether it is over. */
+  readonly #waiting = new Set<() => boolean>();
+  /** Of entries that were announced and are not written yet. */
+  #expectedBytes = 0;
+  /** Announced or written since the last look. */
+  #unseenBytes = 0;
+  /** Must be free beside the margin before the disk has room again. */
+  #demandedBytes = 0;
+
+  constructor(directory: string) {
+    this.#directory = directory;
+    this.#ballast = new Ballast(directory);
+  }
+
+  get isFull(): boolean {
+    return this.#level !== "roomy";
+  }
+
+  get isExhausted(): boolean {
+    return this.#level === "exhausted";
+  }
+
+  attend(onChange: () => void): () => void {
+    this.#look();
+    if (!this.isFull && !this.#fillBallast()) {
+      this.#become("full");
+    }
+    this.#attendance = { onChange, timer: setInterval(() => this.#poll(), ROOM_LOOK_INTERVAL_MS).unref() };
+    return () => this.leave();
+  }
+
+  /** Nobody attends any more. Harmless when repeated. */
+  leave(): void {
+    clearInterval(this.#attendance?.timer);
+    this.#attendance = undefined;
+    this.#retryWaiting();
+  }
+
+  expect(bytes: number): void {
+    this.#expectedBytes += bytes;
+    this.#count(bytes);
+  }
+
+  /** So many bytes went into the log. */
+  wrote(bytes: number): void {
+    this.#expectedBytes = Math.max(0, this.#expectedBytes - bytes);
+    this.#count(bytes);
+  }
+
+  /** Whether so many bytes can be written now without exhausting the disk. */
+  fits(bytes: number): boolean {
+    const { freeBytes, marginBytes } = diskSpaceOf(this.#directory);
+    return freeBytes - bytes >= marginBytes * EXHAUSTED_BELOW;
+  }
+
+  /** The disk counts as full until so many bytes fit. */
+  demand(bytes: number): void {
+    this.#demandedBytes = bytes;
+    this.#become("exhausted");
+  }
+
+  /** A write of so many bytes was refused. @returns whether the ballast has made room for it */
+  borrow(bytes: number): boolean {
+    this.#become("exhausted");
+    return this.#ballast.release(bytes);
+  }
+
+  /** The disk counts as full until `retry`, which is called at every look and must not throw, says that it is over. */
+  putOff(retry: () => boolean): void {
+    this.#waiting.add(retry);
+    this.#become("exhausted");
+  }
+
+  /** Repeats a write of so many bytes that was refused, until it succeeds. @throws KvorumError disk_full — nobody attends */
+  async repeat(bytes: number, write: () => void): Promise<void> {
+    this.borrow(bytes);
+    await this.#until(bytes, () => succeeds(write));
+  }
+
+  /** @throws KvorumError disk_full — they do not, and nobody attends */
+  untilFits(bytes: number): Promise<void> {
+    return this.#until(bytes, () => this.fits(bytes));
+  }
+
+  #until(bytes: number, attempt: () => boolean): Promise<void> {
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const retry = (): boolean => {
+      try {
+        if (attempt()) {
+          resolve();
+        } else if (this.#attendance === undefined) {
+          reject(lackOfRoom(`write ${bytes} bytes in ${this.#directory}: no room on the disk`));
+        } else {
+          return false;
+        }
+      } catch (error) {
+        reject(error);
+      }
+      return true;
+    };
+    if (!retry()) {
+      this.putOff(retry);
+    }
+    return promise;
+  }
+
+  #count(bytes: number): void {
+    this.#unseenBytes += bytes;
+    if (this.#unseenBytes >= ROOM_LOOK_BYTES && !this.isExhausted) {
+      this.#look();
+    }
+  }
+
+  #poll(): void {
+    this.#expectedBytes = 0; // a leader that was deposed never writes them
+    this.#retryWaiting();
+    this.#look();
+  }
+
+  #retryWaiting(): void {
+    for (const retry of [...this.#waiting]) {
+      if (retry()) {
+        this.#waiting.delete(retry);
+      }
+    }
+  }
+
+  #look(): void {
+    this.#unseenBytes = 0;
+    const margins = this.#freeMargins();
+    if (margins < EXHAUSTED_BELOW || this.#waiting.size > 0) {
+      this.#become("exhausted");
+    } else if (margins < 1 && !this.isFull) {
+      this.#become("full");
+    } else if (margins >= ROOMY_FROM && this.isFull && this.#fillBallast() && this.#freeMargins() >= ROOMY_FROM) {
+      this.#demandedBytes = 0;
+      this.#become("roomy");
+    }
+  }
+
+  #freeMargins(): number {
+    const { freeBytes, marginBytes } = diskSpaceOf(this.#directory);
+    return (freeBytes - this.#demandedBytes - this.#expectedBytes * DISK_BYTES_PER_ENTRY_BYTE) / marginBytes;
+  }
+
+  /** Also finds out what the free space does not say: whether a quota is used up. */
+  #fillBallast(): boolean {
+    try {
+      return this.#ballast.fill();
+    } catch {
+      return true; // it is not room that is missing: the next write of a store says what is
+    }
+  }
+
+  #become(level: Level): void {
+    const wasFull = this.isFull;
+    this.#level = level;
+    if (this.isFull !== wasFull) {
+      this.#attendance?.onChange();
+    }
+  }
+}
+
+function succeeds(write: () => void): boolean {
+  try {
+    write();
+    return true;
+  } catch (error) {
+    if (isRefusedWrite(error)) {
+      return false;
+    }
+    throw error;
+  }
+}

@@ -1,0 +1,24 @@
+// Takes room on the disk for a file, by writing zeros behind its end.
+import { appendFileSync, statSync } from "node:fs";
+import { PAD_WRITE_BYTES } from "../limits.ts";
+import { isRefusedWrite } from "./disk-error.ts";
+
+const ZEROS = new Uint8Array(PAD_WRITE_BYTES);
+
+/** Makes the file if it is missing. @returns its size in bytes: less than `wantedBytes` if the disk has no more */
+export function padFile(path: string, wantedBytes: number): number {
+  try {
+    for (let missing = wantedBytes - sizeOf(path); missing > 0; missing -= ZEROS.length) {
+      appendFileSync(path, ZEROS.subarray(0, missing));
+    }
+  } catch (error) {
+    if (!isRefusedWrite(error)) {
+      throw error;
+    }
+  }
+  return sizeOf(path);
+}
+
+function sizeOf(path: string): number {
+  return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+}

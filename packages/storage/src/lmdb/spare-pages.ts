@@ -1,0 +1,80 @@
+// Zeros behind the last page of LMDB's file, so that a commit writes only where the disk has given room already.
+//
+// LMDB must not meet a full disk itself: lmdb-js 3.5.6 words that error in a buffer that is too short (mdb.c, mdb_page_flush).
+import { join } from "node:path";
+import { assert } from "@kvorum/base";
+import type { FolderRoom } from "../disk/folder-room.ts";
+import { padFile } from "../disk/pad-file.ts";
+import { COMMIT_PAGES, PAGE_SIZE_BYTES, SPARE_BYTES_MAX, SPARE_BYTES_MIN } from "../limits.ts";
+import type { BinaryDatabase } from "./environment.ts";
+
+/** What a commit changes. */
+export interface CommitSize {
+  readonly rows: number;
+  readonly sizeBytes: number;
+}
+
+/** A changed row has its leaf copied, and at worst an inner page. */
+const ROW_PAGES = 2;
+/** Pages that were split are a third full at worst. */
+const FILE_BYTES_PER_ROW_BYTE = 3;
+/** Of the pages in use, the share that is kept spare: a larger state is padded less often. */
+const SPARE_SHARE = 1 / 8;
+
+export class SparePages {
+  readonly #environment: BinaryDatabase;
+  readonly #path: string;
+  readonly #room: FolderRoom;
+  /** No more than the file has. */
+  #fileBytes = 0;
+  /** No less than is in use. */
+  #usedBytesMax = 0;
+
+  constructor(environment: BinaryDatabase, directory: string, room: FolderRoom) {
+    this.#environment = environment;
+    this.#path = join(directory, "data.mdb");
+    this.#room = room;
+  }
+
+  /** Up to the last committed page: what a copy takes. */
+  get usedBytes(): number {
+    const stats: object = this.#environment.getStats();
+    assert("lastPageNumber" in stats && typeof stats.lastPageNumber === "number", "lmdb-js tells its last page");
+    return (stats.lastPageNumber + 1) * PAGE_SIZE_BYTES;
+  }
+
+  /** Sees to room for a commit, as a rule without a system call. @returns whether there is */
+  reserve(commit: CommitSize): boolean {
+    if (this.#usedBytesMax + this.#growthBytesMax(commit) > this.#fileBytes) {
+      this.#usedBytesMax = this.usedBytes;
+      if (!this.#provide(this.#growthBytesMax(commit))) {
+        return false;
+      }
+    }
+    this.#usedBytesMax += this.#growthBytesMax(commit);
+    return true;
+  }
+
+  #growthBytesMax({ rows, sizeBytes }: CommitSize): number {
+    const copiedBytes = Math.min(this.#usedBytesMax, rows * ROW_PAGES * PAGE_SIZE_BYTES);
+    return copiedBytes + sizeBytes * FILE_BYTES_PER_ROW_BYTE + COMMIT_PAGES * PAGE_SIZE_BYTES;
+  }
+
+  /** The worst case of a large commit is far from what it takes. Past SPARE_BYTES_MAX it is enough that the disk has it free. */
+  #provide(bytes: number): boolean {
+    const neededBytes = this.#usedBytesMax + Math.min(bytes, SPARE_BYTES_MAX);
+    if (this.#fileBytes < neededBytes) {
+      const aheadBytes = Math.min(SPARE_BYTES_MAX / 2, Math.max(SPARE_BYTES_MIN, this.#usedBytesMax * SPARE_SHARE));
+      this.#padTo(neededBytes + (this.#room.fits(bytes + 2 * aheadBytes) ? aheadBytes : 0));
+    }
+    if (this.#fileBytes < neededBytes && this.#room.borrow(neededBytes - this.#fileBytes)) {
+      this.#padTo(neededBytes);
+    }
+    const restBytes = this.#usedBytesMax + bytes - this.#fileBytes;
+    return this.#fileBytes >= neededBytes && (restBytes <= 0 || this.#room.fits(restBytes));
+  }
+
+  #padTo(bytes: number): void {
+    this.#fileBytes = padFile(this.#path, Math.ceil(bytes / PAGE_SIZE_BYTES) * PAGE_SIZE_BYTES);
+  }
+}

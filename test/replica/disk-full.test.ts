@@ -1,0 +1,149 @@
+// Full disks in a cluster, on virtual time: who goes on, who is refused, and how it ends.
+import { addMs } from "@kvorum/base";
+import { type DiskRoom, lackOfRoom, Replica, type ReplicaSettings, type StateStore } from "@kvorum/replica";
+import { datacentersOf, votersOf } from "@kvorum/wan";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
+
+const LARGE = "x".repeat(60_000);
+const REFUSED = { kind: "failed", code: "disk_full" };
+const SHORT_LOG = { logKeptBytesMax: 256 * 1024, checkpointIntervalMsMin: 0 };
+const RELAY = "europe-west3-a";
+const SIBLING = "europe-west3-b";
+
+test("a full leader: hands over, and no write is refused", async () => {
+  const { cluster, leader, fill, write, recover } = await start();
+  fill(leader);
+  await write(leader, 5);
+  expect(cluster.leader).not.toBe(leader);
+  expect(cluster.statusOf(leader).isDiskFull).toBe(true);
+  await recover();
+  const events = cluster.eventsOf(leader).filter((event) => event.startsWith("disk_full"));
+  expect(events).toEqual(["disk_full_begun {}", "disk_full_ended {}"]);
+});
+
+test("a full follower and a full relay: take next to nothing, stop nobody, and pass operations on", async () => {
+  const { cluster, leader, followers, fill, write, pass, recover } = await start(SHORT_LOG);
+  const full = [...followers.slice(1), RELAY];
+  const { lastIndex } = cluster.statusOf(leader);
+  fill(...full);
+  for (const datacenter of full) {
+    await write(datacenter, 8);
+    await pass(8_000);
+    expect(textOf(await cluster.outcomeOf(datacenter, getOperation("key-7", "strong")))).toBe(LARGE);
+    expect(textOf(await cluster.outcomeOf(datacenter, getOperation("before", "eventual")))).toBe("kept");
+    expect(cluster.statusOf(datacenter).lastIndex).toBeLessThanOrEqual(lastIndex + 1);
+  }
+  expect(cluster.statusOf(SIBLING).appliedIndex).toBe(cluster.statusOf(leader).commitIndex);
+  await recover();
+});
+
+test("a full majority: writes are refused by a leader that has room", async () => {
+  const { cluster, leader, followers, fill, pass, recover } = await start();
+  fill(...followers);
+  await pass(10);
+  const outcome = await cluster.outcomeOf(leader, setOperation("before", "changed"));
+  expect(outcome).toMatchObject({ ...REFUSED, message: expect.stringContaining(followers.join(", ")) });
+  await recover();
+  expect(textOf(await cluster.outcomeOf(leader, getOperation("before", "strong")))).toBe("kept");
+});
+
+test("all disks full: the lead is not passed around, and strong reads outlive the leader", async () => {
+  const { cluster, fill, pass, recover } = await start();
+  fill(...datacentersOf(cluster.topology));
+  await pass(1_000);
+  const leader = await cluster.untilLeader();
+  const { term } = cluster.statusOf(leader);
+  await pass(12_000);
+  expect(cluster.statusOf(leader).term).toBe(term);
+  cluster.crash(leader);
+  await pass(10_000);
+  expect(textOf(await cluster.outcomeOf(SIBLING, getOperation("before", "strong")))).toBe("kept");
+  expect(await cluster.outcomeOf(SIBLING, setOperation("key", "value"))).toMatchObject(REFUSED);
+  await recover();
+});
+
+test("a checkpoint without room: is tried again, and the log is cut only then", async () => {
+  const { cluster, leader, states, write, pass, recover } = await start(SHORT_LOG);
+  const refusal = vi.spyOn(states.get(leader) as StateStore, "checkpoint").mockRejectedValue(lackOfRoom("no room"));
+  await write(leader, 10);
+  await pass(2_000);
+  expect(cluster.statusOf(leader).firstIndex).toBe(1);
+  refusal.mockRestore();
+  await recover();
+  expect(cluster.statusOf(leader).firstIndex).toBeGreaterThan(1);
+});
+
+test.each(["put", "finish"] as const)("a snapshot without room to %s: is fetched again", async (step) => {
+  const { cluster, leader, states, write, pass, recover } = await start(SHORT_LOG);
+  const refuse = (): never => {
+    throw lackOfRoom("no room");
+  };
+  const install = { put: () => undefined, finish: async () => undefined, abort: async () => undefined };
+  vi.spyOn(states.get(SIBLING) as StateStore, "beginInstall").mockResolvedValueOnce({ ...install, [step]: refuse });
+  cluster.cutOff(SIBLING);
+  await write(leader, 20);
+  await pass(12_000);
+  cluster.heal();
+  await recover();
+  expect(cluster.eventsOf(SIBLING)).toContainEqual(expect.stringMatching(/^snapshot_failed.*disk_full/));
+});
+
+class ToldRoom implements DiskRoom {
+  isFull = false;
+  isExhausted = false;
+  readonly expect = (): void => undefined;
+  #onChange: (() => void) | undefined;
+
+  attend(onChange: () => void): () => void {
+    this.#onChange = onChange;
+    return () => undefined;
+  }
+
+  set(isFull: boolean): void {
+    this.isFull = isFull;
+    this.isExhausted = isFull;
+    this.#onChange?.();
+  }
+}
+
+async function start(settings: Partial<ReplicaSettings> = {}) {
+  const rooms = new Map<string, ToldRoom>();
+  const states = new Map<string, StateStore>();
+  const { open } = Replica;
+  const opening = vi.spyOn(Replica, "open").mockImplementation((options) => {
+    const room = new ToldRoom();
+    rooms.set(options.placement.datacenter, room);
+    states.set(options.placement.datacenter, Object.assign(options.ports.state, { room }));
+    return open(options);
+  });
+  onTestFinished(() => opening.mockRestore());
+  const cluster = new ReplicaCluster({ seed: 5, settings });
+  const leader = await cluster.untilLeader();
+  await cluster.outcomeOf(leader, setOperation("before", "kept"));
+  await cluster.untilCaughtUp();
+  const pass = async (durationMs: number): Promise<void> => {
+    const endAtMs = addMs(cluster.clock.now(), durationMs);
+    await cluster.clock.runUntil(() => cluster.clock.now() >= endAtMs, { withinMs: durationMs + 1_000, what: "time" });
+  };
+  const write = async (datacenter: string, count: number): Promise<void> => {
+    for (let i = 0; i < count; i++) {
+      expect(await cluster.outcomeOf(datacenter, setOperation(`key-${i}`, LARGE))).toMatchObject({ kind: "committed" });
+    }
+  };
+  /** These are full, and no others. */
+  const fill = (...datacenters: readonly string[]): void => {
+    for (const [datacenter, room] of rooms) {
+      room.set(datacenters.includes(datacenter));
+    }
+  };
+  const recover = async (): Promise<void> => {
+    fill();
+    await pass(2_000);
+    await write(await cluster.untilLeader(), 1);
+    await cluster.untilCaughtUp();
+    expect([cluster.digests.length, cluster.fatal]).toEqual([1, []]);
+  };
+  const followers = votersOf(cluster.topology).filter((voter) => voter !== leader);
+  return { cluster, leader, followers, states, fill, write, pass, recover };
+}
