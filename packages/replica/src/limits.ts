@@ -16,6 +16,14 @@ export const REQUESTS_OPEN_BYTES_MAX = 128 * 1024 * 1024;
 export const COMMANDS_QUEUED_BYTES_MAX = 64 * 1024 * 1024;
 /** Frames applied in one state transaction: about 5 ms of apply, so that heartbeats are never late by it. */
 export const APPLY_BATCH_BYTES_MAX = 1024 * 1024;
+/** Bytes that a leader has proposed and not applied, from which on a turn applies several batches: a follower's window. */
+export const APPLY_BACKLOG_BYTES = 8 * 1024 * 1024;
+/** For how long it does, in ms: two heartbeats, far from an election. Meanwhile new writes wait in their sockets. */
+export const APPLY_BACKLOG_MS_MAX = 200;
+/** Bytes of answers of one kind after which a turn leaves further reads to the next: a few ms to read and to encode. */
+export const TURN_ANSWERS_BYTES_MAX = 4 * 1024 * 1024;
+/** What an entry of an answer takes in memory beside its key and value, in bytes, about. */
+export const ANSWER_ENTRY_BYTES = 128;
 /** How often unanswered operations are looked through for deadlines and resends, in ms. Deadlines are late by at most this. */
 export const REQUEST_SWEEP_INTERVAL_MS = 50;
 /** A forwarded operation without an answer is asked after this often, in ms: above the longest round trip of the matrix (0.4 s) with room. */

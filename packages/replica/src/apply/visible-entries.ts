@@ -3,6 +3,7 @@
 import type { InstantMs } from "@kvorum/base";
 import type { Standing } from "../cluster/standing.ts";
 import type { EpochDesk } from "../failover/epoch-desk.ts";
+import { APPLY_BACKLOG_BYTES, APPLY_BACKLOG_MS_MAX } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import type { EntryWrites, ReadWitness, ReplicaObserver } from "../observer.ts";
 import type { Clock } from "../ports/clock.ts";
@@ -62,10 +63,22 @@ export class VisibleEntries {
   }
 
   /**
-   * Applies what is committed and durable here, one batch.
+   * Applies what is committed and durable here: one batch, or several at a leader that takes in more than that in a turn.
    * @returns whether more is to be applied
    */
   advance(role: VoterRole | LearnerRole): boolean {
+    const { clock, router } = this.#options;
+    let isBehind = this.#applyBatch(role);
+    if (isBehind && router.proposedBytes > APPLY_BACKLOG_BYTES) {
+      const untilMs = clock.now() + APPLY_BACKLOG_MS_MAX;
+      while (isBehind && clock.now() < untilMs) {
+        isBehind = this.#applyBatch(role);
+      }
+    }
+    return isBehind;
+  }
+
+  #applyBatch(role: VoterRole | LearnerRole): boolean {
     const { applier, clock, standing, witness, adversary } = this.#options;
     this.#learnCommitTimes(role);
     const entries = applier.applyNext(role, { keepsFormer: adversary.boundMs !== null });

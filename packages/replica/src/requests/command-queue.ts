@@ -3,7 +3,12 @@
 import { type DatacenterId, type LogIndex, mustExist, type Term } from "@kvorum/base";
 import { type CommandResult, encodeCommand, encodePayload, type Operation, type Outcome } from "@kvorum/kv";
 import type { Proposal } from "@kvorum/raft";
-import { COMMANDS_QUEUED_BYTES_MAX, ENTRY_COMMANDS_MAX, ENTRY_PAYLOAD_BYTES_MAX } from "../limits.ts";
+import {
+  COMMANDS_QUEUED_BYTES_MAX,
+  ENTRY_COMMANDS_MAX,
+  ENTRY_PAYLOAD_BYTES_MAX,
+  REQUESTS_OPEN_BYTES_MAX,
+} from "../limits.ts";
 import { isLongPoll, nameOf, type Request } from "./request.ts";
 
 interface Waiting {
@@ -14,6 +19,7 @@ interface Waiting {
 interface Proposed {
   readonly term: Term;
   readonly requests: readonly Request[];
+  readonly sizeBytes: number;
 }
 
 interface NoRoom {
@@ -52,6 +58,12 @@ export class CommandQueue {
    * not be seen here: the state was replaced by one that has it, or the epoch ended.
    */
   readonly #proposed = new Map<LogIndex, Proposed>();
+  #proposedBytes = 0;
+
+  /** Also of commands whose deadline has passed: they are applied all the same. */
+  get proposedBytes(): number {
+    return this.#proposedBytes;
+  }
 
   /** Takes out what waits to be proposed: this replica leads no more. */
   takeWaiting(): readonly Request[] {
@@ -64,10 +76,13 @@ export class CommandQueue {
   /** Precondition: the operation is the request's, and valid. */
   add(request: Request, operation: LoggedOperation): void {
     const command = commandOf(operation);
-    if (this.#waitingBytes + command.length > COMMANDS_QUEUED_BYTES_MAX) {
+    if (
+      this.#waitingBytes + command.length > COMMANDS_QUEUED_BYTES_MAX ||
+      this.#proposedBytes > REQUESTS_OPEN_BYTES_MAX
+    ) {
       request.fail(
         "resource_exhausted",
-        `${nameOf(operation)} refused: ${this.#waitingBytes} bytes of commands already wait at the leader`,
+        `${nameOf(operation)} refused: ${this.#waitingBytes + this.#proposedBytes} bytes of commands already wait at the leader`,
       );
       return;
     }
@@ -81,7 +96,8 @@ export class CommandQueue {
     this.#dropAnswered();
     while (this.#waiting.length > 0) {
       const group = this.#takeGroup();
-      const proposal = append(encodePayload(group.map((waiting) => waiting.command)));
+      const payload = encodePayload(group.map((waiting) => waiting.command));
+      const proposal = append(payload);
       if (!proposal.ok) {
         return proposal.reason === "disk_full"
           ? this.#refuseAll(group, proposal)
@@ -92,7 +108,8 @@ export class CommandQueue {
         request.stage = { kind: "proposed" };
         request.exposed = true;
       }
-      this.#proposed.set(proposal.index, { term: proposal.term, requests });
+      this.#proposedBytes += payload.length - (this.#proposed.get(proposal.index)?.sizeBytes ?? 0);
+      this.#proposed.set(proposal.index, { term: proposal.term, requests, sizeBytes: payload.length });
     }
     return [];
   }
@@ -103,7 +120,7 @@ export class CommandQueue {
    */
   settle(applied: AppliedCommands): Settled {
     const proposed = this.#proposed.get(applied.index);
-    this.#proposed.delete(applied.index);
+    this.#forget(applied.index);
     if (proposed === undefined || proposed.term !== applied.term) {
       return { acknowledged: 0, displaced: proposed?.requests ?? [] };
     }
@@ -127,7 +144,7 @@ export class CommandQueue {
    */
   disown(applied: AppliedCommands): readonly Request[] {
     const proposed = this.#proposed.get(applied.index);
-    this.#proposed.delete(applied.index);
+    this.#forget(applied.index);
     if (proposed === undefined || proposed.term !== applied.term) {
       return proposed?.requests ?? [];
     }
@@ -148,10 +165,15 @@ export class CommandQueue {
     this.#forgetUpTo(appliedIndex, "this datacenter has taken a snapshot in the place of the entry that held it");
   }
 
+  #forget(index: LogIndex): void {
+    this.#proposedBytes -= this.#proposed.get(index)?.sizeBytes ?? 0;
+    this.#proposed.delete(index);
+  }
+
   #forgetUpTo(lastIndex: number, why: string): void {
     for (const [index, { requests }] of this.#proposed) {
       if (index <= lastIndex) {
-        this.#proposed.delete(index);
+        this.#forget(index);
         for (const request of requests) {
           request.fail("outcome_unknown", `${nameOf(request.operation)}: ${why}; it may or may not be applied`);
         }

@@ -36,10 +36,12 @@ export class ReadQueue {
   /** By the read sequence of the heartbeat round that will confirm them. */
   readonly #confirming = new Map<number, Read[]>();
   #confirmed: ConfirmedAt[] = [];
+  /** Some were due, and too much for their turn. */
+  #isAnyPutOff = false;
 
   /** Whether another turn can bring a read further without anything else happening. */
   get wantsTurn(): boolean {
-    return this.#unconfirmed.length > 0 || this.#local.length > 0;
+    return this.#unconfirmed.length > 0 || this.#local.length > 0 || (this.#isAnyPutOff && this.#confirmed.length > 0);
   }
 
   /** Whether no read waits for a look at the state. */
@@ -109,6 +111,7 @@ export class ReadQueue {
    * answer is handed to `askLeader`, and the rest waits on.
    */
   takeDue(context: ReadContext, askLeader: (read: Read) => void): DueReads {
+    this.#isAnyPutOff = false;
     const local: Read[] = [];
     const arrived = this.#local;
     this.#local = [];
@@ -125,6 +128,12 @@ export class ReadQueue {
     } else {
       this.#local.push(read);
     }
+  }
+
+  /** A read that is due, and is left to the next turn. */
+  putOff(read: Read | ConfirmedAt): void {
+    this.#isAnyPutOff = true;
+    this.putBack(read);
   }
 
   /** Sessions that have waited here for as long as is reasonable. */

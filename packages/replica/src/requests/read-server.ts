@@ -1,4 +1,4 @@
-// Serves reads from the applied state: all that are due in a turn from one snapshot.
+// Serves reads from the applied state: those of a turn from one snapshot.
 import type { DatacenterId, InstantMs, Region } from "@kvorum/base";
 import { createVersionstamp, POSITION_MAX, partsOfVersionstamp, singleKeyRange } from "@kvorum/keyspace";
 import {
@@ -14,6 +14,7 @@ import { coveredRange } from "../log/covered-range.ts";
 import type { EntryWrites, ReadWitness } from "../observer.ts";
 import type { StateStore } from "../ports/state-store.ts";
 import type { Adversary, HeldBackView } from "../staleness/adversary.ts";
+import { AnswerBudget } from "./answer-budget.ts";
 import { consistencyOf, type ReadContext, type ReadOperation } from "./read-context.ts";
 import type { ConfirmedAt, DueReads, Read } from "./read-queue.ts";
 import { outcomeFromError, type Request } from "./request.ts";
@@ -53,8 +54,8 @@ export class ReadServer {
     this.#options = options;
   }
 
-  /** Reads everything from one snapshot. Precondition: the applied state may serve it all. */
-  read(due: DueReads, context: ReadContext): readonly PreparedAnswer[] {
+  /** Reads from one snapshot as much as a turn may, and puts the rest off. Precondition: the applied state may serve it all. */
+  read(due: DueReads, context: ReadContext, putOff: (read: Read) => void): readonly PreparedAnswer[] {
     if (due.local.length === 0 && due.strong.length === 0) {
       return [];
     }
@@ -65,8 +66,8 @@ export class ReadServer {
       const view = due.local.some(isEventual) ? this.#options.adversary.view : null;
       const eventual = view === null ? local : this.#heldBack(reader, context, view);
       return [
-        ...due.local.map((read) => prepare(read, isEventual(read) ? eventual : local)),
-        ...due.strong.map((read) => prepare(read, strong)),
+        ...prepare(due.local, (read) => (isEventual(read) ? eventual : local), putOff),
+        ...prepare(due.strong, () => strong, putOff),
       ];
     });
   }
@@ -127,8 +128,24 @@ function isEventual({ operation }: Read): boolean {
   return consistencyOf(operation).level === "eventual";
 }
 
-function prepare(read: Read | ConfirmedAt, source: Source): PreparedAnswer {
-  return { read, outcome: readOutcome(read, source), missed: source.missed };
+function prepare(
+  reads: readonly Read[],
+  sourceOf: (read: Read) => Source,
+  putOff: (read: Read) => void,
+): readonly PreparedAnswer[] {
+  const budget = new AnswerBudget();
+  const answers: PreparedAnswer[] = [];
+  for (const read of reads) {
+    if (budget.allows(read.operation)) {
+      const source = sourceOf(read);
+      const outcome = readOutcome(read, source);
+      budget.spend(read.operation, outcome);
+      answers.push({ read, outcome, missed: source.missed });
+    } else if (!read.request.answered) {
+      putOff(read);
+    }
+  }
+  return answers;
 }
 
 function readOutcome({ operation }: Read, { reader, readRanges, provenance }: Source): Outcome {

@@ -76,6 +76,11 @@ export class Router {
     this.#sweptAtMs = now;
   }
 
+  /** Of commands that are in the log and not applied. */
+  get proposedBytes(): number {
+    return this.#commands.proposedBytes;
+  }
+
   get openCount(): number {
     return this.#open.size;
   }
@@ -212,7 +217,7 @@ export class Router {
     }
     const context = look();
     const due = this.#reads.takeDue(context, (read) => this.#routeToLeader(read.request, view, context.now));
-    const answers = server.read(due, context);
+    const answers = server.read(due, context, (read) => this.#reads.putOff(read));
     if (answers.length === 0) {
       return;
     }

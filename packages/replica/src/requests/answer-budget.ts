@@ -1,0 +1,27 @@
+// How much one turn reads. A request of a few bytes may ask for 66 MB: a thousand of them at once would take all memory, and the loop
+// for seconds. Lists have a budget apart from single keys, so that those do not wait behind them.
+import type { Outcome } from "@kvorum/kv";
+import { ANSWER_ENTRY_BYTES, TURN_ANSWERS_BYTES_MAX } from "../limits.ts";
+import type { ReadOperation } from "./read-context.ts";
+
+export class AnswerBudget {
+  readonly #spentBytes = { list: 0, keys: 0 };
+
+  allows(operation: ReadOperation): boolean {
+    return this.#spentBytes[kindOf(operation)] < TURN_ANSWERS_BYTES_MAX;
+  }
+
+  spend(operation: ReadOperation, outcome: Outcome): void {
+    let bytes = 0;
+    for (const range of outcome.kind === "read" ? outcome.ranges : []) {
+      for (const { key, value } of range) {
+        bytes += ANSWER_ENTRY_BYTES + key.length + value.data.length;
+      }
+    }
+    this.#spentBytes[kindOf(operation)] += bytes;
+  }
+}
+
+function kindOf(operation: ReadOperation): "list" | "keys" {
+  return operation.kind === "read" && operation.ranges.some(({ limit }) => limit > 1) ? "list" : "keys";
+}

@@ -1,0 +1,24 @@
+// More than a turn should take, on virtual time.
+import { times } from "@kvorum/base";
+import { encodeKey } from "@kvorum/keyspace";
+import { expect, test } from "vitest";
+import { getOperation, ReplicaCluster, setOperation } from "../support/replica-cluster.ts";
+
+test.each(["strong", "eventual"] as const)(
+  "large %s lists: are served a few a turn, and a single key passes them",
+  async (level) => {
+    const cluster = new ReplicaCluster({ seed: 5, topology: "local" });
+    const leader = await cluster.untilLeader();
+    for (let i = 0; i < 20; i++) {
+      await cluster.outcomeOf(leader, setOperation(`key-${i}`, "x".repeat(60_000)));
+    }
+    const ranges = [{ start: encodeKey(["a"]), end: encodeKey(["z"]), limit: 20, reverse: false }];
+    const lists = times(30, () =>
+      cluster.submit(leader, { kind: "read", ranges, consistency: { level }, timeoutMs: 5_000 }),
+    );
+    const served = (): number => lists.filter(({ outcome }) => outcome?.kind === "read").length;
+    await cluster.outcomeOf(leader, getOperation("key-0", level));
+    expect(served()).toBeLessThan(10);
+    await cluster.clock.runUntil(() => served() === lists.length, { withinMs: 1, what: "all lists" });
+  },
+);
