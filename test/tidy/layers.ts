@@ -65,10 +65,20 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       "kv-connect",
       "transport",
     ],
-    libraries: ["pino", "prom-client", "zod"],
+    libraries: [
+      "@opentelemetry/api",
+      "@opentelemetry/exporter-trace-otlp-grpc",
+      "@opentelemetry/exporter-trace-otlp-http",
+      "@opentelemetry/exporter-trace-otlp-proto",
+      "@opentelemetry/resources",
+      "@opentelemetry/sdk-trace",
+      "pino",
+      "prom-client",
+      "zod",
+    ],
     kind: "runtime",
   },
-  sdk: { packages: ["base", "keyspace", "kv", "protocol"], libraries: [], kind: "runtime" },
+  sdk: { packages: ["base", "keyspace", "kv", "protocol"], libraries: ["@opentelemetry/api"], kind: "runtime" },
   cluster: {
     packages: [
       "base",

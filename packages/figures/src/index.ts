@@ -1,4 +1,5 @@
 export { type Distribution, DurationHistogram } from "./duration-histogram.ts";
+export { EntryTraces } from "./entry-traces.ts";
 export { Figures, type Totals } from "./figures.ts";
 export { type FlowKind, flowKindOf } from "./flow-kind.ts";
 export { medianOf } from "./median.ts";

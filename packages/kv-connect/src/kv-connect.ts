@@ -6,7 +6,7 @@
 
 import type { Guard } from "@kvorum/access";
 import { KvorumError, parseRegion, type Region } from "@kvorum/base";
-import { type AuditWords, EPHEMERAL_DATABASE_PREFIX, type Gateway, type Outcome } from "@kvorum/kv";
+import { type AuditWords, EPHEMERAL_DATABASE_PREFIX, findTraceContext, type Gateway, type Outcome } from "@kvorum/kv";
 import { type AccessTokens, createAccessTokens, GUARDED_TOKENS, tokenIn } from "./access-tokens.ts";
 import type { ClientAudit } from "./client-audit.ts";
 import { type ClientConnection, ClientConnections } from "./client-connection.ts";
@@ -172,7 +172,8 @@ export class KvConnect {
       return errorReply(new KvorumError(verdict.code, verdict.message));
     }
     const caller = this.#callerAt(region);
-    return "status" in caller ? caller : { asker: { clientRegion: caller.region, token }, link: caller.link };
+    const trace = findTraceContext(headerOf(request, "traceparent"));
+    return "status" in caller ? caller : { asker: { clientRegion: caller.region, token, trace }, link: caller.link };
   }
 
   /** Who calls from where; a reply: nobody can be there. */

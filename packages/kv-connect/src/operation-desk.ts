@@ -2,11 +2,11 @@
 // answer was lost asked for again, which nobody but this node can do safely.
 import { setTimeout as delay } from "node:timers/promises";
 import { ERROR_CODES } from "@kvorum/base";
-import type { AtomicWrite, ClientContext, Gateway, Operation, Outcome } from "@kvorum/kv";
+import type { AtomicWrite, ClientContext, Gateway, Operation, Outcome, TraceContext } from "@kvorum/kv";
 import { CommitIds } from "./commit-ids.ts";
 import { COMMIT_MS_MAX, REPEAT_PAUSE_MS } from "./limits.ts";
 
-export type Asker = Pick<ClientContext, "clientRegion" | "token">;
+export type Asker = Pick<ClientContext, "clientRegion" | "token"> & { readonly trace?: TraceContext | undefined };
 
 type Failure = Extract<Outcome, { readonly kind: "failed" }>;
 
@@ -32,10 +32,11 @@ export class OperationDesk {
     return this.#draining.signal;
   }
 
-  async submit(operation: Operation, { clientRegion, token }: Asker): Promise<Outcome> {
+  async submit(asked: Operation, { clientRegion, token, trace }: Asker): Promise<Outcome> {
     if (this.#draining.signal.aborted) {
       return STOPPING;
     }
+    const operation = trace === undefined ? asked : { ...asked, trace };
     const answered = new Promise<Outcome>((resolve) =>
       this.#gateway.submit(operation, { clientRegion, source: "kv-connect", token }, resolve),
     );

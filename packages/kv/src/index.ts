@@ -52,6 +52,16 @@ export type {
   Outcome,
   Provenance,
 } from "./operation.ts";
+export {
+  attributesOfOperation,
+  attributesOfOutcome,
+  isTimed,
+  labelOfOperation,
+  labelOfOutcome,
+  OPERATION_LABELS,
+  type OperationLabel,
+  type OutcomeLabel,
+} from "./operation-labels.ts";
 export { decodePayload, encodePayload } from "./payload-codec.ts";
 export { isLeaseOver, queueReadyAtMs } from "./queue.ts";
 export type { KvEntry, ReadRange } from "./read.ts";
@@ -59,6 +69,7 @@ export { type RangesReader, rangesReader, readRanges } from "./read-ranges.ts";
 export { includesSequence, type SequenceRange, SequenceRanges } from "./sequence-ranges.ts";
 export type { StateReader, StateTable, StateWriter } from "./state-access.ts";
 export { createStateMachine, type StagedEntries, type StateMachine } from "./state-machine.ts";
+export { findTraceContext, isSampled, type TraceContext, traceparentOf } from "./trace-context.ts";
 export { validateConsistency, validateOperation, validateRanges } from "./validate.ts";
 export { validateDatabaseName } from "./validate-database.ts";
 export { validateAtomicWrite } from "./validate-write.ts";

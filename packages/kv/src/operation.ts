@@ -4,6 +4,7 @@ import type { Versionstamp } from "@kvorum/keyspace";
 import type { AuditWords, ClientSource } from "./audit-words.ts";
 import type { AtomicWrite, Delivery, QueueStep } from "./command.ts";
 import type { KvEntry, ReadRange } from "./read.ts";
+import type { TraceContext } from "./trace-context.ts";
 
 /** A place in the log that a session has seen: in which lineage, and how far. */
 export interface Bookmark {
@@ -22,7 +23,12 @@ export type Consistency =
   /** A consistent prefix of the log, from the nearest live replica. */
   | { readonly level: "eventual" };
 
-export type Operation =
+export type Operation = Asked & {
+  /** The span that it is a part of. It travels beside the packed operation, and never into the log. */
+  readonly trace?: TraceContext;
+};
+
+type Asked =
   | {
       readonly kind: "commit";
       readonly write: AtomicWrite;

@@ -36,10 +36,15 @@ import type { NodeConfig } from "./config.ts";
 import { Directory } from "./directory.ts";
 import { startHttp } from "./http.ts";
 import type { HttpServer } from "./http-server.ts";
-import { LagMetrics } from "./lag-metrics.ts";
 import { DRAIN_MS_MAX, LEASE_READ_DRIFT_SHARE_MAX, RAFT_TIMING } from "./limits.ts";
-import { registerMetrics } from "./metrics.ts";
+import { LagMetrics } from "./metrics/lag-metrics.ts";
+import { registerMetrics } from "./metrics/metrics.ts";
+import { registerCertificate, registerIdentity, registerRefusals } from "./metrics/node-metrics.ts";
+import { OperationMetrics } from "./metrics/operation-metrics.ts";
+import { OperationWatch } from "./metrics/operation-watch.ts";
 import { createProtection, isCatchingUp, openCertificates } from "./protection.ts";
+import { openTracing } from "./tracing/open-tracing.ts";
+import type { Tracing } from "./tracing/tracing.ts";
 
 export interface RunningNode {
   readonly grpcPort: number;
@@ -68,11 +73,16 @@ export async function startNode(
   opened.defer(() => emulatedWan.close());
   const transport = openTransport({ config, emulatedWan, certificates, logger });
   opened.defer(() => transport.close());
+  const directory = new Directory(config.peers);
+  const identity = { cluster, datacenter, region: regionOf(config.topology, datacenter) };
+  const tracing = opened.use(await openTracing({ identity, transport, members: () => directory.members, logger }));
   const registry = new Registry();
+  registerIdentity(registry, identity);
+  registerCertificate(registry, certificates);
   const figures = new Figures({ now: monotonicNowMs });
   const audit = openAudit(config);
   const lagMetrics = new LagMetrics(registry);
-  const observer = createObserver({ figures, lagMetrics, logger });
+  const observer = createObserver({ figures, lagMetrics, tracing, logger });
   const reads = new StaleReadLedger((verdict) => {
     for (const listener of [figures, audit, lagMetrics]) {
       listener.readJudged(verdict);
@@ -83,18 +93,19 @@ export async function startNode(
     config,
     clock,
     stores: { ...stores, log },
-    transport: traffic.counting(transport),
+    transport: traffic.counting(tracing.transport),
     observer,
     reads,
     onFatal,
   });
   opened.defer(() => replica.stop());
   replica.configureAdversary(config.adversaryBoundMs ?? null);
-  const directory = new Directory(config.peers);
   const observed = { config, directory, replica, log, state: stores.state, figures, audit, reads, traffic };
-  const protection = createProtection({ config, certificates, replica, state: stores.state, logger });
-  const gateway = guardedGateway(replica, protection.guard);
-  const grpc = await openGrpc({ ...observed, gateway, protection, emulatedWan, transport, logger });
+  const countRefusal = registerRefusals(registry);
+  const protection = createProtection({ config, certificates, replica, state: stores.state, logger, countRefusal });
+  const operations = new OperationWatch({ metrics: new OperationMetrics(registry), logger, nowMs: monotonicNowMs });
+  const gateway = tracing.around(operations.watching(guardedGateway(replica, protection.guard)));
+  const grpc = await openGrpc({ ...observed, gateway, operations, protection, emulatedWan, transport, logger });
   opened.defer(() => grpc.stop(DRAIN_MS_MAX));
   const kvConnect = openKvConnect({ config, directory, gateway, protection, audit, emulatedWan, logger });
   registerMetrics(registry, { status: () => replica.status, totals: figures.totals, reads, traffic });
@@ -158,10 +169,11 @@ function openAudit({ topology, datacenter, wallOffsetMs }: NodeConfig): ReadAudi
 interface ObserverParts {
   readonly figures: Figures;
   readonly lagMetrics: LagMetrics;
+  readonly tracing: Tracing;
   readonly logger: Logger;
 }
 
-function createObserver({ figures, lagMetrics, logger }: ObserverParts): ReplicaObserver {
+function createObserver({ figures, lagMetrics, tracing, logger }: ObserverParts): ReplicaObserver {
   return {
     quorum: (durationMs) => {
       figures.quorum(durationMs);
@@ -181,9 +193,13 @@ function createObserver({ figures, lagMetrics, logger }: ObserverParts): Replica
     },
     lagUnknown: () => figures.lagUnknown(),
     acknowledged: (datacentersDurable) => figures.acknowledged(datacentersDurable),
-    entryStep: (step, index, atMs) => figures.entryStep(step, index, atMs),
+    entryStep: (step, index, atMs) => {
+      figures.entryStep(step, index, atMs);
+      tracing.entryStep(step, index, atMs);
+    },
     event: (name, details) => {
       figures.event(name, details);
+      tracing.event(name, details);
       logger.info(details, name);
     },
   };
@@ -217,6 +233,7 @@ function openTransport({ config, emulatedWan, certificates, logger }: TransportP
 }
 
 interface GrpcParts {
+  readonly operations: OperationWatch;
   readonly gateway: Gateway;
   readonly protection: Protection;
   readonly config: NodeConfig;
@@ -233,7 +250,7 @@ interface GrpcParts {
   readonly logger: Logger;
 }
 
-function openGrpc({ logger, gateway, protection, ...parts }: GrpcParts): Promise<GrpcServer> {
+function openGrpc({ logger, gateway, operations, protection, ...parts }: GrpcParts): Promise<GrpcServer> {
   const { config, directory, replica, emulatedWan, transport } = parts;
   const { cluster, datacenter, topology } = config;
   return startGrpcServer({
@@ -241,6 +258,7 @@ function openGrpc({ logger, gateway, protection, ...parts }: GrpcParts): Promise
     port: config.grpcPort,
     identity: { cluster, datacenter, region: regionOf(topology, datacenter) },
     protection,
+    onTurnedAway: (operation, outcome) => operations.answered(operation, outcome, 0),
     services: {
       gateway,
       admin: createAdmin({

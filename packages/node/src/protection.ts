@@ -13,6 +13,7 @@ export interface ProtectionParts {
   readonly replica: Replica;
   readonly state: StateStore;
   readonly logger: Logger;
+  readonly countRefusal: (refusal: Refusal) => void;
 }
 
 /** @throws KvorumError invalid_config — the files cannot be used */
@@ -29,13 +30,18 @@ export function openCertificates(config: NodeConfig, logger: Logger): Certificat
   return certificates;
 }
 
-export function createProtection({ config, certificates, replica, state, logger }: ProtectionParts): Protection {
+export function createProtection(parts: ProtectionParts): Protection {
+  const { config, certificates, replica, state, logger, countRefusal } = parts;
   const { rootToken, wantsClientCertificates, isExposed } = config.protection;
   if (isExposed) {
     logger.warn({ host: config.host }, "unprotected: whoever reaches this datacenter may read and write");
   }
   const tls = certificates === undefined ? null : { certificates, wantsClientCertificates };
-  const onRefused = createRefusalLog(logger);
+  const logRefusal = createRefusalLog(logger);
+  const onRefused = (refusal: Refusal): void => {
+    countRefusal(refusal);
+    logRefusal(refusal);
+  };
   if (rootToken === null) {
     return { tls, onRefused, guard: NO_GUARD, tokens: { add: refuseTokens, revoke: refuseTokens, list: refuseTokens } };
   }

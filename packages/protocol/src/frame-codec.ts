@@ -1,8 +1,7 @@
-// SessionFrame and PeerFrame <-> protobuf, by hand: a bytes field, and for peers a double and a flag. proto-loader's codec works on
+// SessionFrame and PeerFrame <-> protobuf, by hand: bytes fields, and for peers a double and a flag. proto-loader's codec works on
 // any message and costs a lone operation several us per frame where this costs one; the bytes are the same.
 import { assert, KvorumError } from "@kvorum/base";
 import type { PeerFrame__Output } from "./gen/kvorum/v1/PeerFrame.ts";
-import type { SessionFrame__Output } from "./gen/kvorum/v1/SessionFrame.ts";
 
 /** What a gRPC method needs of a message. */
 export interface FrameCodec<Input, Output> {
@@ -11,11 +10,13 @@ export interface FrameCodec<Input, Output> {
   readonly decode: (bytes: Buffer) => Output;
 }
 
-type SessionFrame = { readonly packed: Uint8Array };
+/** `traces` is field 2, absent unless an operation is traced (operation-codec.ts). */
+export type PackedFrame = { readonly packed: Uint8Array; readonly traces?: Uint8Array };
 type PeerFrame = { readonly packed: Uint8Array; readonly sentAtMs: number; readonly unfinished: boolean };
 
 /** Tags are field number * 8 + wire type (protobuf encoding guide). */
 const PACKED_TAG = 0x0a;
+const TRACES_TAG = 0x12;
 const SENT_AT_TAG = 0x11;
 const UNFINISHED_TAG = 0x18;
 const WIRE_VARINT = 0;
@@ -25,20 +26,24 @@ const WIRE_FIXED32 = 5;
 const DOUBLE_BYTES = 8;
 const EMPTY = Buffer.alloc(0);
 
-export const sessionFrameCodec: FrameCodec<SessionFrame, SessionFrame__Output> = {
-  encode: ({ packed }) => {
-    const frame = Buffer.allocUnsafe(packedFieldBytes(packed.length));
-    const end = writePacked(frame, packed);
+export const sessionFrameCodec: FrameCodec<PackedFrame, PackedFrame> = {
+  encode: ({ packed, traces }) => {
+    const tracesBytes = traces === undefined ? 0 : packedFieldBytes(traces.length);
+    const frame = Buffer.allocUnsafe(packedFieldBytes(packed.length) + tracesBytes);
+    let end = writePacked(frame, PACKED_TAG, packed);
+    if (traces !== undefined) {
+      end += writePacked(frame.subarray(end), TRACES_TAG, traces);
+    }
     assert(end === frame.length, `a frame is as long as was announced: ${frame.length}, found ${end}`);
     return frame;
   },
-  decode: (bytes) => ({ packed: readFrame(bytes).packed }),
+  decode: readSessionFrame,
 };
 
 export const peerFrameCodec: FrameCodec<PeerFrame, PeerFrame__Output> = {
   encode: ({ packed, sentAtMs, unfinished }) => {
     const frame = Buffer.allocUnsafe(packedFieldBytes(packed.length) + 1 + DOUBLE_BYTES + 2);
-    const sentAt = writePacked(frame, packed);
+    const sentAt = writePacked(frame, PACKED_TAG, packed);
     frame[sentAt] = SENT_AT_TAG;
     const unfinishedAt = frame.writeDoubleLE(sentAtMs, sentAt + 1);
     frame[unfinishedAt] = UNFINISHED_TAG;
@@ -46,7 +51,7 @@ export const peerFrameCodec: FrameCodec<PeerFrame, PeerFrame__Output> = {
     assert(end === frame.length, `a frame is as long as was announced: ${frame.length}, found ${end}`);
     return frame;
   },
-  decode: readFrame,
+  decode: readPeerFrame,
 };
 
 function packedFieldBytes(length: number): number {
@@ -58,9 +63,9 @@ function packedFieldBytes(length: number): number {
 }
 
 /** @returns where it ends */
-function writePacked(frame: Buffer, packed: Uint8Array): number {
+function writePacked(frame: Buffer, tag: number, packed: Uint8Array): number {
   let at = 0;
-  frame[at++] = PACKED_TAG;
+  frame[at++] = tag;
   let rest = packed.length;
   for (; rest >= 0x80; rest >>>= 7) {
     frame[at++] = (rest & 0x7f) | 0x80;
@@ -71,7 +76,23 @@ function writePacked(frame: Buffer, packed: Uint8Array): number {
 }
 
 /** Fields in any order, absent ones are empty; what a newer sender added is passed over. */
-function readFrame(bytes: Buffer): PeerFrame__Output {
+function readSessionFrame(bytes: Buffer): PackedFrame {
+  let packed: Buffer = EMPTY;
+  let traces: Buffer | undefined;
+  for (const cursor = { bytes, at: 0 }; cursor.at < bytes.length; ) {
+    const tag = readVarint(cursor);
+    if (tag === PACKED_TAG) {
+      packed = take(cursor, readVarint(cursor));
+    } else if (tag === TRACES_TAG) {
+      traces = take(cursor, readVarint(cursor));
+    } else {
+      skip(cursor, tag);
+    }
+  }
+  return traces === undefined ? { packed } : { packed, traces };
+}
+
+function readPeerFrame(bytes: Buffer): PeerFrame__Output {
   let packed: Buffer = EMPTY;
   let sentAtMs = 0;
   let unfinished = false;

@@ -10,6 +10,8 @@
 // Range: u8 flags (1 reverse, 2 single key) · bytes start · bytes end unless single · varint limit.
 // Stamp: u8 0 absent, 1 · versionstamp.
 // A single key is a range [key, key 00): most reads are, and the end need not travel; nor need the default database.
+//
+// The frame's `traces`, which earlier releases pass over: for each traced operation, varint request id · string traceparent.
 import { ByteReader, ByteWriter, KvorumError, mustExist, times } from "@kvorum/base";
 import {
   isSingleKeyRange,
@@ -18,9 +20,18 @@ import {
   type Versionstamp,
   versionstampFromBytes,
 } from "@kvorum/keyspace";
-import { type AtomicWrite, decodeCommand, encodeCommand, type Operation, type ReadRange } from "@kvorum/kv";
+import {
+  type AtomicWrite,
+  decodeCommand,
+  encodeCommand,
+  findTraceContext,
+  type Operation,
+  type ReadRange,
+  traceparentOf,
+} from "@kvorum/kv";
 import { readAuditWords, writeAuditWords } from "./audit-words-codec.ts";
 import { levelOfConsistency, readConsistency, writeConsistency } from "./consistency-codec.ts";
+import type { PackedFrame } from "./frame-codec.ts";
 import { readQueueStep, writeQueueStep } from "./queue-codec.ts";
 
 /** An operation under the number by which its outcome will be known; numbers are the asker's, unique on its stream. */
@@ -50,18 +61,30 @@ export function encodeOperations(items: readonly OperationItem[]): Uint8Array {
 
 /** Frames with the items in order; one that has passed `frameBytes` takes no further item. At least one frame. */
 export function packOperations(items: readonly OperationItem[], frameBytes: number): readonly Uint8Array[] {
-  const frames: Uint8Array[] = [];
+  return packSessionFrames(items, frameBytes).map(({ packed }) => packed);
+}
+
+/** The same frames, each with the traces of its operations. */
+export function packSessionFrames(items: readonly OperationItem[], frameBytes: number): readonly PackedFrame[] {
+  const frames: PackedFrame[] = [];
   const writer = new ByteWriter();
+  let traces: ByteWriter | undefined;
   writeFrameHeader(writer);
   for (const item of items) {
-    if (writer.length > frameBytes) {
-      frames.push(writer.take());
+    if (writer.length + (traces?.length ?? 0) > frameBytes) {
+      frames.push(takeFrame(writer, traces));
+      traces = undefined;
       writeFrameHeader(writer);
     }
     writer.varint(item.requestId);
     writeOperation(writer, item.operation);
+    if (item.operation.trace !== undefined) {
+      traces ??= new ByteWriter();
+      traces.varint(item.requestId);
+      traces.string(traceparentOf(item.operation.trace));
+    }
   }
-  frames.push(writer.take());
+  frames.push(takeFrame(writer, traces));
   return frames;
 }
 
@@ -69,7 +92,7 @@ export function packOperations(items: readonly OperationItem[], frameBytes: numb
  * The operations of a frame. Their byte strings are views into `frame`.
  * @throws KvorumError invalid_argument — another version or kind, or malformed
  */
-export function decodeOperations(frame: Uint8Array): readonly OperationItem[] {
+export function decodeOperations(frame: Uint8Array, traces?: Uint8Array): readonly OperationItem[] {
   const reader = new ByteReader(frame, READER_OPTIONS);
   const version = reader.uint8();
   const kind = reader.uint8();
@@ -81,7 +104,7 @@ export function decodeOperations(frame: Uint8Array): readonly OperationItem[] {
     const requestId = reader.varint();
     items.push({ requestId, operation: readOperation(reader) });
   }
-  return items;
+  return traces === undefined ? items : withTraces(items, traces);
 }
 
 /** A timeout travels in whole ms, rounded up. */
@@ -150,6 +173,22 @@ function readUnnamed(reader: ByteReader, kind: number): Operation {
       return isAudited ? { ...read, audit: readAuditWords(reader) } : read;
     }
   }
+}
+
+function takeFrame(writer: ByteWriter, traces: ByteWriter | undefined): PackedFrame {
+  return traces === undefined ? { packed: writer.take() } : { packed: writer.take(), traces: traces.take() };
+}
+
+function withTraces(items: readonly OperationItem[], traces: Uint8Array): readonly OperationItem[] {
+  const reader = new ByteReader(traces, READER_OPTIONS);
+  const traceparents = new Map<number, string>();
+  while (reader.remaining > 0 && traceparents.size < items.length) {
+    traceparents.set(reader.varint(), reader.string());
+  }
+  return items.map(({ requestId, operation }) => {
+    const trace = findTraceContext(traceparents.get(requestId));
+    return { requestId, operation: trace === undefined ? operation : { ...operation, trace } };
+  });
 }
 
 function writeFrameHeader(writer: ByteWriter): void {

@@ -4,7 +4,7 @@ import { KvorumError } from "@kvorum/base";
 import type { SessionEvents, SessionStream } from "./connections.ts";
 import type { SessionFrame, SessionFrame__Output } from "./gen/kvorum/v1/SessionFrame.ts";
 import { SESSION_FRAME_BYTES } from "./limits.ts";
-import { packOperations } from "./operation-codec.ts";
+import { packSessionFrames } from "./operation-codec.ts";
 import { decodeOutcomes, type OutcomeItem } from "./outcome-codec.ts";
 import { errorFromStatus } from "./status-codes.ts";
 
@@ -35,8 +35,8 @@ export function createSessionStream(call: SessionCall, events: SessionEvents, at
   call.on("status", () => end(null));
   return {
     send: (operations) => {
-      for (const packed of ended ? [] : packOperations(operations, SESSION_FRAME_BYTES)) {
-        call.write({ packed });
+      for (const frame of ended ? [] : packSessionFrames(operations, SESSION_FRAME_BYTES)) {
+        call.write(frame);
       }
     },
     close: () => {

@@ -18,6 +18,7 @@ import type { KvCommitError, KvCommitResult, KvConsistencyLevel, KvReadOptions, 
 import { assertConsistency, assertDatabase, assertTimeout, consistencyFrom } from "./options.ts";
 import { pause } from "./polling.ts";
 import { SessionBookmarks } from "./session-bookmarks.ts";
+import { submitTraced } from "./submit-traced.ts";
 import type { Submitter } from "./submitter.ts";
 
 export interface KvSessionParts {
@@ -136,7 +137,7 @@ export class KvSession {
   submit(operation: Operation, signal?: AbortSignal): Promise<Outcome> {
     this.assertOpen();
     checkingArguments(() => validateOperation(operation));
-    return this.submitter.submit(operation, signal);
+    return submitTraced(this.submitter, operation, signal);
   }
 
   timeoutOf(options: KvWriteOptions | undefined): number {

@@ -2,6 +2,7 @@
 import type { Metadata } from "@grpc/grpc-js";
 import { findBearer } from "@kvorum/access";
 import { parseRegion, type Region } from "@kvorum/base";
+import { findTraceContext, type TraceContext } from "@kvorum/kv";
 import { AUTHORIZATION_KEY, CLIENT_REGION_KEY, CLUSTER_KEY, DATACENTER_KEY } from "@kvorum/protocol";
 import type { ClientLink, ClientMessage, EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 
@@ -9,6 +10,8 @@ export interface Caller {
   readonly region: Region;
   readonly link: ClientLink;
   readonly token: string | undefined;
+  /** Of the call. The operations of a session have each their own. */
+  readonly trace?: TraceContext | undefined;
 }
 
 /** The link of a client that names no region: it stands beside the datacenter. */
@@ -23,12 +26,13 @@ export function callerFrom(
   here: { readonly region: Region; readonly emulatedWan: Pick<EmulatedWan, "openClientLink"> },
 ): Caller {
   const token = tokenFrom(metadata);
+  const trace = findTraceContext(metadata.get("traceparent")[0]?.toString());
   const [text] = metadata.get(CLIENT_REGION_KEY);
   if (text === undefined) {
-    return { region: here.region, link: BESIDE, token };
+    return { region: here.region, link: BESIDE, token, trace };
   }
   const region = parseRegion(text.toString());
-  return { region, link: here.emulatedWan.openClientLink(region), token };
+  return { region, link: here.emulatedWan.openClientLink(region), token, trace };
 }
 
 export function tokenFrom(metadata: Metadata): string | undefined {

@@ -26,7 +26,8 @@ export async function receive<Received extends Operation>(caller: Caller, parse:
   return request.value;
 }
 
-export function submit(intake: OperationIntake, { region, token }: Caller, operation: Operation): Promise<Outcome> {
+export function submit(intake: OperationIntake, { region, token, trace }: Caller, asked: Operation): Promise<Outcome> {
+  const operation = trace === undefined ? asked : { ...asked, trace };
   return new Promise((resolve) => intake.submit(operation, { clientRegion: region, source: "grpc", token }, resolve));
 }
 

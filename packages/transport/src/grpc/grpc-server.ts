@@ -16,7 +16,7 @@ import { createGate, type GateOptions } from "./gate.ts";
 import { Handshakes } from "./handshakes.ts";
 import { createKvService, type KvServiceOptions } from "./kv-service.ts";
 import type { NodeIdentity, NodeServices } from "./node-services.ts";
-import { OperationIntake } from "./operation-intake.ts";
+import { type OnTurnedAway, OperationIntake } from "./operation-intake.ts";
 import type { AcceptedLane, PeerInbox } from "./peer-transport.ts";
 import { onConnection, widenWindows } from "./server-connections.ts";
 import { ReplaceableCredentials } from "./server-credentials.ts";
@@ -37,6 +37,7 @@ export interface GrpcServerOptions {
   readonly emulatedWan: Pick<EmulatedWan, "openClientLink" | "networkRttMs">;
   /** Absent: clear text, for anybody. */
   readonly protection?: Protection;
+  readonly onTurnedAway?: OnTurnedAway;
 }
 
 export interface GrpcServer {
@@ -67,7 +68,7 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
   const { protection } = options;
   const gates = protection === undefined ? [] : [createGate(protection)];
   const server = new Server({ ...SERVER_OPTIONS, interceptors: [...gates, handshakes.interceptor] });
-  const intake = new OperationIntake(options.services.gateway);
+  const intake = new OperationIntake(options.services.gateway, options.onTurnedAway);
   const sessions = new Set<Session>();
   const connections = new ClientConnections();
   const health = addServices(server, options, { intake, sessions, connections });

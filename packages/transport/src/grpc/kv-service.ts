@@ -145,7 +145,7 @@ function openSession({ intake, sessions, connections }: KvServiceOptions, call: 
     },
     clock: createWallClock({ keepsAlive: false }),
   });
-  const session = new Session(call, caller, held);
+  const session = new Session(call, caller, held, intake.onTurnedAway);
   sessions.add(session);
   session.start(() => {
     sessions.delete(session);

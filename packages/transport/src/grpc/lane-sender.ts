@@ -7,6 +7,7 @@ import { FRAME_PARTS_KEY, type PeerFrameInput } from "@kvorum/protocol";
 import type { PeerMessage } from "@kvorum/replica";
 import { LANE_QUEUE_BYTES_MAX, LANE_SOCKET_BYTES, PEER_FRAME_BYTES } from "../limits.ts";
 import { PeerFrameWriter } from "../peer-codec/peer-frame.ts";
+import { isNote } from "../peer-codec/trace-note.ts";
 
 /** The writing half of a gRPC stream, as far as a lane needs it. */
 export interface FrameStream {
@@ -23,6 +24,8 @@ export interface LaneSenderOptions {
 export class LaneSender {
   readonly #options: LaneSenderOptions;
   #writer = new PeerFrameWriter();
+  /** Trace notes share no frame with messages, and leave ahead of them (trace-note.ts). */
+  #notes = new PeerFrameWriter();
   /** Full frames, in order, before what is in the writer. */
   #frames: Uint8Array[] = [];
   #framesBytes = 0;
@@ -39,12 +42,12 @@ export class LaneSender {
 
   /** Queues a message; it leaves at the end of this turn, together with the others of the turn, if a stream is there. */
   offer(message: PeerMessage): void {
-    if (this.#framesBytes + this.#writer.length > LANE_QUEUE_BYTES_MAX) {
+    if (this.#framesBytes + this.#openBytes > LANE_QUEUE_BYTES_MAX) {
       this.#options.onDrop();
       return;
     }
-    this.#writer.add(message);
-    if (this.#writer.length > PEER_FRAME_BYTES) {
+    (isNote(message) ? this.#notes : this.#writer).add(message);
+    if (this.#openBytes > PEER_FRAME_BYTES) {
       this.#closeFrame();
     }
     if (!this.#flushScheduled) {
@@ -73,6 +76,11 @@ export class LaneSender {
     this.#frames = [];
     this.#framesBytes = 0;
     this.#writer = new PeerFrameWriter();
+    this.#notes = new PeerFrameWriter();
+  }
+
+  get #openBytes(): number {
+    return this.#notes.length + this.#writer.length;
   }
 
   #flush(): void {
@@ -95,7 +103,7 @@ export class LaneSender {
 
   /** A frame, or the next part of a large one. */
   #nextPart(): { readonly packed: Uint8Array; readonly unfinished: boolean } | undefined {
-    if (this.#frames.length === 0 && this.#writer.length > 0) {
+    if (this.#frames.length === 0) {
       this.#closeFrame();
     }
     const frame = this.#frames.shift();
@@ -112,8 +120,12 @@ export class LaneSender {
   }
 
   #closeFrame(): void {
-    const packed = this.#writer.take();
-    this.#frames.push(packed);
-    this.#framesBytes += packed.length;
+    this.#framesBytes += this.#openBytes;
+    if (this.#notes.length > 0) {
+      this.#frames.push(this.#notes.take());
+    }
+    if (this.#writer.length > 0) {
+      this.#frames.push(this.#writer.take());
+    }
   }
 }

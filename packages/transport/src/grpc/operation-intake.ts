@@ -11,7 +11,11 @@ const SHUTTING_DOWN: Outcome = {
   leader: null,
 };
 
+/** Hears of an operation that has failed before the gateway saw it. */
+export type OnTurnedAway = (operation: Operation, outcome: Outcome) => void;
+
 export class OperationIntake {
+  readonly onTurnedAway: OnTurnedAway | undefined;
   readonly #gateway: Gateway;
   /** One per watch and take without an outcome: answers it with SHUTTING_DOWN. */
   readonly #waiting = new Set<() => void>();
@@ -19,14 +23,16 @@ export class OperationIntake {
   #draining = false;
   #onIdle: (() => void) | null = null;
 
-  constructor(gateway: Gateway) {
+  constructor(gateway: Gateway, onTurnedAway?: OnTurnedAway) {
     this.#gateway = gateway;
+    this.onTurnedAway = onTurnedAway;
   }
 
   /** Answers exactly once; what is refused here is answered within the call and has had no effect. */
   submit(operation: Operation, context: ClientContext, onOutcome: (outcome: Outcome) => void): void {
     const refusal = this.#refusalOf(operation);
     if (refusal !== null) {
+      this.onTurnedAway?.(operation, refusal);
       onOutcome(refusal);
       return;
     }

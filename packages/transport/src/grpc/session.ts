@@ -19,6 +19,7 @@ import {
 import { FRAME_OVERHEAD_BYTES, SESSION_OPERATIONS_MAX, SESSION_OUTGOING_BYTES_MAX } from "../limits.ts";
 import { monotonicNowMs } from "../monotonic-clock.ts";
 import type { Caller } from "./caller.ts";
+import type { OnTurnedAway } from "./operation-intake.ts";
 
 export type SessionCall = ServerDuplexStream<SessionFrame, SessionFrameInput>;
 
@@ -26,6 +27,7 @@ export class Session {
   readonly #call: SessionCall;
   readonly #caller: Caller;
   readonly #gateway: Gateway;
+  readonly #onTurnedAway: OnTurnedAway | undefined;
   #outcomes: OutcomeItem[] = [];
   /** When the request of the youngest of them had arrived: a frame leaves when all of it was worked on for long enough. */
   #latestArrivalMs = 0;
@@ -34,10 +36,11 @@ export class Session {
   #outgoingBytes = 0;
   #status: "open" | "ending" | "gone" = "open";
 
-  constructor(call: SessionCall, caller: Caller, gateway: Gateway) {
+  constructor(call: SessionCall, caller: Caller, gateway: Gateway, onTurnedAway?: OnTurnedAway) {
     this.#call = call;
     this.#caller = caller;
     this.#gateway = gateway;
+    this.#onTurnedAway = onTurnedAway;
   }
 
   /** @param onGone called once, when the stream is over */
@@ -87,6 +90,7 @@ export class Session {
     if (this.#operationsInFlight >= SESSION_OPERATIONS_MAX) {
       const message = `at most ${SESSION_OPERATIONS_MAX} operations of a session may wait for their outcome`;
       const outcome: Outcome = { kind: "failed", code: "resource_exhausted", message, leader: null };
+      this.#onTurnedAway?.(operation, outcome);
       this.#complete({ requestId, outcome }, arrivedAtMs);
       return;
     }
@@ -150,9 +154,9 @@ export class Session {
   }
 }
 
-function decode(frame: SessionFrame): readonly OperationItem[] | KvorumError {
+function decode(frame: SessionFrame & { readonly traces?: Uint8Array }): readonly OperationItem[] | KvorumError {
   try {
-    return decodeOperations(frame.packed);
+    return decodeOperations(frame.packed, frame.traces);
   } catch (error) {
     return KvorumError.from(error);
   }

@@ -4,6 +4,7 @@ import { type ByteReader, type ByteWriter, parseRegion } from "@kvorum/base";
 import { type PlaceMemory, readOperation, readOutcome, writeOperation, writeOutcome } from "@kvorum/protocol";
 import type { ForwardLaneMessage } from "@kvorum/replica";
 import type { Writers } from "./fields.ts";
+import { isNote, NOTE_KINDS, readNote, writeNote } from "./trace-note.ts";
 
 const REQUEST = 1;
 const RESPONSE = 2;
@@ -20,8 +21,12 @@ export const forwardWriters: Writers<ForwardLaneMessage> = {
     writeHead(writer, RESPONSE, requestId);
     writeOutcome(writer, outcome, memory);
   },
-  ping(writer, { pingId }) {
-    writeHead(writer, PING, pingId);
+  ping(writer, ping) {
+    if (isNote(ping)) {
+      writeNote(writer, ping.note);
+    } else {
+      writeHead(writer, PING, ping.pingId);
+    }
   },
   pong(writer, { pingId }) {
     writeHead(writer, PONG, pingId);
@@ -43,6 +48,10 @@ export function readForwardMessage(reader: ByteReader, memory: PlaceMemory): For
       return { kind: "ping", pingId: id };
     case PONG:
       return { kind: "pong", pingId: id };
+    case NOTE_KINDS.request:
+      return readNote(reader, "request", id);
+    case NOTE_KINDS.entry:
+      return readNote(reader, "entry", id);
     default:
       return reader.fail(`forward message of unknown kind ${kind}`);
   }

@@ -1,8 +1,9 @@
-// The node's gauges and counters for Prometheus, by the names of docs/measurements.md. Read when they are asked for: a scrape costs
+// The node's gauges and counters for Prometheus, by the names of docs/observe.md. Read when they are asked for: a scrape costs
 // a look at the replica, the hot path pays nothing. Distributions are those of lag-metrics.ts.
 import type { PeerTraffic, Totals } from "@kvorum/figures";
 import type { RegionExposure, ReplicaStatus } from "@kvorum/replica";
 import { Counter, Gauge, type Registry } from "prom-client";
+import { MS_PER_SECOND } from "./duration-buckets.ts";
 
 export interface MetricsSource {
   readonly status: () => ReplicaStatus;
@@ -11,7 +12,25 @@ export interface MetricsSource {
   readonly traffic: Pick<PeerTraffic, "totals">;
 }
 
-export function registerMetrics(registry: Registry, { status, totals, reads, traffic }: MetricsSource): void {
+export function registerMetrics(registry: Registry, source: MetricsSource): void {
+  // The status of a replica that lags reads from its log. All gauges of a scrape are collected in one go, and share one.
+  let shared: ReplicaStatus | undefined;
+  const status = (): ReplicaStatus => {
+    if (shared === undefined) {
+      shared = source.status();
+      queueMicrotask(() => {
+        shared = undefined;
+      });
+    }
+    return shared;
+  };
+  registerStatus(registry, status);
+  registerTotals(registry, source);
+  registerExposure(registry, status);
+  registerTraffic(registry, source.traffic);
+}
+
+function registerStatus(registry: Registry, status: MetricsSource["status"]): void {
   const gauge = (name: string, help: string, read: (status: ReplicaStatus) => number): void => {
     new Gauge({
       name,
@@ -23,6 +42,16 @@ export function registerMetrics(registry: Registry, { status, totals, reads, tra
     });
   };
   gauge("kvorum_is_leader", "1 if this datacenter leads.", ({ role }) => (role === "leader" ? 1 : 0));
+  gauge("kvorum_is_voter", "1 if this datacenter votes.", ({ role }) => Number(role !== "learner"));
+  gauge("kvorum_has_leader", "1 if this datacenter knows who leads.", ({ leader }) => Number(leader !== null));
+  gauge("kvorum_is_fenced", "1 if it leads without the region lease.", ({ lease }) => Number(lease?.held === false));
+  gauge("kvorum_is_diverged", "1 if its state differs from the others'.", ({ diverged }) => Number(diverged !== null));
+  gauge("kvorum_is_disk_full", "1 while its disk has no room.", ({ isDiskFull }) => Number(isDiskFull));
+  gauge("kvorum_epoch", "Epoch: a forced failover raises it.", ({ epoch }) => epoch);
+  gauge("kvorum_log_size_bytes", "What the log holds.", ({ logBytes }) => logBytes);
+  gauge("kvorum_leader_silence_seconds", "Age of the latest news from the leader; NaN: none yet.", ({ silenceMs }) => {
+    return (silenceMs ?? Number.NaN) / MS_PER_SECOND;
+  });
   gauge("kvorum_term", "Raft term.", ({ term }) => term);
   gauge("kvorum_last_index", "Last log index here.", ({ lastIndex }) => lastIndex);
   gauge("kvorum_commit_index", "Highest log index known to be committed.", ({ commitIndex }) => commitIndex);
@@ -33,6 +62,12 @@ export function registerMetrics(registry: Registry, { status, totals, reads, tra
   gauge("kvorum_freshness_age_ms", "Age of the applied state in ms; NaN: unknown.", ({ freshnessAgeMs }) => {
     return freshnessAgeMs ?? Number.NaN;
   });
+  gauge("kvorum_freshness_age_seconds", "Age of the applied state; NaN: unknown.", ({ freshnessAgeMs }) => {
+    return (freshnessAgeMs ?? Number.NaN) / MS_PER_SECOND;
+  });
+}
+
+function registerTotals(registry: Registry, { totals, reads }: MetricsSource): void {
   const counter = (name: string, help: string, read: () => number): void => {
     new Counter({
       name,
@@ -46,13 +81,11 @@ export function registerMetrics(registry: Registry, { status, totals, reads, tra
   };
   counter(
     "kvorum_entries_without_commit_time_total",
-    "Entries applied by this learner whose lag nobody knows; those of known lag are kvorum_replication_lag_ms.",
+    "Entries applied by this learner whose lag nobody knows; those of known lag are kvorum_replication_lag_seconds.",
     () => totals.entriesWithoutCommitTime,
   );
   counter("kvorum_commits_acknowledged_total", "Commits acknowledged.", () => totals.commitsAcknowledged);
   counter("kvorum_reads_unjudged_total", "Eventual reads dropped without a verdict.", () => reads.unjudged);
-  registerExposure(registry, status);
-  registerTraffic(registry, traffic);
 }
 
 function registerTraffic(registry: Registry, traffic: MetricsSource["traffic"]): void {
@@ -91,6 +124,9 @@ function registerExposure(registry: Registry, status: MetricsSource["status"]): 
   const claim = "committed and not known to be on disk in the region; take the least over the voters";
   gauge("kvorum_rpo_exposure_entries", `Entries ${claim}.`, ({ entries }) => entries);
   gauge("kvorum_rpo_exposure_bytes", `Bytes ${claim}.`, ({ bytes }) => bytes);
+  gauge("kvorum_rpo_exposure_age_seconds", `Age of the oldest commit ${claim}; NaN: unknown.`, ({ ageMs }) => {
+    return (ageMs ?? Number.NaN) / MS_PER_SECOND;
+  });
   gauge("kvorum_rpo_exposure_age_ms", `Age in ms of the oldest commit ${claim}; NaN: unknown.`, ({ ageMs }) => {
     return ageMs ?? Number.NaN;
   });

@@ -1,7 +1,8 @@
 // The distributions of docs/measurements.md for Prometheus, fed as the replica measures: what accumulates over the life of the node,
 // while figures (packages/figures) are of a window and exact.
 import type { ReadVerdict, VerdictObserver } from "@kvorum/figures";
-import { Histogram, type Registry } from "prom-client";
+import type { Registry } from "prom-client";
+import { DurationBuckets, registerHistogram } from "./duration-buckets.ts";
 
 /** In ms. Two datacenters of a region are 0.5 to 3 ms apart and a flush takes 0.1 to 10: fine up to there, then to an outage. */
 const QUORUM_BUCKETS_MS = [0.25, 0.5, 1, 2, 3, 5, 7.5, 10, 15, 25, 50, 100, 250, 1_000, 5_000];
@@ -18,29 +19,33 @@ const STALENESS_BUCKETS_MS = [0, ...LAG_BUCKETS_MS];
 type Measured = Pick<VerdictObserver, "quorum" | "shipLag" | "durableLag" | "replicationLag" | "readJudged">;
 
 export class LagMetrics implements Measured {
-  readonly #quorum: Histogram;
-  readonly #shipLag: Histogram;
-  readonly #durableLag: Histogram;
-  readonly #replicationLag: Histogram;
-  readonly #staleness: Histogram;
+  readonly #quorum: DurationBuckets;
+  readonly #shipLag: DurationBuckets;
+  readonly #durableLag: DurationBuckets;
+  readonly #replicationLag: DurationBuckets;
+  readonly #staleness: DurationBuckets;
 
   constructor(registry: Registry) {
-    const histogram = (name: string, help: string, buckets: number[]): Histogram =>
-      new Histogram({ name, help, buckets, registers: [registry] });
+    const histogram = (name: string, help: string, boundsMs: readonly number[]): DurationBuckets => {
+      const buckets = new DurationBuckets(boundsMs);
+      registerHistogram(registry, { name: `${name}_seconds`, help, series: [buckets] });
+      registerHistogram(registry, { name: `${name}_ms`, help, series: [buckets] });
+      return buckets;
+    };
     this.#quorum = histogram(
-      "kvorum_quorum_ms",
+      "kvorum_quorum",
       "Leader: an entry is appended to durable in two datacenters.",
       QUORUM_BUCKETS_MS,
     );
-    this.#shipLag = histogram("kvorum_ship_lag_ms", "Learner: an entry's commit to received.", LAG_BUCKETS_MS);
-    this.#durableLag = histogram("kvorum_durable_lag_ms", "Learner: an entry's commit to flushed.", LAG_BUCKETS_MS);
+    this.#shipLag = histogram("kvorum_ship_lag", "Learner: an entry's commit to received.", LAG_BUCKETS_MS);
+    this.#durableLag = histogram("kvorum_durable_lag", "Learner: an entry's commit to flushed.", LAG_BUCKETS_MS);
     this.#replicationLag = histogram(
-      "kvorum_replication_lag_ms",
+      "kvorum_replication_lag",
       "Learner: an entry's commit to applied.",
       LAG_BUCKETS_MS,
     );
     this.#staleness = histogram(
-      "kvorum_staleness_ms",
+      "kvorum_staleness",
       "Judged eventual reads: 0 fresh, else the read to the commit of the first newer version.",
       STALENESS_BUCKETS_MS,
     );

@@ -1,0 +1,64 @@
+// A histogram for Prometheus that costs the hot path two additions. Labels, units and cumulation are the work of a scrape.
+import type { Metric, Registry } from "prom-client";
+
+type Labels = Readonly<Record<string, string | number>>;
+
+interface Sample {
+  readonly metricName: string;
+  readonly labels: Labels;
+  readonly value: number;
+}
+
+export interface HistogramOptions {
+  /** Its last word is the unit in which it is shown. */
+  readonly name: `${string}_${"seconds" | "ms"}`;
+  readonly help: string;
+  readonly series: readonly DurationBuckets[];
+}
+
+export const MS_PER_SECOND = 1_000;
+
+export function registerHistogram(registry: Registry, { name, help, series }: HistogramOptions): void {
+  const get = (): object => ({ name, help, type: "histogram", values: series.flatMap((one) => one.samples(name)) });
+  // prom-client's own histogram cannot be given counts. A registry asks a metric for no more than this.
+  registry.registerMetric({ name, get } as unknown as Metric);
+}
+
+export class DurationBuckets {
+  readonly #boundsMs: Float64Array;
+  readonly #counts: Float64Array;
+  readonly #labels: Labels;
+  #sumMs = 0;
+
+  /** @param boundsMs ascending; each belongs to the bucket below it */
+  constructor(boundsMs: readonly number[], labels: Labels = {}) {
+    this.#boundsMs = Float64Array.of(...boundsMs, Number.POSITIVE_INFINITY);
+    this.#counts = new Float64Array(this.#boundsMs.length);
+    this.#labels = labels;
+  }
+
+  observe(durationMs: number): void {
+    let bucket = 0;
+    while (durationMs > (this.#boundsMs[bucket] ?? durationMs)) {
+      bucket += 1;
+    }
+    this.#counts[bucket] = (this.#counts[bucket] ?? 0) + 1;
+    this.#sumMs += durationMs;
+  }
+
+  samples(name: HistogramOptions["name"]): readonly Sample[] {
+    const unitMs = name.endsWith("_seconds") ? MS_PER_SECOND : 1;
+    const labels = this.#labels;
+    let count = 0;
+    const buckets = Array.from(this.#boundsMs, (boundMs, bucket) => {
+      count += this.#counts[bucket] ?? 0;
+      const le = Number.isFinite(boundMs) ? boundMs / unitMs : "+Inf";
+      return { metricName: `${name}_bucket`, labels: { ...labels, le }, value: count };
+    });
+    return [
+      ...buckets,
+      { metricName: `${name}_sum`, labels, value: this.#sumMs / unitMs },
+      { metricName: `${name}_count`, labels, value: count },
+    ];
+  }
+}

@@ -1,0 +1,50 @@
+// Clients' operations by kind and outcome, with their durations. Each is counted once, at the node that the client has asked.
+
+import { mustExist } from "@kvorum/base";
+import { isTimed, OPERATION_LABELS, type OperationLabel, type OutcomeLabel } from "@kvorum/kv";
+import { Counter, type Registry } from "prom-client";
+import { DurationBuckets, registerHistogram } from "./duration-buckets.ts";
+import { OPERATION_BUCKETS_MS } from "./limits.ts";
+
+interface Tally {
+  readonly outcomes: Map<OutcomeLabel, number>;
+  readonly durations: DurationBuckets | null;
+}
+
+export class OperationMetrics {
+  readonly #tallies = new Map(OPERATION_LABELS.map((operation) => [operation, createTally(operation)]));
+
+  constructor(registry: Registry) {
+    const tallies = this.#tallies;
+    new Counter({
+      name: "kvorum_operations_total",
+      help: "Operations that clients asked of this node. The outcome is ok, check_failed or an error code.",
+      labelNames: ["operation", "outcome"],
+      registers: [registry],
+      collect() {
+        this.reset();
+        for (const [operation, { outcomes }] of tallies) {
+          for (const [outcome, count] of outcomes) {
+            this.inc({ operation, outcome }, count);
+          }
+        }
+      },
+    });
+    registerHistogram(registry, {
+      name: "kvorum_operation_duration_seconds",
+      help: "From an operation's arrival at this node to its outcome, the way to the leader included.",
+      series: [...tallies.values()].flatMap(({ durations }) => durations ?? []),
+    });
+  }
+
+  answered(operation: OperationLabel, outcome: OutcomeLabel, durationMs: number): void {
+    const { outcomes, durations } = mustExist(this.#tallies.get(operation), operation);
+    outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
+    durations?.observe(durationMs);
+  }
+}
+
+function createTally(operation: OperationLabel): Tally {
+  const durations = isTimed(operation) ? new DurationBuckets(OPERATION_BUCKETS_MS, { operation }) : null;
+  return { outcomes: new Map([["ok", 0]]), durations };
+}

@@ -1,0 +1,80 @@
+// The span `replicate`: what this datacenter did with the entry of a traced commit.
+//
+// The log knows nothing of traces. The leader names entry and trace once it has answered, and by then a follower has done most of
+// its work. So the steps of all recent entries are kept, and the span is made when both the trace and the last step are there.
+import { EntryTraces } from "@kvorum/figures";
+import type { TraceContext } from "@kvorum/kv";
+import type { EntryStep } from "@kvorum/replica";
+import { ROOT_CONTEXT, SpanKind, type Tracer, trace } from "@opentelemetry/api";
+import { TRACES_PER_ENTRY_MAX } from "./limits.ts";
+import type { SpanClock } from "./span-clock.ts";
+import { Waiting } from "./waiting.ts";
+
+const STEPS: readonly EntryStep[] = ["appended", "received", "flushed", "committed", "applied"];
+
+export class EntrySpans {
+  readonly #tracer: Tracer;
+  readonly #clock: SpanClock;
+  readonly #steps = new EntryTraces();
+  readonly #unapplied = new Waiting<number, readonly TraceContext[]>();
+  #latest = { index: 0, traces: 0 };
+
+  constructor(tracer: Tracer, clock: SpanClock) {
+    this.#tracer = tracer;
+    this.#clock = clock;
+  }
+
+  step(step: EntryStep, index: number, atMs: number): void {
+    this.#steps.record(step, index, atMs);
+    if (step === "applied") {
+      for (const parent of this.#unapplied.take(index) ?? []) {
+        this.#record(index, parent);
+      }
+    }
+  }
+
+  /** An append has brought the entry, perhaps not for the first time. */
+  arrived(index: number, atMs: number): void {
+    if (this.#steps.at(index).receivedAtMs === null) {
+      this.#steps.record("received", index, atMs);
+    }
+  }
+
+  wasCommittedHere(index: number): boolean {
+    return this.#steps.at(index).committedAtMs !== null;
+  }
+
+  /** @returns false: the entry is followed for enough traces already */
+  follow(index: number, parent: TraceContext): boolean {
+    // The commits of an entry are answered one after the other.
+    this.#latest = { index, traces: this.#latest.index === index ? this.#latest.traces + 1 : 1 };
+    if (this.#latest.traces > TRACES_PER_ENTRY_MAX) {
+      return false;
+    }
+    if (this.#steps.at(index).appliedAtMs === null) {
+      this.#unapplied.put(index, [...(this.#unapplied.take(index) ?? []), parent].slice(0, TRACES_PER_ENTRY_MAX));
+    } else {
+      this.#record(index, parent);
+    }
+    return true;
+  }
+
+  #record(index: number, parent: TraceContext): void {
+    const taken = this.#steps.at(index);
+    const { offsetMs } = this.#clock;
+    const events = STEPS.flatMap((step) => {
+      const atMs = taken[`${step}AtMs`];
+      return atMs === null ? [] : [{ step, atMs: atMs + offsetMs }];
+    });
+    const instantsMs = events.map(({ atMs }) => atMs);
+    const span = this.#tracer.startSpan(
+      "replicate",
+      { kind: SpanKind.CONSUMER, startTime: Math.min(...instantsMs), attributes: { "kvorum.log.index": index } },
+      trace.setSpanContext(ROOT_CONTEXT, parent),
+    );
+    for (const { step, atMs } of events) {
+      span.addEvent(step, atMs);
+    }
+    span.end(Math.max(...instantsMs));
+  }
+}

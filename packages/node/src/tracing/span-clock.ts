@@ -1,0 +1,16 @@
+// The time of spans. Monotonic clocks differ between machines, so each node converts its own instants, and none is sent.
+import { monotonicNowMs } from "@kvorum/transport";
+import { CLOCK_STEP_MS_MIN } from "./limits.ts";
+
+export class SpanClock {
+  #offsetMs = performance.timeOrigin + performance.now() - monotonicNowMs();
+
+  /** Wall time less monotonic time. A span keeps the one that it began with, so its duration is right though the clock is set. */
+  get offsetMs(): number {
+    const offsetMs = Date.now() - monotonicNowMs();
+    if (Math.abs(offsetMs - this.#offsetMs) >= CLOCK_STEP_MS_MIN) {
+      this.#offsetMs = offsetMs;
+    }
+    return this.#offsetMs;
+  }
+}
