@@ -205,7 +205,9 @@ test("session codec: split into frames, every item is in one of them, in order, 
   const frameBytes = 200;
   fc.assert(
     fc.property(operations, outcomes, (asked, answered) => {
-      expect(packOperations(asked, frameBytes).flatMap((frame) => decodeOperations(frame))).toEqual(asked.map(withCommand));
+      expect(packOperations(asked, frameBytes).flatMap((frame) => decodeOperations(frame))).toEqual(
+        asked.map(withCommand),
+      );
       expect(packOutcomes(answered, frameBytes).flatMap(decodeOutcomes)).toEqual(answered);
       for (const frame of packOperations(asked, frameBytes)) {
         expect(

@@ -16,6 +16,8 @@ async function scrape(registry: Registry): Promise<readonly string[]> {
 const STATUS = {
   role: "leader",
   term: 1,
+  epoch: 0,
+  logBytes: 900,
   lastIndex: 9,
   commitIndex: 9,
   appliedIndex: 8,

@@ -7,6 +7,7 @@ import { expect, test } from "vitest";
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 import { PEER_FRAME_BYTES } from "../limits.ts";
 import { decodePeerFrame } from "../peer-codec/peer-frame.ts";
+import { messageOfNote } from "../peer-codec/trace-note.ts";
 import { A, B } from "../testing/peer-transport-contract.ts";
 import { LaneReceiver } from "./lane-receiver.ts";
 import { LaneSender } from "./lane-sender.ts";
@@ -81,4 +82,18 @@ test("lane: a message of which the link has swallowed a part is lost, and the ne
     };
     expect(receive(frames, lossy).requestIds).toEqual([1, 3]);
   }
+});
+
+test("lane: trace notes leave first and in a frame of their own, which an earlier release may drop", () => {
+  const note = (id: number): PeerMessage => messageOfNote({ about: "request", id, traceparent: "any" });
+  const sender = new LaneSender({ nowMs: () => createInstantMs(0), onDrop: () => expect.unreachable() });
+  for (const message of [note(1), forwarded(1, 1), note(2), forwarded(2, 1)]) {
+    sender.offer(message);
+  }
+  const frames: Buffer[] = [];
+  sender.attach({ write: ({ packed }) => frames.push(packed as Buffer) }, new Metadata());
+  expect(frames.map((packed) => decodePeerFrame("forward", packed, { from: A, to: B }))).toMatchObject([
+    [note(1), note(2)],
+    [{ requestId: 1 }, { requestId: 2 }],
+  ]);
 });
