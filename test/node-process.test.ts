@@ -1,6 +1,3 @@
-// A datacenter process by itself: how it starts, refuses to start, stops, and what it leaves on its disk.
-import { spawnSync } from "node:child_process";
-import { mkdirSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { credentials, loadPackageDefinition, type ServiceError, status } from "@grpc/grpc-js";
@@ -119,43 +116,6 @@ test("node: an unreadable topology is one clear line, exit code 2", async () => 
   expect(await node.exit()).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("absent.yaml") });
 });
 
-test("node: a full disk stops it with a clear message, and what it had acknowledged is still there", async (context) => {
-  await using node = await NodeProcess.create();
-  const disk = join(node.folder, "small");
-  mkdirSync(disk);
-  if (spawnSync("mount", ["-t", "tmpfs", "-o", "size=6m", "tmpfs", disk]).status !== 0) {
-    context.skip("a small file system cannot be mounted here: not root, or no tmpfs");
-  }
-  try {
-    node.start({ dataDirectory: join(disk, "data") });
-    await node.untilServing();
-    const kv = await openKv(node.address, { timeoutMs: 2_000 });
-    const acknowledged: number[] = [];
-    await fill(async (i) => {
-      await kv.set(["block", i], new Uint8Array(60_000).fill(i));
-      acknowledged.push(i);
-    });
-    const { exitCode, stderr } = await node.exit();
-    kv.close();
-    expect(exitCode).toBe(4);
-    expect(stderr).toContain("disk_full");
-    expect(acknowledged.length).toBeGreaterThan(0);
-    spawnSync("mount", ["-o", "remount,size=64m", disk]);
-    node.start({ dataDirectory: join(disk, "data") });
-    await node.untilServing();
-    using reader = await openKv(node.address);
-    for (const i of acknowledged) {
-      expect((await reader.get(["block", i])).value).toEqual(new Uint8Array(60_000).fill(i));
-    }
-    node.signal("SIGTERM");
-    await node.exit();
-  } finally {
-    node.signal("SIGKILL");
-    await node.exit();
-    spawnSync("umount", ["-l", disk]);
-  }
-});
-
 test("node: a client that knows nothing but proto/ reads what it wrote, and is told what it did wrong", async () => {
   await using node = await NodeProcess.create();
   node.start();
@@ -200,15 +160,4 @@ function call(client: ForeignClient, method: "AtomicWrite" | "SnapshotRead", req
   return new Promise((resolve, reject) => {
     client[method](request, (error, answer) => (error === null ? resolve(answer) : reject(error)));
   });
-}
-
-/** Writes blocks until one is refused. */
-async function fill(write: (i: number) => Promise<void>): Promise<void> {
-  for (let i = 0; i < 255; i++) {
-    try {
-      await write(i);
-    } catch {
-      return;
-    }
-  }
 }

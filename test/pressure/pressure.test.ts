@@ -6,7 +6,7 @@ import { runFlood } from "./run-flood.ts";
 const NOT_LINUX = "the memory of a process is read from /proc";
 /** The answers that are asked for have 900 MB. */
 const GROWTH_MEGABYTES_MAX = 600;
-const UNREAD = ["connect-unread"] as const;
+const UNREAD = ["connect-unread", "session-unread", "grpc-unread"] as const;
 
 test("a node with too many operations: refuses by type, and takes writes again", async (context) => {
   context.skip(process.platform !== "linux", NOT_LINUX);

@@ -88,5 +88,8 @@ export class OperationDesk {
 
 /** The commit may have been applied, for all that this answer says. */
 function isOpen(outcome: Outcome): boolean {
-  return outcome.kind === "failed" && (ERROR_CODES[outcome.code].retryable || outcome.code === "unauthenticated");
+  return (
+    outcome.kind === "failed" &&
+    (ERROR_CODES[outcome.code].retryable || outcome.code === "unauthenticated" || outcome.code === "disk_full")
+  );
 }

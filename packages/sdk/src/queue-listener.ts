@@ -96,7 +96,8 @@ export class QueueListener {
     const step: QueueStep = { kind: "finish", deliveries: [{ versionstamp, position, delivery, ok }] };
     while (!this.#ending.aborted) {
       const outcome = await this.#step(step, this.#session.timeoutMs);
-      if (!isPassing(outcome)) {
+      const waitsForRoom = outcome.kind === "failed" && outcome.code === "disk_full";
+      if (!isPassing(outcome) && !waitsForRoom) {
         return;
       }
       await this.#session.pause(POLL_RETRY_MS, this.#ending);

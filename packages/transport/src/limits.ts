@@ -36,6 +36,9 @@ export const SESSION_OPERATIONS_MAX = 8_192;
 /** Outcomes of one session that its client has not taken; past it no further operations are read from the session. */
 export const SESSION_OUTGOING_BYTES_MAX = 8 * MEBIBYTE;
 
+/** Answers that a client has not taken; past it reads that it has sent already are refused. About the largest answer. */
+export const UNTAKEN_BYTES_MAX = 64 * MEBIBYTE;
+
 /** A watch of a foreign client asks the replica again after this: a client that went away leaves no more behind, in ms. */
 export const WATCH_POLL_MS = 10_000;
 

@@ -29,6 +29,7 @@ import type { NodeIdentity, NodeServices } from "./node-services.ts";
 import type { OperationIntake } from "./operation-intake.ts";
 import { Session, type SessionCall } from "./session.ts";
 import { unary } from "./unary.ts";
+import { UntakenAnswers } from "./untaken-answers.ts";
 import { WatchStream } from "./watch-stream.ts";
 
 export interface KvServiceOptions {
@@ -47,10 +48,11 @@ export function createKvService(options: KvServiceOptions): KvServiceHandlers {
     callerFrom(metadata, { region: identity.region, emulatedWan: options.emulatedWan });
   const ask = ({ metadata }: { readonly metadata: Metadata }, parse: () => Operation): Promise<Outcome> =>
     exchange(intake, callerOf(metadata), parse);
+  const untaken = new UntakenAnswers();
   return {
     SnapshotRead: unary(async (request, call) => {
       const outcome = await ask(call, () => operationFromSnapshotRead(request));
-      return snapshotReadToMessage(mustBe(outcome, "read"), request.keys.length);
+      return snapshotReadToMessage(mustBe(untaken.admit(call, outcome), "read"), request.keys.length);
     }),
     AtomicWrite: unary(async (request, call) => {
       const outcome = await ask(call, () => operationFromAtomicWrite(request, createWallMs(Date.now())));

@@ -2,7 +2,7 @@
 // that are there at the end of a turn leave in one frame.
 //
 // What a client can make the node hold is bounded: operations without an outcome by refusing further ones, outcomes
-// that it does not take by reading no further operations from it.
+// that it does not take by reading no further operations from it, and by refusing the reads that it has sent before.
 import type { ServerDuplexStream } from "@grpc/grpc-js";
 import { KvorumError } from "@kvorum/base";
 import type { Gateway, Outcome } from "@kvorum/kv";
@@ -16,10 +16,16 @@ import {
   type SessionFrame,
   type SessionFrameInput,
 } from "@kvorum/protocol";
-import { FRAME_OVERHEAD_BYTES, SESSION_OPERATIONS_MAX, SESSION_OUTGOING_BYTES_MAX } from "../limits.ts";
+import {
+  FRAME_OVERHEAD_BYTES,
+  SESSION_OPERATIONS_MAX,
+  SESSION_OUTGOING_BYTES_MAX,
+  UNTAKEN_BYTES_MAX,
+} from "../limits.ts";
 import { monotonicNowMs } from "../monotonic-clock.ts";
 import type { Caller } from "./caller.ts";
 import type { OnTurnedAway } from "./operation-intake.ts";
+import { TOO_MUCH_UNTAKEN } from "./untaken-answers.ts";
 
 export type SessionCall = ServerDuplexStream<SessionFrame, SessionFrameInput>;
 
@@ -98,7 +104,8 @@ export class Session {
     const { region, token } = this.#caller;
     this.#gateway.submit(operation, { clientRegion: region, source: "sdk", token }, (outcome: Outcome) => {
       this.#operationsInFlight -= 1;
-      this.#complete({ requestId, outcome }, arrivedAtMs);
+      const isTooMuch = operation.kind === "read" && this.#outgoingBytes > UNTAKEN_BYTES_MAX;
+      this.#complete({ requestId, outcome: isTooMuch ? TOO_MUCH_UNTAKEN : outcome }, arrivedAtMs);
     });
   }
 
@@ -154,7 +161,7 @@ export class Session {
   }
 }
 
-function decode(frame: SessionFrame & { readonly traces?: Uint8Array }): readonly OperationItem[] | KvorumError {
+function decode(frame: SessionFrame): readonly OperationItem[] | KvorumError {
   try {
     return decodeOperations(frame.packed, frame.traces);
   } catch (error) {

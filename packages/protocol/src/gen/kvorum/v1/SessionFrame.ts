@@ -3,8 +3,12 @@
 
 export interface SessionFrame {
   'packed'?: (Buffer | Uint8Array | string);
+  'traces'?: (Buffer | Uint8Array | string);
+  '_traces'?: "traces";
 }
 
 export interface SessionFrame__Output {
   'packed': (Buffer);
+  'traces'?: (Buffer);
+  '_traces'?: "traces";
 }

@@ -1,0 +1,46 @@
+// Answers to unary reads that their clients have not taken yet, by connection: one that does not read is refused further ones.
+import type { Outcome } from "@kvorum/kv";
+import { UNTAKEN_BYTES_MAX } from "../limits.ts";
+
+/** In the place of an answer. */
+export const TOO_MUCH_UNTAKEN: Outcome = {
+  kind: "failed",
+  code: "resource_exhausted",
+  message: `read refused: this client has yet to take more than ${UNTAKEN_BYTES_MAX} bytes of answers`,
+  leader: null,
+};
+
+interface Call {
+  readonly cancelled: boolean;
+  getPeer(): string;
+  /** grpc-js says so whenever a stream closes, after its answer too. */
+  once(event: "cancelled", listener: () => void): unknown;
+}
+
+export class UntakenAnswers {
+  readonly #bytes = new Map<string, number>();
+
+  /** The outcome, which counts until its call is over, or a refusal. */
+  admit(call: Call, outcome: Outcome): Outcome {
+    if (outcome.kind !== "read" || call.cancelled) {
+      return outcome;
+    }
+    const peer = call.getPeer();
+    if ((this.#bytes.get(peer) ?? 0) > UNTAKEN_BYTES_MAX) {
+      return TOO_MUCH_UNTAKEN;
+    }
+    const bytes = outcome.ranges.flat().reduce((sum, { key, value }) => sum + key.length + value.data.length, 0);
+    this.#add(peer, bytes);
+    call.once("cancelled", () => this.#add(peer, -bytes));
+    return outcome;
+  }
+
+  #add(peer: string, bytes: number): void {
+    const sum = (this.#bytes.get(peer) ?? 0) + bytes;
+    if (sum === 0) {
+      this.#bytes.delete(peer);
+    } else {
+      this.#bytes.set(peer, sum);
+    }
+  }
+}
