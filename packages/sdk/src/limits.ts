@@ -21,6 +21,10 @@ export const OPERATIONS_IN_FLIGHT_MAX = 1_024;
  * the way, in front of pings and reads. Those behind wait here.
  */
 export const COMMITS_IN_FLIGHT_BYTES_MAX = 4 * 1024 * 1024;
+/** What a client begins with, and keeps however late answers are: a node reads that of fifty clients within a second. */
+export const COMMITS_IN_FLIGHT_BYTES_MIN = 512 * 1024;
+/** A commit that took this long, in ms, has waited in a queue: twice the longest round trip of the matrix. */
+export const COMMIT_LATE_MS = 800;
 /** Operations that wait for one of the places in flight, about 20 MB of small ones: what a bulk load begins at once, and more. */
 export const OPERATIONS_QUEUED_MAX = 32_768;
 /** Keys and values of the commits among them: 160 of the largest, or as many small ones as fit the number. */

@@ -10,7 +10,6 @@ import { assert, type ClientId, type DatacenterId, KvorumError, renewed } from "
 import { COMMIT_WINDOW_MAX, isForLeader, type Operation, type Outcome, type SequenceRange } from "@kvorum/kv";
 import {
   ATTEMPT_MS_MIN,
-  COMMITS_IN_FLIGHT_BYTES_MAX,
   COMMITS_QUEUED_BYTES_MAX,
   DEADLINE_SWEEP_MS,
   OPERATIONS_IN_FLIGHT_MAX,
@@ -25,6 +24,7 @@ import type { Submitter } from "../submitter.ts";
 import { Attempts } from "./attempts.ts";
 import { AttentiveClock } from "./attentive-clock.ts";
 import { CommitSequence } from "./commit-sequence.ts";
+import { CommitWindow } from "./commit-window.ts";
 import { failedOutcome, givenUpOutcome, isRetryable, isWorthTryingElsewhere, leavesOutcomeUnknown } from "./failure.ts";
 import { OperationQueue } from "./operation-queue.ts";
 import { changesData, isPoll, nameOfOperation, PendingOperation } from "./pending-operation.ts";
@@ -56,7 +56,7 @@ export class RemoteSubmitter implements Submitter {
   readonly #sessions = new Map<DatacenterId, Session>();
   /** Invariant: 0 ≤ #inFlight ≤ OPERATIONS_IN_FLIGHT_MAX. */
   #inFlight = 0;
-  #commitBytesInFlight = 0;
+  readonly #window = new CommitWindow();
   /** Invariant: 0 ≤ #polls ≤ POLLS_MAX. */
   #polls = 0;
   #sweepTimer: NodeJS.Timeout | null = null;
@@ -151,8 +151,7 @@ export class RemoteSubmitter implements Submitter {
 
   #admit(): void {
     while (this.#inFlight < OPERATIONS_IN_FLIGHT_MAX && !this.#closed) {
-      const isRoomForCommits =
-        this.#sequence.span < COMMIT_WINDOW_MAX && this.#commitBytesInFlight < COMMITS_IN_FLIGHT_BYTES_MAX;
+      const isRoomForCommits = this.#sequence.span < COMMIT_WINDOW_MAX && this.#window.hasRoom;
       const pending = this.#queue.take(isRoomForCommits);
       if (pending === undefined) {
         return;
@@ -160,8 +159,8 @@ export class RemoteSubmitter implements Submitter {
       pending.status = "in_flight";
       pending.deadlineAtMs = this.#clock.now() + pending.operation.timeoutMs;
       this.#inFlight++;
-      this.#commitBytesInFlight += pending.sizeBytes;
       if (pending.operation.kind === "commit") {
+        this.#window.sent(pending.sizeBytes);
         pending.sequence = this.#sequence.draw();
       }
       this.#dispatch(pending);
@@ -322,9 +321,10 @@ export class RemoteSubmitter implements Submitter {
       this.#polls--;
     } else if (pending.status === "in_flight") {
       this.#inFlight--;
-      this.#commitBytesInFlight -= pending.sizeBytes;
     }
     if (pending.sequence !== null) {
+      const admittedAtMs = pending.deadlineAtMs - pending.operation.timeoutMs;
+      this.#window.settled({ sizeBytes: pending.sizeBytes, tookMs: this.#clock.now() - admittedAtMs });
       this.#sequence.finish(pending.sequence, outcome);
     }
     pending.status = "settled";
