@@ -89,8 +89,6 @@ export const ENTRY_TAIL_BYTES_MAX = 16 * 1024 * 1024;
 
 /** Entries whose commit time is remembered: at 10,000 entries a second more than six seconds of shipping delay. */
 export const COMMIT_TIMES_KEPT = 65_536;
-/** Commit times in one message, the newest: a heartbeat of the highest load makes fewer, and a new voter needs none of long ago. */
-export const COMMIT_TIMES_TOLD_MAX = 4_096;
 /** Entries up to which the bytes of the log are known at a voter: as many as have a commit time. */
 export const FRAME_TOTALS_KEPT = COMMIT_TIMES_KEPT;
 /**

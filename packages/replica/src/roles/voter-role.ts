@@ -1,5 +1,6 @@
 // A voter of the primary region: drives raft over the ports. Persist before send, send before reply (ready.ts of raft).
 import {
+  addMs,
   createInstantMs,
   createLogIndex,
   type DatacenterId,
@@ -8,7 +9,6 @@ import {
   type LogIndex,
   type Prng,
   type Term,
-  times,
   type WallMs,
 } from "@kvorum/base";
 import {
@@ -30,7 +30,7 @@ import {
   type ReadTicket,
 } from "@kvorum/raft";
 import type { RpoLedger } from "../cluster/rpo-ledger.ts";
-import { COMMIT_TIMES_TOLD_MAX, SILENT_ELECTION_TIMEOUTS } from "../limits.ts";
+import { SILENT_ELECTION_TIMEOUTS } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import type { CommittedLog } from "../log/committed-log.ts";
 import type { SerialLog } from "../log/serial-log.ts";
@@ -83,13 +83,10 @@ export class VoterRole implements CommittedLog {
   /** Disk writes that raft has asked for and not been told of. */
   #writesPending = 0;
   #committedBefore: LogIndex;
-  /** What was committed before this voter led: those times are not its to tell. */
-  #ledAfterIndex: LogIndex;
   #leaderHeardAtMs: InstantMs;
   /** The leader's last word on how far its commits were complete. */
   #complete = { commitIndex: createLogIndex(0), asOfMs: createInstantMs(Number.NaN) };
-  /** Of each follower, while this voter leads: up to which entry it was told commit times, and when last. */
-  readonly #told = new Map<DatacenterId, { readonly index: LogIndex; readonly atMs: number }>();
+  #toldAtMs = createInstantMs(Number.NEGATIVE_INFINITY);
 
   constructor(options: VoterRoleOptions) {
     this.#options = options;
@@ -107,7 +104,6 @@ export class VoterRole implements CommittedLog {
       now: options.now,
     });
     this.#committedBefore = this.status.commitIndex;
-    this.#ledAfterIndex = this.#committedBefore;
     options.rpo.begin(options.log);
   }
 
@@ -282,12 +278,8 @@ export class VoterRole implements CommittedLog {
     const confirmed: ConfirmedRead[] = [];
     const abandoned: number[] = [];
     let snapshotFrom: DatacenterId | null = null;
-    this.#recordCommits(now);
     while (this.#raft.hasReady()) {
       const ready = this.#raft.takeReady();
-      for (const { to } of ready.messages) {
-        this.#tellCommitTimes(to, now);
-      }
       this.#send(ready.messages);
       if (ready.persist !== undefined) {
         this.#persist(ready.persist);
@@ -296,6 +288,7 @@ export class VoterRole implements CommittedLog {
       abandoned.push(...ready.abandonedReads);
       snapshotFrom = ready.snapshotWanted?.from ?? snapshotFrom;
     }
+    this.#recordCommits(now);
     this.#options.rpo.tick(this);
     return { confirmed, abandoned, snapshotFrom };
   }
@@ -331,13 +324,13 @@ export class VoterRole implements CommittedLog {
     }
   }
 
-  /** The leader fixes the commit time of what has just become durable in two datacenters. */
+  /** The leader fixes the commit time of what has just become durable in two datacenters, and tells the other voters. */
   #recordCommits(now: InstantMs): void {
     const firstIndex = createLogIndex(this.#committedBefore + 1);
     const { commitIndex } = this;
     this.#committedBefore = commitIndex;
     if (!this.isLeader) {
-      this.#forgetLead();
+      this.#appendedAtMs.clear();
       return;
     }
     for (let index = firstIndex; index <= commitIndex; index = createLogIndex(index + 1)) {
@@ -349,31 +342,27 @@ export class VoterRole implements CommittedLog {
         this.#appendedAtMs.delete(index);
       }
     }
-  }
-
-  #forgetLead(): void {
-    this.#ledAfterIndex = this.#committedBefore;
-    if (this.#told.size + this.#appendedAtMs.size > 0) {
-      this.#told.clear();
-      this.#appendedAtMs.clear();
+    if (firstIndex <= commitIndex || now >= addMs(this.#toldAtMs, this.#options.timing.heartbeatIntervalMs)) {
+      this.#tellCommitTimes({ firstIndex, commitIndex, now });
     }
   }
 
-  /** They go right before a message of raft: a follower learns of a commit in no other way, and a frame of their own would wake it in vain. */
-  #tellCommitTimes(follower: DatacenterId, now: InstantMs): void {
-    if (!this.isLeader) {
-      return;
+  #tellCommitTimes({
+    firstIndex,
+    commitIndex,
+    now,
+  }: {
+    firstIndex: LogIndex;
+    commitIndex: LogIndex;
+    now: InstantMs;
+  }): void {
+    this.#toldAtMs = now;
+    const commitAtMs = Array.from({ length: commitIndex - firstIndex + 1 }, () => now);
+    const { voters, outgoing } = this.status.configuration;
+    for (const voter of new Set([...voters, ...outgoing])) {
+      if (voter !== this.#options.id) {
+        this.#options.transport.send(voter, { kind: "commit_times", firstIndex, commitAtMs, commitIndex, asOfMs: now });
+      }
     }
-    const { commitTimes, transport, timing } = this.#options;
-    const commitIndex = this.#committedBefore;
-    const told = this.#told.get(follower) ?? { index: this.#ledAfterIndex, atMs: Number.NEGATIVE_INFINITY };
-    if (told.index === commitIndex && now < told.atMs + timing.heartbeatIntervalMs / 2) {
-      return;
-    }
-    const firstIndex = createLogIndex(Math.max(told.index, commitIndex - COMMIT_TIMES_TOLD_MAX) + 1);
-    let index: number = firstIndex;
-    const commitAtMs = times(commitIndex - firstIndex + 1, () => commitTimes.at(createLogIndex(index++)));
-    transport.send(follower, { kind: "commit_times", firstIndex, commitAtMs, commitIndex, asOfMs: now });
-    this.#told.set(follower, { index: commitIndex, atMs: now });
   }
 }
