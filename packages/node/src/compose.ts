@@ -42,7 +42,8 @@ import { registerMetrics } from "./metrics/metrics.ts";
 import { registerCertificate, registerIdentity, registerRefusals } from "./metrics/node-metrics.ts";
 import { OperationMetrics } from "./metrics/operation-metrics.ts";
 import { OperationWatch } from "./metrics/operation-watch.ts";
-import { createProtection, isCatchingUp, openCertificates } from "./protection.ts";
+import { createProtection, openCertificates } from "./protection.ts";
+import { createReadiness } from "./readiness.ts";
 import { openTracing } from "./tracing/open-tracing.ts";
 import type { Tracing } from "./tracing/tracing.ts";
 
@@ -329,13 +330,14 @@ interface HttpParts {
 }
 
 function openHttp({ config, replica, registry, kvConnect, protection }: HttpParts): Promise<HttpServer> {
+  const readiness = createReadiness();
   return startHttp({
     host: config.host,
     port: config.httpPort,
     sharedPort: config.sharedHttpPort ?? null,
     metrics: registry,
     health: () => ({ ready: true, datacenter: config.datacenter, role: replica.status.role }),
-    isReady: () => !kvConnect.isDraining && !isCatchingUp(replica.status),
+    isReady: () => !kvConnect.isDraining && readiness(replica.status),
     kvConnect,
     protection,
   });

@@ -1,11 +1,12 @@
 // The certificates, tokens and guard of a node, and what they write into its log: names and reasons, never a secret.
 import { Certificates, NO_GUARD, peerName, type Refusal, TokenGuard, TokenTable } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
-import type { Replica, ReplicaStatus, StateStore } from "@kvorum/replica";
+import type { Replica, StateStore } from "@kvorum/replica";
 import type { Protection, TokenHandlers } from "@kvorum/transport";
 import type { Logger } from "pino";
 import type { NodeConfig } from "./config.ts";
-import { CAUGHT_UP_LAG_ENTRIES_MAX, REFUSAL_LOG_INTERVAL_MS } from "./limits.ts";
+import { REFUSAL_LOG_INTERVAL_MS } from "./limits.ts";
+import { isCatchingUp } from "./readiness.ts";
 
 export interface ProtectionParts {
   readonly config: NodeConfig;
@@ -54,10 +55,6 @@ export function createProtection(parts: ProtectionParts): Protection {
     onRefused,
   });
   return { tls, onRefused, guard, tokens: logged(tokens, logger) };
-}
-
-export function isCatchingUp({ appliedIndex, lagEntries }: ReplicaStatus): boolean {
-  return appliedIndex === 0 || lagEntries > CAUGHT_UP_LAG_ENTRIES_MAX;
 }
 
 function logged(tokens: TokenTable, logger: Logger): TokenHandlers {

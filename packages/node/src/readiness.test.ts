@@ -1,0 +1,30 @@
+import { createLogIndex } from "@kvorum/base";
+import { expect, test } from "vitest";
+import { createReadiness } from "./readiness.ts";
+
+const RESTARTED = {
+  role: "follower",
+  appliedIndex: createLogIndex(7),
+  lagEntries: 0,
+  isRecovering: false,
+  freshnessAgeMs: null,
+} as const;
+
+test("readiness: a voter is ready once it has caught up and may vote, and stays so when its leader is lost", () => {
+  const current = { ...RESTARTED, freshnessAgeMs: 0 };
+  expect([RESTARTED, { ...current, isRecovering: true }, current, RESTARTED].map(createReadiness())).toEqual([
+    false,
+    false,
+    true,
+    true,
+  ]);
+});
+
+test("readiness: a learner is ready with any state, unless it knows that it is far behind", () => {
+  const learner = { ...RESTARTED, role: "learner" } as const;
+  expect(
+    [{ ...learner, appliedIndex: createLogIndex(0) }, learner, { ...learner, lagEntries: 50_000 }].map(
+      createReadiness(),
+    ),
+  ).toEqual([false, true, false]);
+});
