@@ -1,4 +1,4 @@
-export { CORPUS_PROBES, CORPUS_SEEDS_MIN, CorpusTally } from "./run/corpus.ts";
+export { CORPUS_PROBES, CORPUS_SEEDS_MIN } from "./run/corpus.ts";
 export { describeFailure, describeTopology } from "./run/describe-run.ts";
 export { encodeHistory } from "./run/encode-history.ts";
 export { type RunOutcome, type RunPhase, type RunResult, run } from "./run/run.ts";
