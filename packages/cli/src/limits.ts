@@ -97,3 +97,14 @@ export const AUTHORITY_VALID_MS: number = 3650 * DAY_MS;
 export const CERTIFICATE_BACKDATED_MS: number = 60 * 60 * 1000;
 /** How long a change of the tokens is waited for at each datacenter, in ms: many round trips of the longest link. */
 export const TOKEN_SPREAD_MS_MAX = 5_000;
+
+/** How long the doctor waits for a port, or for the pings of a link, in ms: many round trips across any ocean. */
+export const DOCTOR_TIMEOUT_MS = 5_000;
+/** Pings on each link: enough for a median. */
+export const DOCTOR_LINK_SAMPLES = 3;
+/** A certificate that ends sooner is worth a warning, in days: time to renew it after a holiday. */
+export const CERTIFICATE_DAYS_MIN = 21;
+/** State that is older is worth a warning, in ms: no distance explains it. */
+export const DOCTOR_AGE_MS_MAX = 5_000;
+/** Wall clocks that are further apart are worth a warning, in ms: NTP keeps them ten times closer. */
+export const CLOCK_SKEW_MS_MAX = 500;

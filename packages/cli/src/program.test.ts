@@ -81,6 +81,7 @@ test("program: has the commands of the contract", () => {
     "branch show",
     "branch export",
     "branch apply",
+    "branch certificate",
     "cert",
     "token add",
     "token list",

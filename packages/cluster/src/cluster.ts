@@ -26,7 +26,7 @@ export interface Cluster extends AsyncDisposable {
    * Does something to the cluster; returns when it is done, not when its consequences are over.
    * @throws KvorumError invalid_argument — no such place; expectation_failed, epoch_refused, … — it cannot be done now
    */
-  inflict(action: FaultAction, run?: Partial<Run>): Promise<FaultEffect>;
+  inflict(action: FaultAction, run?: Partial<FaultRun>): Promise<FaultEffect>;
   /** Makes another region the primary one. @throws KvorumError no_leader, expectation_failed, epoch_refused, … — it cannot be done now */
   failOver(wanted: WantedFailover, run?: Partial<Run>): Promise<Failover>;
   /** From now on every eventual read is answered from the oldest state allowed, up to `boundMs` old; null: no more. */
@@ -40,6 +40,11 @@ export interface Run {
   /** Ends the waiting. */
   readonly signal: AbortSignal;
   readonly onProgress: (message: string) => void;
+}
+
+export interface FaultRun extends Run {
+  /** When it will be undone, in ms from now. A node on another host that pauses must know beforehand. */
+  readonly forMs?: number | undefined;
 }
 
 /** Monotonic time in ms, with a fraction, on the clock that commit times and lags are measured with. */
@@ -73,6 +78,8 @@ export interface DatacenterStatus {
   readonly process: "running" | "paused" | "gone";
   /** null: the node did not answer. */
   readonly node: ClusterNodeStatus | null;
+  /** Why it did not, if it is there: a token or a certificate was refused. */
+  readonly refusal?: string;
   /** Committed by the leader and not applied there; null where the node is. */
   readonly lagEntries: number | null;
   /** Holds a copy of the log without a vote; known from the others, also when the node is down. */
@@ -121,6 +128,8 @@ export interface Failover {
   readonly silenceMs: number | null;
   /** What a forced one lost; a planned one loses nothing and has none. */
   readonly lost: LostWrites | null;
+  /** Of a forced one on real datacenters: what a better certificate can be made from, once those voters are back. */
+  readonly ended?: { readonly epoch: number; readonly voters: readonly DatacenterId[] };
 }
 
 export interface ClientOptions {

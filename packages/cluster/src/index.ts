@@ -18,6 +18,7 @@ export { COMPOSE_CLUSTER, readComposeCluster } from "./containers/compose-cluste
 export { findComposeLeftover } from "./containers/compose-leftover.ts";
 export { ComposeSite, EMPTY_DATA } from "./containers/compose-site.ts";
 export { plugIn, unplug } from "./containers/plugs.ts";
+export { certifyLater } from "./failover/certificate.ts";
 export type { CertificateSummary, FaultAction, FaultEffect, Place } from "./faults/fault-action.ts";
 export type { Places } from "./faults/fault-kind.ts";
 export { aimFault, type Fault, faultOf, faultSchema, type PlannedFault } from "./faults/faults.ts";
@@ -29,11 +30,14 @@ export { requireOutputFolder } from "./files/output-folder.ts";
 export { readTextFile, STDIN_PATHS } from "./files/text-file.ts";
 export { noSuchPlace, writeFailure } from "./files/write-failure.ts";
 export { findRunningClusters, mustFindCluster } from "./find-cluster.ts";
+export { admitDatacenter } from "./hosts/admit-datacenter.ts";
 export { HOST_SITE } from "./hosts/host-site.ts";
-export { FLUSH_MS_MAX, REGION_LEASE_MS_DEFAULT } from "./limits.ts";
+export { FLUSH_MS_MAX, HOST_PAUSE_MS_DEFAULT, REGION_LEASE_MS_DEFAULT } from "./limits.ts";
 export { runningNodes, withAdmin } from "./live/ask-nodes.ts";
 export { awaitReady } from "./live/await-ready.ts";
 export { catchUpNode } from "./live/catch-up-node.ts";
+export type { ChangeRun } from "./live/change-run.ts";
+export { type ClockOffset, measureClockOffset } from "./live/clock-offset.ts";
 export { type Answered, ClusterConnections } from "./live/cluster-connections.ts";
 export {
   addressesOf,
@@ -43,20 +47,23 @@ export {
   grpcAddressOf,
   httpUrlOf,
   mustFindDatacenter,
+  nameOfCluster,
   speaksTls,
 } from "./live/cluster-record.ts";
 export { readClusterStatus } from "./live/cluster-status.ts";
 export { readSlowDisks } from "./live/disk-settings.ts";
+export { dismissDatacenter } from "./live/dismiss-datacenter.ts";
+export { linksFromStatus } from "./live/faults-in-force.ts";
 export { type KvConnectUrls, kvConnectUrlsOf } from "./live/kv-connect-urls.ts";
 export { liveClock } from "./live/live-clock.ts";
 export { type LocatedNode, locateNodes } from "./live/locate-nodes.ts";
 export type { NodeSettings } from "./live/node-settings.ts";
+export { promoteDatacenter } from "./live/promote-datacenter.ts";
 export { isServing } from "./live/serving.ts";
 export type { FoundNode, Site } from "./live/site.ts";
 export { configureWan, readWanSettings } from "./live/wan-settings.ts";
 export { LiveCluster } from "./live-cluster.ts";
-export { addDatacenter, promoteDatacenter } from "./processes/add-datacenter.ts";
-export type { ChangeRun } from "./processes/change-run.ts";
+export { addDatacenter } from "./processes/add-datacenter.ts";
 export { createRecord, planCluster } from "./processes/cluster-plan.ts";
 export { findProcess } from "./processes/cluster-processes.ts";
 export { type ClustersToEnd, findClustersToEnd, type SparedCluster } from "./processes/clusters-to-end.ts";

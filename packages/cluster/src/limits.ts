@@ -33,6 +33,12 @@ export const ADMIN_TIMEOUT_MS = 5_000;
 export const STATUS_TIMEOUT_MS = 1_000;
 /** The first status call to another host: a name is looked up, and TCP and TLS shake hands across an ocean. */
 export const HOST_DIAL_TIMEOUT_MS = 5_000;
+/** How long a node on another host stands still when nobody says, in ms: several elections, and soon over. */
+export const HOST_PAUSE_MS_DEFAULT = 10_000;
+/** Readings of another host's clock of which the quickest counts: the first pays for the connection, others meet a busy moment. */
+export const CLOCK_SAMPLES = 5;
+/** How long the offset of another host's clock is believed, in ms: quartz drifts by about 1 ms in this time. */
+export const CLOCK_OFFSET_AGE_MS_MAX = 20_000;
 /** How long a look waits for a datacenter, in ms: one that is frozen must not hide what the others say. */
 export const LOOK_TIMEOUT_MS = 500;
 /** One /healthz request on loopback. */

@@ -3,6 +3,7 @@
 //
 // What is told to several nodes at once (links, disks, the adversary) is told in the order in which it was asked for, and kept beside
 // the cluster for the nodes that are down.
+
 import type { DatacenterId, Region } from "@kvorum/base";
 import { Kv, openSubmitter } from "@kvorum/sdk";
 import type { Topology, WanChange } from "@kvorum/wan";
@@ -15,6 +16,7 @@ import {
   type ClusterNode,
   type ClusterStatus,
   type Failover,
+  type FaultRun,
   type LinksInForce,
   type Run,
   type SlowDisks,
@@ -25,13 +27,14 @@ import { failOverAsPlanned } from "./failover/planned-failover.ts";
 import type { FaultAction, FaultEffect } from "./faults/fault-action.ts";
 import { faultOf } from "./faults/faults.ts";
 import type { Hands } from "./faults/hands.ts";
-import { ADMIN_TIMEOUT_MS } from "./limits.ts";
+import { ADMIN_TIMEOUT_MS, HOST_PAUSE_MS_DEFAULT } from "./limits.ts";
 import { configureAdversary } from "./live/adversary-settings.ts";
 import { catchUpNode } from "./live/catch-up-node.ts";
 import { ClusterConnections } from "./live/cluster-connections.ts";
 import { addressesOf, type ClusterRecord, type DatacenterRecord, mustFindDatacenter } from "./live/cluster-record.ts";
 import { readStatusOver } from "./live/cluster-status.ts";
 import { configureDisks, readSlowDisks } from "./live/disk-settings.ts";
+import { linksFromStatus, slowDisksFromStatus } from "./live/faults-in-force.ts";
 import { liveClock } from "./live/live-clock.ts";
 import { locateNodes } from "./live/locate-nodes.ts";
 import type { ProcessState, Site } from "./live/site.ts";
@@ -50,6 +53,8 @@ export class LiveCluster implements Cluster {
   readonly #connections: ClusterConnections;
   /** Ends when everybody has been told all that was asked for so far. Never rejects. */
   #told: Promise<unknown> = Promise.resolve();
+  /** Until then a node on another host stands still. Nothing is kept for it, so what all must be told waits. */
+  #deafUntilMs = 0;
 
   constructor(record: ClusterRecord) {
     this.topology = record.topology;
@@ -68,11 +73,11 @@ export class LiveCluster implements Cluster {
   }
 
   async links(): Promise<LinksInForce> {
-    return readWanSettings(this.#initial);
+    return this.#isOnHosts ? linksFromStatus(await this.status()) : readWanSettings(this.#initial);
   }
 
   async slowDisks(): Promise<SlowDisks> {
-    return readSlowDisks(this.#initial);
+    return this.#isOnHosts ? slowDisksFromStatus(await this.status()) : readSlowDisks(this.#initial);
   }
 
   async openClient({ region, name, timeoutMs, bookmark, database }: ClientOptions): Promise<ClusterKv> {
@@ -84,7 +89,7 @@ export class LiveCluster implements Cluster {
     return new Kv({ submitter, database, consistency: "strong", timeoutMs, bookmark, audit: auditOf(name) });
   }
 
-  inflict(action: FaultAction, run: Partial<Run> = {}): Promise<FaultEffect> {
+  inflict(action: FaultAction, run: Partial<FaultRun> = {}): Promise<FaultEffect> {
     return faultOf(action).inflict(this.#handsFor({ ...PATIENTLY, ...run }));
   }
 
@@ -105,6 +110,10 @@ export class LiveCluster implements Cluster {
     return this.close();
   }
 
+  get #isOnHosts(): boolean {
+    return this.#initial.site.kind === "hosts";
+  }
+
   #nodeOf({ datacenter, region }: DatacenterRecord): ClusterNode {
     const admin = this.#connections.of(datacenter);
     return {
@@ -121,7 +130,7 @@ export class LiveCluster implements Cluster {
     };
   }
 
-  #handsFor(run: Run): Hands {
+  #handsFor(run: FaultRun): Hands {
     const { signal } = run;
     return {
       datacenters: this.record.datacenters.map(({ datacenter }) => datacenter),
@@ -133,14 +142,14 @@ export class LiveCluster implements Cluster {
         const alive = await this.#only(datacenters, (state) => state !== "gone");
         await this.#each(alive, (site, record, node) => site.kill(record, node));
       },
-      pause: (datacenters) => this.#each(datacenters, (site, record, node) => site.pause(record, node)),
+      pause: (datacenters) => this.#pause(datacenters, run),
       resume: async (datacenters) => {
-        const paused = await this.#only(datacenters, (state) => state === "paused");
+        const paused = await this.#only(datacenters, (state) => this.#isOnHosts || state === "paused");
         await this.#each(paused, (site, record, node) => site.resume(record, node));
-        await this.#catchUp(paused);
+        await this.#catchUp(this.#isOnHosts ? [] : paused);
       },
       restart: async (datacenters, { stopFirst }) => {
-        const meant = await this.#only(datacenters, (state) => stopFirst || state === "gone");
+        const meant = await this.#only(datacenters, (state) => stopFirst || this.#isOnHosts || state === "gone");
         await this.#each(meant, (site, record, node) => site.restart(record, node, signal));
         await this.#catchUp(meant);
       },
@@ -154,6 +163,13 @@ export class LiveCluster implements Cluster {
       },
       failOver: async (to: Region, force) => failedOver(await this.failOver({ to, force }, run)),
     };
+  }
+
+  async #pause(datacenters: readonly DatacenterId[], { forMs = HOST_PAUSE_MS_DEFAULT }: FaultRun): Promise<void> {
+    await this.#each(datacenters, (site, record, node) => site.pause(record, node, forMs));
+    if (this.#isOnHosts) {
+      this.#deafUntilMs = Math.max(this.#deafUntilMs, this.clock.nowMs() + forMs);
+    }
   }
 
   #changeLinks(change: WanChange): Promise<void> {
@@ -192,7 +208,7 @@ export class LiveCluster implements Cluster {
   }
 
   #inOrder<T>(tell: () => Promise<T>): Promise<T> {
-    const done = this.#told.then(tell);
+    const done = this.#told.then(() => this.clock.sleepUntil(this.#deafUntilMs, PATIENTLY.signal)).then(tell);
     this.#told = done.catch(() => {}); // whoever asked is told
     return done;
   }

@@ -1,15 +1,18 @@
 // What the Admin service of a node answers, put together from its replica, its figures, its emulated WAN and its directory.
+
 import { createLogIndex, type DatacenterId, KvorumError } from "@kvorum/base";
 import { type Figures, medianOf, type PeerTraffic, type ReadAudit } from "@kvorum/figures";
 import type { StaleReadLedger } from "@kvorum/figures/stale-read-ledger";
 import type { LinkMeasurement, LogPosition, MemberAddress, NodeFigures, NodeStatus } from "@kvorum/protocol";
 import type { Replica, StateStore } from "@kvorum/replica";
 import type { SlowLogStore } from "@kvorum/storage";
-import type { AdminHandlers, EmulatedWan, GrpcPeerTransport } from "@kvorum/transport";
+import { type AdminHandlers, type EmulatedWan, type GrpcPeerTransport, monotonicNowMs } from "@kvorum/transport";
 import { applyBranch } from "./branch-application.ts";
 import { readBranchCommands } from "./branch-commands.ts";
 import type { NodeConfig } from "./config.ts";
 import type { Directory } from "./directory.ts";
+import { readEpochTail } from "./epoch-tail.ts";
+import { createLoopPause } from "./loop-pause.ts";
 import { readState } from "./state-reading.ts";
 import { VERSION } from "./version.ts";
 
@@ -25,7 +28,7 @@ export interface AdminOptions {
   readonly transport: Pick<GrpcPeerTransport, "addPeer" | "removePeer">;
   readonly directory: Directory;
   readonly onWanConfigured: (change: object) => void;
-  readonly log: Pick<SlowLogStore, "setFlushDelayMs">;
+  readonly log: SlowLogStore;
   readonly onDiskConfigured: (flushDelayMs: number) => void;
   readonly onAdversaryConfigured: (boundMs: number | null) => void;
 }
@@ -48,6 +51,7 @@ export function createAdmin(options: AdminOptions): AdminHandlers {
       options.log.setFlushDelayMs(flushDelayMs);
       options.onDiskConfigured(flushDelayMs);
     },
+    pause: createLoopPause(),
     measureLinks: (request) => measureLinks(options, request),
     takeFigures: (request): NodeFigures => {
       const { datacenter, region } = replica.status;
@@ -73,11 +77,12 @@ export function createAdmin(options: AdminOptions): AdminHandlers {
     listBranches: () => branches.list(),
     readBranch: (id) => readBranchCommands(branches, id),
     applyBranch: (id) => applyBranch({ branches, gateway: replica, log: replica, region: replica.status.region }, id),
+    readEpochTail: (fork) => readEpochTail({ log: options.log, branches, status: replica.status }, fork),
     readState: () => readState({ ...options.config, replica, state: options.state }),
   };
 }
 
-function nodeStatus({ replica, reads, traffic, emulatedWan }: AdminOptions): NodeStatus {
+function nodeStatus({ config, log, replica, reads, traffic, emulatedWan }: AdminOptions): NodeStatus {
   const { openOperations: _openOperations, ...status } = replica.status;
   return {
     ...status,
@@ -87,6 +92,14 @@ function nodeStatus({ replica, reads, traffic, emulatedWan }: AdminOptions): Nod
     pid: process.pid,
     version: VERSION,
     uptimeMs: Math.round(process.uptime() * 1000),
+    runtime: {
+      cluster: config.cluster,
+      monotonicAtMs: monotonicNowMs(),
+      wallAtMs: Date.now() + config.wallOffsetMs,
+      regionLeaseMs: config.regionLeaseMs,
+      links: { enabled: emulatedWan.enabled, active: emulatedWan.active },
+      flushDelayMs: log.flushDelayMs,
+    },
   };
 }
 

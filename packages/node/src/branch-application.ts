@@ -5,8 +5,10 @@
 // A client that has gone on since the fork has declared it finished: under its own id it would be refused. Where the log
 // shows that it was not sent again, it goes out under an id of the branch's: one client per branch and term, the command's
 // place among those of the term as its sequence, which is the same in every copy of the branch (Raft's log matching).
+
 import { createHash } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
+import { TOKEN_DATABASE } from "@kvorum/access";
 import { KvorumError, type LogIndex, parseClientId, type Region, type Term } from "@kvorum/base";
 import { encodeKey, partsOfVersionstamp, singleKeyRange } from "@kvorum/keyspace";
 import {
@@ -91,7 +93,9 @@ class Application {
     const command = decodeCommand(bytes);
     switch (command.kind) {
       case "write":
-        return this.#commitWrite(command.write, bytes, substitute);
+        return addsToken(command.write)
+          ? { kind: "refused", why: "a token is not added again: make a new one with kvorum token add" }
+          : this.#commitWrite(command.write, bytes, substitute);
       case "drop_database":
         return { kind: "refused", why: `the drop of database ${JSON.stringify(command.database)} is not repeated` };
       case "queue":
@@ -158,6 +162,11 @@ class Application {
         throw new KvorumError("internal", `a commit was answered with ${outcome.kind}`);
     }
   }
+}
+
+/** It may have been revoked since the fork, which left no trace. A revocation is repeated as any write is. */
+function addsToken({ database, mutations }: AtomicWrite): boolean {
+  return database === TOKEN_DATABASE && mutations.some(({ kind }) => kind !== "delete");
 }
 
 function isReused(outcome: Outcome): boolean {

@@ -1,4 +1,5 @@
 // An operator's connection to the Admin service of one node.
+
 import {
   commitRecordFromMessage,
   figuresFromMessage,
@@ -24,13 +25,16 @@ import type { ConfigureAdversaryResponse__Output } from "./gen/kvorum/v1/Configu
 import type { ConfigureDiskResponse__Output } from "./gen/kvorum/v1/ConfigureDiskResponse.ts";
 import type { ConfigureWanResponse__Output } from "./gen/kvorum/v1/ConfigureWanResponse.ts";
 import type { ControlResponse__Output } from "./gen/kvorum/v1/ControlResponse.ts";
+import type { EpochTailBatch__Output } from "./gen/kvorum/v1/EpochTailBatch.ts";
 import type { ListBranchesResponse__Output } from "./gen/kvorum/v1/ListBranchesResponse.ts";
 import type { MeasureLinksResponse__Output } from "./gen/kvorum/v1/MeasureLinksResponse.ts";
+import type { PauseResponse__Output } from "./gen/kvorum/v1/PauseResponse.ts";
 import type { RemoveMemberResponse__Output } from "./gen/kvorum/v1/RemoveMemberResponse.ts";
 import type { StartAuditResponse__Output } from "./gen/kvorum/v1/StartAuditResponse.ts";
 import type { StateChunk__Output } from "./gen/kvorum/v1/StateChunk.ts";
 import type { StopAuditResponse__Output } from "./gen/kvorum/v1/StopAuditResponse.ts";
 import { type CallAttempt, callStream, callUnary } from "./grpc-call.ts";
+import { plainBytes } from "./key-message.ts";
 import {
   ADMIN_TIMEOUT_MS_DEFAULT,
   APPLY_BRANCH_TIMEOUT_MS,
@@ -161,7 +165,7 @@ function auditCalls({ client, attempt }: CallFrame): AuditCalls {
 
 type ControlCalls = Pick<
   OperatorConnection,
-  "changeConfiguration" | "transferLeadership" | "beginEpoch" | "addMember" | "removeMember"
+  "changeConfiguration" | "transferLeadership" | "beginEpoch" | "addMember" | "removeMember" | "pause"
 >;
 
 function controlCalls({ client, attempt }: CallFrame): ControlCalls {
@@ -193,6 +197,11 @@ function controlCalls({ client, attempt }: CallFrame): ControlCalls {
           client.addMember({ datacenter, region, grpcAddress: grpc, httpAddress: http }, options, callback),
         ),
       ),
+    pause: async (durationMs) => {
+      await callUnary<PauseResponse__Output>(attempt("pause"), (options, callback) =>
+        client.pause({ durationMs }, options, callback),
+      );
+    },
     removeMember: async (datacenter) => {
       await callUnary<RemoveMemberResponse__Output>(attempt(`remove ${datacenter}`), (options, callback) =>
         client.removeMember({ datacenter }, options, callback),
@@ -201,7 +210,7 @@ function controlCalls({ client, attempt }: CallFrame): ControlCalls {
   };
 }
 
-type BranchCalls = Pick<OperatorConnection, "listBranches" | "readBranch" | "applyBranch">;
+type BranchCalls = Pick<OperatorConnection, "listBranches" | "readBranch" | "applyBranch" | "readEpochTail">;
 
 function branchCalls({ client, attempt }: CallFrame): BranchCalls {
   return {
@@ -217,6 +226,12 @@ function branchCalls({ client, attempt }: CallFrame): BranchCalls {
         attempt(`read branch ${id}`, READ_BRANCH_TIMEOUT_MS),
         (options) => client.readBranch({ id }, options),
         ({ commands }: BranchBatch__Output) => commands.map(branchCommandFromMessage),
+      ),
+    readEpochTail: ({ epoch, forkIndex }) =>
+      callStream(
+        attempt(`read epoch ${epoch} after ${forkIndex}`, READ_BRANCH_TIMEOUT_MS),
+        (options) => client.readEpochTail({ epoch, forkIndex }, options),
+        ({ commitIndex, frames }: EpochTailBatch__Output) => ({ commitIndex, frames: frames.map(plainBytes) }),
       ),
     applyBranch: (id) =>
       callStream(

@@ -113,6 +113,22 @@ export interface NodeStatus {
   readonly adversaryBoundMs: number | null;
   /** To each other datacenter since its process began; none: an earlier version does not say. */
   readonly sentMessages: readonly SentMessages[];
+  /** It takes no entries until there is room. */
+  readonly isDiskFull: boolean;
+  /** Absent: an emulated datacenter has none, and an earlier version does not say. */
+  readonly runtime?: NodeRuntime;
+}
+
+/** What a node was started with and told since, and what its clocks show. */
+export interface NodeRuntime {
+  readonly cluster: string;
+  /** By the clock of its events and traces. */
+  readonly monotonicAtMs: number;
+  readonly wallAtMs: number;
+  /** 0: off. */
+  readonly regionLeaseMs: number;
+  readonly links: { readonly enabled: boolean; readonly active: readonly LinkChange[] };
+  readonly flushDelayMs: number;
 }
 
 /** How many messages went to another datacenter, by what they were for. */

@@ -90,3 +90,8 @@ assert(LOOKUP_INTERVAL_MS < RECONNECT_MS_MAX, "every attempt to connect may go t
 
 /** Log indexes whose traces are asked for at once: some 60 bytes each make an answer of 600 kB. */
 export const TRACED_INDEXES_MAX = 10_000;
+
+/** The longest that a node stands still on request, in ms. Nothing can wake it, and no lease or election lasts longer. */
+export const PAUSE_MS_MAX = 60_000;
+/** A pause begins so long after it was asked for, in ms: the answer leaves first. */
+export const PAUSE_LEAD_MS = 50;

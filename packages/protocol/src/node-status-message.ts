@@ -1,9 +1,12 @@
 // The state of a node <-> NodeStatus of admin.proto.
+
 import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
-import type { CatchUp, NodeStatus, RpoExposure } from "./connections.ts";
+import { linkChangeFromMessage, linkChangeToMessage } from "./admin-messages.ts";
+import type { CatchUp, NodeRuntime, NodeStatus, RpoExposure } from "./connections.ts";
 import type { CatchUp__Output, CatchUp as CatchUpInput } from "./gen/kvorum/v1/CatchUp.ts";
 import type { Configuration__Output } from "./gen/kvorum/v1/Configuration.ts";
+import type { NodeRuntime__Output, NodeRuntime as NodeRuntimeInput } from "./gen/kvorum/v1/NodeRuntime.ts";
 import type { NodeStatus__Output, NodeStatus as NodeStatusInput } from "./gen/kvorum/v1/NodeStatus.ts";
 import type { RpoExposure__Output, RpoExposure as RpoExposureInput } from "./gen/kvorum/v1/RpoExposure.ts";
 
@@ -23,6 +26,7 @@ export function nodeStatusToMessage(status: NodeStatus): NodeStatusInput {
     rpoExposure,
     adversaryBoundMs,
     sentMessages,
+    runtime,
     ...same
   } = status;
   return {
@@ -43,6 +47,7 @@ export function nodeStatusToMessage(status: NodeStatus): NodeStatusInput {
     catchUp: catchUp === null ? null : catchUpToMessage(catchUp),
     rpoExposure: rpoExposure.map(exposureToMessage),
     sentMessages: [...sentMessages],
+    runtime: runtime === undefined ? null : runtimeToMessage(runtime),
   };
 }
 
@@ -52,7 +57,7 @@ export function nodeStatusFromMessage(message: NodeStatus__Output): NodeStatus {
   if (role === undefined) {
     throw new KvorumError("invalid_argument", `a role is one of ${ROLES.join(", ")}; found ${message.role}`);
   }
-  const { _freshnessAgeMs, _silenceMs, _adversaryBoundMs, regionLease, ...same } = message;
+  const { _freshnessAgeMs, _silenceMs, _adversaryBoundMs, regionLease, runtime, ...same } = message;
   return {
     ...same,
     datacenter: parseDatacenterId(message.datacenter),
@@ -66,6 +71,7 @@ export function nodeStatusFromMessage(message: NodeStatus__Output): NodeStatus {
     shipSource: message.shipSource === "" ? null : parseDatacenterId(message.shipSource),
     configuration: configurationFromMessage(message.configuration),
     lease: regionLease,
+    ...(runtime === null ? {} : { runtime: runtimeFromMessage(runtime) }),
     catchUp: message.catchUp === null ? null : catchUpFromMessage(message.catchUp),
     rpoExposure: message.rpoExposure.map(exposureFromMessage),
     sentMessages: message.sentMessages.map((sent) => ({ ...sent, to: parseDatacenterId(sent.to) })),
@@ -102,4 +108,15 @@ function exposureToMessage({ ageMs, ...same }: RpoExposure): RpoExposureInput {
 
 function exposureFromMessage({ region, entries, bytes, ageMs }: RpoExposure__Output): RpoExposure {
   return { region: parseRegion(region), entries, bytes, ageMs: ageMs ?? null };
+}
+
+function runtimeToMessage({ links, ...same }: NodeRuntime): NodeRuntimeInput {
+  return { ...same, links: { enabled: links.enabled, active: links.active.map(linkChangeToMessage) } };
+}
+
+function runtimeFromMessage({ links, ...same }: NodeRuntime__Output): NodeRuntime {
+  return {
+    ...same,
+    links: { enabled: links?.enabled ?? false, active: (links?.active ?? []).map(linkChangeFromMessage) },
+  };
 }

@@ -32,6 +32,22 @@ export interface BranchInfo {
   readonly quarantinedAtMs: WallMs;
 }
 
+/** Where an epoch was left. */
+export interface Fork {
+  /** The epoch that ended. */
+  readonly epoch: Epoch;
+  /** The last index that the lineage which goes on has of it. */
+  readonly forkIndex: LogIndex;
+}
+
+/** Some of the entries that a node has of an epoch after its fork. */
+export interface EpochTailBatch {
+  /** What the node knew to be committed in that epoch. */
+  readonly commitIndex: number;
+  /** As decodeEntry of @kvorum/raft takes them, without a gap. */
+  readonly frames: readonly Uint8Array[];
+}
+
 /** One atomic write of a branch. */
 export interface BranchCommand {
   /** That it had there. */
@@ -116,6 +132,13 @@ export interface OperatorConnection extends AdminConnection {
   addMember(member: MemberAddress): Promise<LogPosition>;
   /** This node forgets a datacenter. @throws KvorumError invalid_argument — it is in the configuration still */
   removeMember(datacenter: DatacenterId): Promise<void>;
+  /**
+   * The node stands still for so long, beginning PAUSE_LEAD_MS after its answer.
+   * @throws KvorumError invalid_argument — longer than PAUSE_MS_MAX
+   */
+  pause(durationMs: number): Promise<void>;
+  /** From its log and its branches. No batch at all: it cannot vouch for what it had then. */
+  readEpochTail(fork: Fork): AsyncIterable<EpochTailBatch>;
   listBranches(): Promise<readonly BranchInfo[]>;
   /** In the order of the branch's log. @throws KvorumError invalid_argument — this node keeps no such branch */
   readBranch(id: string): AsyncIterable<readonly BranchCommand[]>;

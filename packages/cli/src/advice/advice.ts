@@ -23,6 +23,12 @@ export function obstacleError(obstacle: Obstacle, asker: Asker, situation: Situa
 /** What is wrong with the cluster as a whole, with the way out of it; a line each, none when nothing is. */
 export function clusterAdvice(situation: Situation): readonly string[] {
   const { status, clusterWords } = situation;
+  const refusals = status.datacenters.flatMap(({ datacenter, refusal }) =>
+    refusal === undefined ? [] : [`${datacenter} is there and cannot be asked: ${refusal}`],
+  );
+  if (refusals.length > 0) {
+    return [...refusals, `to find out more: ${commandFor(situation, "doctor")}`];
+  }
   const region = status.primaryRegion;
   const obstacle = obstacleTo({ region, isForecast: false }, situation);
   if (obstacle !== null) {
@@ -110,13 +116,17 @@ function failoverAdvice(
     return [];
   }
   const word = situation.needsWordOfLoss && isCertainlyDown ? " --primary-down" : "";
-  return [`to write again: ${commandFor(situation, `failover --to ${target} --force${word}`)}`];
+  const when = situation.isOnHosts ? ", if it is lost and not only out of reach from here" : "";
+  return [`to write again${when}: ${commandFor(situation, `failover --to ${target} --force${word}`)}`];
 }
 
 function restartAdvice(
   { away, isWholeRegion }: Extract<Obstacle, { readonly kind: "voters_away" }>,
   situation: Situation,
 ): string {
+  if (situation.isOnHosts) {
+    return `to write again: bring them back on their hosts; ${commandFor(situation, "doctor")} says why they are silent`;
+  }
   const [first] = away;
   const fault = first?.process === "paused" ? "resume" : "restart";
   const place = isWholeRegion ? situation.status.primaryRegion : first?.datacenter;

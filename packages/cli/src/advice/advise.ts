@@ -70,7 +70,11 @@ async function explain(thrown: unknown, question: Question): Promise<unknown> {
     return thrown;
   }
   const { record, named, region } = question;
-  const situation = await lookAt(record, named);
+  // A token for data alone may not look, and a datacenter that refuses is not down: the error stands as it is then.
+  const situation = await lookAt(record, named).catch(() => null);
+  if (situation === null || situation.status.datacenters.some(({ refusal }) => refusal !== undefined)) {
+    return thrown;
+  }
   const obstacle = obstacleTo({ region, isForecast: false }, situation);
   if (obstacle === null) {
     return thrown;

@@ -1,5 +1,11 @@
 // What a cluster is like at the moment, as far as advice needs it: who runs, who leads, and which links carry nothing.
-import { type ClusterRecord, type ClusterStatus, readClusterStatus, readWanSettings } from "@kvorum/cluster";
+import {
+  type ClusterRecord,
+  type ClusterStatus,
+  linksFromStatus,
+  readClusterStatus,
+  readWanSettings,
+} from "@kvorum/cluster";
 import type { LinkChange, Topology } from "@kvorum/wan";
 
 export interface Situation {
@@ -11,6 +17,8 @@ export interface Situation {
   readonly needsWordOfLoss: boolean;
   /** What starts the cluster as a whole; null: no one command does. */
   readonly startCommand: string | null;
+  /** Somebody else starts and stops the datacenters, and one that is silent may run. */
+  readonly isOnHosts?: boolean;
   /** What commands need after them so that they mean this cluster: "", or ` --cluster DIR`. */
   readonly clusterWords: string;
 }
@@ -21,11 +29,16 @@ const REGIONS_FOR_PROMISES = 3;
 export async function lookAt(known: ClusterRecord, named: string | undefined): Promise<Situation> {
   const record = known.site.reread(known); // who takes part may have changed
   const { topology, settings } = record;
+  const status = await readClusterStatus(record);
+  const isOnHosts = record.site.kind === "hosts";
+  const isLeaseOff =
+    settings.regionLeaseMs === 0 || status.datacenters.some(({ node }) => node?.runtime?.regionLeaseMs === 0);
   return {
     topology,
-    status: await readClusterStatus(record),
-    changes: readWanSettings(record).active,
-    needsWordOfLoss: topology.regions.length < REGIONS_FOR_PROMISES || settings.regionLeaseMs === 0,
+    status,
+    isOnHosts,
+    changes: (isOnHosts ? linksFromStatus(status) : readWanSettings(record)).active,
+    needsWordOfLoss: topology.regions.length < REGIONS_FOR_PROMISES || isLeaseOff,
     startCommand: record.site.kind === "containers" ? "docker compose up -d --wait" : null,
     clusterWords: clusterWordsOf(named),
   };

@@ -15,6 +15,8 @@ export interface PrepareOptions {
   readonly dataFolder: string;
   readonly topology: Topology;
   readonly seed: number;
+  /** Its datacenters get a data folder each, to be copied to them. Absent: a cluster of this machine is made. */
+  readonly hosts?: ClusterRecord | undefined;
   readonly signal: AbortSignal;
   /** Null while the backup is checked. */
   readonly onProgress: (datacenter: DatacenterId | null) => void;
@@ -31,7 +33,7 @@ export interface PreparedCluster {
  * @throws KvorumError data_corrupt — the backup is not, byte for byte, what was written; disk_full, disk_failed
  */
 export async function prepareRestoredCluster(options: PrepareOptions): Promise<PreparedCluster> {
-  const { startFolder, dataFolder, signal, onProgress } = options;
+  const { startFolder, dataFolder, hosts, signal, onProgress } = options;
   const file = resolve(startFolder, options.file);
   const folder = resolve(startFolder, dataFolder);
   if (existsSync(folder) && readdirSync(folder).length > 0) {
@@ -40,11 +42,13 @@ export async function prepareRestoredCluster(options: PrepareOptions): Promise<P
   onProgress(null);
   const backup = await verifyBackup(file);
   const settings = { ...options, settings: {}, detached: true };
-  const record = await createRecord(planCluster(settings), settings);
+  const record = hosts === undefined ? await createRecord(planCluster(settings), settings) : { ...hosts, folder };
   try {
     await restoreCluster({ file, record, signal, onProgress });
     // Last: what has no record is no cluster yet.
-    await writeClusterRecord(record);
+    if (hosts === undefined) {
+      await writeClusterRecord(record);
+    }
     return { record, backup };
   } catch (error) {
     await rm(folder, { recursive: true, force: true });

@@ -1,4 +1,5 @@
 // What a failover has done, as people read it: who was primary, how long nobody could write, and what was lost.
+import { TOKEN_DATABASE } from "@kvorum/access";
 import type { Failover } from "@kvorum/cluster";
 import { LOST_KEYS_SHOWN_MAX } from "../limits.ts";
 import { counted } from "../output/counted.ts";
@@ -8,23 +9,27 @@ import { keyDocument } from "./command-document.ts";
 type Lost = NonNullable<Failover["lost"]>;
 
 /** Ends with a newline. */
-export function formatFailover(failed: Failover, paint: Paint): string {
+export function formatFailover(failed: Failover, paint: Paint, clusterWords = ""): string {
   const { fromRegion, toRegion, forced, epoch, lost } = failed;
   const how = forced ? "by force" : "as planned";
   const lines = [
     `${paint.good(toRegion)} is the primary region, ${fromRegion} was; moved ${how}, epoch ${epoch}`,
     formatPause(failed),
-    ...(lost === null ? [paint.good("nothing was lost")] : formatLost(lost, fromRegion)),
+    ...(lost === null ? [paint.good("nothing was lost")] : formatLost(lost)),
+    ...formatNext(failed, clusterWords),
   ];
   return `${lines.join("\n")}\n`;
 }
 
 /** A lost region is silent before anybody forces a failover: that time and the failover's own are two things. */
 function formatPause({ fromRegion, forced, pauseMs, silenceMs }: Failover): string {
-  if (!forced) {
-    return `no write was acknowledged for ${Math.round(pauseMs ?? 0)} ms`;
+  if (pauseMs === null) {
+    return "how long writes paused was not measured: this token may not write";
   }
-  const took = `${formatSeconds(pauseMs ?? 0)} from the command to the next acknowledged write`;
+  if (!forced) {
+    return `no write was acknowledged for ${Math.round(pauseMs)} ms`;
+  }
+  const took = `${formatSeconds(pauseMs)} from the command to the next acknowledged write`;
   return silenceMs === null ? took : `${fromRegion} had been silent for ${formatSeconds(silenceMs)}; ${took}`;
 }
 
@@ -32,17 +37,32 @@ function formatSeconds(durationMs: number): string {
   return `${(durationMs / 1000).toFixed(1)} s`;
 }
 
-function formatLost(lost: Lost, fromRegion: string): readonly string[] {
+/** What can be done when the old region is back. */
+function formatNext({ lost, ended, fromRegion }: Failover, clusterWords: string): readonly string[] {
+  const lines: string[] = [];
+  if (lost !== null && lost.keys.length > 0) {
+    lines.push(`when ${fromRegion} is back, kvorum branch list${clusterWords} shows what it kept of them`);
+  }
+  if (lost?.exact === false && ended !== undefined) {
+    lines.push(
+      `for the certificate once all old voters answer: kvorum branch certificate ${ended.voters.join(" ")} --epoch ${ended.epoch}${clusterWords}`,
+    );
+  }
+  return lines;
+}
+
+/** The certificate, a line each. */
+export function formatLost(lost: Lost): readonly string[] {
   const commits = lost.commits === null ? "an unknown number of commits" : counted(lost.commits, "commit");
   const age = lost.oldestAgeMs === null ? "" : `, the oldest ${Math.round(lost.oldestAgeMs)} ms before the end`;
   const bytes = lost.bytes === null ? "an unknown size" : counted(lost.bytes, "byte");
   const size = `${counted(lost.entries, "entry", "entries")}, ${bytes}, ${counted(lost.keys.length, "key")}${age}`;
   const doubt = lost.exact ? "" : ", perhaps fewer or more";
   const headline = lost.commits === 0 && lost.exact ? "no acknowledged commit was lost" : `lost: ${commits} (${size})`;
-  return [`${headline}${doubt}: ${lost.reason}`, ...formatKeys(lost.keys, fromRegion)];
+  return [`${headline}${doubt}: ${lost.reason}`, ...formatKeys(lost.keys)];
 }
 
-function formatKeys(keys: Lost["keys"], fromRegion: string): readonly string[] {
+function formatKeys(keys: Lost["keys"]): readonly string[] {
   if (keys.length === 0) {
     return [];
   }
@@ -53,6 +73,8 @@ function formatKeys(keys: Lost["keys"], fromRegion: string): readonly string[] {
   const more = keys.length > names.length ? ` and ${keys.length - names.length} more (--json names them all)` : "";
   return [
     `lost keys: ${names.join(", ")}${more}`,
-    `when ${fromRegion} is back, kvorum branch list shows what it kept of them`,
+    ...(keys.some(({ database }) => database === TOKEN_DATABASE)
+      ? ["changes of tokens were lost: one that was revoked is valid again; look at kvorum token list"]
+      : []),
   ];
 }

@@ -1,6 +1,6 @@
 // The branches of a cluster: every node keeps its own copy of what a forced failover took from it.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
-import { type ClusterRecord, runningNodes, withAdmin } from "@kvorum/cluster";
+import { ClusterConnections, type ClusterRecord, runningNodes } from "@kvorum/cluster";
 import type { BranchInfo } from "@kvorum/protocol";
 
 export interface FoundBranch extends BranchInfo {
@@ -13,17 +13,16 @@ interface Copy {
   readonly branch: BranchInfo;
 }
 
-/** Of every node that runs, in the order of their forks. */
+/** Of every node that answers, in the order of their forks. @throws KvorumError unreachable — some run, and none does */
 export async function findBranches(record: ClusterRecord): Promise<readonly FoundBranch[]> {
-  const nodes = await runningNodes(record);
-  const copies = await Promise.all(
-    nodes.map((node) =>
-      withAdmin(node, async (admin) =>
-        (await admin.listBranches()).map((branch) => ({ datacenter: node.datacenter, branch })),
-      ),
-    ),
+  using connections = new ClusterConnections({ ...record, datacenters: await runningNodes(record) });
+  const answers = await connections.askAll((admin) => admin.listBranches());
+  if (answers.length > 0 && !answers.some(({ answered }) => answered)) {
+    throw new KvorumError("unreachable", `none of the ${answers.length} datacenters answers`);
+  }
+  return mergeCopies(
+    answers.flatMap(({ datacenter, answer }) => (answer ?? []).map((branch) => ({ datacenter, branch }))),
   );
-  return mergeCopies(copies.flat());
 }
 
 /** @throws KvorumError invalid_argument — no node that runs keeps it */

@@ -7,6 +7,7 @@ import {
   type DatacenterRecord,
   mustFindCluster,
   mustFindDatacenter,
+  nameOfCluster,
   readClusterStatus,
   withAdmin,
 } from "@kvorum/cluster";
@@ -61,7 +62,10 @@ async function chooseNode(record: ClusterRecord, named: string | undefined): Pro
     .toSorted((a, b) => b.epoch - a.epoch || b.appliedIndex - a.appliedIndex);
   const chosen = leader ?? furthest?.datacenter;
   if (chosen === undefined) {
-    throw new KvorumError("unreachable", `no datacenter of ${record.folder} answers: there is no state to save`);
+    throw new KvorumError(
+      "unreachable",
+      `no datacenter of ${nameOfCluster(record)} answers: there is no state to save`,
+    );
   }
   return mustFindDatacenter(record, chosen);
 }

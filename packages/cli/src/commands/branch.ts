@@ -1,4 +1,4 @@
-// kvorum branch list | show | export | apply: what forced failovers left behind, and what can be done with it.
+// kvorum branch list | show | export | apply | certificate: what forced failovers left behind, and what can be done with it.
 
 import { writeFile } from "node:fs/promises";
 import { resolve } from "node:path";
@@ -13,6 +13,7 @@ import { clusterOption, examplesText, integerBetween, jsonOption } from "../inpu
 import { BRANCH_LIMIT_DEFAULT, BRANCH_LIMIT_MAX } from "../limits.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 import { formatTable } from "../output/table.ts";
+import { createCertificateCommand } from "./branch-certificate.ts";
 
 interface BranchOptions extends OutputOptions {
   readonly cluster?: string;
@@ -29,6 +30,7 @@ export function createBranchCommand(context: CliContext): Command {
     createShowCommand(context),
     createExportCommand(context),
     createApplyCommand(context),
+    createCertificateCommand(context),
   ];
   for (const command of commands) {
     branch.addCommand(command.addOption(clusterOption()).addOption(jsonOption()));

@@ -2,8 +2,10 @@
 import { type DatacenterId, KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
 import {
   addDatacenter,
+  admitDatacenter,
   type ChangeRun,
   type ClusterRecord,
+  dismissDatacenter,
   findProcess,
   grpcAddressOf,
   httpUrlOf,
@@ -58,6 +60,9 @@ function createAddCommand(context: CliContext): Command {
     .action((name: string, options: AddOptions) =>
       change(context, options, async (run) => {
         const datacenter = parseDatacenterId(name);
+        if (run.record.site.kind === "hosts") {
+          return await addOnHosts(run, datacenter, options);
+        }
         if (run.record.datacenters.some((node) => node.datacenter === datacenter)) {
           requirePromotion(datacenter, options);
           await promoteDatacenter(run, datacenter);
@@ -75,6 +80,33 @@ function createAddCommand(context: CliContext): Command {
     );
 }
 
+/** Somebody else has started it. */
+async function addOnHosts(
+  run: ChangeRun,
+  datacenter: DatacenterId,
+  { region, voter }: AddOptions,
+): Promise<CommandReport> {
+  const node = run.record.datacenters.find((known) => known.datacenter === datacenter);
+  if (node === undefined || (region !== undefined && region !== node.region)) {
+    throw new KvorumError(
+      "invalid_argument",
+      `the cluster file has no ${datacenter}${region === undefined ? "" : ` in ${region}`}`,
+      {
+        remedy: "enter it there and in the topology, start it on its host, and give this command again",
+      },
+    );
+  }
+  const { isVoter } = await admitDatacenter(run, datacenter);
+  if (voter && !isVoter) {
+    await promoteDatacenter(run, datacenter);
+  }
+  const report = describe(run.record, datacenter, voter || isVoter ? "votes" : "learns");
+  return {
+    ...report,
+    text: `${report.text}now enter it in every host's topology and peers: they go by those at their next start\n`,
+  };
+}
+
 function createRemoveCommand(context: CliContext): Command {
   return new Command("remove")
     .description("take a datacenter out of the configuration, stop it and remove its data")
@@ -84,8 +116,12 @@ function createRemoveCommand(context: CliContext): Command {
     .action((name: string, options: RemoveOptions) =>
       change(context, options, async (run) => {
         const { datacenter, region } = mustFindDatacenter(run.record, name);
-        await removeDatacenter(run, datacenter, { force: options.force ?? false });
-        return { document: { ok: true, datacenter, region }, text: `${datacenter} is out of the cluster\n` };
+        const isOnHosts = run.record.site.kind === "hosts";
+        await (isOnHosts ? dismissDatacenter : removeDatacenter)(run, datacenter, { force: options.force ?? false });
+        const next = isOnHosts
+          ? "now stop it, and take it out of the cluster file and of every host's topology and peers\n"
+          : "";
+        return { document: { ok: true, datacenter, region }, text: `${datacenter} is out of the cluster\n${next}` };
       }),
     );
 }
@@ -98,11 +134,11 @@ async function change(
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
     const record = mustFindCluster(context.folder, options.cluster);
-    if (record.site.kind !== "processes") {
+    if (record.site.kind === "containers") {
       throw new KvorumError(
         "invalid_argument",
         `kvorum datacenter starts and stops processes of this machine; ${record.id} is a cluster of another kind: ` +
-          "start the datacenter there, then add it to its configuration through the Admin service",
+          "start the datacenter there, and give --cluster a file of addresses (docs/several-hosts.md)",
       );
     }
     await requireLeader(record, options.cluster);

@@ -1,30 +1,48 @@
-// kvorum doctor: whether this machine can run a cluster, and what earlier ones left behind.
+// kvorum doctor: whether this machine can run a cluster, and what earlier ones left behind; or what is wrong with one that runs.
+import { mustFindCluster } from "@kvorum/cluster";
 import { Command } from "commander";
+import { clusterWordsOf } from "../advice/situation.ts";
 import { DOCTOR_CHECKS, type Finding } from "../doctor/checks.ts";
+import { clusterFindings } from "../doctor/cluster-findings.ts";
+import { examineCluster } from "../doctor/examine-cluster.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { examplesText, jsonOption } from "../input/options.ts";
 import type { Paint } from "../output/paint.ts";
 
+interface DoctorOptions extends OutputOptions {
+  readonly cluster?: string;
+}
+
 export function createDoctorCommand(context: CliContext): Command {
   return new Command("doctor")
     .description("check what kvorum needs of this machine, and look for leftovers of dead clusters")
+    .option("--cluster <file>", "check that cluster instead: a JSON file of addresses, a folder, or compose")
     .addOption(jsonOption())
-    .addHelpText("after", examplesText("kvorum doctor", "kvorum doctor --json"))
-    .action((options: OutputOptions) => runCommand(context, options, () => doctor(context)));
+    .addHelpText("after", examplesText("kvorum doctor", "kvorum doctor --json", "kvorum doctor --cluster ours.json"))
+    .action((options: DoctorOptions) => runCommand(context, options, () => doctor(context, options)));
 }
 
-async function doctor(context: CliContext): Promise<CommandReport> {
-  const findings: Finding[] = [];
-  for (const check of DOCTOR_CHECKS) {
-    findings.push(await check(context));
-  }
+async function doctor(context: CliContext, { cluster }: DoctorOptions): Promise<CommandReport> {
+  const findings = cluster === undefined ? await checkMachine(context) : await checkCluster(context, cluster);
   const ok = findings.every(({ verdict }) => verdict !== "bad");
   return {
     document: { ok, checks: findings },
     text: findings.map((finding) => formatFinding(finding, context.paint)).join(""),
     exitCode: ok ? 0 : 1,
   };
+}
+
+async function checkMachine(context: CliContext): Promise<readonly Finding[]> {
+  const findings: Finding[] = [];
+  for (const check of DOCTOR_CHECKS) {
+    findings.push(await check(context));
+  }
+  return findings;
+}
+
+async function checkCluster({ folder }: CliContext, named: string): Promise<readonly Finding[]> {
+  return clusterFindings(await examineCluster(mustFindCluster(folder, named)), clusterWordsOf(named));
 }
 
 function formatFinding({ name, verdict, detail, remedy }: Finding, paint: Paint): string {

@@ -1,7 +1,9 @@
 // kvorum failover: the primary region moves, as planned or by force.
+
 import { KvorumError } from "@kvorum/base";
 import { type Failover, LiveCluster, mustFindCluster } from "@kvorum/cluster";
 import { Command } from "commander";
+import { clusterWordsOf } from "../advice/situation.ts";
 import { certificateDocument } from "../branch/certificate-document.ts";
 import { formatFailover } from "../branch/failover-text.ts";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -57,15 +59,15 @@ async function failover(context: CliContext, options: FailoverOptions, signal: A
   const run = { signal, onProgress: (message: string) => progress.show(message, null) };
   try {
     const { force, primaryDown: isPrimaryDown } = options;
-    return report(context, await cluster.failOver({ to, force, isPrimaryDown }, run));
+    return report(context, await cluster.failOver({ to, force, isPrimaryDown }, run), options);
   } finally {
     progress.clear();
   }
 }
 
-function report({ paint }: CliContext, { lost, ...failed }: Failover): CommandReport {
+function report({ paint }: CliContext, { lost, ...failed }: Failover, { cluster }: FailoverOptions): CommandReport {
   return {
     document: { ...failed, certificate: lost === null ? null : certificateDocument(lost) },
-    text: formatFailover({ lost, ...failed }, paint),
+    text: formatFailover({ lost, ...failed }, paint, clusterWordsOf(cluster)),
   };
 }

@@ -1,5 +1,6 @@
 // kvorum fault pause | resume | kill | restart | wipe | slow-disk: what happens to the process of a datacenter, or to those of a
 // region, and to its disk.
+
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import {
   type ClusterRecord,
@@ -7,13 +8,14 @@ import {
   type FaultAction,
   FLUSH_MS_MAX,
   faultOf,
+  HOST_PAUSE_MS_DEFAULT,
   LiveCluster,
   type LocatedNode,
   locateNodes,
   mustFindCluster,
   mustFindDatacenter,
-  readSlowDisks,
 } from "@kvorum/cluster";
+import { PAUSE_MS_MAX } from "@kvorum/protocol";
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
@@ -23,6 +25,8 @@ import { clusterOption, examplesText, jsonOption } from "../input/options.ts";
 
 interface ProcessFaultOptions extends OutputOptions {
   readonly cluster?: string;
+  /** Of a pause, in ms. */
+  readonly for?: number;
 }
 
 interface ProcessFault {
@@ -38,7 +42,11 @@ const PROCESS_FAULTS: readonly ProcessFault[] = [
     description: "freeze a datacenter's process (SIGSTOP), as a long garbage collection or a stuck host would",
     needsProcess: true,
   },
-  { kind: "resume", description: "let a paused datacenter go on (SIGCONT)", needsProcess: true },
+  {
+    kind: "resume",
+    description: "let a paused datacenter go on (SIGCONT); on other hosts, wait until it does",
+    needsProcess: true,
+  },
   {
     kind: "kill",
     description: "end a datacenter's process at once (SIGKILL): what was not on its disk is gone",
@@ -73,6 +81,14 @@ export function createProcessFaultCommands(context: CliContext): readonly Comman
         );
       }),
   );
+  commands
+    .find((command) => command.name() === "pause")
+    ?.addOption(
+      new Option(
+        "--for <duration>",
+        `on other hosts, where a pause ends by itself: after how long (default: ${HOST_PAUSE_MS_DEFAULT} ms)`,
+      ).argParser(durationMsBetween(1, PAUSE_MS_MAX)),
+    );
   return [...commands, createSlowDiskCommand(context)].map((command) =>
     command.addOption(clusterOption()).addOption(jsonOption()),
   );
@@ -90,6 +106,7 @@ async function inflict(
   { name, options, signal }: Wanted,
 ): Promise<CommandReport> {
   const record = mustFindCluster(context.folder, options.cluster);
+  const forMs = kind === "pause" ? pauseMsOf(record, options) : undefined;
   const before = await processesAt(record, name);
   const struck = needsProcess ? before.filter(({ process }) => process !== "gone") : before;
   if (struck.length === 0) {
@@ -97,13 +114,21 @@ async function inflict(
   }
   const action = actionOf(kind, struck);
   await using cluster = new LiveCluster(record);
-  await cluster.inflict(action, { signal });
+  await cluster.inflict(action, { signal, forMs });
   const datacenters = await processesAt(record, name);
   const [only] = datacenters;
   return {
-    document: { ok: true, fault: kind, ...(datacenters.length === 1 ? only : { region: name }), datacenters },
-    text: `${faultOf(action).says}\n`,
+    document: { ok: true, fault: kind, ...(datacenters.length === 1 ? only : { region: name }), datacenters, forMs },
+    text: `${faultOf(action).says}${forMs === undefined ? "" : ` for ${forMs} ms`}\n`,
   };
+}
+
+/** Undefined: until it is resumed. */
+function pauseMsOf({ site }: ClusterRecord, options: ProcessFaultOptions): number | undefined {
+  if (site.kind !== "hosts" && options.for !== undefined) {
+    throw new KvorumError("invalid_argument", "--for is for other hosts: here a pause lasts until kvorum fault resume");
+  }
+  return site.kind === "hosts" ? (options.for ?? HOST_PAUSE_MS_DEFAULT) : undefined;
 }
 
 interface DatacenterProcess {
@@ -149,7 +174,7 @@ function createSlowDiskCommand(context: CliContext): Command {
         const action: FaultAction = { kind: "slow-disk", datacenters: [datacenter], flushMs: options.flushMs };
         await using cluster = new LiveCluster(record);
         await cluster.inflict(action);
-        const document = { ok: true, fault: "slow-disk", datacenter, slowDisks: readSlowDisks(record) };
+        const document = { ok: true, fault: "slow-disk", datacenter, slowDisks: await cluster.slowDisks() };
         return { document, text: `${faultOf(action).says}\n` };
       }),
     );

@@ -1,6 +1,7 @@
 // kvorum restore: a new cluster, not started yet, that begins with a backup.
 
-import { loadTopology, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
+import { KvorumError } from "@kvorum/base";
+import { type ClusterRecord, loadTopology, mustFindCluster, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { Command, Option } from "commander";
 import type { PreparedCluster } from "../backup/prepare-restored-cluster.ts";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -13,6 +14,7 @@ export interface RestoreOptions extends OutputOptions {
   readonly data: string;
   readonly topology: string;
   readonly seed: number;
+  readonly cluster?: string;
 }
 
 export function createRestoreCommand(context: CliContext): Command {
@@ -21,6 +23,11 @@ export function createRestoreCommand(context: CliContext): Command {
     .argument("<file>", "as `kvorum backup` wrote it; refused if a single bit of it was changed")
     .addOption(new Option("--data <dir>", "an empty folder, for the data of all datacenters").makeOptionMandatory())
     .option("--topology <file or name>", "of the new cluster; need not be that of the old one", TOPOLOGY_DEFAULT)
+    .addOption(
+      new Option("--cluster <file>", "a JSON file of addresses: make a data folder for each of those hosts").conflicts(
+        "topology",
+      ),
+    )
     .addOption(seedOption().default(1))
     .addOption(jsonOption())
     .addHelpText(
@@ -36,8 +43,7 @@ export function createRestoreCommand(context: CliContext): Command {
 async function runRestore(context: CliContext, file: string, options: RestoreOptions): Promise<void> {
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
-    const { topology, data } = options;
-    const prepared = await restoreBackup(context, { file, data, seed: options.seed, topology, interruption });
+    const prepared = await restoreBackup(context, { ...options, file, interruption });
     return report(prepared, options);
   });
 }
@@ -57,6 +63,7 @@ export async function restoreBackup(
       dataFolder: options.data,
       topology: loadTopology(context.folder, options.topology),
       seed: options.seed,
+      hosts: options.cluster === undefined ? undefined : mustFindHosts(context, options.cluster),
       signal: options.interruption.signal,
       onProgress: (datacenter) =>
         progress.show(datacenter === null ? "checking the backup" : `preparing ${datacenter}`, null),
@@ -66,9 +73,21 @@ export async function restoreBackup(
   }
 }
 
+function mustFindHosts({ folder }: CliContext, named: string): ClusterRecord {
+  const record = mustFindCluster(folder, named);
+  if (record.site.kind !== "hosts") {
+    throw new KvorumError("invalid_argument", `restore takes a file of addresses as --cluster, and ${named} is none`);
+  }
+  return record;
+}
+
 function report({ record, backup }: PreparedCluster, { topology, data }: RestoreOptions): CommandReport {
   const { datacenter, cluster, versionstamp, rows } = backup;
   const named = topology === TOPOLOGY_DEFAULT ? "" : ` --topology ${topology}`;
+  const next =
+    record.site.kind === "hosts"
+      ? `stop all datacenters, put ${data}/DATACENTER/data in place of each one's data folder, and only then start them`
+      : `start it with: kvorum up --data ${data}${named}`;
   return {
     document: {
       ok: true,
@@ -77,6 +96,6 @@ function report({ record, backup }: PreparedCluster, { topology, data }: Restore
     },
     text:
       `${rows} rows of ${datacenter} at versionstamp ${versionstamp}, in ${record.datacenters.length} datacenters\n` +
-      `start it with: kvorum up --data ${data}${named}\n`,
+      `${next}\n`,
   };
 }

@@ -1,6 +1,6 @@
 // kvorum status: who leads, who follows, who is how far behind; once, or until Ctrl-C.
 
-import { grpcAddressOf, httpUrlOf, kvConnectUrlsOf, mustFindCluster } from "@kvorum/cluster";
+import { grpcAddressOf, httpUrlOf, kvConnectUrlsOf, mustFindCluster, nameOfCluster } from "@kvorum/cluster";
 import { Command, Option } from "commander";
 import { lookAt } from "../advice/situation.ts";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -46,7 +46,7 @@ async function status(context: CliContext, options: StatusOptions): Promise<Comm
       kvConnect,
       addresses: Object.fromEntries(addresses),
     },
-    text: `${formatStatus(situation, paint)}\n${formatAddresses(record, kvConnect, paint)}\n${paint.faint(record.folder)}\n`,
+    text: `${formatStatus(situation, paint)}\n${formatAddresses(record, kvConnect, paint)}\n${paint.faint(nameOfCluster(record))}\n`,
   };
 }
 

@@ -20,6 +20,9 @@ export async function showCluster(
   const { startConsole } = await import("@kvorum/console/server");
   await using opened = new AsyncDisposableStack();
   const cluster = opened.use(new LiveCluster(record));
+  if (record.site.kind === "hosts") {
+    await cluster.status(); // a refused token is an error here, and not a page on which all are down
+  }
   const { url } = opened.use(await startConsole({ cluster, port, onMessage: pageMessages(context) }));
   const parts = opened.move();
   return { url, [Symbol.asyncDispose]: () => parts.disposeAsync() };

@@ -36,8 +36,16 @@ test("requireAbilities: processes are broken by who started them, and drawn faul
     const scenario = scenarioWith(step);
     await expect(judge(PROCESSES, scenario)).resolves.toBeUndefined();
     await expect(judge(INSIDE, scenario)).rejects.toThrow(/fault (kill|pause), and no Docker engine answers/);
-    await expect(judge(REMOTE, scenario)).rejects.toThrow(/the datacenters run on other hosts/);
   }
+});
+
+test("requireAbilities: other hosts pause for a given time and fail over by force, and are not killed", async () => {
+  const judged = (fault: string, more = ""): Promise<void> =>
+    judge(REMOTE, scenarioWith(`{ at: 0s, ${more} fault: { ${fault} } }`));
+  await expect(judged("kind: pause, target: leader", "for: 500ms,")).resolves.toBeUndefined();
+  await expect(judged("kind: failover, to: europe-west3, force: true")).resolves.toBeUndefined();
+  await expect(judged("kind: pause, target: leader")).rejects.toThrow("a pause needs `for`");
+  await expect(judged("kind: kill, target: leader")).rejects.toThrow("the datacenters run on other hosts");
 });
 
 test("requireAbilities: links, disks, the lead and planned failovers are everybody's", async () => {

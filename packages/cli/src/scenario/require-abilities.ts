@@ -1,7 +1,9 @@
 // What a scenario needs of a cluster that it did not start itself, looked at before anything is done to it: a run that finds out in its
 // middle has broken something by then, and measured nothing.
+
 import { KvorumError, type Region } from "@kvorum/base";
 import { type ClusterRecord, REGION_LEASE_MS_DEFAULT } from "@kvorum/cluster";
+import { PAUSE_MS_MAX } from "@kvorum/protocol";
 import type { Scenario } from "@kvorum/scenario";
 import type { LoadedScenario } from "./load-scenario-file.ts";
 
@@ -22,6 +24,7 @@ export async function requireAbilities(
   const problem =
     problemOfPrimaryRegion(primaryRegion, topology.primaryRegion) ??
     (await problemOfProcessFaults(record, scenario)) ??
+    problemOfPauses(record, scenario) ??
     problemOfForcedFailovers(record, scenario) ??
     problemOfRegionLease(record, scenario) ??
     problemOfOpenOperations(record, scenario);
@@ -37,12 +40,24 @@ function problemOfPrimaryRegion(found: Region, wanted: Region): string | null {
 }
 
 async function problemOfProcessFaults({ site }: ClusterRecord, { timeline }: Scenario): Promise<string | null> {
-  const kinds = timeline.flatMap((step): readonly string[] =>
-    step.kind === "random" ? step.kinds : [step.fault.kind],
-  );
+  const kinds = timeline.flatMap(kindsOf).filter((kind) => kind !== "pause" || site.kind !== "hosts");
   const fault = kinds.find((kind) => PROCESS_FAULTS.includes(kind));
   const why = fault === undefined ? null : await site.whyOutOfReach();
   return why === null ? null : `it has the fault ${fault}, and ${why}`;
+}
+
+/** A node on another host pauses itself, and must know for how long. */
+function problemOfPauses({ site }: ClusterRecord, { timeline }: Scenario): string | null {
+  const isEndless = timeline.some(
+    (step) => kindsOf(step).includes("pause") && (step.forMs === null || step.forMs > PAUSE_MS_MAX),
+  );
+  return isEndless && site.kind === "hosts"
+    ? `on other hosts a pause needs \`for\`, of at most ${PAUSE_MS_MAX} ms`
+    : null;
+}
+
+function kindsOf(step: Scenario["timeline"][number]): readonly string[] {
+  return step.kind === "random" ? step.kinds : [step.fault.kind];
 }
 
 /** Without a certificate that names the lost writes, the best run of such a scenario is one that fails. */
@@ -50,12 +65,12 @@ function problemOfForcedFailovers({ site }: ClusterRecord, { timeline }: Scenari
   const isForced = timeline.some(
     (step) => step.kind !== "random" && step.fault.kind === "failover" && step.fault.force,
   );
-  return isForced && site.kind !== "processes"
+  return isForced && site.kind === "containers"
     ? "what its forced failover loses is read from the old voters' disks, which are not on this machine's file system; leave out --cluster"
     : null;
 }
 
-/** Nodes are started with it. Those of other hosts say nothing of theirs. */
+/** Nodes are started with it. Those of other hosts are taken as they are. */
 function problemOfRegionLease({ site, settings }: ClusterRecord, { regionLeaseMs }: Scenario): string | null {
   const leaseMs = settings.regionLeaseMs ?? REGION_LEASE_MS_DEFAULT;
   return regionLeaseMs === null || regionLeaseMs === leaseMs || site.kind === "hosts"

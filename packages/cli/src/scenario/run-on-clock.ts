@@ -44,6 +44,9 @@ export async function runLive(context: CliContext, run: ClockedRun, named: strin
     const { primaryRegion } = await readClusterStatus(record);
     await requireAbilities({ record, primaryRegion }, run.loaded);
     await using cluster = new LiveCluster(record);
+    if (record.site.kind === "hosts" && !(await cluster.links()).enabled) {
+      run.onMessage?.("the emulated WAN is off: links are real, and the clients of all regions stand on this machine");
+    }
     return await runWatched(run, cluster);
   }
   const { scenario, topology } = run.loaded;

@@ -1,7 +1,6 @@
 // What `kvorum links` does: measures every link through the real data path, and judges it.
 
-import { type ClusterRecord, grpcAddressOf, mustFindCluster, runningNodes } from "@kvorum/cluster";
-import { connectAdmin } from "@kvorum/protocol";
+import { ClusterConnections, type ClusterRecord, mustFindCluster, runningNodes } from "@kvorum/cluster";
 import { isLinkTrue, type LinkRow, measureLinks } from "@kvorum/scenario";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
@@ -44,20 +43,16 @@ interface Measured {
 }
 
 async function measure(record: ClusterRecord, signal: AbortSignal): Promise<Measured> {
-  const admins = (await runningNodes(record)).map((node) => connectAdmin(grpcAddressOf(node), record.access));
-  const closeAll = (): void => {
-    for (const admin of admins) {
-      admin.close();
-    }
-  };
-  signal.addEventListener("abort", closeAll, { once: true });
-  try {
-    const statuses = await Promise.all(admins.map((admin) => admin.getStatus()));
-    const wanEnabled = statuses.some((status) => status.wanEnabled);
-    return { wanEnabled, links: await measureLinks(admins, { signal, retry: wanEnabled }) };
-  } finally {
-    closeAll();
-  }
+  using connections = new ClusterConnections(record);
+  signal.addEventListener("abort", () => connections[Symbol.dispose](), { once: true });
+  // Of other hosts nobody knows which run: the links to one that is silent show as carrying nothing.
+  const statuses =
+    record.site.kind === "hosts"
+      ? await connections.mustGetStatuses()
+      : await Promise.all((await runningNodes(record)).map(({ datacenter }) => connections.of(datacenter).getStatus()));
+  const admins = statuses.map(({ datacenter }) => connections.of(datacenter));
+  const wanEnabled = statuses.some((status) => status.wanEnabled);
+  return { wanEnabled, links: await measureLinks(admins, { signal, retry: wanEnabled }) };
 }
 
 /** With the WAN off there is nothing that a link should be: it is as it is, if anything comes back. */

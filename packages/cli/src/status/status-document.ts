@@ -23,6 +23,7 @@ function datacenterDocument({
   node,
   lagEntries,
   learner,
+  refusal,
 }: DatacenterStatus): unknown {
   return {
     datacenter,
@@ -48,6 +49,8 @@ function datacenterDocument({
     catchUp: node?.catchUp ?? null,
     diverged: node?.diverged ?? null,
     isRecovering: node?.isRecovering ?? null,
+    isDiskFull: node?.isDiskFull ?? null,
+    refusal: refusal ?? null,
     adversaryBoundMs: node?.adversaryBoundMs ?? null,
   };
 }

@@ -36,6 +36,9 @@ function notesOf(node: ClusterNodeStatus, epoch: number): readonly string[] {
   const { catchUp, diverged, isRecovering } = node;
   return [
     ...(diverged === null ? [] : [formatDivergence(diverged)]),
+    ...(node.isDiskFull
+      ? ["its disk is full; it takes no writes until there is room, and then goes on by itself"]
+      : []),
     ...(isRecovering ? ["lost its disk; it votes in nothing until it has caught up"] : []),
     ...(catchUp === null ? [] : [`catching up: ${formatCatchUp(catchUp)}`]),
     ...(node.epoch < epoch ? [`still in epoch ${node.epoch}`] : []),

@@ -83,12 +83,13 @@ function formatBytes(bytes: number): string {
 }
 
 function formatRow(
-  { datacenter, region, process, node, lagEntries, learner }: DatacenterStatus,
+  { datacenter, region, process, node, lagEntries, learner, refusal }: DatacenterStatus,
   cutOff: readonly Region[],
   paint: Paint,
 ): readonly string[] {
   if (node === null) {
-    const state = process === "paused" ? paint.warning("paused") : paint.bad(process === "gone" ? "down" : "silent");
+    const silence = refusal === undefined ? "silent" : "no access";
+    const state = process === "paused" ? paint.warning("paused") : paint.bad(process === "gone" ? "down" : silence);
     return [datacenter, `${learner ? "learner" : "voter"} ${state}`, "", "", "", "", "", ""];
   }
   return [

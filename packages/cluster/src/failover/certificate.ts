@@ -1,15 +1,16 @@
-// The lost-write certificate of a forced failover, made from the data folders of the old voters where they are on this
-// machine and nobody has them open; what no disk can tell is said to be an estimate.
+// The lost-write certificate of a forced failover, made from the logs of the old voters: at once, or later when they are back.
+// What no log can tell is said to be an estimate.
 import { createEpoch, createLogIndex, createWallMs, type DatacenterId, KvorumError, type LogIndex } from "@kvorum/base";
 import type { WrittenKey } from "@kvorum/kv";
-import { estimateLostWrites, type LostWrites, lostWrites, type VoterLog } from "@kvorum/replica";
-import { openSubmitter } from "@kvorum/sdk";
-import type { OfflineLog } from "@kvorum/storage";
+import type { Fork } from "@kvorum/protocol";
+import { estimateLostWrites, type LostWrites, lostWrites } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";
-import { PROBE_TIMEOUT_MS } from "../limits.ts";
-import { runningNodes } from "../live/ask-nodes.ts";
-import { addressesOf, type ClusterRecord } from "../live/cluster-record.ts";
+import { ClusterConnections } from "../live/cluster-connections.ts";
+import { type ClusterRecord, type DatacenterRecord, mustFindDatacenter } from "../live/cluster-record.ts";
+import { findLeader } from "../steps/who-leads.ts";
 import { readKeysAtFork } from "./keys-at-fork.ts";
+import { submitAt } from "./submit-at.ts";
+import { openVoterLogs } from "./voter-logs.ts";
 
 export interface CertificateInput {
   readonly record: ClusterRecord;
@@ -22,28 +23,66 @@ export interface CertificateInput {
   readonly endedAtMs: number;
 }
 
-export async function certify(input: CertificateInput): Promise<LostWrites> {
-  const { record, before, voters, forkIndex } = input;
-  await using opened = new AsyncDisposableStack();
-  const logs: VoterLog[] = [];
-  for (const datacenter of voters) {
-    const log = await findOfflineLog(record, datacenter);
-    if (log !== null) {
-      opened.use(log);
-      // A disk that was away during an earlier failover is of another lineage.
-      if (log.lineage.epoch === before.epoch) {
-        logs.push(voterLogOf(datacenter, log));
-      }
-    }
-  }
-  if (logs.length === 0) {
+export async function certify({ record, before, voters, forkIndex, endedAtMs }: CertificateInput): Promise<LostWrites> {
+  const fork = { epoch: createEpoch(before.epoch), forkIndex };
+  await using found = await openVoterLogs(record, voters, fork);
+  if (found.logs.length === 0) {
     return estimateLostWrites({
       forkIndex,
       knownCommitIndex: createLogIndex(before.commitIndex),
-      silentMs: before.freshnessAgeMs ?? 0,
+      silentMs: before.silenceMs ?? before.freshnessAgeMs ?? 0,
     });
   }
-  const facts = { epoch: createEpoch(before.epoch), forkIndex, voters, logs, endedAtMs: createWallMs(input.endedAtMs) };
+  const facts = { ...fork, voters, logs: found.logs, endedAtMs: createWallMs(endedAtMs) };
+  return await replay(facts, mustFindDatacenter(record, before.datacenter));
+}
+
+/**
+ * The certificate of an epoch that ended earlier. Nobody remembers when, so it has no age.
+ * @param ended.epoch undefined: the one before the present
+ * @throws KvorumError invalid_argument — no such epoch has ended; no_leader — the lineage that goes on is not known
+ */
+export async function certifyLater(
+  record: ClusterRecord,
+  { epoch, voters }: { readonly epoch: number | undefined; readonly voters: readonly DatacenterId[] },
+): Promise<Fork & { readonly lost: LostWrites }> {
+  using connections = new ClusterConnections(record);
+  const leader = findLeader(await connections.mustGetStatuses());
+  if (leader === undefined) {
+    throw new KvorumError("no_leader", "nobody leads, so it is not known which writes go on");
+  }
+  const fork = mustFindFork(leader, epoch);
+  await using found = await openVoterLogs(record, voters, fork);
+  const { logs, emptyHanded, refusal } = found;
+  if (logs.length === 0 && refusal !== undefined) {
+    throw refusal;
+  }
+  const lost = await replay(
+    { ...fork, voters, logs, endedAtMs: createWallMs(0) },
+    mustFindDatacenter(record, leader.datacenter),
+  );
+  if (lost.commits === null && 2 * (logs.length + emptyHanded.length) > voters.length) {
+    const reason = `nothing after the fork is kept by ${emptyHanded.join(", ")}: nothing was lost, unless a disk there was replaced`;
+    return { ...fork, lost: { ...lost, commits: 0, bytes: 0, reason } };
+  }
+  return { ...fork, lost: { ...lost, oldestAgeMs: null } };
+}
+
+function mustFindFork({ lineage }: ClusterNodeStatus, wanted: number | undefined): Fork {
+  const ended = lineage.slice(0, -1).map((step) => step.epoch);
+  const epoch = wanted ?? ended.at(-1);
+  const next = epoch !== undefined && ended.includes(epoch) ? lineage[ended.indexOf(epoch) + 1] : undefined;
+  if (epoch === undefined || next === undefined) {
+    throw new KvorumError(
+      "invalid_argument",
+      `a certificate is of an epoch that has ended; those are: ${ended.join(", ") || "none"}`,
+    );
+  }
+  return { epoch: createEpoch(epoch), forkIndex: createLogIndex(next.startIndex - 1) };
+}
+
+/** Twice where commits had checks: the first time finds the keys that `survivor` is asked about. */
+async function replay(facts: Parameters<typeof lostWrites>[0], survivor: DatacenterRecord): Promise<LostWrites> {
   const checked: WrittenKey[] = [];
   const first = lostWrites({
     ...facts,
@@ -55,47 +94,6 @@ export async function certify(input: CertificateInput): Promise<LostWrites> {
   if (checked.length === 0) {
     return first;
   }
-  const addresses = addressesOf(await runningNodes(record));
-  const submitter = opened.adopt(
-    await openSubmitter(addresses, { timeoutMs: PROBE_TIMEOUT_MS, ...record.access }),
-    (open) => open.close(),
-  );
+  using submitter = submitAt(survivor);
   return lostWrites({ ...facts, keyAtFork: await readKeysAtFork(submitter, checked, facts) });
-}
-
-/** Null when it is not on this machine, or somebody has it open. */
-async function findOfflineLog(record: ClusterRecord, datacenter: DatacenterId): Promise<OfflineLog | null> {
-  const folder = record.site.dataFolderOf(record, datacenter);
-  if (folder === null) {
-    return null;
-  }
-  // Here and not above: other commands need no storage engine.
-  const { openLogOffline } = await import("@kvorum/storage");
-  try {
-    return await openLogOffline(folder);
-  } catch (error) {
-    // Its certificate is less exact then, and says so; the failover itself is done.
-    return ignoreUnreadable(KvorumError.from(error));
-  }
-}
-
-function ignoreUnreadable(error: KvorumError): null {
-  if (["data_locked", "invalid_argument", "data_corrupt", "disk_failed"].includes(error.code)) {
-    return null;
-  }
-  throw error;
-}
-
-function voterLogOf(datacenter: DatacenterId, offline: OfflineLog): VoterLog {
-  const { hardState, base, lastIndex } = offline;
-  return {
-    datacenter,
-    commitIndex: hardState.commitIndex,
-    log: {
-      firstIndex: createLogIndex(base.index + 1),
-      lastIndex,
-      termAt: (index) => offline.termAt(index),
-      slice: (from, to, bytesMax) => offline.slice(from, to, bytesMax),
-    },
-  };
 }

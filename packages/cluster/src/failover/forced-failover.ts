@@ -4,14 +4,21 @@ import { setTimeout as delay } from "node:timers/promises";
 import { KvorumError, type Region } from "@kvorum/base";
 import type { NodeStatus } from "@kvorum/protocol";
 import type { Failover } from "../cluster.ts";
-import { CUT_OFF_MS, POLL_INTERVAL_MS, REGION_LEASE_MS_DEFAULT } from "../limits.ts";
+import {
+  CUT_OFF_MS,
+  POLL_INTERVAL_MS,
+  PROBE_INTERVAL_MS,
+  PROBE_TIMEOUT_MS,
+  REGION_LEASE_MS_DEFAULT,
+} from "../limits.ts";
 import { ClusterConnections } from "../live/cluster-connections.ts";
+import { type DatacenterRecord, mustFindDatacenter } from "../live/cluster-record.ts";
 import { claimCandidates } from "../steps/claim-candidates.ts";
 import { findNewest } from "../steps/who-leads.ts";
 import { certify } from "./certificate.ts";
 import type { FailoverRun } from "./failover-run.ts";
-import { PauseProbe } from "./pause-probe.ts";
 import { recordPrimaryRegion } from "./record-primary-region.ts";
+import { submitAt } from "./submit-at.ts";
 
 /**
  * Returns when the target region leads a new epoch and has acknowledged a write in it.
@@ -25,22 +32,22 @@ export async function forceFailover(
 ): Promise<Failover> {
   const endedAtMs = Date.now();
   using connections = new ClusterConnections(record);
-  const statuses = await statusesOfLostPrimary(connections, { toRegion, signal });
+  const statuses = await statusesOfLostPrimary(connections, { record, toRegion, signal });
   const candidates = claimCandidates(statuses, toRegion);
   const [claimant] = candidates;
   if (claimant === undefined) {
     throw new KvorumError("unreachable", `no datacenter of ${toRegion} answers and could lead`);
   }
-  using probe = await PauseProbe.open(record);
-  probe.startFromNow();
+  const claimedAtMs = performance.now();
   onProgress(`${claimant.datacenter} claims the next epoch`);
-  const leaseMs = record.settings.regionLeaseMs ?? REGION_LEASE_MS_DEFAULT;
+  const leaseMs = claimant.runtime?.regionLeaseMs ?? record.settings.regionLeaseMs ?? REGION_LEASE_MS_DEFAULT;
   const voters = candidates.map(({ datacenter }) => datacenter);
   const { epoch, index: forkIndex } = await withCountdown(
     connections.of(claimant.datacenter).beginEpoch({ voters, isPrimaryDown }),
     (elapsedMs) => onProgress(describeWait(isPrimaryDown ? 0 : leaseMs - elapsedMs)),
   );
-  await probe.untilAcknowledged();
+  const hasWritten = await writeOnce(mustFindDatacenter(record, claimant.datacenter), signal);
+  const pauseMs = hasWritten ? performance.now() - claimedAtMs : null;
   onProgress("reading the disks of the old voters");
   const before = findNewest(statuses) ?? claimant;
   const lost = await certify({ record, before: claimant, voters: before.configuration.voters, forkIndex, endedAtMs });
@@ -51,10 +58,28 @@ export async function forceFailover(
     toRegion,
     forced: true,
     epoch,
-    pauseMs: probe.pauseMs,
+    pauseMs,
     silenceMs: silenceOf(before.primaryRegion, statuses),
     lost,
+    ended: { epoch: claimant.epoch, voters: before.configuration.voters },
   };
+}
+
+/** Returns when an empty write is acknowledged; false: the operator's token may not write. @throws KvorumError as a commit does */
+async function writeOnce(node: DatacenterRecord, signal: AbortSignal): Promise<boolean> {
+  using submitter = submitAt(node);
+  const giveUpAtMs = performance.now() + PROBE_TIMEOUT_MS;
+  const write = { commitId: null, checks: [], mutations: [] };
+  for (;;) {
+    const outcome = await submitter.submit({ kind: "commit", write, timeoutMs: PROBE_TIMEOUT_MS });
+    if (outcome.kind !== "failed" || outcome.code === "permission_denied") {
+      return outcome.kind !== "failed";
+    }
+    if (performance.now() > giveUpAtMs) {
+      throw new KvorumError(outcome.code, `${node.datacenter} began the epoch and takes no write: ${outcome.message}`);
+    }
+    await delay(PROBE_INTERVAL_MS, undefined, { signal });
+  }
 }
 
 /** For how long nobody elsewhere has heard of the region; null: nobody ever did. */
@@ -66,20 +91,24 @@ function silenceOf(region: Region, statuses: readonly NodeStatus[]): number | nu
 /** What the nodes say, once it is certain that the primary region does not serve or that the target is cut off from it. */
 async function statusesOfLostPrimary(
   connections: ClusterConnections,
-  { toRegion, signal }: { readonly toRegion: Region; readonly signal: AbortSignal },
+  { record, toRegion, signal }: Omit<FailoverRun, "onProgress">,
 ): Promise<readonly NodeStatus[]> {
   // A cut that is younger than this does not show yet.
   const certainAtMs = performance.now() + CUT_OFF_MS + POLL_INTERVAL_MS;
   for (;;) {
+    const askedAtMs = performance.now();
     const statuses = await connections.mustGetStatuses();
     const serving = statuses.find(isServing);
-    if (serving === undefined || isCutOff(statuses, toRegion)) {
+    // A leader on another host may be out of reach from here only.
+    if ((serving === undefined && record.site.kind !== "hosts") || isCutOff(statuses, toRegion)) {
       return statuses;
     }
-    if (performance.now() > certainAtMs) {
+    if (askedAtMs > certainAtMs) {
+      const leads =
+        serving === undefined ? "the leader does not answer here" : `${serving.datacenter} leads in ${serving.region}`;
       throw new KvorumError(
         "expectation_failed",
-        `${serving.datacenter} leads in ${serving.region} and ${toRegion} hears it: move the primary region without losing ` +
+        `${leads} and ${toRegion} hears it: move the primary region without losing ` +
           `anything with kvorum failover --to ${toRegion}`,
       );
     }

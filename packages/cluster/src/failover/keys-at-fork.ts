@@ -1,17 +1,12 @@
 // Where keys stood when an epoch ended, as far as the side that goes on can tell: a record that is older than the failover
 // stood there then. Whether a key that is absent now was absent then cannot be known.
-import type { Epoch, LogIndex } from "@kvorum/base";
+
 import { partsOfVersionstamp, singleKeyRange, type Versionstamp } from "@kvorum/keyspace";
 import type { KvEntry, WrittenKey } from "@kvorum/kv";
+import type { Fork } from "@kvorum/protocol";
 import type { KeyAtFork } from "@kvorum/replica";
 import type { Submitter } from "@kvorum/sdk";
 import { PROBE_TIMEOUT_MS } from "../limits.ts";
-
-export interface Fork {
-  /** The epoch that ended. */
-  readonly epoch: Epoch;
-  readonly forkIndex: LogIndex;
-}
 
 /** Keys of one read: as many as one snapshot takes. */
 const KEYS_PER_READ = 10;

@@ -43,21 +43,6 @@ test("pause probe: the pause is the longest time between two acknowledgements", 
   });
 });
 
-test("pause probe: a cluster that takes nothing from the start is counted from when that is said", async () => {
-  await withVirtualTime(async (nowMs) => {
-    const cluster = new Cluster();
-    cluster.isUp = false;
-    using probe = new PauseProbe(cluster, nowMs);
-    probe.startFromNow();
-    await vi.advanceTimersByTimeAsync(500);
-    const acknowledged = probe.untilAcknowledged();
-    cluster.rise();
-    await vi.advanceTimersByTimeAsync(20);
-    await acknowledged;
-    expect(probe.pauseMs).toBe(500);
-  });
-});
-
 test("pause probe: a write that fails for good ends the wait", async () => {
   await withVirtualTime(async (nowMs) => {
     const refusal = new KvorumError("deadline_exceeded", "60 s are over");

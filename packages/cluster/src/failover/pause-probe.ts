@@ -45,11 +45,6 @@ export class PauseProbe implements Disposable {
     return new PauseProbe(storeOf(kv));
   }
 
-  /** Counts from now on, as if a write had just been acknowledged: for a cluster that takes none any more. */
-  startFromNow(): void {
-    this.#acknowledgedAtMs = this.#nowMs();
-  }
-
   /**
    * Resolves when a write has been acknowledged that was begun after this call.
    * @throws KvorumError (as a commit does) — a write begun after this call has failed for good

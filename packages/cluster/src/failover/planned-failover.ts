@@ -22,9 +22,9 @@ export async function failOverAsPlanned({ record, toRegion, signal, onProgress }
     });
   }
   using probe = await PauseProbe.open(record);
-  await probe.untilAcknowledged();
+  const mayWrite = await hasWritten(probe);
   await moveRegion(connections, { region: toRegion, members: record.datacenters }, { signal, onProgress });
-  await probe.untilAcknowledged();
+  await hasWritten(probe);
   const after = findNewest(await connections.mustGetStatuses()) ?? before;
   await recordPrimaryRegion(record, toRegion, after.configuration);
   return {
@@ -32,8 +32,21 @@ export async function failOverAsPlanned({ record, toRegion, signal, onProgress }
     toRegion,
     forced: false,
     epoch: after.epoch,
-    pauseMs: probe.pauseMs,
+    pauseMs: mayWrite ? probe.pauseMs : null,
     silenceMs: null,
     lost: null,
   };
+}
+
+/** A token that may operate and not write moves the region all the same; only the pause is not measured. */
+async function hasWritten(probe: PauseProbe): Promise<boolean> {
+  try {
+    await probe.untilAcknowledged();
+    return true;
+  } catch (error) {
+    if (KvorumError.from(error).code === "permission_denied") {
+      return false;
+    }
+    throw error;
+  }
 }

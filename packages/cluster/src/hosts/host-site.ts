@@ -1,23 +1,43 @@
-// Nodes that somebody else runs on other hosts: they can be talked to, and nothing more.
+// Nodes that somebody else runs on other hosts: they can be talked to, and suffer only what they can do to themselves.
+import { setTimeout as delay } from "node:timers/promises";
 import { KvorumError } from "@kvorum/base";
-import type { ClusterRecord } from "../live/cluster-record.ts";
+import { PAUSE_LEAD_MS, PAUSE_MS_MAX } from "@kvorum/protocol";
+import { HOST_DIAL_TIMEOUT_MS, HOST_PAUSE_MS_DEFAULT } from "../limits.ts";
+import { withAdmin } from "../live/ask-nodes.ts";
+import type { ClusterRecord, DatacenterRecord } from "../live/cluster-record.ts";
 import { type Site, TAKEN_FOR_RUNNING } from "../live/site.ts";
-
-async function refuse({ id }: ClusterRecord): Promise<never> {
-  throw new KvorumError("invalid_argument", `the datacenters of ${id} run on other hosts: stop and start them there`);
-}
 
 export const HOST_SITE: Site = {
   kind: "hosts",
   startsWithWan: false,
   find: async ({ datacenters }) => datacenters.map(() => TAKEN_FOR_RUNNING),
   whyOutOfReach: async () => "the datacenters run on other hosts",
-  pause: refuse,
-  resume: refuse,
-  kill: refuse,
-  restart: refuse,
-  wipe: refuse,
+  pause,
+  resume,
+  kill: refusing("end its process there; from here, kvorum fault isolate or pause makes it as silent"),
+  restart: refusing("restart it there, with what runs it"),
+  wipe: refusing("stop it there, empty its data folder and start it: it catches up from the others"),
   dataFolderOf: () => null,
   reread: (record) => record,
   saveMembership: async () => undefined,
 };
+
+async function pause(_: ClusterRecord, node: DatacenterRecord, forMs = HOST_PAUSE_MS_DEFAULT): Promise<void> {
+  await withAdmin(node, (admin) => admin.pause(forMs));
+  await delay(PAUSE_LEAD_MS);
+}
+
+/** A node that stands still hears nothing: this waits until its pause is over. */
+async function resume(_: ClusterRecord, node: DatacenterRecord): Promise<void> {
+  await withAdmin(node, (admin) => admin.getStatus(PAUSE_MS_MAX + HOST_DIAL_TIMEOUT_MS));
+}
+
+function refusing(remedy: string): (record: ClusterRecord) => Promise<never> {
+  return async ({ id }) => {
+    throw new KvorumError(
+      "invalid_argument",
+      `the datacenters of ${id} run on other hosts, and none can start itself again`,
+      { remedy },
+    );
+  };
+}

@@ -5,9 +5,9 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { z } from "zod";
-import { writeJsonAtomic } from "../files/atomic-file.ts";
 import { runningNodes, tellNode, withAdmin } from "./ask-nodes.ts";
-import type { ClusterRecord } from "./cluster-record.ts";
+import { type ClusterRecord, nameOfCluster } from "./cluster-record.ts";
+import { noteTold } from "./note-told.ts";
 
 const settingsSchema = z.object({ boundMs: z.number().nullable() });
 
@@ -17,11 +17,13 @@ const settingsSchema = z.object({ boundMs: z.number().nullable() });
  */
 export async function configureAdversary(record: ClusterRecord, boundMs: number | null): Promise<void> {
   const nodes = await runningNodes(record);
-  if (nodes.length === 0) {
-    throw new KvorumError("unreachable", `no node of ${record.folder} runs: there is nobody to tell`);
+  const told = await Promise.all(
+    nodes.map((node) => tellNode(record, node, (admin) => admin.configureAdversary({ boundMs }))),
+  );
+  if (told.every((answer) => answer === null)) {
+    throw new KvorumError("unreachable", `no node of ${nameOfCluster(record)} runs: there is nobody to tell`);
   }
-  await Promise.all(nodes.map((node) => tellNode(record, node, (admin) => admin.configureAdversary({ boundMs }))));
-  await writeJsonAtomic(settingsFile(record), { boundMs });
+  await noteTold(record, settingsFile(record), { boundMs });
 }
 
 /** Brings a node that has just started, or gone on after a pause, to what the others were told, if they were. */

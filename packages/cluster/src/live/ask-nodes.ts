@@ -1,7 +1,9 @@
 // Exchanges with the nodes of a cluster, one at a time, each over a connection of its own.
+import { KvorumError } from "@kvorum/base";
 import { connectAdmin, type OperatorConnection } from "@kvorum/protocol";
 import { type ClusterRecord, type DatacenterRecord, grpcAddressOf } from "./cluster-record.ts";
 import { locateNodes } from "./locate-nodes.ts";
+import { findRefusal, isGone } from "./refusal.ts";
 import { isServing } from "./serving.ts";
 
 /** Runs one exchange with a node and closes the connection whatever happens. */
@@ -17,7 +19,10 @@ export async function withAdmin<T>(
   }
 }
 
-/** As withAdmin; null from a node that does not serve: it is being started, or has ended, and is told when it serves again. */
+/**
+ * As withAdmin; null from a node that does not serve: it is being started, or has ended, and is told when it serves again.
+ * On another host it starts without what it was told.
+ */
 export async function tellNode<T>(
   record: ClusterRecord,
   node: DatacenterRecord,
@@ -26,8 +31,8 @@ export async function tellNode<T>(
   try {
     return await withAdmin(node, exchange);
   } catch (error) {
-    if (record.site.kind === "hosts" || (await isServing(node))) {
-      throw error;
+    if (record.site.kind === "hosts" ? !isGone(error) : await isServing(node)) {
+      throw findRefusal(error, node) ?? notTold(KvorumError.from(error), node);
     }
     return null;
   }
@@ -37,4 +42,13 @@ export async function tellNode<T>(
 export async function runningNodes(record: ClusterRecord): Promise<readonly DatacenterRecord[]> {
   const located = await locateNodes(record);
   return located.filter(({ state }) => state === "running").map(({ node }) => node);
+}
+
+function notTold(error: KvorumError, { datacenter }: DatacenterRecord): KvorumError {
+  return error.code === "unreachable" || error.code === "deadline_exceeded"
+    ? new KvorumError(error.code, `${datacenter} was not told: ${error.message}`, {
+        remedy: "those that answer were told; give the command again when it answers too",
+        cause: error,
+      })
+    : error;
 }

@@ -1,5 +1,6 @@
 // Operators' connections to every node of a cluster for the length of one command: what is asked again and again while a
 // change is under way is asked over the same connections.
+
 import { type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
 import { connectAdmin, type LogPosition, type NodeStatus, type OperatorConnection } from "@kvorum/protocol";
 import type { ControlRequest } from "@kvorum/replica";
@@ -8,24 +9,33 @@ import { HOST_DIAL_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "../limits.ts";
 import type { Operator } from "../steps/operator.ts";
 import { type ClusterRecord, grpcAddressOf } from "./cluster-record.ts";
 import { liveClock } from "./live-clock.ts";
+import { onOwnClock } from "./on-own-clock.ts";
+import { findRefusal } from "./refusal.ts";
 
 /** `answer` is null where none came. */
 export interface Answered<Answer> {
   readonly datacenter: DatacenterId;
   readonly answered: boolean;
   readonly answer: Answer | null;
+  /** It is there, and a token or a certificate was refused. */
+  readonly refusal?: KvorumError | undefined;
 }
 
 export class ClusterConnections implements Operator, Disposable {
   readonly clock: ClusterClock = liveClock;
+  readonly #record: ClusterRecord;
   readonly #connections: ReadonlyMap<DatacenterId, OperatorConnection>;
   /** Other hosts that were not asked for their status yet. */
   readonly #undialed: Set<DatacenterId>;
 
   constructor(record: ClusterRecord) {
+    this.#record = record;
     this.#undialed = new Set(record.site.kind === "hosts" ? record.datacenters.map((node) => node.datacenter) : []);
     this.#connections = new Map(
-      record.datacenters.map((node) => [node.datacenter, connectAdmin(grpcAddressOf(node), record.access)]),
+      record.datacenters.map((node) => {
+        const admin = connectAdmin(grpcAddressOf(node), record.access);
+        return [node.datacenter, record.site.kind === "hosts" ? onOwnClock(admin) : admin];
+      }),
     );
   }
 
@@ -48,18 +58,25 @@ export class ClusterConnections implements Operator, Disposable {
     }
   }
 
-  /** Asks every node at once. */
+  /** Asks every node at once. @throws KvorumError — as findRefusal finds it, when some node refuses and none answers */
   async askAll<Answer>(
-    question: (connection: OperatorConnection) => Promise<Answer>,
+    question: (connection: OperatorConnection, datacenter: DatacenterId) => Promise<Answer>,
   ): Promise<readonly Answered<Answer>[]> {
-    const connections = [...this.#connections];
-    const answers = await Promise.allSettled(connections.map(([, connection]) => question(connection)));
-    return connections.map(([datacenter], i) => {
-      const answer = answers[i];
-      return answer?.status === "fulfilled"
-        ? { datacenter, answered: true, answer: answer.value }
-        : { datacenter, answered: false, answer: null };
-    });
+    const answers = await Promise.all(
+      this.#record.datacenters.map(async (node): Promise<Answered<Answer>> => {
+        const { datacenter } = node;
+        try {
+          return { datacenter, answered: true, answer: await question(this.of(datacenter), datacenter) };
+        } catch (error) {
+          return { datacenter, answered: false, answer: null, refusal: findRefusal(error, node) };
+        }
+      }),
+    );
+    const [refusal] = answers.flatMap((answer) => answer.refusal ?? []);
+    if (refusal !== undefined && !answers.some(({ answered }) => answered)) {
+      throw refusal;
+    }
+    return answers;
   }
 
   /** @throws KvorumError unreachable, deadline_exceeded — no answer within a second, or the time to connect to another host */
@@ -69,10 +86,8 @@ export class ClusterConnections implements Operator, Disposable {
 
   /** What every node says that answers within a second. */
   async statuses(): Promise<readonly NodeStatus[]> {
-    const answers = await Promise.allSettled(
-      [...this.#connections.keys()].map((datacenter) => this.statusOf(datacenter)),
-    );
-    return answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
+    const answers = await this.askAll((_, datacenter) => this.statusOf(datacenter));
+    return answers.flatMap(({ answer }) => answer ?? []);
   }
 
   /** @throws KvorumError unreachable — no node answers */

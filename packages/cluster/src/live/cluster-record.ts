@@ -49,6 +49,11 @@ export interface Membership {
   readonly learners: readonly DatacenterId[];
 }
 
+/** For messages: its folder, which a cluster on other hosts has not. */
+export function nameOfCluster({ site, id, folder }: ClusterRecord): string {
+  return site.kind === "hosts" ? id : folder;
+}
+
 /** host:port of a node's gRPC listener. */
 export function grpcAddressOf(datacenter: DatacenterRecord): string {
   return `${datacenter.host}:${datacenter.grpcPort}`;

@@ -4,9 +4,12 @@ import type { ClusterStatus } from "../cluster.ts";
 import { type DatacenterAnswer, describeCluster } from "../steps/describe-cluster.ts";
 import { ClusterConnections } from "./cluster-connections.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
-import { type LocatedNode, locateNodes } from "./locate-nodes.ts";
+import { locateNodes } from "./locate-nodes.ts";
 
-/** Asks every node that runs; those that are paused, gone or silent for a second are down. */
+/**
+ * Asks every node that runs; those that are paused, gone or silent for a second are down.
+ * @throws KvorumError unauthenticated, permission_denied, unreachable — none answers, and a token or a certificate is why
+ */
 export async function readClusterStatus(record: ClusterRecord): Promise<ClusterStatus> {
   using connections = new ClusterConnections(record);
   return await readStatusOver(connections, record);
@@ -16,16 +19,12 @@ export async function readClusterStatus(record: ClusterRecord): Promise<ClusterS
 export async function readStatusOver(connections: ClusterConnections, record: ClusterRecord): Promise<ClusterStatus> {
   const { topology, configuration } = record;
   const located = await locateNodes(record);
-  const answered = await Promise.all(located.map((node) => readStatus(connections, node)));
+  const running = located.filter(({ state }) => state === "running").map(({ node }) => node.datacenter);
+  const answers = await connections.askAll(async (_, id) => (running.includes(id) ? connections.statusOf(id) : null));
+  const answered = located.map(({ node: { datacenter, region }, pid, state }): DatacenterAnswer => {
+    const { answer = null, refusal } = answers.find((one) => one.datacenter === datacenter) ?? {};
+    return { datacenter, region, pid, process: state, node: answer, ...(refusal && { refusal: refusal.message }) };
+  });
   const recorded = configuration ?? { voters: votersOf(topology), learners: learnersOf(topology) };
   return describeCluster(answered, { topology, configuration: { ...recorded, outgoing: [] } });
-}
-
-async function readStatus(
-  connections: ClusterConnections,
-  { node: { datacenter, region }, pid, state }: LocatedNode,
-): Promise<DatacenterAnswer> {
-  // Silence is the answer: the datacenter is down.
-  const node = state === "running" ? await connections.statusOf(datacenter).catch(() => null) : null;
-  return { datacenter, region, pid, process: state, node };
 }

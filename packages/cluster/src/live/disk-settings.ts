@@ -3,12 +3,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { DatacenterId } from "@kvorum/base";
+import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { z } from "zod";
 import type { SlowDisks } from "../cluster.ts";
-import { writeJsonAtomic } from "../files/atomic-file.ts";
 import { runningNodes, tellNode, withAdmin } from "./ask-nodes.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
+import { noteTold } from "./note-told.ts";
 
 const disksSchema = z.record(z.string(), z.number());
 
@@ -22,10 +22,18 @@ export async function configureDisks(
   flushDelayMs: number,
 ): Promise<void> {
   const named = (await runningNodes(record)).filter(({ datacenter }) => datacenters.includes(datacenter));
-  await Promise.all(named.map((node) => tellNode(record, node, (admin) => admin.configureDisk({ flushDelayMs }))));
+  const told = await Promise.all(
+    named.map((node) => tellNode(record, node, (admin) => admin.configureDisk({ flushDelayMs }))),
+  );
+  if (record.site.kind === "hosts" && flushDelayMs > 0 && told.includes(null)) {
+    throw new KvorumError(
+      "unreachable",
+      `${named[told.indexOf(null)]?.datacenter} does not run: its disk cannot be slowed`,
+    );
+  }
   const changed = { ...readSlowDisks(record), ...Object.fromEntries(datacenters.map((id) => [id, flushDelayMs])) };
   const slow = Object.fromEntries(Object.entries(changed).filter(([, delayMs]) => delayMs > 0));
-  await writeJsonAtomic(settingsFile(record), slow);
+  await noteTold(record, settingsFile(record), slow);
 }
 
 /** Brings a node that has just started, or gone on after a pause, to what was last told of its disk. */

@@ -23,10 +23,10 @@ export interface Site {
   readonly startsWithWan: boolean;
   /** Every datacenter, in the order of the record. */
   find(record: ClusterRecord): Promise<readonly FoundNode[]>;
-  /** Why no process can be paused, killed or started from here; null: it can. */
+  /** Why no process can be sent a signal or started from here; null: it can. */
   whyOutOfReach(): Promise<string | null>;
-  /** Freezes it. @throws KvorumError unreachable — it does not run */
-  pause(record: ClusterRecord, node: DatacenterRecord): Promise<void>;
+  /** Freezes it; on another host for `forMs` only. @throws KvorumError unreachable — it does not run */
+  pause(record: ClusterRecord, node: DatacenterRecord, forMs?: number): Promise<void>;
   /** Lets it go on. @throws KvorumError unreachable — it does not run */
   resume(record: ClusterRecord, node: DatacenterRecord): Promise<void>;
   /** Ends it at once; returns when it is gone. @throws KvorumError unreachable — it does not run */

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { LinkChange, WanChange } from "@kvorum/wan";
 import { z } from "zod";
-import { writeJsonAtomic } from "../files/atomic-file.ts";
 import { runningNodes, tellNode, withAdmin } from "./ask-nodes.ts";
-import type { ClusterRecord } from "./cluster-record.ts";
+import { type ClusterRecord, nameOfCluster } from "./cluster-record.ts";
+import { noteTold } from "./note-told.ts";
 
 export interface WanSettings {
   readonly enabled: boolean;
@@ -28,9 +28,12 @@ export async function configureWan(record: ClusterRecord, change: WanChange): Pr
   const answers = await Promise.all(nodes.map((node) => tellNode(record, node, (admin) => admin.configureWan(change))));
   const settings = answers.find((answer) => answer !== null);
   if (settings === undefined) {
-    throw new KvorumError("unreachable", `no node of ${record.folder} serves: there is nobody to tell the change to`);
+    throw new KvorumError(
+      "unreachable",
+      `no node of ${nameOfCluster(record)} serves: there is nobody to tell the change to`,
+    );
   }
-  await writeJsonAtomic(settingsFile(record), settings);
+  await noteTold(record, settingsFile(record), settings);
   return settings;
 }
 

@@ -1,15 +1,13 @@
 // A datacenter joins a running cluster: everybody is told of it, its process starts, it catches up as a learner.
 import { mkdir, rm } from "node:fs/promises";
-import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
-import type { ClusterNodeStatus } from "../cluster.ts";
+import type { DatacenterId, Region } from "@kvorum/base";
 import { runningNodes, withAdmin } from "../live/ask-nodes.ts";
 import { catchUpNode } from "../live/catch-up-node.ts";
+import { type ChangeRun, changeConfiguration, configurationFrom, without } from "../live/change-run.ts";
 import { ClusterConnections } from "../live/cluster-connections.ts";
 import { type ClusterRecord, type DatacenterRecord, grpcAddressOf, httpUrlOf } from "../live/cluster-record.ts";
 import { withConfiguration, withMember } from "../live/membership.ts";
-import { type NextStep, reach } from "../steps/reach.ts";
-import { findLeader } from "../steps/who-leads.ts";
-import { type ChangeRun, changeConfiguration, configurationFrom, without } from "./change-run.ts";
+import { awaitCaughtUp } from "../live/promote-datacenter.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 import { findFreePorts } from "./free-ports.ts";
 import { startNode } from "./node-process.ts";
@@ -56,15 +54,6 @@ export async function addDatacenter(
   return { ...run, record: joined };
 }
 
-/** Returns once a datacenter that learns votes. */
-export async function promoteDatacenter(run: ChangeRun, datacenter: DatacenterId): Promise<void> {
-  await awaitCaughtUp(run, datacenter);
-  await changeConfiguration(run, ({ voters, learners }) => ({
-    voters: [...without(voters, datacenter), datacenter],
-    learners: without(learners, datacenter),
-  }));
-}
-
 async function presentConfiguration(record: ClusterRecord): Promise<ReturnType<typeof configurationFrom>> {
   using connections = new ClusterConnections(record);
   return configurationFrom(await connections.mustGetStatuses());
@@ -83,29 +72,4 @@ async function undo(record: ClusterRecord, node: DatacenterRecord): Promise<void
   const others = await runningNodes(record);
   await Promise.allSettled(others.map((other) => withAdmin(other, (admin) => admin.removeMember(node.datacenter))));
   await rm(pathsOf(record, node.datacenter).folder, { recursive: true, force: true });
-}
-
-/** It has applied what the leader had committed when this was first asked. */
-async function awaitCaughtUp(run: ChangeRun, datacenter: DatacenterId): Promise<void> {
-  using connections = new ClusterConnections(run.record);
-  const leading = findLeader(await connections.mustGetStatuses());
-  if (leading === undefined) {
-    throw new KvorumError("no_leader", `${datacenter} cannot be seen to have caught up: nobody leads`);
-  }
-  const next = (statuses: readonly ClusterNodeStatus[]): NextStep =>
-    nextUntilApplied(statuses, datacenter, leading.commitIndex);
-  await reach(connections, next, run);
-}
-
-export function nextUntilApplied(
-  statuses: readonly ClusterNodeStatus[],
-  datacenter: DatacenterId,
-  targetIndex: number,
-): NextStep {
-  const status = statuses.find((candidate) => candidate.datacenter === datacenter);
-  if (status !== undefined && status.appliedIndex >= targetIndex) {
-    return { kind: "done" };
-  }
-  const reached = status === undefined ? "it does not answer yet" : `entry ${status.appliedIndex} of ${targetIndex}`;
-  return { kind: "wait", why: `${datacenter} catches up: ${reached}` };
 }

@@ -35,6 +35,7 @@ export function nodeStatus(given: Partial<NodeStatus> = {}): NodeStatus {
     diverged: null,
     catchUp: null,
     isRecovering: false,
+    isDiskFull: false,
     rpoExposure: [],
     readsAwaitingVerdict: 0,
     adversaryBoundMs: null,

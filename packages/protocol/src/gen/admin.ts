@@ -30,6 +30,7 @@ import type { ConfigureWanResponse as _kvorum_v1_ConfigureWanResponse, Configure
 import type { ControlResponse as _kvorum_v1_ControlResponse, ControlResponse__Output as _kvorum_v1_ControlResponse__Output } from './kvorum/v1/ControlResponse.ts';
 import type { Divergence as _kvorum_v1_Divergence, Divergence__Output as _kvorum_v1_Divergence__Output } from './kvorum/v1/Divergence.ts';
 import type { EntryTrace as _kvorum_v1_EntryTrace, EntryTrace__Output as _kvorum_v1_EntryTrace__Output } from './kvorum/v1/EntryTrace.ts';
+import type { EpochTailBatch as _kvorum_v1_EpochTailBatch, EpochTailBatch__Output as _kvorum_v1_EpochTailBatch__Output } from './kvorum/v1/EpochTailBatch.ts';
 import type { Figures as _kvorum_v1_Figures, Figures__Output as _kvorum_v1_Figures__Output } from './kvorum/v1/Figures.ts';
 import type { GetStatusRequest as _kvorum_v1_GetStatusRequest, GetStatusRequest__Output as _kvorum_v1_GetStatusRequest__Output } from './kvorum/v1/GetStatusRequest.ts';
 import type { Histogram as _kvorum_v1_Histogram, Histogram__Output as _kvorum_v1_Histogram__Output } from './kvorum/v1/Histogram.ts';
@@ -41,9 +42,13 @@ import type { ListBranchesResponse as _kvorum_v1_ListBranchesResponse, ListBranc
 import type { MeasureLinksRequest as _kvorum_v1_MeasureLinksRequest, MeasureLinksRequest__Output as _kvorum_v1_MeasureLinksRequest__Output } from './kvorum/v1/MeasureLinksRequest.ts';
 import type { MeasureLinksResponse as _kvorum_v1_MeasureLinksResponse, MeasureLinksResponse__Output as _kvorum_v1_MeasureLinksResponse__Output } from './kvorum/v1/MeasureLinksResponse.ts';
 import type { NodeEvent as _kvorum_v1_NodeEvent, NodeEvent__Output as _kvorum_v1_NodeEvent__Output } from './kvorum/v1/NodeEvent.ts';
+import type { NodeRuntime as _kvorum_v1_NodeRuntime, NodeRuntime__Output as _kvorum_v1_NodeRuntime__Output } from './kvorum/v1/NodeRuntime.ts';
 import type { NodeStatus as _kvorum_v1_NodeStatus, NodeStatus__Output as _kvorum_v1_NodeStatus__Output } from './kvorum/v1/NodeStatus.ts';
+import type { PauseRequest as _kvorum_v1_PauseRequest, PauseRequest__Output as _kvorum_v1_PauseRequest__Output } from './kvorum/v1/PauseRequest.ts';
+import type { PauseResponse as _kvorum_v1_PauseResponse, PauseResponse__Output as _kvorum_v1_PauseResponse__Output } from './kvorum/v1/PauseResponse.ts';
 import type { ReadBranchRequest as _kvorum_v1_ReadBranchRequest, ReadBranchRequest__Output as _kvorum_v1_ReadBranchRequest__Output } from './kvorum/v1/ReadBranchRequest.ts';
 import type { ReadCommitsRequest as _kvorum_v1_ReadCommitsRequest, ReadCommitsRequest__Output as _kvorum_v1_ReadCommitsRequest__Output } from './kvorum/v1/ReadCommitsRequest.ts';
+import type { ReadEpochTailRequest as _kvorum_v1_ReadEpochTailRequest, ReadEpochTailRequest__Output as _kvorum_v1_ReadEpochTailRequest__Output } from './kvorum/v1/ReadEpochTailRequest.ts';
 import type { ReadStateRequest as _kvorum_v1_ReadStateRequest, ReadStateRequest__Output as _kvorum_v1_ReadStateRequest__Output } from './kvorum/v1/ReadStateRequest.ts';
 import type { RegionLease as _kvorum_v1_RegionLease, RegionLease__Output as _kvorum_v1_RegionLease__Output } from './kvorum/v1/RegionLease.ts';
 import type { RemoveMemberRequest as _kvorum_v1_RemoveMemberRequest, RemoveMemberRequest__Output as _kvorum_v1_RemoveMemberRequest__Output } from './kvorum/v1/RemoveMemberRequest.ts';
@@ -101,6 +106,7 @@ export interface ProtoGrpcType {
       ControlResponse: MessageTypeDefinition<_kvorum_v1_ControlResponse, _kvorum_v1_ControlResponse__Output>
       Divergence: MessageTypeDefinition<_kvorum_v1_Divergence, _kvorum_v1_Divergence__Output>
       EntryTrace: MessageTypeDefinition<_kvorum_v1_EntryTrace, _kvorum_v1_EntryTrace__Output>
+      EpochTailBatch: MessageTypeDefinition<_kvorum_v1_EpochTailBatch, _kvorum_v1_EpochTailBatch__Output>
       Figures: MessageTypeDefinition<_kvorum_v1_Figures, _kvorum_v1_Figures__Output>
       GetStatusRequest: MessageTypeDefinition<_kvorum_v1_GetStatusRequest, _kvorum_v1_GetStatusRequest__Output>
       Histogram: MessageTypeDefinition<_kvorum_v1_Histogram, _kvorum_v1_Histogram__Output>
@@ -112,9 +118,13 @@ export interface ProtoGrpcType {
       MeasureLinksRequest: MessageTypeDefinition<_kvorum_v1_MeasureLinksRequest, _kvorum_v1_MeasureLinksRequest__Output>
       MeasureLinksResponse: MessageTypeDefinition<_kvorum_v1_MeasureLinksResponse, _kvorum_v1_MeasureLinksResponse__Output>
       NodeEvent: MessageTypeDefinition<_kvorum_v1_NodeEvent, _kvorum_v1_NodeEvent__Output>
+      NodeRuntime: MessageTypeDefinition<_kvorum_v1_NodeRuntime, _kvorum_v1_NodeRuntime__Output>
       NodeStatus: MessageTypeDefinition<_kvorum_v1_NodeStatus, _kvorum_v1_NodeStatus__Output>
+      PauseRequest: MessageTypeDefinition<_kvorum_v1_PauseRequest, _kvorum_v1_PauseRequest__Output>
+      PauseResponse: MessageTypeDefinition<_kvorum_v1_PauseResponse, _kvorum_v1_PauseResponse__Output>
       ReadBranchRequest: MessageTypeDefinition<_kvorum_v1_ReadBranchRequest, _kvorum_v1_ReadBranchRequest__Output>
       ReadCommitsRequest: MessageTypeDefinition<_kvorum_v1_ReadCommitsRequest, _kvorum_v1_ReadCommitsRequest__Output>
+      ReadEpochTailRequest: MessageTypeDefinition<_kvorum_v1_ReadEpochTailRequest, _kvorum_v1_ReadEpochTailRequest__Output>
       ReadStateRequest: MessageTypeDefinition<_kvorum_v1_ReadStateRequest, _kvorum_v1_ReadStateRequest__Output>
       RegionLease: MessageTypeDefinition<_kvorum_v1_RegionLease, _kvorum_v1_RegionLease__Output>
       RemoveMemberRequest: MessageTypeDefinition<_kvorum_v1_RemoveMemberRequest, _kvorum_v1_RemoveMemberRequest__Output>

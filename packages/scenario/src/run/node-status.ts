@@ -7,7 +7,9 @@ export async function statusOf(node: ClusterNode): ReturnType<ClusterNode["statu
   try {
     return await node.status();
   } catch (cause) {
-    const { code } = KvorumError.from(cause);
-    throw new KvorumError(code, `${node.datacenter} does not answer (${code})`, { cause });
+    const { code, message } = KvorumError.from(cause);
+    const isRefused = code === "unauthenticated" || code === "permission_denied";
+    const what = isRefused ? `refuses: ${message}` : `does not answer (${code})`;
+    throw new KvorumError(code, `${node.datacenter} ${what}`, { cause });
   }
 }

@@ -101,11 +101,11 @@ export class FaultDesk {
   }
 
   /** Returns when it is done. Never rejects: what cannot be done is said in the row. */
-  async inflict({ fault, name, random }: FaultOrder): Promise<StruckFault> {
+  async inflict({ fault, name, random }: FaultOrder, forMs?: number): Promise<StruckFault> {
     const struck = await this.#enter({ kind: fault.kind, name, target: meantBy(fault) });
     try {
       const context = { topology: this.#cluster.topology, sight: struck.sight, random };
-      await this.#strike(struck, aimFault(fault, placesIn(context)));
+      await this.#strike(struck, aimFault(fault, placesIn(context)), forMs);
     } catch (thrown) {
       struck.failure = textOf(thrown);
     }
@@ -177,7 +177,7 @@ export class FaultDesk {
     return struck;
   }
 
-  async #strike(struck: StruckFault, action: FaultAction): Promise<FaultEffect> {
+  async #strike(struck: StruckFault, action: FaultAction, forMs?: number): Promise<FaultEffect> {
     const strike = strikeOf(action, this.#cluster.topology);
     struck.strike = strike;
     struck.target = strike.target;
@@ -185,7 +185,7 @@ export class FaultDesk {
     if (action.kind === "heal") {
       await this.#endThoseAt(action.a === null ? null : strike.datacenters, struck);
     }
-    const effect = await this.#cluster.inflict(action);
+    const effect = await this.#cluster.inflict(action, { forMs });
     if (strike.undo === null) {
       struck.endedAtMs = this.#now;
     }

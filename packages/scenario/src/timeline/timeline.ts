@@ -177,7 +177,7 @@ export class Timeline {
 
   /** From the strike to its end, if it has one before the signal. @returns what was seen before */
   async #strike(order: FaultOrder, forMs: number | null, { signal, onStruck }: StepTurn): Promise<Sight> {
-    const struck = await this.#desk.inflict(order);
+    const struck = await this.#desk.inflict(order, forMs ?? undefined);
     onStruck(struck.sight);
     if (forMs === null || struck.failure !== null) {
       return struck.sight;

@@ -1,5 +1,5 @@
 // The Admin service: wire messages in, the node's handlers, wire messages out.
-import { parseDatacenterId, parseRegion } from "@kvorum/base";
+import { createEpoch, createLogIndex, parseDatacenterId, parseRegion } from "@kvorum/base";
 import {
   type AdminServiceHandlers,
   auditPlanFromMessage,
@@ -39,6 +39,7 @@ type ObserverMethods = Pick<
   | "ConfigureWan"
   | "ConfigureAdversary"
   | "ConfigureDisk"
+  | "Pause"
   | "MeasureLinks"
   | "TakeFigures"
   | "TraceEntries"
@@ -58,6 +59,10 @@ function observerMethods(admin: AdminHandlers): ObserverMethods {
     }),
     ConfigureDisk: unary(({ flushDelayMs }) => {
       admin.configureDisk(flushDelayMs);
+      return {};
+    }),
+    Pause: unary(({ durationMs }) => {
+      admin.pause(durationMs);
       return {};
     }),
     MeasureLinks: unary(async ({ samples, timeoutMs }) => {
@@ -123,7 +128,7 @@ function controlMethods(admin: AdminHandlers): ControlMethods {
   };
 }
 
-type BranchMethods = Pick<AdminServiceHandlers, "ListBranches" | "ReadBranch" | "ApplyBranch">;
+type BranchMethods = Pick<AdminServiceHandlers, "ListBranches" | "ReadBranch" | "ApplyBranch" | "ReadEpochTail">;
 
 function branchMethods(admin: AdminHandlers): BranchMethods {
   return {
@@ -131,6 +136,11 @@ function branchMethods(admin: AdminHandlers): BranchMethods {
     ReadBranch: serverStream(
       ({ id }) => admin.readBranch(id),
       (commands) => ({ commands: commands.map(branchCommandToMessage) }),
+    ),
+    ReadEpochTail: serverStream(
+      ({ epoch, forkIndex }) =>
+        admin.readEpochTail({ epoch: createEpoch(epoch), forkIndex: createLogIndex(forkIndex) }),
+      ({ commitIndex, frames }) => ({ commitIndex, frames: [...frames] }),
     ),
     ApplyBranch: serverStream(({ id }) => admin.applyBranch(id), branchApplyProgressToMessage),
   };

@@ -8,6 +8,8 @@ import type {
   BranchInfo,
   ClusterView,
   CommitRecord,
+  EpochTailBatch,
+  Fork,
   LinkMeasurement,
   LogPosition,
   MemberAddress,
@@ -33,6 +35,8 @@ export interface AdminHandlers {
   configureWan(change: WanChange): { readonly enabled: boolean; readonly active: readonly LinkChange[] };
   configureAdversary(boundMs: number | null): void;
   configureDisk(flushDelayMs: number): void;
+  /** Returns at once; the pause begins when the answer has left. */
+  pause(durationMs: number): void;
   measureLinks(options: { readonly samples: number; readonly timeoutMs: number }): Promise<readonly LinkMeasurement[]>;
   takeFigures(options: { readonly reset: boolean }): NodeFigures;
   /** When these entries of the log took which step here, in the order given. */
@@ -54,6 +58,8 @@ export interface AdminHandlers {
   readBranch(id: string): Iterable<readonly BranchCommand[]>;
   /** Commits them again; the last value is the total. */
   applyBranch(id: string): AsyncIterable<BranchApplyProgress>;
+  /** Nothing at all where this node cannot vouch for what it had then. */
+  readEpochTail(fork: Fork): Iterable<EpochTailBatch>;
   /** The replica's state at the moment of the call, in chunks. */
   readState(): AsyncIterable<StateChunk>;
 }

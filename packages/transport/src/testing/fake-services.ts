@@ -58,6 +58,15 @@ export const FAKE_STATUS: NodeStatus = {
   diverged: { index: 4, own: "0a0a0a0a", others: "0b0b0b0b" },
   catchUp: { kind: "snapshot", rows: 43, rowsTotal: 100 },
   isRecovering: true,
+  isDiskFull: true,
+  runtime: {
+    cluster: "test",
+    monotonicAtMs: 99.5,
+    wallAtMs: 1_700_000_000_000,
+    regionLeaseMs: 10_000,
+    links: { enabled: true, active: [] },
+    flushDelayMs: 20,
+  },
   readsAwaitingVerdict: 2,
   adversaryBoundMs: 1_500.5,
   sentMessages: [{ to: DATACENTER, append: 9, ship: 8, request: 7, answer: 6, heartbeat: 5, other: 4 }],
@@ -252,6 +261,17 @@ function createFakeAdmin(): AdminHandlers {
     removeMember: (datacenter) => {
       throw new KvorumError("invalid_argument", `${datacenter} is in the configuration`);
     },
+    pause: () => undefined,
+    ...createFakeReadings(),
+  };
+}
+
+function createFakeReadings(): Pick<
+  AdminHandlers,
+  "readEpochTail" | "listBranches" | "readBranch" | "applyBranch" | "readState"
+> {
+  return {
+    readEpochTail: () => [],
     listBranches: () => [FAKE_BRANCH],
     readBranch: function* () {
       for (const index of [5, 6]) {

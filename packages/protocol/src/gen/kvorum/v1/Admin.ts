@@ -17,6 +17,7 @@ import type { ConfigureDiskResponse as _kvorum_v1_ConfigureDiskResponse, Configu
 import type { ConfigureWanRequest as _kvorum_v1_ConfigureWanRequest, ConfigureWanRequest__Output as _kvorum_v1_ConfigureWanRequest__Output } from '../../kvorum/v1/ConfigureWanRequest.ts';
 import type { ConfigureWanResponse as _kvorum_v1_ConfigureWanResponse, ConfigureWanResponse__Output as _kvorum_v1_ConfigureWanResponse__Output } from '../../kvorum/v1/ConfigureWanResponse.ts';
 import type { ControlResponse as _kvorum_v1_ControlResponse, ControlResponse__Output as _kvorum_v1_ControlResponse__Output } from '../../kvorum/v1/ControlResponse.ts';
+import type { EpochTailBatch as _kvorum_v1_EpochTailBatch, EpochTailBatch__Output as _kvorum_v1_EpochTailBatch__Output } from '../../kvorum/v1/EpochTailBatch.ts';
 import type { Figures as _kvorum_v1_Figures, Figures__Output as _kvorum_v1_Figures__Output } from '../../kvorum/v1/Figures.ts';
 import type { GetStatusRequest as _kvorum_v1_GetStatusRequest, GetStatusRequest__Output as _kvorum_v1_GetStatusRequest__Output } from '../../kvorum/v1/GetStatusRequest.ts';
 import type { ListBranchesRequest as _kvorum_v1_ListBranchesRequest, ListBranchesRequest__Output as _kvorum_v1_ListBranchesRequest__Output } from '../../kvorum/v1/ListBranchesRequest.ts';
@@ -24,8 +25,11 @@ import type { ListBranchesResponse as _kvorum_v1_ListBranchesResponse, ListBranc
 import type { MeasureLinksRequest as _kvorum_v1_MeasureLinksRequest, MeasureLinksRequest__Output as _kvorum_v1_MeasureLinksRequest__Output } from '../../kvorum/v1/MeasureLinksRequest.ts';
 import type { MeasureLinksResponse as _kvorum_v1_MeasureLinksResponse, MeasureLinksResponse__Output as _kvorum_v1_MeasureLinksResponse__Output } from '../../kvorum/v1/MeasureLinksResponse.ts';
 import type { NodeStatus as _kvorum_v1_NodeStatus, NodeStatus__Output as _kvorum_v1_NodeStatus__Output } from '../../kvorum/v1/NodeStatus.ts';
+import type { PauseRequest as _kvorum_v1_PauseRequest, PauseRequest__Output as _kvorum_v1_PauseRequest__Output } from '../../kvorum/v1/PauseRequest.ts';
+import type { PauseResponse as _kvorum_v1_PauseResponse, PauseResponse__Output as _kvorum_v1_PauseResponse__Output } from '../../kvorum/v1/PauseResponse.ts';
 import type { ReadBranchRequest as _kvorum_v1_ReadBranchRequest, ReadBranchRequest__Output as _kvorum_v1_ReadBranchRequest__Output } from '../../kvorum/v1/ReadBranchRequest.ts';
 import type { ReadCommitsRequest as _kvorum_v1_ReadCommitsRequest, ReadCommitsRequest__Output as _kvorum_v1_ReadCommitsRequest__Output } from '../../kvorum/v1/ReadCommitsRequest.ts';
+import type { ReadEpochTailRequest as _kvorum_v1_ReadEpochTailRequest, ReadEpochTailRequest__Output as _kvorum_v1_ReadEpochTailRequest__Output } from '../../kvorum/v1/ReadEpochTailRequest.ts';
 import type { ReadStateRequest as _kvorum_v1_ReadStateRequest, ReadStateRequest__Output as _kvorum_v1_ReadStateRequest__Output } from '../../kvorum/v1/ReadStateRequest.ts';
 import type { RemoveMemberRequest as _kvorum_v1_RemoveMemberRequest, RemoveMemberRequest__Output as _kvorum_v1_RemoveMemberRequest__Output } from '../../kvorum/v1/RemoveMemberRequest.ts';
 import type { RemoveMemberResponse as _kvorum_v1_RemoveMemberResponse, RemoveMemberResponse__Output as _kvorum_v1_RemoveMemberResponse__Output } from '../../kvorum/v1/RemoveMemberResponse.ts';
@@ -127,6 +131,15 @@ export interface AdminClient extends grpc.Client {
   measureLinks(argument: _kvorum_v1_MeasureLinksRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_MeasureLinksResponse__Output>): grpc.ClientUnaryCall;
   measureLinks(argument: _kvorum_v1_MeasureLinksRequest, callback: grpc.requestCallback<_kvorum_v1_MeasureLinksResponse__Output>): grpc.ClientUnaryCall;
   
+  Pause(argument: _kvorum_v1_PauseRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_PauseResponse__Output>): grpc.ClientUnaryCall;
+  Pause(argument: _kvorum_v1_PauseRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_kvorum_v1_PauseResponse__Output>): grpc.ClientUnaryCall;
+  Pause(argument: _kvorum_v1_PauseRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_PauseResponse__Output>): grpc.ClientUnaryCall;
+  Pause(argument: _kvorum_v1_PauseRequest, callback: grpc.requestCallback<_kvorum_v1_PauseResponse__Output>): grpc.ClientUnaryCall;
+  pause(argument: _kvorum_v1_PauseRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_PauseResponse__Output>): grpc.ClientUnaryCall;
+  pause(argument: _kvorum_v1_PauseRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_kvorum_v1_PauseResponse__Output>): grpc.ClientUnaryCall;
+  pause(argument: _kvorum_v1_PauseRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_PauseResponse__Output>): grpc.ClientUnaryCall;
+  pause(argument: _kvorum_v1_PauseRequest, callback: grpc.requestCallback<_kvorum_v1_PauseResponse__Output>): grpc.ClientUnaryCall;
+  
   ReadBranch(argument: _kvorum_v1_ReadBranchRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_BranchBatch__Output>;
   ReadBranch(argument: _kvorum_v1_ReadBranchRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_BranchBatch__Output>;
   readBranch(argument: _kvorum_v1_ReadBranchRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_BranchBatch__Output>;
@@ -136,6 +149,11 @@ export interface AdminClient extends grpc.Client {
   ReadCommits(argument: _kvorum_v1_ReadCommitsRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_CommitBatch__Output>;
   readCommits(argument: _kvorum_v1_ReadCommitsRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_CommitBatch__Output>;
   readCommits(argument: _kvorum_v1_ReadCommitsRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_CommitBatch__Output>;
+  
+  ReadEpochTail(argument: _kvorum_v1_ReadEpochTailRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_EpochTailBatch__Output>;
+  ReadEpochTail(argument: _kvorum_v1_ReadEpochTailRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_EpochTailBatch__Output>;
+  readEpochTail(argument: _kvorum_v1_ReadEpochTailRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_EpochTailBatch__Output>;
+  readEpochTail(argument: _kvorum_v1_ReadEpochTailRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_EpochTailBatch__Output>;
   
   ReadState(argument: _kvorum_v1_ReadStateRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_StateChunk__Output>;
   ReadState(argument: _kvorum_v1_ReadStateRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_StateChunk__Output>;
@@ -228,9 +246,13 @@ export interface AdminHandlers extends grpc.UntypedServiceImplementation {
   
   MeasureLinks: grpc.handleUnaryCall<_kvorum_v1_MeasureLinksRequest__Output, _kvorum_v1_MeasureLinksResponse>;
   
+  Pause: grpc.handleUnaryCall<_kvorum_v1_PauseRequest__Output, _kvorum_v1_PauseResponse>;
+  
   ReadBranch: grpc.handleServerStreamingCall<_kvorum_v1_ReadBranchRequest__Output, _kvorum_v1_BranchBatch>;
   
   ReadCommits: grpc.handleServerStreamingCall<_kvorum_v1_ReadCommitsRequest__Output, _kvorum_v1_CommitBatch>;
+  
+  ReadEpochTail: grpc.handleServerStreamingCall<_kvorum_v1_ReadEpochTailRequest__Output, _kvorum_v1_EpochTailBatch>;
   
   ReadState: grpc.handleServerStreamingCall<_kvorum_v1_ReadStateRequest__Output, _kvorum_v1_StateChunk>;
   
@@ -261,8 +283,10 @@ export interface AdminDefinition extends grpc.ServiceDefinition {
   GetStatus: MethodDefinition<_kvorum_v1_GetStatusRequest, _kvorum_v1_NodeStatus, _kvorum_v1_GetStatusRequest__Output, _kvorum_v1_NodeStatus__Output>
   ListBranches: MethodDefinition<_kvorum_v1_ListBranchesRequest, _kvorum_v1_ListBranchesResponse, _kvorum_v1_ListBranchesRequest__Output, _kvorum_v1_ListBranchesResponse__Output>
   MeasureLinks: MethodDefinition<_kvorum_v1_MeasureLinksRequest, _kvorum_v1_MeasureLinksResponse, _kvorum_v1_MeasureLinksRequest__Output, _kvorum_v1_MeasureLinksResponse__Output>
+  Pause: MethodDefinition<_kvorum_v1_PauseRequest, _kvorum_v1_PauseResponse, _kvorum_v1_PauseRequest__Output, _kvorum_v1_PauseResponse__Output>
   ReadBranch: MethodDefinition<_kvorum_v1_ReadBranchRequest, _kvorum_v1_BranchBatch, _kvorum_v1_ReadBranchRequest__Output, _kvorum_v1_BranchBatch__Output>
   ReadCommits: MethodDefinition<_kvorum_v1_ReadCommitsRequest, _kvorum_v1_CommitBatch, _kvorum_v1_ReadCommitsRequest__Output, _kvorum_v1_CommitBatch__Output>
+  ReadEpochTail: MethodDefinition<_kvorum_v1_ReadEpochTailRequest, _kvorum_v1_EpochTailBatch, _kvorum_v1_ReadEpochTailRequest__Output, _kvorum_v1_EpochTailBatch__Output>
   ReadState: MethodDefinition<_kvorum_v1_ReadStateRequest, _kvorum_v1_StateChunk, _kvorum_v1_ReadStateRequest__Output, _kvorum_v1_StateChunk__Output>
   RemoveMember: MethodDefinition<_kvorum_v1_RemoveMemberRequest, _kvorum_v1_RemoveMemberResponse, _kvorum_v1_RemoveMemberRequest__Output, _kvorum_v1_RemoveMemberResponse__Output>
   StartAudit: MethodDefinition<_kvorum_v1_StartAuditRequest, _kvorum_v1_StartAuditResponse, _kvorum_v1_StartAuditRequest__Output, _kvorum_v1_StartAuditResponse__Output>

@@ -7,6 +7,7 @@ import type { Divergence as _kvorum_v1_Divergence, Divergence__Output as _kvorum
 import type { CatchUp as _kvorum_v1_CatchUp, CatchUp__Output as _kvorum_v1_CatchUp__Output } from '../../kvorum/v1/CatchUp.ts';
 import type { RpoExposure as _kvorum_v1_RpoExposure, RpoExposure__Output as _kvorum_v1_RpoExposure__Output } from '../../kvorum/v1/RpoExposure.ts';
 import type { SentMessages as _kvorum_v1_SentMessages, SentMessages__Output as _kvorum_v1_SentMessages__Output } from '../../kvorum/v1/SentMessages.ts';
+import type { NodeRuntime as _kvorum_v1_NodeRuntime, NodeRuntime__Output as _kvorum_v1_NodeRuntime__Output } from '../../kvorum/v1/NodeRuntime.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface NodeStatus {
@@ -43,6 +44,8 @@ export interface NodeStatus {
   'adversaryBoundMs'?: (number | string);
   'silenceMs'?: (number | string);
   'sentMessages'?: (_kvorum_v1_SentMessages)[];
+  'isDiskFull'?: (boolean);
+  'runtime'?: (_kvorum_v1_NodeRuntime | null);
   '_freshnessAgeMs'?: "freshnessAgeMs";
   '_adversaryBoundMs'?: "adversaryBoundMs";
   '_silenceMs'?: "silenceMs";
@@ -82,6 +85,8 @@ export interface NodeStatus__Output {
   'adversaryBoundMs'?: (number);
   'silenceMs'?: (number);
   'sentMessages': (_kvorum_v1_SentMessages__Output)[];
+  'isDiskFull': (boolean);
+  'runtime': (_kvorum_v1_NodeRuntime__Output | null);
   '_freshnessAgeMs'?: "freshnessAgeMs";
   '_adversaryBoundMs'?: "adversaryBoundMs";
   '_silenceMs'?: "silenceMs";

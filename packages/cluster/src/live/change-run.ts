@@ -3,12 +3,12 @@ import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
 import { type DesiredConfiguration, nextConfigurationMove } from "@kvorum/replica";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
-import { ClusterConnections } from "../live/cluster-connections.ts";
-import type { ClusterRecord } from "../live/cluster-record.ts";
-import { withConfiguration } from "../live/membership.ts";
 import { memberStatusFrom } from "../steps/member-status.ts";
 import { type NextStep, reach } from "../steps/reach.ts";
 import { findNewest } from "../steps/who-leads.ts";
+import { ClusterConnections } from "./cluster-connections.ts";
+import type { ClusterRecord } from "./cluster-record.ts";
+import { withConfiguration } from "./membership.ts";
 
 export interface ChangeRun extends Run {
   readonly record: ClusterRecord;

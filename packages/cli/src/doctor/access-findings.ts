@@ -1,0 +1,137 @@
+// Whether an operator gets in: ports, certificates and the token.
+import { hasPeerName, peerName } from "@kvorum/access";
+import { CERTIFICATE_DAYS_MIN } from "../limits.ts";
+import { counted } from "../output/counted.ts";
+import type { Finding } from "./checks.ts";
+import type { Examination, Examined } from "./examine-cluster.ts";
+import type { Knock } from "./knock.ts";
+import { findingsOf, type Problem } from "./problems.ts";
+
+type Causes = readonly (readonly [code: RegExp, what: string, remedy: string])[];
+
+const DAY_MS = 86_400_000;
+const LOOPBACK = /^(?:127\.[\d.]+|localhost|\[::1\]):/;
+const RENEW = "run kvorum cert again and copy the files over the old ones; no restart is needed";
+
+const CAUSES: Causes = [
+  [/ECONNREFUSED/, "nothing listens", "start it on its host, or correct the port in the cluster file"],
+  [/ENOTFOUND|EAI_AGAIN/, "the name is not known", "correct the host in the cluster file, or your DNS"],
+  [/ETIMEDOUT|UNREACH/, "no answer", "see whether the host is up, the node is paused, or a firewall is in the way"],
+  [/HAS_EXPIRED/, "the certificate has expired", RENEW],
+  [/NOT_YET_VALID/, "the certificate is not valid yet", "set the clock here, or where it was made"],
+  [
+    /ALTNAME/,
+    "the certificate does not name the host of the cluster file",
+    "use a name that it has, or make one with kvorum cert --host",
+  ],
+  [
+    /SELF_SIGNED|UNABLE_TO|SIGNATURE/,
+    "the certificate's authority is not trusted here",
+    'name its ca.crt in the cluster file: "tls": { "ca": … }',
+  ],
+  [
+    /WRONG_VERSION|PACKET_LENGTH/,
+    "it speaks no TLS",
+    'give it KVORUM_TLS_CERT, _KEY and _CA, or take "tls" out of the cluster file',
+  ],
+];
+
+export function accessFindings(examination: Examination): readonly Finding[] {
+  const { datacenters } = examination;
+  const isLetIn = datacenters.some(({ status }) => status !== undefined);
+  return [
+    ...findingsOf(
+      "reachability",
+      datacenters.flatMap(reachProblems),
+      `both ports of ${counted(datacenters.length, "datacenter")}`,
+    ),
+    ...tlsFindings(examination),
+    ...findingsOf("token", datacenters.flatMap(tokenProblems), isLetIn ? "this caller may operate the cluster" : null),
+  ];
+}
+
+function reachProblems({ datacenter, knocks, failure }: Examined): readonly Problem[] {
+  const closed = knocks.flatMap((knock) =>
+    knock.kind === "closed" ? [problemOfCode(`${datacenter} (${knock.address})`, knock)] : [],
+  );
+  if (failure === undefined || failure.code === "unauthenticated" || failure.code === "permission_denied") {
+    return closed;
+  }
+  const what = `the port is open, and a call fails: ${failure.details.reason ?? failure.message}`;
+  return [
+    ...closed,
+    {
+      verdict: "bad",
+      where: datacenter,
+      what,
+      remedy: 'look at "grpcPort" and "tls" in the cluster file, then at its log',
+    },
+  ];
+}
+
+function tlsFindings(examination: Examination): readonly Finding[] {
+  const { datacenters, atMs } = examination;
+  const problems = datacenters.flatMap((node) => node.knocks.flatMap((knock) => tlsProblems(knock, node, examination)));
+  const ends = datacenters.flatMap(({ knocks }) =>
+    knocks.flatMap((knock) => (knock.kind === "trusted" ? [knock.expiresAtMs] : [])),
+  );
+  const days = Math.floor((Math.min(...ends) - atMs) / DAY_MS);
+  return findingsOf("TLS", problems, ends.length === 0 ? null : `trusted, the names fit, valid for ${days} days more`);
+}
+
+function tlsProblems(
+  knock: Knock,
+  { datacenter: where, status }: Examined,
+  { id, atMs }: Examination,
+): readonly Problem[] {
+  switch (knock.kind) {
+    case "closed":
+      return [];
+    case "untrusted":
+      return [problemOfCode(where, knock)];
+    case "plain":
+      return status === undefined || LOOPBACK.test(knock.address)
+        ? []
+        : [
+            {
+              verdict: "warning",
+              where,
+              what: "data and tokens travel in clear text",
+              remedy: "make certificates with kvorum cert",
+            },
+          ];
+    case "trusted": {
+      const name = peerName({ cluster: status?.runtime?.cluster ?? id, datacenter: status?.datacenter ?? where });
+      if (!hasPeerName(knock.names, name)) {
+        const remedy = "give each datacenter its own, made by kvorum cert with the cluster's --id";
+        return [{ verdict: "bad", where, what: `the certificate must name ${name}, found ${knock.names}`, remedy }];
+      }
+      const days = Math.ceil((knock.expiresAtMs - atMs) / DAY_MS);
+      const what = `the certificate or its authority expires within ${counted(days, "day")}`;
+      return days > CERTIFICATE_DAYS_MIN ? [] : [{ verdict: "warning", where, what, remedy: RENEW }];
+    }
+  }
+}
+
+function tokenProblems({ datacenter: where, status, failure }: Examined): readonly Problem[] {
+  if (failure?.code === "unauthenticated") {
+    const remedy =
+      'look at KVORUM_TOKEN, then "tokenFile" and "tls" of the cluster file; the root token must be the same on all hosts';
+    return [{ verdict: "bad", where, what: failure.message, remedy }];
+  }
+  if (failure?.code === "permission_denied") {
+    const remedy =
+      "the right monitor shows all but the peer links, operate those too: kvorum token add NAME --rights operate";
+    return [{ verdict: status === undefined ? "bad" : "warning", where, what: failure.message, remedy }];
+  }
+  return [];
+}
+
+function problemOfCode(where: string, { code }: { readonly code: string }): Problem {
+  const [
+    ,
+    what = `the connection fails with ${code}`,
+    remedy = "look at its entry in the cluster file, then at its log",
+  ] = CAUSES.find(([sign]) => sign.test(code)) ?? [];
+  return { verdict: "bad", where, what, remedy };
+}

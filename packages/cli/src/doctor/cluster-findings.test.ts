@@ -1,0 +1,49 @@
+import { nodeStatus } from "@kvorum/cluster/testing/node-status";
+import type { NodeStatus } from "@kvorum/protocol";
+import { expect, test } from "vitest";
+import { VERSION } from "../version.ts";
+import { clusterFindings } from "./cluster-findings.ts";
+import type { Examined } from "./examine-cluster.ts";
+
+const { datacenter } = nodeStatus({});
+const TRUSTED = {
+  kind: "trusted",
+  address: "host:1",
+  names: `URI:kvorum://ours/${datacenter}`,
+  expiresAtMs: 1e10,
+} as const;
+
+function complaints(said: Partial<NodeStatus>, found: Partial<Examined> = {}): string {
+  const configuration = { voters: [datacenter], outgoing: [], learners: [] };
+  const status = nodeStatus({ role: "leader", version: VERSION, freshnessAgeMs: 0, configuration, ...said });
+  return clusterFindings(
+    { id: "ours", atMs: 0, datacenters: [{ datacenter, knocks: [TRUSTED], status, ...found }] },
+    "",
+  )
+    .filter(({ remedy }) => remedy !== null)
+    .map(({ verdict, name, detail }) => `${verdict} ${name}: ${detail}`)
+    .join("\n");
+}
+
+test("clusterFindings: what a datacenter says of itself is judged", () => {
+  expect(complaints({})).toBe("");
+  expect(complaints({ isDiskFull: true })).toMatch(/^bad disks: .*full$/);
+  expect(complaints({ version: "0.0.1" })).toMatch(/^warning versions: .*0.0.1/);
+  expect(complaints({ role: "candidate" })).toMatch(/^bad leader/);
+  expect(complaints({ lease: { held: false, expiresInMs: 0 } })).toMatch(/^bad leader: .*no region lease/);
+  expect(complaints({ freshnessAgeMs: 60_000 })).toMatch(/^warning lag: .*60 s old$/);
+});
+
+test("clusterFindings: certificates are judged by their names and their end", () => {
+  expect(complaints({}, { knocks: [{ ...TRUSTED, expiresAtMs: 1 }] })).toMatch(/^warning TLS: .*within 1 day$/);
+  expect(complaints({}, { knocks: [{ ...TRUSTED, names: "DNS:host" }] })).toMatch(/^bad TLS: .*must name kvorum:/);
+  expect(complaints({}, { knocks: [{ kind: "untrusted", address: "host:1", code: "CERT_HAS_EXPIRED" }] })).toMatch(
+    /^bad TLS: .*expired$/,
+  );
+  expect(complaints({}, { knocks: [{ kind: "plain", address: "host:1" }] })).toMatch(/^warning TLS: .*clear text$/);
+});
+
+test("clusterFindings: a clock is wrong only by more than the error of reading it", () => {
+  expect(complaints({}, { clock: { monotonicMs: 0, wallMs: -900, errorMs: 600 } })).toBe("");
+  expect(complaints({}, { clock: { monotonicMs: 0, wallMs: -900, errorMs: 6 } })).toMatch(/0.9 s behind/);
+});

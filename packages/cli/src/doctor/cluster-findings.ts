@@ -1,0 +1,221 @@
+// What the doctor makes of a cluster's answers, one function per question. Pure.
+import { findLeader } from "@kvorum/cluster";
+import type { NodeStatus } from "@kvorum/protocol";
+import { CLOCK_SKEW_MS_MAX, DOCTOR_AGE_MS_MAX } from "../limits.ts";
+import { VERSION } from "../version.ts";
+import { accessFindings } from "./access-findings.ts";
+import type { Finding } from "./checks.ts";
+import type { Examination } from "./examine-cluster.ts";
+import { findingsOf, type Problem } from "./problems.ts";
+
+interface Answers extends Examination {
+  /** At least one. */
+  readonly statuses: readonly NodeStatus[];
+  /** For the end of a command that is meant for this cluster. */
+  readonly clusterWords: string;
+}
+
+const QUESTIONS = [members, versions, leader, lag, peerLinks, clocks, disks, faults];
+
+/** In the order in which they are shown. Of a cluster that lets nobody in, only why. */
+export function clusterFindings(examination: Examination, clusterWords: string): readonly Finding[] {
+  const statuses = examination.datacenters.flatMap(({ status }) => status ?? []);
+  const questions = statuses.length === 0 ? [] : QUESTIONS;
+  return [
+    ...accessFindings(examination),
+    ...questions.flatMap((question) => question({ ...examination, statuses, clusterWords })),
+  ];
+}
+
+function members({ id, datacenters, statuses, clusterWords }: Answers): readonly Finding[] {
+  const problems: Problem[] = [];
+  const configuration = findLeader(statuses)?.configuration;
+  const taking = configuration && [...configuration.voters, ...configuration.outgoing, ...configuration.learners];
+  for (const { datacenter: where, status } of datacenters) {
+    const cluster = status?.runtime?.cluster ?? id;
+    if (status !== undefined && status.datacenter !== where) {
+      problems.push({
+        verdict: "bad",
+        where,
+        what: `${status.datacenter} answers there`,
+        remedy: "correct the cluster file",
+      });
+    } else if (cluster !== id) {
+      problems.push({
+        verdict: "warning",
+        where,
+        what: `of cluster ${cluster}, not ${id}`,
+        remedy: 'make "id" and KVORUM_CLUSTER the same',
+      });
+    } else if (taking?.includes(where) === false) {
+      const remedy = `take it out of the cluster file, or: kvorum datacenter add NAME${clusterWords}`;
+      problems.push({ verdict: "warning", where, what: "neither votes nor learns", remedy });
+    }
+  }
+  for (const where of (taking ?? []).filter((one) => !datacenters.some(({ datacenter }) => datacenter === one))) {
+    problems.push({
+      verdict: "warning",
+      where,
+      what: "takes part, and was not looked at",
+      remedy: "enter it in the cluster file",
+    });
+  }
+  return findingsOf(
+    "members",
+    problems,
+    taking === undefined ? null : "those that take part are those that were asked",
+  );
+}
+
+function versions({ statuses }: Answers): readonly Finding[] {
+  const problems = statuses
+    .filter(({ version }) => version !== VERSION)
+    .map(
+      ({ datacenter: where, version }): Problem => ({
+        verdict: "warning",
+        where,
+        what: `${version}, and this command is ${VERSION}`,
+        remedy: "bring all to one release, a host at a time, learners first",
+      }),
+    );
+  return findingsOf("versions", problems, VERSION);
+}
+
+function leader({ statuses, clusterWords }: Answers): readonly Finding[] {
+  const name = "leader";
+  const leading = findLeader(statuses);
+  if (leading === undefined) {
+    const remedy = `bring back a majority of the voters; if their region is lost: kvorum failover --to REGION --force${clusterWords}`;
+    return [{ name, verdict: "bad", detail: "none of those that answer leads", remedy }];
+  }
+  const { datacenter, lease, term, epoch } = leading;
+  return lease?.held === false
+    ? [
+        {
+          name,
+          verdict: "bad",
+          detail: `${datacenter} has no region lease, and acknowledges nothing`,
+          remedy: "mend its links to a majority of the regions",
+        },
+      ]
+    : findingsOf(name, [], `${datacenter}, term ${term}, epoch ${epoch}`);
+}
+
+function lag({ statuses }: Answers): readonly Finding[] {
+  const oldestMs = Math.max(...statuses.map(({ freshnessAgeMs }) => freshnessAgeMs ?? 0));
+  return findingsOf("lag", statuses.flatMap(lagProblems), `no state is older than ${Math.ceil(oldestMs)} ms`);
+}
+
+function lagProblems({
+  datacenter: where,
+  diverged,
+  catchUp,
+  isRecovering,
+  freshnessAgeMs,
+}: NodeStatus): readonly Problem[] {
+  if (diverged !== null) {
+    return [
+      {
+        verdict: "bad",
+        where,
+        what: `diverged at index ${diverged.index}`,
+        remedy: "stop it, set its data folder aside and start it on an empty one",
+      },
+    ];
+  }
+  if (catchUp !== null || isRecovering) {
+    return [
+      { verdict: "warning", where, what: "catching up", remedy: "wait for it before you stop another datacenter" },
+    ];
+  }
+  if (freshnessAgeMs !== null && freshnessAgeMs <= DOCTOR_AGE_MS_MAX) {
+    return [];
+  }
+  const what = freshnessAgeMs === null ? "state of unknown age" : `state ${Math.round(freshnessAgeMs / 1000)} s old`;
+  return [{ verdict: "warning", where, what, remedy: "look at its links to the leader, and at its disk" }];
+}
+
+/** A link to a datacenter that does not listen says nothing new. */
+function peerLinks({ datacenters }: Answers): readonly Finding[] {
+  const gone = datacenters.filter(({ knocks: [grpc] }) => grpc?.kind === "closed" && grpc.code === "ECONNREFUSED");
+  const links = datacenters
+    .flatMap((node) => node.links ?? [])
+    .filter(({ to }) => !gone.some(({ datacenter }) => datacenter === to));
+  const problems = links
+    .filter(({ measuredRttMs }) => measuredRttMs === null)
+    .map(
+      ({ from, to }): Problem => ({
+        verdict: "bad",
+        where: from,
+        what: `nothing comes back from ${to}`,
+        remedy:
+          "unless a fault cuts the link, peer_unreached in the logs of both ends says why: address, firewall or certificate",
+      }),
+    );
+  const longestMs = Math.max(...links.map(({ measuredRttMs }) => measuredRttMs ?? 0));
+  return findingsOf(
+    "peer links",
+    problems,
+    links.length === 0 ? null : `${links.length} answer, the longest round trip is ${longestMs.toFixed(1)} ms`,
+  );
+}
+
+/** Against the middle one, so that the clock that is wrong is named; it may be this machine's. */
+function clocks({ datacenters }: Answers): readonly Finding[] {
+  const read = datacenters.flatMap(({ datacenter, clock }) =>
+    clock !== undefined && Number.isFinite(clock.errorMs) ? [{ where: datacenter, ...clock }] : [],
+  );
+  const here = { where: "this machine", wallMs: 0, errorMs: 0 };
+  const all = [here, ...read].sort((a, b) => a.wallMs - b.wallMs);
+  const middle = all[Math.floor(all.length / 2)] ?? here;
+  const problems = all
+    .filter(({ wallMs, errorMs }) => Math.abs(wallMs - middle.wallMs) > CLOCK_SKEW_MS_MAX + errorMs + middle.errorMs)
+    .map(
+      ({ where, wallMs }): Problem => ({
+        verdict: "warning",
+        where,
+        what: `${(Math.abs(wallMs - middle.wallMs) / 1000).toFixed(1)} s ${wallMs > middle.wallMs ? "ahead of" : "behind"} the others`,
+        remedy:
+          "run NTP there: consistency does not depend on it, but expiries, queue delays, tokens and certificates do",
+      }),
+    );
+  const boundMs = Math.max(...all.map(({ wallMs, errorMs }) => Math.abs(wallMs) + errorMs));
+  return findingsOf("clocks", problems, read.length === 0 ? null : `within ${Math.ceil(boundMs)} ms of this machine's`);
+}
+
+function disks({ statuses }: Answers): readonly Finding[] {
+  const problems = statuses
+    .filter(({ isDiskFull }) => isDiskFull)
+    .map(
+      ({ datacenter: where }): Problem => ({
+        verdict: "bad",
+        where,
+        what: "full",
+        remedy: "enlarge it, or remove what is not kvorum's: the datacenter goes on by itself",
+      }),
+    );
+  return findingsOf("disks", problems, "none is full");
+}
+
+function faults({ statuses, clusterWords }: Answers): readonly Finding[] {
+  const problems: Problem[] = [];
+  for (const { datacenter: where, runtime, adversaryBoundMs } of statuses) {
+    if (runtime !== undefined && (runtime.links.active.length > 0 || runtime.flushDelayMs > 0)) {
+      problems.push({
+        verdict: "warning",
+        where,
+        what: "links or disk are broken on purpose",
+        remedy: `kvorum fault heal${clusterWords}`,
+      });
+    }
+    if (adversaryBoundMs !== null) {
+      problems.push({
+        verdict: "warning",
+        where,
+        what: "eventual reads are held back on purpose",
+        remedy: `kvorum adversary off${clusterWords}`,
+      });
+    }
+  }
+  return findingsOf("faults", problems, "none is in force");
+}

@@ -1,0 +1,54 @@
+// Everything that the doctor asks a cluster, of all datacenters at once. It changes nothing and judges nothing.
+import { type DatacenterId, KvorumError } from "@kvorum/base";
+import {
+  type ClockOffset,
+  type ClusterRecord,
+  type DatacenterRecord,
+  measureClockOffset,
+  withAdmin,
+} from "@kvorum/cluster";
+import type { LinkMeasurement, NodeStatus } from "@kvorum/protocol";
+import { DOCTOR_LINK_SAMPLES, DOCTOR_TIMEOUT_MS } from "../limits.ts";
+import { type Knock, knock } from "./knock.ts";
+
+export interface Examination {
+  readonly id: string;
+  /** By the wall clock. */
+  readonly atMs: number;
+  readonly datacenters: readonly Examined[];
+}
+
+/** The steps in their order; those after a failure are absent. */
+export interface Examined {
+  readonly datacenter: DatacenterId;
+  readonly knocks: readonly Knock[];
+  readonly status?: NodeStatus;
+  readonly clock?: ClockOffset;
+  readonly links?: readonly LinkMeasurement[];
+  /** Of a call; a port's is in its knock. */
+  readonly failure?: KvorumError;
+}
+
+export async function examineCluster({ id, datacenters }: ClusterRecord): Promise<Examination> {
+  return { id, atMs: Date.now(), datacenters: await Promise.all(datacenters.map(examine)) };
+}
+
+async function examine(node: DatacenterRecord): Promise<Examined> {
+  const [grpc, http] = await Promise.all([knock(node, node.grpcPort), knock(node, node.httpPort)]);
+  let found: Examined = { datacenter: node.datacenter, knocks: [grpc, http] };
+  if (grpc.kind === "closed" || grpc.kind === "untrusted") {
+    return found;
+  }
+  try {
+    return await withAdmin(node, async (admin) => {
+      found = { ...found, status: await admin.getStatus() };
+      found = { ...found, clock: await measureClockOffset(admin) };
+      return {
+        ...found,
+        links: await admin.measureLinks({ samples: DOCTOR_LINK_SAMPLES, timeoutMs: DOCTOR_TIMEOUT_MS }),
+      };
+    });
+  } catch (error) {
+    return { ...found, failure: KvorumError.from(error) };
+  }
+}

@@ -1,0 +1,52 @@
+// What a port does when it is connected to, step by step: gRPC would say only that it failed.
+import { once } from "node:events";
+import { connect, isIP } from "node:net";
+import { connect as connectTls, type DetailedPeerCertificate } from "node:tls";
+import type { DatacenterRecord } from "@kvorum/cluster";
+import { DOCTOR_TIMEOUT_MS } from "../limits.ts";
+
+export type Knock = { readonly address: string } /** `code` is Node's or OpenSSL's. */ & (
+  | { readonly kind: "closed" | "untrusted"; readonly code: string }
+  | { readonly kind: "plain" }
+  /** It ends with the first certificate of its chain that does. */
+  | { readonly kind: "trusted"; readonly names: string; readonly expiresAtMs: number }
+);
+
+/** Sends nothing but the handshake. Never rejects. */
+export async function knock(node: DatacenterRecord, port: number): Promise<Knock> {
+  const address = `${node.host}:${port}`;
+  const host = node.host.replace(/^\[|\]$/g, "");
+  const tls = node.access?.().tls;
+  const signal = AbortSignal.timeout(DOCTOR_TIMEOUT_MS);
+  using opened = new DisposableStack();
+  let isOpen = false;
+  try {
+    const socket = opened.adopt(connect({ host, port }), (open) => open.destroy());
+    await once(socket, "connect", { signal });
+    isOpen = true;
+    if (tls === undefined) {
+      return { address, kind: "plain" };
+    }
+    const named = isIP(host) === 0 ? { servername: host } : {};
+    const secure = opened.adopt(connectTls({ ...tls, ...named, socket, host, ALPNProtocols: ["h2"] }), (open) =>
+      open.destroy(),
+    );
+    await once(secure, "secureConnect", { signal });
+    const shown = secure.getPeerCertificate(true);
+    return { address, kind: "trusted", names: shown.subjectaltname ?? "", expiresAtMs: endOfChain(shown) };
+  } catch (error) {
+    if (signal.aborted) {
+      return { address, kind: "closed", code: "ETIMEDOUT" };
+    }
+    const code = String(error instanceof Error && "code" in error ? error.code : error);
+    return { address, kind: isOpen ? "untrusted" : "closed", code };
+  }
+}
+
+function endOfChain(shown: DetailedPeerCertificate): number {
+  const chain = new Set([shown]);
+  for (const certificate of chain) {
+    chain.add(certificate.issuerCertificate ?? certificate);
+  }
+  return Math.min(...[...chain].map((certificate) => Date.parse(certificate.valid_to)));
+}

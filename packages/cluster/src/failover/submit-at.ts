@@ -1,0 +1,32 @@
+// Operations at one datacenter and no other. After a forced failover a client that looks for the leader may find the old one.
+import { KvorumError } from "@kvorum/base";
+import type { Outcome } from "@kvorum/kv";
+import { connectKv } from "@kvorum/protocol";
+import type { Submitter } from "@kvorum/sdk";
+import { type DatacenterRecord, grpcAddressOf } from "../live/cluster-record.ts";
+
+/** Tries once, and never rejects: what goes wrong is a failed outcome. */
+export function submitAt(node: DatacenterRecord): Pick<Submitter, "submit"> & Disposable {
+  const connection = connectKv({ address: grpcAddressOf(node), clientRegion: null }, node.access?.());
+  return {
+    submit: (operation) =>
+      new Promise((resolve) => {
+        const session = connection.openSession({
+          onOutcomes: ([first]) => {
+            if (first !== undefined) {
+              resolve(first.outcome);
+              session.close();
+            }
+          },
+          onEnd: (error) => resolve(failureOf(error ?? new KvorumError("unreachable", `${node.datacenter} hung up`))),
+        });
+        session.send([{ requestId: 1, operation }]);
+      }),
+    [Symbol.dispose]: () => connection.close(),
+  };
+}
+
+function failureOf(error: Error): Outcome {
+  const { code, message } = KvorumError.from(error);
+  return { kind: "failed", code, message, leader: null };
+}

@@ -1,0 +1,104 @@
+// The logs of an epoch's voters after its fork: from a data folder that is on this machine and not in use, else from the node itself.
+import { createLogIndex, type DatacenterId, KvorumError } from "@kvorum/base";
+import type { EpochTailBatch, Fork } from "@kvorum/protocol";
+import { decodeEntry } from "@kvorum/raft";
+import type { VoterLog } from "@kvorum/replica";
+import type { OfflineLog } from "@kvorum/storage";
+import { ClusterConnections } from "../live/cluster-connections.ts";
+import type { ClusterRecord } from "../live/cluster-record.ts";
+
+export interface VoterLogs extends AsyncDisposable {
+  readonly logs: readonly VoterLog[];
+  /** They answer from a later epoch and keep nothing: they had nothing, or their disks were replaced. */
+  readonly emptyHanded: readonly DatacenterId[];
+  /** Why some that are there would not say. */
+  readonly refusal: KvorumError | undefined;
+}
+
+/** Those that cannot be read are left out. */
+export async function openVoterLogs(
+  record: ClusterRecord,
+  voters: readonly DatacenterId[],
+  fork: Fork,
+): Promise<VoterLogs> {
+  await using opened = new AsyncDisposableStack();
+  const logs: VoterLog[] = [];
+  const emptyHanded: DatacenterId[] = [];
+  for (const datacenter of voters) {
+    const log = opened.use(await findOfflineLog(record, datacenter));
+    // A disk that was away during an earlier failover is of another lineage.
+    if (log?.lineage.epoch === fork.epoch) {
+      logs.push(voterLogOf(datacenter, log));
+    }
+  }
+  const unread = voters.filter((voter) => !logs.some(({ datacenter }) => datacenter === voter));
+  using connections = new ClusterConnections(record);
+  const answers = await connections.askAll(async (admin, datacenter) => {
+    if (!unread.includes(datacenter)) {
+      return;
+    }
+    // First a short question: one that is silent is not waited for as long as a log may take.
+    const { epoch } = await connections.statusOf(datacenter);
+    const batches = await Array.fromAsync(admin.readEpochTail(fork));
+    if (batches.length > 0) {
+      logs.push(voterLogFromTail(datacenter, batches, fork));
+    } else if (epoch > fork.epoch) {
+      emptyHanded.push(datacenter);
+    }
+  });
+  const [refusal] = answers.flatMap((answer) => answer.refusal ?? []);
+  const kept = opened.move();
+  return { logs, emptyHanded: emptyHanded.sort(), refusal, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+}
+
+function voterLogFromTail(datacenter: DatacenterId, batches: readonly EpochTailBatch[], { forkIndex }: Fork): VoterLog {
+  const entries = batches.flatMap(({ frames }) => frames.map(decodeEntry));
+  const firstIndex = entries[0]?.index ?? createLogIndex(forkIndex + 1);
+  return {
+    datacenter,
+    commitIndex: createLogIndex(batches[0]?.commitIndex ?? 0),
+    log: {
+      firstIndex,
+      lastIndex: entries.at(-1)?.index ?? forkIndex,
+      termAt: (index) => entries[index - firstIndex]?.term,
+      slice: (from, to) => entries.slice(from - firstIndex, to - firstIndex + 1),
+    },
+  };
+}
+
+/** Null when it is not on this machine, or somebody has it open. */
+async function findOfflineLog(record: ClusterRecord, datacenter: DatacenterId): Promise<OfflineLog | null> {
+  const folder = record.site.dataFolderOf(record, datacenter);
+  if (folder === null) {
+    return null;
+  }
+  // Here and not above: other commands need no storage engine.
+  const { openLogOffline } = await import("@kvorum/storage");
+  try {
+    return await openLogOffline(folder);
+  } catch (error) {
+    // Its certificate is less exact then, and says so; the failover itself is done.
+    return ignoreUnreadable(KvorumError.from(error));
+  }
+}
+
+function ignoreUnreadable(error: KvorumError): null {
+  if (["data_locked", "invalid_argument", "data_corrupt", "disk_failed"].includes(error.code)) {
+    return null;
+  }
+  throw error;
+}
+
+function voterLogOf(datacenter: DatacenterId, offline: OfflineLog): VoterLog {
+  const { hardState, base, lastIndex } = offline;
+  return {
+    datacenter,
+    commitIndex: hardState.commitIndex,
+    log: {
+      firstIndex: createLogIndex(base.index + 1),
+      lastIndex,
+      termAt: (index) => offline.termAt(index),
+      slice: (from, to, bytesMax) => offline.slice(from, to, bytesMax),
+    },
+  };
+}

@@ -1,0 +1,69 @@
+// A datacenter that somebody has started on another host joins: everybody is told where it is, and it catches up as a learner.
+// One that takes part already keeps its role, so this also moves a datacenter to another address.
+import { type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
+import { connectKv, type MemberAddress, type NodeStatus } from "@kvorum/protocol";
+import type { Configuration } from "@kvorum/raft";
+import { HOST_DIAL_TIMEOUT_MS } from "../limits.ts";
+import { tellNode } from "../live/ask-nodes.ts";
+import { type ChangeRun, changeConfiguration, configurationFrom } from "../live/change-run.ts";
+import { ClusterConnections } from "../live/cluster-connections.ts";
+import { type DatacenterRecord, grpcAddressOf, mustFindDatacenter } from "../live/cluster-record.ts";
+import { awaitCaughtUp } from "../live/promote-datacenter.ts";
+
+/**
+ * Returns once it has caught up.
+ * @throws KvorumError invalid_config — another one answers at its address, or it takes itself for a voter
+ * @throws KvorumError unreachable, deadline_exceeded — it does not run; or as reach does
+ */
+export async function admitDatacenter(
+  run: ChangeRun,
+  datacenter: DatacenterId,
+): Promise<{ readonly isVoter: boolean }> {
+  const { record } = run;
+  const member = await askAddress(mustFindDatacenter(record, datacenter));
+  using connections = new ClusterConnections(record);
+  const statuses = await connections.mustGetStatuses();
+  const present = configurationFrom(statuses.filter((status) => status.datacenter !== datacenter));
+  const isVoter = present.voters.includes(datacenter);
+  const isNew = !isVoter && !present.learners.includes(datacenter);
+  if (isNew) {
+    requireLearner(await connections.of(datacenter).getStatus(), present);
+  }
+  run.onProgress(`telling the others that ${datacenter} is at ${member.grpc}`);
+  await Promise.all(record.datacenters.map((node) => tellNode(record, node, (admin) => admin.addMember(member))));
+  if (isNew) {
+    await changeConfiguration(run, () => ({ voters: present.voters, learners: [...present.learners, datacenter] }));
+  }
+  await awaitCaughtUp(run, datacenter);
+  return { isVoter };
+}
+
+/** Where the others reach it is in its own settings. The cluster file says only how it is reached from here. */
+async function askAddress(node: DatacenterRecord): Promise<MemberAddress> {
+  const connection = connectKv({ address: grpcAddressOf(node), clientRegion: null }, node.access?.());
+  try {
+    const { datacenters, answeredBy } = await connection.discover(HOST_DIAL_TIMEOUT_MS);
+    if (answeredBy !== node.datacenter) {
+      throw new KvorumError(
+        "invalid_config",
+        `expected ${node.datacenter} at ${connection.address}, found ${answeredBy}`,
+      );
+    }
+    return mustExist(
+      datacenters.find(({ datacenter }) => datacenter === answeredBy),
+      "a node knows itself",
+    );
+  } finally {
+    connection.close();
+  }
+}
+
+/** Until its log says otherwise it goes by its topology, where all of the primary region vote. */
+function requireLearner({ datacenter, configuration }: NodeStatus, { voters, learners }: Configuration): void {
+  if (configuration.voters.includes(datacenter)) {
+    const wanted = JSON.stringify({ voters, learners: [...learners, datacenter] });
+    throw new KvorumError("invalid_config", `${datacenter} was started as a voter, and must join as a learner`, {
+      remedy: `start it on an empty disk, with this in the file of KVORUM_CONFIG: "configuration": ${wanted}`,
+    });
+  }
+}

@@ -1,0 +1,79 @@
+// A datacenter leaves a running cluster: out of the configuration first, then out of what the others know.
+import { type DatacenterId, KvorumError } from "@kvorum/base";
+import type { Configuration } from "@kvorum/raft";
+import type { ClusterNodeStatus } from "../cluster.ts";
+import { type NextStep, reach } from "../steps/reach.ts";
+import { runningNodes, tellNode } from "./ask-nodes.ts";
+import { type ChangeRun, changeConfiguration, without } from "./change-run.ts";
+import { ClusterConnections } from "./cluster-connections.ts";
+import { mustFindDatacenter } from "./cluster-record.ts";
+import { withoutMember } from "./membership.ts";
+
+/** Fewer voters do not outlive the loss of one. */
+const VOTERS_SAFE_MIN = 3;
+
+/**
+ * Returns once the others have forgotten it.
+ * @param options.stop ends its process, where that can be done from here
+ * @throws KvorumError invalid_argument — it is the last voter, or, without `force`, one that should not go
+ * @throws KvorumError unreachable, deadline_exceeded — as reach does
+ */
+export async function dismissDatacenter(
+  run: ChangeRun,
+  datacenter: DatacenterId,
+  { force, stop }: { readonly force: boolean; readonly stop?: () => Promise<unknown> },
+): Promise<void> {
+  const changed = await changeConfiguration(run, (present) => {
+    requireRemovable({ run, datacenter, force }, present);
+    return { voters: without(present.voters, datacenter), learners: without(present.learners, datacenter) };
+  });
+  await stop?.();
+  const shrunk = withoutMember(changed, datacenter);
+  await shrunk.site.saveMembership(shrunk);
+  await awaitForgotten({ ...run, record: shrunk }, datacenter);
+  const others = await runningNodes(shrunk);
+  await Promise.all(others.map((other) => tellNode(shrunk, other, (admin) => admin.removeMember(datacenter))));
+}
+
+/** A node that is far away has the change a moment later, and forgets nobody who takes part as far as it knows. */
+async function awaitForgotten(run: ChangeRun, datacenter: DatacenterId): Promise<void> {
+  using connections = new ClusterConnections(run.record);
+  const next = (statuses: readonly ClusterNodeStatus[]): NextStep => {
+    const behind = statuses.filter(({ configuration: { voters, outgoing, learners } }) =>
+      [...voters, ...outgoing, ...learners].includes(datacenter),
+    );
+    const names = behind.map((status) => status.datacenter).join(", ");
+    return behind.length === 0
+      ? { kind: "done" }
+      : { kind: "wait", why: `${names} do not know yet that ${datacenter} is out of the configuration` };
+  };
+  await reach(connections, next, run);
+}
+
+interface Removal {
+  readonly run: ChangeRun;
+  readonly datacenter: DatacenterId;
+  readonly force: boolean;
+}
+
+function requireRemovable({ run, datacenter, force }: Removal, { voters }: Configuration): void {
+  const { region } = mustFindDatacenter(run.record, datacenter);
+  const left = without(voters, datacenter);
+  const siblings = run.record.datacenters.filter((node) => node.region === region && node.datacenter !== datacenter);
+  if (left.length === 0) {
+    throw new KvorumError("invalid_argument", `${datacenter} is the only voter: without it there is no cluster`);
+  }
+  if (!force && voters.includes(datacenter) && left.length < VOTERS_SAFE_MIN) {
+    throw new KvorumError(
+      "invalid_argument",
+      `without ${datacenter} ${left.length} voters are left (${left.join(", ")}), and writes stop when one of them does; ` +
+        "add another voter first, or say --force",
+    );
+  }
+  if (!force && siblings.length === 0) {
+    throw new KvorumError(
+      "invalid_argument",
+      `${datacenter} is the last datacenter of ${region}: its clients would read across the ocean; --force removes it`,
+    );
+  }
+}

@@ -1,0 +1,76 @@
+// A connection to a node of another machine whose events, traces and audits come by the clocks of this one. Only then can they be
+// held against each other, or against what clients saw.
+import { createInstantMs, createWallMs } from "@kvorum/base";
+import type { NodeAudit, NodeFigures, NodeTraces, OperatorConnection } from "@kvorum/protocol";
+import { CLOCK_OFFSET_AGE_MS_MAX } from "../limits.ts";
+import { type ClockOffset, measureClockOffset } from "./clock-offset.ts";
+import { liveClock } from "./live-clock.ts";
+
+export function onOwnClock(admin: OperatorConnection): OperatorConnection {
+  let known: { readonly offset: ClockOffset; readonly atMs: number } | null = null;
+  // The answer comes first: it may close a window of figures, which must not be late.
+  const shifted = async <T>(asked: Promise<T>, shift: (answer: T, offset: ClockOffset) => T): Promise<T> => {
+    const answer = await asked;
+    if (known === null || liveClock.nowMs() - known.atMs > CLOCK_OFFSET_AGE_MS_MAX) {
+      known = { offset: await measureClockOffset(admin), atMs: liveClock.nowMs() };
+    }
+    return shift(answer, known.offset);
+  };
+  return {
+    ...admin,
+    takeFigures: (options) => shifted(admin.takeFigures(options), shiftFigures),
+    traceEntries: (indexes) => shifted(admin.traceEntries(indexes), shiftTraces),
+    takeAudit: () => shifted(admin.takeAudit(), shiftAudit),
+  };
+}
+
+function shiftFigures(figures: NodeFigures, { monotonicMs }: ClockOffset): NodeFigures {
+  return {
+    ...figures,
+    events: figures.events.map((event) => ({ ...event, atMs: event.atMs - monotonicMs })),
+    windowStartedAtMs: figures.windowStartedAtMs - monotonicMs,
+  };
+}
+
+function shiftTraces(answer: NodeTraces, { monotonicMs }: ClockOffset): NodeTraces {
+  const here = (atMs: number | null): number | null => (atMs === null ? null : atMs - monotonicMs);
+  const traces = answer.traces.map((trace) => ({
+    index: trace.index,
+    appendedAtMs: here(trace.appendedAtMs),
+    receivedAtMs: here(trace.receivedAtMs),
+    flushedAtMs: here(trace.flushedAtMs),
+    committedAtMs: here(trace.committedAtMs),
+    appliedAtMs: here(trace.appliedAtMs),
+  }));
+  return { ...answer, traces };
+}
+
+type Missed = NodeAudit["examples"][number]["missed"];
+
+/** A client is taken to have been told as late, and to have read as early, as the error allows: no violation is made up. */
+function shiftAudit(audit: NodeAudit, { monotonicMs, wallMs, errorMs }: ClockOffset): NodeAudit {
+  if (audit.plan === null) {
+    return audit;
+  }
+  const doubtMs = monotonicMs === 0 ? 0 : errorMs;
+  const shiftMissed = (missed: Missed): Missed => ({
+    ...missed,
+    committedAtMs: createWallMs(missed.committedAtMs - wallMs),
+  });
+  return {
+    ...audit,
+    startedAtMs: createWallMs(audit.startedAtMs - wallMs),
+    examples: audit.examples.map((read) => ({
+      ...read,
+      readAtMs: createWallMs(read.readAtMs - wallMs),
+      missed: shiftMissed(read.missed),
+    })),
+    told: audit.told.map((told) => ({ ...told, atMs: createInstantMs(told.atMs - monotonicMs + doubtMs) })),
+    openReads: audit.openReads.map((read) => ({
+      ...read,
+      readAtMs: createWallMs(read.readAtMs - wallMs),
+      knownUntilMs: createInstantMs(read.knownUntilMs - monotonicMs - doubtMs),
+      missed: read.missed.map(shiftMissed),
+    })),
+  };
+}

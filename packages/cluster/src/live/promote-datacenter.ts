@@ -1,0 +1,41 @@
+// A datacenter that learns is given a vote, once it has caught up.
+import { type DatacenterId, KvorumError } from "@kvorum/base";
+import type { ClusterNodeStatus } from "../cluster.ts";
+import { type NextStep, reach } from "../steps/reach.ts";
+import { findLeader } from "../steps/who-leads.ts";
+import { type ChangeRun, changeConfiguration, without } from "./change-run.ts";
+import { ClusterConnections } from "./cluster-connections.ts";
+
+/** Returns once a datacenter that learns votes. */
+export async function promoteDatacenter(run: ChangeRun, datacenter: DatacenterId): Promise<void> {
+  await awaitCaughtUp(run, datacenter);
+  await changeConfiguration(run, ({ voters, learners }) => ({
+    voters: [...without(voters, datacenter), datacenter],
+    learners: without(learners, datacenter),
+  }));
+}
+
+/** It has applied what the leader had committed when this was first asked. */
+export async function awaitCaughtUp(run: ChangeRun, datacenter: DatacenterId): Promise<void> {
+  using connections = new ClusterConnections(run.record);
+  const leading = findLeader(await connections.mustGetStatuses());
+  if (leading === undefined) {
+    throw new KvorumError("no_leader", `${datacenter} cannot be seen to have caught up: nobody leads`);
+  }
+  const next = (statuses: readonly ClusterNodeStatus[]): NextStep =>
+    nextUntilApplied(statuses, datacenter, leading.commitIndex);
+  await reach(connections, next, run);
+}
+
+export function nextUntilApplied(
+  statuses: readonly ClusterNodeStatus[],
+  datacenter: DatacenterId,
+  targetIndex: number,
+): NextStep {
+  const status = statuses.find((candidate) => candidate.datacenter === datacenter);
+  if (status !== undefined && status.appliedIndex >= targetIndex) {
+    return { kind: "done" };
+  }
+  const reached = status === undefined ? "it does not answer yet" : `entry ${status.appliedIndex} of ${targetIndex}`;
+  return { kind: "wait", why: `${datacenter} catches up: ${reached}` };
+}

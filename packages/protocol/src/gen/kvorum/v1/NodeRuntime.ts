@@ -1,0 +1,21 @@
+// Original file: kvorum/v1/admin.proto
+
+import type { ConfigureWanResponse as _kvorum_v1_ConfigureWanResponse, ConfigureWanResponse__Output as _kvorum_v1_ConfigureWanResponse__Output } from '../../kvorum/v1/ConfigureWanResponse.ts';
+
+export interface NodeRuntime {
+  'cluster'?: (string);
+  'monotonicAtMs'?: (number | string);
+  'wallAtMs'?: (number | string);
+  'regionLeaseMs'?: (number | string);
+  'links'?: (_kvorum_v1_ConfigureWanResponse | null);
+  'flushDelayMs'?: (number | string);
+}
+
+export interface NodeRuntime__Output {
+  'cluster': (string);
+  'monotonicAtMs': (number);
+  'wallAtMs': (number);
+  'regionLeaseMs': (number);
+  'links': (_kvorum_v1_ConfigureWanResponse__Output | null);
+  'flushDelayMs': (number);
+}

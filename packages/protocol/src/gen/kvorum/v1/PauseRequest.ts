@@ -1,0 +1,10 @@
+// Original file: kvorum/v1/admin.proto
+
+
+export interface PauseRequest {
+  'durationMs'?: (number | string);
+}
+
+export interface PauseRequest__Output {
+  'durationMs': (number);
+}

@@ -1,0 +1,8 @@
+// Original file: kvorum/v1/admin.proto
+
+
+export interface PauseResponse {
+}
+
+export interface PauseResponse__Output {
+}
