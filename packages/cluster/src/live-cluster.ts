@@ -55,6 +55,8 @@ export class LiveCluster implements Cluster {
   #told: Promise<unknown> = Promise.resolve();
   /** Until then a node on another host stands still. Nothing is kept for it, so what all must be told waits. */
   #deafUntilMs = 0;
+  /** Asked once: a scenario opens many clients. */
+  #areLinksReal: Promise<boolean> | undefined;
 
   constructor(record: ClusterRecord) {
     this.topology = record.topology;
@@ -81,7 +83,12 @@ export class LiveCluster implements Cluster {
   }
 
   async openClient({ region, name, timeoutMs, bookmark, database }: ClientOptions): Promise<ClusterKv> {
-    const submitter = await openSubmitter(addressesOf(this.#initial.datacenters), {
+    const { datacenters } = this.#initial;
+    const ofRegion = datacenters.filter((node) => node.region === region);
+    // Without emulated distances the nearest datacenter is the one beside this machine, whichever region the client speaks for.
+    const isConfined = ofRegion.length > 0 && (await this.#hasRealLinks());
+    const submitter = await openSubmitter(addressesOf(isConfined ? ofRegion : datacenters), {
+      isConfined,
       region,
       timeoutMs,
       ...this.#initial.access,
@@ -108,6 +115,11 @@ export class LiveCluster implements Cluster {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  #hasRealLinks(): Promise<boolean> {
+    this.#areLinksReal ??= this.#isOnHosts ? this.links().then(({ enabled }) => !enabled) : Promise.resolve(false);
+    return this.#areLinksReal;
   }
 
   get #isOnHosts(): boolean {

@@ -1,7 +1,7 @@
 // openSubmitter(): the remote client of a cluster, without the Kv API on top of it.
 import { randomBytes } from "node:crypto";
 import { bytesToHex, type ClientId, parseClientId, type Region } from "@kvorum/base";
-import { type ClientAccess, completeAccess, connectKv } from "@kvorum/protocol";
+import { type ClientAccess, completeAccess, connectKv, type KvConnection } from "@kvorum/protocol";
 import { TIMEOUT_MS_DEFAULT } from "./limits.ts";
 import { assertTimeout, clientRegionFrom } from "./options.ts";
 import type { Connect } from "./remote/discovery.ts";
@@ -15,6 +15,8 @@ const CLIENT_ID_BYTES = 16;
 export interface OpenSubmitterOptions extends ClientAccess {
   /** Where the client is, a region of the link matrix. Default: beside whichever datacenter it talks to. */
   readonly region?: string | undefined;
+  /** It talks only to the datacenters that the target names, as DATACENTER=host:port, and they forward. Default: false. */
+  readonly isConfined?: boolean;
   /** How long opening may take in ms. Default: 5000. */
   readonly timeoutMs?: number | undefined;
 }
@@ -27,14 +29,13 @@ export interface OpenSubmitterOptions extends ClientAccess {
  */
 export async function openSubmitter(
   target: string | readonly string[],
-  { region, timeoutMs = TIMEOUT_MS_DEFAULT, accessToken, tls }: OpenSubmitterOptions = {},
+  { region, timeoutMs = TIMEOUT_MS_DEFAULT, ...way }: OpenSubmitterOptions = {},
 ): Promise<Submitter> {
   assertTimeout(timeoutMs);
   return await openCluster(parseAddresses(target), {
     clientRegion: clientRegionFrom(region),
     timeoutMs,
-    accessToken,
-    tls,
+    ...way,
   });
 }
 
@@ -46,14 +47,28 @@ export async function openCluster(
     timeoutMs,
     accessToken,
     tls,
-  }: ClientAccess & { readonly clientRegion: Region | null; readonly timeoutMs: number },
+    isConfined = false,
+  }: Omit<OpenSubmitterOptions, "region"> & { readonly clientRegion: Region | null; readonly timeoutMs: number },
 ): Promise<Submitter> {
   const access = completeAccess({ accessToken, tls: tls ?? (wantsTls ? {} : undefined) }, process.env);
-  const connect: Connect = (options) => connectKv(options, access);
+  const connect: Connect = (options) => {
+    const connection = connectKv(options, access);
+    return isConfined ? confined(connection, addresses) : connection;
+  };
   const clientId = createClientId();
   const nowMs = (): number => performance.now();
   const router = await Router.open({ seeds, addresses, clientId, clientRegion, timeoutMs, connect, nowMs });
   return new RemoteSubmitter({ clientId, router, nowMs, random: Math.random });
+}
+
+function confined(connection: KvConnection, named: ClusterTarget["addresses"]): KvConnection {
+  return {
+    ...connection,
+    discover: async (timeoutMs) => {
+      const view = await connection.discover(timeoutMs);
+      return { ...view, datacenters: view.datacenters.filter(({ datacenter }) => named.has(datacenter)) };
+    },
+  };
 }
 
 function createClientId(): ClientId {

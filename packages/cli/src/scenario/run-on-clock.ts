@@ -45,7 +45,9 @@ export async function runLive(context: CliContext, run: ClockedRun, named: strin
     await requireAbilities({ record, primaryRegion }, run.loaded);
     await using cluster = new LiveCluster(record);
     if (record.site.kind === "hosts" && !(await cluster.links()).enabled) {
-      run.onMessage?.("the emulated WAN is off: links are real, and the clients of all regions stand on this machine");
+      run.onMessage?.(
+        "the emulated WAN is off: links are real, and latencies include the way from this machine to each region",
+      );
     }
     return await runWatched(run, cluster);
   }
