@@ -142,9 +142,9 @@ export class DistantCluster implements AsyncDisposable {
     }
     const { rttMs, bandwidthBytesPerSecond } = createLatencyMatrix(this.#topology).figures(from, datacenter);
     const cable = { oneWayMs: rttMs / 2, bytesPerSecond: bandwidthBytesPerSecond };
-    const relay = await Relay.open(grpcPort, this.#queue);
+    const relay = new Relay({ host: "127.0.0.1", port: grpcPort }, this.#queue);
     relay.cable = this.#distance === "relayed" ? cable : NO_CABLE;
     this.#relays.push({ relay, cable });
-    return relay.address;
+    return await relay.listen();
   }
 }

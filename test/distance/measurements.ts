@@ -12,7 +12,7 @@ export class Measurements {
   async time(figure: string, work: () => unknown): Promise<void> {
     const startMs = performance.now();
     await work();
-    this.#add(figure, performance.now() - startMs);
+    this.add(figure, performance.now() - startMs);
   }
 
   /** How long after their commit entries were visible in the regions that follow. */
@@ -26,13 +26,13 @@ export class Measurements {
       for (const { index, appliedAtMs } of traces) {
         const sinceMs = committedAtMs.get(index);
         if (appliedAtMs !== null && sinceMs !== undefined && sinceMs !== null) {
-          this.#add(`lag in ${region}`, appliedAtMs - sinceMs);
+          this.add(`lag in ${region}`, appliedAtMs - sinceMs);
         }
       }
     }
   }
 
-  #add(figure: string, tookMs: number): void {
+  add(figure: string, tookMs: number): void {
     this.#smallestMs.set(figure, Math.min(tookMs, this.#smallestMs.get(figure) ?? Number.POSITIVE_INFINITY));
   }
 }

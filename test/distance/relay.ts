@@ -1,7 +1,7 @@
 // A stretch of cable between two processes: a TCP relay that hands every byte on after a fixed time, in order. Like a cable it has a
 // bandwidth, and what exceeds it waits at the sender.
 import { once } from "node:events";
-import { connect, createServer, type Server, type Socket } from "node:net";
+import { connect, createServer, type Socket } from "node:net";
 import { assert } from "@kvorum/base";
 import { monotonicNowMs } from "@kvorum/transport";
 import type { DelayQueue } from "../../packages/transport/src/emulated-wan/delay-queue.ts";
@@ -18,31 +18,31 @@ export const NO_CABLE: Cable = { oneWayMs: 0, bytesPerSecond: Number.POSITIVE_IN
 /** What may wait for its turn on a full cable, in ms; the rest stays in the kernel, which slows the sender down. */
 const QUEUED_MS_MAX = 20;
 
+export const RELAYED_SOCKETS = { noDelay: true, allowHalfOpen: true } as const;
+
 export class Relay implements AsyncDisposable {
   /** For all that is sent from now on. */
   cable: Cable = NO_CABLE;
+  /** Nothing arrives, and nobody is told. Its connections are of no use afterwards. */
+  isCut = false;
+  readonly #to: { readonly host: string; readonly port: number };
   readonly #queue: DelayQueue;
-  readonly #server: Server;
+  readonly #there: Direction;
+  readonly #back: Direction;
+  readonly #server = createServer(RELAYED_SOCKETS, (near) => this.connect(near));
   readonly #sockets = new Set<Socket>();
 
-  private constructor(server: Server, queue: DelayQueue) {
-    this.#server = server;
-    this.#queue = queue;
-  }
-
   /** @param queue keeps what is under way; all relays of a test share one */
-  static async open(toPort: number, queue: DelayQueue): Promise<Relay> {
-    const server = createServer({ noDelay: true, allowHalfOpen: true });
-    const relay = new Relay(server, queue);
-    const there = new Direction(relay, queue);
-    const back = new Direction(relay, queue);
-    server.on("connection", (near) => relay.#connect(near, { toPort, there, back }));
-    server.listen(0, "127.0.0.1");
-    await once(server, "listening");
-    return relay;
+  constructor(to: { readonly host: string; readonly port: number }, queue: DelayQueue) {
+    this.#to = to;
+    this.#queue = queue;
+    this.#there = new Direction(this, queue);
+    this.#back = new Direction(this, queue);
   }
 
-  get address(): string {
+  /** @returns host:port of its near end */
+  async listen(): Promise<string> {
+    await once(this.#server.listen(0, "127.0.0.1"), "listening");
     const address = this.#server.address();
     assert(typeof address === "object" && address !== null, "a relay listens on a port");
     return `127.0.0.1:${address.port}`;
@@ -65,7 +65,7 @@ export class Relay implements AsyncDisposable {
    * The kernel has answered the near end at once. As over a cable, the near end may send after a round trip, and the far end after half
    * of one more, when it has heard that its answer came.
    */
-  #connect(near: Socket, { toPort, there, back }: { toPort: number; there: Direction; back: Direction }): void {
+  connect(near: Socket): void {
     const nowMs = monotonicNowMs();
     const { oneWayMs } = this.cable;
     this.#sockets.add(near);
@@ -75,13 +75,13 @@ export class Relay implements AsyncDisposable {
       if (near.destroyed) {
         return;
       }
-      const far = connect({ port: toPort, host: "127.0.0.1", noDelay: true, allowHalfOpen: true });
+      const far = connect({ ...this.#to, ...RELAYED_SOCKETS });
       this.#sockets.add(far);
       far.on("close", () => this.#sockets.delete(far));
       far.on("error", () => near.resetAndDestroy());
       near.on("error", () => far.resetAndDestroy());
-      there.carry(near, far);
-      after(this.#queue, nowMs + 3 * oneWayMs, () => back.carry(far, near));
+      this.#there.carry(near, far);
+      after(this.#queue, nowMs + 3 * oneWayMs, () => this.#back.carry(far, near));
     });
   }
 }
@@ -91,6 +91,8 @@ class Direction {
   readonly #relay: Relay;
   readonly #queue: DelayQueue;
   #busyUntilMs = 0;
+  /** Nothing overtakes it, also when the cable has become shorter. */
+  #lastArrivalMs = 0;
 
   constructor(relay: Relay, queue: DelayQueue) {
     this.#relay = relay;
@@ -103,10 +105,14 @@ class Direction {
   }
 
   #pass(from: Socket, sizeBytes: number, deliver: () => void): void {
+    if (this.#relay.isCut) {
+      return;
+    }
     const { oneWayMs, bytesPerSecond } = this.#relay.cable;
     const nowMs = monotonicNowMs();
     this.#busyUntilMs = Math.max(nowMs, this.#busyUntilMs) + (sizeBytes / bytesPerSecond) * 1e3;
-    after(this.#queue, this.#busyUntilMs + oneWayMs, deliver, sizeBytes);
+    this.#lastArrivalMs = Math.max(this.#lastArrivalMs, this.#busyUntilMs + oneWayMs);
+    after(this.#queue, this.#lastArrivalMs, deliver, sizeBytes);
     if (this.#busyUntilMs - nowMs > QUEUED_MS_MAX) {
       from.pause();
       after(this.#queue, this.#busyUntilMs, () => from.resume());

@@ -1,0 +1,124 @@
+// The hosts of a topology and what lies between them. As in a cloud, each has a public address that is not on the host itself: here, in
+// the tests' own namespace, where a relay delays every byte by the distance from whoever calls.
+import { once } from "node:events";
+import { createServer } from "node:net";
+import { networkInterfaces } from "node:os";
+import { assert, mustExist } from "@kvorum/base";
+import { createLatencyMatrix, datacentersOf, type Topology } from "@kvorum/wan";
+import { createSystemTimers } from "../../packages/transport/src/emulated-wan/alarm.ts";
+import { DelayQueue } from "../../packages/transport/src/emulated-wan/delay-queue.ts";
+import type { Distance } from "../distance/distant-cluster.ts";
+import { NO_CABLE, RELAYED_SOCKETS, Relay } from "../distance/relay.ts";
+import { configure, Host } from "./host.ts";
+
+export const PORTS = { grpcPort: 7400, httpPort: 8400 } as const;
+
+interface Way {
+  /** A datacenter or the region of a client; null: the operator, who stands beside every host. */
+  readonly from: string | null;
+  readonly to: string;
+  readonly relay: Relay;
+}
+
+export class HostNetwork implements AsyncDisposable {
+  readonly #topology: Topology;
+  readonly #names: readonly string[];
+  readonly #hosts = new Map<string, Host>();
+  readonly #ways = new Map<string, Way>();
+  readonly #queue = new DelayQueue(createSystemTimers());
+  readonly #opened = new AsyncDisposableStack();
+  #hostsMade = 0;
+  #distance: Distance = "relayed";
+  #cutOff: readonly string[] = [];
+
+  private constructor(topology: Topology) {
+    this.#topology = topology;
+    this.#names = datacentersOf(topology);
+  }
+
+  static async create(topology: Topology): Promise<HostNetwork> {
+    assert(
+      Object.keys(networkInterfaces()).every((name) => name === "lo"),
+      "the tests have a network of their own: npm run test:hosts",
+    );
+    const network = new HostNetwork(topology);
+    for (const datacenter of network.#names) {
+      configure([], [`address add ${network.publicAddressOf(datacenter)}/32 dev lo`]);
+      await network.giveNewHost(datacenter);
+      await Promise.all(Object.values(PORTS).map((port) => network.#listen(datacenter, port)));
+    }
+    return network;
+  }
+
+  publicAddressOf(datacenter: string): string {
+    return `10.78.0.${this.#names.indexOf(datacenter) + 1}`;
+  }
+
+  hostOf(datacenter: string): Host {
+    return mustExist(this.#hosts.get(datacenter), `the host of ${datacenter}`);
+  }
+
+  /** Its public address leads there from now on. */
+  async giveNewHost(datacenter: string): Promise<void> {
+    this.#hostsMade += 1;
+    this.#hosts.set(datacenter, this.#opened.use(await Host.create(this.#hostsMade)));
+  }
+
+  /** What a client in this region opens. Once for each. */
+  addressesFrom(region: string): Promise<readonly string[]> {
+    return Promise.all(
+      this.#names.map(async (to) => `${to}=${await this.#relayOf(region, to, PORTS.grpcPort).listen()}`),
+    );
+  }
+
+  /** `emulated`: the relays delay nothing. */
+  setDistance(distance: Distance): void {
+    this.#distance = distance;
+    this.#layCables();
+  }
+
+  /** These places reach each other and nobody else; none: all is mended. */
+  cutOff(places: readonly string[]): void {
+    this.#cutOff = places;
+    this.#layCables();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#opened.disposeAsync();
+    this.#queue.clear();
+  }
+
+  async #listen(to: string, port: number): Promise<void> {
+    const server = createServer(RELAYED_SOCKETS, (socket) => {
+      const from = this.#names.find((name) => this.hostOf(name).address === socket.remoteAddress) ?? null;
+      this.#relayOf(from, to, port).connect(socket);
+    });
+    await once(this.#opened.use(server).listen(port, this.publicAddressOf(to)), "listening");
+  }
+
+  #relayOf(from: string | null, to: string, port: number): Relay {
+    const host = this.hostOf(to).address;
+    const name = `${from} ${host}:${port}`;
+    const way = this.#ways.get(name) ?? { from, to, relay: this.#opened.use(new Relay({ host, port }, this.#queue)) };
+    this.#ways.set(name, way);
+    this.#layCables();
+    return way.relay;
+  }
+
+  #layCables(): void {
+    const matrix = createLatencyMatrix(this.#topology);
+    for (const { from, to, relay } of this.#ways.values()) {
+      if (from === null) {
+        continue;
+      }
+      const { rttMs, bandwidthBytesPerSecond } = matrix.figures(from, to);
+      relay.cable =
+        this.#distance === "relayed" ? { oneWayMs: rttMs / 2, bytesPerSecond: bandwidthBytesPerSecond } : NO_CABLE;
+      const isCut = this.#cutOff.includes(from) !== this.#cutOff.includes(to);
+      if (relay.isCut && !isCut) {
+        relay.breakConnections();
+      }
+      relay.isCut = isCut;
+    }
+  }
+}

@@ -1,0 +1,203 @@
+// Seven datacenters on seven hosts, with TLS, tokens and real delays between them. One cluster lives through all of it.
+import { X509Certificate } from "node:crypto";
+import { rmSync } from "node:fs";
+import { mustExist } from "@kvorum/base";
+import { DurationHistogram, medianOf } from "@kvorum/figures";
+import { connectAdmin, type NodeStatus, type OperatorConnection } from "@kvorum/protocol";
+import { type Kv, openKv } from "@kvorum/sdk";
+import { datacentersOf, findPreset } from "@kvorum/wan";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { waitUntil } from "../chaos/wait-until.ts";
+import type { Distance } from "../distance/distant-cluster.ts";
+import { type Difference, differencesOf, Measurements } from "../distance/measurements.ts";
+import { askHttps } from "../security/https.ts";
+import { ProtectedCluster } from "../support/protected-cluster.ts";
+import { HostNetwork, PORTS } from "./host-network.ts";
+
+const TOPOLOGY = mustExist(findPreset("deploy"), "the topology");
+const NAMES = datacentersOf(TOPOLOGY);
+const [VIRGINIA, FRANKFURT, SINGAPORE] = ["us-east4", "europe-west3", "asia-southeast1"] as const;
+const TIMEOUT_MS = 60_000;
+/** Operations of which a round takes the median. */
+const SAMPLES = 7;
+const ROUNDS_MIN = 2;
+/** A busy machine needs more until each figure was once taken undisturbed. */
+const ROUNDS_MAX = 12;
+const DIFFERENCE_MAX = 0.1;
+
+const opened = new AsyncDisposableStack();
+const clients = new Map<string, Kv>();
+let admins: readonly OperatorConnection[];
+let network: HostNetwork;
+let cluster: ProtectedCluster;
+let token: string;
+
+beforeAll(async () => {
+  network = opened.use(await HostNetwork.create(TOPOLOGY));
+  cluster = opened.use(
+    await ProtectedCluster.start({
+      topology: TOPOLOGY.name,
+      environment: { KVORUM_HOST: "0.0.0.0" },
+      hostOf: (datacenter) => ({ host: network.publicAddressOf(datacenter), ...PORTS }),
+      enter: (datacenter) => network.hostOf(datacenter).enter,
+    }),
+  );
+  admins = NAMES.map((name) =>
+    opened.adopt(connectAdmin(cluster.addressOf(name), cluster.access), (admin) => admin.close()),
+  );
+  ({ token } = await cluster.json<{ token: string }>("token", "add", "shop", "--database", "shop"));
+  await untilEqual();
+  for (const region of [VIRGINIA, FRANKFURT, SINGAPORE]) {
+    const options = { ...cluster.access, accessToken: token, database: "shop", region, timeoutMs: TIMEOUT_MS };
+    clients.set(region, opened.use(await openKv(await network.addressesFrom(region), options)));
+  }
+});
+afterAll(() => opened.disposeAsync());
+
+test("hosts: lag and latency over real links are those of the same links emulated, within a tenth", async () => {
+  const measured = { relayed: new Measurements(), emulated: new Measurements() };
+  const unlike = (): readonly Difference[] =>
+    differencesOf(measured).filter(({ difference }) => !(difference <= DIFFERENCE_MAX));
+  for (let round = 1; round <= ROUNDS_MIN || (round <= ROUNDS_MAX && unlike().length > 0); round++) {
+    for (const distance of ["emulated", "relayed"] satisfies Distance[]) {
+      network.setDistance(distance);
+      await Promise.all(admins.map((admin) => admin.configureWan({ enabled: distance === "emulated" })));
+      await measure(measured[distance]);
+    }
+  }
+  console.table(differencesOf(measured));
+  expect(unlike()).toEqual([]);
+});
+
+test("hosts: the demo's scenario measures the real links", async () => {
+  const { exitCode, stdout } = await cluster.workplace.run("run", "replication-lag", "--cluster", "ours.json");
+  console.log(stdout);
+  expect(exitCode).toBe(0);
+  expect(stdout).toContain("✓ links: the emulated WAN is off");
+  expect(stdout).toContain("✓ asia-southeast1 staleReads.stale > 0");
+});
+
+test("hosts: the leader is killed, and every write is there once", async () => {
+  const before = mustExist(
+    (await untilEqual()).find(({ role }) => role === "leader"),
+    "a leader",
+  );
+  await whileCounting("killed", () => cluster.stopNode(before.datacenter));
+  await cluster.startNode(before.datacenter);
+  expect((await untilEqual()).find(({ role }) => role === "leader")?.term).toBeGreaterThan(before.term);
+});
+
+test("hosts: a region that is cut off answers with what it has, says that it may be old, and catches up", async () => {
+  const readThere = (): Promise<unknown> => clientIn(SINGAPORE).get(["user"], { consistency: "eventual" });
+  await clientIn(VIRGINIA).set(["user"], "Ada");
+  await untilEqual();
+  network.cutOff([SINGAPORE, `${SINGAPORE}-a`, `${SINGAPORE}-b`]);
+  await clientIn(FRANKFURT).set(["user"], "Grace");
+  await expect
+    .poll(readThere, { timeout: TIMEOUT_MS })
+    .toMatchObject({ value: "Ada", provenance: { region: SINGAPORE, ageMs: null } });
+  network.cutOff([]);
+  await expect
+    .poll(readThere, { timeout: TIMEOUT_MS })
+    .toMatchObject({ value: "Grace", provenance: { region: SINGAPORE, ageMs: 0 } });
+});
+
+test("hosts: every certificate is replaced while clients write", async () => {
+  const inFiles = (): readonly string[] =>
+    NAMES.map((name) => new X509Certificate(cluster.secret(`${name}.crt`)).serialNumber);
+  const before = inFiles();
+  await whileCounting("renewed", () =>
+    Promise.all([...NAMES.map((name) => cluster.untilLogged(name, /certificate_replaced/)), cluster.makeSecrets()]),
+  );
+  const answers = await Promise.all(NAMES.map((name) => askHttps(urlOf(name, "/healthz"), cluster.access)));
+  expect(answers.map(({ serialNumber }) => serialNumber)).toEqual(inFiles());
+  expect(inFiles().filter((serialNumber) => before.includes(serialNumber))).toEqual([]);
+});
+
+test("hosts: a voter is replaced by a new host with an empty disk, which gets the data and the tokens, and votes", async () => {
+  const replaced = `${VIRGINIA}-b`;
+  await whileCounting("replaced", async () => {
+    await cluster.stopNode(replaced);
+    rmSync(cluster.path("data", replaced), { recursive: true });
+    await network.giveNewHost(replaced);
+    await cluster.startNode(replaced);
+  });
+  await untilEqual();
+  expect(await askHttps(urlOf(replaced, "/db/shop"), { ...cluster.access, accessToken: token }, "POST")).toMatchObject({
+    status: 200,
+  });
+  await cluster.json("leader", "--to", replaced);
+  expect((await untilEqual()).find(({ role }) => role === "leader")).toMatchObject({ datacenter: replaced });
+});
+
+function clientIn(region: string): Kv {
+  return mustExist(clients.get(region), `the client in ${region}`);
+}
+
+function urlOf(datacenter: string, path: string): string {
+  return `https://${cluster.addressOf(datacenter, "httpPort")}${path}`;
+}
+
+/** Frankfurt counts from before `disturb` until after it. No write fails, none is lost, none counts twice. */
+async function whileCounting(name: string, disturb: () => Promise<unknown>): Promise<void> {
+  const kv = clientIn(FRANKFURT);
+  let [counted, isOver] = [0n, false];
+  const count = async (): Promise<void> => {
+    for (let isLast = false; !isLast; counted++) {
+      isLast = isOver;
+      await kv.atomic().sum([name], 1n).commit();
+    }
+  };
+  await Promise.all([
+    count(),
+    disturb().finally(() => {
+      isOver = true;
+    }),
+  ]);
+  expect(await kv.get([name])).toMatchObject({ value: { value: counted } });
+}
+
+/** All have applied everything with the same result, and three of them vote. */
+function untilEqual(): Promise<readonly NodeStatus[]> {
+  let states: readonly string[] = [];
+  return waitUntil({
+    what: "all datacenters are equal",
+    timeoutMs: TIMEOUT_MS,
+    look: async () => {
+      const statuses = await Promise.all(admins.map((admin) => admin.getStatus())).catch(() => []);
+      states = statuses.map(
+        ({ lastIndex, appliedIndex, stateDigest, leader }) => `${lastIndex} ${appliedIndex} ${stateDigest} ${leader}`,
+      );
+      const voters = statuses.filter(({ role, leader }) => role !== "learner" && leader !== null);
+      return new Set(states).size === 1 && voters.length === 3 ? statuses : undefined;
+    },
+    sayState: () => states.join(", "),
+  });
+}
+
+/** Lag as the datacenters themselves measure it, each by its own clock. */
+async function measure(figures: Measurements): Promise<void> {
+  await Promise.all(admins.map((admin) => admin.takeFigures({ reset: true })));
+  await Promise.all(
+    [FRANKFURT, SINGAPORE].map(async (region) => {
+      figures.add(`write from ${region}`, await medianMsOf(() => clientIn(region).set(["single"], region)));
+      figures.add(`strong read from ${region}`, await medianMsOf(() => clientIn(region).get(["single"])));
+    }),
+  );
+  const taken = await Promise.all(admins.map((admin) => admin.takeFigures({ reset: true })));
+  for (const { datacenter, replicationLag } of taken.filter(({ region }) => region !== VIRGINIA)) {
+    const lag = new DurationHistogram();
+    lag.addEncoded(replicationLag);
+    figures.add(`lag at ${datacenter}`, lag.percentileMs(50));
+  }
+}
+
+async function medianMsOf(work: () => Promise<unknown>): Promise<number> {
+  const tookMs: number[] = [];
+  while (tookMs.length < SAMPLES) {
+    const startMs = performance.now();
+    await work();
+    tookMs.push(performance.now() - startMs);
+  }
+  return medianOf(tookMs) ?? Number.NaN;
+}
