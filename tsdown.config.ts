@@ -27,7 +27,10 @@ export default defineConfig({
   inputOptions: {
     transform: {
       define: { "globalThis.kvorumNodeMajorMin": "22" },
-      inject: { AsyncDisposableStack: ["@whatwg-node/disposablestack", "AsyncDisposableStack"] },
+      inject: {
+        DisposableStack: ["@whatwg-node/disposablestack", "DisposableStack"],
+        AsyncDisposableStack: ["@whatwg-node/disposablestack", "AsyncDisposableStack"],
+      },
     },
   },
   fixedExtension: false,

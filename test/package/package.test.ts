@@ -1,5 +1,7 @@
 // The published package as its users have it: packed, installed into an empty project, on both Node versions.
-import { readFileSync } from "node:fs";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
@@ -56,6 +58,21 @@ test.each(NODES)(
     });
   },
 );
+
+test.each(NODES)("package: on Node %s doctor names a host whose port hangs up", async (major) => {
+  await using server = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  const region = "us-east4";
+  const topology = { name: "one", primaryRegion: region, regions: [{ region, datacenters: ["virginia"] }] };
+  const datacenters = [{ datacenter: "virginia", region, host: "127.0.0.1", grpcPort: port, httpPort: port }];
+  writeFileSync(join(project.folder, "one.json"), JSON.stringify(topology));
+  writeFileSync(join(project.folder, "ours.json"), JSON.stringify({ id: "ours", topology: "one.json", datacenters }));
+  expect(await project.run(["npx", "kvorum", "doctor", "--cluster", "ours.json"], nodeOf(major))).toEqual({
+    exitCode: 1,
+    output: expect.stringContaining("virginia"),
+  });
+});
 
 test("package: Deno has them too", async () => {
   const deno = join(REPOSITORY_FOLDER, "node_modules", ".bin", "deno");
