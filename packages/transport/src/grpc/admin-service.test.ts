@@ -1,5 +1,5 @@
 // The Admin service as an operator's connection sees it: what changes a cluster, and what is read as a stream.
-import { parseDatacenterId, parseRegion } from "@kvorum/base";
+import { createLogIndex, type Epoch, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { connectAdmin } from "@kvorum/protocol";
 import { expect, test } from "vitest";
 import { createFakeServices, FAKE_BRANCH, FAKE_POSITION, NO_WAN } from "../testing/fake-services.ts";
@@ -40,6 +40,14 @@ test("Admin: a branch is listed, read and applied again, each as a stream", asyn
     { refused: 0, refusal: null },
     { refused: 1, refusal: "sequence 3 was declared finished" },
   ]);
+  admin.close();
+});
+
+test("Admin: an epoch that cannot exist is the caller's mistake", async () => {
+  await using node = await run();
+  const admin = connectAdmin(node.address);
+  const tail = admin.readEpochTail({ epoch: 65_536 as Epoch, forkIndex: createLogIndex(1) });
+  await expect(Array.fromAsync(tail)).rejects.toMatchObject({ code: "invalid_argument" });
   admin.close();
 });
 

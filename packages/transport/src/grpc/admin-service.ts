@@ -1,5 +1,13 @@
 // The Admin service: wire messages in, the node's handlers, wire messages out.
-import { createEpoch, createLogIndex, parseDatacenterId, parseRegion } from "@kvorum/base";
+import {
+  createEpoch,
+  createLogIndex,
+  EPOCH_MAX,
+  KvorumError,
+  LOG_INDEX_MAX,
+  parseDatacenterId,
+  parseRegion,
+} from "@kvorum/base";
 import {
   type AdminServiceHandlers,
   auditPlanFromMessage,
@@ -138,12 +146,21 @@ function branchMethods(admin: AdminHandlers): BranchMethods {
       (commands) => ({ commands: commands.map(branchCommandToMessage) }),
     ),
     ReadEpochTail: serverStream(
-      ({ epoch, forkIndex }) =>
-        admin.readEpochTail({ epoch: createEpoch(epoch), forkIndex: createLogIndex(forkIndex) }),
+      ({ epoch, forkIndex }) => admin.readEpochTail(parseFork(epoch, forkIndex)),
       ({ commitIndex, frames }) => ({ commitIndex, frames: [...frames] }),
     ),
     ApplyBranch: serverStream(({ id }) => admin.applyBranch(id), branchApplyProgressToMessage),
   };
+}
+
+function parseFork(epoch: number, forkIndex: number): Parameters<AdminHandlers["readEpochTail"]>[0] {
+  if (epoch > EPOCH_MAX || forkIndex > LOG_INDEX_MAX) {
+    throw new KvorumError(
+      "invalid_argument",
+      `cannot read epoch ${epoch} after ${forkIndex}: name an epoch up to ${EPOCH_MAX} and an index up to ${LOG_INDEX_MAX}`,
+    );
+  }
+  return { epoch: createEpoch(epoch), forkIndex: createLogIndex(forkIndex) };
 }
 
 function stateMethods(admin: AdminHandlers): Pick<AdminServiceHandlers, "ReadState"> {
