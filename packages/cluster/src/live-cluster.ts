@@ -56,7 +56,7 @@ export class LiveCluster implements Cluster {
   /** Until then a node on another host stands still. Nothing is kept for it, so what all must be told waits. */
   #deafUntilMs = 0;
   /** Asked once: a scenario opens many clients. */
-  #areLinksReal: Promise<boolean> | undefined;
+  #areLinksReal: boolean | undefined;
 
   constructor(record: ClusterRecord) {
     this.topology = record.topology;
@@ -117,8 +117,8 @@ export class LiveCluster implements Cluster {
     return this.close();
   }
 
-  #hasRealLinks(): Promise<boolean> {
-    this.#areLinksReal ??= this.#isOnHosts ? this.links().then(({ enabled }) => !enabled) : Promise.resolve(false);
+  async #hasRealLinks(): Promise<boolean> {
+    this.#areLinksReal ??= this.#isOnHosts && !(await this.links()).enabled;
     return this.#areLinksReal;
   }
 
