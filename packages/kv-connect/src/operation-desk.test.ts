@@ -13,7 +13,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-function failure(code: "outcome_unknown" | "no_leader" | "shutting_down"): Outcome {
+function failure(code: "outcome_unknown" | "no_leader" | "shutting_down" | "disk_full" | "unauthenticated"): Outcome {
   return { kind: "failed", code, message: code, leader: null };
 }
 
@@ -30,6 +30,16 @@ test("commit: an unknown outcome is asked for under the same commit id until it 
   expect(first).toMatchObject({ sequence: 1, finishedBelow: 1 });
   expect(others).toEqual([first, first]);
 });
+
+test.each(["disk_full", "unauthenticated"] as const)(
+  "commit: %s at a second attempt says nothing of the first",
+  async (code) => {
+    const gateway = new MemoryGateway();
+    const answers = [failure("outcome_unknown"), failure(code), undefined];
+    gateway.intercept = () => answers.shift();
+    expect(await new OperationDesk(gateway).commit(write, asker)).toMatchObject({ kind: "committed" });
+  },
+);
 
 test("commit: what was refused for certain is not repeated here: the client does that", async () => {
   const gateway = new MemoryGateway();
