@@ -16,7 +16,7 @@ export const TAIL_VERIFIED_ENTRIES = 1024;
 export const LOG_FILE_BYTES: number = 16 * 1024 * 1024;
 /** Bytes of entries that are moved at a time from a log in LMDB into files: few enough to hold, so many that flushes cost little. */
 export const MOVED_BYTES: number = 4 * 1024 * 1024;
-/** Bytes of zeros that a log's file is given ahead of its groups: a thousand small ones, written in less time than one flush takes. */
+/** Bytes of zeros that a log's file is given ahead of its groups: room for a thousand small ones, so that few flushes grow the file. */
 export const LOG_ROOM_BYTES: number = 256 * 1024;
 /** Bytes from which on a group makes no room: few such would fit, and all would be written twice. */
 export const SMALL_GROUP_BYTES: number = LOG_ROOM_BYTES / 8;

@@ -176,7 +176,7 @@ function clocks({ datacenters }: Answers): readonly Finding[] {
         where,
         what: `${(Math.abs(wallMs - middle.wallMs) / 1000).toFixed(1)} s ${wallMs > middle.wallMs ? "ahead of" : "behind"} the others`,
         remedy:
-          "run NTP there: consistency does not depend on it, but expiries, queue delays, tokens and certificates do",
+          "run NTP there: consistency does not depend on it, but lag figures, expiries, queue delays, tokens and certificates do",
       }),
     );
   const boundMs = Math.max(...all.map(({ wallMs, errorMs }) => Math.abs(wallMs) + errorMs));

@@ -5,7 +5,8 @@ import { connect as connectTls, type DetailedPeerCertificate } from "node:tls";
 import type { DatacenterRecord } from "@kvorum/cluster";
 import { DOCTOR_TIMEOUT_MS } from "../limits.ts";
 
-export type Knock = { readonly address: string } /** `code` is Node's or OpenSSL's. */ & (
+/** `code` is Node's or OpenSSL's. */
+export type Knock = { readonly address: string } & (
   | { readonly kind: "closed" | "untrusted"; readonly code: string }
   | { readonly kind: "plain" }
   /** It ends with the first certificate of its chain that does. */
