@@ -9,15 +9,8 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { type Certified, certify, createAuthority } from "../../packages/cli/src/security/authority.ts";
 import { ProtectedCluster } from "../support/protected-cluster.ts";
 import { askHttps } from "./https.ts";
+import { TOPOLOGY } from "./topology.ts";
 
-const TOPOLOGY = {
-  name: "two",
-  primaryRegion: "us-east4",
-  regions: [
-    { region: "us-east4", datacenters: ["virginia"] },
-    { region: "europe-west3", datacenters: ["frankfurt"] },
-  ],
-};
 const NAMES = ["virginia", "frankfurt"];
 const MINUTE_MS = 60_000;
 

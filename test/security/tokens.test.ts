@@ -9,15 +9,8 @@ import { type Kv, openKv } from "@kvorum/sdk";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { ProtectedCluster } from "../support/protected-cluster.ts";
 import { askHttps } from "./https.ts";
+import { TOPOLOGY } from "./topology.ts";
 
-const TOPOLOGY = {
-  name: "two",
-  primaryRegion: "us-east4",
-  regions: [
-    { region: "us-east4", datacenters: ["virginia"] },
-    { region: "europe-west3", datacenters: ["frankfurt"] },
-  ],
-};
 const DENO = join(import.meta.dirname, "..", "..", "node_modules", ".bin", "deno");
 
 let cluster: ProtectedCluster;

@@ -1,4 +1,6 @@
 // kvorum branch certificate: what a forced failover lost, asked of the old voters when they are back.
+
+import { EPOCH_MAX } from "@kvorum/base";
 import { certifyLater, mustFindCluster, mustFindDatacenter } from "@kvorum/cluster";
 import { Command, Option } from "commander";
 import { certificateDocument } from "../branch/certificate-document.ts";
@@ -11,9 +13,6 @@ interface CertificateOptions extends OutputOptions {
   readonly cluster?: string;
   readonly epoch?: number;
 }
-
-/** A versionstamp has 16 bits for it. */
-const EPOCH_MAX = 0xffff;
 
 export function createCertificateCommand(context: CliContext): Command {
   return new Command("certificate")

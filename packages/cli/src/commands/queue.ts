@@ -14,6 +14,7 @@ import { parseKeyText, parseValueText } from "../input/argument-text.ts";
 import { wholeMsBetween } from "../input/duration-argument.ts";
 import {
   clusterOption,
+  collect,
   databaseOption,
   examplesText,
   integerBetween,
@@ -43,7 +44,7 @@ export function createEnqueueCommand(context: CliContext): Command {
     )
     .addOption(
       new Option("--if-undelivered <key>", "write it there when its last attempt has failed; may be repeated")
-        .argParser((text, before: readonly string[]) => [...before, text])
+        .argParser(collect)
         .default([]),
     )
     .addOption(databaseOption())

@@ -1,6 +1,6 @@
 // Whether an operator gets in: ports, certificates and the token.
 import { hasPeerName, peerName } from "@kvorum/access";
-import { CERTIFICATE_DAYS_MIN } from "../limits.ts";
+import { CERTIFICATE_DAYS_MIN, DAY_MS } from "../limits.ts";
 import { counted } from "../output/counted.ts";
 import type { Finding } from "./checks.ts";
 import type { Examination, Examined } from "./examine-cluster.ts";
@@ -9,7 +9,6 @@ import { findingsOf, type Problem } from "./problems.ts";
 
 type Causes = readonly (readonly [code: RegExp, what: string, remedy: string])[];
 
-const DAY_MS = 86_400_000;
 const LOOPBACK = /^(?:127\.[\d.]+|localhost|\[::1\]):/;
 const RENEW = "run kvorum cert again and copy the files over the old ones; no restart is needed";
 
