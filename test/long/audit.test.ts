@@ -2,7 +2,7 @@
 // npm's client, and through plain gRPC. What each read found is known to the test, so the report can be held against it.
 import { readFileSync } from "node:fs";
 import { openKv } from "@kvorum/sdk";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { ClientProcess } from "../kv-connect/client-process.ts";
 import { upThreeRegions } from "../support/failover.ts";
 import { type UpDocument, Workplace } from "../support/kvorum.ts";
@@ -36,9 +36,6 @@ interface Report {
   }[];
 }
 
-/** A write far from the leader overtakes its own shipping every other time: this often it never does not. */
-const ATTEMPTS_MAX = 200;
-
 const workplace = new Workplace();
 let cluster: UpDocument;
 
@@ -56,28 +53,27 @@ function lineOf(text: string): string {
   return `test/long/audit.test.ts:${lines.findIndex((line) => line.includes(text)) + 1}`;
 }
 
-/** Writes and reads back until a read is stale; returns how many reads that took. */
-async function readUntilStale(readBack: (value: number) => Promise<unknown>): Promise<number> {
-  for (let reads = 1; reads <= ATTEMPTS_MAX; reads++) {
-    if ((await readBack(reads)) !== reads) {
-      return reads;
-    }
-  }
-  throw new Error(`no read of ${ATTEMPTS_MAX} was stale`);
+/** An entry reaches a region together with the answer to its writer, so without help a read back is hardly ever stale. */
+async function holdReadsBack(): Promise<void> {
+  await workplace.json("adversary", "on", "--bound", "60s");
+  onTestFinished(async () => {
+    await workplace.json("adversary", "off");
+  });
 }
 
 test("audit: a program of the SDK that reads back what it wrote is named with its line, and a session read is not", async () => {
   await workplace.json("audit", "start");
   const addresses = cluster.datacenters.map(({ grpc }) => grpc);
   await using kv = await openKv(addresses, { region: "north", audit: true, auditName: "shop" });
-  const reads = await readUntilStale(async (value) => {
-    await kv.set(["cart", 7], value);
-    return (await kv.get(["cart", 7], { consistency: "eventual" })).value; // the line that is looked for
-  });
+  await holdReadsBack();
+  const readCart = () => kv.get(["cart", 7], { consistency: "eventual" }); // the line that is looked for
+  await readCart();
+  await kv.set(["cart", 7], 1);
+  expect((await readCart()).value).toBeNull();
   await kv.session().get(["cart", 7]);
   await kv.get(["cart", 7]);
   const report = await workplace.json<Report>("audit", "report");
-  expect(report).toMatchObject({ reads, stale: 1, readYourWrites: 1, monotonicReads: 0, waiting: [] });
+  expect(report).toMatchObject({ reads: 2, stale: 1, readYourWrites: 1, monotonicReads: 0, waiting: [] });
   expect(report.groups).toMatchObject([
     {
       keyPrefix: '["cart"]',
@@ -85,7 +81,7 @@ test("audit: a program of the SDK that reads back what it wrote is named with it
       source: "sdk",
       clientName: "shop",
       callSite: lineOf("the line that is looked for"),
-      reads,
+      reads: 2,
       stale: 1,
       readYourWrites: 1,
     },
@@ -108,10 +104,11 @@ test.each(["deno", "npm"] as const)(
       accessToken: cluster.accessToken,
     });
     await workplace.json("audit", "start", "--prefix-parts", "2");
-    const reads = await readUntilStale(async (value) => {
-      await program.ask({ do: "set", key: ["note", runtime], value });
-      return await program.ask({ do: "get", key: ["note", runtime], consistency: "eventual" });
-    });
+    await holdReadsBack();
+    const key = ["note", runtime];
+    await program.ask({ do: "get", key, consistency: "eventual" });
+    await program.ask({ do: "set", key, value: 1 });
+    expect(await program.ask({ do: "get", key, consistency: "eventual" })).toBeNull();
     const report = await workplace.json<Report>("audit", "report");
     expect(report.groups).toMatchObject([
       {
@@ -119,7 +116,7 @@ test.each(["deno", "npm"] as const)(
         clientRegion: "north",
         source: "kv-connect",
         callSite: "",
-        reads,
+        reads: 2,
         stale: 1,
         readYourWrites: 1,
       },
@@ -134,13 +131,22 @@ test("audit: a program over KV Connect that writes in one region and reads in an
   const { eventualUrl = "" } = cluster.kvConnect.north ?? {};
   await using till = new ClientProcess("deno", { url, accessToken });
   await using shelf = new ClientProcess("deno", { url: eventualUrl, accessToken });
-  const reads = await readUntilStale(async (value) => {
-    await till.ask({ do: "set", key: ["tea"], value });
-    return await shelf.ask({ do: "get", key: ["tea"], consistency: "eventual" });
-  });
+  await shelf.ask({ do: "get", key: ["tea"], consistency: "eventual" });
+  await workplace.json("fault", "partition", "north");
+  await till.ask({ do: "set", key: ["tea"], value: 1 });
+  const found = await shelf.ask({ do: "get", key: ["tea"], consistency: "eventual" });
+  await workplace.json("fault", "heal");
+  expect(found).toBeNull();
   const report = await workplace.json<Report>("audit", "report");
   expect(report.groups).toMatchObject([
-    { keyPrefix: '["tea"]', clientRegion: "north", source: "kv-connect", clientName: "shop", reads, readYourWrites: 1 },
+    {
+      keyPrefix: '["tea"]',
+      clientRegion: "north",
+      source: "kv-connect",
+      clientName: "shop",
+      reads: 2,
+      readYourWrites: 1,
+    },
   ]);
   expect(report.examples.map(({ kind, missed }) => [kind, missed.writerName])).toEqual([
     ["read_your_writes", "shop"],
