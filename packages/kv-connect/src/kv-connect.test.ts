@@ -1,3 +1,5 @@
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { createInstantMs, KvorumError, parseRegion } from "@kvorum/base";
 import { partsOfVersionstamp, type Versionstamp } from "@kvorum/keyspace";
 import type { AuditWords, Outcome } from "@kvorum/kv";
@@ -378,4 +380,29 @@ test("watch: a silence of five seconds is a ping, and a leader that is gone for 
   expect((await frames.next()).value).not.toHaveLength(0);
   await kvConnect.drain();
   vi.useRealTimers();
+});
+
+test("watch: what it has shown does not stay in memory", async () => {
+  const store = new MemoryGateway();
+  const answers: WeakRef<Outcome>[] = [];
+  const { kvConnect } = setUp({
+    gateway: {
+      submit: (operation, context, onOutcome) =>
+        store.submit(operation, context, (outcome) => {
+          answers.push(new WeakRef(outcome));
+          onOutcome(outcome);
+        }),
+    },
+  });
+  await using client = await openRawClient(kvConnect, "http2");
+  const headers = headersOf(await exchange(client, "/"));
+  const frames = framesOf(await client.stream({ path: "/strong/watch", headers, body: watchOne }));
+  for (let change = 0; change < 50; change++) {
+    await frames.next();
+    await client.post({ path: "/strong/atomic_write", headers, body: setOne });
+  }
+  setFlagsFromString("--expose-gc");
+  runInNewContext("gc()");
+  expect(answers.filter((answer) => answer.deref() !== undefined).length).toBeLessThan(10);
+  await kvConnect.drain();
 });

@@ -105,7 +105,7 @@ export class KvConnect {
   }
 
   get isDraining(): boolean {
-    return this.#desk.draining.aborted;
+    return this.#desk.isDraining;
   }
 
   /** Refuses what comes from now on and ends the watches; resolves once every operation taken before is answered. */

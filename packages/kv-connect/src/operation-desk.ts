@@ -20,20 +20,33 @@ const STOPPING: Failure = {
 export class OperationDesk {
   readonly #gateway: Gateway;
   readonly #commitIds = new CommitIds();
-  readonly #draining = new AbortController();
   readonly #inFlight = new Set<Promise<Outcome>>();
+  readonly #onDrain = new Set<(nothing: null) => void>();
+  #isDraining = false;
 
   constructor(gateway: Gateway) {
     this.#gateway = gateway;
   }
 
-  /** Aborted as soon as the node stops. */
-  get draining(): AbortSignal {
-    return this.#draining.signal;
+  /** The node stops. */
+  get isDraining(): boolean {
+    return this.#isDraining;
+  }
+
+  /** What `work` gives, or null as soon as the node stops. */
+  async untilDraining<Result>(work: Promise<Result>): Promise<Result | null> {
+    // One promise per wait: a promise that is still pending keeps the winner of every race that it ran in.
+    const { promise, resolve } = Promise.withResolvers<null>();
+    this.#onDrain.add(resolve);
+    try {
+      return await Promise.race([work, this.#isDraining ? null : promise]);
+    } finally {
+      this.#onDrain.delete(resolve);
+    }
   }
 
   async submit(asked: Operation, { clientRegion, token, trace }: Asker): Promise<Outcome> {
-    if (this.#draining.signal.aborted) {
+    if (this.#isDraining) {
       return STOPPING;
     }
     const operation = trace === undefined ? asked : { ...asked, trace };
@@ -69,7 +82,7 @@ export class OperationDesk {
         finish();
         return outcome;
       }
-      if (performance.now() >= giveUpAtMs || this.#draining.signal.aborted) {
+      if (performance.now() >= giveUpAtMs || this.#isDraining) {
         finish();
         return unknown;
       }
@@ -79,7 +92,10 @@ export class OperationDesk {
 
   /** Refuses what comes from now on; resolves once everything taken before is answered. */
   async drain(): Promise<void> {
-    this.#draining.abort();
+    this.#isDraining = true;
+    for (const tell of this.#onDrain) {
+      tell(null);
+    }
     while (this.#inFlight.size > 0) {
       await Promise.allSettled(this.#inFlight);
     }

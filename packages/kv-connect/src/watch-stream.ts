@@ -54,17 +54,16 @@ export async function streamWatch(
     stream.start();
     await stream.show(first);
     await follow(options, stream, first);
-    await stream.end(desk.draining);
+    await stream.end(desk);
   }
   return null;
 }
 
 async function follow(options: WatchOptions, stream: FrameStream, first: ReadOutcome): Promise<void> {
-  const stopped = whenAborted(options.desk.draining);
   let [seen, bookmark] = [seenIn(first), bookmarkOf(first)];
   while (stream.isOpen) {
     const consistency: Consistency = { level: "session", bookmark };
-    const outcome = await Promise.race([poll(options, { seen, consistency, timeoutMs: WATCH_POLL_MS }), stopped]);
+    const outcome = await options.desk.untilDraining(poll(options, { seen, consistency, timeoutMs: WATCH_POLL_MS }));
     if (outcome === null || isEnd(outcome)) {
       return;
     }
@@ -94,15 +93,6 @@ function poll(
 /** The client does better to begin anew: with another node, or on the branch that is left. */
 function isEnd(outcome: Outcome): boolean {
   return outcome.kind === "failed" && ["bookmark_lost", "shutting_down", "unauthenticated"].includes(outcome.code);
-}
-
-function whenAborted(signal: AbortSignal): Promise<null> {
-  return new Promise((resolve) => {
-    if (signal.aborted) {
-      resolve(null);
-    }
-    signal.addEventListener("abort", () => resolve(null), { once: true });
-  });
 }
 
 /** Frames over the client's link, in order, and no more of them under way than the client takes. */
@@ -155,8 +145,8 @@ class FrameStream {
   }
 
   /** Behind the last frame; at once if the node stops, for a client that takes nothing would hold it up. */
-  async end(draining: AbortSignal): Promise<void> {
-    await Promise.race([Promise.all(this.#inFlight), whenAborted(draining)]);
+  async end(desk: OperationDesk): Promise<void> {
+    await desk.untilDraining(Promise.all(this.#inFlight));
     this.#writer.end();
   }
 

@@ -1,4 +1,6 @@
 // kv.enqueue() and kv.listenQueue(): at least once, many at a time, until the kv closes.
+import { getEventListeners } from "node:events";
+import { mustExist } from "@kvorum/base";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { MemorySubmitter } from "./testing/memory-submitter.ts";
 import { openMemoryKv } from "./testing/open-memory-kv.ts";
@@ -132,6 +134,41 @@ test("listenQueue: at most 100 handlers run at once, and several listeners share
   expect(handled).toEqual({ here: 100, there: 50 });
   here.kv.close();
   there.kv.close();
+});
+
+test("listenQueue: waiting for a free handler again and again leaves nothing behind", async () => {
+  const { kv, submitter } = openMemoryKv();
+  const releases: (() => void)[] = [];
+  for (let message = 0; message < 150; message++) {
+    await kv.enqueue(message);
+  }
+  const submit = vi.spyOn(submitter, "submit");
+  void kv.listenQueue(() => new Promise<void>((resolve) => releases.push(resolve)));
+  await vi.advanceTimersByTimeAsync(1_000);
+  for (const release of releases.slice(0, 20)) {
+    release();
+    await vi.advanceTimersByTimeAsync(100);
+  }
+  expect(releases).toHaveLength(120);
+  expect(getEventListeners(mustExist(submit.mock.lastCall?.[1], "its signal"), "abort")).toHaveLength(1);
+  kv.close();
+});
+
+test("listenQueue: a message that was handled while the disk was full does not come again", async () => {
+  const { kv, submitter } = openMemoryKv();
+  await kv.enqueue("once");
+  const submit = submitter.submit.bind(submitter);
+  const roomAtMs = Date.now() + 2_000;
+  vi.spyOn(submitter, "submit").mockImplementation(async (operation, signal) =>
+    operation.kind === "queue" && operation.step.kind === "finish" && Date.now() < roomAtMs
+      ? { kind: "failed", code: "disk_full", message: "no room", leader: null }
+      : await submit(operation, signal),
+  );
+  const seen: unknown[] = [];
+  void kv.listenQueue((message) => void seen.push(message));
+  await vi.advanceTimersByTimeAsync(120_000);
+  expect(seen).toEqual(["once"]);
+  kv.close();
 });
 
 test("listenQueue: every database has a queue of its own", async () => {

@@ -122,10 +122,12 @@ export class QueueListener {
   }
 
   async #placeFree(): Promise<void> {
-    await new Promise<void>((resolve) => {
-      this.#onPlaceFree = resolve;
-      this.#ending.addEventListener("abort", () => resolve(), { once: true });
-    });
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const wake = (): void => resolve();
+    this.#onPlaceFree = wake;
+    this.#ending.addEventListener("abort", wake);
+    await promise;
+    this.#ending.removeEventListener("abort", wake);
     this.#onPlaceFree = null;
   }
 }

@@ -1,6 +1,6 @@
 // A handler that answers with a stream, as a function from a request to what is to be sent; a thrown KvorumError is the
 // status. It waits for a slow reader and ends with a caller that goes away.
-import { once } from "node:events";
+import { type EventEmitter, once } from "node:events";
 import type { handleServerStreamingCall, ServerWritableStream } from "@grpc/grpc-js";
 import { KvorumError } from "@kvorum/base";
 import { errorToStatus } from "@kvorum/protocol";
@@ -16,7 +16,7 @@ export function serverStream<Request, Response, Item>(
           return;
         }
         if (!call.write(responseFrom(item))) {
-          await Promise.race([once(call, "drain"), once(call, "cancelled")]);
+          await untilTakenOrCancelled(call);
         }
       }
       call.end();
@@ -27,4 +27,14 @@ export function serverStream<Request, Response, Item>(
   return (call) => {
     void stream(call); // it settles by ending the call
   };
+}
+
+/** Leaves no listener behind: a backup waits thousands of times. */
+async function untilTakenOrCancelled(call: EventEmitter): Promise<void> {
+  const over = new AbortController();
+  try {
+    await Promise.race(["drain", "cancelled"].map((event) => once(call, event, { signal: over.signal })));
+  } finally {
+    over.abort();
+  }
 }

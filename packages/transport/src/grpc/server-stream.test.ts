@@ -1,0 +1,21 @@
+import { once } from "node:events";
+import { Writable } from "node:stream";
+import { expect, test } from "vitest";
+import { serverStream } from "./server-stream.ts";
+
+test("server stream: a slow reader gets everything, and the waits for it leave no listener", async () => {
+  const items = Array.from({ length: 30 }, (_, i) => `item ${i}`);
+  const taken: string[] = [];
+  const call = new Writable({
+    objectMode: true,
+    highWaterMark: 1,
+    write: (item, _, done) => {
+      taken.push(item);
+      setImmediate(done);
+    },
+  });
+  serverStream(() => items, String)(call as never);
+  await once(call, "finish");
+  expect(taken).toEqual(items);
+  expect(call.listenerCount("cancelled")).toBe(0);
+});
