@@ -102,6 +102,26 @@ test("hosts: a region that is cut off answers with what it has, says that it may
     .toMatchObject({ value: "Grace", provenance: { region: SINGAPORE, ageMs: 0 } });
 });
 
+test("hosts: an audit finds the one stale read, and its age by the clocks of two hosts", async () => {
+  const readThere = (): Promise<unknown> => clientIn(SINGAPORE).get(["price"], { consistency: "eventual" });
+  await cluster.json("audit", "start");
+  await cluster.json("adversary", "on", "--bound", "60s");
+  await readThere();
+  const beforeWriteMs = performance.now();
+  await clientIn(FRANKFURT).set(["price"], 12);
+  const afterWriteMs = performance.now();
+  await untilEqual();
+  const beforeReadMs = performance.now();
+  await readThere();
+  const afterReadMs = performance.now();
+  await cluster.json("adversary", "off");
+  const report = await cluster.json<{ groups: { stalenessMs: { max: number } }[] }>("audit", "report");
+  await cluster.json("audit", "stop");
+  expect(report.groups).toMatchObject([{ keyPrefix: '["price"]', clientRegion: SINGAPORE, reads: 2, stale: 1 }]);
+  expect(report.groups[0]?.stalenessMs.max).toBeGreaterThan(beforeReadMs - afterWriteMs);
+  expect(report.groups[0]?.stalenessMs.max).toBeLessThan(afterReadMs - beforeWriteMs);
+});
+
 test("hosts: every certificate is replaced while clients write", async () => {
   const inFiles = (): readonly string[] =>
     NAMES.map((name) => new X509Certificate(cluster.secret(`${name}.crt`)).serialNumber);

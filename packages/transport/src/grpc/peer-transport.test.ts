@@ -3,11 +3,13 @@ import { createServer, type Server } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import { createInstantMs, type DatacenterId, mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { PeerMessage } from "@kvorum/replica";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { CLOCK_LOOK_INTERVAL_MS } from "../limits.ts";
 import { monotonicNowMs } from "../monotonic-clock.ts";
 import { createFakeServices, NO_WAN } from "../testing/fake-services.ts";
 import { A, B, C, Inbox, type PeerWorld, testPeerTransport } from "../testing/peer-transport-contract.ts";
 import { type GrpcServer, startGrpcServer } from "./grpc-server.ts";
+import { clockOriginMs, clockShiftMs, sayClock } from "./peer-clock.ts";
 import { GrpcPeerTransport } from "./peer-transport.ts";
 
 const CLUSTER = "test";
@@ -156,4 +158,37 @@ test("gRPC peer transport: a peer that was added is heard and answered, one that
     await setImmediate();
   }
   expect(world.received(A)).toEqual([{ from: B, message: { kind: "pong", pingId: 2 } }]);
+});
+
+test("gRPC peer transport: when the wall clock is set, lanes to another machine begin anew and say the new time", async () => {
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  const wallNowMs = Date.now;
+  onTestFinished(() => {
+    vi.useRealTimers();
+    vi.restoreAllMocks();
+  });
+  await using world = createGrpcWorld();
+  const [a, b] = [await world.start(A), await world.start(B)];
+  // To A, B is a machine that started an hour later.
+  const acceptAtA = a.accept.bind(a);
+  vi.spyOn(a, "accept").mockImplementation((caller, lane, call) => {
+    sayClock(call.metadata, clockOriginMs() + 3_600_000);
+    acceptAtA(caller, lane, call);
+  });
+  const acceptAtB = vi.spyOn(b, "accept");
+  const errorAtBMs = (): number => clockShiftMs(mustExist(acceptAtB.mock.lastCall, "a lane")[2].metadata);
+  a.send(B, { kind: "ping", pingId: 1 });
+  b.send(A, { kind: "ping", pingId: 1 });
+  while (world.received(A).length === 0 || world.received(B).length === 0) {
+    await setImmediate();
+  }
+  vi.spyOn(Date, "now").mockImplementation(() => wallNowMs() + 60_000);
+  expect(errorAtBMs()).toBeCloseTo(-60_000, -3);
+  vi.advanceTimersByTime(CLOCK_LOOK_INTERVAL_MS);
+  const lanesBefore = acceptAtB.mock.calls.length;
+  while (acceptAtB.mock.calls.length === lanesBefore) {
+    a.send(B, { kind: "ping", pingId: 2 });
+    await setImmediate();
+  }
+  expect(errorAtBMs()).toBeCloseTo(0, -3);
 });
