@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { mustExist } from "@kvorum/base";
 import { type ClusterStatus, findFreePorts, LiveCluster, mustFindCluster, withAdmin } from "@kvorum/cluster";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { waitUntil } from "../chaos/wait-until.ts";
 import { type CommandResult, documentOf, firstLine } from "../support/kvorum.ts";
 import { ProtectedCluster } from "../support/protected-cluster.ts";
@@ -124,6 +124,17 @@ test("remote: a token for one database does for data, and for nothing else", asy
   }
   expect(await json("get [1] --database shop", shop)).toMatchObject({ value: 7 });
   expect(await said("status", shop)).toContain("permission_denied");
+  expect(await said("token list", shop)).toContain("not operate");
+});
+
+test("remote: a client can be opened after one for which nobody answered", async () => {
+  await using live = open();
+  const options = { region: live.topology.primaryRegion, name: "shop", timeoutMs: 30_000 };
+  vi.spyOn(live, "links").mockRejectedValueOnce(new Error("nobody answers"));
+  await expect(live.openClient(options)).rejects.toThrow("nobody answers");
+  const kv = await live.openClient(options);
+  expect(await kv.get(["nothing"])).toMatchObject({ value: null });
+  kv.close();
 });
 
 test("remote: events, traces and audits come by the clocks of this machine", async () => {

@@ -8,6 +8,7 @@ import {
   RIGHTS,
   validateTokenName,
 } from "@kvorum/access";
+import { KvorumError } from "@kvorum/base";
 import { mustFindCluster, readClusterStatus } from "@kvorum/cluster";
 import { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -97,7 +98,14 @@ async function revoke(context: CliContext, name: string, options: TokenOptions):
 
 async function openTokens({ folder }: CliContext, { cluster }: TokenOptions): Promise<ClusterTokens> {
   const record = mustFindCluster(folder, cluster);
-  return new ClusterTokens(record, (await readClusterStatus(record)).leader);
+  // If the status is refused, so are the tokens, and that refusal names the right that is needed here.
+  const status = await readClusterStatus(record).catch((error: unknown) => {
+    if (KvorumError.from(error).code !== "permission_denied") {
+      throw error;
+    }
+    return null;
+  });
+  return new ClusterTokens(record, status?.leader ?? null);
 }
 
 function rowOf({ name, rights, databases, expiresAtMs }: Grant): readonly string[] {
