@@ -1,4 +1,5 @@
 // The commands of the scripts in testdata: what a person says happens to a few voters, and what is seen of it.
+
 import {
   createInstantMs,
   createLogIndex,
@@ -8,6 +9,7 @@ import {
   parseDatacenterId,
 } from "@kvorum/base";
 import type { Entry } from "../entry.ts";
+import type { RaftMessage } from "../message.ts";
 import type { Raft } from "../raft.ts";
 import type { HardState, Ready } from "../ready.ts";
 import type { ScriptCommand } from "./datadriven.ts";
@@ -27,6 +29,7 @@ export class ScriptSession {
   readonly #disks = new Map<string, DiskAtStart>();
   readonly #roles = new Map<string, string>();
   #environment: RaftEnvironment | undefined;
+  readonly #held: RaftMessage[] = [];
   #output: string[] = [];
   /** Messages and writes are printed as well as what becomes of them. */
   #isVerbose = true;
@@ -43,6 +46,8 @@ export class ScriptSession {
     persist: (command) => this.#persist(this.#id(command, 0)),
     deliver: (command) => this.#deliver(command),
     drop: (command) => this.#drop(command),
+    hold: (command) => this.#hold(command),
+    release: () => this.#release(),
     cut: (command) => this.#env.cut(this.#id(command, 0), this.#id(command, 1)),
     heal: () => this.#env.heal(),
     crash: (command) => this.#env.crash(this.#id(command, 0), false),
@@ -270,6 +275,18 @@ export class ScriptSession {
     const count = Number(command.words[2] ?? Number.POSITIVE_INFINITY);
     const lost = this.#env.drop(this.#id(command, 0), this.#id(command, 1), count);
     this.#output.push(...lost.map((message) => `lost ${describeMessage(message)}`));
+  }
+
+  /** `hold a b` — what is under way stays behind in an old connection, until `release`. */
+  #hold(command: ScriptCommand): void {
+    this.#held.push(...this.#env.drop(this.#id(command, 0), this.#id(command, 1), Number.POSITIVE_INFINITY));
+  }
+
+  #release(): void {
+    for (const message of this.#held.splice(0)) {
+      this.#output.push(`deliver ${describeMessage(message)}`);
+      this.#env.raft(message.to).step(message, this.#env.now);
+    }
   }
 
   /** `settle [trace] [only=a,b]` — messages arrive and writes end until nothing is left to do; time stands still. */
