@@ -1,11 +1,10 @@
-// Counts tests for tools/test.mjs: how many passed, and which failed or were skipped, and why. Vitest's own reporter beside it
+// Counts tests for tools/run-tests.mjs: how many passed, and which failed or were skipped, and why. Vitest's own reporter beside it
 // is for people; this one writes a file, since what `npm test` ends with must come after everything else.
-import { mkdirSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { writeFileSync } from "node:fs";
 import type { Reporter, TestModule, TestRunEndReason } from "vitest/node";
 
-/** Where tools/test.mjs looks; inside node_modules, so that nothing of it is ever committed. */
-const TEST_SUMMARY_FILE = "node_modules/.cache/kvorum/test-summary.json";
+/** Absent when vitest is started by hand. */
+const { KVORUM_TEST_SUMMARY_FILE } = process.env;
 
 interface Named {
   readonly name: string;
@@ -44,8 +43,9 @@ export class SummaryReporter implements Reporter {
         result.state === "skipped" ? [{ name, reason: result.note ?? "no reason given" }] : [],
       ),
     };
-    mkdirSync(dirname(TEST_SUMMARY_FILE), { recursive: true });
-    writeFileSync(TEST_SUMMARY_FILE, `${JSON.stringify(summary, null, 2)}\n`);
+    if (KVORUM_TEST_SUMMARY_FILE !== undefined) {
+      writeFileSync(KVORUM_TEST_SUMMARY_FILE, JSON.stringify(summary));
+    }
   }
 }
 

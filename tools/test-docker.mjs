@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { clearSummary, formatSummary, readSummary } from "./test-summary.mjs";
+import { formatSummary, runTests } from "./run-tests.mjs";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const registryBase = "node:24-bookworm-slim";
@@ -16,7 +16,7 @@ if (missing !== null) {
   const skipped = files.map((name) => ({ name: `test/docker/${name}`, reason: missing }));
   process.stdout.write(`${formatSummary({ passed: 0, failed: [], skipped })}\n`);
 } else {
-  runTests(chooseBaseImage());
+  runTests(["vitest", "run", "--project", "docker", ...process.argv.slice(2)], { BASE_IMAGE: chooseBaseImage() });
 }
 
 /** Why containers cannot be tested here; null when they can. */
@@ -41,23 +41,6 @@ function chooseBaseImage() {
     stdio: ["ignore", "pipe", "inherit"],
   });
   return status === 0 ? stdout.trim().split("\n").at(-1) : registryBase;
-}
-
-function runTests(baseImage) {
-  clearSummary();
-  const { status } = spawnSync(
-    join(root, "node_modules", ".bin", "vitest"),
-    ["run", "--project", "docker", ...process.argv.slice(2)],
-    {
-      cwd: root,
-      stdio: "inherit",
-      env: { ...process.env, BASE_IMAGE: baseImage },
-      shell: process.platform === "win32",
-    },
-  );
-  const summary = readSummary();
-  process.stdout.write(`\n${formatSummary(summary)}\n`);
-  process.exitCode = status === 0 && summary.failed.length === 0 ? 0 : 1;
 }
 
 function succeeds(program, ...words) {

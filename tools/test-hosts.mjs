@@ -2,7 +2,7 @@
 // machine's network alone. Where none can be made they are named as skipped, with what is needed. Ends with one line, like `npm test`.
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { formatSummary } from "./test-summary.mjs";
+import { formatSummary } from "./run-tests.mjs";
 
 const needs =
   "needs Linux 6.1 or newer, ip, unshare and nsenter (Debian: apt install iproute2 util-linux), and root or user namespaces";

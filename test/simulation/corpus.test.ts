@@ -1,5 +1,4 @@
-// The corpus: seeds that meet every rare situation. Seeds that once found a bug, and old bugs brought back, are under test/long; all of
-// them together stay within two minutes of two cores.
+// The corpus: seeds that meet every rare situation.
 import { expect, test } from "vitest";
 import { CORPUS_SEED_MAX, sim } from "../support/run-tool.ts";
 

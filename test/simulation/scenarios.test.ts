@@ -1,4 +1,4 @@
-// Every scenario of the library on virtual time keeps its word under one seed. Others are under test/long.
+// Every scenario of the library on virtual time keeps its word under one seed. Others are in scenario-seeds.test.ts.
 import { basename } from "node:path";
 import { createSimCluster } from "@kvorum/cluster/emulated";
 import { isReportOk, runScenario } from "@kvorum/scenario";

@@ -13,7 +13,7 @@ interface LibraryDocument {
   readonly scenarios: readonly { readonly scenario: string; readonly failed: readonly unknown[] }[];
 }
 
-/** The one with the scenario's own seed is in every test run (test/simulation). */
+/** The one with the scenario's own seed is in scenarios.test.ts. */
 const SEED_FIRST = 2;
 const SEED_LAST = 6;
 

@@ -16,7 +16,7 @@ test("mutants: each old bug is caught by the judge that is named for it, and by 
   const results = lines.map((line): MutantResult => JSON.parse(line));
   expect(results.filter(({ killed }) => !killed)).toEqual([]);
   expect(results.length).toBeGreaterThanOrEqual(MUTANTS_MIN);
-  // The corpus (test/simulation) has run the others.
+  // The corpus has run the others.
   const seedsElsewhere = results.map(({ seed }) => seed).filter((seed) => seed > CORPUS_SEED_MAX);
   const failures = seedsElsewhere.map((seed) => sim<{ readonly failure: unknown }>("--seed", String(seed)).failure);
   expect(failures.filter((failure) => failure !== null)).toEqual([]);

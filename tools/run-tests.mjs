@@ -1,0 +1,38 @@
+// Runs tests, and ends with one line that counts them. The count comes from test/reporter.ts.
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+
+const root = dirname(import.meta.dirname);
+/** No count is a failure, not an empty success. */
+const uncounted = { passed: 0, failed: [{ name: "vitest", reason: "it ended before it could count" }], skipped: [] };
+
+/** Starts vitest, or a program that does, and sets the exit code. Several runs may go on side by side. */
+export function runTests([program, ...words], environment) {
+  const folder = mkdtempSync(join(tmpdir(), "kvorum-tests-"));
+  const summaryFile = join(folder, "summary.json");
+  const { status, error } = spawnSync(join(root, "node_modules", ".bin", program), words, {
+    cwd: root,
+    stdio: "inherit",
+    env: { ...process.env, ...environment, KVORUM_TEST_SUMMARY_FILE: summaryFile },
+    shell: process.platform === "win32",
+  });
+  const summary = existsSync(summaryFile) ? JSON.parse(readFileSync(summaryFile, "utf8")) : uncounted;
+  rmSync(folder, { recursive: true });
+  if (error !== undefined) {
+    process.stdout.write(`\n${program} did not start: ${error.message}\n`);
+  } else if (status !== 0 && summary.failed.length === 0) {
+    process.stdout.write("\nno test failed, but something else did, such as lint or types: see above\n");
+  }
+  process.stdout.write(`\n${formatSummary(summary)}\n`);
+  process.exitCode = status === 0 && summary.failed.length === 0 ? 0 : 1;
+}
+
+/** What did not pass and why, a line each, and last the count. */
+export function formatSummary({ passed, failed, skipped }) {
+  const list = (word, tests) => tests.map(({ name, reason }) => `${word}: ${name} (${reason})\n`).join("");
+  const count = `${passed} passed, ${failed.length} failed`;
+  const counts = skipped.length === 0 ? count : `${count}, ${skipped.length} skipped`;
+  return `${list("skipped", skipped)}${list("failed", failed)}${counts}`;
+}
