@@ -53,7 +53,7 @@ function lineOf(text: string): string {
   return `test/long/audit.test.ts:${lines.findIndex((line) => line.includes(text)) + 1}`;
 }
 
-/** An entry reaches a region together with the answer to its writer, so without help a read back is hardly ever stale. */
+/** An entry reaches a region together with the answer to its writer, so without help a read back is stale only by chance. */
 async function holdReadsBack(): Promise<void> {
   await workplace.json("adversary", "on", "--bound", "60s");
   onTestFinished(async () => {
