@@ -89,3 +89,11 @@ test("commit ids: a commit that stays open holds up its own window, and a full w
   expect(last?.clientId).not.toBe(open.commitId.clientId);
   expect(ids.issue().commitId).toMatchObject({ sequence: 2, finishedBelow: 2 });
 });
+
+test("drain: ends a wait that is under way, and one that begins later", async () => {
+  const desk = new OperationDesk(new MemoryGateway());
+  const never = new Promise(() => undefined);
+  const waiting = desk.untilDraining(never);
+  await desk.drain();
+  expect([await waiting, await desk.untilDraining(never)]).toEqual([null, null]);
+});

@@ -3,7 +3,7 @@ import { createServer, type Server } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import { createInstantMs, type DatacenterId, mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { PeerMessage } from "@kvorum/replica";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { CLOCK_LOOK_INTERVAL_MS } from "../limits.ts";
 import { monotonicNowMs } from "../monotonic-clock.ts";
 import { createFakeServices, NO_WAN } from "../testing/fake-services.ts";
@@ -163,10 +163,6 @@ test("gRPC peer transport: a peer that was added is heard and answered, one that
 test("gRPC peer transport: when the wall clock is set, lanes to another machine begin anew and say the new time", async () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   const wallNowMs = Date.now;
-  onTestFinished(() => {
-    vi.useRealTimers();
-    vi.restoreAllMocks();
-  });
   await using world = createGrpcWorld();
   const [a, b] = [await world.start(A), await world.start(B)];
   // To A, B is a machine that started an hour later.

@@ -19,3 +19,24 @@ test("server stream: a slow reader gets everything, and the waits for it leave n
   expect(taken).toEqual(items);
   expect(call.listenerCount("cancelled")).toBe(0);
 });
+
+test("server stream: a reader that goes away while it is waited for closes the source", async () => {
+  const closed = Promise.withResolvers<void>();
+  function* endless(): Generator<string> {
+    try {
+      for (;;) {
+        yield "item";
+      }
+    } finally {
+      closed.resolve();
+    }
+  }
+  const call: Writable = new Writable({
+    objectMode: true,
+    highWaterMark: 1,
+    write: () => setImmediate(() => Object.assign(call, { cancelled: true }).emit("cancelled")),
+  });
+  serverStream(endless, String)(call as never);
+  await closed.promise;
+  expect(call.writableLength).toBe(1);
+});
