@@ -1,6 +1,7 @@
 // Runs tests, and ends with one line that counts them. The count comes from test/reporter.ts.
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
@@ -10,8 +11,7 @@ const uncounted = { passed: 0, failed: [{ name: "vitest", reason: "it ended befo
 
 /** Starts vitest, or a program that does, and sets the exit code. Several runs may go on side by side. */
 export function runTests([program, ...words], environment) {
-  const folder = mkdtempSync(join(tmpdir(), "kvorum-tests-"));
-  const summaryFile = join(folder, "summary.json");
+  const summaryFile = join(tmpdir(), `kvorum-tests-${randomUUID()}.json`);
   const { status, error } = spawnSync(join(root, "node_modules", ".bin", program), words, {
     cwd: root,
     stdio: "inherit",
@@ -19,9 +19,9 @@ export function runTests([program, ...words], environment) {
     shell: process.platform === "win32",
   });
   const summary = existsSync(summaryFile) ? JSON.parse(readFileSync(summaryFile, "utf8")) : uncounted;
-  rmSync(folder, { recursive: true });
+  rmSync(summaryFile, { force: true });
   if (error !== undefined) {
-    process.stdout.write(`\n${program} did not start: ${error.message}\n`);
+    process.stdout.write(`\n${program} did not start: ${error.message}; npm ci installs it\n`);
   } else if (status !== 0 && summary.failed.length === 0) {
     process.stdout.write("\nno test failed, but something else did, such as lint or types: see above\n");
   }
