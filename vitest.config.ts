@@ -1,7 +1,7 @@
 // Projects, by the command that runs them.
 //
 // - `npm test`: `unit` beside the code, in parallel; `integration` under test/, with real processes.
-// - `npm run test:long`: `simulation`, all that runs on virtual time; `long`, whatever takes its time with real processes, every
+// - `npm run test:long`: `simulation`, seeds, mutants and scenarios; `long`, whatever takes its time with real processes, every
 //   command of the documentation among it; `chaos`, real processes under faults; `distance`, real connections held against the
 //   emulated WAN (`npm run test:distance` runs it alone).
 // - `npm run test:browser`: `browser` looks at pages in a real one.

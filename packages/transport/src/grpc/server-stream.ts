@@ -29,7 +29,7 @@ export function serverStream<Request, Response, Item>(
   };
 }
 
-/** Leaves no listener behind: a backup waits thousands of times. */
+/** Leaves no listener behind: a long stream waits again and again. */
 async function untilTakenOrCancelled(call: EventEmitter): Promise<void> {
   const over = new AbortController();
   try {
