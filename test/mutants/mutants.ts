@@ -48,7 +48,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "the applied index is persisted apart from the data",
     edits: [
       {
-        file: "packages/kv/src/applied-state.ts",
+        file: "packages/kv/src/state/applied-state.ts",
         find: 'writer.put("meta", APPLIED_KEY, bytes.take());',
         replace: 'if (state.position.index % 5 === 0) writer.put("meta", APPLIED_KEY, bytes.take());',
       },
@@ -87,7 +87,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a snapshot, or a state, without the configuration in it",
     edits: [
       {
-        file: "packages/kv/src/state-machine.ts",
+        file: "packages/kv/src/apply/state-machine.ts",
         find: 'configuration: entry.kind === "configuration" ? entry.payload.slice() : cluster.configuration,',
         replace: "configuration: cluster.configuration,",
       },
@@ -152,7 +152,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "an ambiguous commit is retried and applied twice",
     edits: [
       {
-        file: "packages/kv/src/client-session.ts",
+        file: "packages/kv/src/state/client-session.ts",
         find: "(this.#added.get(sequence) ?? this.#results.get(sequence))",
         replace: "undefined",
       },
@@ -178,7 +178,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "an atomic write that is refused leaves a part of its effects",
     edits: [
       {
-        file: "packages/kv/src/apply-write.ts",
+        file: "packages/kv/src/apply/apply-write.ts",
         find: "if (failedChecks.length > 0) {",
         replace:
           'if (failedChecks.length > 0) { const first = mutations[0]; if (first?.kind === "set") putRecord(context, useDatabase(context, name), { key: first.key, value: first.value, expireAtMs: null });',
@@ -192,7 +192,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a short batch is returned before the end of a range",
     edits: [
       {
-        file: "packages/kv/src/read-ranges.ts",
+        file: "packages/kv/src/state/read-ranges.ts",
         find: '.range("records", { start, end, limit, reverse })',
         replace: '.range("records", { start, end, limit: Math.min(limit, 2), reverse })',
       },
@@ -205,7 +205,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a check that does not hold refuses nothing: lost updates",
     edits: [
       {
-        file: "packages/kv/src/apply-write.ts",
+        file: "packages/kv/src/apply/apply-write.ts",
         find: "if (!holds(reader, databaseNumber, check)) {",
         replace: "if (reader === undefined && holds(reader, databaseNumber, check)) {",
       },
@@ -261,7 +261,7 @@ export const MUTANTS: readonly Mutant[] = [
           "const from = createLogIndex(this.appliedIndex + 1); (globalThis as any).mutantWallMs = (this as any).clock.wallNow();",
       },
       {
-        file: "packages/kv/src/sweep.ts",
+        file: "packages/kv/src/apply/sweep.ts",
         find: "dueTimers(context.writer, context.nowMs, SWEEP_ROWS_MAX)",
         replace: "dueTimers(context.writer, (globalThis as any).mutantWallMs ?? context.nowMs, SWEEP_ROWS_MAX)",
       },
@@ -274,7 +274,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a retried sum counts again, though its client is told the first result",
     edits: [
       {
-        file: "packages/kv/src/apply-command.ts",
+        file: "packages/kv/src/apply/apply-command.ts",
         find: "if (known !== undefined) {",
         replace:
           'if (known !== undefined && write.mutations.some(({ kind }) => kind === "sum")) applyWrite(context, write); if (known !== undefined) {',
@@ -302,7 +302,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a message whose hand-out nobody heard of, since the leader died, counts as delivered",
     edits: [
       {
-        file: "packages/kv/src/queue.ts",
+        file: "packages/kv/src/apply/queue.ts",
         find: "wait(context, database, id, { ...status, silentDeliveries: status.silentDeliveries + 1, dueAtMs: context.nowMs });",
         replace: "removeMessage(context.writer, database.number, id);",
       },
@@ -315,7 +315,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a message that its listener has finished is delivered again",
     edits: [
       {
-        file: "packages/kv/src/queue.ts",
+        file: "packages/kv/src/apply/queue.ts",
         find: "if (delivery.ok) {\n    removeMessage(context.writer, database.number, delivery);",
         replace:
           "if (delivery.ok && delivery.delivery > 1) {\n    removeMessage(context.writer, database.number, delivery);\n  } else if (delivery.ok) {\n    wait(context, database, delivery, { ...status, dueAtMs: context.nowMs });",
@@ -342,7 +342,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a set that says nothing of an expiry leaves the former one in force",
     edits: [
       {
-        file: "packages/kv/src/records.ts",
+        file: "packages/kv/src/apply/records.ts",
         find: "endFormer(context, database, { storedKey, key });",
         replace:
           'const was = writer.get("records", storedKey); expireAtMs ??= was === undefined ? null : recordFacts(was).expireAtMs; endFormer(context, database, { storedKey, key });',
@@ -374,7 +374,7 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a dropped database whose name is used again shows what it had",
     edits: [
       {
-        file: "packages/kv/src/database-lifetime.ts",
+        file: "packages/kv/src/apply/database-lifetime.ts",
         find: "databases.drop(name);",
         replace: "if (changes === undefined) databases.drop(name);",
       },

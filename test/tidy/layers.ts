@@ -184,6 +184,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "log",
     "ports",
   ],
+  kv: ["apply", "state", "codec", "validation", "operations"],
   storage: ["folder", "memory", "log-file", "lmdb", "disk"],
   transport: ["grpc", "emulated-wan", "memory", "peer-codec", "virtual-time"],
   scenario: [

@@ -1,26 +1,8 @@
-export { type ClusterState, readClusterState, writeClusterState } from "./applied-state.ts";
-export { type AuditWords, type ClientSource, type RememberedClient, seenAfter } from "./audit-words.ts";
-export { clientIdFromBytes, clientIdToBytes } from "./client-id-codec.ts";
-export type {
-  AppliedPosition,
-  AtomicWrite,
-  Check,
-  Command,
-  CommandResult,
-  CommitId,
-  Delivery,
-  DeliveryId,
-  EncodedValue,
-  Enqueue,
-  Mutation,
-  QueueStep,
-  SumBounds,
-  ValueEncoding,
-} from "./command.ts";
-export { decodeCommand, encodeCommand } from "./command-codec.ts";
-export { DIRECTIONS_TYPE } from "./directions-type.ts";
-export type { AppliedCommand, AppliedEntry, CommittedEntry, WrittenKey, WrittenVersion } from "./entry.ts";
-export { isForLeader } from "./is-for-leader.ts";
+export { isLeaseOver, queueReadyAtMs } from "./apply/queue.ts";
+export { createStateMachine, type StagedEntries, type StateMachine } from "./apply/state-machine.ts";
+export { clientIdFromBytes, clientIdToBytes } from "./codec/client-id-codec.ts";
+export { decodeCommand, encodeCommand } from "./codec/command-codec.ts";
+export { decodePayload, encodePayload } from "./codec/payload-codec.ts";
 export {
   AUDIT_CALL_SITE_LENGTH_MAX,
   AUDIT_CLIENT_NAME_LENGTH_MAX,
@@ -41,7 +23,26 @@ export {
   STALENESS_MS_MAX,
   SWEEP_ROWS_MAX,
 } from "./limits.ts";
-export { listDatabases } from "./list-databases.ts";
+export { type AuditWords, type ClientSource, type RememberedClient, seenAfter } from "./operations/audit-words.ts";
+export type {
+  AppliedPosition,
+  AtomicWrite,
+  Check,
+  Command,
+  CommandResult,
+  CommitId,
+  Delivery,
+  DeliveryId,
+  EncodedValue,
+  Enqueue,
+  Mutation,
+  QueueStep,
+  SumBounds,
+  ValueEncoding,
+} from "./operations/command.ts";
+export { DIRECTIONS_TYPE } from "./operations/directions-type.ts";
+export type { AppliedCommand, AppliedEntry, CommittedEntry, WrittenKey, WrittenVersion } from "./operations/entry.ts";
+export { isForLeader } from "./operations/is-for-leader.ts";
 export type {
   Bookmark,
   ClientContext,
@@ -51,7 +52,7 @@ export type {
   Operation,
   Outcome,
   Provenance,
-} from "./operation.ts";
+} from "./operations/operation.ts";
 export {
   attributesOfOperation,
   attributesOfOutcome,
@@ -61,16 +62,15 @@ export {
   OPERATION_LABELS,
   type OperationLabel,
   type OutcomeLabel,
-} from "./operation-labels.ts";
-export { decodePayload, encodePayload } from "./payload-codec.ts";
-export { isLeaseOver, queueReadyAtMs } from "./queue.ts";
-export type { KvEntry, ReadRange } from "./read.ts";
-export { type RangesReader, rangesReader, readRanges } from "./read-ranges.ts";
-export { includesSequence, type SequenceRange, SequenceRanges } from "./sequence-ranges.ts";
-export type { StateReader, StateTable, StateWriter } from "./state-access.ts";
-export { createStateMachine, type StagedEntries, type StateMachine } from "./state-machine.ts";
-export { findTraceContext, isSampled, type TraceContext, traceparentOf } from "./trace-context.ts";
-export { validateConsistency, validateOperation, validateRanges } from "./validate.ts";
-export { validateDatabaseName } from "./validate-database.ts";
-export { validateAtomicWrite } from "./validate-write.ts";
-export { bookmarkOf, isWatchNews, seenIn, type WatchOperation, watchAfter } from "./watch-polls.ts";
+} from "./operations/operation-labels.ts";
+export type { KvEntry, ReadRange } from "./operations/read.ts";
+export { includesSequence, type SequenceRange, SequenceRanges } from "./operations/sequence-ranges.ts";
+export { findTraceContext, isSampled, type TraceContext, traceparentOf } from "./operations/trace-context.ts";
+export { bookmarkOf, isWatchNews, seenIn, type WatchOperation, watchAfter } from "./operations/watch-polls.ts";
+export { type ClusterState, readClusterState, writeClusterState } from "./state/applied-state.ts";
+export { listDatabases } from "./state/list-databases.ts";
+export { type RangesReader, rangesReader, readRanges } from "./state/read-ranges.ts";
+export type { StateReader, StateTable, StateWriter } from "./state/state-access.ts";
+export { validateConsistency, validateOperation, validateRanges } from "./validation/validate.ts";
+export { validateDatabaseName } from "./validation/validate-database.ts";
+export { validateAtomicWrite } from "./validation/validate-write.ts";

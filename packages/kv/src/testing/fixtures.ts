@@ -9,11 +9,11 @@ import {
   parseClientId,
 } from "@kvorum/base";
 import { encodeKey, type Key, type Versionstamp } from "@kvorum/keyspace";
-import type { AtomicWrite, Check, Command, CommandResult, CommitId, Mutation } from "../command.ts";
-import { encodeCommand } from "../command-codec.ts";
-import type { AppliedEntry, CommittedEntry } from "../entry.ts";
-import { encodePayload } from "../payload-codec.ts";
-import type { StateMachine } from "../state-machine.ts";
+import type { StateMachine } from "../apply/state-machine.ts";
+import { encodeCommand } from "../codec/command-codec.ts";
+import { encodePayload } from "../codec/payload-codec.ts";
+import type { AtomicWrite, Check, Command, CommandResult, CommitId, Mutation } from "../operations/command.ts";
+import type { AppliedEntry, CommittedEntry } from "../operations/entry.ts";
 import type { MemoryState } from "./memory-state.ts";
 
 export function set(key: Key, ...data: number[]): Mutation {

@@ -2,10 +2,10 @@
 // knows what versionstamps a check can name and what deliveries a listener can have.
 import { bytesToHex, createEpoch, createLogIndex, createTerm, createWallMs, type Epoch, mustExist } from "@kvorum/base";
 import { createVersionstamp, type EncodedValue, encodeKey } from "@kvorum/keyspace";
-import type { AtomicWrite, Check, Command, CommandResult, Delivery, Enqueue, Mutation } from "../command.ts";
-import { encodeCommand } from "../command-codec.ts";
-import type { CommittedEntry } from "../entry.ts";
-import { encodePayload } from "../payload-codec.ts";
+import { encodeCommand } from "../codec/command-codec.ts";
+import { encodePayload } from "../codec/payload-codec.ts";
+import type { AtomicWrite, Check, Command, CommandResult, Delivery, Enqueue, Mutation } from "../operations/command.ts";
+import type { CommittedEntry } from "../operations/entry.ts";
 import { commitId, remove, write } from "./fixtures.ts";
 import { NaiveModel } from "./naive-model.ts";
 

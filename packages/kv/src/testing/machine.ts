@@ -1,11 +1,11 @@
 // A state machine on a store of its own, driven command by command at leader times that a test picks.
 import { mustExist, type WallMs } from "@kvorum/base";
 import { encodeKey, type Key, singleKeyRange, type Versionstamp } from "@kvorum/keyspace";
-import type { AtomicWrite, Command, CommandResult, Delivery, DeliveryId, QueueStep } from "../command.ts";
-import type { AppliedEntry } from "../entry.ts";
-import type { KvEntry } from "../read.ts";
-import { readRanges } from "../read-ranges.ts";
-import { createStateMachine } from "../state-machine.ts";
+import { createStateMachine } from "../apply/state-machine.ts";
+import type { AtomicWrite, Command, CommandResult, Delivery, DeliveryId, QueueStep } from "../operations/command.ts";
+import type { AppliedEntry } from "../operations/entry.ts";
+import type { KvEntry } from "../operations/read.ts";
+import { readRanges } from "../state/read-ranges.ts";
 import { apply, commandEntry, resultsOf, write, writeCommand } from "./fixtures.ts";
 import { MemoryState } from "./memory-state.ts";
 

@@ -1,7 +1,7 @@
 // The state store of this package's own tests: ordered tables in memory, transactions that can fail, and no mercy for
 // code that writes to what it has read. Not the store of packages/storage, which this package cannot import.
 import { assert, bytesToHex, equalBytes, hexToBytes } from "@kvorum/base";
-import type { StateReader, StateTable, StateWriter } from "../state-access.ts";
+import type { StateReader, StateTable, StateWriter } from "../state/state-access.ts";
 
 type Table = Map<string, Uint8Array>;
 type Tables = Readonly<Record<StateTable, Table>>;

@@ -2,7 +2,14 @@
 // The property tests hold the real one against it.
 import { bytesToHex, type ClientId } from "@kvorum/base";
 import { compareVersionstamps, type Versionstamp, versionstampedKey, versionstampToHex } from "@kvorum/keyspace";
-import { arithmeticResult } from "../arithmetic.ts";
+import { arithmeticResult } from "../apply/arithmetic.ts";
+import {
+  COMMIT_WINDOW_MAX,
+  EPHEMERAL_DATABASE_PREFIX,
+  EPHEMERAL_IDLE_MS,
+  QUEUE_LEASE_MS,
+  QUEUE_SILENT_DELIVERIES_MAX,
+} from "../limits.ts";
 import type {
   AtomicWrite,
   Check,
@@ -14,14 +21,7 @@ import type {
   EncodedValue,
   Enqueue,
   QueueStep,
-} from "../command.ts";
-import {
-  COMMIT_WINDOW_MAX,
-  EPHEMERAL_DATABASE_PREFIX,
-  EPHEMERAL_IDLE_MS,
-  QUEUE_LEASE_MS,
-  QUEUE_SILENT_DELIVERIES_MAX,
-} from "../limits.ts";
+} from "../operations/command.ts";
 
 interface NaiveRecord {
   readonly value: EncodedValue;

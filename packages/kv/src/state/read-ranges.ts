@@ -1,0 +1,54 @@
+// Reads of encoded keys from one snapshot.
+import { isSingleKeyRange } from "@kvorum/keyspace";
+import type { KvEntry, ReadRange } from "../operations/read.ts";
+import { findDatabaseNumber } from "./list-databases.ts";
+import { clientKeyOf, decodeRecord, recordKey } from "./record-codec.ts";
+import type { StateReader } from "./state-access.ts";
+
+export type RangesReader = (ranges: readonly ReadRange[], database?: string) => KvEntry[][];
+
+/**
+ * The entries of every range, in the order asked, all of the reader's snapshot. A range has as many entries as its limit
+ * allows: fewer means that there are no more (a client ends its list there). What is returned are parts of the store's own
+ * bytes, and a point read's key is the caller's: nobody may write to them. A database that was never written to is empty.
+ * @throws KvorumError data_corrupt — a record that cannot be decoded
+ */
+export function readRanges(reader: StateReader, ranges: readonly ReadRange[], database = ""): KvEntry[][] {
+  return rangesReader(reader)(ranges, database);
+}
+
+/** As readRanges, for many reads of one snapshot: each database is looked up once, which costs as much as reading a key. */
+export function rangesReader(reader: StateReader): RangesReader {
+  const numbers = new Map<string, number | undefined>();
+  return (ranges, database = "") => {
+    if (!numbers.has(database)) {
+      numbers.set(database, findDatabaseNumber(reader, database));
+    }
+    const number = numbers.get(database);
+    if (number === undefined) {
+      return ranges.map(() => []);
+    }
+    return ranges.map((range) =>
+      isSingleKeyRange(range) ? readKey(reader, number, range.start) : readRange(reader, number, range),
+    );
+  };
+}
+
+function readKey(reader: StateReader, databaseNumber: number, key: Uint8Array): KvEntry[] {
+  const record = reader.get("records", recordKey(databaseNumber, key));
+  return record === undefined ? [] : [entryOf(key, record)];
+}
+
+function readRange(reader: StateReader, databaseNumber: number, range: ReadRange): KvEntry[] {
+  const start = recordKey(databaseNumber, range.start);
+  const end = recordKey(databaseNumber, range.end);
+  const { limit, reverse } = range;
+  return reader
+    .range("records", { start, end, limit, reverse })
+    .map(([key, record]) => entryOf(clientKeyOf(key), record));
+}
+
+function entryOf(key: Uint8Array, record: Uint8Array): KvEntry {
+  const { versionstamp, value } = decodeRecord(record);
+  return { key, versionstamp, value };
+}
