@@ -79,6 +79,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
     kind: "runtime",
   },
   sdk: { packages: ["base", "keyspace", "kv", "protocol"], libraries: ["@opentelemetry/api"], kind: "runtime" },
+  hook: { packages: ["sdk"], libraries: [], kind: "runtime" },
   cluster: {
     packages: [
       "base",

@@ -1,0 +1,35 @@
+// Replaces Deno.openKv and the classes that belong to it.
+import { KvU64 } from "@kvorum/sdk";
+import { AtomicOperation } from "./atomic-operation.ts";
+import { createDenoKv, Kv, type KvBackend } from "./kv.ts";
+import { KvListIterator } from "./kv-list-iterator.ts";
+
+/**
+ * From now on `Deno.openKv(path)` returns a handle over what `open(path)` returns, with or without --unstable-kv. It affects this
+ * thread only, and no handle that is open already. Outside Deno it defines a global `Deno` with nothing but the KV API.
+ */
+export function installOpenKv(open: (path: string | undefined) => Promise<KvBackend>): void {
+  async function openKv(path?: string | null): Promise<Kv> {
+    return createDenoKv(await open(parsePath(path)));
+  }
+  const scope: typeof globalThis & { Deno?: object } = globalThis;
+  scope.Deno ??= {};
+  for (const [name, value] of Object.entries({ openKv, Kv, KvU64, AtomicOperation, KvListIterator })) {
+    // Deno's own are getters without setters, so assignment fails.
+    Object.defineProperty(scope.Deno, name, { value, enumerable: true, configurable: true, writable: true });
+  }
+}
+
+function parsePath(path: unknown): string | undefined {
+  if (path === undefined || path === null) {
+    return undefined;
+  }
+  // Deno reads anything but a string as an empty one.
+  if (typeof path !== "string" || path === "") {
+    throw new TypeError("Filename cannot be empty");
+  }
+  if (path.startsWith(":") && path !== ":memory:") {
+    throw new TypeError("Filename cannot start with ':' unless prefixed with './'");
+  }
+  return path;
+}
