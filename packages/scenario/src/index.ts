@@ -20,8 +20,9 @@ export { defineScenario, loadScenario, type PlayedScenario } from "./run/load-sc
 export type { LiveRegion, Progress, RunStep } from "./run/progress.ts";
 export { type RunOptions, runScenario } from "./run/run-scenario.ts";
 export type { Stage } from "./run/stage.ts";
+export type { ScenarioInput } from "./schema/scenario-fields.ts";
 export { findRegionProblems } from "./schema/scenario-regions.ts";
-export { type Scenario, type ScenarioInput, scenarioJsonSchema } from "./schema/scenario-schema.ts";
+export { type Scenario, scenarioJsonSchema } from "./schema/scenario-schema.ts";
 export { type FailedSeed, type SeedRange, type SeedSummary, summarizeSeeds } from "./seeds/summarize-seeds.ts";
 export { type PlaceTrace, spaceTimeOf, tracesOf } from "./story/space-time.ts";
 export { describeCondition } from "./timeline/condition.ts";

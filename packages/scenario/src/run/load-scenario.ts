@@ -1,7 +1,8 @@
 // From what a person wrote to a validated scenario, or to an error that says where what is wrong.
 import { KvorumError } from "@kvorum/base";
 import { parseYamlFile, schemaProblems } from "@kvorum/wan";
-import { playedScenarioSchema, type Scenario, type ScenarioInput, scenarioSchema } from "../schema/scenario-schema.ts";
+import type { ScenarioInput } from "../schema/scenario-fields.ts";
+import { playedScenarioSchema, type Scenario, scenarioSchema } from "../schema/scenario-schema.ts";
 import type { Stage } from "./stage.ts";
 
 /**

@@ -1,6 +1,6 @@
 // What the checks of a scenario share: what they look names up in, and how they complain.
 import type { RunPlan } from "./run-plan.ts";
-import type { ScenarioFields } from "./scenario-schema.ts";
+import type { ScenarioFields } from "./scenario-fields.ts";
 
 /** Says what is wrong at a path, which begins where the checked part stands. */
 export type Complain = (path: readonly (string | number)[], message: string) => void;

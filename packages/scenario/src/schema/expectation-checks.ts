@@ -10,8 +10,8 @@ import {
   requireOneOf,
   workloadNamesOf,
 } from "./checked-scenario.ts";
+import type { ScenarioFields } from "./scenario-fields.ts";
 import { regionsOfWorkload } from "./scenario-regions.ts";
-import type { ScenarioFields } from "./scenario-schema.ts";
 
 /** What the play of a scenario in TypeScript counts is a workload of this name. */
 export const PLAY = "play";

@@ -1,6 +1,6 @@
 // The phases of a scenario, from what the file says of them: a warm-up, the measured time in one piece or in several, a window for the
 // probes.
-import type { ScenarioFields } from "./scenario-schema.ts";
+import type { ScenarioFields } from "./scenario-fields.ts";
 
 /** A part of a run. `probe`: the window of the visibility probes. */
 export interface ScenarioPhase {

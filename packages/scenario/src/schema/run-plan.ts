@@ -1,7 +1,6 @@
 // When each phase of a run begins, and how finely its series are drawn.
 import { SERIES_BUCKET_MS_MIN, SERIES_POINTS_MAX } from "../limits.ts";
 import type { ScenarioPhase } from "./phases.ts";
-import type { Scenario } from "./scenario-schema.ts";
 
 /** A phase, and when it begins, in ms since the start of the load. */
 export interface PlacedPhase extends ScenarioPhase {
@@ -17,7 +16,7 @@ export interface RunPlan {
   readonly bucketMs: number;
 }
 
-export function planRun(scenario: Pick<Scenario, "phases">): RunPlan {
+export function planRun(scenario: { readonly phases: readonly ScenarioPhase[] }): RunPlan {
   let totalMs = 0;
   const phases = scenario.phases.map((phase): PlacedPhase => {
     const fromMs = totalMs;

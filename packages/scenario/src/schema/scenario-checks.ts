@@ -6,7 +6,7 @@ import { type CheckedScenario, type Complain, requireOneOf, workloadNamesOf } fr
 import { checkExpectation } from "./expectation-checks.ts";
 import { phasesOf } from "./phases.ts";
 import { planRun } from "./run-plan.ts";
-import type { ScenarioFields } from "./scenario-schema.ts";
+import type { ScenarioFields } from "./scenario-fields.ts";
 import { checkTimeline } from "./timeline-checks.ts";
 
 export function checkScenario(scenario: ScenarioFields, context: z.RefinementCtx, isPlayed: boolean): void {

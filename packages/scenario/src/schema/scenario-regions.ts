@@ -5,9 +5,10 @@ import { type ConfigProblem, clientRegionsOf, nearestName, type Topology } from 
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { WORKLOAD_KINDS, type Workload } from "../workload/workload-schema.ts";
 import { placeNamesOf } from "./find-place.ts";
-import type { Scenario } from "./scenario-schema.ts";
+import type { ScenarioFields } from "./scenario-fields.ts";
 import type { TimelineStep } from "./timeline-schema.ts";
 
+type Scenario = Pick<ScenarioFields, "name" | "workloads" | "probes" | "expectations" | "timeline">;
 type Path = ConfigProblem["path"];
 
 /** A name as it stands somewhere in the file. */

@@ -3,7 +3,7 @@
 import type { PlannedFault } from "@kvorum/cluster";
 import { FAULT_REPEATS_MAX } from "../limits.ts";
 import { type CheckedScenario, type Complain, faultNamesOf, requireOneOf } from "./checked-scenario.ts";
-import type { ScenarioFields } from "./scenario-schema.ts";
+import type { ScenarioFields } from "./scenario-fields.ts";
 import type { TimelineStep } from "./timeline-schema.ts";
 
 type StepOfKind<Kind extends TimelineStep["kind"]> = Extract<TimelineStep, { readonly kind: Kind }>;
