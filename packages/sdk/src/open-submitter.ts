@@ -7,6 +7,7 @@ import { assertTimeout, clientRegionFrom } from "./options.ts";
 import type { Connect } from "./remote/discovery.ts";
 import { RemoteSubmitter } from "./remote/remote-submitter.ts";
 import { Router } from "./remote/router.ts";
+import { SYSTEM_CLOCK } from "./remote/system-clock.ts";
 import type { Submitter } from "./submitter.ts";
 import { type ClusterTarget, parseAddresses } from "./target.ts";
 
@@ -56,9 +57,16 @@ export async function openCluster(
     return isConfined ? confined(connection, addresses) : connection;
   };
   const clientId = createClientId();
-  const nowMs = (): number => performance.now();
-  const router = await Router.open({ seeds, addresses, clientId, clientRegion, timeoutMs, connect, nowMs });
-  return new RemoteSubmitter({ clientId, router, nowMs, random: Math.random });
+  const router = await Router.open({
+    seeds,
+    addresses,
+    clientId,
+    clientRegion,
+    timeoutMs,
+    connect,
+    clock: SYSTEM_CLOCK,
+  });
+  return new RemoteSubmitter({ clientId, router, clock: SYSTEM_CLOCK, random: Math.random });
 }
 
 function confined(connection: KvConnection, named: ClusterTarget["addresses"]): KvConnection {

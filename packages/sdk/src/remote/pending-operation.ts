@@ -1,6 +1,7 @@
 // An operation on its way: from submit() until it is answered or given up.
 import type { AtomicWrite, Mutation, Operation, Outcome } from "@kvorum/kv";
 import type { Attempts } from "./attempts.ts";
+import type { CancelTimer } from "./client-clock.ts";
 import type { Session } from "./session.ts";
 
 /** Mutable; owned by the RemoteSubmitter that made it. */
@@ -24,7 +25,7 @@ export class PendingOperation {
   /** What changes data and may have been applied already although nothing said so. */
   outcomeUnknown = false;
   attempts: Attempts | null = null;
-  retryTimer: NodeJS.Timeout | null = null;
+  cancelRetry: CancelTimer | null = null;
 
   constructor(fields: {
     readonly operation: Operation;

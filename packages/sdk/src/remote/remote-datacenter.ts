@@ -15,7 +15,7 @@ export class RemoteDatacenter {
   /** Its address is one of those that the client was opened with. */
   readonly named: boolean;
   readonly connection: KvConnection;
-  #reach: Reach = { status: "unmeasured" };
+  reach: Reach = { status: "unmeasured" };
   #measuring = false;
   /** Until then it is not expected to reach the leader. */
   leaderlessUntilMs = 0;
@@ -32,12 +32,8 @@ export class RemoteDatacenter {
     this.connection = fields.connection;
   }
 
-  get reach(): Reach {
-    return this.#reach;
-  }
-
   markDown(error: KvorumError): void {
-    this.#reach = { status: "down", error };
+    this.reach = { status: "down", error };
   }
 
   /**
@@ -51,13 +47,13 @@ export class RemoteDatacenter {
     this.#measuring = true;
     try {
       let rttMs = await this.#rttMs();
-      if (this.#reach.status === "unmeasured") {
-        this.#reach = { status: "live", rttMs };
+      if (this.reach.status === "unmeasured") {
+        this.reach = { status: "live", rttMs };
       }
       for (let i = 1; i < pings; i++) {
         rttMs = Math.min(rttMs, await this.#rttMs());
       }
-      this.#reach = { status: "live", rttMs };
+      this.reach = { status: "live", rttMs };
     } catch (error) {
       this.markDown(KvorumError.from(error));
     } finally {

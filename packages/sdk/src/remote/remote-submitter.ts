@@ -20,9 +20,11 @@ import {
   RETRY_PAUSE_MS_MIN,
   SESSION_IDLE_MS,
 } from "../limits.ts";
+import { pause } from "../polling.ts";
 import type { Submitter } from "../submitter.ts";
 import { Attempts } from "./attempts.ts";
 import { AttentiveClock } from "./attentive-clock.ts";
+import type { CancelTimer, ClientClock } from "./client-clock.ts";
 import { CommitSequence } from "./commit-sequence.ts";
 import { CommitWindow } from "./commit-window.ts";
 import { failedOutcome, givenUpOutcome, isRetryable, isWorthTryingElsewhere, leavesOutcomeUnknown } from "./failure.ts";
@@ -36,7 +38,7 @@ export interface RemoteSubmitterOptions {
   readonly clientId: ClientId;
   /** Owned by the submitter from here on. */
   readonly router: Router;
-  readonly nowMs: () => number;
+  readonly clock: ClientClock;
   /** Uniform in [0, 1): spreads retries. */
   readonly random: () => number;
 }
@@ -46,6 +48,7 @@ const NOWHERE_AVOIDED: ReadonlySet<DatacenterId> = new Set();
 export class RemoteSubmitter implements Submitter {
   readonly clientId: ClientId;
   readonly #router: Router;
+  readonly #timers: ClientClock;
   readonly #clock: AttentiveClock;
   readonly #random: () => number;
   readonly #sequence = new CommitSequence();
@@ -59,15 +62,16 @@ export class RemoteSubmitter implements Submitter {
   readonly #window = new CommitWindow();
   /** Invariant: 0 ≤ #polls ≤ POLLS_MAX. */
   #polls = 0;
-  #sweepTimer: NodeJS.Timeout | null = null;
+  #cancelSweep: CancelTimer | null = null;
   /** Runs while nothing is pending. */
-  #idleTimer: NodeJS.Timeout | undefined;
+  #cancelIdleTimer: CancelTimer | null = null;
   #closed = false;
 
   constructor(options: RemoteSubmitterOptions) {
     this.clientId = options.clientId;
     this.#router = options.router;
-    this.#clock = new AttentiveClock(options.nowMs);
+    this.#timers = options.clock;
+    this.#clock = new AttentiveClock(() => options.clock.nowMs());
     this.#random = options.random;
   }
 
@@ -99,6 +103,10 @@ export class RemoteSubmitter implements Submitter {
     };
     signal.addEventListener("abort", callOff);
     return promise.finally(() => signal.removeEventListener("abort", callOff));
+  }
+
+  pause(durationMs: number, signal: AbortSignal): Promise<void> {
+    return pause(durationMs, signal, this.#timers);
   }
 
   close(): void {
@@ -133,10 +141,10 @@ export class RemoteSubmitter implements Submitter {
     const deadlineAtMs = this.#clock.now() + operation.timeoutMs + graceMs;
     const pending = new PendingOperation({ operation, deadlineAtMs, resolve });
     this.#pending.add(pending);
-    if (this.#sweepTimer === null) {
+    if (this.#cancelSweep === null) {
       this.#clock.look();
-      clearTimeout(this.#idleTimer);
-      this.#sweepTimer = setInterval(() => this.#sweep(), DEADLINE_SWEEP_MS);
+      this.#cancelIdleTimer?.();
+      this.#scheduleSweep();
     }
     if (pending.poll) {
       this.#polls++;
@@ -189,7 +197,7 @@ export class RemoteSubmitter implements Submitter {
     const session: Session = new Session({
       datacenter,
       connection,
-      nowMs: () => this.#clock.now(),
+      clock: { nowMs: () => this.#clock.now(), callSoon: (callback) => this.#timers.callSoon(callback) },
       handlers: {
         onOutcome: (pending, outcome) => this.#onOutcome(pending, outcome, target),
         onEnd: (end) => this.#onSessionEnd(target, end),
@@ -271,16 +279,21 @@ export class RemoteSubmitter implements Submitter {
     pending.attempts.add(failure.datacenter, failure.error, isWorthTryingElsewhere(failure.error.code));
     const fullMs = Math.min(RETRY_PAUSE_MS_MAX, RETRY_PAUSE_MS_MIN * 2 ** (pending.attempts.count - 1));
     const pauseMs = fullMs * (0.5 + 0.5 * this.#random());
-    pending.retryTimer = setTimeout(() => this.#dispatch(pending), pauseMs);
+    pending.cancelRetry = this.#timers.callAfter(pauseMs, () => this.#dispatch(pending));
+  }
+
+  #scheduleSweep(): void {
+    this.#cancelSweep = this.#timers.callAfter(DEADLINE_SWEEP_MS, () => this.#sweep());
   }
 
   #sweep(): void {
     this.#clock.look();
     if (this.#pending.size === 0) {
       this.#stopSweeping();
-      this.#idleTimer = setTimeout(() => this.#closeSessions(), SESSION_IDLE_MS).unref();
+      this.#cancelIdleTimer = this.#timers.callAfter(SESSION_IDLE_MS, () => this.#closeSessions(), { unref: true });
       return;
     }
+    this.#scheduleSweep();
     this.#pending = renewed(this.#pending);
     const nowMs = this.#clock.now();
     for (const pending of this.#pending) {
@@ -295,7 +308,7 @@ export class RemoteSubmitter implements Submitter {
 
   /** An open stream keeps the process alive. A program that has nothing left to do ends, closed or not, as with Deno. */
   #closeSessions(): void {
-    clearTimeout(this.#idleTimer);
+    this.#cancelIdleTimer?.();
     for (const session of this.#sessions.values()) {
       session.close();
     }
@@ -303,8 +316,8 @@ export class RemoteSubmitter implements Submitter {
   }
 
   #stopSweeping(): void {
-    clearInterval(this.#sweepTimer ?? undefined);
-    this.#sweepTimer = null;
+    this.#cancelSweep?.();
+    this.#cancelSweep = null;
   }
 
   #giveUp(pending: PendingOperation, code: "deadline_exceeded" | "closed", text: string): void {
@@ -315,7 +328,7 @@ export class RemoteSubmitter implements Submitter {
 
   /** Answers the operation and gives its place to the next one. */
   #settle(pending: PendingOperation, outcome: Outcome): void {
-    clearTimeout(pending.retryTimer ?? undefined);
+    pending.cancelRetry?.();
     this.#pending.delete(pending);
     if (pending.poll) {
       this.#polls--;

@@ -18,9 +18,10 @@ import {
   RECHECK_MS,
   REMEASURE_MS,
 } from "../limits.ts";
+import type { CancelTimer, ClientClock } from "./client-clock.ts";
 import { type Connect, type Discovery, discoverCluster } from "./discovery.ts";
 import { rankDatacenters } from "./ranking.ts";
-import { RemoteDatacenter } from "./remote-datacenter.ts";
+import { type Reach, RemoteDatacenter } from "./remote-datacenter.ts";
 
 export interface RouterOptions {
   /** host:port each. */
@@ -32,7 +33,7 @@ export interface RouterOptions {
   /** For finding the cluster and the first datacenter that answers. */
   readonly timeoutMs: number;
   readonly connect: Connect;
-  readonly nowMs: () => number;
+  readonly clock: ClientClock;
 }
 
 const NOWHERE: ReadonlySet<DatacenterId> = new Set();
@@ -55,15 +56,16 @@ export class Router {
   #viewDoubtful = false;
   #refreshing = false;
   #remeasureAtMs: number;
-  #recheckTimer: NodeJS.Timeout | null = null;
+  #cancelRecheck: CancelTimer | null = null;
   #closed = false;
   /** Those who wait for a datacenter to answer. Invariant: empty while #ranked is not. */
   #waiting: (() => void)[] = [];
 
   /** @throws KvorumError unreachable — within the timeout no seed answers, or no datacenter is found able to serve */
   static async open(options: RouterOptions): Promise<Router> {
-    const deadlineAtMs = options.nowMs() + options.timeoutMs;
-    const router = new Router(options, await discoverCluster(options));
+    const deadlineAtMs = options.clock.nowMs() + options.timeoutMs;
+    const discovery = await discoverCluster(options);
+    const router = new Router(options, discovery.view, discovery);
     await router.#measureFirst(deadlineAtMs);
     if (router.nearest === null) {
       const reasons = router.describeDown() || "no ping was answered";
@@ -73,12 +75,23 @@ export class Router {
     return router;
   }
 
-  private constructor(options: RouterOptions, { view, connection }: Discovery) {
+  /** Skips discovery and the first measurement, whose results the caller already has. */
+  static fromView(options: RouterOptions, view: ClusterView, reachOf: (datacenter: DatacenterId) => Reach): Router {
+    const router = new Router(options, view, null);
+    for (const remote of router.#datacenters) {
+      remote.reach = reachOf(remote.datacenter);
+    }
+    router.#rank();
+    router.#scheduleRecheck();
+    return router;
+  }
+
+  private constructor(options: RouterOptions, view: ClusterView, discovery: Discovery | null) {
     this.#options = options;
-    this.#datacenters = view.datacenters.map((address) => this.#datacenterFrom(address, { view, connection }));
+    this.#datacenters = view.datacenters.map((address) => this.#datacenterFrom(address, discovery));
     this.#primaryRegion = view.primaryRegion;
     this.#leader = view.leader;
-    this.#remeasureAtMs = options.nowMs() + REMEASURE_MS;
+    this.#remeasureAtMs = options.clock.nowMs() + REMEASURE_MS;
   }
 
   /** The nearest datacenter that answers; null while none does. */
@@ -100,7 +113,7 @@ export class Router {
 
   /** Makes a datacenter that could not reach the leader, and so does not lead, the last choice for a while. */
   reportLeaderless(datacenter: RemoteDatacenter): void {
-    datacenter.leaderlessUntilMs = this.#options.nowMs() + LEADERLESS_MS;
+    datacenter.leaderlessUntilMs = this.#options.clock.nowMs() + LEADERLESS_MS;
     this.#viewDoubtful = true;
     if (this.#leader === datacenter.datacenter) {
       this.#leader = null;
@@ -162,7 +175,7 @@ export class Router {
 
   close(): void {
     this.#closed = true;
-    clearTimeout(this.#recheckTimer ?? undefined);
+    this.#cancelRecheck?.();
     for (const { connection } of this.#datacenters) {
       connection.close();
     }
@@ -182,7 +195,7 @@ export class Router {
   }
 
   #pickForLeader(avoided: ReadonlySet<DatacenterId>): RemoteDatacenter | null {
-    const nowMs = this.#options.nowMs();
+    const nowMs = this.#options.clock.nowMs();
     const promising = this.#rankedForLeader.find(
       ({ datacenter, leaderlessUntilMs }) => leaderlessUntilMs <= nowMs && !avoided.has(datacenter),
     );
@@ -194,13 +207,13 @@ export class Router {
    * long is not the nearest. The rest goes on in the background. At the deadline whatever has answered at all will do.
    */
   async #measureFirst(deadlineAtMs: number): Promise<void> {
-    const startedAtMs = this.#options.nowMs();
+    const startedAtMs = this.#options.clock.nowMs();
     const all = Promise.all(this.#datacenters.map((datacenter) => this.#measure(datacenter)));
     this.#scheduleRecheck();
-    await within(deadlineAtMs - startedAtMs, this.whenReachable());
-    const nowMs = this.#options.nowMs();
+    await within(this.#options.clock, deadlineAtMs - startedAtMs, this.whenReachable());
+    const nowMs = this.#options.clock.nowMs();
     const graceMs = Math.max(MEASURE_GRACE_MS_MIN, nowMs - startedAtMs);
-    await within(Math.min(graceMs, deadlineAtMs - nowMs), all);
+    await within(this.#options.clock, Math.min(graceMs, deadlineAtMs - nowMs), all);
     this.#rank();
   }
 
@@ -239,15 +252,15 @@ export class Router {
 
   /** Does not keep the process alive: operations that wait do that. */
   #scheduleRecheck(): void {
-    clearTimeout(this.#recheckTimer ?? undefined);
+    this.#cancelRecheck?.();
     if (!this.#closed) {
       const pauseMs = this.nearest === null ? RECHECK_ALL_DOWN_MS : RECHECK_MS;
-      this.#recheckTimer = setTimeout(() => this.#recheck(), pauseMs).unref();
+      this.#cancelRecheck = this.#options.clock.callAfter(pauseMs, () => this.#recheck(), { unref: true });
     }
   }
 
   #recheck(): void {
-    const nowMs = this.#options.nowMs();
+    const nowMs = this.#options.clock.nowMs();
     const remeasure = nowMs >= this.#remeasureAtMs;
     if (remeasure) {
       this.#remeasureAtMs = nowMs + REMEASURE_MS;
@@ -330,11 +343,9 @@ function firstNotIn(
 }
 
 /** Resolves with `work`, or after `durationMs` if that is earlier. */
-async function within(durationMs: number, work: Promise<unknown>): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<void>((resolve) => {
-    timer = setTimeout(resolve, Math.max(0, durationMs));
-  });
+async function within(clock: ClientClock, durationMs: number, work: Promise<unknown>): Promise<void> {
+  const { promise: timeout, resolve } = Promise.withResolvers<void>();
+  const cancel = clock.callAfter(Math.max(0, durationMs), resolve);
   await Promise.race([work, timeout]);
-  clearTimeout(timer);
+  cancel();
 }

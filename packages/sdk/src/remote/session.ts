@@ -7,6 +7,7 @@ import { type DatacenterId, KvorumError, renewed } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { KvConnection, SessionStream } from "@kvorum/protocol";
 import { PULSE_TIMEOUT_MS, SESSION_SILENT_MS, SESSION_STUCK_MS } from "../limits.ts";
+import type { ClientClock } from "./client-clock.ts";
 import type { PendingOperation } from "./pending-operation.ts";
 
 export interface SessionEnd {
@@ -33,7 +34,7 @@ export class Session {
   readonly datacenter: DatacenterId;
   readonly #connection: KvConnection;
   readonly #handlers: SessionHandlers;
-  readonly #nowMs: () => number;
+  readonly #clock: Pick<ClientClock, "nowMs" | "callSoon">;
   readonly #stream: SessionStream;
   #unanswered = new Map<number, PendingOperation>();
   /** How many of those are no polls: the node is to answer them soon. */
@@ -51,12 +52,12 @@ export class Session {
     readonly datacenter: DatacenterId;
     readonly connection: KvConnection;
     readonly handlers: SessionHandlers;
-    readonly nowMs: () => number;
+    readonly clock: Pick<ClientClock, "nowMs" | "callSoon">;
   }) {
     this.datacenter = options.datacenter;
     this.#connection = options.connection;
     this.#handlers = options.handlers;
-    this.#nowMs = options.nowMs;
+    this.#clock = options.clock;
     this.#stream = this.#connection.openSession({
       onOutcomes: (outcomes) => this.#receive(outcomes),
       onEnd: (error) => this.#end(streamError(this.#connection.address, error), { reachable: false }),
@@ -67,7 +68,7 @@ export class Session {
   send(pending: PendingOperation, operation: Operation): void {
     const owedAnyway = this.#owesAnswers || (pending.poll ? this.#unanswered.size : this.#unansweredSoon) > 0;
     if (!owedAnyway) {
-      this.#heardAtMs = this.#nowMs();
+      this.#heardAtMs = this.#clock.nowMs();
       this.#pulse = { status: "unknown" };
     }
     pending.session = this;
@@ -76,7 +77,7 @@ export class Session {
     this.#unansweredSoon += pending.poll ? 0 : 1;
     this.#unsent.push({ requestId: pending.requestId, operation });
     if (this.#unsent.length === 1) {
-      setImmediate(() => this.#flush());
+      this.#clock.callSoon(() => this.#flush());
     }
   }
 
@@ -95,7 +96,7 @@ export class Session {
     if (this.#ended || this.#unanswered.size === 0 || this.#pulse.status === "asked") {
       return;
     }
-    const nowMs = this.#nowMs();
+    const nowMs = this.#clock.nowMs();
     const silentMs = nowMs - this.#heardAtMs;
     const owing = this.#owesAnswers || this.#unansweredSoon > 0;
     if (owing && this.#pulse.status === "felt" && silentMs >= SESSION_STUCK_MS) {
@@ -124,7 +125,7 @@ export class Session {
       return;
     }
     if (error === null) {
-      this.#pulse = { status: "felt", atMs: this.#nowMs() };
+      this.#pulse = { status: "felt", atMs: this.#clock.nowMs() };
     } else {
       this.#end(error, { reachable: false });
     }
@@ -139,7 +140,7 @@ export class Session {
   }
 
   #receive(outcomes: readonly { readonly requestId: number; readonly outcome: Outcome }[]): void {
-    this.#heardAtMs = this.#nowMs();
+    this.#heardAtMs = this.#clock.nowMs();
     this.#owesAnswers = false;
     this.#pulse = { status: "unknown" };
     for (const { requestId, outcome } of outcomes) {

@@ -1,6 +1,7 @@
 // A client of a FakeCluster, for tests that run on vitest's fake timers.
 import { parseClientId, parseRegion } from "@kvorum/base";
 import { Kv } from "../kv.ts";
+import { createClientClock } from "../remote/client-clock.ts";
 import { RemoteSubmitter } from "../remote/remote-submitter.ts";
 import { Router } from "../remote/router.ts";
 import { parseAddresses } from "../target.ts";
@@ -18,15 +19,15 @@ export interface FakeKvOptions {
 export async function openFakeKv(cluster: FakeCluster, options: FakeKvOptions = {}): Promise<Kv> {
   const { timeoutMs = 5_000, region, clientDigits = "00" } = options;
   const clientId = parseClientId(clientDigits.repeat(16));
-  const nowMs = (): number => performance.now();
+  const clock = createClientClock(globalThis);
   const router = await Router.open({
     ...parseAddresses(options.seeds ?? cluster.datacenters.map(({ address }) => address)),
     clientId,
     clientRegion: region === undefined ? null : parseRegion(region),
     timeoutMs,
     connect: cluster.connect,
-    nowMs,
+    clock,
   });
-  const submitter = new RemoteSubmitter({ clientId, router, nowMs, random: () => 0.5 });
+  const submitter = new RemoteSubmitter({ clientId, router, clock, random: () => 0.5 });
   return new Kv({ submitter, consistency: "strong", timeoutMs });
 }

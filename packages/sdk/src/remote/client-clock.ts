@@ -1,0 +1,32 @@
+// Time as the remote client sees it: the system's in production, virtual time on a simulated cluster.
+
+/** Harmless after the timer has fired. */
+export type CancelTimer = () => void;
+
+export interface ClientClock {
+  /** Monotonic. */
+  nowMs(): number;
+  /** A pending timer keeps the process alive unless `unref` is set. */
+  callAfter(delayMs: number, callback: () => void, options?: { readonly unref: boolean }): CancelTimer;
+  /** Calls back in a later iteration of the event loop. */
+  callSoon(callback: () => void): void;
+}
+
+interface Timers extends Pick<typeof globalThis, "setTimeout" | "clearTimeout" | "setImmediate"> {
+  readonly performance: { now(): number };
+}
+
+/** Binds the functions that `timers` has now: replacing them later does not affect the clock. */
+export function createClientClock({ setTimeout, clearTimeout, setImmediate, performance }: Timers): ClientClock {
+  return {
+    nowMs: performance.now.bind(performance),
+    callAfter: (delayMs, callback, options) => {
+      const timer = setTimeout(callback, delayMs);
+      if (options?.unref) {
+        timer.unref();
+      }
+      return () => clearTimeout(timer);
+    },
+    callSoon: (callback) => void setImmediate(callback),
+  };
+}

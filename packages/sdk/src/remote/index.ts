@@ -1,0 +1,5 @@
+export { TIMEOUT_MS_DEFAULT } from "../limits.ts";
+export type { ClientClock } from "./client-clock.ts";
+export type { Reach } from "./remote-datacenter.ts";
+export { RemoteSubmitter } from "./remote-submitter.ts";
+export { Router } from "./router.ts";
