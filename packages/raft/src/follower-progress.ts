@@ -29,8 +29,8 @@ export class FollowerProgress {
   /** The earliest instant of the next message that tells it nothing but the commit index. */
   noticeAtMs: InstantMs = createInstantMs(Number.NEGATIVE_INFINITY);
   /**
-   * Its acknowledgements count from its answer to this heartbeat round on, and nothing is sent before; 0: they count. It has lost its disk,
-   * and what it said before that may still be under way.
+   * Its acknowledgements count from its answer to this heartbeat round on, and nothing is sent before; 0: they count. It has lost its disk
+   * or was removed, and earlier acknowledgements may still be in flight.
    */
   #countsFromRound: number;
   /** When any message of this term arrived from it. */

@@ -23,6 +23,7 @@ export function becomeLeader(state: RaftState): void {
     role: "leader",
     progress: new Map(),
     departing: new Set(),
+    removed: new Set(),
     votersBefore: new Set(votersOf(state.configuration)),
     askers: new Set(),
     termStartIndex: nextIndex,

@@ -54,11 +54,15 @@ export function followVoters(state: RaftState, role: LeaderRole, nextIndex: LogI
   for (const follower of role.progress.keys()) {
     if (!voters.includes(follower)) {
       role.departing.add(follower);
+      role.removed.add(follower);
     }
   }
   for (const voter of voters) {
     role.departing.delete(voter);
-    if (!role.progress.has(voter)) {
+    if (role.removed.delete(voter)) {
+      // As a learner it may have dropped entries that it had acknowledged, and those acknowledgements may still be in flight.
+      role.progress.set(voter, new FollowerProgress(nextIndex, state.now, { countsFromRound: state.rounds.round + 1 }));
+    } else if (!role.progress.has(voter)) {
       role.progress.set(voter, new FollowerProgress(nextIndex, state.now));
     }
   }

@@ -30,6 +30,8 @@ export interface LeaderRole {
   readonly progress: Map<DatacenterId, FollowerProgress>;
   /** Voters no more, which are still to hear that the configuration without them is committed. */
   readonly departing: Set<DatacenterId>;
+  /** Removed in this term and not added again, whether or not they are still in `departing`. */
+  readonly removed: Set<DatacenterId>;
   /** Voters when the term began: any other is one by an entry of this leader. */
   readonly votersBefore: ReadonlySet<DatacenterId>;
   /** Those that have asked, as voters, what they may have forgotten. */
