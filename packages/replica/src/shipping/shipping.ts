@@ -92,13 +92,13 @@ export class Shipping {
     }
   }
 
-  /** Sends what is due; a replica that is becoming something else, or about to stop, lets go of its learners. */
+  /**
+   * Sends what is due. A replica that changes role, shuts down or falls behind ends its subscriptions. Requested snapshot chunks
+   * are always sent: while any is queued, `hasWork` schedules another loop iteration.
+   */
   pump(now: InstantMs): void {
-    if (this.#options.roles().isChanging || this.#options.ending.isEnding) {
-      this.#entries.stop();
-      return;
-    }
-    if (this.#options.participation.isFallingBehind) {
+    const { roles, ending, participation } = this.#options;
+    if (roles().isChanging || ending.isEnding || participation.isFallingBehind) {
       this.#entries.stop();
     } else if (this.#entries.hasLearners) {
       this.#entries.pump(this.#sourceState(now));
