@@ -233,3 +233,12 @@ test("lost writes: without any disk the surviving side says what it knew to be c
   expect(estimateLostWrites(heard)).toMatchObject({ entries: 10, commits: null, exact: false });
   expect(estimateLostWrites({ ...heard, knownCommitIndex: createLogIndex(1) }).entries).toBe(0);
 });
+
+test("lost writes: a wiped disk is no evidence that nothing was lost", () => {
+  const input = { epoch: EPOCH, forkIndex: FORK, voters: VOTERS, endedAtMs: createWallMs(0) };
+  const shared = [entry(1, 1, []), entry(2, 1, [])];
+  const logs = [voterLog("us-a", []), voterLog("us-b", shared)];
+  expect(lostWrites({ ...input, logs })).toMatchObject({ commits: null, exact: false });
+  const leader = voterLog("us-c", [...shared, entry(3, 1, [write("key")])]);
+  expect(lostWrites({ ...input, logs: [...logs, leader] })).toMatchObject({ commits: 1, exact: false });
+});

@@ -68,7 +68,9 @@ interface CommittedReach {
   readonly possibleIndex: LogIndex;
 }
 
-export function lostWrites(input: LostWritesInput): LostWrites {
+export function lostWrites(given: LostWritesInput): LostWrites {
+  // A wiped disk looks like an empty log of epoch 0, but says nothing about what its voter had acknowledged.
+  const input = { ...given, logs: given.logs.filter(({ log }) => log.lastIndex > 0) };
   const readable = input.logs.filter(({ log }) => log.lastIndex > input.forkIndex);
   const newest = newestOf(readable);
   if (newest === undefined) {

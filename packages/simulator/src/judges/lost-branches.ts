@@ -69,7 +69,8 @@ function voterLogOf(
   stores: KeptStores | undefined,
 ): VoterLog {
   const afterFork = createLogIndex(forkIndex + 1);
-  if (stores !== undefined && stores.log.lineage.epoch === oldEpoch) {
+  // A wiped disk reports epoch 0 as well; what it held is in the branches that were exported from it.
+  if (stores !== undefined && stores.log.lastIndex > 0 && stores.log.lineage.epoch === oldEpoch) {
     const { log } = stores;
     const firstIndex = createLogIndex(Math.max(afterFork, log.firstIndex));
     const { lastIndex, hardState } = log;
