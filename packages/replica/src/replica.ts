@@ -460,6 +460,7 @@ export class Replica implements Gateway {
     return {
       isLeader: role.isLeader,
       isLearner: role.kind === "learner",
+      leader: role.leader,
       isLeaderless: this.#isLeaderless(now),
       isSound: this.#parts.participation.isSound,
       isInItsEpoch: this.#parts.participation.isInItsEpoch,

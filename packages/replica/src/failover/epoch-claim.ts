@@ -24,6 +24,7 @@
 // With the primary declared down (isPrimaryDown) no lease is waited out, and promises of a majority of the own region's
 // datacenters are enough. What is proven above is then vouched for by the operator: that the old primary region is down,
 // stays down until the other regions have heard of the new epoch, and that nobody forces another region meanwhile.
+// A lease request that arrives during the claim shows that the primary is not down, and the leases are waited out after all.
 //
 // Asking first is not needed for safety. A promise stands for good, so a claim that fails half-way would leave datacenters
 // that follow nobody; one that is only asked stays as it was.
@@ -117,6 +118,7 @@ export class EpochClaim {
   #phaseBeganAtMs: InstantMs;
   #lastSentAtMs = createInstantMs(Number.NEGATIVE_INFINITY);
   #refusal: string | null = null;
+  #isLeaderHeard = false;
 
   constructor(options: EpochClaimOptions) {
     assert(
@@ -175,6 +177,11 @@ export class EpochClaim {
     } else if (refusal.epoch === this.#epoch) {
       this.#refusal ??= `${from} has promised epoch ${refusal.promised} to another claimant, or is in it`;
     }
+  }
+
+  /** A leader has requested a lease since this claim began. */
+  leaderHeard(): void {
+    this.#isLeaderHeard = true;
   }
 
   /** What is to be done now. */
@@ -273,7 +280,7 @@ export class EpochClaim {
   }
 
   #leaseRemainingMs(now: InstantMs): number {
-    if (this.#options.isPrimaryDown) {
+    if (this.#options.isPrimaryDown && !this.#isLeaderHeard) {
       return 0;
     }
     return Math.max(0, ...[...this.#promised.values()].map(({ leaseOverAtMs }) => leaseOverAtMs - now));

@@ -52,6 +52,7 @@ export interface EpochDeskOptions {
 export interface DeskView {
   readonly isLeader: boolean;
   readonly isLearner: boolean;
+  readonly leader: DatacenterId | null;
   /** A voter without a leader that could serve, for long. */
   readonly isLeaderless: boolean;
   /** Of the replica's part in the cluster (participation.ts). */
@@ -136,7 +137,8 @@ export class EpochDesk {
 
   /** Whether this region may serve what must be linearizable, as far as leases say. */
   mayServe(isLeader: boolean, now: InstantMs): boolean {
-    if (this.isFrozen) {
+    // With --primary-down a later epoch can begin while this lease is still valid.
+    if (this.isFrozen || this.#options.news.laterAt !== null) {
       return false;
     }
     return !this.isLeaseNeeded || (isLeader && this.#lease?.isHeld(now) === true);
@@ -184,6 +186,7 @@ export class EpochDesk {
     const { now } = view;
     switch (message.kind) {
       case "lease_request":
+        this.#claim?.claim.leaderHeard();
         this.#answerLease(from, message, view);
         return;
       case "lease_grant":
@@ -377,14 +380,15 @@ export class EpochDesk {
   }
 
   /**
-   * Everybody says which epochs it knows. To promise one is for learners; a voter whose leader serves is no reason for a claim. One that
-   * is left over from a move that its region did not survive promises, and so does a leader whose region has lost its lease: both
-   * are learners from then on.
+   * Every replica answers a probe. Only the voters of a serving leader's own region refuse to promise: they yield once the other
+   * regions' promises have cost it the lease. If voters elsewhere refused too, a claim during a planned failover could never
+   * succeed, and the replicas that had promised would stay frozen. A voter that promises becomes a learner.
    */
   #answerClaim(from: DatacenterId, claim: Extract<ControlMessage, { kind: "epoch_claim" }>, view: DeskView): void {
-    const { self, log, transport } = this.#options;
+    const { self, standing, log, transport } = this.#options;
+    const isLeaderRemote = view.leader !== null && standing.findRegion(view.leader) !== self.region;
     const isQuestion = claim.epoch === PROBE_EPOCH;
-    const mayPromise = view.isLearner || view.isLeaderless || this.isFrozen;
+    const mayPromise = view.isLearner || view.isLeaderless || isLeaderRemote || this.isFrozen;
     if (!view.isSound || this.#isPromising || !(isQuestion || (mayPromise && !this.isStartingBlank))) {
       return;
     }
