@@ -2,7 +2,6 @@ export { ERROR_CODES, type ErrorCode, type ErrorCodeInfo, KvorumError } from "@k
 export { KvU64 } from "@kvorum/keyspace";
 export { STALENESS_MS_MAX } from "@kvorum/kv";
 export { AtomicOperation } from "./atomic-operation.ts";
-export type { KvAudit } from "./audit/session-audit.ts";
 export { BadResource, DataCloneError } from "./deno-errors.ts";
 export { Kv, type KvParts, type KvSessionOptions } from "./kv.ts";
 export type {
@@ -29,9 +28,13 @@ export type {
   KvWriteOptions,
 } from "./kv-types.ts";
 export { KvListIterator } from "./list-iterator.ts";
+export { PRELOAD_SUFFIX } from "./observers/call-site.ts";
+export type { KvCall, KvMethod, KvObserver, SendOperation } from "./observers/observer.ts";
+export type { KvAudit } from "./observers/session-audit.ts";
 export { type OpenKvOptions, type OpenStore, openKv, openKvWith } from "./open-kv.ts";
 export { type OpenSubmitterOptions, openSubmitter } from "./open-submitter.ts";
 export { CommitSequence } from "./remote/commit-sequence.ts";
+export { redirectStores } from "./store-redirect.ts";
 export type { Submitter } from "./submitter.ts";
 export type { KvTarget, StoreTarget } from "./target.ts";
 export { bytesOfDeepValue, v8Serializer } from "./v8-serializer.ts";

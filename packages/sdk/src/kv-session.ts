@@ -1,24 +1,18 @@
 // One session with one database: the operations that it makes, and how far it has seen by them. What a Kv, its watches and its
 // queue listeners share; it knows encoded keys only.
 import { KvorumError } from "@kvorum/base";
-import { type Versionstamp, versionstampToHex } from "@kvorum/keyspace";
-import {
-  type AuditWords,
-  type Consistency,
-  type Operation,
-  type Outcome,
-  type ReadRange,
-  validateOperation,
-} from "@kvorum/kv";
+import { versionstampToHex } from "@kvorum/keyspace";
+import { type Consistency, type Operation, type Outcome, type ReadRange, validateOperation } from "@kvorum/kv";
 import type { GatheredWrite } from "./atomic-operation.ts";
-import { callSite } from "./audit/call-site.ts";
-import { type KvAudit, SessionAudit } from "./audit/session-audit.ts";
 import { BadResource, checkingArguments, errorFromOutcome } from "./deno-errors.ts";
 import type { KvCommitError, KvCommitResult, KvConsistencyLevel, KvReadOptions, KvWriteOptions } from "./kv-types.ts";
+import { captureFrames } from "./observers/call-site.ts";
+import type { KvCall, KvMethod, KvObserver } from "./observers/observer.ts";
+import { type KvAudit, SessionAudit } from "./observers/session-audit.ts";
+import { TRACING } from "./observers/tracing.ts";
 import { assertConsistency, assertDatabase, assertTimeout, consistencyFrom } from "./options.ts";
 import { pause } from "./polling.ts";
 import { SessionBookmarks } from "./session-bookmarks.ts";
-import { submitTraced } from "./submit-traced.ts";
 import type { Submitter } from "./submitter.ts";
 
 export interface KvSessionParts {
@@ -33,9 +27,13 @@ export interface KvSessionParts {
   readonly bookmark?: string | undefined;
   /** Default: its reads are not audited. */
   readonly audit?: KvAudit | undefined;
+  /** Sees every round trip and queue message, also those of sessions derived from this one. */
+  readonly observer?: KvObserver | undefined;
 }
 
 export type ReadOutcome = Extract<Outcome, { kind: "read" }>;
+
+const noFrames = (): readonly string[] => [];
 
 export class KvSession {
   readonly submitter: Submitter;
@@ -44,7 +42,9 @@ export class KvSession {
   readonly timeoutMs: number;
   readonly bookmarks: SessionBookmarks;
   readonly auditing: KvAudit | undefined;
-  readonly #audit: SessionAudit | null;
+  readonly observer: KvObserver | undefined;
+  readonly #observers: readonly KvObserver[];
+  readonly #needsFrames: boolean;
   readonly #closing = new AbortController();
 
   /** @throws TypeError — a level, bookmark or name of a database that is none */
@@ -58,8 +58,10 @@ export class KvSession {
     this.bookmarks = new SessionBookmarks(parts.bookmark);
     this.auditing = parts.audit;
     const seen = parts.bookmark === undefined ? null : this.bookmarks.latest;
-    this.#audit =
-      parts.audit === undefined ? null : new SessionAudit({ submitter: parts.submitter, ...parts.audit, seen });
+    const audit = parts.audit && new SessionAudit({ submitter: parts.submitter, ...parts.audit, seen });
+    this.observer = parts.observer;
+    this.#observers = [parts.observer, audit, TRACING].filter((observer) => observer !== undefined);
+    this.#needsFrames = this.#observers.some(({ needsFrames }) => needsFrames);
   }
 
   /** Aborted when the session is closed: what waits for something ends then. */
@@ -83,45 +85,38 @@ export class KvSession {
     await (this.submitter.pause?.(durationMs, signal) ?? pause(durationMs, signal));
   }
 
-  /** Where in its program the caller stands; "" when nobody asks for it. */
-  callSite(): string {
-    return this.#audit?.hasCallSites === true ? callSite() : "";
+  /** Must run synchronously within the application's call, while its frames are on the stack. */
+  beginCall(method: KvMethod): KvCall {
+    return { method, frames: this.#needsFrames ? captureFrames(this.beginCall) : noFrames };
   }
 
-  /** What goes along with a read at a level that promises nothing of the sort. @param site where it stands in the program */
-  auditWords(site: string): { readonly audit?: AuditWords } {
-    return this.#audit === null ? {} : { audit: this.#audit.words(site) };
-  }
-
-  /** The program was shown the state there, or something that was written there. */
-  saw(versionstamp: Versionstamp): void {
-    this.bookmarks.saw(versionstamp);
-    this.#audit?.saw(versionstamp);
-  }
-
-  /** @param site of the call that it is part of, if that was another one */
-  read(ranges: readonly ReadRange[], options: KvReadOptions | undefined, site?: string): Promise<ReadOutcome> {
+  read(call: KvCall, ranges: readonly ReadRange[], options: KvReadOptions | undefined): Promise<ReadOutcome> {
     const level = options?.consistency ?? this.consistency;
     const timeoutMs = this.timeoutOf(options);
     if (level === "session") {
-      return this.sessionConsistency(timeoutMs).then((consistency) => this.#readAt(ranges, consistency, timeoutMs));
+      return this.sessionConsistency(call, timeoutMs).then((consistency) =>
+        this.#readAt(call, ranges, consistency, timeoutMs),
+      );
     }
-    const audit = level === "eventual" ? this.#audit?.words(site ?? this.callSite()) : undefined;
-    return this.#readAt(ranges, this.#consistencyOf(level), timeoutMs, audit);
+    return this.#readAt(call, ranges, this.#consistencyOf(level), timeoutMs);
   }
 
   /** What a read that sees everything the session has seen must ask for. */
-  async sessionConsistency(timeoutMs: number): Promise<Consistency> {
+  async sessionConsistency(call: KvCall, timeoutMs: number): Promise<Consistency> {
     if (this.bookmarks.unconfirmed.length > 0) {
-      await this.#confirmBookmarks(timeoutMs);
+      await this.#confirmBookmarks(call, timeoutMs);
     }
     return { level: "session", bookmark: this.bookmarks.latest };
   }
 
-  async commit(write: GatheredWrite, options?: KvWriteOptions): Promise<KvCommitResult | KvCommitError> {
+  async commit(call: KvCall, write: GatheredWrite, options?: KvWriteOptions): Promise<KvCommitResult | KvCommitError> {
     const timeoutMs = this.timeoutOf(options);
     const { database } = this;
-    const outcome = await this.submit({ kind: "commit", write: { commitId: null, ...write, database }, timeoutMs });
+    const outcome = await this.submit(call, {
+      kind: "commit",
+      write: { commitId: null, ...write, database },
+      timeoutMs,
+    });
     if (outcome.kind === "check_failed") {
       return { ok: false };
     }
@@ -134,10 +129,10 @@ export class KvSession {
   }
 
   /** @throws BadResource — closed. @throws TypeError — outside the limits of the data model */
-  submit(operation: Operation, signal?: AbortSignal): Promise<Outcome> {
+  submit(call: KvCall, operation: Operation, signal?: AbortSignal): Promise<Outcome> {
     this.assertOpen();
     checkingArguments(() => validateOperation(operation));
-    return submitTraced(this.submitter, operation, signal);
+    return this.#sendThrough(0, operation, call, signal);
   }
 
   timeoutOf(options: KvWriteOptions | undefined): number {
@@ -146,18 +141,25 @@ export class KvSession {
     return timeoutMs;
   }
 
+  #sendThrough(position: number, operation: Operation, call: KvCall, signal?: AbortSignal): Promise<Outcome> {
+    const observer = this.#observers[position];
+    return observer === undefined
+      ? this.submitter.submit(operation, signal)
+      : observer.roundTrip(operation, call, (next) => this.#sendThrough(position + 1, next, call, signal));
+  }
+
   #consistencyOf(level: KvConsistencyLevel): Consistency {
     return consistencyFrom(level, this.bookmarks.latest);
   }
 
   async #readAt(
+    call: KvCall,
     ranges: readonly ReadRange[],
     consistency: Consistency,
     timeoutMs: number,
-    audit?: AuditWords,
   ): Promise<ReadOutcome> {
     const read = { kind: "read", ranges, consistency, timeoutMs, database: this.database } as const;
-    const outcome = await this.submit(audit === undefined ? read : { ...read, audit });
+    const outcome = await this.submit(call, read);
     if (outcome.kind !== "read") {
       throw errorFromOutcome(outcome);
     }
@@ -165,14 +167,14 @@ export class KvSession {
     if (read.consistency.level === "session") {
       this.bookmarks.confirmed(read.consistency.bookmark, versionstamp);
     }
-    this.saw(versionstamp);
+    this.bookmarks.saw(versionstamp);
     return outcome;
   }
 
   /** Reads nothing, to learn whether what was seen before a forced failover is still there; needed once after each. */
-  async #confirmBookmarks(timeoutMs: number): Promise<void> {
+  async #confirmBookmarks(call: KvCall, timeoutMs: number): Promise<void> {
     for (const bookmark of this.bookmarks.unconfirmed) {
-      await this.#readAt([], { level: "session", bookmark }, timeoutMs);
+      await this.#readAt(call, [], { level: "session", bookmark }, timeoutMs);
     }
     if (this.bookmarks.unconfirmed.length > 0) {
       const text = `what leads now does not know epoch ${this.bookmarks.latest.epoch}, which this session has seen`;

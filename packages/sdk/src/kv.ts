@@ -23,6 +23,7 @@ import type {
   KvWriteOptions,
 } from "./kv-types.ts";
 import { KvListIterator } from "./list-iterator.ts";
+import type { KvCall } from "./observers/observer.ts";
 import { batchSizeFrom, watchLevelFrom } from "./options.ts";
 import { QueueListener } from "./queue-listener.ts";
 import { createWatchStream } from "./watch-stream.ts";
@@ -82,8 +83,8 @@ export class Kv {
    */
   session({ bookmark, consistency = "session" }: KvSessionOptions = {}): Kv {
     this.#session.assertOpen();
-    const { submitter, database, timeoutMs, auditing: audit } = this.#session;
-    return new Kv({ submitter, database, consistency, timeoutMs, bookmark, audit, onClose: () => undefined });
+    const { submitter, database, timeoutMs, auditing: audit, observer } = this.#session;
+    return new Kv({ submitter, database, consistency, timeoutMs, bookmark, audit, observer, onClose: () => undefined });
   }
 
   /** The value under `key` at the promised consistency; null when there is none. */
@@ -91,7 +92,8 @@ export class Kv {
   get<T = unknown>(key: KvKey): Promise<KvEntryMaybe<T>>;
   get<T = unknown>(key: KvKey, options: KvReadOptions | undefined): Promise<KvEntryMaybe<T>>;
   async get<T>(key: KvKey, options?: KvReadOptions): Promise<KvEntryMaybe<T>> {
-    const { ranges, provenance } = await this.#session.read([rangeOfKey(key)], options);
+    const call = this.#session.beginCall("get");
+    const { ranges, provenance } = await this.#session.read(call, [rangeOfKey(key)], options);
     return entryOfKey<T>(key, ranges[0]?.[0], provenanceFrom(provenance));
   }
 
@@ -101,19 +103,19 @@ export class Kv {
     options?: KvReadOptions,
   ): Promise<{ [Index in keyof T]: KvEntryMaybe<T[Index]> }>;
   async getMany(keys: readonly KvKey[], options?: KvReadOptions): Promise<readonly KvEntryMaybe<unknown>[]> {
-    const outcome = await this.#session.read(keys.map(rangeOfKey), options);
+    const outcome = await this.#session.read(this.#session.beginCall("getMany"), keys.map(rangeOfKey), options);
     const provenance = provenanceFrom(outcome.provenance);
     return keys.map((key, i) => entryOfKey(key, outcome.ranges[i]?.[0], provenance));
   }
 
   /** Writes one value, whatever was there, and whenever that would have expired. */
   async set(key: KvKey, value: unknown, options?: KvSetOptions): Promise<KvCommitResult> {
-    return await this.#commit(this.atomic().set(key, value, options), options);
+    return await this.#commit(this.#atomic(this.#session.beginCall("set")).set(key, value, options), options);
   }
 
   /** Removes a key; nothing happens when it does not exist. Its versionstamp: `atomic().delete(key).commit()`. */
   async delete(key: KvKey, options?: KvWriteOptions): Promise<void> {
-    await this.#commit(this.atomic().delete(key), options);
+    await this.#commit(this.#atomic(this.#session.beginCall("delete")).delete(key), options);
   }
 
   /**
@@ -124,7 +126,7 @@ export class Kv {
   list<T = unknown>(selector: KvListSelector, options: KvListOptions = {}): KvListIterator<T> {
     const batchSize = batchSizeFrom(options);
     const reverse = options.reverse ?? false;
-    const site = this.#session.callSite();
+    const call = this.#session.beginCall("list");
     return new KvListIterator<T>({
       selector,
       limit: options.limit,
@@ -133,9 +135,9 @@ export class Kv {
       batchSize,
       pullBatch: async ({ start, end }) => {
         const { ranges, provenance } = await this.#session.read(
+          call,
           [{ start, end, limit: batchSize, reverse }],
           options,
-          site,
         );
         return { entries: ranges[0] ?? [], provenance: provenanceFrom(provenance) };
       },
@@ -147,7 +149,7 @@ export class Kv {
    * @throws TypeError — a delay or backoffSchedule that is none. @throws DataCloneError — a message that cannot be cloned
    */
   async enqueue(message: unknown, options?: KvEnqueueOptions & KvWriteOptions): Promise<KvCommitResult> {
-    return await this.#commit(this.atomic().enqueue(message, options), options);
+    return await this.#commit(this.#atomic(this.#session.beginCall("enqueue")).enqueue(message, options), options);
   }
 
   /**
@@ -182,15 +184,13 @@ export class Kv {
     }
     const level = watchLevelFrom(options, session.consistency);
     const encodedKeys = keys.map(encodeReadKey);
-    const callSite = session.callSite();
-    return createWatchStream({ session, keys: [...keys], encodedKeys, raw: options.raw ?? false, level, callSite });
+    const call = session.beginCall("watch");
+    return createWatchStream({ session, keys: [...keys], encodedKeys, raw: options.raw ?? false, level, call });
   }
 
   /** Starts an atomic write: nothing is sent before its commit(). */
   atomic(): AtomicOperation {
-    const { submitter } = this.#session;
-    const nowMs = (): number => submitter.wallNowMs?.() ?? Date.now();
-    return new AtomicOperation((write, options) => this.#session.commit(write, options), nowMs);
+    return this.#atomic(null);
   }
 
   /** As the last part of a key that is set: the versionstamp of the commit, as a string of 20 hex digits. */
@@ -201,7 +201,10 @@ export class Kv {
   /** The databases of the cluster that were written to and not dropped, by name. */
   async listDatabases(options?: KvWriteOptions): Promise<readonly KvDatabase[]> {
     const timeoutMs = this.#session.timeoutOf(options);
-    const outcome = await this.#session.submit({ kind: "list_databases", timeoutMs });
+    const outcome = await this.#session.submit(this.#session.beginCall("listDatabases"), {
+      kind: "list_databases",
+      timeoutMs,
+    });
     if (outcome.kind !== "databases") {
       throw errorFromOutcome(outcome);
     }
@@ -215,7 +218,8 @@ export class Kv {
    */
   async dropDatabase(database: string, options?: KvWriteOptions): Promise<void> {
     const timeoutMs = this.#session.timeoutOf(options);
-    const outcome = await this.#session.submit({ kind: "drop_database", database, timeoutMs });
+    const call = this.#session.beginCall("dropDatabase");
+    const outcome = await this.#session.submit(call, { kind: "drop_database", database, timeoutMs });
     if (outcome.kind !== "database_dropped") {
       throw errorFromOutcome(outcome);
     }
@@ -234,6 +238,16 @@ export class Kv {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this[Symbol.dispose]();
+  }
+
+  /** @param call null: the application calls commit() itself */
+  #atomic(call: KvCall | null): AtomicOperation {
+    const session = this.#session;
+    const nowMs = (): number => session.submitter.wallNowMs?.() ?? Date.now();
+    return new AtomicOperation(
+      (write, options) => session.commit(call ?? session.beginCall("commit"), write, options),
+      nowMs,
+    );
   }
 
   async #commit(write: AtomicOperation, options: KvWriteOptions | undefined): Promise<KvCommitResult> {

@@ -11,8 +11,14 @@ export const TIMEOUT_MS_MAX = 86_400_000;
 /** Epochs of which a session keeps what it saw there: each is a forced failover since its last session read. */
 export const SESSION_EPOCHS_MAX = 8;
 
-/** Frames of a stack that are looked through for a caller outside this library, whose own calls are less than half as deep. */
-export const CALL_SITE_FRAMES_MAX = 24;
+/** Stack frames searched for the application, through a data access library. Deno takes about 7 µs to format each. */
+export const CALL_SITE_FRAMES_MAX = 12;
+
+/** The line that calls the API and its caller: the first is often a helper that many routes share. */
+export const APPLICATION_FRAMES_MAX = 2;
+
+/** Parsed stacks that are kept, about 1 kB each. */
+export const CALL_SITES_CACHED_MAX = 1_000;
 
 /** Operations sent and unanswered, or about to be retried. The node refuses more than its own limit per session. */
 export const OPERATIONS_IN_FLIGHT_MAX = 1_024;

@@ -2,13 +2,14 @@
 // has not.
 import { KvorumError } from "@kvorum/base";
 import { type ClientAccess, completeAccess } from "@kvorum/protocol";
-import { type AuditOptions, auditFrom } from "./audit/audit-options.ts";
 import { Kv, type KvParts } from "./kv.ts";
 import type { KvConsistencyLevel } from "./kv-types.ts";
 import { TIMEOUT_MS_DEFAULT } from "./limits.ts";
+import { type AuditOptions, auditFrom } from "./observers/audit-options.ts";
 import { openCluster } from "./open-submitter.ts";
 import { assertConsistency, assertDatabase, assertTimeout, clientRegionFrom } from "./options.ts";
 import { askForDirections } from "./remote/directions.ts";
+import { findStoreRedirect } from "./store-redirect.ts";
 import type { Submitter } from "./submitter.ts";
 import { type KvTarget, parseTarget, type StoreTarget } from "./target.ts";
 
@@ -63,8 +64,14 @@ export async function openKvWith(
   const audit = auditFrom(options, process.env);
   switch (parsed.kind) {
     case "memory":
-    case "folder":
-      return new Kv({ submitter: await openStore(parsed), database, consistency, timeoutMs });
+    case "folder": {
+      const redirected = findStoreRedirect()?.(target === undefined ? undefined : parsed, database);
+      return new Kv({
+        consistency,
+        timeoutMs,
+        ...((await redirected) ?? { submitter: await openStore(parsed), database }),
+      });
+    }
     case "cluster": {
       const submitter = await openCluster(parsed, { ...options, clientRegion, timeoutMs });
       return new Kv({ submitter, database, consistency, timeoutMs, audit });

@@ -9,6 +9,7 @@ import type { Delivery, Outcome, QueueStep } from "@kvorum/kv";
 import { errorFromOutcome } from "./deno-errors.ts";
 import type { KvSession } from "./kv-session.ts";
 import { POLL_RETRY_MS, QUEUE_HANDLERS_MAX, QUEUE_KEEP_MS, QUEUE_POLL_MS } from "./limits.ts";
+import type { KvCall } from "./observers/observer.ts";
 import { isPassing } from "./polling.ts";
 import { v8Serializer } from "./v8-serializer.ts";
 
@@ -17,6 +18,7 @@ export type QueueHandler = (message: unknown) => unknown;
 export class QueueListener {
   readonly #session: KvSession;
   readonly #handler: QueueHandler;
+  readonly #call: KvCall;
   readonly #ending: AbortSignal;
   readonly #stopping = new AbortController();
   /** In the hands of a handler, or finished and not confirmed yet. Invariant: at most QUEUE_HANDLERS_MAX. */
@@ -26,6 +28,7 @@ export class QueueListener {
   constructor(session: KvSession, handler: QueueHandler) {
     this.#session = session;
     this.#handler = handler;
+    this.#call = session.beginCall("listenQueue");
     this.#ending = AbortSignal.any([session.closing, this.#stopping.signal]);
   }
 
@@ -74,7 +77,7 @@ export class QueueListener {
   async #deliver(delivery: Delivery): Promise<void> {
     assert(this.#held.size < QUEUE_HANDLERS_MAX, `a handler is free, found ${this.#held.size} busy`);
     this.#held.add(delivery);
-    this.#session.saw(delivery.versionstamp); // what was written along with the message is there for the session, too
+    this.#session.bookmarks.saw(delivery.versionstamp); // what was written along with the message is there for the session, too
     const ok = await this.#isHandled(delivery);
     await this.#finish(delivery, ok);
     this.#held.delete(delivery);
@@ -82,8 +85,10 @@ export class QueueListener {
   }
 
   async #isHandled({ payload }: Delivery): Promise<boolean> {
+    const { observer } = this.#session;
+    const handle = (): unknown => this.#handler(decodeValue({ encoding: "v8", data: payload }, v8Serializer));
     try {
-      await this.#handler(decodeValue({ encoding: "v8", data: payload }, v8Serializer));
+      await (observer?.message === undefined ? handle() : observer.message(this.#call, handle));
       return true;
     } catch (error) {
       console.error("Exception in queue handler", error); // as Deno does: nobody else is there to be told
@@ -118,7 +123,7 @@ export class QueueListener {
 
   #step(step: QueueStep, timeoutMs: number): Promise<Outcome> {
     const { database } = this.#session;
-    return this.#session.submit({ kind: "queue", step, timeoutMs, database }, this.#ending);
+    return this.#session.submit(this.#call, { kind: "queue", step, timeoutMs, database }, this.#ending);
   }
 
   async #placeFree(): Promise<void> {

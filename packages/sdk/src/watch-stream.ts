@@ -8,6 +8,7 @@ import { entryOfKey, provenanceFrom } from "./entries.ts";
 import type { KvSession, ReadOutcome } from "./kv-session.ts";
 import type { KvEntryMaybe, KvKey, KvWatchConsistencyLevel } from "./kv-types.ts";
 import { POLL_RETRY_MS, WATCH_POLL_MS } from "./limits.ts";
+import type { KvCall } from "./observers/observer.ts";
 import { isPassing } from "./polling.ts";
 
 export interface WatchPlan {
@@ -16,8 +17,7 @@ export interface WatchPlan {
   readonly encodedKeys: readonly Uint8Array[];
   readonly raw: boolean;
   readonly level: KvWatchConsistencyLevel;
-  /** Where the watch stands in the program, for an audit; "": unknown. */
-  readonly callSite: string;
+  readonly call: KvCall;
 }
 
 type Entries = readonly KvEntryMaybe<unknown>[];
@@ -79,7 +79,7 @@ class Watch {
   }
 
   async #poll(): Promise<Outcome> {
-    const { session, encodedKeys: keys, level, callSite } = this.#plan;
+    const { session, encodedKeys: keys, call } = this.#plan;
     const consistency = await this.#consistency();
     const { database } = session;
     const operation = {
@@ -89,20 +89,19 @@ class Watch {
       consistency,
       timeoutMs: WATCH_POLL_MS,
       database,
-      ...(level === "strong" ? {} : session.auditWords(callSite)),
     } as const;
-    return await session.submit(operation, this.#ending);
+    return await session.submit(call, operation, this.#ending);
   }
 
   async #consistency(): Promise<Consistency> {
-    const { session, level } = this.#plan;
+    const { session, level, call } = this.#plan;
     if (level === "strong") {
       return { level };
     }
     if (this.#bookmark !== null) {
       return { level: "session", bookmark: this.#bookmark };
     }
-    return level === "session" ? await session.sessionConsistency(session.timeoutMs) : { level };
+    return level === "session" ? await session.sessionConsistency(call, session.timeoutMs) : { level };
   }
 
   /** Takes note of an answer; whether it says anything new. */
@@ -110,7 +109,7 @@ class Watch {
     const isNews = isWatchNews(answer, { seen: this.#seen });
     this.#seen = seenIn(answer);
     this.#bookmark = bookmarkOf(answer);
-    this.#plan.session.saw(answer.provenance.versionstamp);
+    this.#plan.session.bookmarks.saw(answer.provenance.versionstamp);
     return isNews;
   }
 

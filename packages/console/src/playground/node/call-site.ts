@@ -1,4 +1,6 @@
-// Where in its program a caller of the client library stands: in a browser nobody asks.
-export function callSite(): string {
-  return "";
+// Call sites of the SDK: the playground does not record them.
+export const PRELOAD_SUFFIX = "";
+
+export function captureFrames(): () => readonly string[] {
+  return () => [];
 }

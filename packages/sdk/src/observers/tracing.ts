@@ -11,7 +11,7 @@ import {
   type Outcome,
 } from "@kvorum/kv";
 import type { SpanKind, SpanStatusCode, TracerProvider } from "@opentelemetry/api";
-import type { Submitter } from "./submitter.ts";
+import type { KvCall, KvObserver, SendOperation } from "./observer.ts";
 
 const API = Symbol.for("opentelemetry.js.api.1");
 const CLIENT: SpanKind.CLIENT = 2;
@@ -19,18 +19,20 @@ const ERROR: SpanStatusCode.ERROR = 2;
 
 const shared: typeof globalThis & { readonly [API]?: { readonly trace?: TracerProvider } } = globalThis;
 
-/** As `submitter.submit`. The span is a child of the active one, and lasts over all retries. */
-export function submitTraced(submitter: Submitter, operation: Operation, signal?: AbortSignal): Promise<Outcome> {
+/** The span is a child of the active one, and covers all retries. */
+export const TRACING: KvObserver = { needsFrames: false, roundTrip };
+
+function roundTrip(operation: Operation, _call: KvCall, send: SendOperation): Promise<Outcome> {
   const provider = shared[API]?.trace;
   if (provider === undefined || !isTimed(labelOfOperation(operation))) {
-    return submitter.submit(operation, signal);
+    return send(operation);
   }
   const label = labelOfOperation(operation);
   const span = provider
     .getTracer("kvorum")
     .startSpan(label, { kind: CLIENT, attributes: attributesOfOperation(label) });
   // One that is not sampled travels too, or the node would begin a trace of its own.
-  return submitter.submit({ ...operation, trace: span.spanContext() }, signal).then((outcome) => {
+  return send({ ...operation, trace: span.spanContext() }).then((outcome) => {
     span.setAttributes(attributesOfOutcome(outcome));
     if (outcome.kind === "failed") {
       span.setStatus({ code: ERROR });

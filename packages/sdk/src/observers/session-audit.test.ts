@@ -1,11 +1,8 @@
-import { createEpoch, createLogIndex } from "@kvorum/base";
-import { createVersionstamp } from "@kvorum/keyspace";
 import type { AuditWords } from "@kvorum/kv";
 import { expect, test } from "vitest";
 import { Kv } from "../kv.ts";
 import { MemorySubmitter } from "../testing/memory-submitter.ts";
 import { auditFrom } from "./audit-options.ts";
-import { SessionAudit } from "./session-audit.ts";
 
 function open(audit?: { readonly clientName: string }): { readonly kv: Kv; readonly submitter: MemorySubmitter } {
   const submitter = new MemorySubmitter();
@@ -62,17 +59,13 @@ test("audit: a watch says who watches and what the session has read, and the ses
   kv.close();
 });
 
-test("SessionAudit: what was seen never goes back", () => {
-  const audit = new SessionAudit({ submitter: new MemorySubmitter(), clientName: "", seen: null });
-  for (const [epoch, index] of [
-    [0, 7],
-    [0, 5],
-    [1, 2],
-    [0, 9],
-  ] as const) {
-    audit.saw(createVersionstamp({ epoch: createEpoch(epoch), index: createLogIndex(index), position: 0 }));
-  }
-  expect(audit.words("").seen).toEqual({ epoch: 1, index: 2 });
+test("audit: an older answer does not take back what the session has seen", async () => {
+  const { kv, submitter } = open({ clientName: "" });
+  const session = kv.session({ bookmark: "1:2", consistency: "eventual" });
+  await session.get(["a"]);
+  await session.get(["a"]);
+  expect(wordsSentBy(submitter)[1]?.seen).toEqual({ epoch: 1, index: 2 });
+  kv.close();
 });
 
 test("auditFrom: the option counts before the environment", () => {

@@ -1,0 +1,33 @@
+// The one interface through which tracing, the audit and the request profile see a client's round trips.
+import type { Operation, Outcome } from "@kvorum/kv";
+
+export type KvMethod =
+  | "get"
+  | "getMany"
+  | "list"
+  | "watch"
+  | "set"
+  | "delete"
+  | "enqueue"
+  | "commit"
+  | "listenQueue"
+  | "listDatabases"
+  | "dropDatabase";
+
+/** One call of the API. The round trips of a list, a watch or a queue listener share one object. */
+export interface KvCall {
+  readonly method: KvMethod;
+  /** The innermost application frames as `file:line`. Formatted on first use; empty unless an observer needs frames. */
+  frames(): readonly string[];
+}
+
+export type SendOperation = (operation: Operation) => Promise<Outcome>;
+
+export interface KvObserver {
+  /** Whether calls must capture their stack. */
+  readonly needsFrames: boolean;
+  /** Wraps one round trip, retries included. Calls `send` once, and may annotate the operation. */
+  roundTrip(operation: Operation, call: KvCall, send: SendOperation): Promise<Outcome>;
+  /** Wraps the handling of one queue message. Calls `handle` once and passes on its result. */
+  message?(call: KvCall, handle: () => unknown): unknown;
+}
