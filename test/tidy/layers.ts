@@ -80,6 +80,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
   },
   sdk: { packages: ["base", "keyspace", "kv", "protocol"], libraries: ["@opentelemetry/api"], kind: "runtime" },
   hook: { packages: ["sdk"], libraries: [], kind: "runtime" },
+  "typed-json": { packages: ["base", "keyspace", "sdk"], libraries: [], kind: "runtime" },
   cluster: {
     packages: [
       "base",
@@ -146,6 +147,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       "cluster",
       "embedded",
       "scenario",
+      "typed-json",
       "console",
       "bench",
       "simulator",

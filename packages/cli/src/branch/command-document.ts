@@ -12,8 +12,8 @@ import {
 } from "@kvorum/kv";
 import type { BranchCommand, BranchInfo } from "@kvorum/protocol";
 import { v8Serializer } from "@kvorum/sdk";
-import { encodeJsonValue } from "../output/encode-json-value.ts";
-import type { Json, JsonObject } from "../output/json-form.ts";
+import type { Json, JsonObject } from "@kvorum/typed-json";
+import { encodeJsonValue } from "@kvorum/typed-json";
 
 /** A line of an export; names and meaning are in docs/operate.md. */
 export interface CommandDocument {

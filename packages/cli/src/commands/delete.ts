@@ -1,9 +1,10 @@
 // kvorum delete: removes one key.
+
+import { parseKeyText } from "@kvorum/typed-json";
 import { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { parseKeyText } from "../input/argument-text.ts";
 import {
   clusterOption,
   databaseOption,

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
+import { parseKeyText } from "@kvorum/typed-json";
 import { Command } from "commander";
 import { exportRecords } from "../data/export-records.ts";
 import { formatEnd, formatHeader, type RecordsHeader } from "../data/record-line.ts";
@@ -12,7 +13,6 @@ import { type ClientOptions, withSubmitter } from "../frame/client.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { createTransferProgress } from "../frame/transfer-progress.ts";
-import { parseKeyText } from "../input/argument-text.ts";
 import {
   addBatchConsistencyOptions,
   batchConsistencyFrom,

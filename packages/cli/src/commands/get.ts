@@ -1,9 +1,10 @@
 // kvorum get: one key.
+
+import { encodeJsonValue, parseKeyText } from "@kvorum/typed-json";
 import { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, formatProvenance, withClient } from "../frame/client.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { parseKeyText } from "../input/argument-text.ts";
 import { addConsistencyOptions, type ConsistencyOptions, levelFrom, sessionOf } from "../input/consistency-options.ts";
 import {
   clusterOption,
@@ -13,7 +14,6 @@ import {
   regionOption,
   timeoutOption,
 } from "../input/options.ts";
-import { encodeJsonValue } from "../output/encode-json-value.ts";
 import { formatValue } from "../output/format-value.ts";
 import { timed } from "../output/took.ts";
 

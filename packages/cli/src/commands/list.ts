@@ -1,12 +1,12 @@
 // kvorum list: the keys of a range in order.
 import { KvorumError } from "@kvorum/base";
 import type { KvListSelector, KvProvenance } from "@kvorum/sdk";
+import { parseKeyText } from "@kvorum/typed-json";
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";
 import { EntryLines, type EntryPrinter, JsonEntries } from "../frame/entry-printer.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { parseKeyText } from "../input/argument-text.ts";
 import { addConsistencyOptions, type ConsistencyOptions, levelFrom, sessionOf } from "../input/consistency-options.ts";
 import {
   clusterOption,

@@ -1,10 +1,11 @@
 // kvorum sum | min | max: numbers that change where they are, without being read first.
+
+import { parseKeyText } from "@kvorum/typed-json";
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";
 import { reportCommit } from "../frame/commit-report.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { parseKeyText } from "../input/argument-text.ts";
 import {
   clusterOption,
   databaseOption,

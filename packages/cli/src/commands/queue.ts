@@ -4,13 +4,13 @@ import { ERROR_CODES, KvorumError } from "@kvorum/base";
 import { decodeValue } from "@kvorum/keyspace";
 import type { Delivery, Operation, Outcome, QueueStep } from "@kvorum/kv";
 import { type Submitter, v8Serializer } from "@kvorum/sdk";
+import { encodeJsonValue, parseKeyText, parseValueText } from "@kvorum/typed-json";
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";
 import { reportCommit } from "../frame/commit-report.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { parseKeyText, parseValueText } from "../input/argument-text.ts";
 import { wholeMsBetween } from "../input/duration-argument.ts";
 import {
   clusterOption,
@@ -23,7 +23,6 @@ import {
   timeoutOption,
 } from "../input/options.ts";
 import { LISTEN_PAUSE_MS, LISTEN_POLL_MS } from "../limits.ts";
-import { encodeJsonValue } from "../output/encode-json-value.ts";
 import { formatValueInLine } from "../output/format-value.ts";
 
 interface EnqueueOptions extends ClientOptions, OutputOptions {

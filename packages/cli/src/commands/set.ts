@@ -1,10 +1,11 @@
 // kvorum set: one key, one value.
+
+import { parseKeyText, parseValueText } from "@kvorum/typed-json";
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, withClient } from "../frame/client.ts";
 import { reportCommit } from "../frame/commit-report.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { parseKeyText, parseValueText } from "../input/argument-text.ts";
 import { wholeMsBetween } from "../input/duration-argument.ts";
 import {
   clusterOption,

@@ -1,11 +1,11 @@
 // kvorum watch: what some keys hold, now and whenever it changes.
 import type { KvEntryMaybe } from "@kvorum/sdk";
+import { encodeJsonValue, parseKeyText } from "@kvorum/typed-json";
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type ClientOptions, formatProvenance, withClient } from "../frame/client.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { parseKeyText } from "../input/argument-text.ts";
 import { sessionOf } from "../input/consistency-options.ts";
 import {
   clusterOption,
@@ -16,7 +16,6 @@ import {
   regionOption,
   timeoutOption,
 } from "../input/options.ts";
-import { encodeJsonValue } from "../output/encode-json-value.ts";
 import { formatValueInLine } from "../output/format-value.ts";
 
 interface WatchOptions extends ClientOptions, OutputOptions {

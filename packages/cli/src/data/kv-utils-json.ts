@@ -1,10 +1,8 @@
 // Keys and values as @deno/kv-utils and kv-toolbox export them, {"type":"bigint","value":"100"}, in the typed forms of
-// json-form.ts. Types that have no form of their own become what V8 writes for them.
+// @kvorum/typed-json. Types that have no form of their own become what V8 writes for them.
 import { KvorumError } from "@kvorum/base";
 import { v8Serializer } from "@kvorum/sdk";
-import { decodeJsonValue } from "../input/decode-json-value.ts";
-import { excerpt } from "../output/excerpt.ts";
-import { isJsonObject, type Json, type JsonObject } from "../output/json-form.ts";
+import { decodeJsonValue, excerpt, isJsonObject, type Json, type JsonObject } from "@kvorum/typed-json";
 
 /** Whether a key is written so: no other key has objects of such members. */
 export function isKvUtilsKey(key: Json | undefined): key is readonly JsonObject[] {

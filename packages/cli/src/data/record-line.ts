@@ -6,31 +6,28 @@
 //   {"key":["visits"],"value":{"$u64":"7"},"expireAtMs":1798761600000}
 //   {"end":{"records":2}}
 //
-// Nothing is lost on the way: a value is written in typed JSON (json-form.ts) only if that gives the same bytes again, and as
+// Nothing is lost on the way: a value is written in typed JSON (@kvorum/typed-json) only if that gives the same bytes again, and as
 // {"$v8":"base64"}, its bytes as they are stored, otherwise. Likewise a key that is no key of ours is `keyBytes`. What typed JSON
 // is read back to is the same value, but not always the same bytes: V8 writes a small whole number as an integer or as a double,
 // by how the engine happens to hold it.
-import { createWallMs, equalBytes, KvorumError, type WallMs } from "@kvorum/base";
-import {
-  decodeKey,
-  decodeValue,
-  type EncodedValue,
-  encodeKey,
-  encodeValue,
-  type Key,
-  type Versionstamp,
-  versionstampToHex,
-} from "@kvorum/keyspace";
+import { createWallMs, KvorumError, type WallMs } from "@kvorum/base";
+import { type EncodedValue, encodeKey, type Key, type Versionstamp, versionstampToHex } from "@kvorum/keyspace";
 import { validateAtomicWrite } from "@kvorum/kv";
-import { v8Serializer } from "@kvorum/sdk";
+import {
+  bytesFrom,
+  decodeJsonKey,
+  encodeJsonValue,
+  excerpt,
+  isJsonObject,
+  type Json,
+  type JsonObject,
+  parseJson,
+  storedKeyToJson,
+  storedValueFromJson,
+  storedValueToJson,
+} from "@kvorum/typed-json";
 import { nearestName } from "@kvorum/wan";
-import { decodeJsonKey } from "../input/decode-json-key.ts";
-import { bytesFrom, decodeJsonValue } from "../input/decode-json-value.ts";
-import { parseJson } from "../input/parse-json.ts";
 import { EXPIRE_AT_MS_MIN } from "../limits.ts";
-import { encodeJsonValue } from "../output/encode-json-value.ts";
-import { excerpt } from "../output/excerpt.ts";
-import { findForm, isJsonObject, type Json, type JsonObject } from "../output/json-form.ts";
 import { formFromKvUtils, isKvUtilsKey } from "./kv-utils-json.ts";
 
 const RECORDS_VERSION = 1;
@@ -66,8 +63,8 @@ export function formatEnd(records: number): string {
 export function formatRecord(record: ImportedRecord & { readonly versionstamp?: Versionstamp }): string {
   const { key, value, versionstamp, expireAtMs } = record;
   const document = {
-    ...keyDocument(key),
-    value: valueDocument(value),
+    ...storedKeyToJson(key),
+    value: storedValueToJson(value),
     ...(versionstamp === undefined ? {} : { versionstamp: versionstampToHex(versionstamp) }),
     ...(expireAtMs === undefined ? {} : { expireAtMs }),
   };
@@ -89,44 +86,6 @@ export function parseRecordsLine(text: string): RecordsLine {
   const record = recordFrom(document);
   validateAtomicWrite({ commitId: null, checks: [], mutations: [{ kind: "set", ...record }] });
   return { kind: "record", record };
-}
-
-function keyDocument(key: Uint8Array): JsonObject {
-  try {
-    const parts = decodeKey(key);
-    if (equalBytes(encodeKey(parts), key)) {
-      return { key: encodeJsonValue(parts) };
-    }
-  } catch (error) {
-    if (KvorumError.from(error).code !== "invalid_argument") {
-      throw error;
-    }
-  }
-  return { keyBytes: Buffer.from(key).toString("base64") };
-}
-
-function valueDocument(value: EncodedValue): Json {
-  const document = value.encoding === "v8" ? typedDocument(value) : encodeJsonValue(decodeValue(value, v8Serializer));
-  return document ?? { $v8: Buffer.from(value.data).toString("base64") };
-}
-
-/** Undefined where JSON and its typed forms do not give the same bytes again. */
-function typedDocument(value: EncodedValue): Json | undefined {
-  try {
-    const document = encodeJsonValue(decodeValue(value, v8Serializer));
-    const again = encodeValue(decodeJsonValue(document), v8Serializer);
-    return again.encoding === "v8" && isSameV8(again.data, value.data) ? document : undefined;
-  } catch {
-    // Bytes that V8 does not read here, or a value that is too deep for JSON: they are carried as they are.
-    return undefined;
-  }
-}
-
-const V8_HEADER_BYTES = 2;
-
-/** The second byte is the version of the format, which differs between the V8 of Deno and that of Node. */
-function isSameV8(one: Uint8Array, other: Uint8Array): boolean {
-  return one[0] === other[0] && equalBytes(one.subarray(V8_HEADER_BYTES), other.subarray(V8_HEADER_BYTES));
 }
 
 function parseObject(text: string): JsonObject {
@@ -180,7 +139,7 @@ function recordFrom(document: JsonObject): ImportedRecord {
     return recordFrom({ key: key.map(formFromKvUtils), value: formFromKvUtils(value) });
   }
   const expiry = expireAtMs === undefined ? {} : { expireAtMs: expiryFrom(expireAtMs) };
-  return { key: keyFrom(document), value: valueFrom(value), ...expiry };
+  return { key: keyFrom(document), value: storedValueFromJson(value), ...expiry };
 }
 
 function keyFrom({ key, keyBytes }: JsonObject): Uint8Array {
@@ -188,13 +147,6 @@ function keyFrom({ key, keyBytes }: JsonObject): Uint8Array {
     return new Uint8Array(bytesFrom("keyBytes", keyBytes));
   }
   return key === undefined ? refuse('a record has a "key"', "none") : encodeKey(decodeJsonKey(key));
-}
-
-function valueFrom(document: Json): EncodedValue {
-  const form = isJsonObject(document) ? findForm(document) : undefined;
-  return form?.name === "$v8"
-    ? { encoding: "v8", data: new Uint8Array(bytesFrom(form.name, form.content)) }
-    : encodeValue(decodeJsonValue(document), v8Serializer);
 }
 
 function expiryFrom(expireAtMs: Json): WallMs {

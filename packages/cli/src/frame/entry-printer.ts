@@ -1,7 +1,7 @@
 // Entries of a list, printed one after the other: as lines for people, as one JSON document for programs.
 import type { KvEntry, KvProvenance } from "@kvorum/sdk";
+import { encodeJsonValue } from "@kvorum/typed-json";
 import { counted } from "../output/counted.ts";
-import { encodeJsonValue } from "../output/encode-json-value.ts";
 import { formatValue, formatValueInLine } from "../output/format-value.ts";
 import type { Paint } from "../output/paint.ts";
 import { formatProvenance } from "./client.ts";

@@ -2,7 +2,7 @@
 import { KvorumError } from "@kvorum/base";
 import type { Key } from "@kvorum/keyspace";
 import { type AtomicOperation, KvU64 } from "@kvorum/sdk";
-import { parseKeyText, parseValueText } from "./argument-text.ts";
+import { parseKeyText, parseValueText } from "@kvorum/typed-json";
 
 /** What a sum, min or max is given. */
 export type Operand = KvU64 | number | bigint;

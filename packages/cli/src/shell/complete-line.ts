@@ -1,7 +1,6 @@
 // What the Tab key adds to a line: names of commands, and what may follow them.
 import type { Key, KeyPart } from "@kvorum/keyspace";
-import { parseKeyText } from "../input/argument-text.ts";
-import { encodeJsonValue } from "../output/encode-json-value.ts";
+import { encodeJsonValue, parseKeyText } from "@kvorum/typed-json";
 import { CONSISTENCY_LEVELS } from "./shell-place.ts";
 
 export interface CompletionSources {

@@ -1,10 +1,10 @@
 // Keys and values as they are typed in a shell: JSON, bigint literals (1n), and the typed forms of json-form.ts.
 import { KvorumError } from "@kvorum/base";
 import type { Key } from "@kvorum/keyspace";
-import { excerpt } from "../output/excerpt.ts";
-import type { Json } from "../output/json-form.ts";
 import { decodeJsonKey } from "./decode-json-key.ts";
 import { decodeJsonValue } from "./decode-json-value.ts";
+import { excerpt } from "./excerpt.ts";
+import type { Json } from "./json-form.ts";
 import { parseJson } from "./parse-json.ts";
 
 /** A string, which is left alone, or a bigint literal outside of one. */

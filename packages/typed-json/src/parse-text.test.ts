@@ -1,6 +1,6 @@
 import { KvU64 } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
-import { parseKeyText, parseValueText } from "./argument-text.ts";
+import { parseKeyText, parseValueText } from "./parse-text.ts";
 
 const invalidArgument = expect.objectContaining({ code: "invalid_argument" });
 

@@ -2,8 +2,8 @@
 import { deserialize } from "node:v8";
 import { KvorumError } from "@kvorum/base";
 import { convertNested, KvU64 } from "@kvorum/keyspace";
-import { excerpt } from "../output/excerpt.ts";
-import { type Form, findForm, isJsonObject, type Json, type JsonObject, objectFrom } from "../output/json-form.ts";
+import { excerpt } from "./excerpt.ts";
+import { type Form, findForm, isJsonObject, type Json, type JsonObject, objectFrom } from "./json-form.ts";
 
 /**
  * The value that `document`, the result of parseJson, stands for.

@@ -1,7 +1,7 @@
 // JSON.parse, without what it changes in silence: a whole number that a double cannot hold is rounded, and of two members of one
 // name the first is dropped. Ids of 64 bits and files edited by hand have both.
 import { KvorumError } from "@kvorum/base";
-import type { Json } from "../output/json-form.ts";
+import type { Json } from "./json-form.ts";
 
 /** A number of more digits than every double holds. What only looks like one, in a text, costs time and nothing else. */
 const LONG_INTEGER = /(?:^|[\s[{:,])-?\d{16}/;

@@ -3,9 +3,9 @@ import { KvU64, VALUE_DEPTH_MAX } from "@kvorum/keyspace";
 import { v8Serializer } from "@kvorum/sdk";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { encodeJsonValue } from "../output/encode-json-value.ts";
-import type { Json } from "../output/json-form.ts";
 import { decodeJsonValue } from "./decode-json-value.ts";
+import { encodeJsonValue } from "./encode-json-value.ts";
+import type { Json } from "./json-form.ts";
 
 const names = fc.oneof(fc.string(), fc.constantFrom("$bigint", "$bytes", "$object", "$map", "__proto__", "toString"));
 

@@ -1,10 +1,10 @@
 // From JSON, with the typed forms of json-form.ts, to a key.
 import { KvorumError } from "@kvorum/base";
 import type { Key, KeyPart } from "@kvorum/keyspace";
-import { encodeJsonValue } from "../output/encode-json-value.ts";
-import { excerpt } from "../output/excerpt.ts";
-import type { Json } from "../output/json-form.ts";
 import { decodeJsonValue } from "./decode-json-value.ts";
+import { encodeJsonValue } from "./encode-json-value.ts";
+import { excerpt } from "./excerpt.ts";
+import type { Json } from "./json-form.ts";
 
 /** @throws KvorumError invalid_argument — not an array of strings, numbers, bigints, booleans and bytes */
 export function decodeJsonKey(document: Json): Key {
