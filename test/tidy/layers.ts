@@ -45,6 +45,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
     libraries: ["hdr-histogram-js"],
     kind: "runtime",
   },
+  profile: { packages: ["base", "keyspace", "figures"], libraries: [], kind: "runtime" },
   "kv-connect": {
     packages: ["base", "keyspace", "kv", "access"],
     libraries: ["protobufjs"],

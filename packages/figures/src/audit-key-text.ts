@@ -14,7 +14,7 @@ const PREFIX_SEPARATOR = " + ";
 
 /** A whole key; bytes that are none of Deno KV's show what they begin with. */
 export function keyText(bytes: Uint8Array): string {
-  return cut(partsText(decodeLeadingParts(bytes, Number.POSITIVE_INFINITY)));
+  return shortKeyText(partsText(decodeLeadingParts(bytes, Number.POSITIVE_INFINITY)));
 }
 
 /** What all keys of each range begin with, at most `partsMax` parts; every prefix once, in the order of the ranges. */
@@ -23,21 +23,22 @@ export function prefixText(ranges: readonly KeyRange[], partsMax: number): strin
   if (first === undefined) {
     return "[]";
   }
-  const text = partsText(commonParts(first, partsMax));
+  const text = partsText(commonKeyParts(first, partsMax));
   if (others.length === 0) {
-    return cut(text);
+    return shortKeyText(text);
   }
-  const texts = new Set([text, ...others.map((range) => partsText(commonParts(range, partsMax)))]);
-  return cut([...texts].join(PREFIX_SEPARATOR));
+  const texts = new Set([text, ...others.map((range) => partsText(commonKeyParts(range, partsMax)))]);
+  return shortKeyText([...texts].join(PREFIX_SEPARATOR));
 }
 
-function commonParts(range: KeyRange, partsMax: number): Key {
+/** The parts that all keys of the range begin with. */
+export function commonKeyParts(range: KeyRange, partsMax: number): Key {
   const start = decodeLeadingParts(range.start, partsMax);
   if (isSingleKeyRange(range)) {
     return start;
   }
-  const end = decodeLeadingParts(endWithoutMark(range.end), partsMax).map(partText);
-  const different = start.findIndex((part, i) => partText(part) !== end[i]);
+  const end = decodeLeadingParts(endWithoutMark(range.end), partsMax).map(keyPartText);
+  const different = start.findIndex((part, i) => keyPartText(part) !== end[i]);
   return different === -1 ? start : start.slice(0, different);
 }
 
@@ -47,16 +48,16 @@ function endWithoutMark(end: Uint8Array): Uint8Array {
 }
 
 function partsText(parts: Key): string {
-  return `[${parts.map(partText).join(",")}]`;
+  return `[${parts.map(keyPartText).join(",")}]`;
 }
 
-function partText(part: KeyPart): string {
+export function keyPartText(part: KeyPart): string {
   if (part instanceof Uint8Array) {
     return `0x${bytesToHex(part)}`;
   }
   return typeof part === "string" ? JSON.stringify(part) : typeof part === "bigint" ? `${part}n` : String(part);
 }
 
-function cut(text: string): string {
+export function shortKeyText(text: string): string {
   return text.length <= AUDIT_KEY_TEXT_LENGTH_MAX ? text : `${text.slice(0, AUDIT_KEY_TEXT_LENGTH_MAX - 1)}…`;
 }

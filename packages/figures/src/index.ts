@@ -1,3 +1,4 @@
+export { commonKeyParts, keyPartText, shortKeyText } from "./audit-key-text.ts";
 export { type Distribution, DurationHistogram } from "./duration-histogram.ts";
 export { EntryTraces } from "./entry-traces.ts";
 export { Figures, type Totals } from "./figures.ts";

@@ -1,0 +1,22 @@
+// What bounds the memory of a profile, however long the application runs.
+
+/** Requests that are kept with their calls. Older ones remain in the totals of their route. */
+export const RECENT_REQUESTS_MAX = 500;
+
+/** Calls of all those requests together, about 0.5 kB each. */
+export const RECENT_CALLS_MAX = 20_000;
+
+/** Distinct routes; further ones share one row. Each row has a histogram of about 100 kB per region. */
+export const ROUTES_MAX = 200;
+
+/** Distinct findings. More than a person would read. */
+export const FINDINGS_MAX = 1_000;
+
+/** Call sites whose key patterns are learned. */
+export const KEY_PATTERNS_MAX = 5_000;
+
+/** Written keys that later reads are compared with. Covers the replication lag at thousands of writes per second. */
+export const WRITTEN_KEYS_MAX = 10_000;
+
+/** Two sequential calls from one line are often a helper that is used twice; three indicate a loop. */
+export const LOOP_CALLS_MIN = 3;
