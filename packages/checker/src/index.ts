@@ -30,12 +30,5 @@ export { type Bank, bankInvariant, type Invariant, judgeInvariant } from "./judg
 export { judgeLinearizability, type LinearizabilityOptions } from "./judge-linearizability.ts";
 export { judgeSessions } from "./judge-session.ts";
 export { judgeStrictSerializability } from "./judge-strict-serializability.ts";
-export {
-  type Distribution,
-  measureStaleness,
-  type ReadStaleness,
-  type RegionStaleness,
-  summarizeStaleness,
-} from "./measure-staleness.ts";
 export type { LogBranch, LogCommit, ReplicatedLog } from "./replicated-log.ts";
 export type { JudgeName, Verdict, Violation } from "./verdict.ts";

@@ -7,7 +7,6 @@ import type { HistoryEvent, KeyObservation } from "./history.ts";
 import { type JudgeContext, type Judgement, judgeAll } from "./judge-all.ts";
 import { judgeLinearizability } from "./judge-linearizability.ts";
 import { judgeStrictSerializability } from "./judge-strict-serializability.ts";
-import { measureStaleness } from "./measure-staleness.ts";
 import { type SequentialModel, searchLinearization } from "./search-linearization.ts";
 import { createRandomHistory, type RandomHistory, type RandomHistoryOptions } from "./testing/random-history.ts";
 import type { JudgeName } from "./verdict.ts";
@@ -80,19 +79,6 @@ test("judgeLinearizability: a correct history is accepted", () => {
       expect(verdict.judged + verdict.undecided).toBeGreaterThan(0);
     }),
     { numRuns: 50 },
-  );
-});
-
-test("measureStaleness: a read served from the newest state is not stale, and none is older than its versions say", () => {
-  fc.assert(
-    fc.property(withoutFailover({ operations: 150 }), (chosen) => {
-      const { events, log } = createRandomHistory(chosen);
-      for (const { stalenessMs, versionsMissed } of measureStaleness(committed(events, log))) {
-        expect(stalenessMs >= 0).toBe(true);
-        expect(stalenessMs > 0).toBe(versionsMissed > 0);
-      }
-    }),
-    { numRuns: 40 },
   );
 });
 

@@ -8,7 +8,6 @@ import { judgeExactlyOnce } from "./judge-exactly-once.ts";
 import { bankInvariant, judgeInvariant } from "./judge-invariant.ts";
 import { judgeLinearizability } from "./judge-linearizability.ts";
 import { judgeSessions } from "./judge-session.ts";
-import { measureStaleness, summarizeStaleness } from "./measure-staleness.ts";
 import type { LogBranch, ReplicatedLog } from "./replicated-log.ts";
 import { commitsOf, eventsOf, historyOf, type Line, logOf, versionstampOf, type Written } from "./testing/story.ts";
 import type { Verdict } from "./verdict.ts";
@@ -187,26 +186,6 @@ test("bounded staleness: what was acknowledged before the bound is seen", () => 
   expect(bounded(lines(71))[0]).toMatch(/bound 50 ms missed .* 51\.000 ms before/);
   expect(bounded(lines(71, 2))).toHaveLength(1);
   expect(bounded(lines(71), 5)).toEqual([]);
-});
-
-test("staleness: the time since the first newer version was committed, and how many there were", () => {
-  const commits = LOG.commits.map((commit, index) => ({ ...commit, committedAtNs: (index + 1) * 10e6 }));
-  const read = (at: number, saw: Line & { readonly saw: unknown }): Line => ({ ...saw, at });
-  const base = { ms: [100, 110], level: "eventual" } as const;
-  const lines: readonly Line[] = [
-    read(2, { by: "a", ...base, saw: { x: ["1", 1], y: ["1", 2] } }),
-    read(4, { by: "b", ...base, saw: { x: ["2", 3] } }),
-    { by: "c", ...base, saw: { x: null } },
-  ];
-  const reads = measureStaleness(historyOf(lines, { commits, branches: [] }));
-  expect(reads.map(({ stalenessMs, versionsMissed }) => [stalenessMs, versionsMissed])).toEqual([
-    [70, 2],
-    [0, 0],
-    [90, 2],
-  ]);
-  const [unplaced, region] = summarizeStaleness(reads);
-  expect(unplaced).toMatchObject({ region: "", reads: 1, staleReads: 1 });
-  expect(region).toMatchObject({ region: "r", reads: 2, staleReads: 1, stalenessMs: { p50: 0, max: 70 } });
 });
 
 test("invariant: money neither appears nor disappears, and a bank without accounts has none", () => {
