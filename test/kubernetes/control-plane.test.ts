@@ -106,6 +106,7 @@ test("job: it is admitted, with an index for every shard of 100,000 seeds", asyn
     "sim",
     "--seeds=1..100000",
     `--shard=$(JOB_COMPLETION_INDEX)/${spec.completions}`,
+    "--jobs=1",
     "--json",
   ]);
 });

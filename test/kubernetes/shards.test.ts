@@ -44,6 +44,7 @@ test("shards: a bug is reported by the merge as by one run, with its exit code",
 
 test.each([
   ["--shard 0/2", "needs --seeds"],
+  ["--jobs 2", "needs --seeds"],
   ["--seeds 1..9 --shard 2/2", "counted from 0"],
   ["--seeds 1..2 --shard 0/3", "as many shards as seeds"],
   ["--merge none.json", "none.json cannot be read"],

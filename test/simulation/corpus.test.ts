@@ -1,12 +1,9 @@
 // The corpus: seeds that meet every rare situation.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
-import { CORPUS_SEED_MAX, sim } from "../support/run-tool.ts";
-
-interface SeedResult {
-  readonly ok: boolean;
-  readonly traceHash: string;
-  readonly failure: string | null;
-}
+import { CORPUS_SEED_MAX, ROOT, sim } from "../support/run-tool.ts";
 
 interface CorpusResult {
   readonly ok: boolean;
@@ -22,8 +19,17 @@ test("corpus: every seed keeps every promise, and none of the rare situations is
   expect([ok, runs]).toEqual([true, CORPUS_SEED_MAX]);
 });
 
-test("corpus: one seed is one run, in two processes", () => {
-  const [first, again] = [sim<SeedResult>("--seed", "11"), sim<SeedResult>("--seed", "11")];
-  expect([first.ok, first.failure]).toEqual([true, null]);
-  expect(again.traceHash).toBe(first.traceHash);
+test("corpus: the result does not depend on the process or on the number of jobs", () => {
+  const resultOf = (jobs: string) => ({ ...sim<CorpusResult>("--seeds", "1..4", "--jobs", jobs), wallMs: 0 });
+  expect(resultOf("2")).toEqual({ ...resultOf("1"), runs: 4 });
+});
+
+test("corpus: an interrupted range does not pass, and says where to resume", async () => {
+  const command = ["packages/cli/bin/kvorum.mjs", "sim", "--seeds", "1..1000", "--jobs", "1", "--json"];
+  const child = spawn(process.execPath, command, { cwd: ROOT });
+  await once(child.stderr, "readable");
+  child.kill("SIGINT");
+  const [stdout, stderr, [exitCode]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "exit")]);
+  expect([exitCode, JSON.parse(stdout)]).toEqual([1, { interrupted: true }]);
+  expect(stderr).toMatch(/of 1000 done, 0 failed; resume with --seeds \d+\.\.1000/);
 });

@@ -35,7 +35,7 @@ spec:
       containers:
         - name: shard
           image: kvorum
-          args: [sim, --seeds=1..100000, --shard=$(JOB_COMPLETION_INDEX)/200, --json]
+          args: [sim, --seeds=1..100000, --shard=$(JOB_COMPLETION_INDEX)/200, --jobs=1, --json]
           resources:
             requests: { cpu: "1", memory: 1Gi }
             limits: { memory: 2Gi }

@@ -76,6 +76,12 @@ export const LISTEN_PAUSE_MS = 500;
 /** `sim --shrink` ends after this, in ms, with what it has: as long as somebody waits and watches a line. */
 export const SHRINK_MS_MAX = 120_000;
 
+/** Workers of `sim --jobs`. Each has its own heap, so a typo must not start thousands. */
+export const SIM_JOBS_MAX = 256;
+
+/** Progress lines of `sim --seeds` when stderr is not a terminal: enough to follow, few enough for a CI log. */
+export const SIM_PROGRESS_LINES = 20;
+
 /** Lines that the shell remembers for the next one. */
 export const SHELL_HISTORY_LINES_MAX = 1_000;
 /** Keys that are looked at to complete one: more would not fit a screen. */

@@ -67,6 +67,7 @@ test.each([
   ["listen", "--count", "0"],
   ["shell", "--embedded", "x", "--cluster", "y"],
   ["sim", "--seeds", "1..1000001"],
+  ["sim", "--seeds", "1..2", "--jobs", "0"],
   ["run", "x.yaml", "--on", "sim", "--seeds=1..1000001"],
 ])("usage: kvorum %s %s %s %s is refused with exit code 2 and a reason", async (...words) => {
   const { exitCode, stdout } = await run([...words, "--json"].filter((word) => word !== undefined));

@@ -2,7 +2,8 @@
 import { RUN_MINUTES_MAX } from "@kvorum/simulator/limits";
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
-import { examplesText, jsonOption, numberBetween, seedOption, seedsOption } from "../input/options.ts";
+import { examplesText, integerBetween, jsonOption, numberBetween, seedOption, seedsOption } from "../input/options.ts";
+import { SIM_JOBS_MAX } from "../limits.ts";
 import { parseShard } from "../simulation/shard.ts";
 import type { SimOptions } from "../simulation/sim-command.ts";
 
@@ -10,9 +11,8 @@ export function createSimCommand(context: CliContext): Command {
   return new Command("sim")
     .description("run clusters in virtual time with faults and clients, and judge what happens; one seed is one run")
     .addOption(seedOption())
-    .addOption(
-      seedsOption("every seed of a range A..B, one after another").conflicts(["seed", "history", "shrink", "replay"]),
-    )
+    .addOption(seedsOption("every seed of a range A..B").conflicts(["seed", "history", "shrink", "replay"]))
+    .option("--jobs <count>", "seeds to run in parallel (default: one per core)", integerBetween(1, SIM_JOBS_MAX))
     .addOption(
       new Option(
         "--shard <index/count>",
@@ -23,7 +23,7 @@ export function createSimCommand(context: CliContext): Command {
       new Option(
         "--merge [files...]",
         "make one result of all shards, from files or from logs that are piped in",
-      ).conflicts(["seed", "seeds", "shard", "minutes", "topology", "history", "shrink", "replay"]),
+      ).conflicts(["seed", "seeds", "jobs", "shard", "minutes", "topology", "history", "shrink", "replay"]),
     )
     .addOption(
       new Option("--minutes <minutes>", "virtual time per seed in which anything may fail").argParser(
@@ -44,7 +44,7 @@ export function createSimCommand(context: CliContext): Command {
       "after",
       examplesText(
         "kvorum sim --seed 11",
-        "kvorum sim --seeds 1..200 --json",
+        "kvorum sim --seeds 1..200 --jobs 4",
         "kvorum sim --seeds 1..200 --shard 0/4 --json",
         "kvorum sim --seed 7 --topology deploy",
       ),

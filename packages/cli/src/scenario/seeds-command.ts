@@ -1,6 +1,7 @@
 // kvorum run SCENARIO… --on sim --seeds A..B: how scenarios go under many seeds, and the report of each one's worst.
 import { statSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
+import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { requireOutputFolder } from "@kvorum/cluster";
@@ -8,11 +9,12 @@ import { type Report, type SeedSummary, summarizeSeeds, writeReport } from "@kvo
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { runInWorkers } from "../frame/worker-pool.ts";
 import type { SeedRange } from "../input/options.ts";
 import { counted } from "../output/counted.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 import { type Column, formatTable } from "../output/table.ts";
-import { runSeeds, type SeedTask } from "./seed-pool.ts";
+import type { SeedTask } from "./seed-worker.ts";
 
 export interface SeedsOptions extends OutputOptions {
   /** Absolute paths of the scenario files, one at least. */
@@ -40,10 +42,13 @@ export async function runSeedsCommand(context: CliContext, options: SeedsOptions
     const progress = createProgressLine(context.stderr, context.errorPaint);
     const startedAtMs = performance.now();
     const found = new FoundScenarios(context, { ...options, seeds: seeds.length });
-    await runSeeds({
+    await runInWorkers<SeedTask, Report>({
+      module: new URL("./seed-worker.ts", import.meta.url),
+      workersMax: availableParallelism(),
       tasks,
       signal: interruption.signal,
-      onReport: async (task, report) => {
+      describe: ({ file, seed }) => `${file}, seed ${seed}`,
+      onResult: async (task, report) => {
         await found.take(task, report);
         progress.show(`running ${tasks.length} seeds`, found.ended / tasks.length);
       },

@@ -35,7 +35,7 @@ export function corpusFromSeed(seed: SeedSummary): Corpus {
   return { runs: 1, operations, virtualUs, wallMs, traceHash, probes, failed: ok ? [] : [seed] };
 }
 
-/** @param next of later seeds than `sum` */
+/** Commutative: seeds may complete in any order. */
 export function addCorpus(sum: Corpus, next: Corpus): Corpus {
   const names = Object.keys({ ...sum.probes, ...next.probes }).sort();
   const traces = BigInt.asUintN(64, BigInt(`0x${sum.traceHash}`) + BigInt(`0x${next.traceHash}`));
@@ -46,7 +46,7 @@ export function addCorpus(sum: Corpus, next: Corpus): Corpus {
     wallMs: sum.wallMs + next.wallMs,
     traceHash: traces.toString(16).padStart(16, "0"),
     probes: Object.fromEntries(names.map((name) => [name, (sum.probes[name] ?? 0) + (next.probes[name] ?? 0)])),
-    failed: [...sum.failed, ...next.failed],
+    failed: [...sum.failed, ...next.failed].sort((a, b) => a.seed - b.seed),
   };
 }
 

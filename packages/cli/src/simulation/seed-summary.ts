@@ -1,5 +1,6 @@
 // How one seed's run went, as plain data: it is reported here, or travels in a shard's result.
-import { describeFailure, describeTopology, type RunResult } from "@kvorum/simulator";
+import { describeFailure, describeTopology, type RunPlan, type RunResult, run } from "@kvorum/simulator";
+import type { Topology } from "@kvorum/wan";
 import { z } from "zod";
 
 export const traceHashSchema = z.string().regex(/^[0-9a-f]{16}$/);
@@ -24,9 +25,24 @@ export const seedSummarySchema = z.object({
 });
 export type SeedSummary = Readonly<z.output<typeof seedSummarySchema>>;
 
+/** What a plan is drawn from, and the command that runs it again. */
+export interface SeedTask {
+  readonly seed: number;
+  readonly safetyMs: number;
+  readonly topology?: Topology;
+  readonly replay: string;
+}
+
 export interface TimedRun {
   readonly result: RunResult;
   readonly wallMs: number;
+}
+
+/** Runs a plan and measures its wall time. */
+export async function runTimed(plan: RunPlan): Promise<TimedRun> {
+  const startAtMs = performance.now();
+  const result = await run(plan);
+  return { result, wallMs: performance.now() - startAtMs };
 }
 
 /** Leaves out plan and history, which are large. */

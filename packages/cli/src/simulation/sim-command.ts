@@ -1,5 +1,6 @@
 // Running seeds, as `kvorum sim` does it: one, a range, or a shard of a range.
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { KvorumError } from "@kvorum/base";
@@ -10,7 +11,6 @@ import {
   drawRunPlan,
   encodeHistory,
   encodeRegression,
-  type RunPlan,
   type RunResult,
   run,
   type ShrunkRun,
@@ -23,18 +23,20 @@ import { type OutputOptions, runCommand } from "../frame/run-command.ts";
 import type { SeedRange } from "../input/options.ts";
 import { SHRINK_MS_MAX } from "../limits.ts";
 import { createProgressLine } from "../output/progress-line.ts";
-import { addCorpus, type Corpus, corpusFromSeed, EMPTY_CORPUS, probesMissedBy } from "./corpus.ts";
+import { probesMissedBy } from "./corpus.ts";
 import { findCommit } from "./find-commit.ts";
 import { describeShard, mergeShards } from "./merge-shards.ts";
 import { readShards, STANDARD_INPUT } from "./read-shards.ts";
-import { summarizeSeed, type TimedRun } from "./seed-summary.ts";
-import { countSeeds, type Shard, seedsOfShard } from "./shard.ts";
+import { runCorpus } from "./run-corpus.ts";
+import { runTimed, type SeedTask, summarizeSeed } from "./seed-summary.ts";
+import { type Shard, seedsOfShard } from "./shard.ts";
 import { createShardResult } from "./shard-result.ts";
 import { reportCorpus, reportSeed, type SimReport } from "./sim-report.ts";
 
 export interface SimOptions extends OutputOptions {
   readonly seed?: number;
   readonly seeds?: SeedRange;
+  readonly jobs?: number;
   readonly shard?: Shard;
   /** True: no files were named. */
   readonly merge?: readonly string[] | true;
@@ -51,9 +53,25 @@ const MS_PER_MINUTE = 60_000;
 const REGRESSIONS_FOLDER = join(KVORUM_FOLDER, "test", "fuzz", "regressions");
 
 export async function runSimCommand(context: CliContext, options: SimOptions): Promise<void> {
+  const { seeds } = options;
+  if (seeds === undefined) {
+    // A single run never yields to the event loop, so Ctrl-C must keep its default action.
+    return printReport(context, options, () => simulate(context, options));
+  }
+  using interruption = new Interruption();
+  await printReport(context, { ...options, interruption }, () =>
+    runRange(context, options, seeds, interruption.signal),
+  );
+}
+
+async function printReport(
+  context: CliContext,
+  options: OutputOptions & { readonly interruption?: Interruption },
+  work: () => Promise<SimReport>,
+): Promise<void> {
   let exitCode: ExitCode = 0;
   await runCommand(context, options, async () => {
-    const report = await simulate(context, options);
+    const report = await work();
     exitCode = report.exitCode;
     return { document: report.document, text: report.text };
   });
@@ -66,8 +84,8 @@ function simulate(context: CliContext, options: SimOptions): Promise<SimReport> 
   if (options.merge !== undefined) {
     return mergeFiles(context, options.merge === true ? [STANDARD_INPUT] : options.merge);
   }
-  if (options.seeds !== undefined) {
-    return runRange(context, options, options.seeds);
+  if (options.jobs !== undefined) {
+    throw new KvorumError("invalid_argument", "--jobs needs --seeds: a single seed runs on one core");
   }
   if (options.shard !== undefined) {
     throw new KvorumError("invalid_argument", "--shard needs --seeds, the range that all shards share");
@@ -78,7 +96,7 @@ function simulate(context: CliContext, options: SimOptions): Promise<SimReport> 
 async function runOne(context: CliContext, options: SimOptions): Promise<SimReport> {
   const plan =
     options.replay === undefined
-      ? planOf(context, options, options.seed ?? SEED_DEFAULT)
+      ? drawRunPlan({ ...planSettingsOf(context, options), seed: options.seed ?? SEED_DEFAULT })
       : decodeRegression(readTextFile(resolve(context.folder, options.replay), options.replay), options.replay).plan;
   const timed = await runTimed(plan);
   const { result } = timed;
@@ -88,7 +106,8 @@ async function runOne(context: CliContext, options: SimOptions): Promise<SimRepo
   if (options.history !== undefined) {
     writeFileSync(resolve(context.folder, options.history), encodeHistory(result));
   }
-  const replay = replayCommand(options, result.plan.seed);
+  const replay =
+    options.replay === undefined ? replayCommand(options, plan.seed) : `npx kvorum sim --replay ${options.replay}`;
   return reportSeed(summarizeSeed(timed, replay), { paint: context.paint, commit: findCommit() });
 }
 
@@ -133,36 +152,32 @@ async function shrinkInTime(context: CliContext, failed: RunResult): Promise<Shr
   return shrunk;
 }
 
-async function runRange(context: CliContext, options: SimOptions, seeds: SeedRange): Promise<SimReport> {
+async function runRange(
+  context: CliContext,
+  options: SimOptions,
+  seeds: SeedRange,
+  signal: AbortSignal,
+): Promise<SimReport> {
   const { paint } = context;
   const { shard, minutes = RUN_MINUTES_DEFAULT, topology = null } = options;
   const commit = findCommit();
-  const corpus = await runSeeds(context, options, shard === undefined ? seeds : seedsOfShard(seeds, shard));
+  const settings = planSettingsOf(context, options);
+  const corpus = await runCorpus(context, {
+    seeds: shard === undefined ? seeds : seedsOfShard(seeds, shard),
+    jobs: options.jobs ?? availableParallelism(),
+    taskOf: (seed) => ({ ...settings, seed, replay: replayCommand(options, seed) }),
+    signal,
+  });
   if (shard === undefined) {
     return reportCorpus(corpus, probesMissedBy(corpus), { paint, commit });
   }
-  const firstTraceHash = (await run(planOf(context, options, seeds.first))).traceHash;
+  const firstTraceHash = (await run(drawRunPlan({ ...settings, seed: seeds.first }))).traceHash;
   const whole = { seeds, shards: shard.count, minutes, topology, commit, firstTraceHash };
   // What this shard never met another may have: the merge judges that.
   return {
     ...reportCorpus(corpus, [], { paint, commit }),
     document: createShardResult({ index: shard.index, whole, corpus }),
   };
-}
-
-async function runSeeds(context: CliContext, options: SimOptions, seeds: SeedRange): Promise<Corpus> {
-  const progress = createProgressLine(context.stderr, context.errorPaint);
-  let corpus = EMPTY_CORPUS;
-  for (let seed = seeds.first; seed <= seeds.last; seed++) {
-    const timed = await runTimed(planOf(context, options, seed));
-    corpus = addCorpus(corpus, corpusFromSeed(summarizeSeed(timed, replayCommand(options, seed))));
-    progress.show(
-      `seeds ${seeds.first}..${seeds.last}: ${corpus.failed.length} failed`,
-      corpus.runs / countSeeds(seeds),
-    );
-  }
-  progress.clear();
-  return corpus;
 }
 
 async function mergeFiles(context: CliContext, files: readonly string[]): Promise<SimReport> {
@@ -173,18 +188,11 @@ async function mergeFiles(context: CliContext, files: readonly string[]): Promis
   return reportCorpus(corpus, probesMissedBy(corpus), { paint: context.paint, commit: whole.commit });
 }
 
-function planOf(context: CliContext, options: SimOptions, seed: number): RunPlan {
-  return drawRunPlan({
-    seed,
+function planSettingsOf(context: CliContext, options: SimOptions): Pick<SeedTask, "safetyMs" | "topology"> {
+  return {
     safetyMs: (options.minutes ?? RUN_MINUTES_DEFAULT) * MS_PER_MINUTE,
     ...(options.topology === undefined ? {} : { topology: loadTopology(context.folder, options.topology) }),
-  });
-}
-
-async function runTimed(plan: RunPlan): Promise<TimedRun> {
-  const startAtMs = performance.now();
-  const result = await run(plan);
-  return { result, wallMs: performance.now() - startAtMs };
+  };
 }
 
 function replayCommand({ minutes, topology }: SimOptions, seed: number): string {
