@@ -15,6 +15,7 @@ function packageOf(source = ""): string {
 export default defineConfig({
   entry: {
     index: "packages/kvorum/src/index.ts",
+    register: "packages/kvorum/src/register.ts",
     testing: "packages/kvorum/src/testing.ts",
     testcontainers: "packages/kvorum/src/testcontainers.ts",
     scenario: "packages/kvorum/src/scenario.ts",

@@ -24,14 +24,15 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
   checker: { packages: ["base", "keyspace"], libraries: [], kind: "sans-io" },
   wan: { packages: ["base"], libraries: ["yaml", "zod"], kind: "sans-io" },
   replica: { packages: ["base", "keyspace", "raft", "kv", "wan"], libraries: [], kind: "ports" },
+  runtime: { packages: [], libraries: [], kind: "runtime" },
   access: { packages: ["base", "keyspace", "kv"], libraries: [], kind: "runtime" },
   protocol: {
-    packages: ["base", "keyspace", "raft", "kv", "access", "wan"],
+    packages: ["base", "keyspace", "raft", "kv", "access", "wan", "runtime"],
     libraries: ["@grpc/grpc-js", "@grpc/proto-loader"],
     kind: "runtime",
   },
   storage: {
-    packages: ["base", "keyspace", "raft", "kv", "replica"],
+    packages: ["base", "keyspace", "raft", "kv", "replica", "runtime"],
     libraries: ["lmdb", "sorted-btree"],
     kind: "runtime",
   },
@@ -79,7 +80,11 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
     ],
     kind: "runtime",
   },
-  sdk: { packages: ["base", "keyspace", "kv", "protocol"], libraries: ["@opentelemetry/api"], kind: "runtime" },
+  sdk: {
+    packages: ["base", "keyspace", "kv", "protocol", "runtime"],
+    libraries: ["@opentelemetry/api"],
+    kind: "runtime",
+  },
   hook: { packages: ["sdk"], libraries: [], kind: "runtime" },
   "typed-json": { packages: ["base", "keyspace", "sdk"], libraries: [], kind: "runtime" },
   cluster: {
@@ -100,7 +105,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
     kind: "runtime",
   },
   embedded: {
-    packages: ["base", "keyspace", "kv", "raft", "wan", "replica", "storage", "transport", "sdk", "cluster"],
+    packages: ["base", "keyspace", "kv", "raft", "wan", "replica", "storage", "transport", "sdk", "cluster", "runtime"],
     libraries: [],
     kind: "runtime",
   },
@@ -163,7 +168,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
     kind: "runtime",
   },
   kvorum: {
-    packages: ["base", "wan", "sdk", "embedded", "scenario", "testcontainers"],
+    packages: ["base", "wan", "sdk", "embedded", "scenario", "testcontainers", "hook"],
     libraries: [],
     kind: "runtime",
   },

@@ -3,9 +3,9 @@
 // Three outcomes exist: an expected refusal is a returned union, an operating error is a thrown
 // KvorumError, a broken invariant is a KvorumError with code `invariant_broken` that stops the process.
 
-/** How one error code behaves: whether the same call may succeed later, the CLI's exit code, and what to do. */
+/** How one error code behaves: whether to retry, the CLI's exit code, and what to do. */
 export interface ErrorCodeInfo {
-  /** The same call, repeated unchanged, may succeed. */
+  /** It is safe to make the same call again: this one had no effect, and the next may succeed. */
   readonly retryable: boolean;
   /** Exit code of the command line: 1 a check failed, 2 usage, 3 unreachable, 4 internal. */
   readonly exitCode: 1 | 2 | 3 | 4;
@@ -54,14 +54,14 @@ export const ERROR_CODES = {
   deadline_exceeded: {
     retryable: true,
     exitCode: 3,
-    when: "an operation did not complete by its deadline; a commit was certainly not acknowledged",
+    when: "an operation did not complete by its deadline; a commit was certainly not applied",
     remedy: "retry with a longer deadline, or read at a weaker consistency",
   },
   outcome_unknown: {
-    retryable: true,
+    retryable: false,
     exitCode: 3,
     when: "a commit was sent and its answer lost: it may or may not have been applied",
-    remedy: "retry with the same client id and sequence: it is applied once",
+    remedy: "do not retry blindly: read the data to find out, or guard the commit with a check on an idempotency key",
   },
   unreachable: {
     retryable: true,
@@ -223,7 +223,7 @@ export class KvorumError extends Error {
     if (thrown instanceof KvorumError) {
       return thrown;
     }
-    const message = thrown instanceof Error ? thrown.message : String(thrown);
+    const message = isError(thrown) ? thrown.message : String(thrown);
     return new KvorumError("internal", message, { cause: thrown });
   }
 }
@@ -231,4 +231,14 @@ export class KvorumError extends Error {
 /** Whether a string from the wire names a known code. */
 export function isErrorCode(text: string): text is ErrorCode {
   return Object.hasOwn(ERROR_CODES, text);
+}
+
+/** Whether the failure may go away by itself. Unlike `retryable`, this permits a retry only of an idempotent or deduplicated operation. */
+export function isTransient(code: ErrorCode): boolean {
+  return ERROR_CODES[code].retryable || code === "outcome_unknown";
+}
+
+/** Unlike `instanceof`, also true for an error of another realm, such as Node's own errors in a test sandbox. */
+export function isError(thrown: unknown): thrown is Error {
+  return thrown instanceof Error || Object.prototype.toString.call(thrown) === "[object Error]";
 }

@@ -26,7 +26,9 @@ export {
   ERROR_CODES,
   type ErrorCode,
   type ErrorCodeInfo,
+  isError,
   isErrorCode,
+  isTransient,
   KvorumError,
   type KvorumErrorOptions,
 } from "./errors.ts";

@@ -1,7 +1,7 @@
 // Between the data path and the gateway: operations as promises, counted, refused when the node stops; and commits whose
 // answer was lost asked for again, which nobody but this node can do safely.
 import { setTimeout as delay } from "node:timers/promises";
-import { ERROR_CODES } from "@kvorum/base";
+import { isTransient } from "@kvorum/base";
 import type { AtomicWrite, ClientContext, Gateway, Operation, Outcome, TraceContext } from "@kvorum/kv";
 import { CommitIds } from "./commit-ids.ts";
 import { COMMIT_MS_MAX, REPEAT_PAUSE_MS } from "./limits.ts";
@@ -106,6 +106,6 @@ export class OperationDesk {
 function isOpen(outcome: Outcome): boolean {
   return (
     outcome.kind === "failed" &&
-    (ERROR_CODES[outcome.code].retryable || outcome.code === "unauthenticated" || outcome.code === "disk_full")
+    (isTransient(outcome.code) || outcome.code === "unauthenticated" || outcome.code === "disk_full")
   );
 }

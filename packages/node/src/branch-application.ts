@@ -9,7 +9,7 @@
 import { createHash } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { TOKEN_DATABASE } from "@kvorum/access";
-import { KvorumError, type LogIndex, parseClientId, type Region, type Term } from "@kvorum/base";
+import { isTransient, KvorumError, type LogIndex, parseClientId, type Region, type Term } from "@kvorum/base";
 import { encodeKey, partsOfVersionstamp, singleKeyRange } from "@kvorum/keyspace";
 import {
   type AtomicWrite,
@@ -40,7 +40,7 @@ const CLIENT_ID_HEX_DIGITS = 32;
 /**
  * Yields the counts, at first and after each entry; the commands of one entry were under way together and are again.
  * @throws KvorumError invalid_argument — there is no such branch
- * @throws KvorumError (retryable) — the cluster does not take commits now; to be applied again from the start
+ * @throws KvorumError (transient) — the cluster does not take commits now; to be applied again from the start
  */
 export async function* applyBranch(parts: BranchApplicationParts, id: string): AsyncGenerator<BranchApplyProgress> {
   const branch = mustFindBranch(parts.branches, id);
@@ -175,7 +175,7 @@ function isReused(outcome: Outcome): boolean {
 
 /** What may succeed later ends the application: what follows could have been written upon it. */
 function refused(error: KvorumError): Fate {
-  if (error.retryable) {
+  if (isTransient(error.code)) {
     throw error;
   }
   return { kind: "refused", why: `${error.code}: ${error.message}` };

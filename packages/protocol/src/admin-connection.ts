@@ -15,7 +15,7 @@ import {
   branchFromMessage,
   logPositionFromMessage,
 } from "./branch-messages.ts";
-import type { ClientAccess } from "./client-access.ts";
+import type { ClientAccess } from "./client/client-access.ts";
 import type { AdminConnection } from "./connections.ts";
 import { dial } from "./dial.ts";
 import type { ApplyBranchProgress__Output } from "./gen/kvorum/v1/ApplyBranchProgress.ts";

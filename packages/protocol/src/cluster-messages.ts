@@ -1,13 +1,8 @@
-// Discovery: a node's view of its cluster <-> DiscoverResponse.
-import { parseDatacenterId, parseRegion } from "@kvorum/base";
-import type { ClusterView, DatacenterAddress } from "./connections.ts";
-import type { DatacenterInfo__Output as DatacenterInfo } from "./gen/kvorum/v1/DatacenterInfo.ts";
-import type {
-  DiscoverResponse__Output,
-  DiscoverResponse as DiscoverResponseInput,
-} from "./gen/kvorum/v1/DiscoverResponse.ts";
+// Discovery: a node's view of its cluster as a DiscoverResponse.
+import type { ClusterView } from "./connections.ts";
+import type { DiscoverResponse } from "./gen/kvorum/v1/DiscoverResponse.ts";
 
-export function clusterViewToMessage(view: ClusterView): DiscoverResponseInput {
+export function clusterViewToMessage(view: ClusterView): DiscoverResponse {
   return {
     cluster: view.cluster,
     primaryRegion: view.primaryRegion,
@@ -20,26 +15,5 @@ export function clusterViewToMessage(view: ClusterView): DiscoverResponseInput {
       voter,
     })),
     answeredBy: view.answeredBy,
-  };
-}
-
-/** @throws KvorumError invalid_argument — a name that is none: the other side is no kvorum node */
-export function clusterViewFromMessage(message: DiscoverResponse__Output): ClusterView {
-  return {
-    cluster: message.cluster,
-    primaryRegion: parseRegion(message.primaryRegion),
-    leader: message.leader === "" ? null : parseDatacenterId(message.leader),
-    datacenters: message.datacenters.map(addressFromMessage),
-    answeredBy: parseDatacenterId(message.answeredBy),
-  };
-}
-
-function addressFromMessage(message: DatacenterInfo): DatacenterAddress {
-  return {
-    datacenter: parseDatacenterId(message.datacenter),
-    region: parseRegion(message.region),
-    grpc: message.grpcAddress,
-    http: message.httpAddress,
-    voter: message.voter,
   };
 }

@@ -1,6 +1,6 @@
 // How a channel is opened: with or without TLS, whose certificate it expects, and which token its calls show.
 import { isIP } from "node:net";
-import { checkServerIdentity, createSecureContext, type PeerCertificate, type SecureContext } from "node:tls";
+import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import {
   type ChannelCredentials,
   type ChannelOptions,
@@ -10,8 +10,7 @@ import {
   type Interceptor,
 } from "@grpc/grpc-js";
 import { hasPeerName } from "@kvorum/access";
-import { KvorumError } from "@kvorum/base";
-import type { ClientAccess, ClientTls } from "./client-access.ts";
+import { type ClientAccess, secureContextOf } from "./client/client-access.ts";
 import { CHANNEL_OPTIONS } from "./grpc-call.ts";
 import { AUTHORIZATION_KEY } from "./metadata-keys.ts";
 
@@ -45,23 +44,11 @@ export function dial<Client>(
     return new service(address, credentials.createInsecure(), options);
   }
   const host = address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
-  const secure = credentials.createFromSecureContext(contextOf(tls), {
+  const secure = credentials.createFromSecureContext(secureContextOf(tls), {
     checkServerIdentity: (_, shown) =>
       peerName === undefined ? checkServerIdentity(host, shown) : checkPeer(peerName, shown),
   });
   return new service(address, secure, isIP(host) === 0 ? options : { ...options, ...NAMELESS });
-}
-
-function contextOf({ ca, cert, key }: ClientTls): SecureContext {
-  try {
-    return createSecureContext({ ca, cert, key });
-  } catch (cause) {
-    throw new KvorumError(
-      "invalid_argument",
-      `TLS: the client's certificate and key cannot be used (${KvorumError.from(cause).message})`,
-      { cause },
-    );
-  }
 }
 
 function checkPeer(name: string, { subjectaltname }: PeerCertificate): Error | undefined {

@@ -1,7 +1,8 @@
 // SessionFrame and PeerFrame <-> protobuf, by hand: bytes fields, and for peers a double and a flag. proto-loader's codec works on
 // any message and costs a lone operation several us per frame where this costs one; the bytes are the same.
-import { assert, KvorumError } from "@kvorum/base";
+import { assert } from "@kvorum/base";
 import type { PeerFrame__Output } from "./gen/kvorum/v1/PeerFrame.ts";
+import { readVarint, skip, take } from "./protobuf-reader.ts";
 
 /** What a gRPC method needs of a message. */
 export interface FrameCodec<Input, Output> {
@@ -19,10 +20,6 @@ const PACKED_TAG = 0x0a;
 const TRACES_TAG = 0x12;
 const SENT_AT_TAG = 0x11;
 const UNFINISHED_TAG = 0x18;
-const WIRE_VARINT = 0;
-const WIRE_FIXED64 = 1;
-const WIRE_BYTES = 2;
-const WIRE_FIXED32 = 5;
 const DOUBLE_BYTES = 8;
 const EMPTY = Buffer.alloc(0);
 
@@ -109,58 +106,4 @@ function readPeerFrame(bytes: Buffer): PeerFrame__Output {
     }
   }
   return { packed, sentAtMs, unfinished };
-}
-
-interface Cursor {
-  readonly bytes: Buffer;
-  at: number;
-}
-
-/** Up to 64 bits, of which only skipped fields use more than 32: their excess need not be right. */
-function readVarint(cursor: Cursor): number {
-  let value = 0;
-  for (let shift = 0; shift < 70; shift += 7) {
-    const byte = cursor.bytes[cursor.at++];
-    if (byte === undefined) {
-      throw malformed(cursor, "a number is cut off");
-    }
-    value += (byte & 0x7f) * 2 ** shift;
-    if (byte < 0x80) {
-      return value;
-    }
-  }
-  throw malformed(cursor, "a number of more than ten bytes");
-}
-
-function take(cursor: Cursor, length: number): Buffer {
-  const start = cursor.at;
-  const end = start + length;
-  if (end > cursor.bytes.length) {
-    throw malformed(cursor, `${length} bytes announced, ${cursor.bytes.length - start} left`);
-  }
-  cursor.at = end;
-  return cursor.bytes.subarray(start, end);
-}
-
-function skip(cursor: Cursor, tag: number): void {
-  switch (tag % 8) {
-    case WIRE_VARINT:
-      readVarint(cursor);
-      return;
-    case WIRE_FIXED64:
-      take(cursor, 8);
-      return;
-    case WIRE_BYTES:
-      take(cursor, readVarint(cursor));
-      return;
-    case WIRE_FIXED32:
-      take(cursor, 4);
-      return;
-    default:
-      throw malformed(cursor, `a field with tag ${tag}`);
-  }
-}
-
-function malformed({ bytes, at }: Cursor, problem: string): KvorumError {
-  return new KvorumError("invalid_argument", `malformed frame: ${problem}, at byte ${at} of ${bytes.length}`);
 }

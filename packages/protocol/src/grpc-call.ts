@@ -7,7 +7,8 @@ import type {
   ClientUnaryCall,
   requestCallback,
 } from "@grpc/grpc-js";
-import { KvorumError, mustExist } from "@kvorum/base";
+import { mustExist } from "@kvorum/base";
+import { closedError } from "./client/call-error.ts";
 import {
   KEEPALIVE_INTERVAL_MS,
   KEEPALIVE_TIMEOUT_MS,
@@ -94,8 +95,4 @@ export async function* callStream<Message, Item>(
     calls.remove(call);
     call.cancel();
   }
-}
-
-function closedError(attempt: string): KvorumError {
-  return new KvorumError("closed", `${attempt}: the connection was closed before an answer came`);
 }

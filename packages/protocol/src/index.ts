@@ -20,7 +20,8 @@ export type {
   NodeAudit,
 } from "./audit-types.ts";
 export { branchApplyProgressToMessage, branchCommandToMessage, branchToMessage } from "./branch-messages.ts";
-export { type ClientAccess, type ClientTls, completeAccess } from "./client-access.ts";
+export { type ClientAccess, type ClientTls, completeAccess } from "./client/client-access.ts";
+export { connectKv } from "./client/kv-connection.ts";
 export { clusterViewToMessage } from "./cluster-messages.ts";
 export type {
   AdminConnection,
@@ -58,7 +59,6 @@ export type {
 export type { TokensHandlers as TokenServiceHandlers } from "./gen/kvorum/v1/Tokens.ts";
 export type { WatchRequest__Output as WatchRequest } from "./gen/kvorum/v1/WatchRequest.ts";
 export type { WatchResponse } from "./gen/kvorum/v1/WatchResponse.ts";
-export { connectKv } from "./kv-connection.ts";
 export {
   AUDIT_PREFIX_PARTS_MAX,
   CONNECTION_WINDOW_BYTES,

@@ -11,3 +11,7 @@ export const FRAME_PARTS_KEY = "kvorum-frame-parts";
 
 /** "Bearer TOKEN", as in HTTP. */
 export const AUTHORIZATION_KEY = "authorization";
+
+/** Trailers of a failed call: the KvorumError's code, and its details as JSON. */
+export const CODE_KEY = "kvorum-code";
+export const DETAILS_KEY = "kvorum-details";

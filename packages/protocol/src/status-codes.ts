@@ -2,24 +2,12 @@
 // travel in trailing metadata (`kvorum-code`, `kvorum-details` as JSON) for those that know kvorum.
 
 import { Metadata, type ServiceError, type StatusObject, status } from "@grpc/grpc-js";
-import { type ErrorCode, isErrorCode, KvorumError } from "@kvorum/base";
+import { type ErrorCode, KvorumError } from "@kvorum/base";
+import { callError, explainConnectionFailure } from "./client/call-error.ts";
+import { CODE_KEY, DETAILS_KEY } from "./metadata-keys.ts";
 
-const CODE_KEY = "kvorum-code";
 const LAST_ERROR =
   /^No connection established\. Last error: (?:Error[^:]*: )?(?<reason>.+?)(?: \(\d{4}-[^)]*\))?\. Resolution note/s;
-/** What OpenSSL and HTTP/2 say of a connection that was not made, in words that tell what to do. */
-const CONNECTION_FAILURES: readonly (readonly [RegExp, string])[] = [
-  [/wrong version number|packet length too long/, "it speaks no TLS"],
-  [
-    /self-signed|unable to verify|unable to get/,
-    "its certificate is of an authority that is not trusted here: name that in tls.ca or KVORUM_TLS_CA",
-  ],
-  [
-    /^Failed to connect|ECONNRESET|Protocol error/,
-    "it hung up; one that speaks TLS wants kvorums:// or the setting tls",
-  ],
-];
-const DETAILS_KEY = "kvorum-details";
 /** Status messages travel in HTTP/2 trailers, of which the whole block is bounded to 16 KiB by most peers. */
 const MESSAGE_CHARACTERS_MAX = 1_000;
 
@@ -58,15 +46,6 @@ const STATUS_OF_CODE = {
   invariant_broken: status.INTERNAL,
 } as const satisfies Record<ErrorCode, status>;
 
-/** What a bare status means when its sender is no kvorum node, or the answer never reached one. */
-const CODE_OF_STATUS: Readonly<Partial<Record<status, ErrorCode>>> = {
-  [status.INVALID_ARGUMENT]: "invalid_argument",
-  [status.DEADLINE_EXCEEDED]: "deadline_exceeded",
-  [status.UNAVAILABLE]: "unreachable",
-  [status.CANCELLED]: "unreachable",
-  [status.RESOURCE_EXHAUSTED]: "resource_exhausted",
-};
-
 /** The status that tells a client of `error`. */
 export function errorToStatus(error: KvorumError): StatusObject {
   const metadata = new Metadata();
@@ -85,28 +64,11 @@ export function errorFromStatus(error: unknown, attempt: string): KvorumError {
   if (!isServiceError(error)) {
     return KvorumError.from(error);
   }
-  const [code] = error.metadata.get(CODE_KEY);
-  const options = { details: detailsOf(error.metadata), cause: error };
-  if (typeof code === "string" && isErrorCode(code)) {
-    return new KvorumError(code, error.details, options);
-  }
-  const reason = reasonOf(error);
-  return new KvorumError(CODE_OF_STATUS[error.code] ?? "internal", `${attempt}: ${reason}`, {
-    details: { reason },
-    cause: error,
-  });
-}
-
-/** What gRPC found, without how it got there: the whole of it is in the cause. */
-function reasonOf({ code, details }: ServiceError): string {
-  if (code === status.DEADLINE_EXCEEDED) {
-    return "no answer in time";
-  }
-  if (details.includes("ECONNREFUSED")) {
-    return "connection refused";
-  }
-  const reason = LAST_ERROR.exec(details)?.groups?.reason;
-  return reason === undefined ? details : (CONNECTION_FAILURES.find(([sign]) => sign.test(reason))?.[1] ?? reason);
+  const lastError = error.details.includes("ECONNREFUSED")
+    ? error.details
+    : LAST_ERROR.exec(error.details)?.groups?.reason;
+  const message = lastError === undefined ? error.details : explainConnectionFailure(lastError);
+  return callError({ status: error.code, message, trailers: error.metadata.getMap(), cause: error }, attempt);
 }
 
 function isServiceError(error: unknown): error is ServiceError {
@@ -116,18 +78,4 @@ function isServiceError(error: unknown): error is ServiceError {
 /** Metadata values are printable ASCII; JSON may escape everything else. */
 function toAscii(json: string): string {
   return json.replace(/[^\x20-\x7e]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
-}
-
-function detailsOf(metadata: Metadata): Readonly<Record<string, unknown>> {
-  const [json] = metadata.get(DETAILS_KEY);
-  if (typeof json !== "string") {
-    return {};
-  }
-  try {
-    const details: unknown = JSON.parse(json);
-    return typeof details === "object" && details !== null ? { ...details } : {};
-  } catch {
-    // A proxy may have cut the trailer: the code alone still says what happened.
-    return {};
-  }
 }

@@ -1,6 +1,6 @@
 // An operator's connection to the Tokens service of one node, and grants as its messages.
 import { type Grant, type KeptToken, parseGrant } from "@kvorum/access";
-import type { ClientAccess } from "./client-access.ts";
+import type { ClientAccess } from "./client/client-access.ts";
 import { dial } from "./dial.ts";
 import type { ListTokensResponse__Output } from "./gen/kvorum/v1/ListTokensResponse.ts";
 import type { TokenGrant, TokenGrant__Output } from "./gen/kvorum/v1/TokenGrant.ts";

@@ -1,7 +1,8 @@
 // openKv(): a Kv over whatever the target names. Stores of this process are opened by whoever has a storage engine, which this package
 // has not.
 import { KvorumError } from "@kvorum/base";
-import { type ClientAccess, completeAccess } from "@kvorum/protocol";
+import { type ClientAccess, completeAccess } from "@kvorum/protocol/client";
+import { environment, realTime } from "@kvorum/runtime";
 import { Kv, type KvParts } from "./kv.ts";
 import type { KvConsistencyLevel } from "./kv-types.ts";
 import { TIMEOUT_MS_DEFAULT } from "./limits.ts";
@@ -56,12 +57,12 @@ export async function openKvWith(
   options: OpenKvOptions,
 ): Promise<Kv> {
   const { database, consistency = "strong", timeoutMs = TIMEOUT_MS_DEFAULT } = options;
-  const parsed = parseTarget(target, process.env);
+  const parsed = parseTarget(target, environment);
   assertConsistency(consistency);
   assertDatabase(database);
   assertTimeout(timeoutMs);
   const clientRegion = clientRegionFrom(options.region);
-  const audit = auditFrom(options, process.env);
+  const audit = auditFrom(options, environment);
   switch (parsed.kind) {
     case "memory":
     case "folder": {
@@ -91,16 +92,16 @@ async function openByUrl(
   if (options.tls !== undefined && !isHttps) {
     throw new TypeError(`with the option tls a URL begins with https://: received ${url}`);
   }
-  const { accessToken = process.env.DENO_KV_ACCESS_TOKEN || undefined, tls = isHttps ? {} : undefined } = options;
-  const access = completeAccess({ accessToken, tls }, process.env);
-  const startedAtMs = performance.now();
+  const { accessToken = environment.DENO_KV_ACCESS_TOKEN || undefined, tls = isHttps ? {} : undefined } = options;
+  const access = completeAccess({ accessToken, tls }, environment);
+  const startedAtMs = realTime.nowMs();
   const said = await askForDirections({ url, ...access, timeoutMs });
   const { database = said.database, consistency = said.consistency, region = said.region ?? undefined } = options;
   if (said.database !== "" && database !== said.database) {
     const [named, wanted] = [said.database, database].map((name) => JSON.stringify(name));
     throw new TypeError(`the URL names the database ${named}, the options ${wanted}: received ${url}`);
   }
-  const leftMs = Math.max(1, timeoutMs - (performance.now() - startedAtMs));
+  const leftMs = Math.max(1, timeoutMs - (realTime.nowMs() - startedAtMs));
   // Behind a proxy that ends TLS the cluster itself may have none; who has asked for TLS by name gets nothing less.
   const grpcTls = said.isClearText && options.tls === undefined ? undefined : access.tls;
   const place = { ...access, tls: grpcTls, clientRegion: clientRegionFrom(region), timeoutMs: leftMs };

@@ -1,7 +1,9 @@
 // openSubmitter(): the remote client of a cluster, without the Kv API on top of it.
 import { randomBytes } from "node:crypto";
 import { bytesToHex, type ClientId, parseClientId, type Region } from "@kvorum/base";
-import { type ClientAccess, completeAccess, connectKv, type KvConnection } from "@kvorum/protocol";
+import type { KvConnection } from "@kvorum/protocol";
+import { type ClientAccess, completeAccess, connectKv } from "@kvorum/protocol/client";
+import { environment } from "@kvorum/runtime";
 import { TIMEOUT_MS_DEFAULT } from "./limits.ts";
 import { assertTimeout, clientRegionFrom } from "./options.ts";
 import type { Connect } from "./remote/discovery.ts";
@@ -51,7 +53,7 @@ export async function openCluster(
     isConfined = false,
   }: Omit<OpenSubmitterOptions, "region"> & { readonly clientRegion: Region | null; readonly timeoutMs: number },
 ): Promise<Submitter> {
-  const access = completeAccess({ accessToken, tls: tls ?? (wantsTls ? {} : undefined) }, process.env);
+  const access = completeAccess({ accessToken, tls: tls ?? (wantsTls ? {} : undefined) }, environment);
   const connect: Connect = (options) => {
     const connection = connectKv(options, access);
     return isConfined ? confined(connection, addresses) : connection;

@@ -1,5 +1,5 @@
 // What loops of long polls have in common: which failures pass by themselves, and the wait for that.
-import { ERROR_CODES } from "@kvorum/base";
+import { isTransient } from "@kvorum/base";
 import type { Outcome } from "@kvorum/kv";
 import { type ClientClock, createClientClock } from "./remote/client-clock.ts";
 
@@ -8,7 +8,7 @@ import { type ClientClock, createClientClock } from "./remote/client-clock.ts";
  * nobody would learn that its watch never began.
  */
 export function isPassing(outcome: Outcome): boolean {
-  return outcome.kind === "failed" && ERROR_CODES[outcome.code].retryable && outcome.code !== "resource_exhausted";
+  return outcome.kind === "failed" && isTransient(outcome.code) && outcome.code !== "resource_exhausted";
 }
 
 /** Resolves after `durationMs`, or as soon as the signal is aborted. */

@@ -1,6 +1,6 @@
 // kvorum enqueue | listen: messages into a database's queue, and out of it.
 import { setTimeout as delay } from "node:timers/promises";
-import { ERROR_CODES, KvorumError } from "@kvorum/base";
+import { isTransient, KvorumError } from "@kvorum/base";
 import { decodeValue } from "@kvorum/keyspace";
 import type { Delivery, Operation, Outcome, QueueStep } from "@kvorum/kv";
 import { type Submitter, v8Serializer } from "@kvorum/sdk";
@@ -121,7 +121,7 @@ async function listen(
   for (let heard = 0; heard < (options.count ?? Number.POSITIVE_INFINITY) && !options.signal.aborted; ) {
     const take = step(options, { kind: "take", messagesMax: 1 }, LISTEN_POLL_MS);
     const outcome = await Promise.race([submitter.submit(take), interrupted]);
-    if (outcome?.kind === "failed" && ERROR_CODES[outcome.code].retryable) {
+    if (outcome?.kind === "failed" && isTransient(outcome.code)) {
       context.stderr.write(`still listening: ${outcome.message}\n`);
       await Promise.race([delay(LISTEN_PAUSE_MS), interrupted]);
       continue;

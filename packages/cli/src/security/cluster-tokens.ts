@@ -1,7 +1,7 @@
 // The tokens of a cluster as an operator changes them: at one datacenter, and then looked for at all.
 import { setTimeout as delay } from "node:timers/promises";
 import { type Grant, type KeptToken, TOKEN_BELIEVED_MS } from "@kvorum/access";
-import { type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
+import { type DatacenterId, isTransient, KvorumError, mustExist } from "@kvorum/base";
 import { type ClusterRecord, grpcAddressOf } from "@kvorum/cluster";
 import { connectTokens, type TokenConnection } from "@kvorum/protocol";
 import { TOKEN_SPREAD_MS_MAX } from "../limits.ts";
@@ -58,7 +58,7 @@ export class ClusterTokens implements Disposable {
       return await Promise.any(asked.map(async (connection) => ({ connection, grants: await connection.list() })));
     } catch (thrown) {
       const errors = (thrown instanceof AggregateError ? thrown.errors : [thrown]).map(KvorumError.from);
-      throw errors.find(({ retryable }) => !retryable) ?? mustExist(errors[0], "the error of a datacenter");
+      throw errors.find(({ code }) => !isTransient(code)) ?? mustExist(errors[0], "the error of a datacenter");
     }
   }
 

@@ -67,7 +67,7 @@ test("cluster: a cut-off region serves what it has, and cannot write", async () 
   cluster.isolate("europe-west3");
   const frankfurt = cluster.client("europe-west3", { timeoutMs: 1_000 });
   expect((await frankfurt.get(["a"], { consistency: "eventual" })).value).toBe(1);
-  await expect(frankfurt.set(["a"], 2)).rejects.toMatchObject({ retryable: true });
+  await expect(frankfurt.set(["a"], 2)).rejects.toMatchObject({ code: "outcome_unknown", retryable: false });
   cluster.heal("europe-west3");
   await cluster.client("us-east4").set(["a"], 3);
   await cluster.caughtUp();

@@ -1,7 +1,7 @@
 // A client of an emulated cluster, in some region: the Kv API's port over the emulated links. It does what the SDK's remote client
 // does where that shows: it talks to the leader where that must answer and else to the nearest datacenter, tries elsewhere when one
 // does not answer, and sends a commit whose answer was lost again under the same commit id, so that it is applied once.
-import { addMs, type ClientId, type DatacenterId, ERROR_CODES, type ErrorCode, type Region } from "@kvorum/base";
+import { addMs, type ClientId, type DatacenterId, type ErrorCode, isTransient, type Region } from "@kvorum/base";
 import type { Operation, Outcome, SequenceRange } from "@kvorum/kv";
 import { CommitSequence, type Submitter } from "@kvorum/sdk";
 import { Call } from "./call.ts";
@@ -169,7 +169,7 @@ export class RegionSubmitter implements Submitter {
     }
     const code = answer.kind === "answered" && answer.outcome.kind === "failed" ? answer.outcome.code : "unreachable";
     call.failed(target.id, code, answer.kind === "silence");
-    if (answer.kind === "answered" && !ERROR_CODES[code].retryable) {
+    if (answer.kind === "answered" && !isTransient(code)) {
       call.settle(
         call.isExposed ? failed("outcome_unknown", call.describe("was refused when retried")) : answer.outcome,
       );

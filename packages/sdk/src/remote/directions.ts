@@ -3,7 +3,7 @@
 
 import type { IncomingMessage } from "node:http";
 import { text as readText } from "node:stream/consumers";
-import { isErrorCode, KvorumError } from "@kvorum/base";
+import { isError, isErrorCode, KvorumError } from "@kvorum/base";
 import { DIRECTIONS_TYPE } from "@kvorum/kv";
 import type { ClientAccess } from "@kvorum/protocol";
 import { type ClusterTarget, parseAddresses } from "../target.ts";
@@ -89,6 +89,6 @@ function directionsFrom(text: string): Directions {
 /** A request that was aborted says why in its cause. */
 function causeOf(error: unknown): string {
   const { message, cause } = KvorumError.from(error);
-  const inner = cause instanceof Error && cause.cause instanceof Error ? cause.cause.message : "";
+  const inner = isError(cause) && isError(cause.cause) ? cause.cause.message : "";
   return inner || message;
 }

@@ -1,6 +1,6 @@
 // What a failure means for an operation: whether a retry may help, whether a commit may have been applied, and what to
 // tell the caller in the end.
-import { ERROR_CODES, type ErrorCode } from "@kvorum/base";
+import { type ErrorCode, isTransient } from "@kvorum/base";
 import type { Outcome } from "@kvorum/kv";
 import { changesData, nameOfOperation, type PendingOperation } from "./pending-operation.ts";
 
@@ -18,7 +18,7 @@ const ELSEWHERE_CODES: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 export function isRetryable(code: ErrorCode): boolean {
-  return ERROR_CODES[code].retryable;
+  return isTransient(code);
 }
 
 export function leavesOutcomeUnknown(code: ErrorCode): boolean {

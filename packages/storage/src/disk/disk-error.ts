@@ -1,7 +1,7 @@
 // What the operating system and LMDB say when the disk refuses, as kvorum's error codes.
 import { statfsSync } from "node:fs";
 import { constants } from "node:os";
-import { KvorumError } from "@kvorum/base";
+import { isError, KvorumError } from "@kvorum/base";
 import { DISK_FULL_FREE_BYTES_MAX } from "../limits.ts";
 
 /** LMDB's own codes (lmdb.h): a damaged page, a page that is not there, a file that is no LMDB file. */
@@ -25,7 +25,7 @@ export function diskErrorFrom(
   if (thrown instanceof KvorumError) {
     return thrown;
   }
-  const reason = thrown instanceof Error ? thrown.message : String(thrown);
+  const reason = isError(thrown) ? thrown.message : String(thrown);
   const message = `${context.attempt} in ${context.directory}: ${reason}`;
   const code = codeOf(thrown);
   if (CORRUPT_CODES.has(code)) {
@@ -38,17 +38,12 @@ export function diskErrorFrom(
 
 /** Whether the disk had no room for a write or a new file. That may be tried again. A failed flush is never one, whatever its code. */
 export function isRefusedWrite(thrown: unknown): boolean {
-  return (
-    thrown instanceof Error &&
-    "syscall" in thrown &&
-    WRITING_CALLS.has(thrown.syscall) &&
-    FULL_CODES.has(codeOf(thrown))
-  );
+  return isError(thrown) && "syscall" in thrown && WRITING_CALLS.has(thrown.syscall) && FULL_CODES.has(codeOf(thrown));
 }
 
 /** lmdb-js rejects a failed commit with an error that promises the real one. */
 export async function commitErrorOf(thrown: unknown): Promise<unknown> {
-  if (thrown instanceof Error && "commitError" in thrown) {
+  if (isError(thrown) && "commitError" in thrown) {
     try {
       await thrown.commitError;
     } catch (cause) {
@@ -59,7 +54,7 @@ export async function commitErrorOf(thrown: unknown): Promise<unknown> {
 }
 
 function codeOf(thrown: unknown): unknown {
-  return thrown instanceof Error && "code" in thrown ? thrown.code : undefined;
+  return isError(thrown) && "code" in thrown ? thrown.code : undefined;
 }
 
 /**

@@ -1,6 +1,8 @@
 // Names a running process so that it can be told from a later one with the same number, and a boot of the machine from the
 // next. Both come from /proc; elsewhere they are null, and callers assume the worse.
+
 import { readFileSync } from "node:fs";
+import { isError } from "@kvorum/base";
 
 /** Stands for a process that is certainly gone. */
 export const NO_PROCESS = 0;
@@ -50,7 +52,7 @@ function hasProcess(pid: number): boolean {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    return error instanceof Error && "code" in error && error.code === "EPERM";
+    return isError(error) && "code" in error && error.code === "EPERM";
   }
 }
 

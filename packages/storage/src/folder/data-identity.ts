@@ -1,7 +1,7 @@
 // Whose data a folder holds, in identity.json: written before anything else is. Only its format ever changes.
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type DatacenterId, KvorumError } from "@kvorum/base";
+import { type DatacenterId, isError, KvorumError } from "@kvorum/base";
 import { replaceFile } from "../disk/synced-file.ts";
 
 /** A folder never changes hands: another datacenter's log would be another replica's promises. */
@@ -50,7 +50,7 @@ export async function readIdentity(directory: string): Promise<string | undefine
   try {
     return await readFile(pathIn(directory), "utf8");
   } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "ENOENT") {
+    if (isError(error) && "code" in error && error.code === "ENOENT") {
       return undefined;
     }
     throw error;

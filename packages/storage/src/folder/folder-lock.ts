@@ -2,7 +2,7 @@
 // Containers that share a folder do not see each other's processes: container-lock.ts is between them.
 import { randomUUID } from "node:crypto";
 import { link, readFile, rename, rm, writeFile } from "node:fs/promises";
-import { KvorumError } from "@kvorum/base";
+import { isError, KvorumError } from "@kvorum/base";
 import { isRunning, NO_PROCESS, ownProcessMark, type ProcessMark } from "../disk/process-mark.ts";
 import { LOCK_ATTEMPTS_MAX } from "../limits.ts";
 
@@ -139,5 +139,5 @@ async function succeeds(operation: Promise<void>, code: string): Promise<boolean
 }
 
 function codeOf(error: unknown): unknown {
-  return error instanceof Error && "code" in error ? error.code : undefined;
+  return isError(error) && "code" in error ? error.code : undefined;
 }

@@ -2,7 +2,7 @@
 // id, its entries under id and index. A branch is saved in one transaction.
 import { access, mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
-import { assert, concatBytes, type LogIndex } from "@kvorum/base";
+import { assert, concatBytes, isError, type LogIndex } from "@kvorum/base";
 import { decodeEntry, type Entry } from "@kvorum/raft";
 import type { Branch, BranchStore } from "@kvorum/replica";
 import type { Database } from "lmdb";
@@ -167,7 +167,7 @@ async function exists(path: string): Promise<boolean> {
     await access(path);
     return true;
   } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "ENOENT") {
+    if (isError(error) && "code" in error && error.code === "ENOENT") {
       return false;
     }
     throw error;

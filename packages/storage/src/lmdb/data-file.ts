@@ -2,7 +2,7 @@
 // (SIGSEGV, measured). So the two meta pages at its beginning are checked here first (mdb.c, MDB_meta). A file that was cut
 // short behind them is not noticed: LMDB's last page may lie past a sound file's end, when it was allocated and freed again.
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
-import { KvorumError } from "@kvorum/base";
+import { isError, KvorumError } from "@kvorum/base";
 import { PAGE_SIZE_BYTES } from "../limits.ts";
 
 const META_PAGES = 2;
@@ -52,7 +52,7 @@ function openIfThere(path: string): number | undefined {
   try {
     return openSync(path, "r");
   } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "ENOENT") {
+    if (isError(error) && "code" in error && error.code === "ENOENT") {
       return undefined;
     }
     throw error;

@@ -1,10 +1,11 @@
 // Opens and closes an LMDB environment with the settings that all stores share.
 import { join } from "node:path";
-import { setTimeout } from "node:timers/promises";
-import { open, type RootDatabase } from "lmdb";
+import { realTime } from "@kvorum/runtime";
+import type { RootDatabase } from "lmdb";
 import { diskErrorFrom } from "../disk/disk-error.ts";
 import { PAGE_SIZE_BYTES } from "../limits.ts";
 import { checkDataFile } from "./data-file.ts";
+import { loadLmdb } from "./load-lmdb.ts";
 
 /** Binary keys in memcmp order, binary values: the same encodings for every database of an environment. */
 export const BINARY = { encoding: "binary", keyEncoding: "binary" } as const;
@@ -26,6 +27,7 @@ export interface EnvironmentOptions {
  * @throws KvorumError disk_full, disk_failed — the operating system refused
  */
 export function openEnvironment(options: EnvironmentOptions): BinaryDatabase {
+  const { open } = loadLmdb();
   try {
     checkDataFile(join(options.directory, "data.mdb"));
     return open({
@@ -47,6 +49,6 @@ export function openEnvironment(options: EnvironmentOptions): BinaryDatabase {
  * beside it closing in the same turn never ends (lmdb-js 3.5.6, measured).
  */
 export async function closeEnvironment(environment: BinaryDatabase): Promise<void> {
-  await setTimeout(1);
+  await new Promise((resolve) => realTime.setTimeout(resolve, 1));
   await environment.close();
 }

@@ -5,9 +5,10 @@
 // nothing that was seen is ever taken back. Only a full disk makes an exception: then the changes are held in memory, and read there.
 import { isMainThread } from "node:worker_threads";
 import { mustExist } from "@kvorum/base";
-import { ABORT, type Database } from "lmdb";
+import type { Database } from "lmdb";
 import { JOINED_BYTES_MAX } from "../limits.ts";
 import type { BinaryDatabase } from "./environment.ts";
+import { loadLmdb } from "./load-lmdb.ts";
 import type { SparePages } from "./spare-pages.ts";
 
 export interface RowChange {
@@ -66,7 +67,7 @@ export class JoinedCommits {
       return work();
     } catch (error) {
       this.#changes.length = length;
-      this.#finish(ABORT);
+      this.#finish(loadLmdb().ABORT);
       this.#resume();
       throw error;
     }
@@ -108,7 +109,7 @@ export class JoinedCommits {
       this.#takeChanges();
       this.#finish(undefined);
     } else if (!isMainThread) {
-      this.#finish(ABORT);
+      this.#finish(loadLmdb().ABORT);
     }
   }
 
@@ -116,7 +117,7 @@ export class JoinedCommits {
   abort(): void {
     this.#isHeld = false;
     this.#takeChanges();
-    this.#finish(ABORT);
+    this.#finish(loadLmdb().ABORT);
   }
 
   #finish(result: unknown): void {

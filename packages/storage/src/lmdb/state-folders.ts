@@ -8,7 +8,7 @@
 // found good or made good; when a folder was not closed cleanly and that boot is over, the checkpoint takes its place.
 import { constants, copyFile, mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { assert, KvorumError } from "@kvorum/base";
+import { assert, isError, KvorumError } from "@kvorum/base";
 import { readBootId } from "../disk/process-mark.ts";
 import { replaceFile, syncDirectory, syncFile } from "../disk/synced-file.ts";
 
@@ -166,7 +166,7 @@ async function readPointer(directory: string): Promise<StatePointer | undefined>
   try {
     return parsePointer(path, await readFile(path, "utf8"));
   } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "ENOENT") {
+    if (isError(error) && "code" in error && error.code === "ENOENT") {
       return undefined;
     }
     throw error;

@@ -1,7 +1,7 @@
 // A node that comes back under another address behind its name, as containers do, while the old one swallows whatever is sent there.
-import { promises as dns } from "node:dns";
+import dns from "node:dns";
 import { once } from "node:events";
-import { createServer } from "node:net";
+import { createServer, type LookupFunction } from "node:net";
 import { createInstantMs, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { connectKv } from "@kvorum/protocol";
 import { expect, test, vi } from "vitest";
@@ -23,15 +23,18 @@ async function openVoid() {
 
 test("new address: a client looks the name up again when nothing answers at the old address", async () => {
   const { server: old, port } = await openVoid();
-  const lookup = vi.spyOn(dns, "lookup").mockResolvedValue([{ address: "127.0.0.1", family: 4 }] as never);
+  let address = "127.0.0.1";
+  const resolve: LookupFunction = (_name, _options, callback) =>
+    process.nextTick(callback, null, [{ address, family: 4 }]);
+  const lookup = vi.spyOn(dns, "lookup").mockImplementation(resolve as never);
   const connection = connectKv({ address: `node.test:${port}`, clientRegion: null });
   const dialed = once(old, "connection");
   await expect(connection.ping(200)).rejects.toThrow(expect.objectContaining({ code: "deadline_exceeded" }));
   await dialed;
+  address = "127.0.0.2";
   const identity = { cluster: "test", datacenter: DATACENTER, region: parseRegion("here") };
   const services = createFakeServices({});
   const server = await startGrpcServer({ host: "127.0.0.2", port, identity, services, emulatedWan: NO_WAN });
-  lookup.mockResolvedValue([{ address: "127.0.0.2", family: 4 }] as never);
   expect(await connection.ping(10_000)).toMatchObject({ datacenter: DATACENTER });
   connection.close();
   lookup.mockRestore();

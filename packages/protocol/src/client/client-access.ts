@@ -1,4 +1,5 @@
 // What a client shows to a cluster and whom it trusts, from its options and else from its environment.
+import { createSecureContext, type SecureContext } from "node:tls";
 import { readPemFile } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
 
@@ -44,6 +45,19 @@ export function completeAccess(
     throw new KvorumError("invalid_argument", "TLS: a client shows a certificate and its key, found one of them only");
   }
   return { accessToken, tls: { ca, cert, key } };
+}
+
+/** @throws KvorumError invalid_argument — a certificate or key that cannot be used */
+export function secureContextOf({ ca, cert, key }: ClientTls): SecureContext {
+  try {
+    return createSecureContext({ ca, cert, key });
+  } catch (cause) {
+    throw new KvorumError(
+      "invalid_argument",
+      `TLS: the client's certificate and key cannot be used (${KvorumError.from(cause).message})`,
+      { cause },
+    );
+  }
 }
 
 function pemOf(given: string | undefined): string | undefined {

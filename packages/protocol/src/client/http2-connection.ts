@@ -1,0 +1,183 @@
+// gRPC calls on one HTTP/2 connection (grpc/doc/PROTOCOL-HTTP2.md). It keeps the process alive only while a call is in flight.
+import {
+  type ClientHttp2Session,
+  type ClientHttp2Stream,
+  connect,
+  constants,
+  type IncomingHttpHeaders,
+  type OutgoingHttpHeaders,
+} from "node:http2";
+import { connect as connectTcp, isIP, type Socket } from "node:net";
+import { unescape as percentDecode } from "node:querystring";
+import { connect as connectTls, type SecureContext } from "node:tls";
+import { KvorumError } from "@kvorum/base";
+import { CONNECTION_WINDOW_BYTES, STREAM_WINDOW_BYTES } from "../limits.ts";
+import { type CallFailure, explainConnectionFailure, STATUS } from "./call-error.ts";
+import { frameMessage, MessageDecoder } from "./message-framing.ts";
+
+export interface CallEvents {
+  onMessage(message: Buffer): void;
+  /** Called once, and last. Null: status OK. */
+  onEnd(failure: CallFailure | null): void;
+}
+
+export interface Call {
+  write(message: Uint8Array): void;
+  /** Sends the last message. */
+  end(message: Uint8Array): void;
+  cancel(failure?: CallFailure): void;
+}
+
+const GRPC_HEADERS = { ":method": "POST", "content-type": "application/grpc", te: "trailers" } as const;
+const CANCELLED: CallFailure = { status: STATUS.cancelled, message: "cancelled" };
+
+export class Http2Connection {
+  readonly #socket: Socket;
+  readonly #session: ClientHttp2Session;
+  readonly #calls = new Set<Call>();
+  /** The server has sent its HTTP/2 settings. */
+  #isEstablished = false;
+  #isDraining = false;
+
+  /** @param address host:port. @param secureContext null: no TLS */
+  constructor(address: string, secureContext: SecureContext | null) {
+    const authority = new URL(`${secureContext === null ? "http" : "https"}://${address}`);
+    this.#socket = openSocket(address, secureContext);
+    this.#session = connect(authority, {
+      createConnection: () => this.#socket,
+      settings: { initialWindowSize: STREAM_WINDOW_BYTES, enablePush: false },
+      // Node refuses new streams above 10 MB of queued data by default. The SDK bounds what it sends.
+      maxSessionMemory: Number.MAX_SAFE_INTEGER,
+    });
+    this.#session.once("remoteSettings", () => {
+      this.#isEstablished = true;
+      this.#session.setLocalWindowSize(CONNECTION_WINDOW_BYTES);
+    });
+    this.#session.on("goaway", () => this.drain());
+    this.#session.on("error", (error) => this.#fail(error));
+    this.#session.on("close", () => this.#fail());
+    this.#socket.on("error", (error) => this.#fail(error));
+  }
+
+  get acceptsCalls(): boolean {
+    return !this.#isDraining && !this.#session.closed && !this.#session.destroyed;
+  }
+
+  /** Precondition: `acceptsCalls`. */
+  call(headers: OutgoingHttpHeaders, { onMessage, onEnd }: CallEvents): Call {
+    const stream = this.#session.request({ ...GRPC_HEADERS, ...headers });
+    const finish = (failure: CallFailure | null): void => {
+      if (this.#calls.delete(call)) {
+        // Servers rate-limit resets, so a stream that both sides have ended gets none.
+        if (failure !== null || !stream.writableEnded) {
+          stream.close(constants.NGHTTP2_CANCEL);
+        }
+        this.#releaseIfIdle();
+        onEnd(failure);
+      }
+    };
+    const call: Call = {
+      write: (message) => void stream.write(frameMessage(message)),
+      end: (message) => void stream.end(frameMessage(message)),
+      cancel: (failure = CANCELLED) => finish(failure),
+    };
+    this.#calls.add(call);
+    this.#session.ref();
+    this.#readResponse(stream, { onMessage: (message) => this.#calls.has(call) && onMessage(message), onEnd: finish });
+    return call;
+  }
+
+  /** Accepts no new calls, and closes when those in flight have ended. */
+  drain(): void {
+    this.#isDraining = true;
+    this.#releaseIfIdle();
+  }
+
+  /** May call `onEnd` several times; the first one counts. */
+  #readResponse(stream: ClientHttp2Stream, { onMessage, onEnd }: CallEvents): void {
+    const decoder = new MessageDecoder();
+    let trailers: IncomingHttpHeaders = {};
+    // Trailers can arrive before buffered messages have been read, so the status counts only at the end of the data.
+    const endWithStatus = (): void => {
+      if (trailers["grpc-status"] !== undefined) {
+        const status = Number(trailers["grpc-status"]);
+        onEnd(
+          status === STATUS.ok
+            ? null
+            : { status, message: percentDecode(String(trailers["grpc-message"] ?? "")), trailers },
+        );
+      }
+    };
+    const onTrailers = (received: IncomingHttpHeaders): void => {
+      trailers = received;
+      if (stream.readableEnded) {
+        endWithStatus();
+      }
+    };
+    const onClose = (error?: Error): void => {
+      endWithStatus();
+      onEnd(this.#failureFrom(error));
+    };
+    stream.on("response", (headers) => {
+      if (headers["grpc-status"] !== undefined) {
+        onTrailers(headers);
+      } else if (headers[":status"] !== constants.HTTP_STATUS_OK) {
+        onEnd({ status: STATUS.unavailable, message: `it answers HTTP ${headers[":status"]}, not gRPC` });
+      }
+    });
+    stream.on("data", (chunk: Buffer) => {
+      let messages: readonly Buffer[] = [];
+      try {
+        messages = decoder.push(chunk);
+      } catch (cause) {
+        onEnd({ status: STATUS.unavailable, message: KvorumError.from(cause).message, cause });
+      }
+      messages.forEach(onMessage);
+    });
+    stream.on("end", () => {
+      endWithStatus();
+      stream.end(); // without a status, this leads to "close"
+    });
+    stream.on("trailers", onTrailers).on("error", onClose).on("close", onClose);
+  }
+
+  #fail(error?: Error): void {
+    this.drain();
+    for (const call of this.#calls) {
+      call.cancel(this.#failureFrom(error));
+    }
+  }
+
+  #failureFrom(cause: NodeJS.ErrnoException | undefined): CallFailure {
+    // The AggregateError for a name with several addresses has a code and no message.
+    const message = this.#isEstablished
+      ? "connection dropped"
+      : explainConnectionFailure(cause?.message || cause?.code || "Failed to connect");
+    return { status: STATUS.unavailable, message, cause };
+  }
+
+  #releaseIfIdle(): void {
+    if (this.#calls.size > 0) {
+      return;
+    }
+    // Unreferencing does not cover a connection attempt, so one that no call waits for is aborted.
+    if (this.#isDraining || !this.#isEstablished) {
+      this.#session.destroy();
+      this.#socket.destroy();
+    } else {
+      this.#session.unref();
+    }
+  }
+}
+
+function openSocket(address: string, secureContext: SecureContext | null): Socket {
+  const colonAt = address.lastIndexOf(":");
+  const host = address.slice(0, colonAt).replace(/^\[|\]$/g, "");
+  const port = Number(address.slice(colonAt + 1));
+  if (secureContext === null) {
+    return connectTcp({ host, port, noDelay: true });
+  }
+  // SNI must not carry an IP address. The certificate is checked against `host` either way.
+  const sni = isIP(host) === 0 ? { servername: host } : {};
+  return connectTls({ host, port, secureContext, ALPNProtocols: ["h2"], rejectUnauthorized: true, ...sni });
+}

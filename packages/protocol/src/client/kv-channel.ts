@@ -1,0 +1,102 @@
+// Calls to the Kv service of one node. It connects at the first call, and again after a connection is lost.
+// There is no backoff and no keepalive here: the SDK paces its retries and pings a silent node.
+import type { SecureContext } from "node:tls";
+import { KvorumError } from "@kvorum/base";
+import { realTime } from "@kvorum/runtime";
+import type { KvConnectionOptions } from "../connections.ts";
+import { TIMER_LATE_MS_MAX } from "../limits.ts";
+import { AUTHORIZATION_KEY, CLIENT_REGION_KEY } from "../metadata-keys.ts";
+import { OpenCalls } from "../open-calls.ts";
+import { callError, closedError, STATUS } from "./call-error.ts";
+import { type ClientAccess, secureContextOf } from "./client-access.ts";
+import { type Call, type CallEvents, Http2Connection } from "./http2-connection.ts";
+
+const EMPTY_REQUEST = new Uint8Array(0);
+
+export class KvChannel {
+  readonly address: string;
+  readonly #secureContext: SecureContext | null;
+  readonly #metadata: Readonly<Record<string, string>>;
+  readonly #calls = new OpenCalls();
+  #connection: Http2Connection | null = null;
+
+  /** @throws KvorumError invalid_argument — a certificate or key that cannot be used */
+  constructor({ address, clientRegion }: KvConnectionOptions, { accessToken, tls }: ClientAccess) {
+    this.address = address;
+    this.#secureContext = tls === undefined ? null : secureContextOf(tls);
+    this.#metadata = {
+      ...(clientRegion === null ? {} : { [CLIENT_REGION_KEY]: clientRegion }),
+      ...(accessToken === undefined ? {} : { [AUTHORIZATION_KEY]: `Bearer ${accessToken}` }),
+    };
+  }
+
+  /** @throws KvorumError closed */
+  call(method: "Session" | "Discover" | "Ping", { onMessage, onEnd }: CallEvents): Call {
+    if (this.#calls.closed) {
+      throw closedError(`${method.toLowerCase()} at ${this.address}`);
+    }
+    if (!this.#connection?.acceptsCalls) {
+      this.#connection = new Http2Connection(this.address, this.#secureContext);
+    }
+    const headers = { ":path": `/kvorum.v1.Kv/${method}`, ...this.#metadata };
+    const call = this.#connection.call(headers, {
+      onMessage,
+      onEnd: (failure) => {
+        this.#calls.remove(call);
+        onEnd(failure);
+      },
+    });
+    this.#calls.add(call);
+    return call;
+  }
+
+  /**
+   * A unary call with an empty request. After a timeout the next call resolves the name and connects again, because the node may
+   * have moved to another address.
+   * @throws KvorumError unreachable, deadline_exceeded, closed, or what the node answered
+   */
+  request(method: "Discover" | "Ping", timeoutMs: number): Promise<Buffer> {
+    const attempt = `${method.toLowerCase()} at ${this.address}`;
+    return new Promise((resolve, reject) => {
+      let response: Buffer | undefined;
+      const call = this.call(method, {
+        onMessage: (message) => {
+          response = message;
+        },
+        onEnd: (failure) => {
+          cancelTimeout();
+          if (failure !== null) {
+            reject(this.#calls.closed ? closedError(attempt) : callError(failure, attempt));
+          } else if (response === undefined) {
+            reject(new KvorumError("unreachable", `${attempt}: the call ended without a response`));
+          } else {
+            resolve(response);
+          }
+        },
+      });
+      const connection = this.#connection;
+      const cancelTimeout = startTimeout(timeoutMs, () => {
+        connection?.drain();
+        call.cancel({ status: STATUS.deadlineExceeded, message: "timeout" });
+      });
+      call.end(EMPTY_REQUEST);
+    });
+  }
+
+  /** Cancels the calls in flight. */
+  close(): void {
+    this.#calls.close();
+    this.#connection?.drain();
+  }
+}
+
+/** A timer that fires late restarts: the event loop was blocked, and the response may be waiting unread in the socket. */
+function startTimeout(timeoutMs: number, onTimeout: () => void): () => void {
+  let timer: NodeJS.Timeout;
+  const start = (): void => {
+    const lateAtMs = realTime.nowMs() + timeoutMs + TIMER_LATE_MS_MAX;
+    timer = realTime.setTimeout(() => (realTime.nowMs() > lateAtMs ? start() : onTimeout()), timeoutMs);
+  };
+  start();
+  return () => realTime.clearTimeout(timer);
+}

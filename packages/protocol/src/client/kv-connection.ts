@@ -1,0 +1,59 @@
+// A client's connection to the Kv service of one node.
+import { parseDatacenterId, parseRegion } from "@kvorum/base";
+import { realTime } from "@kvorum/runtime";
+import type { ClusterView, DatacenterAddress, KvConnection, KvConnectionOptions, Pong } from "../connections.ts";
+import { MessageFields } from "../protobuf-reader.ts";
+import type { ClientAccess } from "./client-access.ts";
+import { KvChannel } from "./kv-channel.ts";
+import { openSessionStream } from "./session-stream.ts";
+
+/** Connects lazily. @throws KvorumError invalid_argument — a certificate or key that cannot be used */
+export function connectKv(options: KvConnectionOptions, access: ClientAccess = {}): KvConnection {
+  const channel = new KvChannel(options, access);
+  return {
+    address: options.address,
+    openSession: (events) => openSessionStream(channel, events),
+    discover: async (timeoutMs) =>
+      decodeDiscoverResponse(new MessageFields(await channel.request("Discover", timeoutMs))),
+    ping: async (timeoutMs) => {
+      const startedAtMs = realTime.nowMs();
+      const fields = new MessageFields(await channel.request("Ping", timeoutMs));
+      return { ...decodePingResponse(fields), rttMs: realTime.nowMs() - startedAtMs };
+    },
+    close: () => channel.close(),
+  };
+}
+
+// The field numbers are those of kv.proto.
+
+function decodeDiscoverResponse(fields: MessageFields): ClusterView {
+  return {
+    cluster: fields.string(1),
+    primaryRegion: parseRegion(fields.string(2)),
+    leader: parseLeader(fields.string(3)),
+    datacenters: fields.messages(4).map(decodeDatacenterInfo),
+    answeredBy: parseDatacenterId(fields.string(5)),
+  };
+}
+
+function decodeDatacenterInfo(fields: MessageFields): DatacenterAddress {
+  return {
+    datacenter: parseDatacenterId(fields.string(1)),
+    region: parseRegion(fields.string(2)),
+    grpc: fields.string(3),
+    http: fields.string(4),
+    voter: fields.bool(5),
+  };
+}
+
+function decodePingResponse(fields: MessageFields): Omit<Pong, "rttMs"> {
+  return {
+    datacenter: parseDatacenterId(fields.string(1)),
+    ready: fields.bool(2),
+    leader: parseLeader(fields.string(3)),
+  };
+}
+
+function parseLeader(name: string): Pong["leader"] {
+  return name === "" ? null : parseDatacenterId(name);
+}

@@ -1,0 +1,2 @@
+export { environment } from "./environment.ts";
+export { realTime } from "./real-time.ts";
