@@ -16,7 +16,7 @@ export default defineConfig({
     alias: [
       { find: "node:process", replacement: join(STAND_INS, "process.ts") },
       { find: "node:timers/promises", replacement: join(STAND_INS, "timers-promises.ts") },
-      { find: "node:v8", replacement: join(STAND_INS, "v8.ts") },
+      { find: "node:util/types", replacement: join(STAND_INS, "util-types.ts") },
       { find: /^\.\/observers\/call-site\.ts$/u, replacement: join(STAND_INS, "call-site.ts") },
     ],
   },

@@ -36,6 +36,11 @@ export class ByteReader {
     return this.#bytes.length - this.#offset;
   }
 
+  /** The next byte, without advancing; undefined at the end. */
+  peek(): number | undefined {
+    return this.#bytes[this.#offset];
+  }
+
   uint8(): number {
     return this.#bytes[this.#advance(1)] as number;
   }

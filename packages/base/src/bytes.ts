@@ -78,3 +78,8 @@ export function successorOf(bytes: Uint8Array): Uint8Array {
   next.set(bytes);
   return next;
 }
+
+/** Unlike `instanceof`, also true for one of another realm, such as a test sandbox. */
+export function isUint8Array(value: unknown): value is Uint8Array {
+  return ArrayBuffer.isView(value) && Reflect.get(Uint8Array.prototype, Symbol.toStringTag, value) === "Uint8Array";
+}

@@ -18,7 +18,16 @@ export {
 } from "./brand.ts";
 export { ByteReader, type ByteReaderOptions } from "./byte-reader.ts";
 export { ByteWriter } from "./byte-writer.ts";
-export { bytesToHex, compareBytes, concatBytes, copyBytes, equalBytes, hexToBytes, successorOf } from "./bytes.ts";
+export {
+  bytesToHex,
+  compareBytes,
+  concatBytes,
+  copyBytes,
+  equalBytes,
+  hexToBytes,
+  isUint8Array,
+  successorOf,
+} from "./bytes.ts";
 export { crc32Of } from "./checksum.ts";
 export { decodeText, detectEncoding, type ForeignLine, findForeignLine, type TextEncoding } from "./decode-text.ts";
 export { DURATION_PATTERN, findDurationMs, formatDuration } from "./duration.ts";

@@ -1,6 +1,6 @@
 // From a key to its bytes; key-format.ts shows the layout.
 
-import { compareBytes, concatBytes, hexToBytes, KvorumError } from "@kvorum/base";
+import { compareBytes, concatBytes, hexToBytes, isUint8Array, KvorumError } from "@kvorum/base";
 import { writeFloat64 } from "./float64.ts";
 import {
   BIGINT_SHORT_BYTES_MAX,
@@ -46,7 +46,7 @@ function encodePart(part: KeyPart): Uint8Array {
     case "boolean":
       return Uint8Array.of(part ? TAG.true : TAG.false);
     default:
-      if (part instanceof Uint8Array) {
+      if (isUint8Array(part)) {
         return encodeEscaped(TAG.bytes, part);
       }
       throw new KvorumError(

@@ -35,6 +35,7 @@ export { encodeV8Number, findV8Number } from "./v8-number.ts";
 export {
   decodeValue,
   type EncodedValue,
+  encodeAnySize,
   encodeValue,
   type ValueEncoding,
   type ValueSerializer,
@@ -52,4 +53,13 @@ export {
   versionstampToHex,
 } from "./versionstamp.ts";
 export { versionstampedKey } from "./versionstamped-key.ts";
-export { type V8Container, type V8ErrorPart, type V8View, type V8Visitor, walkV8 } from "./walk-v8.ts";
+export {
+  findV8View,
+  openV8,
+  readV8Tag,
+  type V8Container,
+  type V8ErrorPart,
+  type V8View,
+  type V8Visitor,
+  walkV8,
+} from "./walk-v8.ts";

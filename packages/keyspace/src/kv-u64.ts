@@ -2,7 +2,7 @@
 const U64_MAX = 0xffff_ffff_ffff_ffffn;
 
 /** An integer in 0..2^64-1, frozen. Only a whole value is stored as one: nested in an object it does not survive. */
-export class KvU64 {
+class KvU64 {
   readonly value: bigint;
 
   /**
@@ -34,4 +34,23 @@ export class KvU64 {
   get [Symbol.toStringTag](): string {
     return "Deno.KvU64";
   }
+}
+
+Reflect.set(KvU64.prototype, Symbol.for("Deno.privateCustomInspect"), function (this: KvU64): string {
+  return `[Deno.KvU64: ${this.value}n]`;
+});
+
+/** Deno's own class where it exists, so that `instanceof Deno.KvU64` is true for values that were read. */
+const RuntimeKvU64: typeof KvU64 = Reflect.get(globalThis, "Deno")?.KvU64 ?? KvU64;
+type RuntimeKvU64 = KvU64;
+
+export { RuntimeKvU64 as KvU64 };
+
+/** Also true for one of another copy of this library, and of @deno/kv, whose class has no tag. */
+export function isKvU64(value: unknown): value is KvU64 {
+  const candidate = value as KvU64 | null | undefined;
+  const isNamed =
+    typeof value === "object" &&
+    (candidate?.[Symbol.toStringTag] === "Deno.KvU64" || candidate?.constructor?.name === "_KvU64");
+  return isNamed && typeof candidate?.value === "bigint";
 }

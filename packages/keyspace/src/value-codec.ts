@@ -1,9 +1,9 @@
 // How a JavaScript value becomes the bytes of a record, as Deno KV stores it: a top-level Uint8Array as it is, a KvU64 as
 // eight little-endian bytes, anything else by V8's structured clone. The store itself never looks inside.
 //
-// V8's serializer lives in node:v8, which this package may not import: it comes in as a port.
-import { KvorumError, sharedCopy } from "@kvorum/base";
-import { KvU64 } from "./kv-u64.ts";
+// The serializer needs the runtime's help, so it comes in as a port.
+import { isUint8Array, KvorumError, sharedCopy } from "@kvorum/base";
+import { isKvU64, KvU64 } from "./kv-u64.ts";
 import { U64_VALUE_BYTES, VALUE_BYTES_MAX } from "./limits.ts";
 
 /** How a value's bytes are to be read: KV Connect's VE_V8, VE_LE64 and VE_BYTES. */
@@ -15,7 +15,7 @@ export interface EncodedValue {
   readonly data: Uint8Array;
 }
 
-/** V8's structured clone: in production `serialize` and `deserialize` of node:v8. */
+/** V8's structured clone. */
 export interface ValueSerializer {
   /** @throws DataCloneError — a function, a symbol or another thing that cannot be cloned */
   serialize(value: unknown): Uint8Array;
@@ -56,12 +56,13 @@ export function decodeValue(encoded: EncodedValue, serializer: ValueSerializer):
   }
 }
 
-function encodeAnySize(value: unknown, serializer: ValueSerializer): EncodedValue {
-  if (value instanceof Uint8Array) {
+/** encodeValue for a caller that checks the size later. */
+export function encodeAnySize(value: unknown, serializer: ValueSerializer): EncodedValue {
+  if (isUint8Array(value)) {
     return { encoding: "bytes", data: sharedCopy(value) };
   }
-  if (value instanceof KvU64) {
-    return { encoding: "le64", data: encodeU64(value) };
+  if (isKvU64(value)) {
+    return { encoding: "le64", data: encodeU64(new KvU64(value.value)) };
   }
   return { encoding: "v8", data: serializer.serialize(value) };
 }
@@ -88,6 +89,8 @@ function decodeV8(data: Uint8Array, serializer: ValueSerializer): unknown {
   try {
     return serializer.deserialize(readable);
   } catch (cause) {
-    throw new KvorumError("invalid_argument", `a V8 value of ${data.length} bytes cannot be read`, { cause });
+    throw cause instanceof KvorumError
+      ? cause
+      : new KvorumError("invalid_argument", `a V8 value of ${data.length} bytes cannot be read`, { cause });
   }
 }

@@ -1,7 +1,7 @@
 // How deep a value may be nested. What is written is judged by its bytes.
 import { KvorumError } from "@kvorum/base";
 import { VALUE_DEPTH_MAX } from "./limits.ts";
-import { type V8Visitor, walkV8 } from "./walk-v8.ts";
+import { openV8, skipLeaf, walkV8 } from "./walk-v8.ts";
 
 /** The shortest that opens and closes a level: a Set in a Set. */
 const LEVEL_BYTES_MIN = 3;
@@ -11,16 +11,15 @@ export function isTooDeep(data: Uint8Array): boolean {
   if (data.length <= LEVEL_BYTES_MIN * VALUE_DEPTH_MAX) {
     return false;
   }
-  const visitor = new DepthVisitor();
   try {
-    walkV8(data, visitor);
+    const reader = openV8(data);
+    return walkV8(reader, { leaf: (tag) => skipLeaf(tag, reader) }) > VALUE_DEPTH_MAX;
   } catch (error) {
     if (KvorumError.from(error).code === "invalid_argument") {
       return false;
     }
     throw error;
   }
-  return visitor.deepest > VALUE_DEPTH_MAX;
 }
 
 /** What a value is refused with that is nested deeper than VALUE_DEPTH_MAX. */
@@ -38,23 +37,4 @@ export function convertNested<T>(convert: () => T): T {
   } catch (error) {
     throw error instanceof RangeError && error.message === "Maximum call stack size exceeded" ? tooDeep(error) : error;
   }
-}
-
-class DepthVisitor implements V8Visitor {
-  deepest = 0;
-  #depth = 0;
-
-  open(): void {
-    this.#depth++;
-    this.deepest = Math.max(this.deepest, this.#depth);
-  }
-
-  close(): void {
-    this.#depth--;
-  }
-
-  leaf(): void {}
-  reference(): void {}
-  hole(): void {}
-  errorPart(): void {}
 }

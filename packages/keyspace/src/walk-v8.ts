@@ -9,6 +9,7 @@
 //   ' value* , n              Set
 //   r part* .                 error: E R F S T U say its class; m text, s text and c value are its message, stack and cause
 //   ^ n                       the object that was begun as the n-th, from 0 on
+//   \ ...                     host object: Deno and Node each have their own form
 //
 // Anything else is a leaf: a tag, and what it needs. n are varints; 00 before a tag is padding.
 import { ByteReader } from "@kvorum/base";
@@ -28,86 +29,81 @@ export interface V8View {
   readonly classTag: number;
   readonly byteOffset: number;
   readonly byteLength: number;
+  readonly flags: number;
 }
 
 /** Is told the parts of a value in their order. */
 export interface V8Visitor {
   /** @param length of an array, 0 of anything else */
-  open(container: V8Container, length: number): void;
-  close(): void;
-  /** What stands in data[start..end) has no members. */
-  leaf(start: number, end: number): void;
-  /** An object that came before, or a view of that buffer. */
-  reference(id: number, view: V8View | null): void;
-  hole(): void;
+  open?(container: V8Container, length: number): void;
+  close?(): void;
+  /** Must read the rest of the leaf. References, holes and host objects count as leaves. */
+  leaf(tag: string): void;
   /** A class, or what the next value is to the error. */
-  errorPart(part: V8ErrorPart): void;
+  errorPart?(part: V8ErrorPart): void;
 }
 
-/** @throws KvorumError invalid_argument — no value of V8's, or one with parts that only its writer can read */
-export function walkV8(data: Uint8Array, visitor: V8Visitor): void {
+const CLOSING_TAGS = { o: "{", A: "$", a: "@", ";": ":", "'": ",", r: "." } as const;
+
+/** A reader positioned after the header. @throws KvorumError invalid_argument — an unknown format */
+export function openV8(data: Uint8Array): ByteReader {
   const reader = new ByteReader(data, { what: "V8 value", code: "invalid_argument" });
   const format = reader.uint8() === HEADER_TAG ? reader.uint8() : 0;
   if (format < FORMAT_OLDEST || format > FORMAT_NEWEST) {
     reader.fail(`formats ${FORMAT_OLDEST} to ${FORMAT_NEWEST} are known`);
   }
-  const open: V8Container[] = [];
+  return reader;
+}
+
+/** Visits one value and returns its nesting depth. @throws KvorumError invalid_argument — malformed */
+export function walkV8(reader: ByteReader, visitor: V8Visitor): number {
+  const outerClosingTags: string[] = [];
+  let closingTag = "";
+  let depth = 0;
   /** A part of an error has been named, and its value comes next. */
   let isPartNamed = false;
   do {
-    const start = reader.offset;
-    const tag = readTag(reader);
-    if (open.at(-1) === "r" && !isPartNamed && tag !== ".") {
+    const tag = readV8Tag(reader);
+    if (closingTag === "." && !isPartNamed && tag !== ".") {
       isPartNamed = tag === "m" || tag === "s" || tag === "c";
-      visitor.errorPart(tag as V8ErrorPart);
+      visitor.errorPart?.(tag as V8ErrorPart);
       continue;
     }
     isPartNamed = false;
-    switch (tag) {
-      case "o":
-      case ";":
-      case "'":
-      case "r":
-        open.push(tag);
-        visitor.open(tag, 0);
-        break;
-      case "A":
-      case "a":
-        open.push(tag);
-        visitor.open(tag, reader.varint());
-        break;
-      case "$":
-      case "@":
-        reader.varint();
-        reader.varint();
-        open.pop();
-        visitor.close();
-        break;
-      case "{":
-      case ":":
-      case ",":
-        reader.varint();
-        open.pop();
-        visitor.close();
-        break;
-      case ".":
-        open.pop();
-        visitor.close();
-        break;
-      case "-":
-        visitor.hole();
-        break;
-      case "^":
-        visitor.reference(reader.varint(), findView(data, reader));
-        break;
-      default:
-        skipLeaf(tag, data, reader);
-        visitor.leaf(start, reader.offset);
+    if (tag === closingTag) {
+      skipCounts(tag, reader);
+      closingTag = outerClosingTags.pop() ?? "";
+      visitor.close?.();
+    } else if (isContainer(tag)) {
+      depth = Math.max(depth, outerClosingTags.push(closingTag));
+      closingTag = CLOSING_TAGS[tag];
+      const length = readLength(tag, reader);
+      visitor.open?.(tag, length);
+    } else {
+      visitor.leaf(tag);
     }
-  } while (open.length > 0);
+  } while (closingTag !== "");
+  return depth;
 }
 
-function readTag(reader: ByteReader): string {
+function isContainer(tag: string): tag is V8Container {
+  return tag === "o" || tag === "A" || tag === "a" || tag === ";" || tag === "'" || tag === "r";
+}
+
+function readLength(container: V8Container, reader: ByteReader): number {
+  return container === "A" || container === "a" ? reader.varint() : 0;
+}
+
+function skipCounts(closingTag: string, reader: ByteReader): void {
+  if (closingTag !== ".") {
+    reader.varint();
+  }
+  if (closingTag === "$" || closingTag === "@") {
+    reader.varint();
+  }
+}
+
+export function readV8Tag(reader: ByteReader): string {
   let byte = reader.uint8();
   while (byte === 0) {
     byte = reader.uint8();
@@ -115,7 +111,8 @@ function readTag(reader: ByteReader): string {
   return String.fromCharCode(byte);
 }
 
-function skipLeaf(tag: string, data: Uint8Array, reader: ByteReader): void {
+/** @throws KvorumError invalid_argument — malformed, or a host object */
+export function skipLeaf(tag: string, reader: ByteReader): void {
   switch (tag) {
     case '"':
     case "c":
@@ -131,6 +128,11 @@ function skipLeaf(tag: string, data: Uint8Array, reader: ByteReader): void {
     case "D":
       reader.skip(DOUBLE_BYTES);
       return;
+    case "^":
+      reader.varint();
+      findV8View(reader);
+      return;
+    case "-":
     case "_":
     case "0":
     case "T":
@@ -152,13 +154,13 @@ function skipLeaf(tag: string, data: Uint8Array, reader: ByteReader): void {
       return;
     case "B":
       reader.skip(reader.varint());
-      findView(data, reader);
+      findV8View(reader);
       return;
     case "~": {
       const length = reader.varint();
       reader.varint(); // what it may grow to
       reader.skip(length);
-      findView(data, reader);
+      findV8View(reader);
       return;
     }
     default:
@@ -167,7 +169,7 @@ function skipLeaf(tag: string, data: Uint8Array, reader: ByteReader): void {
 }
 
 function skipText(reader: ByteReader): void {
-  const tag = readTag(reader);
+  const tag = readV8Tag(reader);
   if (tag !== '"' && tag !== "c" && tag !== "S") {
     reader.fail(`a text was expected, found tag ${JSON.stringify(tag)}`);
   }
@@ -175,12 +177,15 @@ function skipText(reader: ByteReader): void {
 }
 
 /** The view that a buffer was written for follows it at once. */
-function findView(data: Uint8Array, reader: ByteReader): V8View | null {
-  if (data[reader.offset] !== VIEW_TAG) {
+export function findV8View(reader: ByteReader): V8View | null {
+  if (reader.peek() !== VIEW_TAG) {
     return null;
   }
   reader.uint8();
-  const view = { classTag: reader.varint(), byteOffset: reader.varint(), byteLength: reader.varint() };
-  reader.varint(); // flags: whether it grows with its buffer
-  return view;
+  return {
+    classTag: reader.varint(),
+    byteOffset: reader.varint(),
+    byteLength: reader.varint(),
+    flags: reader.varint(),
+  };
 }

@@ -32,4 +32,5 @@ export {
   type KvWriteOptions,
   type OpenKvOptions,
   STALENESS_MS_MAX,
+  UndecodableValue,
 } from "@kvorum/sdk";

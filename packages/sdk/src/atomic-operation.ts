@@ -1,4 +1,5 @@
 // kv.atomic(): checks, mutations and messages gathered step by step, then committed all or nothing.
+
 import { KvU64 } from "@kvorum/keyspace";
 import type { AtomicWrite, Enqueue, Mutation } from "@kvorum/kv";
 import type {
@@ -10,6 +11,8 @@ import type {
   KvMutation,
   KvWriteOptions,
 } from "./kv-types.ts";
+import { createSerializer } from "./values/v8-serializer.ts";
+import type { PendingBlob } from "./values/write-value.ts";
 import {
   checkFrom,
   type Gathered,
@@ -35,6 +38,8 @@ export class AtomicOperation {
   readonly #checks: AtomicCheck[] = [];
   readonly #mutations: Gathered<Mutation>[] = [];
   readonly #enqueues: Gathered<Enqueue>[] = [];
+  readonly #blobs: PendingBlob[] = [];
+  readonly #serializer = createSerializer((pending) => this.#blobs.push(pending));
 
   /** @param nowMs from which moments of expiry and delivery are counted, in whole ms since 1970 */
   constructor(commit: CommitWrite, nowMs: () => number = Date.now) {
@@ -44,22 +49,22 @@ export class AtomicOperation {
 
   /** The commit happens only if every one of them holds. */
   check(...checks: readonly AtomicCheck[]): this {
-    this.#checks.push(...checks);
+    this.#checks.push(...checks.map(({ key, versionstamp }) => ({ key, versionstamp })));
     return this;
   }
 
   /** @throws TypeError — a mutation of unknown type, one without a value that needs one, a delete with one */
   mutate(...mutations: readonly KvMutation[]): this {
-    this.#mutations.push(...mutations.map((mutation) => gatherMutation(mutation, this.#nowMs())));
+    this.#mutations.push(...mutations.map((mutation) => gatherMutation(mutation, this.#serializer)));
     return this;
   }
 
   /**
-   * @throws TypeError — a value that is too large, an expireIn that is no duration
+   * @throws TypeError — an expireIn that is no duration
    * @throws DataCloneError — a value that cannot be cloned
    */
   set(key: KvKey, value: unknown, options?: { readonly expireIn?: number | undefined }): this {
-    this.#mutations.push(gatherSet(key, value, { expireIn: options?.expireIn, nowMs: this.#nowMs() }));
+    this.#mutations.push(gatherSet(key, value, options?.expireIn, this.#serializer));
     return this;
   }
 
@@ -94,7 +99,7 @@ export class AtomicOperation {
    * @throws TypeError — a delay or backoffSchedule that is none. @throws DataCloneError — a message that cannot be cloned
    */
   enqueue(message: unknown, options?: KvEnqueueOptions): this {
-    this.#enqueues.push(gatherEnqueue(message, this.#nowMs(), options));
+    this.#enqueues.push(gatherEnqueue(message, options ?? {}, this.#serializer));
     return this;
   }
 
@@ -105,11 +110,15 @@ export class AtomicOperation {
    * @throws KvorumError outcome_unknown — sent, and no answer came before the deadline
    */
   async commit(options?: KvWriteOptions): Promise<KvCommitResult | KvCommitError> {
+    const nowMs = this.#nowMs();
     const write = {
       checks: this.#checks.map(checkFrom),
-      mutations: this.#mutations.map((encode) => encode()),
-      enqueues: this.#enqueues.map((encode) => encode()),
+      mutations: this.#mutations.map((encode) => encode(nowMs)),
+      enqueues: this.#enqueues.map((encode) => encode(nowMs)),
     };
+    for (const { blob, target } of this.#blobs) {
+      target.set(new Uint8Array(await blob.slice(0, target.length).arrayBuffer()));
+    }
     return await this.#commit(write, options);
   }
 

@@ -2,8 +2,10 @@
 import { assert, KvorumError } from "@kvorum/base";
 import type { Outcome } from "@kvorum/kv";
 
-/** Thrown by every use of a Kv after its close(). Named as Deno.errors.BadResource, with Deno's message. */
-export class BadResource extends Error {
+const BadResourceBase: new (message: string) => Error = Reflect.get(globalThis, "Deno")?.errors?.BadResource ?? Error;
+
+/** Thrown by every use of a Kv after its close(). Under Deno it is a Deno.errors.BadResource. */
+export class BadResource extends BadResourceBase {
   override readonly name = "BadResource";
 
   constructor() {

@@ -1,5 +1,6 @@
 // Keys as they come from the caller, in their encoded form. What Deno refuses is refused with its texts; keys that are written or
 // checked may not be empty, and only a key that is set may end in what commitVersionstamp() gives.
+import { isUint8Array } from "@kvorum/base";
 import { encodeKey, type Key } from "@kvorum/keyspace";
 import { checkingArguments } from "./deno-errors.ts";
 import type { KvKey } from "./kv-types.ts";
@@ -49,7 +50,7 @@ function isPlainKey(key: readonly unknown[]): key is Key {
       case "boolean":
         return true;
       default:
-        return part instanceof Uint8Array;
+        return isUint8Array(part);
     }
   });
 }

@@ -1,12 +1,22 @@
 // From stored records to the entries that the Kv API returns.
+
 import { decodeKey, decodeValue, versionstampToHex } from "@kvorum/keyspace";
 import type { Provenance, KvEntry as StoredEntry } from "@kvorum/kv";
 import type { KvEntry, KvEntryMaybe, KvKey, KvProvenance } from "./kv-types.ts";
-import { v8Serializer } from "./v8-serializer.ts";
+import { UndecodableValue } from "./values/undecodable-value.ts";
+import { v8Serializer } from "./values/v8-serializer.ts";
 
-/** The caller names T: what was stored under a key is not checked against it, as in Deno. */
+/** An entry of a list. The caller names T: what was stored under a key is not checked against it, as in Deno. */
 export function entryFromStored<T>(stored: StoredEntry, provenance: KvProvenance): KvEntry<T> {
-  return entryOf<T>(decodeKey(stored.key), stored, provenance);
+  const key = decodeKey(stored.key);
+  try {
+    return entryOf<T>(key, stored, provenance);
+  } catch (error) {
+    if (!(error instanceof UndecodableValue)) {
+      throw error;
+    }
+    return { key, value: error as T, versionstamp: versionstampToHex(stored.versionstamp), provenance };
+  }
 }
 
 /** The answer for one key that was asked for: its record, or null for value and versionstamp. */

@@ -37,4 +37,5 @@ export { CommitSequence } from "./remote/commit-sequence.ts";
 export { redirectStores } from "./store-redirect.ts";
 export type { Submitter } from "./submitter.ts";
 export type { KvTarget, StoreTarget } from "./target.ts";
-export { bytesOfDeepValue, v8Serializer } from "./v8-serializer.ts";
+export { UndecodableValue } from "./values/undecodable-value.ts";
+export { bytesOfDeepValue, v8Serializer } from "./values/v8-serializer.ts";

@@ -11,7 +11,7 @@ import type { KvSession } from "./kv-session.ts";
 import { POLL_RETRY_MS, QUEUE_HANDLERS_MAX, QUEUE_KEEP_MS, QUEUE_POLL_MS } from "./limits.ts";
 import type { KvCall } from "./observers/observer.ts";
 import { isPassing } from "./polling.ts";
-import { v8Serializer } from "./v8-serializer.ts";
+import { v8Serializer } from "./values/v8-serializer.ts";
 
 export type QueueHandler = (message: unknown) => unknown;
 

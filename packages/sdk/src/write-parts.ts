@@ -1,17 +1,17 @@
-// The parts of a write: what depends on the moment, values and times, is taken and checked when they are given; keys are
-// encoded when the write is committed, as in Deno.
+// The parts of a write. As in Deno, values are serialized when they are given, while keys are encoded, sizes checked and delays
+// counted when the write is committed.
 import { createWallMs, type WallMs } from "@kvorum/base";
-import { type EncodedValue, encodeValue, parseVersionstampHex } from "@kvorum/keyspace";
+import { type EncodedValue, encodeAnySize, parseVersionstampHex, type ValueSerializer } from "@kvorum/keyspace";
 import type { Check, Enqueue, Mutation, SumBounds } from "@kvorum/kv";
 import { checkingArguments } from "./deno-errors.ts";
 import { encodeSetKey, encodeWriteKey } from "./encode-kv-key.ts";
 import type { AtomicCheck, KvEnqueueOptions, KvKey, KvMutation, KvSumMutation } from "./kv-types.ts";
 import { EXPIRY_WALL_MS_MAX } from "./limits.ts";
 import { backoffFrom, delayFrom } from "./queue-options.ts";
-import { v8Serializer } from "./v8-serializer.ts";
+import { v8Serializer } from "./values/v8-serializer.ts";
 
 /** A part of a write whose keys are yet to be encoded. @throws TypeError — a key that may not be written */
-export type Gathered<T> = () => T;
+export type Gathered<T> = (nowMs: number) => T;
 
 /** @throws TypeError — a key that cannot be encoded or is empty, a versionstamp that is not 20 hex digits */
 export function checkFrom({ key, versionstamp }: AtomicCheck): Check {
@@ -20,17 +20,21 @@ export function checkFrom({ key, versionstamp }: AtomicCheck): Check {
 
 /**
  * The value is serialised now: changing it afterwards changes nothing.
- * @throws TypeError — a value that is too large, an expireIn that is no duration
+ * @throws TypeError — an expireIn that is no duration
  * @throws DataCloneError — a value that cannot be cloned
  */
 export function gatherSet(
   key: KvKey,
   value: unknown,
-  { expireIn, nowMs }: { readonly expireIn: number | undefined; readonly nowMs: number },
+  expireIn: number | undefined,
+  serializer: ValueSerializer,
 ): Gathered<Mutation> {
-  const expireAtMs = expireAtMsFrom(expireIn, nowMs);
-  const encoded = encodedValueOf(value);
-  return () => {
+  if (expireIn !== undefined && !(Number.isInteger(expireIn) && expireIn >= 0)) {
+    throw new TypeError(`expireIn must be a non-negative integer: received ${expireIn}`);
+  }
+  const encoded = encodedValueOf(value, serializer);
+  return (nowMs) => {
+    const expireAtMs = expireAtMsFrom(expireIn, nowMs);
     const { key: encodedKey, versionstamped } = encodeSetKey(key);
     const kind = versionstamped ? "set_versionstamped" : "set";
     return { kind, key: encodedKey, value: encoded, ...(expireAtMs === undefined ? {} : { expireAtMs }) };
@@ -41,13 +45,13 @@ export function gatherDelete(key: KvKey): Gathered<Mutation> {
   return () => ({ kind: "delete", key: encodeWriteKey(key) });
 }
 
-/** @throws TypeError — an operand that is too large. @throws DataCloneError — one that cannot be cloned */
+/** @throws DataCloneError — an operand that cannot be cloned */
 export function gatherOperand(kind: "min" | "max", key: KvKey, value: unknown): Gathered<Mutation> {
   const operand = encodedValueOf(value);
   return () => ({ kind, key: encodeWriteKey(key), operand });
 }
 
-/** @throws TypeError — an operand that is too large. @throws DataCloneError — one that cannot be cloned */
+/** @throws DataCloneError — an operand that cannot be cloned */
 export function gatherSum(sum: KvSumMutation): Gathered<Mutation> {
   const operand = encodedValueOf(sum.value);
   const bounds = boundsFrom(sum);
@@ -55,11 +59,11 @@ export function gatherSum(sum: KvSumMutation): Gathered<Mutation> {
 }
 
 /** @throws TypeError — a mutation of unknown type, one without a value that needs one, a delete with one */
-export function gatherMutation(mutation: KvMutation, nowMs: number): Gathered<Mutation> {
+export function gatherMutation(mutation: KvMutation, serializer: ValueSerializer): Gathered<Mutation> {
   switch (mutation.type) {
     case "set":
       assertHasValue(mutation);
-      return gatherSet(mutation.key, mutation.value, { expireIn: mutation.expireIn, nowMs });
+      return gatherSet(mutation.key, mutation.value, mutation.expireIn, serializer);
     case "delete":
       if ("value" in mutation && mutation.value) {
         throw new TypeError("Invalid mutation 'delete' with value");
@@ -81,17 +85,25 @@ export function gatherMutation(mutation: KvMutation, nowMs: number): Gathered<Mu
  * The message is serialised now.
  * @throws TypeError — a delay or schedule that is none (Deno's texts), a message nested too deep. @throws DataCloneError — it cannot be cloned
  */
-export function gatherEnqueue(message: unknown, nowMs: number, options: KvEnqueueOptions = {}): Gathered<Enqueue> {
+export function gatherEnqueue(
+  message: unknown,
+  options: KvEnqueueOptions,
+  serializer: ValueSerializer,
+): Gathered<Enqueue> {
   const delayMs = delayFrom(options.delay);
   const backoffMs = backoffFrom(options.backoffSchedule);
-  const payload = checkingArguments(() => v8Serializer.serialize(message));
-  const deliverAtMs = createWallMs(nowMs + delayMs);
-  const { keysIfUndelivered = [] } = options;
-  return () => ({ payload, deliverAtMs, keysIfUndelivered: keysIfUndelivered.map(encodeWriteKey), backoffMs });
+  const payload = checkingArguments(() => serializer.serialize(message));
+  const keysIfUndelivered = options.keysIfUndelivered ?? [];
+  return (nowMs) => ({
+    payload,
+    deliverAtMs: createWallMs(nowMs + delayMs),
+    keysIfUndelivered: keysIfUndelivered.map(encodeWriteKey),
+    backoffMs,
+  });
 }
 
-function encodedValueOf(value: unknown): EncodedValue {
-  return checkingArguments(() => encodeValue(value, v8Serializer));
+function encodedValueOf(value: unknown, serializer: ValueSerializer = v8Serializer): EncodedValue {
+  return checkingArguments(() => encodeAnySize(value, serializer));
 }
 
 function assertHasValue(mutation: KvMutation): void {
@@ -114,9 +126,6 @@ function boundsFrom(sum: KvSumMutation): SumBounds | null {
 function expireAtMsFrom(expireIn: number | undefined, nowMs: number): WallMs | undefined {
   if (expireIn === undefined) {
     return undefined;
-  }
-  if (!Number.isInteger(expireIn) || expireIn < 0) {
-    throw new TypeError(`expireIn must be a non-negative integer: received ${expireIn}`);
   }
   const atMs = nowMs + expireIn;
   if (atMs > EXPIRY_WALL_MS_MAX) {

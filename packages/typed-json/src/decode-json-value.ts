@@ -1,7 +1,8 @@
 // From JSON, with the typed forms of json-form.ts, to the value that it stands for.
-import { deserialize } from "node:v8";
+
 import { KvorumError } from "@kvorum/base";
 import { convertNested, KvU64 } from "@kvorum/keyspace";
+import { v8Serializer } from "@kvorum/sdk";
 import { excerpt } from "./excerpt.ts";
 import { type Form, findForm, isJsonObject, type Json, type JsonObject, objectFrom } from "./json-form.ts";
 
@@ -120,7 +121,7 @@ function pairFrom(pair: Json): readonly [unknown, unknown] {
 
 function v8From(content: Json): unknown {
   try {
-    return deserialize(bytesFrom("$v8", content));
+    return v8Serializer.deserialize(bytesFrom("$v8", content));
   } catch (error) {
     throw new KvorumError("invalid_argument", "$v8 takes the V8 serialization of a value in base64", { cause: error });
   }

@@ -1,8 +1,7 @@
 // From a stored value to JSON that says all of it.
-import { serialize } from "node:v8";
 import { KvorumError } from "@kvorum/base";
 import { KvU64, VALUE_DEPTH_MAX } from "@kvorum/keyspace";
-import { bytesOfDeepValue } from "@kvorum/sdk";
+import { bytesOfDeepValue, v8Serializer } from "@kvorum/sdk";
 import { findForm, type Json, objectFrom } from "./json-form.ts";
 
 /** `value` as a document that JSON.stringify writes without loss; decodeJsonValue gives an equal value back. */
@@ -71,7 +70,7 @@ function encodeObject(value: object, ancestors: readonly object[]): Json {
 }
 
 function throughV8(value: unknown): Json {
-  return { $v8: Buffer.from(bytesOfDeepValue(value) ?? serialize(value)).toString("base64") };
+  return { $v8: Buffer.from(bytesOfDeepValue(value) ?? v8Serializer.serialize(value)).toString("base64") };
 }
 
 /** Holes and extra members of an array are beyond JSON. */

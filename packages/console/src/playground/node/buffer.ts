@@ -1,5 +1,5 @@
 // Node's global Buffer for a browser: as much of it as the client library and the histograms use, texts to and from bytes.
-type Encoding = "latin1" | "base64" | "base64url";
+type Encoding = "latin1" | "utf16le" | "base64" | "base64url";
 
 class BrowserBuffer extends Uint8Array<ArrayBuffer> {
   override toString(encoding: Encoding = "latin1"): string {
@@ -7,6 +7,8 @@ class BrowserBuffer extends Uint8Array<ArrayBuffer> {
     switch (encoding) {
       case "latin1":
         return text;
+      case "utf16le":
+        return Array.from(new Uint16Array(this.slice().buffer), (unit) => String.fromCharCode(unit)).join("");
       case "base64":
         return btoa(text);
       case "base64url":
@@ -21,6 +23,9 @@ function bufferFrom(data: string | Uint8Array | ArrayBuffer, start?: number | En
   }
   if (typeof data !== "string") {
     return BrowserBuffer.from(data);
+  }
+  if (start === "utf16le") {
+    return new BrowserBuffer(Uint16Array.from(data.split(""), (unit) => unit.charCodeAt(0)).buffer);
   }
   const text = start === "latin1" ? data : atob(data.replaceAll("-", "+").replaceAll("_", "/"));
   return BrowserBuffer.from(text, (character: string) => character.charCodeAt(0));

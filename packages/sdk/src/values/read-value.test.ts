@@ -1,10 +1,9 @@
 // What is nested deeper than V8 reads it comes back whole; nothing so deep is written.
-import { Serializer } from "node:v8";
+import { deserialize, Serializer } from "node:v8";
 import { decodeValue, VALUE_DEPTH_MAX } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
-import { v8Serializer } from "./index.ts";
-import { readDeepValue } from "./read-deep-value.ts";
-import { openMemoryKv } from "./testing/open-memory-kv.ts";
+import { v8Serializer } from "../index.ts";
+import { openMemoryKv } from "../testing/open-memory-kv.ts";
 
 function serialize(value: unknown): Uint8Array {
   const serializer = new Serializer();
@@ -31,7 +30,7 @@ function setsInSets(levels: number): Uint8Array {
   ]);
 }
 
-test("readDeepValue: every kind of value is what V8 makes of it", () => {
+test("values: every kind of value is what V8 makes of it", () => {
   const buffer = new ArrayBuffer(16);
   const shared = { name: "twice" };
   const value: Record<string, unknown> = {
@@ -70,8 +69,9 @@ test("readDeepValue: every kind of value is what V8 makes of it", () => {
   };
   value.self = value;
   const data = serialize(value);
-  const read = readDeepValue(data);
-  expect(read).toStrictEqual(v8Serializer.deserialize(data));
+  const read = v8Serializer.deserialize(data);
+  expect(read).toStrictEqual(deserialize(data));
+  expect(Buffer.from(v8Serializer.serialize(read)).equals(data)).toBe(true);
   expect(Buffer.from(serialize(read)).equals(data)).toBe(true);
 });
 

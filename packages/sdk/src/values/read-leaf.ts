@@ -1,0 +1,124 @@
+// Reads the parts of a V8 value that have no members.
+import { type ByteReader, bytesToHex } from "@kvorum/base";
+import { readV8Tag, type V8View } from "@kvorum/keyspace";
+import { REGEXP_FLAGS, VIEW_FLAGS, VIEW_TAGS } from "./v8-format.ts";
+
+/** Up to this length a loop is faster than a call into Buffer, and V8 keeps the string flat. */
+const SHORT_STRING_LENGTH = 12;
+const DOUBLE = new DataView(new ArrayBuffer(8));
+/** By the number that `serialize` of node:v8 gives their class. Number 10 is Buffer. */
+const NODE_VIEW_TAGS = "bBCwWdDfF?BqQh";
+
+export function readLeaf(tag: string, reader: ByteReader): unknown {
+  switch (tag) {
+    case '"':
+      return readLatin1(reader);
+    case "I": {
+      const zigzag = reader.varint();
+      return (zigzag >>> 1) ^ -(zigzag & 1);
+    }
+    case "N":
+      return readDouble(reader);
+    case "T":
+    case "F":
+      return tag === "T";
+    case "0":
+      return null;
+    case "_":
+      return undefined;
+    case "c":
+      return decode(reader.bytes(), "utf16le");
+    case "S":
+      return reader.string();
+    case "U":
+      return reader.varint();
+    case "Z":
+      return readBigint(reader);
+    default:
+      return readLeafObject(tag, reader);
+  }
+}
+
+export function createView(buffer: unknown, { classTag, byteOffset, byteLength, flags }: V8View): ArrayBufferView {
+  const name = Object.keys(VIEW_TAGS).find((known) => VIEW_TAGS[known]?.charCodeAt(0) === classTag);
+  const View: Uint8ArrayConstructor | undefined = Reflect.get(globalThis, name ?? "");
+  if (View === undefined || !(buffer instanceof ArrayBuffer)) {
+    throw new Error(`cannot create a view of class ${name ?? classTag}`);
+  }
+  return new View(
+    buffer,
+    byteOffset,
+    flags & VIEW_FLAGS.tracksLength ? undefined : byteLength / (View.BYTES_PER_ELEMENT ?? 1),
+  );
+}
+
+/** A typed array as `serialize` of node:v8 writes it, which is the default of @deno/kv. */
+export function readNodeView(classNumber: number, reader: ByteReader): ArrayBufferView {
+  const { buffer, byteLength } = reader.bytes().slice();
+  return createView(buffer, { classTag: NODE_VIEW_TAGS.charCodeAt(classNumber), byteOffset: 0, byteLength, flags: 0 });
+}
+
+function readLeafObject(tag: string, reader: ByteReader): object {
+  switch (tag) {
+    case "D":
+      return new Date(readDouble(reader));
+    case "B":
+      return reader.bytes().slice().buffer;
+    case "~": {
+      const [length, maxByteLength] = [reader.varint(), reader.varint()];
+      const bytes = reader.raw(length);
+      const buffer = new ArrayBuffer(length, { maxByteLength });
+      new Uint8Array(buffer).set(bytes);
+      return buffer;
+    }
+    case "R": {
+      const [source, bits] = [readString(reader), reader.varint()];
+      return new RegExp(source, REGEXP_FLAGS.filter((_, bit) => bits & (1 << bit)).join(""));
+    }
+    case "n":
+      return Object(readDouble(reader));
+    case "z":
+      return Object(readBigint(reader));
+    case "s":
+      return Object(readString(reader));
+    case "y":
+    case "x":
+      return Object(tag === "y");
+    default:
+      return reader.fail(`an unknown tag ${JSON.stringify(tag)}`);
+  }
+}
+
+function readString(reader: ByteReader): string {
+  const value = readLeaf(readV8Tag(reader), reader);
+  return typeof value === "string" ? value : reader.fail(`expected a string, found ${typeof value}`);
+}
+
+function readLatin1(reader: ByteReader): string {
+  const length = reader.varint();
+  if (length > SHORT_STRING_LENGTH) {
+    return decode(reader.raw(length), "latin1");
+  }
+  let text = "";
+  for (let i = 0; i < length; i++) {
+    text += String.fromCharCode(reader.uint8());
+  }
+  return text;
+}
+
+/** Not TextDecoder, which replaces lone surrogates and reads latin1 as windows-1252. */
+function decode({ buffer, byteOffset, length }: Uint8Array, encoding: "latin1" | "utf16le"): string {
+  return Buffer.from(buffer, byteOffset, length).toString(encoding);
+}
+
+function readDouble(reader: ByteReader): number {
+  DOUBLE.setUint32(0, reader.uint32());
+  DOUBLE.setUint32(4, reader.uint32());
+  return DOUBLE.getFloat64(0, true);
+}
+
+function readBigint(reader: ByteReader): bigint {
+  const lengthAndSign = reader.varint();
+  const magnitude = BigInt(`0x0${bytesToHex(reader.raw(Math.floor(lengthAndSign / 2)).toReversed())}`);
+  return lengthAndSign % 2 === 0 ? magnitude : -magnitude;
+}
