@@ -63,6 +63,16 @@ test("tokens: none, a wrong one and an expired one are unauthenticated, at every
   expect(await askHttps(urlOf("/readyz"), showing(undefined))).toMatchObject({ status: 200 });
 });
 
+test("tokens: inspecting a queue needs the right to read its database", async () => {
+  const inspect = (token: string | undefined, database: string): Promise<unknown> => {
+    const admin = connectAdmin(cluster.addressOf("frankfurt"), showing(token));
+    return admin.inspectQueue({ database, messagesMax: 1, leaderOnly: false }, 5_000).finally(() => admin.close());
+  };
+  expect(await inspect(reader, "shop")).toMatchObject({ datacenter: "frankfurt", messages: [] });
+  await expect(inspect(reader, "payroll")).rejects.toMatchObject({ code: "permission_denied" });
+  await expect(inspect(undefined, "shop")).rejects.toMatchObject({ code: "unauthenticated" });
+});
+
 test("tokens: one for a database learns nothing of another, not even whether it exists", async () => {
   using own = await openKv(urlOf("/db/shop"), showing(shop));
   await own.set(["a"], 1);

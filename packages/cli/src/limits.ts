@@ -114,3 +114,6 @@ export const CERTIFICATE_DAYS_MIN = 21;
 export const DOCTOR_AGE_MS_MAX = 5_000;
 /** Wall clocks that are further apart are worth a warning, in ms: NTP keeps them ten times closer. */
 export const CLOCK_SKEW_MS_MAX = 500;
+
+/** Messages that `kvorum queue` lists unless told otherwise: one screen. */
+export const QUEUE_LISTED_DEFAULT = 20;

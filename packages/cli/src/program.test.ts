@@ -49,6 +49,7 @@ test("program: has the commands of the contract", () => {
     "database list",
     "database size",
     "database drop",
+    "queue",
     "shell",
     "export",
     "import",

@@ -18,6 +18,7 @@ import { createFailoverCommand } from "./commands/failover.ts";
 import { createFaultCommand } from "./commands/fault.ts";
 import { createFidelityCommand } from "./commands/fidelity.ts";
 import { createImportCommand } from "./commands/import.ts";
+import { createQueueCommand } from "./commands/inspect-queue.ts";
 import { createLeaderCommand } from "./commands/leader.ts";
 import { createLinksCommand } from "./commands/links.ts";
 import { createReportCommand } from "./commands/report.ts";
@@ -59,6 +60,7 @@ export function createProgram(context: CliContext): Command {
     createLinksCommand(context),
     ...createConsoleCommands(context),
     ...createDataCommands(context),
+    createQueueCommand(context),
     createShellCommand(context),
     createExportCommand(context),
     createImportCommand(context),

@@ -54,6 +54,7 @@ export { readClusterStatus } from "./live/cluster-status.ts";
 export { readSlowDisks } from "./live/disk-settings.ts";
 export { dismissDatacenter } from "./live/dismiss-datacenter.ts";
 export { linksFromStatus } from "./live/faults-in-force.ts";
+export { inspectQueue } from "./live/inspect-queue.ts";
 export { type KvConnectUrls, kvConnectUrlsOf } from "./live/kv-connect-urls.ts";
 export { liveClock } from "./live/live-clock.ts";
 export { type LocatedNode, locateNodes } from "./live/locate-nodes.ts";

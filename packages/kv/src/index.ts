@@ -15,6 +15,7 @@ export {
   EPHEMERAL_DATABASE_PREFIX,
   EPHEMERAL_IDLE_MS,
   QUEUE_DELIVERIES_MAX,
+  QUEUE_INSPECT_MESSAGES_MAX,
   QUEUE_LEASE_MS,
   QUEUE_SILENT_DELIVERIES_MAX,
   QUEUE_TAKE_BYTES_MAX,
@@ -68,6 +69,7 @@ export { includesSequence, type SequenceRange, SequenceRanges } from "./operatio
 export { findTraceContext, isSampled, type TraceContext, traceparentOf } from "./operations/trace-context.ts";
 export { bookmarkOf, isWatchNews, seenIn, type WatchOperation, watchAfter } from "./operations/watch-polls.ts";
 export { type ClusterState, readClusterState, writeClusterState } from "./state/applied-state.ts";
+export { countMessages, type PendingMessage, type QueueContents, scanQueue } from "./state/inspect-queue.ts";
 export { listDatabases } from "./state/list-databases.ts";
 export { type RangesReader, rangesReader, readRanges } from "./state/read-ranges.ts";
 export type { StateReader, StateTable, StateWriter } from "./state/state-access.ts";

@@ -50,6 +50,13 @@ export const QUEUE_TAKE_BYTES_MAX = 1 << 20;
 export const QUEUE_DELIVERIES_MAX = 1_000;
 /** Hand-outs of a message that nobody confirmed, before each further one counts as a failed attempt. */
 export const QUEUE_SILENT_DELIVERIES_MAX = 10;
+/** Messages and payload bytes that one inspection lists: the response fits gRPC's default limit of 4 MiB. */
+export const QUEUE_INSPECT_MESSAGES_MAX = 1_000;
+export const QUEUE_INSPECT_BYTES_MAX = 2 << 20;
+/** Messages that an inspection counts without yielding: a few milliseconds at most. */
+export const QUEUE_SCAN_BATCH_ROWS = 1_000;
+/** Timers that a metrics scrape reads to count leases: those of 100 fully busy listeners. */
+export const QUEUE_COUNT_TIMERS_MAX = 10_000;
 
 /** Characters of a call site and of a client's name in an audit: a path and a line, a word. */
 export const AUDIT_CALL_SITE_LENGTH_MAX = 256;

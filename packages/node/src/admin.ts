@@ -13,6 +13,7 @@ import type { NodeConfig } from "./config.ts";
 import type { Directory } from "./directory.ts";
 import { readEpochTail } from "./epoch-tail.ts";
 import { createLoopPause } from "./loop-pause.ts";
+import { QueueInspector } from "./queue-inspector.ts";
 import { readState } from "./state-reading.ts";
 import { VERSION } from "./version.ts";
 
@@ -36,6 +37,7 @@ export interface AdminOptions {
 export function createAdmin(options: AdminOptions): AdminHandlers {
   const { replica, figures, audit, reads, emulatedWan } = options;
   const { branches } = replica;
+  const queues = new QueueInspector({ ...options, wallNowMs: () => Date.now() + options.config.wallOffsetMs });
   return {
     getStatus: () => nodeStatus(options),
     configureWan(change) {
@@ -79,6 +81,7 @@ export function createAdmin(options: AdminOptions): AdminHandlers {
     applyBranch: (id) => applyBranch({ branches, gateway: replica, log: replica, region: replica.status.region }, id),
     readEpochTail: (fork) => readEpochTail({ log: options.log, branches, status: replica.status }, fork),
     readState: () => readState({ ...options.config, replica, state: options.state }),
+    inspectQueue: (query) => queues.inspect(query),
   };
 }
 

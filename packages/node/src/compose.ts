@@ -42,6 +42,7 @@ import { registerMetrics } from "./metrics/metrics.ts";
 import { registerCertificate, registerIdentity, registerRefusals } from "./metrics/node-metrics.ts";
 import { OperationMetrics } from "./metrics/operation-metrics.ts";
 import { OperationWatch } from "./metrics/operation-watch.ts";
+import { registerQueueLength } from "./metrics/queue-metrics.ts";
 import { createProtection, openCertificates } from "./protection.ts";
 import { createReadiness } from "./readiness.ts";
 import { openTracing } from "./tracing/open-tracing.ts";
@@ -110,6 +111,7 @@ export async function startNode(
   opened.defer(() => grpc.stop(DRAIN_MS_MAX));
   const kvConnect = openKvConnect({ config, directory, gateway, protection, audit, emulatedWan, logger });
   registerMetrics(registry, { status: () => replica.status, totals: figures.totals, reads, traffic });
+  registerQueueLength(registry, stores.state);
   const http = await openHttp({ config, replica, registry, kvConnect, protection });
   opened.defer(() => http.close());
   logger.info({ grpcPort: grpc.port, httpPort: http.port, dataDirectory }, "serving");

@@ -89,3 +89,6 @@ export const HTTP_CLOSE_MS_MAX = 1_000;
 export const REFUSAL_LOG_INTERVAL_MS = 1_000;
 /** A datacenter that has more entries than this to apply is still catching up: above what a busy moment leaves. */
 export const CAUGHT_UP_LAG_ENTRIES_MAX = 1_000;
+
+/** Concurrent queue inspections. Each holds an LMDB read transaction and adds one batch to every event loop iteration. */
+export const QUEUE_SCANS_MAX = 4;

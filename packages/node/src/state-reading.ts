@@ -31,7 +31,7 @@ export async function* readState({
   state,
   replica,
 }: StateReadingOptions): AsyncGenerator<StateChunk> {
-  assertWorthReading(datacenter, replica.status);
+  assertStateReadable(datacenter, replica.status);
   const snapshot = state.openSnapshot();
   try {
     const position = { cluster, datacenter, ...positionOf(snapshot), rows: state.rowsEstimated };
@@ -45,7 +45,8 @@ export async function* readState({
   }
 }
 
-function assertWorthReading(datacenter: DatacenterId, { appliedIndex, diverged }: Replica["status"]): void {
+/** @throws KvorumError replica_diverged, resource_exhausted — the state is wrong, or still empty */
+export function assertStateReadable(datacenter: DatacenterId, { appliedIndex, diverged }: Replica["status"]): void {
   if (diverged !== null) {
     throw new KvorumError(
       "replica_diverged",

@@ -49,6 +49,7 @@ import {
 import { nodeStatusFromMessage } from "./node-status-message.ts";
 import { OpenCalls } from "./open-calls.ts";
 import type { OperatorConnection } from "./operator-types.ts";
+import { queueInspectionFromMessage } from "./queue-inspection.ts";
 import { loadServices, type ProtocolServices } from "./services.ts";
 import { stateChunkFromMessage } from "./state-messages.ts";
 import { tracesFromMessage } from "./trace-messages.ts";
@@ -81,6 +82,12 @@ export function connectAdmin(address: string, access: ClientAccess = {}): Operat
     ...controlCalls(frame),
     ...branchCalls(frame),
     readState: () => readState(frame),
+    inspectQueue: async (query, timeoutMs) =>
+      queueInspectionFromMessage(
+        await callUnary(frame.attempt("inspect the queue", timeoutMs), (options, callback) =>
+          client.inspectQueue(query, options, callback),
+        ),
+      ),
     close: () => {
       calls.close();
       client.close();

@@ -105,6 +105,7 @@ export {
   readOutcome,
   writeOutcome,
 } from "./outcome-codec.ts";
+export { type QueueInspection, type QueueQuery, queueInspectionToMessage } from "./queue-inspection.ts";
 export {
   operationFromFinishMessages,
   operationFromKeepMessages,

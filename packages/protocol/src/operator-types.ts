@@ -4,6 +4,7 @@ import type { DatacenterId, Epoch, LogIndex, Term, WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { StateTable } from "@kvorum/kv";
 import type { AdminConnection, DatacenterAddress } from "./connections.ts";
+import type { QueueInspection, QueueQuery } from "./queue-inspection.ts";
 
 /** A datacenter and where it is reached. */
 export type MemberAddress = Omit<DatacenterAddress, "voter">;
@@ -153,4 +154,6 @@ export interface OperatorConnection extends AdminConnection {
    * @throws KvorumError replica_diverged — its state is not what it should be
    */
   readState(): AsyncIterable<StateChunk>;
+  /** @throws KvorumError permission_denied — the token may not read the database */
+  inspectQueue(query: QueueQuery, timeoutMs: number): Promise<QueueInspection>;
 }

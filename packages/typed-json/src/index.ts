@@ -1,8 +1,8 @@
 export { decodeJsonKey } from "./decode-json-key.ts";
-export { bytesFrom, dateFrom, decodeJsonValue } from "./decode-json-value.ts";
+export { bytesFrom, decodeJsonValue } from "./decode-json-value.ts";
 export { encodeJsonValue } from "./encode-json-value.ts";
 export { excerpt } from "./excerpt.ts";
 export { findForm, isJsonObject, type Json, type JsonObject } from "./json-form.ts";
 export { parseJson } from "./parse-json.ts";
 export { parseKeyText, parseValueText } from "./parse-text.ts";
-export { storedKeyToJson, storedValueFromJson, storedValueToJson } from "./stored-json.ts";
+export { readableValueToJson, storedKeyToJson, storedValueFromJson, storedValueToJson } from "./stored-json.ts";

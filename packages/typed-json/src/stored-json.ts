@@ -27,6 +27,15 @@ export function storedValueToJson(value: EncodedValue): Json {
   return document ?? { $v8: Buffer.from(value.data).toString("base64") };
 }
 
+/** Typed JSON for display: the stored bytes, as `$v8`, only if they cannot be decoded. */
+export function readableValueToJson(value: EncodedValue): Json {
+  try {
+    return encodeJsonValue(decodeValue(value, v8Serializer));
+  } catch {
+    return { $v8: Buffer.from(value.data).toString("base64") };
+  }
+}
+
 /** A top-level `$v8` is stored as given, without being decoded. */
 export function storedValueFromJson(document: Json): EncodedValue {
   const form = isJsonObject(document) ? findForm(document) : undefined;

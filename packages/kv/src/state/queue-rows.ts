@@ -5,7 +5,7 @@
 //   number · 03 · f64 due · id       -> nothing: the messages that wait, in the order in which they are due
 //
 // A status is u8 version (1) · u32 deliveries · u16 failed attempts · u16 silent deliveries · u8 state · f64 moment.
-import { ByteReader, ByteWriter, type WallMs } from "@kvorum/base";
+import { ByteReader, ByteWriter, successorOf, type WallMs } from "@kvorum/base";
 import { readMoment, writeMoment } from "../codec/command-fields.ts";
 import { ENQUEUE_BYTES_MIN, readEnqueue, writeEnqueue } from "../codec/enqueue-codec.ts";
 import type { Enqueue } from "../operations/command.ts";
@@ -24,6 +24,9 @@ export interface MessageStatus {
     /** Invariant: a timer stands at `untilMs`. Confirmed: a listener has said that it has it. */
     | { readonly kind: "leased"; readonly untilMs: WallMs; readonly isConfirmed: boolean };
 }
+
+/** A message and its status, and an index row while it waits. */
+export const ROWS_PER_MESSAGE = { waiting: 3, leased: 2 } as const;
 
 const STATUS_VERSION = 1;
 const STATUS_BYTES = 18;
@@ -82,6 +85,21 @@ export function waitingMessages(
     row.raw(bounds.start.length);
     return { dueAtMs: readMoment(row), id: readMessageId(row) };
   });
+}
+
+/** Statuses in enqueue order, after the message `after` or from the first. */
+export function statusesAfter(
+  reader: StateReader,
+  databaseNumber: number,
+  after: MessageId | undefined,
+  limit: number,
+): readonly { readonly id: MessageId; readonly status: MessageStatus }[] {
+  const start =
+    after === undefined
+      ? partKey(databaseNumber, PART_STATUS)
+      : successorOf(rowKey(databaseNumber, PART_STATUS, after));
+  const rows = reader.range("queue", { start, end: partKey(databaseNumber, PART_STATUS + 1), limit, reverse: false });
+  return rows.flatMap(([key, row]) => findStatusInRow(key, row) ?? []);
 }
 
 /** The status in a row of the queue, with the message that it is of; undefined for a row of another part. */

@@ -34,6 +34,8 @@ import type { EpochTailBatch as _kvorum_v1_EpochTailBatch, EpochTailBatch__Outpu
 import type { Figures as _kvorum_v1_Figures, Figures__Output as _kvorum_v1_Figures__Output } from './kvorum/v1/Figures.ts';
 import type { GetStatusRequest as _kvorum_v1_GetStatusRequest, GetStatusRequest__Output as _kvorum_v1_GetStatusRequest__Output } from './kvorum/v1/GetStatusRequest.ts';
 import type { Histogram as _kvorum_v1_Histogram, Histogram__Output as _kvorum_v1_Histogram__Output } from './kvorum/v1/Histogram.ts';
+import type { InspectQueueRequest as _kvorum_v1_InspectQueueRequest, InspectQueueRequest__Output as _kvorum_v1_InspectQueueRequest__Output } from './kvorum/v1/InspectQueueRequest.ts';
+import type { InspectQueueResponse as _kvorum_v1_InspectQueueResponse, InspectQueueResponse__Output as _kvorum_v1_InspectQueueResponse__Output } from './kvorum/v1/InspectQueueResponse.ts';
 import type { LineageStep as _kvorum_v1_LineageStep, LineageStep__Output as _kvorum_v1_LineageStep__Output } from './kvorum/v1/LineageStep.ts';
 import type { LinkChange as _kvorum_v1_LinkChange, LinkChange__Output as _kvorum_v1_LinkChange__Output } from './kvorum/v1/LinkChange.ts';
 import type { LinkMeasurement as _kvorum_v1_LinkMeasurement, LinkMeasurement__Output as _kvorum_v1_LinkMeasurement__Output } from './kvorum/v1/LinkMeasurement.ts';
@@ -46,6 +48,7 @@ import type { NodeRuntime as _kvorum_v1_NodeRuntime, NodeRuntime__Output as _kvo
 import type { NodeStatus as _kvorum_v1_NodeStatus, NodeStatus__Output as _kvorum_v1_NodeStatus__Output } from './kvorum/v1/NodeStatus.ts';
 import type { PauseRequest as _kvorum_v1_PauseRequest, PauseRequest__Output as _kvorum_v1_PauseRequest__Output } from './kvorum/v1/PauseRequest.ts';
 import type { PauseResponse as _kvorum_v1_PauseResponse, PauseResponse__Output as _kvorum_v1_PauseResponse__Output } from './kvorum/v1/PauseResponse.ts';
+import type { PendingMessage as _kvorum_v1_PendingMessage, PendingMessage__Output as _kvorum_v1_PendingMessage__Output } from './kvorum/v1/PendingMessage.ts';
 import type { ReadBranchRequest as _kvorum_v1_ReadBranchRequest, ReadBranchRequest__Output as _kvorum_v1_ReadBranchRequest__Output } from './kvorum/v1/ReadBranchRequest.ts';
 import type { ReadCommitsRequest as _kvorum_v1_ReadCommitsRequest, ReadCommitsRequest__Output as _kvorum_v1_ReadCommitsRequest__Output } from './kvorum/v1/ReadCommitsRequest.ts';
 import type { ReadEpochTailRequest as _kvorum_v1_ReadEpochTailRequest, ReadEpochTailRequest__Output as _kvorum_v1_ReadEpochTailRequest__Output } from './kvorum/v1/ReadEpochTailRequest.ts';
@@ -110,6 +113,8 @@ export interface ProtoGrpcType {
       Figures: MessageTypeDefinition<_kvorum_v1_Figures, _kvorum_v1_Figures__Output>
       GetStatusRequest: MessageTypeDefinition<_kvorum_v1_GetStatusRequest, _kvorum_v1_GetStatusRequest__Output>
       Histogram: MessageTypeDefinition<_kvorum_v1_Histogram, _kvorum_v1_Histogram__Output>
+      InspectQueueRequest: MessageTypeDefinition<_kvorum_v1_InspectQueueRequest, _kvorum_v1_InspectQueueRequest__Output>
+      InspectQueueResponse: MessageTypeDefinition<_kvorum_v1_InspectQueueResponse, _kvorum_v1_InspectQueueResponse__Output>
       LineageStep: MessageTypeDefinition<_kvorum_v1_LineageStep, _kvorum_v1_LineageStep__Output>
       LinkChange: MessageTypeDefinition<_kvorum_v1_LinkChange, _kvorum_v1_LinkChange__Output>
       LinkMeasurement: MessageTypeDefinition<_kvorum_v1_LinkMeasurement, _kvorum_v1_LinkMeasurement__Output>
@@ -122,6 +127,7 @@ export interface ProtoGrpcType {
       NodeStatus: MessageTypeDefinition<_kvorum_v1_NodeStatus, _kvorum_v1_NodeStatus__Output>
       PauseRequest: MessageTypeDefinition<_kvorum_v1_PauseRequest, _kvorum_v1_PauseRequest__Output>
       PauseResponse: MessageTypeDefinition<_kvorum_v1_PauseResponse, _kvorum_v1_PauseResponse__Output>
+      PendingMessage: MessageTypeDefinition<_kvorum_v1_PendingMessage, _kvorum_v1_PendingMessage__Output>
       ReadBranchRequest: MessageTypeDefinition<_kvorum_v1_ReadBranchRequest, _kvorum_v1_ReadBranchRequest__Output>
       ReadCommitsRequest: MessageTypeDefinition<_kvorum_v1_ReadCommitsRequest, _kvorum_v1_ReadCommitsRequest__Output>
       ReadEpochTailRequest: MessageTypeDefinition<_kvorum_v1_ReadEpochTailRequest, _kvorum_v1_ReadEpochTailRequest__Output>

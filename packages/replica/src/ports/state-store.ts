@@ -54,6 +54,8 @@ export interface StateStore {
   openSnapshot(): StateSnapshot;
   /** How many rows all tables have together, about. */
   readonly rowsEstimated: number;
+  /** The size of a table, without a scan. Call it inside `read`. */
+  countRows(table: StateTable): number;
   /** One at a time; what an earlier process left unfinished is gone. */
   beginInstall(): Promise<StateInstall>;
   close(): Promise<void>;

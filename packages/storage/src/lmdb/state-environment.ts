@@ -74,8 +74,11 @@ export class StateEnvironment {
     return this.#spare.usedBytes;
   }
 
-  /** Rows of all tables. */
-  countRows(): number {
+  countRows(table: StateTable): number {
+    return entryCountOf(this.#tables[table].getStats());
+  }
+
+  countAllRows(): number {
     return Object.values(this.#tables).reduce((sum, table) => sum + entryCountOf(table.getStats()), 0);
   }
 

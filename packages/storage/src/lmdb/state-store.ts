@@ -4,7 +4,7 @@
 // Reads share LMDB's read transaction of this event loop turn, which only a commit of this store renews: `read` and
 // `transact` are synchronous and never nest, so everything inside one `read` is one snapshot.
 import { assert, type KvorumError } from "@kvorum/base";
-import type { StateReader, StateWriter } from "@kvorum/kv";
+import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
 import { isLackOfRoom, lackOfRoom, type StateInstall, type StateSnapshot, type StateStore } from "@kvorum/replica";
 import { diskErrorFrom, isRefusedWrite } from "../disk/disk-error.ts";
 import type { FolderRoom } from "../disk/folder-room.ts";
@@ -71,7 +71,12 @@ export class LmdbStateStore implements StateStore {
   get rowsEstimated(): number {
     this.#status.assertUsable();
     this.#commit();
-    return this.#environment.countRows();
+    return this.#environment.countAllRows();
+  }
+
+  countRows(table: StateTable): number {
+    this.#guard.assertReading();
+    return this.#environment.countRows(table);
   }
 
   read<T>(work: (reader: StateReader) => T): T {

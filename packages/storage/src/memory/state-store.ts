@@ -44,6 +44,11 @@ export class MemoryStateStore implements StateStore {
     return Object.values(this.#file.current).reduce((sum, tree) => sum + tree.size, 0);
   }
 
+  countRows(table: StateTable): number {
+    this.#guard.assertReading();
+    return this.#file.current[table].size;
+  }
+
   read<T>(work: (reader: StateReader) => T): T {
     this.#assertUsable();
     return this.#guard.run("reading", () => assertSynchronous(work(this.#writer)));

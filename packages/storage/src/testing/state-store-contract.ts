@@ -204,6 +204,8 @@ function registerSnapshots(contract: Contract): void {
     expect(small.length).toBeGreaterThan(1);
     snapshot.close();
     expect(state.rowsEstimated).toBe(rows.length - 1);
+    state.transact((writer) => writer.put("queue", new Uint8Array(99), new Uint8Array(0)));
+    expect(state.read(() => state.countRows("queue"))).toBe(rows.filter(({ table }) => table === "queue").length + 1);
   });
 
   contract("an empty state has an empty snapshot", async (state) => {

@@ -1,4 +1,6 @@
 // The Admin service: wire messages in, the node's handlers, wire messages out.
+
+import type { Guard } from "@kvorum/access";
 import {
   createEpoch,
   createLogIndex,
@@ -22,22 +24,24 @@ import {
   MEASURE_SAMPLES_DEFAULT,
   MEASURE_TIMEOUT_MS_DEFAULT,
   nodeStatusToMessage,
+  queueInspectionToMessage,
   stateChunkToMessage,
   tracedIndexesFromMessage,
   tracesToMessage,
   wanChangeFromMessage,
 } from "@kvorum/protocol";
+import { tokenFrom } from "./caller.ts";
 import type { AdminHandlers } from "./node-services.ts";
 import { serverStream } from "./server-stream.ts";
 import { unary } from "./unary.ts";
 
-export function createAdminService(admin: AdminHandlers): AdminServiceHandlers {
+export function createAdminService(admin: AdminHandlers, guard: Guard): AdminServiceHandlers {
   return {
     ...observerMethods(admin),
     ...auditMethods(admin),
     ...controlMethods(admin),
     ...branchMethods(admin),
-    ...stateMethods(admin),
+    ...stateMethods(admin, guard),
   };
 }
 
@@ -163,6 +167,16 @@ function parseFork(epoch: number, forkIndex: number): Parameters<AdminHandlers["
   return { epoch: createEpoch(epoch), forkIndex: createLogIndex(forkIndex) };
 }
 
-function stateMethods(admin: AdminHandlers): Pick<AdminServiceHandlers, "ReadState"> {
-  return { ReadState: serverStream(() => admin.readState(), stateChunkToMessage) };
+function stateMethods(admin: AdminHandlers, guard: Guard): Pick<AdminServiceHandlers, "ReadState" | "InspectQueue"> {
+  return {
+    ReadState: serverStream(() => admin.readState(), stateChunkToMessage),
+    InspectQueue: unary(async (query, { metadata }) => {
+      // The gate sees only metadata, so the database is authorized here.
+      const verdict = guard.judge(tokenFrom(metadata), { rights: ["read"], database: query.database });
+      if (!verdict.ok) {
+        throw new KvorumError(verdict.code, verdict.message);
+      }
+      return queueInspectionToMessage(await admin.inspectQueue(query));
+    }),
+  };
 }

@@ -31,6 +31,7 @@ const CALLERS: readonly (readonly [path: string, who: "anybody" | "peer" | reado
   ["/kvorum.v1.Kv/", []],
   ["/grpc.reflection.", []],
   ["/kvorum.v1.Admin/GetStatus", ["monitor"]],
+  ["/kvorum.v1.Admin/InspectQueue", ["read"]],
 ];
 
 interface Knock {

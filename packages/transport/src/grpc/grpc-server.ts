@@ -3,6 +3,7 @@
 import { isIPv6 } from "node:net";
 import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from "@grpc/grpc-js";
 import { ReflectionService } from "@grpc/reflection";
+import { NO_GUARD } from "@kvorum/access";
 import { KvorumError, mustExist } from "@kvorum/base";
 import { errorToStatus, loadServices, MESSAGE_BYTES_MAX } from "@kvorum/protocol";
 import type { PeerLane } from "@kvorum/replica";
@@ -113,7 +114,7 @@ function addServices(
   const { Kv, Replication, Admin, Tokens, packageDefinition } = loadServices();
   const { peerInbox } = services;
   server.addService(Kv.service, createKvService({ identity, services, emulatedWan, ...kept }));
-  server.addService(Admin.service, createAdminService(services.admin));
+  server.addService(Admin.service, createAdminService(services.admin, protection?.guard ?? NO_GUARD));
   if (protection !== undefined) {
     server.addService(Tokens.service, createTokenService(protection.tokens));
   }

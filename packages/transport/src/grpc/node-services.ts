@@ -17,6 +17,8 @@ import type {
   NodeFigures,
   NodeStatus,
   NodeTraces,
+  QueueInspection,
+  QueueQuery,
   StateChunk,
 } from "@kvorum/protocol";
 import type { ControlRequest } from "@kvorum/replica";
@@ -62,6 +64,7 @@ export interface AdminHandlers {
   readEpochTail(fork: Fork): Iterable<EpochTailBatch>;
   /** The replica's state at the moment of the call, in chunks. */
   readState(): AsyncIterable<StateChunk>;
+  inspectQueue(query: QueueQuery): Promise<QueueInspection>;
 }
 
 export interface NodeServices {

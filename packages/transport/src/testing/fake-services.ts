@@ -268,10 +268,11 @@ function createFakeAdmin(): AdminHandlers {
 
 function createFakeReadings(): Pick<
   AdminHandlers,
-  "readEpochTail" | "listBranches" | "readBranch" | "applyBranch" | "readState"
+  "readEpochTail" | "listBranches" | "readBranch" | "applyBranch" | "readState" | "inspectQueue"
 > {
   return {
     readEpochTail: () => [],
+    inspectQueue: () => Promise.reject(new KvorumError("not_leader", "this fake has no queue")),
     listBranches: () => [FAKE_BRANCH],
     readBranch: function* () {
       for (const index of [5, 6]) {

@@ -20,6 +20,8 @@ import type { ControlResponse as _kvorum_v1_ControlResponse, ControlResponse__Ou
 import type { EpochTailBatch as _kvorum_v1_EpochTailBatch, EpochTailBatch__Output as _kvorum_v1_EpochTailBatch__Output } from '../../kvorum/v1/EpochTailBatch.ts';
 import type { Figures as _kvorum_v1_Figures, Figures__Output as _kvorum_v1_Figures__Output } from '../../kvorum/v1/Figures.ts';
 import type { GetStatusRequest as _kvorum_v1_GetStatusRequest, GetStatusRequest__Output as _kvorum_v1_GetStatusRequest__Output } from '../../kvorum/v1/GetStatusRequest.ts';
+import type { InspectQueueRequest as _kvorum_v1_InspectQueueRequest, InspectQueueRequest__Output as _kvorum_v1_InspectQueueRequest__Output } from '../../kvorum/v1/InspectQueueRequest.ts';
+import type { InspectQueueResponse as _kvorum_v1_InspectQueueResponse, InspectQueueResponse__Output as _kvorum_v1_InspectQueueResponse__Output } from '../../kvorum/v1/InspectQueueResponse.ts';
 import type { ListBranchesRequest as _kvorum_v1_ListBranchesRequest, ListBranchesRequest__Output as _kvorum_v1_ListBranchesRequest__Output } from '../../kvorum/v1/ListBranchesRequest.ts';
 import type { ListBranchesResponse as _kvorum_v1_ListBranchesResponse, ListBranchesResponse__Output as _kvorum_v1_ListBranchesResponse__Output } from '../../kvorum/v1/ListBranchesResponse.ts';
 import type { MeasureLinksRequest as _kvorum_v1_MeasureLinksRequest, MeasureLinksRequest__Output as _kvorum_v1_MeasureLinksRequest__Output } from '../../kvorum/v1/MeasureLinksRequest.ts';
@@ -112,6 +114,15 @@ export interface AdminClient extends grpc.Client {
   getStatus(argument: _kvorum_v1_GetStatusRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_kvorum_v1_NodeStatus__Output>): grpc.ClientUnaryCall;
   getStatus(argument: _kvorum_v1_GetStatusRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_NodeStatus__Output>): grpc.ClientUnaryCall;
   getStatus(argument: _kvorum_v1_GetStatusRequest, callback: grpc.requestCallback<_kvorum_v1_NodeStatus__Output>): grpc.ClientUnaryCall;
+  
+  InspectQueue(argument: _kvorum_v1_InspectQueueRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_InspectQueueResponse__Output>): grpc.ClientUnaryCall;
+  InspectQueue(argument: _kvorum_v1_InspectQueueRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_kvorum_v1_InspectQueueResponse__Output>): grpc.ClientUnaryCall;
+  InspectQueue(argument: _kvorum_v1_InspectQueueRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_InspectQueueResponse__Output>): grpc.ClientUnaryCall;
+  InspectQueue(argument: _kvorum_v1_InspectQueueRequest, callback: grpc.requestCallback<_kvorum_v1_InspectQueueResponse__Output>): grpc.ClientUnaryCall;
+  inspectQueue(argument: _kvorum_v1_InspectQueueRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_InspectQueueResponse__Output>): grpc.ClientUnaryCall;
+  inspectQueue(argument: _kvorum_v1_InspectQueueRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_kvorum_v1_InspectQueueResponse__Output>): grpc.ClientUnaryCall;
+  inspectQueue(argument: _kvorum_v1_InspectQueueRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_InspectQueueResponse__Output>): grpc.ClientUnaryCall;
+  inspectQueue(argument: _kvorum_v1_InspectQueueRequest, callback: grpc.requestCallback<_kvorum_v1_InspectQueueResponse__Output>): grpc.ClientUnaryCall;
   
   ListBranches(argument: _kvorum_v1_ListBranchesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_ListBranchesResponse__Output>): grpc.ClientUnaryCall;
   ListBranches(argument: _kvorum_v1_ListBranchesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_kvorum_v1_ListBranchesResponse__Output>): grpc.ClientUnaryCall;
@@ -242,6 +253,8 @@ export interface AdminHandlers extends grpc.UntypedServiceImplementation {
   
   GetStatus: grpc.handleUnaryCall<_kvorum_v1_GetStatusRequest__Output, _kvorum_v1_NodeStatus>;
   
+  InspectQueue: grpc.handleUnaryCall<_kvorum_v1_InspectQueueRequest__Output, _kvorum_v1_InspectQueueResponse>;
+  
   ListBranches: grpc.handleUnaryCall<_kvorum_v1_ListBranchesRequest__Output, _kvorum_v1_ListBranchesResponse>;
   
   MeasureLinks: grpc.handleUnaryCall<_kvorum_v1_MeasureLinksRequest__Output, _kvorum_v1_MeasureLinksResponse>;
@@ -281,6 +294,7 @@ export interface AdminDefinition extends grpc.ServiceDefinition {
   ConfigureDisk: MethodDefinition<_kvorum_v1_ConfigureDiskRequest, _kvorum_v1_ConfigureDiskResponse, _kvorum_v1_ConfigureDiskRequest__Output, _kvorum_v1_ConfigureDiskResponse__Output>
   ConfigureWan: MethodDefinition<_kvorum_v1_ConfigureWanRequest, _kvorum_v1_ConfigureWanResponse, _kvorum_v1_ConfigureWanRequest__Output, _kvorum_v1_ConfigureWanResponse__Output>
   GetStatus: MethodDefinition<_kvorum_v1_GetStatusRequest, _kvorum_v1_NodeStatus, _kvorum_v1_GetStatusRequest__Output, _kvorum_v1_NodeStatus__Output>
+  InspectQueue: MethodDefinition<_kvorum_v1_InspectQueueRequest, _kvorum_v1_InspectQueueResponse, _kvorum_v1_InspectQueueRequest__Output, _kvorum_v1_InspectQueueResponse__Output>
   ListBranches: MethodDefinition<_kvorum_v1_ListBranchesRequest, _kvorum_v1_ListBranchesResponse, _kvorum_v1_ListBranchesRequest__Output, _kvorum_v1_ListBranchesResponse__Output>
   MeasureLinks: MethodDefinition<_kvorum_v1_MeasureLinksRequest, _kvorum_v1_MeasureLinksResponse, _kvorum_v1_MeasureLinksRequest__Output, _kvorum_v1_MeasureLinksResponse__Output>
   Pause: MethodDefinition<_kvorum_v1_PauseRequest, _kvorum_v1_PauseResponse, _kvorum_v1_PauseRequest__Output, _kvorum_v1_PauseResponse__Output>
