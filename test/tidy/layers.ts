@@ -131,7 +131,19 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
     kind: "runtime",
   },
   simulator: {
-    packages: ["base", "keyspace", "raft", "kv", "wan", "replica", "figures", "storage", "transport", "checker"],
+    packages: [
+      "base",
+      "keyspace",
+      "raft",
+      "kv",
+      "wan",
+      "replica",
+      "figures",
+      "storage",
+      "transport",
+      "checker",
+      "cluster",
+    ],
     libraries: ["zod"],
     kind: "runtime",
   },
@@ -231,7 +243,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   ],
   cluster: ["emulated", "processes", "containers", "hosts", "failover", "live", "steps", "faults", "files"],
   console: ["page", "playground", "server", "director", "news"],
-  simulator: ["shrink", "run", "judges", "guests", "clients", "faults", "world", "time", "trace"],
+  simulator: ["shrink", "run", "judges", "guests", "clients", "faults", "world", "trace"],
 };
 
 /** What tests and test helpers of any package may import on top of its layer. */

@@ -9,12 +9,12 @@ import { KvConnect } from "@kvorum/kv-connect";
 import {
   CHECKPOINT_INTERVAL_MS_MIN,
   type Clock,
+  isReadyForClients,
   type PeerTransport,
   type Placement,
   Replica,
   type ReplicaObserver,
   type ReplicaSettings,
-  type ReplicaStatus,
   SNAPSHOT_CHUNK_BYTES,
 } from "@kvorum/replica";
 import { openLmdbStores, SlowLogStore, type Stores } from "@kvorum/storage";
@@ -271,16 +271,11 @@ function openGrpc({ logger, gateway, operations, protection, ...parts }: GrpcPar
         onAdversaryConfigured: (boundMs) => logger.info({ boundMs }, "adversary_configured"),
       }),
       peerInbox: transport,
-      isReady: () => isReady(replica.status),
+      isReady: () => isReadyForClients(replica.status),
       discover: () => directory.view({ ...replica.status, cluster, datacenter }),
     },
     emulatedWan,
   });
-}
-
-/** A replica that has state serves eventual reads though it knows no leader; an empty one has nothing to say yet. */
-function isReady({ leader, appliedIndex }: ReplicaStatus): boolean {
-  return leader !== null || appliedIndex > 0;
 }
 
 interface KvConnectParts {

@@ -27,7 +27,7 @@ export {
   nextConfigurationMove,
   nextRegionMove,
 } from "./operator/region-move.ts";
-export type { CatchUpStatus, Divergence, ReplicaStatus } from "./operator/status.ts";
+export { type CatchUpStatus, type Divergence, isReadyForClients, type ReplicaStatus } from "./operator/status.ts";
 export type { Branch, BranchStore } from "./ports/branch-store.ts";
 export type { CancelTimer, Clock } from "./ports/clock.ts";
 export { type DiskRoom, isLackOfRoom, lackOfRoom } from "./ports/disk-room.ts";

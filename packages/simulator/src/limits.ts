@@ -1,12 +1,5 @@
 // Bounds and fixed figures of the simulator, each with its unit and reason. What a seed draws lies between figures that
 // stand beside the drawing; these here are the same for every run.
-import { assert } from "@kvorum/base";
-
-/** Timers ring this late, in ms, so that a drifting clock surely shows their instant; doubles resolve 1e-9 ms at 10^7 ms. */
-export const CLOCK_ROUNDING_MS = 1e-6;
-
-/** The shortest timer, in ms, as of Node's setTimeout: one for an instant that has passed rings then. */
-export const TIMER_MS_MIN = 1;
 
 /** Virtual minutes of the safety phase of a run unless told otherwise: some tens of faults. */
 export const RUN_MINUTES_DEFAULT = 1;
@@ -32,10 +25,5 @@ export const REGIONS_MAX = 5;
 /** Runs that the shrinker may make of one failing seed: at a fifth of a second each two minutes. */
 export const SHRINK_RUNS_MAX = 600;
 
-/** How long a flush of an undisturbed disk takes, in ms: a common disk's median. */
-export const FLUSH_MS = 0.3;
-/** Raft's timing in every world: production's. */
-export const HEARTBEAT_INTERVAL_MS = 100;
-export const ELECTION_TIMEOUT_MS = 1000;
-
-assert(HEARTBEAT_INTERVAL_MS * 3 <= ELECTION_TIMEOUT_MS, "an election needs several heartbeats missed");
+/** Flushes take half to one and a half times their usual time, so that they complete in varying order. */
+export const FLUSH_JITTER_SHARE = 0.5;

@@ -8,6 +8,7 @@ import { KvorumError, parseDatacenterId } from "@kvorum/base";
 import { isLackOfRoom } from "@kvorum/replica";
 import { expect, onTestFinished, type TestContext, test, vi } from "vitest";
 import { FolderRoom } from "./disk/folder-room.ts";
+import { volumeOf } from "./disk/folder-volume.ts";
 import { padFile } from "./disk/pad-file.ts";
 import { openLog } from "./log-file/open-log.ts";
 import { openLmdbStores } from "./open-stores.ts";
@@ -105,7 +106,7 @@ test("a full disk: a received state that does not fit leaves the one in use", as
 test("a full disk: a flush that fails for lack of room is never repeated", async () => {
   await using folder = await createTemporaryFolder();
   const flush = vi.fn(async () => undefined);
-  const room = new FolderRoom(folder.path);
+  const room = new FolderRoom(volumeOf(folder.path));
   const log = await openLog(folder.path, async () => undefined, flush, room);
   onTestFinished(room.attend(() => undefined));
   flush.mockClear().mockRejectedValueOnce(Object.assign(new Error("full"), { code: "ENOSPC", syscall: "fdatasync" }));

@@ -1,4 +1,5 @@
 export type { DataIdentity } from "./folder/data-identity.ts";
+export { MEMORY_MARGIN_BYTES } from "./limits.ts";
 export type { StateOrigin } from "./lmdb/state-folders.ts";
 export {
   createMemoryDisk,
@@ -10,5 +11,5 @@ export {
 export { openMemoryStores } from "./memory/open-stores.ts";
 export { type OfflineLog, openLogOffline } from "./offline-log.ts";
 export { type LmdbStores, type LmdbStoresOptions, openLmdbStores } from "./open-stores.ts";
-export { SlowLogStore } from "./slow-log-store.ts";
+export { checkFlushDelay, SlowLogStore } from "./slow-log-store.ts";
 export type { Stores } from "./stores.ts";

@@ -73,3 +73,10 @@ export const SPARE_BYTES_MIN: number = 512 * 1024;
 export const SPARE_BYTES_MAX: number = 8 * 1024 * 1024;
 /** Bytes that a new LMDB environment takes with its lock file and empty tables, twice over. */
 export const NEW_ENVIRONMENT_BYTES: number = 256 * 1024;
+
+/** The margin of a memory disk: a few seconds of a simulation's writes. */
+export const MEMORY_MARGIN_BYTES: number = 8 * 1024;
+/** Its ballast: a few votes and small entries, so that simulations also exhaust it. */
+export const MEMORY_BALLAST_BYTES = 512;
+/** What a state row, or a log append without its entries, counts as on a memory disk. */
+export const MEMORY_RECORD_BYTES = 64;

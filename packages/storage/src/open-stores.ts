@@ -3,6 +3,7 @@ import { KvorumError } from "@kvorum/base";
 import type { LogStore, StateStore } from "@kvorum/replica";
 import { diskErrorFrom } from "./disk/disk-error.ts";
 import { FolderRoom } from "./disk/folder-room.ts";
+import { volumeOf } from "./disk/folder-volume.ts";
 import { syncDirectory } from "./disk/synced-file.ts";
 import { type DataFolder, openDataFolder } from "./folder/data-folder.ts";
 import type { DataIdentity } from "./folder/data-identity.ts";
@@ -42,7 +43,7 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
   const opened = new AsyncDisposableStack();
   try {
     const flush = options.isAlone === true ? createQuickFlush() : flushOnThread;
-    const room = new FolderRoom(options.directory);
+    const room = new FolderRoom(volumeOf(options.directory));
     const log = opened.adopt(await openLog(folder.logDirectory, folder.refuseEarlierReleases, flush, room), (store) =>
       store.close(),
     );

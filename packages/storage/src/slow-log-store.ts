@@ -34,9 +34,7 @@ export class SlowLogStore implements LogStore {
    * @throws KvorumError invalid_argument — outside 0..FLUSH_DELAY_MS_MAX
    */
   setFlushDelayMs(delayMs: number): void {
-    if (!(delayMs >= 0 && delayMs <= FLUSH_DELAY_MS_MAX)) {
-      throw new KvorumError("invalid_argument", `a flush delay is in 0..${FLUSH_DELAY_MS_MAX} ms, found ${delayMs}`);
-    }
+    checkFlushDelay(delayMs);
     this.#flushDelayMs = delayMs;
   }
 
@@ -137,5 +135,12 @@ export class SlowLogStore implements LogStore {
 
   #isShown(index: LogIndex): boolean {
     return index <= (this.#lastShownIndex ?? Number.MAX_SAFE_INTEGER);
+  }
+}
+
+/** @throws KvorumError invalid_argument — outside 0..FLUSH_DELAY_MS_MAX */
+export function checkFlushDelay(delayMs: number): void {
+  if (!(delayMs >= 0 && delayMs <= FLUSH_DELAY_MS_MAX)) {
+    throw new KvorumError("invalid_argument", `a flush delay is in 0..${FLUSH_DELAY_MS_MAX} ms, found ${delayMs}`);
   }
 }

@@ -21,6 +21,7 @@ export { HeldMessages } from "./held-messages.ts";
 export { MemoryNetwork, type MemoryNetworkOptions, type Transmission } from "./memory/memory-network.ts";
 export { messageBytes } from "./memory/message-bytes.ts";
 export { monotonicNowMs } from "./monotonic-clock.ts";
+export { OperationIntake } from "./operation-intake.ts";
 export { isNote, messageOfNote, type TraceNote } from "./peer-codec/trace-note.ts";
 export { clockBehind, Gate, transportBehind } from "./virtual-time/gate.ts";
 export { VIRTUAL_WALL_START_AT_MS } from "./virtual-time/limits.ts";

@@ -67,7 +67,7 @@ test("adversary: of two reads that are served together each is as its level says
   for (const consistency of [{ level: "session", bookmark: { epoch, index } }, { level: "eventual" }] as const) {
     const ranges = [{ ...singleKeyRange(encodeKey(["a"])), limit: 1, reverse: false }];
     const read = { kind: "read", ranges, consistency, timeoutMs: 1_000 } as const;
-    leader?.submit(read, { clientRegion: parseRegion("us-east4") }, (outcome) =>
+    leader?.replica?.submit(read, { clientRegion: parseRegion("us-east4") }, (outcome) =>
       found.push(outcome.kind === "read" ? (outcome.ranges[0]?.length ?? -1) : -1),
     );
   }
@@ -128,7 +128,7 @@ test("adversary: a watch that waits is told once what it waits for may be seen, 
     consistency: { level: "eventual" },
     timeoutMs: 60_000,
   } as const;
-  leader?.submit(watch, { clientRegion: parseRegion("us-east4") }, () => toldAtMs.push(cluster.nowMs));
+  leader?.replica?.submit(watch, { clientRegion: parseRegion("us-east4") }, () => toldAtMs.push(cluster.nowMs));
   await home.set(["a"], 2);
   const committedAtMs = cluster.nowMs;
   await cluster.advance(10_000);

@@ -1,16 +1,17 @@
 // How time passes for an emulated cluster: as it does, or only as far as somebody waits for it.
+import type { WallMs } from "@kvorum/base";
 import type { Clock } from "@kvorum/replica";
 
 /**
- * `foreground`: its caller waits for it and for nothing else. `background`: something is asked for that may never come, such as
- * the next change of a key.
+ * `foreground`: the caller awaits the work, so time advances until it ends. A function: background work that may never end, such as a
+ * watch. Time advances for it only while the function says that it has a result coming by that wall time.
  */
-export type Urgency = "foreground" | "background";
+export type Demand = "foreground" | ((until: WallMs) => boolean);
 
 export interface ClusterTime {
   readonly clock: Clock;
   /** Time must pass for what begins now. @returns its end, to be called once */
-  begin(urgency: Urgency): () => void;
+  begin(demand: Demand): () => void;
   /** Lets `durationMs` pass. */
   advance(durationMs: number): Promise<void>;
   /** Lets time pass until an instant, or until `signal` is aborted, which is no error. Many may sleep at once. */
@@ -25,4 +26,19 @@ export interface ClusterTime {
   standStill(work: Promise<unknown>): void;
   /** No time passes any more, and no timer is left. */
   stop(): void;
+}
+
+/** The cluster's clock for callbacks that settle promises: their reactions run before the next event. */
+export function settlingClock(time: ClusterTime): Clock {
+  const { clock } = time;
+  const settling = (callback: () => void) => (): void => {
+    callback();
+    time.promiseSettled();
+  };
+  return {
+    now: () => clock.now(),
+    wallNow: () => clock.wallNow(),
+    callAt: (at, callback) => clock.callAt(at, settling(callback)),
+    callSoon: (callback) => clock.callSoon(settling(callback)),
+  };
 }

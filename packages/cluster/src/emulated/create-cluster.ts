@@ -1,12 +1,25 @@
 // createCluster(): an emulated cluster for whoever has Node: its data may be in memory or in a folder.
-import type { Topology, TopologyInput } from "@kvorum/wan";
-import type { EmulatedCluster } from "./emulated-cluster.ts";
-import { createEmulatedMemoryDisk, type DiskPlace, type EmulatedDisk } from "./emulated-disk.ts";
-import { createEmulatedLmdbDisk } from "./emulated-lmdb-disk.ts";
-import { type StartClusterOptions, startCluster } from "./start-cluster.ts";
-import { timeOf } from "./time-of.ts";
 
-export interface CreateClusterOptions extends StartClusterOptions {
+import type { VerdictObserver } from "@kvorum/figures";
+import type { ReplicaSettings } from "@kvorum/replica";
+import type { Topology, TopologyInput } from "@kvorum/wan";
+import { EmulatedCluster } from "./emulated-cluster.ts";
+import { createEmulatedLmdbDisk } from "./emulated-lmdb-disk.ts";
+import { SILENT_OBSERVER } from "./silent-observer.ts";
+import { createSimCluster } from "./sim-cluster.ts";
+import { topologyFrom } from "./topology-from.ts";
+
+export interface CreateClusterOptions {
+  /** Fixes delays and elections: on virtual time, in memory, equal calls give equal runs. Default: 1. */
+  readonly seed?: number | undefined;
+  /** How long the primary region may serve after it heard a majority of regions, in ms; 0: for ever. Default: as `kvorum up`. */
+  readonly regionLeaseMs?: number | undefined;
+  /** Eventual reads are held back by up to this much, in ms, as `EmulatedCluster.adversary` says. Default: they are not. */
+  readonly adversaryBoundMs?: number | undefined;
+  /** Other settings of every replica, in place of production's. */
+  readonly replicaSettings?: Partial<Omit<ReplicaSettings, "regionLeaseMs">> | undefined;
+  /** Who is told what a datacenter's replicas measure, one after the other as it is started again. Default: nobody. */
+  readonly observerOf?: ((datacenter: string) => VerdictObserver) | undefined;
   /**
    * `virtual`: time passes only while a call of a client or of the cluster is waited for, and takes none.
    * `real`: an ocean takes 200 ms to cross. Default: virtual.
@@ -33,8 +46,21 @@ export async function createCluster(
   topology: string | TopologyInput | Topology,
   options: CreateClusterOptions = {},
 ): Promise<EmulatedCluster> {
-  const { time, storage = "memory", ...rest } = options;
-  const createDisk = (place: DiskPlace): EmulatedDisk =>
-    storage === "memory" ? createEmulatedMemoryDisk(place) : createEmulatedLmdbDisk(storage.directory, place);
-  return await startCluster(topology, { time: timeOf(time), createDisk }, rest);
+  const { seed = 1, time, storage = "memory", regionLeaseMs, observerOf = () => SILENT_OBSERVER } = options;
+  const cluster = await createSimCluster({
+    topology: topologyFrom(topology),
+    seed,
+    time,
+    regionLeaseMs,
+    observerOf,
+    settings: options.replicaSettings,
+    createDisk: storage === "memory" ? undefined : (disk) => createEmulatedLmdbDisk(storage.directory, disk),
+  });
+  try {
+    await cluster.setAdversary(options.adversaryBoundMs ?? null);
+  } catch (error) {
+    await cluster.close();
+    throw error;
+  }
+  return new EmulatedCluster(cluster);
 }

@@ -1,29 +1,15 @@
-// A whole cluster inside this process: the replicas of production on emulated disks and links, with clients in any region. What an
-// application's tests need to see what its users see: stale reads, slow writes, a region that is lost.
-import { KvorumError, type Prng, parseClientId, parseDatacenterId, parseRegion, type Region } from "@kvorum/base";
+// The API of kvorum/testing: a SimCluster as an application's tests use it, with places named by strings.
+import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { LostWrites } from "@kvorum/replica";
 import { Kv, type KvAudit, type KvConsistencyLevel } from "@kvorum/sdk";
-import { createLatencyMatrix, type LinkChange, regionOf, type Topology, type WanChange } from "@kvorum/wan";
+import { TIMEOUT_MS_DEFAULT } from "@kvorum/sdk/remote";
+import { type LinkChange, regionOf, type Topology, type WanChange } from "@kvorum/wan";
 import { handOverLead } from "../steps/hand-over-lead.ts";
-import { moveRegion } from "../steps/move-region.ts";
 import { PATIENTLY } from "../steps/operator.ts";
 import { findLeader } from "../steps/who-leads.ts";
-import type { ClusterTime } from "./cluster-time.ts";
 import { type DatacenterStatus, statusesOf } from "./datacenter-status.ts";
-import type { EmulatedDatacenter } from "./emulated-datacenter.ts";
-import type { EmulatedNetwork } from "./emulated-network.ts";
-import { operatorOf } from "./emulated-operator.ts";
-import { forceFailover } from "./forced-failover.ts";
-import { START_MS_MAX, TIMEOUT_MS_DEFAULT } from "./limits.ts";
-import { RegionSubmitter } from "./region-submitter.ts";
-
-export interface ClusterParts {
-  readonly topology: Topology;
-  readonly time: ClusterTime;
-  readonly network: EmulatedNetwork;
-  readonly datacenters: readonly EmulatedDatacenter[];
-  readonly random: Prng;
-}
+import { type EmulatedDatacenter, slowDisksOf } from "./emulated-datacenter.ts";
+import type { SimCluster } from "./sim-cluster.ts";
 
 export interface ClientOptions {
   /** Of reads that do not name one. Default: strong. */
@@ -57,19 +43,18 @@ export type ObservedDatacenter = Pick<
  */
 export class EmulatedCluster {
   readonly topology: Topology;
-  readonly #parts: ClusterParts;
+  readonly #cluster: SimCluster;
   readonly #clients: Kv[] = [];
   readonly #clientNames = new Set<string>();
-  #closing: Promise<void> | undefined;
 
-  constructor(parts: ClusterParts) {
-    this.topology = parts.topology;
-    this.#parts = parts;
+  constructor(cluster: SimCluster) {
+    this.topology = cluster.topology;
+    this.#cluster = cluster;
   }
 
   /** Ms since some moment before the cluster was made, on its own clock. */
   get nowMs(): number {
-    return this.#parts.time.clock.now();
+    return this.#cluster.time.clock.now();
   }
 
   /** The datacenter that leads, by the latest term in the latest epoch; null while none does. */
@@ -79,28 +64,22 @@ export class EmulatedCluster {
 
   /** What every datacenter says of itself, region by region. */
   get status(): readonly DatacenterStatus[] {
-    return statusesOf(this.#parts.datacenters);
+    return statusesOf(this.#cluster.datacenters);
   }
 
   /** Every datacenter, region by region as the topology lists them. */
   get datacenters(): readonly ObservedDatacenter[] {
-    return this.#parts.datacenters;
+    return this.#cluster.datacenters;
   }
 
   /** A client in a region, with or without a datacenter in it. Closed with the cluster at the latest. */
   client(region: string, options: ClientOptions = {}): Kv {
-    const { topology, time, network, datacenters, random } = this.#parts;
     const { consistency = "strong", timeoutMs = TIMEOUT_MS_DEFAULT, database, name, audit } = options;
-    const clientRegion = parseRegion(region);
-    const matrix = createLatencyMatrix(topology);
-    const rttMs = ({ id }: EmulatedDatacenter): number => matrix.figures(clientRegion, id).rttMs;
-    const submitter = new RegionSubmitter({
-      clientId: drawClientId(random.stream(name === undefined ? this.#nextClientName() : this.#newClientName(name))),
-      region: clientRegion,
-      time,
-      network,
-      nearestFirst: datacenters.toSorted((a, b) => rttMs(a) - rttMs(b)),
-      primaryRegion: topology.primaryRegion,
+    const submitter = this.#cluster.connect({
+      region: parseRegion(region),
+      // So that a test can tell which datacenter serves a region.
+      seeds: this.topology.regions.flatMap(({ datacenters }) => datacenters.slice(0, 1)),
+      name: name === undefined ? "unnamed" : this.#newClientName(name),
     });
     const kv = new Kv({ submitter, consistency, timeoutMs, database, audit });
     this.#clients.push(kv);
@@ -109,60 +88,49 @@ export class EmulatedCluster {
 
   /** Lets time pass. On virtual time that takes none, and nothing else lets time pass but a call that is waited for. */
   async advance(durationMs: number): Promise<void> {
-    await this.#parts.time.advance(durationMs);
+    await this.#cluster.time.advance(durationMs);
   }
 
   /** Lets time pass until its clock shows `atMs`, or until `signal` is aborted, which is no error. Many may sleep at once. */
   async sleepUntil(atMs: number, signal?: AbortSignal): Promise<void> {
-    await this.#parts.time.sleepUntil(atMs, signal);
+    await this.#cluster.time.sleepUntil(atMs, signal);
   }
 
   /**
    * Lets time pass until `isDone`.
    * @throws KvorumError deadline_exceeded — not within `withinMs` (default: 60,000)
    */
-  async until(isDone: () => boolean, withinMs = START_MS_MAX): Promise<void> {
-    if (!(await this.#parts.time.until(isDone, withinMs))) {
-      throw new KvorumError(
-        "deadline_exceeded",
-        `what was waited for did not come within ${withinMs} ms of the cluster's time`,
-      );
-    }
+  async until(isDone: () => boolean, withinMs?: number): Promise<void> {
+    await this.#cluster.until(isDone, withinMs);
   }
 
   /** Lets time pass until every datacenter that is up and not held back has everything that is committed. */
   async caughtUp(): Promise<void> {
-    await this.until(() => {
-      const leader = findLeader(this.status);
-      return (
-        leader !== undefined && this.status.every(({ up, appliedIndex }) => !up || appliedIndex >= leader.commitIndex)
-      );
-    });
+    await this.until(() => this.#cluster.isCaughtUp);
   }
 
   /** Nothing new is sent to the region from others. It goes on serving what it has, and what was on its way. */
   pauseShipping(region: string): void {
-    this.#parts.network.pauseShipping(this.#regionNamed(region));
+    this.#cluster.network.pauseShipping(this.#cluster.regionNamed(region));
   }
 
   resumeShipping(region: string): void {
-    this.#parts.network.resumeShipping(this.#regionNamed(region));
+    this.#cluster.network.resumeShipping(this.#cluster.regionNamed(region));
   }
 
   /** Every change of links that is in force. */
   get links(): readonly LinkChange[] {
-    return this.#parts.network.active;
+    return this.#cluster.network.active;
   }
 
   /** How much longer flushes take where they do, in ms, by datacenter. */
   get slowDisks(): Readonly<Record<string, number>> {
-    const slow = this.#parts.datacenters.filter(({ flushDelayMs }) => flushDelayMs > 0);
-    return Object.fromEntries(slow.map(({ id, flushDelayMs }) => [id, flushDelayMs]));
+    return slowDisksOf(this.#cluster.datacenters);
   }
 
   /** Changes links as the methods below do, several at once if need be. Links that heal do not mend disks. */
   changeLinks(change: WanChange): void {
-    this.#parts.network.change(change);
+    this.#cluster.network.change(change);
   }
 
   /** Cuts the links between two places; `b` null: between one and everybody outside of it. */
@@ -195,7 +163,7 @@ export class EmulatedCluster {
   }
 
   /**
-   * Flushes of the log take so much longer at a place, in ms, whichever process asks for them; null: no longer than they do.
+   * Flushes take so much longer at a place, in ms, whichever process asks for them; null: no longer than they do.
    * @throws KvorumError invalid_argument — more than 10,000 ms
    */
   slowDisk(place: string, flushMs: number | null): void {
@@ -215,7 +183,7 @@ export class EmulatedCluster {
       this.changeLinks({ changes: [{ from: place, to: other ?? null, bothWays: true, heal: true }] });
     }
     if (other === undefined) {
-      const healed = place === undefined ? this.#parts.datacenters : this.#datacentersIn(place);
+      const healed = place === undefined ? this.#cluster.datacenters : this.#datacentersIn(place);
       for (const datacenter of healed) {
         datacenter.slowDisk(0);
       }
@@ -228,7 +196,7 @@ export class EmulatedCluster {
    * @throws KvorumError invalid_argument — not above 0, or above 60,000
    */
   adversary(boundMs: number | null): void {
-    for (const datacenter of this.#parts.datacenters) {
+    for (const datacenter of this.#cluster.datacenters) {
       datacenter.configureAdversary(boundMs);
     }
   }
@@ -249,7 +217,7 @@ export class EmulatedCluster {
 
   /** The processes of a place end in order: each hands over what it leads, answers what it has taken, and is down. */
   async stop(place: string): Promise<void> {
-    await this.#parts.time.passing(Promise.all(this.#datacentersAt(place).map((datacenter) => datacenter.stop())));
+    await Promise.all(this.#datacentersAt(place).map((datacenter) => datacenter.stop()));
   }
 
   /** The processes of a place die: memory is lost, and what its disks had not flushed. */
@@ -259,12 +227,12 @@ export class EmulatedCluster {
 
   /** Starts what is down at a place on its disks. It serves when it has caught up. */
   async restart(place: string): Promise<void> {
-    await this.#parts.time.passing(Promise.all(this.#datacentersAt(place).map((datacenter) => datacenter.start())));
+    await this.#cluster.start(this.#datacentersAt(place));
   }
 
   /** The processes of a place die, their disks are replaced by empty ones, and they are started again. */
   async wipe(place: string): Promise<void> {
-    await this.#parts.time.passing(Promise.all(this.#datacentersAt(place).map((datacenter) => datacenter.wipe())));
+    await Promise.all(this.#datacentersAt(place).map((datacenter) => datacenter.wipe()));
     await this.restart(place);
   }
 
@@ -273,8 +241,7 @@ export class EmulatedCluster {
    * @throws KvorumError no_leader — nobody leads; deadline_exceeded, unreachable — it does not come about
    */
   async transferLeadership(to?: string): Promise<void> {
-    const { datacenters, time } = this.#parts;
-    await handOverLead(operatorOf(datacenters, time), to === undefined ? null : parseDatacenterId(to), PATIENTLY);
+    await handOverLead(this.#cluster.operator, to === undefined ? null : parseDatacenterId(to), PATIENTLY);
   }
 
   /**
@@ -292,36 +259,20 @@ export class EmulatedCluster {
       isPrimaryDown = false,
     }: { readonly force?: boolean; readonly isPrimaryDown?: boolean | undefined } = {},
   ): Promise<LostWrites | null> {
-    const { datacenters, time } = this.#parts;
-    const target = this.#regionNamed(region);
-    if (force) {
-      return await forceFailover(target, datacenters, { time, isPrimaryDown });
-    }
-    const members = datacenters.map(({ id, region: of }) => ({ datacenter: id, region: of }));
-    await moveRegion(operatorOf(datacenters, time), { region: target, members }, PATIENTLY);
-    return null;
+    const { lost } = await this.#cluster.failOver({ to: this.#cluster.regionNamed(region), force, isPrimaryDown });
+    return lost;
   }
 
   /** Ends everything; calls under way fail. Harmless when repeated. */
   close(): Promise<void> {
-    this.#closing ??= this.#closeOnce();
-    return this.#closing;
+    for (const kv of this.#clients) {
+      kv[Symbol.dispose]();
+    }
+    return this.#cluster.close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
-  }
-
-  async #closeOnce(): Promise<void> {
-    for (const kv of this.#clients) {
-      kv[Symbol.dispose]();
-    }
-    await Promise.all(this.#parts.datacenters.map((datacenter) => datacenter.kill()));
-    this.#parts.time.stop();
-  }
-
-  #nextClientName(): string {
-    return `client/${this.#clients.length}`;
   }
 
   #newClientName(name: string): string {
@@ -334,7 +285,7 @@ export class EmulatedCluster {
 
   /** None in a region of clients. */
   #datacentersIn(place: string): readonly EmulatedDatacenter[] {
-    return this.#parts.datacenters.filter(({ id, region }) => id === place || region === place);
+    return this.#cluster.datacenters.filter(({ id, region }) => id === place || region === place);
   }
 
   #datacentersAt(place: string): readonly EmulatedDatacenter[] {
@@ -344,23 +295,4 @@ export class EmulatedCluster {
     }
     return found;
   }
-
-  #regionNamed(region: string): Region {
-    const known = this.topology.regions.map((placement) => placement.region);
-    const found = known.find((candidate) => candidate === region);
-    if (found === undefined) {
-      const text = `topology ${this.topology.name} has no datacenter in region ${region}; it has ${known.join(", ")}`;
-      throw new KvorumError("invalid_argument", text);
-    }
-    return found;
-  }
-}
-
-const CLIENT_ID_WORDS = 4;
-const WORD_MAX = 0xffff_ffff;
-const WORD_DIGITS = 8;
-
-function drawClientId(random: Prng): ReturnType<typeof parseClientId> {
-  const words = Array.from({ length: CLIENT_ID_WORDS }, () => random.integer(0, WORD_MAX));
-  return parseClientId(words.map((word) => word.toString(16).padStart(WORD_DIGITS, "0")).join(""));
 }

@@ -1,16 +1,16 @@
-// One datacenter of an emulated cluster: its disk, which outlives processes, and the process that runs there, if any.
+// One simulated datacenter: its disk and clocks, which outlive processes, and the process that runs there, if any.
+// With a disk in memory every fault takes effect synchronously; a returned promise says when it is complete.
 import {
   addMs,
   createLogIndex,
   type DatacenterId,
   KvorumError,
+  mustExist,
   type Prng,
   parseDatacenterId,
   type Region,
 } from "@kvorum/base";
-import { PeerTraffic, type VerdictObserver } from "@kvorum/figures";
-import { StaleReadLedger } from "@kvorum/figures/stale-read-ledger";
-import type { Operation, Outcome } from "@kvorum/kv";
+import type { VerdictObserver } from "@kvorum/figures";
 import type { SentMessages } from "@kvorum/protocol";
 import type {
   Branch,
@@ -22,20 +22,24 @@ import type {
   ReplicaSettings,
   ReplicaStatus,
 } from "@kvorum/replica";
-import { SlowLogStore, type Stores } from "@kvorum/storage";
-import { Gate } from "@kvorum/transport";
-import type { ClusterTime } from "./cluster-time.ts";
-import type { EmulatedDisk } from "./emulated-disk.ts";
+import { checkFlushDelay, type MemoryDisk, openMemoryStores, type Stores } from "@kvorum/storage";
+import { clockBehind, Gate } from "@kvorum/transport";
+import type { ClusterListener } from "./cluster-listener.ts";
+import { type ClusterTime, settlingClock } from "./cluster-time.ts";
+import type { DatacenterClock } from "./datacenter-clock.ts";
+import type { DiskOptions, EmulatedDisk } from "./emulated-disk.ts";
 import type { EmulatedNetwork } from "./emulated-network.ts";
 import { EmulatedProcess } from "./emulated-process.ts";
-import { CLUSTER_RAFT_TIMING, DRAIN_MS_MAX } from "./limits.ts";
+import { DRAIN_MS_MAX } from "./limits.ts";
 
 export interface EmulatedDatacenterOptions {
   readonly placement: Placement;
   readonly settings: ReplicaSettings;
   readonly time: ClusterTime;
   readonly network: EmulatedNetwork;
-  readonly disk: EmulatedDisk;
+  readonly clock: DatacenterClock;
+  readonly listener: ClusterListener;
+  readonly createDisk: (failWrites: DiskOptions["failWrites"]) => EmulatedDisk;
   readonly random: Prng;
   readonly observer: VerdictObserver;
 }
@@ -46,46 +50,70 @@ export interface EmulatedStatus extends ReplicaStatus {
   readonly sentMessages: readonly SentMessages[];
 }
 
-/** A process, and the stores that it has open. */
-interface Running {
-  readonly process: EmulatedProcess;
-  readonly stores: Stores;
-  readonly log: SlowLogStore;
-  readonly reads: StaleReadLedger;
-  readonly traffic: PeerTraffic;
-}
-
 export class EmulatedDatacenter {
   readonly id: DatacenterId;
   readonly region: Region;
+  readonly clock: DatacenterClock;
   readonly #options: EmulatedDatacenterOptions;
-  #running: Running | null = null;
+  readonly #disk: EmulatedDisk;
+  #process: EmulatedProcess | null = null;
   #starts = 0;
+  #startedAtMs = 0;
   #flushDelayMs = 0;
-  /** Who waits for an answer from here. */
-  readonly #connections = new Set<() => void>();
   #adversaryBoundMs: number | null = null;
-  /** Why it stopped by itself. */
   #failure: KvorumError | null = null;
+  #isLost = false;
+  #isRotten = false;
+  #failsWrites = false;
+  /** Since the last start. */
+  #hasWriteFailed = false;
+  #offlineStores: Stores | null = null;
 
   constructor(options: EmulatedDatacenterOptions) {
     this.id = options.placement.datacenter;
     this.region = options.placement.region;
+    this.clock = options.clock;
     this.#options = options;
+    this.#disk = options.createDisk(() => {
+      this.#hasWriteFailed ||= this.#failsWrites;
+      return this.#failsWrites ? "disk_full" : null;
+    });
   }
 
-  /** Null while it answers nobody: it is down, starting, or frozen. */
+  get process(): EmulatedProcess | null {
+    return this.#process;
+  }
+
+  /** Null while it is down, starting or paused. */
   get replica(): Replica | null {
-    return this.isPaused ? null : (this.#running?.process.replica ?? null);
-  }
-
-  /** Whether clients can connect: to a frozen process, too, though it will not answer. */
-  get isListening(): boolean {
-    return (this.#running?.process.replica ?? null) !== null;
+    return this.isPaused ? null : (this.#process?.replica ?? null);
   }
 
   get isPaused(): boolean {
-    return this.#running?.process.isPaused ?? false;
+    return this.#process?.isPaused ?? false;
+  }
+
+  get starts(): number {
+    return this.#starts;
+  }
+
+  /** Of the latest process, in true time. */
+  get startedAtMs(): number {
+    return this.#startedAtMs;
+  }
+
+  /** Whether `start` is disabled. */
+  get isLost(): boolean {
+    return this.#isLost;
+  }
+
+  get isRotten(): boolean {
+    return this.#isRotten;
+  }
+
+  /** Whether an injected disk fault justifies an exit of the process. Lack of space does not. */
+  get isDiskBroken(): boolean {
+    return this.#failsWrites || this.#isRotten || this.#hasWriteFailed;
   }
 
   /** Why its process stopped by itself; null if it did not. */
@@ -96,10 +124,10 @@ export class EmulatedDatacenter {
   /** Null while it answers nobody. */
   get status(): EmulatedStatus | null {
     const { replica } = this;
-    if (replica === null || this.#running === null) {
+    if (replica === null || this.#process === null) {
       return null;
     }
-    const { reads, traffic } = this.#running;
+    const { reads, traffic } = this.#process;
     return {
       ...replica.status,
       readsAwaitingVerdict: reads.awaiting,
@@ -115,7 +143,7 @@ export class EmulatedDatacenter {
 
   /** What forced failovers left behind and it keeps; none while no process runs. */
   get branches(): readonly Branch[] {
-    return this.#running?.stores.branches.list() ?? [];
+    return this.#process?.stores.branches.list() ?? [];
   }
 
   /** The round trip that the links to and from another datacenter are to have now, in ms. */
@@ -153,94 +181,88 @@ export class EmulatedDatacenter {
     return this.#ask((replica) => replica.control(request));
   }
 
-  /** Starts a process on the disk as it is; does nothing if one runs. Resolves when it is there, not when it has caught up. */
+  /** Starts a process, unless one runs or the datacenter is lost. Resolves when it listens, or has exited: see `failure`. */
   async start(): Promise<void> {
-    if (this.#running !== null) {
+    if (this.#process !== null || this.#isLost) {
       return;
     }
-    const { placement, settings, time, network, disk, random, observer } = this.#options;
     this.#starts += 1;
+    this.#startedAtMs = this.#options.time.clock.now();
     this.#failure = null;
-    const stores = await disk.open();
-    const process = new EmulatedProcess({ gate: new Gate((callback) => time.clock.callSoon(callback)), name: this.id });
-    const reads = new StaleReadLedger((verdict) => observer.readJudged?.(verdict));
-    const traffic = new PeerTraffic();
-    const running = { process, stores, log: new SlowLogStore(stores.log, this.#flushClock()), reads, traffic };
-    running.log.setFlushDelayMs(this.#flushDelayMs);
-    this.#running = running;
-    await process.open({
-      placement,
-      timing: CLUSTER_RAFT_TIMING,
-      settings,
-      ports: {
-        clock: time.clock,
-        random: random.stream(`process/${this.#starts}`),
-        log: running.log,
-        state: stores.state,
-        branches: stores.branches,
-        transport: traffic.counting(network.attach(this.id)),
-      },
-      observer,
-      witness: reads,
-      onFatal: (error) => {
-        this.#failure = KvorumError.from(error);
-        network.detach(this.id);
-        this.#breakConnections();
-      },
-    });
-    process.replica?.configureAdversary(this.#adversaryBoundMs);
+    this.#hasWriteFailed = false;
+    await this.#options.time.passing(this.#open().catch((error: unknown) => this.#fail(error)));
   }
 
-  /**
-   * The process ends in order, as after SIGTERM: it hands over what it leads and answers what it has taken, for DRAIN_MS_MAX at most.
-   * One that is frozen just dies.
-   */
+  /** Shuts down gracefully, as on SIGTERM. The process is killed if that takes longer than DRAIN_MS_MAX. */
   async stop(): Promise<void> {
-    const running = this.#running;
-    if (running === null) {
-      return;
-    }
-    const { clock } = this.#options.time;
+    const process = this.#process;
+    const { time } = this.#options;
     const { promise: timeout, resolve } = Promise.withResolvers<void>();
-    const cancel = clock.callAt(addMs(clock.now(), DRAIN_MS_MAX), resolve);
-    await Promise.race([running.process.ask((replica) => replica.drain()), timeout]).catch(ignoreDeath);
+    const cancel = time.clock.callAt(addMs(time.clock.now(), DRAIN_MS_MAX), resolve);
+    await time.passing(Promise.race([process?.drain(), timeout]));
     cancel();
-    if (this.#running === running) {
+    if (this.#process === process) {
       await this.kill();
     }
   }
 
-  /** The process dies between two instructions: what its disk had not flushed is lost. Does nothing if none runs. */
-  async kill(): Promise<void> {
-    const running = this.#running;
-    this.#running = null;
-    this.#options.network.detach(this.id);
-    this.#breakConnections();
-    if (running !== null) {
-      running.process.kill();
-      await this.#options.disk.crash(running.stores);
+  /** Cuts the power: memory and unflushed writes are lost. Does nothing if no process runs. */
+  kill(): Promise<void> {
+    const process = this.#process;
+    if (process === null) {
+      return Promise.resolve();
     }
+    this.#options.listener.dying?.(this.id);
+    this.#process = null;
+    this.#options.network.detach(this.id);
+    process.kill();
+    return this.#disk.crash(process.stores);
   }
 
-  /** The process dies and its disk is replaced by an empty one. */
+  /** Kills the process and replaces the disk with an empty one. */
   async wipe(): Promise<void> {
-    await this.kill();
-    await this.#options.disk.wipe();
+    const killed = this.kill();
+    this.#isRotten = false;
+    await Promise.all([killed, this.#disk.wipe()]);
   }
 
-  /** The process is frozen: nothing runs in it, and what reaches it waits. */
+  /** As SIGSTOP: timers and messages wait. */
   pause(): void {
-    this.#running?.process.pause();
+    this.#process?.pause();
   }
 
   resume(): void {
-    this.#running?.process.resume();
+    this.#process?.gate.open();
   }
 
-  /** Flushes of the log take so much longer from now on, whichever process asks for them, in ms. */
+  setLost(isLost: boolean): void {
+    this.#isLost = isLost;
+  }
+
+  /** Flushes take this much longer from now on. @throws KvorumError invalid_argument — out of range */
   slowDisk(flushDelayMs: number): void {
-    this.#running?.log.setFlushDelayMs(flushDelayMs);
+    checkFlushDelay(flushDelayMs);
+    this.#disk.setFlushDelayMs(flushDelayMs);
     this.#flushDelayMs = flushDelayMs;
+  }
+
+  /** Another program fills the disk until this much is left; null: it frees the space. The process must survive that. */
+  setFreeBytes(freeBytes: number | null): void {
+    this.#memory.volume.setFreeBytes(freeBytes);
+  }
+
+  /** Log flushes fail with ENOSPC without warning, as on a thin-provisioned volume. The process exits at the first. */
+  setDiskFull(isFull: boolean): void {
+    this.#failsWrites = isFull;
+  }
+
+  /** Flips a bit in the entry at this share of the log, 0..1. Does nothing without a process or entries. */
+  rotLog(share: number): void {
+    const log = this.#process?.stores.log;
+    if (log !== undefined && log.lastIndex >= log.firstIndex) {
+      this.#isRotten = true;
+      this.#memory.rot(createLogIndex(log.firstIndex + Math.floor(share * (log.lastIndex - log.firstIndex))));
+    }
   }
 
   /**
@@ -248,68 +270,67 @@ export class EmulatedDatacenter {
    * @throws KvorumError invalid_argument — a bound out of range, if a process runs
    */
   configureAdversary(boundMs: number | null): void {
-    this.#running?.process.replica?.configureAdversary(boundMs);
+    this.#process?.replica?.configureAdversary(boundMs);
     this.#adversaryBoundMs = boundMs;
   }
 
-  /** When the process that runs here dies its machine closes the connections: this is called then, once. @returns takes that back */
-  onConnectionBroken(callback: () => void): () => void {
-    this.#connections.add(callback);
-    return () => void this.#connections.delete(callback);
-  }
-
-  /** @returns false if nobody listens here */
-  submit(
-    operation: Operation,
-    context: Parameters<Replica["submit"]>[1],
-    onOutcome: (outcome: Outcome) => void,
-  ): boolean {
-    return this.#running?.process.submit(operation, context, onOutcome) ?? false;
+  /** The stores of a datacenter that will never start again. */
+  readDisk(): Stores {
+    this.#offlineStores ??= openMemoryStores(this.#memory);
+    return this.#offlineStores;
   }
 
   /** What is on the disk, whether or not a process runs. To be given back before one is started. */
   async borrowStores(): Promise<Pick<Stores, "log" | "state"> & AsyncDisposable> {
-    if (this.#running !== null) {
-      const { log, state } = this.#running.stores;
+    if (this.#process !== null) {
+      const { log, state } = this.#process.stores;
       return { log, state, [Symbol.asyncDispose]: async () => undefined };
     }
-    const { disk } = this.#options;
-    const stores = await disk.open();
-    return { log: stores.log, state: stores.state, [Symbol.asyncDispose]: () => disk.crash(stores) };
+    const stores = await this.#disk.open(this.clock);
+    return { log: stores.log, state: stores.state, [Symbol.asyncDispose]: () => this.#disk.crash(stores) };
   }
 
   async #ask<T>(question: (replica: Replica) => Promise<T>): Promise<T> {
-    if (this.#running === null) {
+    if (this.#process === null) {
       throw new KvorumError("unreachable", `${this.id} is down`);
     }
-    return await this.#options.time.passing(this.#running.process.ask(question));
+    return await this.#options.time.passing(this.#process.ask(question));
   }
 
-  /** As the disk's own flushes end: whoever waited for them goes on at once. */
-  #breakConnections(): void {
-    const broken = [...this.#connections];
-    this.#connections.clear();
-    for (const callback of broken) {
-      callback();
-    }
+  async #open(): Promise<void> {
+    const { placement, settings, time, network, random, observer, clock } = this.#options;
+    const gate = new Gate(settlingClock(time).callSoon);
+    const opening = this.#disk.open(clockBehind(gate, settlingClock(time)));
+    const stores = opening instanceof Promise ? await opening : opening;
+    this.#process = new EmulatedProcess({
+      placement,
+      settings,
+      observer,
+      clock,
+      gate,
+      stores,
+      random: random.stream(`process/${this.#starts}`),
+      transport: network.attach(this.id),
+      onFatal: (error) => this.#fail(error),
+    });
+    await this.#process.open((replica) => replica.configureAdversary(this.#adversaryBoundMs));
   }
 
-  #flushClock(): ConstructorParameters<typeof SlowLogStore>[1] {
-    const { time } = this.#options;
-    return {
-      now: () => time.clock.now(),
-      callAt: (at, callback) =>
-        time.clock.callAt(at, () => {
-          callback();
-          time.promiseSettled();
-        }),
-    };
+  #fail(error: unknown): void {
+    const process = this.#process;
+    this.#failure = KvorumError.from(error);
+    this.#options.listener.failed?.(this.id, error);
+    // The replica may still be using its stores further up the stack.
+    this.clock.callSoon(() => void (this.#process === process && this.kill()));
+  }
+
+  get #memory(): MemoryDisk {
+    return mustExist(this.#disk.memory, `a disk in memory at ${this.id}`);
   }
 }
 
-/** Who died or was frozen while it stopped has nothing left to answer. */
-function ignoreDeath(error: unknown): void {
-  if (KvorumError.from(error).code !== "unreachable") {
-    throw error;
-  }
+/** The flush delay of each slow disk, by datacenter. */
+export function slowDisksOf(datacenters: readonly EmulatedDatacenter[]): Readonly<Record<string, number>> {
+  const slow = datacenters.filter(({ flushDelayMs }) => flushDelayMs > 0);
+  return Object.fromEntries(slow.map(({ id, flushDelayMs }) => [id, flushDelayMs]));
 }

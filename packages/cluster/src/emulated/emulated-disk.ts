@@ -1,38 +1,51 @@
-// The disk of an emulated datacenter; and one in memory, which takes its time and loses at a crash what was not flushed.
+// The disk of a simulated datacenter, and its in-memory implementation: flushes take time, and a crash loses unflushed writes.
 import { addMs, type DatacenterId, type Prng } from "@kvorum/base";
-import { createMemoryDisk, openMemoryStores, type Stores } from "@kvorum/storage";
+import type { Clock } from "@kvorum/replica";
+import { createMemoryDisk, type MemoryDisk, openMemoryStores, type Stores, type WriteFailure } from "@kvorum/storage";
 import type { ClusterTime } from "./cluster-time.ts";
 import { FLUSH_MS } from "./limits.ts";
 
 export interface EmulatedDisk {
-  /** One process at a time. */
-  open(): Promise<Stores>;
+  /** Only a disk in memory can be corrupted or filled. */
+  readonly memory?: MemoryDisk;
+  /** One process at a time. @param clock delivers I/O completions to that process */
+  open(clock: Clock): Stores | Promise<Stores>;
+  /** Flushes take this much longer from now on. */
+  setFlushDelayMs(delayMs: number): void;
   /** The process that opened these is dead. */
   crash(stores: Stores): Promise<void>;
-  /** Replaces it by an empty one. No process has it open. */
+  /** Replaces the disk with an empty one. */
   wipe(): Promise<void>;
 }
 
-export interface DiskPlace {
+export interface DiskOptions {
   /** The name of its cluster. */
   readonly cluster: string;
   readonly datacenter: DatacenterId;
   readonly random: Prng;
   readonly time: ClusterTime;
+  /** Flush times vary uniformly by this share in both directions. */
+  readonly flushJitterShare: number;
+  readonly failWrites: () => WriteFailure | null;
 }
 
-export function createEmulatedMemoryDisk({ random, time }: Pick<DiskPlace, "random" | "time">): EmulatedDisk {
-  const { clock } = time;
+export function createEmulatedMemoryDisk({ random, time, flushJitterShare, failWrites }: DiskOptions): EmulatedDisk {
+  let { clock } = time;
+  let flushMs = FLUSH_MS;
   const completeFlush = (done: () => void): void => {
-    clock.callAt(addMs(clock.now(), FLUSH_MS), () => {
-      done();
-      time.promiseSettled();
-    });
+    clock.callAt(addMs(clock.now(), flushMs * (1 + flushJitterShare * (2 * random.float() - 1))), done);
   };
-  const disk = createMemoryDisk({ random, completeFlush });
+  const memory = createMemoryDisk({ random: random.stream("crash"), completeFlush, failWrites });
   return {
-    open: async () => openMemoryStores(disk),
-    crash: async () => disk.crash(),
-    wipe: async () => disk.wipe(),
+    memory,
+    open: (processClock) => {
+      clock = processClock;
+      return openMemoryStores(memory, clock);
+    },
+    setFlushDelayMs: (delayMs) => {
+      flushMs = FLUSH_MS + delayMs;
+    },
+    crash: async () => memory.crash(),
+    wipe: async () => memory.wipe(),
   };
 }

@@ -1,27 +1,43 @@
 // The disk of an emulated datacenter in a folder of this machine: LMDB, which takes the time that it takes.
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { openLmdbStores } from "@kvorum/storage";
+import { openLmdbStores, SlowLogStore } from "@kvorum/storage";
 import type { ClusterTime } from "./cluster-time.ts";
-import type { DiskPlace, EmulatedDisk } from "./emulated-disk.ts";
+import type { DiskOptions, EmulatedDisk } from "./emulated-disk.ts";
 
 /** A killed process leaves its files to the page cache, whole: closing them comes to the same. */
-export function createEmulatedLmdbDisk(folder: string, { cluster, datacenter, time }: DiskPlace): EmulatedDisk {
+export function createEmulatedLmdbDisk(folder: string, { cluster, datacenter, time }: DiskOptions): EmulatedDisk {
   const directory = join(folder, datacenter);
+  let log: SlowLogStore | undefined;
+  let flushDelayMs = 0;
+  let closed = Promise.resolve();
+  const untimed = <T>(work: Promise<T>): Promise<T> => {
+    time.standStill(work);
+    return work;
+  };
   return {
-    open: async () => {
-      const stores = await openLmdbStores({ directory, identity: { cluster, datacenter } });
-      const { log, state, branches } = stores;
+    open: async (clock) => {
+      const stores = await untimed(closed.then(() => openLmdbStores({ directory, identity: { cluster, datacenter } })));
+      const { state, branches } = stores;
+      log = new SlowLogStore(standingStill(stores.log, time), clock);
+      log.setFlushDelayMs(flushDelayMs);
       return {
-        log: standingStill(log, time),
+        log,
         state: standingStill(state, time),
         branches: standingStill(branches, time),
         close: () => stores.close(),
         [Symbol.asyncDispose]: () => stores.close(),
       };
     },
-    crash: (stores) => stores.close(),
-    wipe: () => rm(directory, { recursive: true, force: true }),
+    setFlushDelayMs: (delayMs) => {
+      flushDelayMs = delayMs;
+      log?.setFlushDelayMs(delayMs);
+    },
+    crash: (stores) => {
+      closed = stores.close();
+      return untimed(closed);
+    },
+    wipe: () => untimed(closed.then(() => rm(directory, { recursive: true, force: true }))),
   };
 }
 

@@ -1,86 +1,124 @@
-// The network of an emulated cluster: the model of the WAN between datacenters, and between clients and datacenters.
-import { createInstantMs, type DatacenterId, type Region } from "@kvorum/base";
+// The network of a simulated cluster: the WAN model between datacenters, and between clients and datacenters.
+// Messages are ordered per connection, not per link.
+import { createInstantMs, createPrng, type DatacenterId, type Prng, type Region } from "@kvorum/base";
 import { flowKindOf } from "@kvorum/figures";
 import type { Clock, PeerMessage, PeerTransport } from "@kvorum/replica";
 import { MemoryNetwork, messageBytes } from "@kvorum/transport";
-import { type LinkChange, regionOf, type Topology, type WanChange, WanModel, WanTransit } from "@kvorum/wan";
+import { type LinkChange, type LinkFlow, type LinkMessage, type Topology, type WanChange, WanModel } from "@kvorum/wan";
+import type { ClusterListener } from "./cluster-listener.ts";
 import { CLIENT_MESSAGE_BYTES } from "./limits.ts";
-import type { EmulatedMessage, TrafficObserver } from "./traffic.ts";
+import type { TrafficObserver } from "./traffic.ts";
 
-/** What brings a learner forward. Without these it hears nothing of its source, and asks on. */
+/** The messages that advance a learner. */
 const SHIPPED: ReadonlySet<PeerMessage["kind"]> = new Set(["ship_entries", "snapshot_offer", "snapshot_chunk"]);
 
-export interface EmulatedNetworkOptions {
+interface EmulatedNetworkOptions {
   readonly topology: Topology;
   readonly seed: number;
   readonly clock: Clock;
-  /** Null: nobody is told. */
-  readonly traffic: TrafficObserver | null;
+  readonly traffic: TrafficObserver | undefined;
+  readonly listener: ClusterListener;
+}
+
+/** Each end is a datacenter or a region; `to: null` is everything outside of `from`. */
+interface Links {
+  readonly from: string;
+  readonly to: string | null;
+}
+
+/** One direction of a connection. */
+export interface Path {
+  readonly from: string;
+  readonly to: string;
+  readonly flow: LinkFlow;
+}
+
+export interface ClientMessage {
+  /** Absent for pings and resets, which are not reported as traffic. */
+  readonly kind?: "request" | "answer";
+  /** Of a response: how long ago its request arrived. */
+  readonly workedMs?: number;
 }
 
 export class EmulatedNetwork {
-  readonly #topology: Topology;
-  readonly #clock: Clock;
+  readonly #options: EmulatedNetworkOptions;
   readonly #wan: WanModel;
-  readonly #transit: WanTransit;
   readonly #peers: MemoryNetwork;
+  readonly #random: Prng;
+  readonly #regionOf: ReadonlyMap<string, Region>;
   readonly #shippingPaused = new Set<Region>();
-  readonly #traffic: TrafficObserver | null;
-  /** What is handed to the peers' network at this moment. */
+  #drops: readonly (Links & { readonly share: number })[] = [];
+  #overlays: readonly (readonly LinkChange[])[] = [];
+  /** The message that #peers is transmitting. */
   #sending: PeerMessage | null = null;
 
-  constructor({ topology, seed, clock, traffic }: EmulatedNetworkOptions) {
-    this.#traffic = traffic;
-    this.#topology = topology;
-    this.#clock = clock;
+  constructor(options: EmulatedNetworkOptions) {
+    const { topology, seed, clock, traffic } = options;
+    this.#options = options;
     this.#wan = new WanModel({ topology, seed, enabled: true });
-    this.#transit = new WanTransit(this.#wan);
+    this.#random = createPrng(seed, "network");
+    this.#regionOf = new Map(
+      topology.regions.flatMap(({ region, datacenters }) => datacenters.map((id) => [id, region] as const)),
+    );
     this.#peers = new MemoryNetwork({
       clock,
-      transmit: ({ from, to, ...message }) => {
-        const arrivesAtMs = this.#transit.arrivalAtMs({ from, to }, message);
-        if (this.#traffic !== null && this.#sending !== null) {
-          this.#traffic.sent({ kind: flowKindOf(this.#sending), from, to }, message.sentAtMs, arrivesAtMs);
+      transmit: (transmission) => {
+        const { from, to, sentAtMs } = transmission;
+        const arrivesAtMs = this.#arrivalAtMs(transmission, transmission);
+        if (this.#sending !== null) {
+          traffic?.sent({ kind: flowKindOf(this.#sending), from, to }, sentAtMs, arrivesAtMs);
         }
         return arrivesAtMs === null ? null : createInstantMs(arrivesAtMs);
       },
     });
   }
 
-  /** A replica of this datacenter starts. */
+  /** A process of this datacenter starts. */
   attach(datacenter: DatacenterId): PeerTransport {
+    const { clock, traffic, listener } = this.#options;
     const transport = this.#peers.attach(datacenter);
     return {
       send: (to, message) => {
-        if (!this.#isHeldBack(datacenter, to, message)) {
+        listener.sent?.(datacenter, to, message);
+        // The production transport has no connection to its own node either.
+        if (to !== datacenter && !this.#isHeldBack(datacenter, to, message)) {
           this.#sending = message;
           transport.send(to, message);
         }
       },
       onMessage: (handler) =>
         transport.onMessage((from, message) => {
-          if (this.#traffic !== null && message.kind !== "part") {
-            const told = { kind: flowKindOf(message), from, to: datacenter };
-            this.#traffic.arrived(told, messageBytes(message), this.#clock.now());
+          listener.received?.(from, datacenter, message);
+          if (message.kind !== "part") {
+            traffic?.arrived({ kind: flowKindOf(message), from, to: datacenter }, messageBytes(message), clock.now());
           }
           handler(from, message);
         }),
     };
   }
 
-  /** It stops: what is on its way to it is lost. */
+  /** The process ends: messages in flight to it are lost. */
   detach(datacenter: DatacenterId): void {
     this.#peers.detach(datacenter);
   }
 
-  /** From a region's client; it may never arrive. */
-  sendRequest(region: Region, datacenter: DatacenterId, onArrival: () => void): void {
-    this.#sendClient({ kind: "request", from: region, to: datacenter }, 0, onArrival);
-  }
-
-  /** To a region's client; it may never arrive. @param workedMs how long ago its request had arrived */
-  sendAnswer(datacenter: DatacenterId, region: Region, workedMs: number, onArrival: () => void): void {
-    this.#sendClient({ kind: "answer", from: datacenter, to: region }, workedMs, onArrival);
+  /** Between a client and a datacenter; the message may never arrive. */
+  sendClient(path: Path, { kind, workedMs }: ClientMessage, onArrival: () => void): void {
+    const { clock, traffic } = this.#options;
+    const sentAtMs = clock.now();
+    const arrivesAtMs = this.#arrivalAtMs(path, { sentAtMs, sizeBytes: CLIENT_MESSAGE_BYTES, workedMs });
+    const reported = kind === undefined ? null : { kind, from: path.from, to: path.to };
+    if (reported !== null) {
+      traffic?.sent(reported, sentAtMs, arrivesAtMs);
+    }
+    if (arrivesAtMs !== null) {
+      clock.callAt(createInstantMs(arrivesAtMs), () => {
+        if (reported !== null) {
+          traffic?.arrived(reported, CLIENT_MESSAGE_BYTES, clock.now());
+        }
+        onArrival();
+      });
+    }
   }
 
   /** @throws KvorumError invalid_argument — an unknown place */
@@ -88,17 +126,52 @@ export class EmulatedNetwork {
     return this.#wan.configuredRttMs({ from, to });
   }
 
-  /** Every change of links that is in force. */
+  /** In either direction. */
+  isPartitioned(a: string, b: string): boolean {
+    const links = [this.#wan.link({ from: a, to: b }), this.#wan.link({ from: b, to: a })];
+    return links.some(({ conditions }) => conditions.partitioned);
+  }
+
+  /** Every link change in force. */
   get active(): readonly LinkChange[] {
     return this.#wan.active;
   }
 
-  /** With all links shipping is healed everywhere. @throws KvorumError invalid_argument — an unknown place, or a figure out of range */
+  /** `healAll` also resumes shipping. @throws KvorumError invalid_argument — an unknown place, or a setting out of range */
   change(change: WanChange): void {
     this.#wan.configure(change);
     if (change.healAll === true) {
       this.#shippingPaused.clear();
     }
+  }
+
+  /** Applies changes on top of other overlays, in place of any `change`. @returns ends the fault */
+  overlay(changes: readonly LinkChange[]): () => void {
+    const set = (overlays: readonly (readonly LinkChange[])[]): void => {
+      this.#overlays = overlays;
+      this.#wan.configure({ healAll: true, changes: overlays.flat() });
+    };
+    set([...this.#overlays, changes]);
+    return () => set(this.#overlays.filter((other) => other !== changes));
+  }
+
+  /** Drops this share of messages in both directions. @returns ends the fault */
+  dropMessages({ from, to }: Links, share: number): () => void {
+    const drop = { from, to, share };
+    this.#drops = [...this.#drops, drop];
+    return () => {
+      this.#drops = this.#drops.filter((other) => other !== drop);
+    };
+  }
+
+  /** Peer connections dialed by `from` deliver nothing and lose nothing. @returns ends the fault */
+  stallConnections(links: Links): () => void {
+    return this.#peers.standStill((dialer, acceptor) => this.#matches(links, dialer, acceptor));
+  }
+
+  /** Peer connections dialed by either end break, with their messages in flight. */
+  breakConnections(links: Links): void {
+    this.#peers.disconnect((dialer, acceptor) => this.#matchesEitherWay(links, dialer, acceptor));
   }
 
   pauseShipping(region: Region): void {
@@ -109,23 +182,31 @@ export class EmulatedNetwork {
     this.#shippingPaused.delete(region);
   }
 
-  #sendClient(told: EmulatedMessage, workedMs: number, onArrival: () => void): void {
-    const message = { sentAtMs: this.#clock.now(), sizeBytes: CLIENT_MESSAGE_BYTES, workedMs };
-    const arrivesAtMs = this.#transit.arrivalAtMs(told, message);
-    this.#traffic?.sent(told, message.sentAtMs, arrivesAtMs);
-    if (arrivesAtMs !== null) {
-      this.#clock.callAt(createInstantMs(arrivesAtMs), () => {
-        this.#traffic?.arrived(told, message.sizeBytes, this.#clock.now());
-        onArrival();
-      });
-    }
+  #arrivalAtMs(path: Path, message: LinkMessage): number | null {
+    const transmission = this.#wan.link(path).transmit(message, path.flow);
+    const isDropped = this.#drops.some(
+      (drop) => this.#matchesEitherWay(drop, path.from, path.to) && this.#random.float() < drop.share,
+    );
+    return transmission.kind === "arrives" && !isDropped ? transmission.deliverAtMs : null;
+  }
+
+  #matchesEitherWay(links: Links, a: string, b: string): boolean {
+    return this.#matches(links, a, b) || this.#matches(links, b, a);
+  }
+
+  #matches(links: Links, from: string, to: string): boolean {
+    return this.#isIn(from, links.from) && (links.to === null ? !this.#isIn(to, links.from) : this.#isIn(to, links.to));
+  }
+
+  #isIn(end: string, place: string): boolean {
+    return end === place || this.#regionOf.get(end) === place;
   }
 
   #isHeldBack(from: DatacenterId, to: DatacenterId, message: PeerMessage): boolean {
-    if (this.#shippingPaused.size === 0 || !SHIPPED.has(message.kind)) {
-      return false;
-    }
-    const region = regionOf(this.#topology, to);
-    return this.#shippingPaused.has(region) && regionOf(this.#topology, from) !== region;
+    return (
+      this.#shippingPaused.size > 0 &&
+      SHIPPED.has(message.kind) &&
+      [...this.#shippingPaused].some((region) => this.#isIn(to, region) && !this.#isIn(from, region))
+    );
   }
 }

@@ -1,111 +1,153 @@
-// One running process of an emulated datacenter: the replica of production on its stores, behind a gate that can freeze it.
-import { KvorumError } from "@kvorum/base";
-import type { Operation, Outcome } from "@kvorum/kv";
+// One process of a simulated datacenter: the production replica and operation intake, behind a gate that can pause them.
+import { KvorumError, mustExist } from "@kvorum/base";
+import { PeerTraffic, type VerdictObserver } from "@kvorum/figures";
+import { StaleReadLedger } from "@kvorum/figures/stale-read-ledger";
 import { Replica, type ReplicaOptions } from "@kvorum/replica";
-import { clockBehind, type Gate, transportBehind } from "@kvorum/transport";
+import type { Stores } from "@kvorum/storage";
+import { clockBehind, type Gate, OperationIntake, transportBehind } from "@kvorum/transport";
+import { CLUSTER_RAFT_TIMING } from "./limits.ts";
+
+interface ProcessOptions
+  extends Pick<ReplicaOptions, "placement" | "settings" | "onFatal">,
+    Pick<ReplicaOptions["ports"], "clock" | "random" | "transport"> {
+  readonly gate: Gate;
+  readonly stores: Stores;
+  readonly observer: VerdictObserver;
+}
 
 export class EmulatedProcess {
-  readonly #gate: Gate;
-  readonly #name: string;
+  readonly gate: Gate;
+  readonly stores: Stores;
+  readonly reads: StaleReadLedger;
+  readonly traffic = new PeerTraffic();
+  /** To be used inside the gate, once the replica is open. */
+  readonly intake = new OperationIntake({
+    submit: (...request) => mustExist(this.#replica ?? undefined, "an open replica").submit(...request),
+  });
+  readonly #options: ProcessOptions;
   #replica: Replica | null = null;
-  #isDead = false;
-  /** Rejects what was asked of the process and will not be answered. */
-  readonly #waiting = new Set<(error: KvorumError) => void>();
+  #state: "running" | "stopping" | "dead" = "running";
+  readonly #onExit = new Set<() => void>();
+  /** Rejects each pending `ask`. */
+  readonly #pending = new Set<(error: KvorumError) => void>();
 
-  constructor({ gate, name }: { readonly gate: Gate; readonly name: string }) {
-    this.#gate = gate;
-    this.#name = name;
+  constructor(options: ProcessOptions) {
+    this.#options = options;
+    this.gate = options.gate;
+    this.stores = options.stores;
+    this.reads = new StaleReadLedger((verdict) => options.observer.readJudged?.(verdict));
   }
 
-  /** @throws KvorumError data_corrupt, disk_full, disk_failed — of the replica; unreachable — it was killed while it started */
-  async open(options: ReplicaOptions): Promise<void> {
-    const { clock, transport } = options.ports;
-    const replica = await Replica.open({
-      ...options,
-      ports: {
-        ...options.ports,
-        clock: clockBehind(this.#gate, clock),
-        transport: transportBehind(this.#gate, transport),
-      },
-      // The first word counts, and a dead process says nothing.
-      onFatal: (error) => {
-        if (!this.#isDead) {
-          this.kill();
-          options.onFatal(error);
-        }
-      },
-    });
-    if (this.#isDead) {
-      replica.stop();
-      throw new KvorumError("unreachable", `${this.#name} was killed while it started`);
-    }
-    this.#replica = replica;
-  }
-
-  /** Null while it is being opened and once it is dead. */
+  /** Null while it starts and once it is dead. */
   get replica(): Replica | null {
-    return this.#isDead ? null : this.#replica;
+    return this.#state === "dead" ? null : this.#replica;
   }
 
   get isPaused(): boolean {
-    return this.#gate.isShut;
+    return this.gate.isShut;
   }
 
-  /** A frozen process takes it when it wakes. @returns false if nobody listens */
-  submit(
-    operation: Operation,
-    context: Parameters<Replica["submit"]>[1],
-    onOutcome: (outcome: Outcome) => void,
-  ): boolean {
-    const { replica } = this;
-    if (replica !== null) {
-      this.#gate.enter(() => replica.submit(operation, context, onOutcome));
-    }
-    return replica !== null;
+  get isStopping(): boolean {
+    return this.#state === "stopping";
   }
 
-  /**
-   * What the replica answers.
-   * @throws KvorumError unreachable — it is down, or is frozen or dies before it answers
-   */
-  async ask<T>(question: (replica: Replica) => Promise<T>): Promise<T> {
+  /** Resolves when the replica is open or the process is dead. */
+  open(onOpen: (replica: Replica) => void): Promise<void> {
+    const { placement, settings, observer, gate, stores, random } = this.#options;
+    const clock = clockBehind(gate, this.#options.clock);
+    const transport = transportBehind(gate, this.traffic.counting(this.#options.transport));
+    const ports = { clock, random, transport, log: stores.log, state: stores.state, branches: stores.branches };
+    const onFatal = (error: unknown): void => this.#fail(error);
+    const options = { placement, timing: CLUSTER_RAFT_TIMING, settings, ports, observer, witness: this.reads, onFatal };
+    return new Promise((resolve) => {
+      this.onExit(resolve);
+      Replica.open(options).then((replica) => {
+        this.#replica = replica;
+        if (this.#state === "dead") {
+          replica.stop();
+        } else {
+          onOpen(replica);
+        }
+        resolve();
+      }, onFatal);
+    });
+  }
+
+  /** @returns removes the callback */
+  onExit(callback: () => void): () => void {
+    this.#onExit.add(callback);
+    return () => void this.#onExit.delete(callback);
+  }
+
+  /** @throws KvorumError unreachable — the process is dead or paused, now or before it responds */
+  async ask<T>(request: (replica: Replica) => Promise<T>): Promise<T> {
     const { replica } = this;
     if (replica === null || this.isPaused) {
-      throw this.#silence();
+      throw this.#unreachable();
     }
-    const { promise: silence, reject } = Promise.withResolvers<never>();
-    this.#waiting.add(reject);
+    const { promise: interrupted, reject } = Promise.withResolvers<never>();
+    this.#pending.add(reject);
     try {
-      return await Promise.race([question(replica), silence]);
+      return await Promise.race([request(replica), interrupted]);
     } finally {
-      this.#waiting.delete(reject);
+      this.#pending.delete(reject);
     }
   }
 
   pause(): void {
-    this.#gate.shut();
-    this.#fallSilent();
+    this.gate.shut();
+    this.#rejectPending();
   }
 
-  resume(): void {
-    this.#gate.open();
+  /** Transfers leadership and completes the operations in flight. Resolves when that is done or the process is dead. */
+  async drain(): Promise<void> {
+    const { replica } = this;
+    if (replica === null) {
+      return;
+    }
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.onExit(resolve);
+    if (!this.isStopping) {
+      this.#state = "stopping";
+      this.gate.enter(
+        () =>
+          void replica
+            .drain()
+            .then(() => this.intake.drain())
+            .then(resolve),
+      );
+    }
+    await promise;
   }
 
-  /** Dies between two instructions. */
   kill(): void {
-    this.#isDead = true;
-    this.#gate.close();
+    if (this.#state === "dead") {
+      return;
+    }
+    this.#state = "dead";
+    this.gate.close();
     this.#replica?.stop();
-    this.#fallSilent();
-  }
-
-  #fallSilent(): void {
-    for (const reject of this.#waiting) {
-      reject(this.#silence());
+    this.#rejectPending();
+    for (const callback of this.#onExit) {
+      callback();
     }
   }
 
-  #silence(): KvorumError {
-    return new KvorumError("unreachable", `${this.#name} ${this.isPaused ? "is frozen" : "is down"}`);
+  #fail(error: unknown): void {
+    if (this.#state !== "dead") {
+      this.kill();
+      this.#options.onFatal(error);
+    }
+  }
+
+  #rejectPending(): void {
+    for (const reject of this.#pending) {
+      reject(this.#unreachable());
+    }
+  }
+
+  #unreachable(): KvorumError {
+    const { datacenter } = this.#options.placement;
+    return new KvorumError("unreachable", `${datacenter} is ${this.isPaused ? "paused" : "down"}`);
   }
 }

@@ -78,7 +78,7 @@ test("faults: a frozen process answers late, when it wakes, and no question to i
   const asked = frozen?.measureLink(cluster.leader ?? "", { samples: 50, timeoutMs: 60_000 });
   await cluster.advance(100);
   cluster.pause(frozen?.id ?? "");
-  await expect(asked).rejects.toThrow("is frozen");
+  await expect(asked).rejects.toThrow("is paused");
 });
 
 test("faults: a wiped datacenter starts on an empty disk and catches up", async () => {

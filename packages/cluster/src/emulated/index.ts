@@ -1,8 +1,12 @@
+export type { ClusterListener } from "./cluster-listener.ts";
 export { type CreateClusterOptions, createCluster } from "./create-cluster.ts";
+export type { ClockSettings } from "./datacenter-clock.ts";
 export type { DatacenterStatus } from "./datacenter-status.ts";
 export type { ClientOptions, EmulatedCluster, LinkDirection, ObservedDatacenter } from "./emulated-cluster.ts";
+export type { EmulatedDatacenter } from "./emulated-datacenter.ts";
 export { SILENT_OBSERVER } from "./silent-observer.ts";
-export { createSimCluster } from "./sim-cluster.ts";
+export type { SimClient } from "./sim-client.ts";
+export { createSimCluster, SimCluster } from "./sim-cluster.ts";
 export { topologyFrom } from "./topology-from.ts";
 export type { EmulatedMessage, TrafficObserver } from "./traffic.ts";
 export { VirtualTime } from "./virtual-time.ts";

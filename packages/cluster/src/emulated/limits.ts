@@ -1,8 +1,6 @@
 // Bounds and fixed figures of the emulated cluster, each with its unit and reason.
 import { OPERATIONS_OPEN_MAX, type ReplicaSettings } from "@kvorum/replica";
 
-/** How long a call may take when nobody says, in ms: the SDK's. */
-export const TIMEOUT_MS_DEFAULT = 5_000;
 /** What the clock of a cluster shows whose time is virtual at its zero, in ms since 1970: a fixed day, so that equal seeds give equal reports. */
 export const SIM_EPOCH_MS: number = Date.UTC(2026, 0, 1);
 
@@ -30,15 +28,10 @@ export const FLUSH_MS = 0.3;
 /** What a client's request or answer weighs on a link, about; the model's bandwidth is for replication. */
 export const CLIENT_MESSAGE_BYTES = 200;
 
-/** A node is given half of the time that an operation has left, but not less than this, or all there is, in ms: as by the SDK. */
-export const ATTEMPT_MS_MIN = 1_000;
-/** What a client waits for an answer beyond the node's own deadline, in ms: the longest round trip on earth, and a slow link. */
-export const PATIENCE_MS = 700;
-/** Pauses before a client tries again, in ms: doubled from the first to the longest. */
-export const RETRY_PAUSE_MS_MIN = 10;
-export const RETRY_PAUSE_MS_MAX = 500;
-/** How often a client pings a datacenter that did not answer, in ms: as the SDK does. */
-export const RECHECK_MS = 1_000;
+/** Timers fire this late, in ms, so that a drifting clock surely shows their instant; doubles resolve 1e-9 ms at 10^7 ms. */
+export const CLOCK_ROUNDING_MS = 1e-6;
+/** The shortest timer of a node, in ms, as with Node's setTimeout. */
+export const TIMER_MS_MIN = 1;
 
 /** How far virtual time goes on its own for a watch or a queue, in ms: every link and every retry of shipping is faster. */
 export const BACKGROUND_MS_MAX = 5_000;

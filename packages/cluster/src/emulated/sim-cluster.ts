@@ -1,224 +1,320 @@
-// The emulated cluster as one that is operated like any other: with the replicas of production, the emulated WAN's links and disks
-// that lose what was not flushed. It measures with the same code as a node does, so that a figure means the same on every clock.
-import { createInstantMs, createWallMs, KvorumError, mustExist, parseDatacenterId } from "@kvorum/base";
-import { Figures, medianOf, ReadAudit, type VerdictObserver } from "@kvorum/figures";
-import type { LinkMeasurement } from "@kvorum/protocol";
+// The simulated cluster: production replicas and production SDK clients on a simulated network, disks and clocks, in one process.
+// The simulator, scenarios, the playground and kvorum/testing all run on it. It needs no Node, so it also runs in a browser.
+import {
+  createPrng,
+  createWallMs,
+  type DatacenterId,
+  KvorumError,
+  mustExist,
+  type Prng,
+  type Region,
+} from "@kvorum/base";
+import type { VerdictObserver } from "@kvorum/figures";
+import type { Outcome } from "@kvorum/kv";
+import type { Configuration } from "@kvorum/raft";
+import type { LostWrites, Replica, ReplicaSettings, ReplicaStatus } from "@kvorum/replica";
+import { Kv } from "@kvorum/sdk";
 import { datacentersOf, learnersOf, regionOf, type Topology, votersOf } from "@kvorum/wan";
 import {
   auditOf,
+  type ClientOptions,
   type Cluster,
   type ClusterClock,
   type ClusterNode,
-  type ClusterNodeStatus,
   type ClusterStatus,
   type Failover,
+  type LinksInForce,
+  type SlowDisks,
   type WantedFailover,
 } from "../cluster.ts";
+import type { FaultAction, FaultEffect } from "../faults/fault-action.ts";
 import { faultOf } from "../faults/faults.ts";
-import type { Hands } from "../faults/hands.ts";
-import { type DatacenterAnswer, describeCluster } from "../steps/describe-cluster.ts";
-import { failedOver } from "../steps/lost-writes-summary.ts";
+import { describeCluster } from "../steps/describe-cluster.ts";
+import { moveRegion } from "../steps/move-region.ts";
+import { type Operator, PATIENTLY } from "../steps/operator.ts";
+import { findLeader, findNewest } from "../steps/who-leads.ts";
+import type { ClusterListener } from "./cluster-listener.ts";
 import type { ClusterTime } from "./cluster-time.ts";
-import type { EmulatedCluster, ObservedDatacenter } from "./emulated-cluster.ts";
-import { createEmulatedMemoryDisk } from "./emulated-disk.ts";
-import { SIM_EPOCH_MS } from "./limits.ts";
-import { startCluster } from "./start-cluster.ts";
+import { type ClockSettings, DatacenterClock } from "./datacenter-clock.ts";
+import { EmulatedDatacenter, slowDisksOf } from "./emulated-datacenter.ts";
+import { createEmulatedMemoryDisk, type DiskOptions, type EmulatedDisk } from "./emulated-disk.ts";
+import { EmulatedNetwork } from "./emulated-network.ts";
+import { forceFailover } from "./forced-failover.ts";
+import { CLUSTER_SETTINGS, LEASED_REGIONS_MIN, REGION_LEASE_MS, SIM_EPOCH_MS, START_MS_MAX } from "./limits.ts";
+import { PollActivity } from "./poll-activity.ts";
+import { SimClient, type SimClientOptions } from "./sim-client.ts";
+import { type ConnectionContext, type Served, viewOf } from "./sim-connection.ts";
+import { handsOf } from "./sim-hands.ts";
+import { createNode, createNodeMetrics, type NodeMetrics } from "./sim-node.ts";
 import { timeOf } from "./time-of.ts";
 import type { TrafficObserver } from "./traffic.ts";
 
 export interface SimClusterOptions {
   readonly topology: Topology;
-  /** Fixes delays, elections and crashes: on virtual time equal clusters give equal runs. */
+  /** Fixes delays, elections and crashes: on virtual time, equal calls give equal runs. */
   readonly seed: number;
-  /** Null: as `kvorum up` has it. */
-  readonly regionLeaseMs: number | null;
+  /** Default: as in `kvorum up`. */
+  readonly regionLeaseMs?: number | null | undefined;
   /** Client operations that a datacenter holds unanswered. Default: as in production. */
   readonly operationsOpenMax?: number | null;
+  /** Overrides any other setting. */
+  readonly settings?: Partial<ReplicaSettings> | undefined;
   /** Default: virtual. */
-  readonly time?: "virtual" | "real" | ClusterTime;
-  /** Is told of every message. Default: nobody is. */
+  readonly time?: "virtual" | "real" | ClusterTime | undefined;
+  /** By datacenter. Default: exact. */
+  readonly clocks?: Readonly<Record<string, ClockSettings>>;
+  /** Default: in memory. */
+  readonly createDisk?: ((options: DiskOptions) => EmulatedDisk) | undefined;
+  /** Flush times vary by this share. Default: 0. */
+  readonly flushJitterShare?: number;
+  /** Receives the measurements of a datacenter's replicas. The metrics and audits of `nodes` then stay empty. */
+  readonly observerOf?: (datacenter: DatacenterId) => VerdictObserver;
   readonly traffic?: TrafficObserver;
+  readonly listener?: ClusterListener;
 }
 
-/** Starts a cluster that serves; it takes a few hundred ms of its time. Closing it ends the cluster. */
-export async function createSimCluster(options: SimClusterOptions): Promise<Cluster> {
-  const { topology, seed, regionLeaseMs, operationsOpenMax = null, time, traffic } = options;
-  // Observers are made before the cluster that has the clock.
-  let cluster: EmulatedCluster | null = null;
-  const now = () => createInstantMs(cluster?.nowMs ?? 0);
-  const wallNow = () => createWallMs(SIM_EPOCH_MS + now());
-  const measuring = new Map<string, Measuring>();
-  const surroundings = { time: timeOf(time), createDisk: createEmulatedMemoryDisk, traffic };
-  const started = await startCluster(topology, surroundings, {
-    seed,
-    regionLeaseMs: regionLeaseMs ?? undefined,
-    replicaSettings: operationsOpenMax === null ? {} : { operationsOpenMax },
-    observerOf: (id) => {
-      const datacenter = parseDatacenterId(id);
-      const region = regionOf(topology, datacenter);
-      const figures = new Figures({ now });
-      const audit = new ReadAudit({ datacenter, region, clock: { now, wallNow } });
-      measuring.set(id, { figures, audit });
-      return observing(figures, audit);
-    },
-  });
-  cluster = started;
-  const clock: ClusterClock = {
-    nowMs: () => started.nowMs,
-    wallMs: wallNow,
-    sleepUntil: (atMs, signal) => started.sleepUntil(atMs, signal),
-  };
-  const status = async (): Promise<ClusterStatus> =>
-    describeCluster(started.datacenters.map(answerOf), {
+/** Starts a cluster and returns when every datacenter serves. @throws KvorumError — a disk cannot be opened */
+export async function createSimCluster(options: SimClusterOptions): Promise<SimCluster> {
+  const cluster = new SimCluster(options);
+  try {
+    await cluster.start();
+    await cluster.until(() => isServing(cluster.statuses) && cluster.isCaughtUp);
+  } catch (error) {
+    await cluster.close();
+    throw error;
+  }
+  return cluster;
+}
+
+/** No process runs until it is started. The port's methods are own properties, so that `{ ...cluster, status }` decorates it. */
+export class SimCluster implements Cluster {
+  readonly mode = "sim";
+  readonly topology: Topology;
+  readonly time: ClusterTime;
+  readonly clock: ClusterClock;
+  readonly network: EmulatedNetwork;
+  /** In the order of the topology. */
+  readonly datacenters: readonly EmulatedDatacenter[];
+  readonly nodes: readonly ClusterNode[];
+  /** Reaches every running node without delay. */
+  readonly operator: Operator;
+  readonly #initialConfiguration: Configuration;
+  readonly #members: readonly { readonly datacenter: DatacenterId; readonly region: Region }[];
+  readonly #random: Prng;
+  readonly #clientContext: ConnectionContext & { readonly polls: PollActivity };
+  readonly #clients = new Set<SimClient>();
+  readonly #clientsByName = new Map<string, number>();
+  readonly #metrics = new Map<DatacenterId, NodeMetrics>();
+  #closing: Promise<void> | undefined;
+
+  constructor(options: SimClusterOptions) {
+    const {
       topology,
-      configuration: { voters: votersOf(topology), outgoing: [], learners: learnersOf(topology) },
+      seed,
+      traffic,
+      listener = {},
+      createDisk = createEmulatedMemoryDisk,
+      flushJitterShare = 0,
+    } = options;
+    const time = timeOf(options.time);
+    const network = new EmulatedNetwork({ topology, seed, clock: time.clock, traffic, listener });
+    this.topology = topology;
+    this.time = time;
+    this.network = network;
+    this.clock = {
+      nowMs: () => time.clock.now(),
+      wallMs: () => SIM_EPOCH_MS + time.clock.now(),
+      sleepUntil: (atMs, signal) => time.sleepUntil(atMs, signal),
+    };
+    this.operator = {
+      clock: this.clock,
+      statuses: async () => this.datacenters.flatMap(({ status }) => status ?? []),
+      ask: (datacenter, request) => this.datacenter(datacenter).control(request),
+    };
+    this.#random = createPrng(seed, "cluster");
+    this.#initialConfiguration = { voters: votersOf(topology), outgoing: [], learners: learnersOf(topology) };
+    this.#members = datacentersOf(topology).map((id) => ({ datacenter: id, region: regionOf(topology, id) }));
+    const datacenters = this.#members.map(({ datacenter, region }) => {
+      const random = this.#random.stream(datacenter);
+      const disk = { cluster: `emulated-${topology.name}`, datacenter, time, flushJitterShare };
+      return new EmulatedDatacenter({
+        placement: { datacenter, region, members: this.#members, configuration: this.#initialConfiguration },
+        settings: settingsOf(options),
+        clock: new DatacenterClock(time.clock, options.clocks?.[datacenter]),
+        observer: options.observerOf?.(datacenter) ?? this.#metricsOf(datacenter).observer,
+        createDisk: (failWrites) => createDisk({ ...disk, random: random.stream("disk"), failWrites }),
+        time,
+        network,
+        random,
+        listener,
+      });
     });
-  const failOver = async ({ to, force = false, isPrimaryDown }: WantedFailover): Promise<Failover> => {
-    const { primaryRegion } = await status();
-    const lost = await started.failover(to, { force, isPrimaryDown });
-    const { epoch } = await status();
+    this.datacenters = datacenters;
+    this.nodes = datacenters.map((own) => createNode(own, datacenters, () => this.#metricsOf(own.id)));
+    const polls = new PollActivity(datacenters);
+    this.#clientContext = { time, network, listener, datacenters, polls, served: new WeakMap() };
+  }
+
+  /** Of every process that has started, paused or not. */
+  get replicas(): readonly Replica[] {
+    return this.datacenters.flatMap(({ process }) => process?.replica ?? []);
+  }
+
+  /** Of every node that responds. */
+  get statuses(): readonly ReplicaStatus[] {
+    return this.datacenters.flatMap(({ replica }) => replica?.status ?? []);
+  }
+
+  /** Whether there is a leader, and every node that responds has applied all that it committed. */
+  get isCaughtUp(): boolean {
+    const { statuses } = this;
+    const leader = findLeader(statuses);
+    return leader !== undefined && statuses.every(({ appliedIndex }) => appliedIndex >= leader.commitIndex);
+  }
+
+  datacenter(id: string): EmulatedDatacenter {
+    return mustExist(
+      this.datacenters.find((datacenter) => datacenter.id === id),
+      `datacenter ${id}`,
+    );
+  }
+
+  /** Starts those that are down. @throws KvorumError — why one of them could not start */
+  async start(datacenters = this.datacenters): Promise<void> {
+    await Promise.all(datacenters.map((datacenter) => datacenter.start()));
+    for (const { failure } of datacenters) {
+      if (failure !== null) {
+        throw failure;
+      }
+    }
+  }
+
+  /** @throws KvorumError deadline_exceeded */
+  async until(isDone: () => boolean, withinMs = START_MS_MAX): Promise<void> {
+    if (!(await this.time.until(isDone, withinMs))) {
+      throw new KvorumError(
+        "deadline_exceeded",
+        `the condition was not met within ${withinMs} ms of the cluster's time`,
+      );
+    }
+  }
+
+  /** A client's id and random draws depend on its name only, so that removing one client does not change the others. */
+  connect(options: SimClientOptions): SimClient {
+    const ordinal = (this.#clientsByName.get(options.name) ?? 0) + 1;
+    this.#clientsByName.set(options.name, ordinal);
+    const { statuses, datacenters, topology } = this;
+    const status = findLeader(statuses) ??
+      findNewest(statuses) ?? {
+        datacenter: mustExist(datacenters[0], "a datacenter").id,
+        primaryRegion: topology.primaryRegion,
+        leader: null,
+        configuration: this.#initialConfiguration,
+      };
+    const client: SimClient = new SimClient(options, {
+      ...this.#clientContext,
+      view: viewOf(datacenters, status),
+      random: this.#random.stream(`client/${options.name}/${ordinal}`),
+      onClose: () => this.#clients.delete(client),
+    });
+    this.#clients.add(client);
+    if (this.#closing !== undefined) {
+      client.close();
+    }
+    return client;
+  }
+
+  /** Undefined for an outcome that the client produced itself, such as a timeout. */
+  servedAt(outcome: Outcome): Served | undefined {
+    return this.#clientContext.served.get(outcome);
+  }
+
+  readonly openClient = async ({ region, name, timeoutMs, bookmark, database }: ClientOptions): Promise<Kv> => {
+    const submitter = this.connect({ region, name });
+    const kv = new Kv({ submitter, consistency: "strong", timeoutMs, database, audit: auditOf(name) });
+    return bookmark === undefined ? kv : kv.session({ bookmark, consistency: "strong" });
+  };
+
+  readonly status = async (): Promise<ClusterStatus> => {
+    const answers = this.datacenters.map(({ id, region, isPaused, status }) => {
+      const process = isPaused ? "paused" : status === null ? "gone" : "running";
+      return { datacenter: id, region, pid: null, process, node: status } as const;
+    });
+    return describeCluster(answers, { topology: this.topology, configuration: this.#initialConfiguration });
+  };
+
+  readonly links = async (): Promise<LinksInForce> => ({ enabled: true, active: this.network.active });
+
+  readonly slowDisks = async (): Promise<SlowDisks> => slowDisksOf(this.datacenters);
+
+  readonly inflict = (action: FaultAction): Promise<FaultEffect> => faultOf(action).inflict(handsOf(this));
+
+  readonly failOver = async ({ to, force = false, isPrimaryDown = false }: WantedFailover): Promise<Failover> => {
+    const region = this.regionNamed(to);
+    const { primaryRegion } = await this.status();
+    let lost: LostWrites | null = null;
+    if (force) {
+      lost = await forceFailover(region, this.datacenters, { time: this.time, isPrimaryDown });
+    } else {
+      await moveRegion(this.operator, { region, members: this.#members }, PATIENTLY);
+    }
+    const { epoch } = await this.status();
     return { fromRegion: primaryRegion, toRegion: to, forced: force, epoch, pauseMs: null, silenceMs: null, lost };
   };
-  let clients = 0;
-  return {
-    mode: "sim",
-    topology,
-    clock,
-    nodes: started.datacenters.map((datacenter) =>
-      createNode(
-        datacenter,
-        started.datacenters.filter((other) => other !== datacenter),
-        mustExist(measuring.get(datacenter.id), `figures of ${datacenter.id}`),
-      ),
-    ),
-    status,
-    links: async () => ({ enabled: true, active: started.links }),
-    slowDisks: async () => started.slowDisks,
-    openClient: async ({ region, name, timeoutMs, bookmark, database }) => {
-      clients += 1;
-      const kv = started.client(region, { timeoutMs, database, name: `${name}/${clients}`, audit: auditOf(name) });
-      return bookmark === undefined ? kv : kv.session({ bookmark, consistency: "strong" });
-    },
-    inflict: (action) => faultOf(action).inflict(handsOf(started, failOver)),
-    failOver,
-    setAdversary: async (boundMs) => started.adversary(boundMs),
-    close: () => started.close(),
-    [Symbol.asyncDispose]: () => started.close(),
-  };
-}
 
-function handsOf(started: EmulatedCluster, failOver: Cluster["failOver"]): Hands {
-  return {
-    datacenters: datacentersOf(started.topology),
-    changeLinks: async (change) => started.changeLinks(change),
-    slowDisks: (ids, flushMs) => each(ids, (id) => started.slowDisk(id, flushMs)),
-    kill: (ids) => each(ids, (id) => started.kill(id)),
-    pause: (ids) => each(ids, (id) => started.pause(id)),
-    resume: (ids) => each(ids, (id) => started.resume(id)),
-    wipe: (ids) => each(ids, (id) => started.wipe(id)),
-    restart: (ids, { stopFirst }) =>
-      each(ids, async (id) => {
-        if (stopFirst) {
-          await started.stop(id);
-        }
-        await started.restart(id);
-      }),
-    handOverLead: (to) => started.transferLeadership(to ?? undefined),
-    failOver: async (to, force) => failedOver(await failOver({ to, force })),
-  };
-}
-
-function answerOf({ id, region, isPaused, status }: ObservedDatacenter): DatacenterAnswer {
-  const process = isPaused ? "paused" : status === null ? "gone" : "running";
-  return { datacenter: id, region, pid: null, process, node: status };
-}
-
-async function each(datacenters: readonly string[], act: (datacenter: string) => Promise<void> | void): Promise<void> {
-  await Promise.all(datacenters.map(async (datacenter) => await act(datacenter)));
-}
-
-/** What outlives the processes of a datacenter. */
-interface Measuring {
-  readonly figures: Figures;
-  readonly audit: ReadAudit;
-}
-
-function observing(figures: Figures, audit: ReadAudit): VerdictObserver {
-  return {
-    quorum: (durationMs) => figures.quorum(durationMs),
-    shipLag: (lagMs) => figures.shipLag(lagMs),
-    durableLag: (lagMs) => figures.durableLag(lagMs),
-    replicationLag: (lagMs) => figures.replicationLag(lagMs),
-    lagUnknown: () => figures.lagUnknown(),
-    acknowledged: (datacentersDurable) => figures.acknowledged(datacentersDurable),
-    readJudged: (verdict) => {
-      figures.readJudged(verdict);
-      audit.readJudged(verdict);
-    },
-    entryStep: (step, index, atMs) => figures.entryStep(step, index, atMs),
-    event: (name, details) => figures.event(name, details),
-  };
-}
-
-/** Answers at once: an operator of an emulated cluster is nowhere, and asks at no distance. */
-function createNode(
-  observed: ObservedDatacenter,
-  others: readonly ObservedDatacenter[],
-  { figures, audit }: Measuring,
-): ClusterNode {
-  const { id: datacenter, region } = observed;
-  const mustAnswer = (): ClusterNodeStatus => {
-    const { status } = observed;
-    if (status === null) {
-      throw new KvorumError("unreachable", `${datacenter} does not answer: its process is down or frozen`);
+  readonly setAdversary = async (boundMs: number | null): Promise<void> => {
+    for (const datacenter of this.datacenters) {
+      datacenter.configureAdversary(boundMs);
     }
-    return status;
   };
-  const unjudged = (): number => observed.status?.readsUnjudged ?? 0;
+
+  /** @throws KvorumError invalid_argument — no datacenter is there */
+  regionNamed(name: string): Region {
+    const known = this.topology.regions.map(({ region }) => region);
+    const found = known.find((region) => region === name);
+    if (found === undefined) {
+      const text = `topology ${this.topology.name} has no datacenter in region ${name}; it has ${known.join(", ")}`;
+      throw new KvorumError("invalid_argument", text);
+    }
+    return found;
+  }
+
+  readonly close = (): Promise<void> => {
+    this.#closing ??= this.#closeOnce();
+    return this.#closing;
+  };
+
+  readonly [Symbol.asyncDispose] = (): Promise<void> => this.close();
+
+  async #closeOnce(): Promise<void> {
+    for (const client of this.#clients) {
+      client.close();
+    }
+    await Promise.all(this.datacenters.map((datacenter) => datacenter.kill()));
+    this.time.stop();
+  }
+
+  #metricsOf(datacenter: DatacenterId): NodeMetrics {
+    const clock = { now: () => this.time.clock.now(), wallNow: () => createWallMs(this.clock.wallMs()) };
+    const region = regionOf(this.topology, datacenter);
+    const metrics = this.#metrics.get(datacenter) ?? createNodeMetrics({ datacenter, region, clock });
+    this.#metrics.set(datacenter, metrics);
+    return metrics;
+  }
+}
+
+function settingsOf({ topology, regionLeaseMs, operationsOpenMax, settings }: SimClusterOptions): ReplicaSettings {
   return {
-    datacenter,
-    region,
-    status: async () => mustAnswer(),
-    takeFigures: async (options) => {
-      mustAnswer();
-      return { datacenter, region, ...figures.take(options) };
-    },
-    traceEntries: async (indexes) => {
-      mustAnswer();
-      return { datacenter, region, traces: figures.trace(indexes) };
-    },
-    startAudit: async (plan) => audit.start(plan, { unjudged: unjudged() }),
-    takeAudit: async () => audit.take({ awaitingSinceMs: null, unjudged: unjudged() }),
-    readCommits: async function* ({ fromIndex, toIndex }) {
-      const { appliedIndex } = mustAnswer();
-      for (const commits of observed.commitRecords(fromIndex, toIndex ?? null)) {
-        yield { commits, appliedIndex };
-      }
-    },
-    listBranches: async () => {
-      mustAnswer();
-      return observed.branches;
-    },
-    measureLinks: (options) => Promise.all(others.map((other) => measureLink({ from: observed, to: other, options }))),
+    ...CLUSTER_SETTINGS,
+    regionLeaseMs: regionLeaseMs ?? (topology.regions.length >= LEASED_REGIONS_MIN ? REGION_LEASE_MS : 0),
+    operationsOpenMax: operationsOpenMax ?? CLUSTER_SETTINGS.operationsOpenMax,
+    ...settings,
   };
 }
 
-async function measureLink({
-  from,
-  to,
-  options,
-}: {
-  readonly from: ObservedDatacenter;
-  readonly to: ObservedDatacenter;
-  readonly options: { readonly samples: number; readonly timeoutMs: number };
-}): Promise<LinkMeasurement> {
-  const roundTripsMs = await from.measureLink(to.id, options);
-  return {
-    from: from.id,
-    to: to.id,
-    configuredRttMs: from.configuredRttMs(to.id),
-    measuredRttMs: medianOf(roundTripsMs),
-    samples: roundTripsMs.length,
-    roundTripsMs,
-  };
+/** Whether the leader may respond, and every node knows the leader and the age of its own state. */
+function isServing(statuses: readonly ReplicaStatus[]): boolean {
+  const leader = findLeader(statuses);
+  const mayServe = leader !== undefined && leader.lease?.held !== false && leader.commitIndex > 0;
+  return mayServe && statuses.every((status) => status.leader === leader.datacenter && status.freshnessAgeMs !== null);
 }

@@ -1,8 +1,8 @@
 // Virtual time for an emulated cluster: it jumps from event to event while somebody waits for something, and stands still while
 // the caller's own code runs. So nothing waits really, and one seed gives one run.
 //
-// While only background work is under way, such as a watch, time goes on for BACKGROUND_MS_MAX after what was waited for last:
-// far enough for what had been written before to arrive everywhere, and no further, since a watch may have nothing to come.
+// For background work alone, such as a watch, time advances only while that work has a result coming, and for at most
+// BACKGROUND_MS_MAX after the last foreground work, since a partition may hold the result back for ever.
 //
 // The caller's code runs before the next event: after whatever ends a call all promise reactions run, however deep, which costs a
 // tick of the process and not a turn of its event loop. A caller that waits for something outside of the cluster while other
@@ -12,16 +12,19 @@
 // stretch or in many.
 import { nextTick } from "node:process";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { addMs, assert } from "@kvorum/base";
+import { addMs, assert, createWallMs } from "@kvorum/base";
 import { VirtualClock } from "@kvorum/transport";
-import type { ClusterTime, Urgency } from "./cluster-time.ts";
+import type { ClusterTime, Demand } from "./cluster-time.ts";
 import { BACKGROUND_MS_MAX, EVENTS_PER_TURN_MAX, LOOK_INTERVAL_MS, STRETCH_MS_MAX } from "./limits.ts";
 import { Sleepers } from "./sleepers.ts";
 
 export class VirtualTime implements ClusterTime {
   readonly clock = new VirtualClock({ settles: "when_told" });
   readonly #sleepers = new Sleepers(this.clock);
-  readonly #underWay: Record<Urgency, number> = { foreground: 0, background: 0 };
+  #foreground = 0;
+  readonly #background = new Set<Exclude<Demand, "foreground">>();
+  /** Set by `conduct` and `runUntil`: waiting no longer advances time. */
+  #isManual = false;
   /** What the caller may now react to: its code runs before the next event. */
   #isCallersTurn = false;
   #backgroundUntilMs = 0;
@@ -35,19 +38,41 @@ export class VirtualTime implements ClusterTime {
   #eventsInTurn = 0;
   #isStopped = false;
 
-  begin(urgency: Urgency): () => void {
-    this.#underWay[urgency] += 1;
-    if (this.#conductedUntilMs === null) {
+  begin(demand: Demand): () => void {
+    if (demand === "foreground") {
+      this.#foreground += 1;
+    } else {
+      this.#background.add(demand);
+    }
+    if (!this.#isManual) {
       void this.#drive();
     }
     return () => {
-      this.#underWay[urgency] -= 1;
+      if (demand === "foreground") {
+        this.#foreground -= 1;
+        this.#backgroundUntilMs = this.clock.now() + BACKGROUND_MS_MAX;
+      } else {
+        this.#background.delete(demand);
+      }
       this.#isCallersTurn = true;
     };
   }
 
+  /**
+   * Runs events until `isDone`, which is checked before each, or until `endAtMs`. From the first call on nothing else advances time.
+   * @throws whatever an event throws
+   */
+  async runUntil(endAtMs: number, isDone: () => boolean = () => false): Promise<void> {
+    this.#isManual = true;
+    await reactions();
+    while (!this.#isStopped && !isDone() && this.clock.now() < endAtMs) {
+      await this.#run(endAtMs, isDone);
+    }
+  }
+
   /** Lets time pass up to an instant, all that is due then included. From the first call on nothing else does. */
   async conduct(untilMs: number): Promise<void> {
+    this.#isManual = true;
     this.#conductedUntilMs = untilMs;
     await this.#drive();
   }
@@ -138,21 +163,25 @@ export class VirtualTime implements ClusterTime {
       return this.#conductedUntilMs;
     }
     const nowMs = this.clock.now();
-    if (this.#underWay.foreground > 0) {
-      this.#backgroundUntilMs = nowMs + BACKGROUND_MS_MAX;
+    if (this.#isManual) {
+      return nowMs;
+    }
+    if (this.#foreground > 0) {
       return nowMs + STRETCH_MS_MAX;
     }
-    return this.#underWay.background > 0 ? this.#backgroundUntilMs : nowMs;
+    const until = createWallMs(this.clock.wallNow() + this.#backgroundUntilMs - nowMs);
+    const isDue = [...this.#background].some((hasResultBy) => hasResultBy(until));
+    return isDue ? Math.min(this.#backgroundUntilMs, nowMs + LOOK_INTERVAL_MS) : nowMs;
   }
 
-  async #run(untilMs: number): Promise<void> {
+  async #run(untilMs: number, isDone?: () => boolean): Promise<void> {
     this.#isCallersTurn = false;
     this.promiseSettled();
     const { timeline } = this.clock;
     const eventsBefore = timeline.eventsRun;
     await timeline.runUntil(
       untilMs,
-      () => this.#mustPause() || this.#isConductorsTurn(untilMs, timeline.eventsRun > eventsBefore),
+      () => this.#mustPause() || isDone?.() || this.#isConductorsTurn(untilMs, timeline.eventsRun > eventsBefore),
     );
     while (this.#works.length > 0) {
       const works = this.#works;

@@ -152,3 +152,8 @@ function bytesToApply(role: VoterRole | LearnerRole, appliedIndex: LogIndex): nu
   const entries = role.entries(createLogIndex(appliedIndex + 1), role.shippableIndex, APPLY_BATCH_BYTES_MAX);
   return entries.reduce((sum, entry) => sum + entry.frame.length, 0);
 }
+
+/** What a node answers to a client's ping. A replica with state serves eventual reads even without a leader. */
+export function isReadyForClients({ leader, appliedIndex }: ReplicaStatus): boolean {
+  return leader !== null || appliedIndex > 0;
+}

@@ -38,7 +38,7 @@ export interface StateStore {
    * Of the disk that it shares with the log. With it `checkpoint`, `openSnapshot`, and `put` and `finish` of an install may throw
    * `lackOfRoom`, and the store goes on. Without it a full disk is a failed one.
    */
-  readonly room?: DiskRoom;
+  readonly room?: DiskRoom | undefined;
   /** Runs `work` on one consistent snapshot. Bytes it returns must be copied by `work` if they outlive the call. */
   read<T>(work: (reader: StateReader) => T): T;
   /**

@@ -25,9 +25,9 @@ export class Caller {
     this.#world = world;
     this.#name = name;
     this.#link = new ClientLink(world, region);
-    const matrix = createLatencyMatrix(world.topology);
+    const matrix = createLatencyMatrix(world.cluster.topology);
     const rttMs = (id: DatacenterId): number => matrix.figures(region, id).rttMs;
-    this.#nearestFirst = datacentersOf(world.topology).toSorted((a, b) => rttMs(a) - rttMs(b));
+    this.#nearestFirst = datacentersOf(world.cluster.topology).toSorted((a, b) => rttMs(a) - rttMs(b));
   }
 
   get datacenters(): number {

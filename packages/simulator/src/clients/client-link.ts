@@ -1,6 +1,7 @@
 // A client's way to a datacenter and back, over its region's emulated links, with the patience of a client.
 import type { DatacenterId, Region } from "@kvorum/base";
-import type { Operation, Outcome } from "@kvorum/kv";
+import type { Gateway, Operation, Outcome } from "@kvorum/kv";
+import { createLinkFlow, type LinkFlow } from "@kvorum/wan";
 import type { World } from "../world/world.ts";
 
 /** What a client learns of an attempt. */
@@ -16,6 +17,7 @@ const PATIENCE_MS = 700;
 
 export class ClientLink {
   readonly #world: World;
+  readonly #flows = new Map<string, LinkFlow>();
   readonly #region: Region;
 
   constructor(world: World, region: Region) {
@@ -23,9 +25,23 @@ export class ClientLink {
     this.#region = region;
   }
 
+  send(from: string, to: string, onArrival: () => void): void {
+    const flow = this.#flows.get(from + to) ?? createLinkFlow();
+    this.#flows.set(from + to, flow);
+    this.#world.cluster.network.sendClient({ from, to, flow }, {}, onArrival);
+  }
+
+  /** @returns false if no process listens there */
+  submit(datacenter: DatacenterId, ...request: Parameters<Gateway["submit"]>): boolean {
+    const { process } = this.#world.cluster.datacenter(datacenter);
+    const replica = process?.replica;
+    process?.gate.enter(() => replica?.submit(...request));
+    return replica != null;
+  }
+
   /** Sends an operation to a datacenter, and calls back exactly once. */
   call(datacenter: DatacenterId, operation: Operation, onAnswer: (answer: Answer) => void): void {
-    const { network, timeline } = this.#world;
+    const { timeline } = this.#world;
     let isOpen = true;
     const end = (answer: Answer): void => {
       if (isOpen) {
@@ -35,11 +51,10 @@ export class ClientLink {
       }
     };
     const patience = timeline.scheduleIn(operation.timeoutMs + PATIENCE_MS, () => end({ kind: "silence" }));
-    const answer = (message: Answer): void => network.sendClient(datacenter, this.#region, () => end(message));
-    network.sendClient(this.#region, datacenter, () => {
-      const { process } = this.#world.datacenter(datacenter);
+    const answer = (message: Answer): void => this.send(datacenter, this.#region, () => end(message));
+    this.send(this.#region, datacenter, () => {
       const onOutcome = (outcome: Outcome): void => answer({ kind: "answered", outcome, answeredAtMs: timeline.nowMs });
-      if (process === null || !process.submit(operation, { clientRegion: this.#region }, onOutcome)) {
+      if (!this.submit(datacenter, operation, { clientRegion: this.#region }, onOutcome)) {
         answer({ kind: "refused" });
       }
     });

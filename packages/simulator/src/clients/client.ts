@@ -183,7 +183,7 @@ export class Client {
    */
   #incarnationSince(invokedAtMs: number, id: DatacenterId): number {
     const { timeline } = this.#options.world;
-    const { starts, startedAtMs } = this.#options.world.datacenter(id);
+    const { starts, startedAtMs } = this.#options.world.cluster.datacenter(id);
     // The instant is a number that no other process has: such an answer is compared with none.
     return startedAtMs > invokedAtMs ? nsFromMs(timeline.nowMs) : starts;
   }

@@ -1,6 +1,5 @@
 // Lets the faults of a plan happen to a world, and takes all of them back when the time for them is over.
 import type { DatacenterId } from "@kvorum/base";
-import { FLUSH_MS } from "../limits.ts";
 import {
   type DatacenterFault,
   type Fault,
@@ -8,6 +7,7 @@ import {
   isLinkFault,
   isOperatorAction,
   type LastingLoss,
+  type LinkFault,
   placesOf,
 } from "../world/fault.ts";
 import type { World } from "../world/world.ts";
@@ -31,6 +31,7 @@ export class FaultRunner {
   readonly #operator: Operator;
   readonly primaryLosses: PrimaryLosses;
   readonly lastingLosses: LastingLosses;
+  readonly #undo = new Map<LinkFault, () => void>();
   #isOver = false;
   #begun = 0;
 
@@ -60,7 +61,6 @@ export class FaultRunner {
     for (const fault of this.#active) {
       this.#end(fault);
     }
-    this.#world.network.healAll();
     this.#world.record("world", "healed");
   }
 
@@ -79,7 +79,7 @@ export class FaultRunner {
     this.#active.add(fault);
     if (isLinkFault(fault)) {
       this.#world.record("world", fault.kind, `${fault.from} to ${fault.to ?? "everyone"}`);
-      this.#world.network.begin(fault);
+      this.#undo.set(fault, this.#injectLink(fault));
     } else if (isOperatorAction(fault)) {
       this.#world.record("operator", fault.kind, placesOf(fault).join());
       this.#operator.begin(fault);
@@ -98,7 +98,7 @@ export class FaultRunner {
     }
     if (isLinkFault(fault)) {
       this.#world.record("world", `${fault.kind}_ends`, `${fault.from} to ${fault.to ?? "everyone"}`);
-      this.#world.network.end(fault);
+      this.#undo.get(fault)?.();
     } else if (isOperatorAction(fault)) {
       this.#world.record("operator", `${fault.kind}_ends`, placesOf(fault).join());
       this.#operator.end(fault);
@@ -111,23 +111,43 @@ export class FaultRunner {
     }
   }
 
+  #injectLink(fault: LinkFault): () => void {
+    const { network } = this.#world.cluster;
+    const { from, to } = fault;
+    switch (fault.kind) {
+      case "partition":
+        return network.overlay([{ from, to, bothWays: fault.bothWays, partitioned: true }]);
+      case "slow_link":
+        return network.overlay([{ from, to, bothWays: true, rttMs: fault.rttMs }]);
+      case "packet_loss":
+        return network.overlay([{ from, to, bothWays: true, lossPercent: fault.lossPercent }]);
+      case "lost_messages":
+        return network.dropMessages(fault, fault.share);
+      case "stalled_connections":
+        return network.stallConnections(fault);
+      case "broken_connections":
+        network.breakConnections(fault);
+        return () => undefined;
+    }
+  }
+
   #strike(fault: DatacenterFault): void {
-    const datacenter = this.#world.datacenter(fault.datacenter);
+    const datacenter = this.#world.cluster.datacenter(fault.datacenter);
     switch (fault.kind) {
       case "crash":
-        this.#world.crash(fault.datacenter);
+        void this.#world.cluster.datacenter(fault.datacenter).kill();
         break;
       case "stop":
-        this.#world.stop(fault.datacenter);
+        void this.#world.cluster.datacenter(fault.datacenter).stop();
         break;
       case "wipe":
-        this.#world.wipe(fault.datacenter);
+        void this.#world.cluster.datacenter(fault.datacenter).wipe();
         break;
       case "pause":
         datacenter.process?.pause();
         break;
       case "slow_disk":
-        datacenter.setFlushMs(fault.flushMs);
+        datacenter.slowDisk(fault.flushMs);
         break;
       case "disk_full":
         datacenter.setDiskFull(true);
@@ -142,32 +162,32 @@ export class FaultRunner {
   }
 
   #relieve(fault: DatacenterFault): void {
-    const datacenter = this.#world.datacenter(fault.datacenter);
+    const datacenter = this.#world.cluster.datacenter(fault.datacenter);
     switch (fault.kind) {
       case "stop":
         if (datacenter.process?.isStopping === true) {
-          this.#world.crash(fault.datacenter);
+          void this.#world.cluster.datacenter(fault.datacenter).kill();
         }
-        datacenter.start();
+        void datacenter.start();
         break;
       case "crash":
       case "wipe":
-        datacenter.start();
+        void datacenter.start();
         break;
       case "pause":
-        datacenter.process?.resume();
+        datacenter.resume();
         break;
       case "slow_disk":
-        datacenter.setFlushMs(FLUSH_MS);
+        datacenter.slowDisk(0);
         break;
       case "disk_full":
         datacenter.setDiskFull(false);
-        datacenter.start();
+        void datacenter.start();
         break;
       case "bit_rot":
         if (datacenter.isRotten) {
-          this.#world.wipe(fault.datacenter);
-          datacenter.start();
+          void this.#world.cluster.datacenter(fault.datacenter).wipe();
+          void datacenter.start();
         }
         break;
       case "clock_step":

@@ -65,7 +65,7 @@ export class LastingLosses {
     const { world } = this.#options;
     const leader = findLeader(world);
     const voters = leader?.configuration.voters ?? [];
-    const isHeirVoting = voters.some((voter) => regionOf(world.topology, voter) === heir);
+    const isHeirVoting = voters.some((voter) => regionOf(world.cluster.topology, voter) === heir);
     const isSettled = leader !== undefined && isConfigurationSettled(leader) && isEverybodyUp(world);
     return isSettled && (isHeirVoting || region === heir);
   }
@@ -75,12 +75,12 @@ export class LastingLosses {
     const { world, mayLoseDisk } = this.#options;
     const leader = findLeader(world);
     const voters = leader?.configuration.voters ?? [];
-    const isAlone = world.datacenters.length < 2 || (voters.includes(id) && voters.length < VOTERS_MIN);
+    const isAlone = world.cluster.datacenters.length < 2 || (voters.includes(id) && voters.length < VOTERS_MIN);
     if (leader === undefined || isAlone || !mayLoseDisk(id)) {
       return;
     }
     this.#lose([id]);
-    world.wipe(id);
+    void world.cluster.datacenter(id).wipe();
   }
 
   #loseRegion(fault: RegionLoss): void {
@@ -88,7 +88,7 @@ export class LastingLosses {
     const { region, heir, survivor } = fault;
     const leader = findLeader(world);
     const voters = leader?.configuration.voters ?? [];
-    const regionOfVoters = new Set(voters.map((voter) => regionOf(world.topology, voter)));
+    const regionOfVoters = new Set(voters.map((voter) => regionOf(world.cluster.topology, voter)));
     const isReplaced = regionOfVoters.has(region);
     const isPossible =
       region !== heir && [...regionOfVoters].every((other) => !isReplaced || [region, heir].includes(other));
@@ -110,8 +110,8 @@ export class LastingLosses {
           this.#pending -= 1;
           if (survivor !== null && this.#mayReturn(leader, survivor)) {
             world.probes.hit("lone_survivor");
-            world.datacenter(survivor).setLost(false);
-            world.datacenter(survivor).start();
+            world.cluster.datacenter(survivor).setLost(false);
+            void world.cluster.datacenter(survivor).start();
           }
         }),
     );
@@ -127,8 +127,8 @@ export class LastingLosses {
     world.probes.hit("lost_for_good");
     for (const id of ids) {
       world.record(id, "lost_for_good");
-      world.datacenter(id).setLost(true);
-      world.crash(id);
+      world.cluster.datacenter(id).setLost(true);
+      void world.cluster.datacenter(id).kill();
     }
   }
 
@@ -139,9 +139,9 @@ export class LastingLosses {
 }
 
 function findLeader(world: World): ReplicaStatus | undefined {
-  return world.replicas.map(({ status }) => status).find(({ role }) => role === "leader");
+  return world.cluster.replicas.map(({ status }) => status).find(({ role }) => role === "leader");
 }
 
 function datacentersIn(world: World, region: Region): readonly DatacenterId[] {
-  return world.datacenters.filter((datacenter) => datacenter.region === region).map(({ id }) => id);
+  return world.cluster.datacenters.filter((datacenter) => datacenter.region === region).map(({ id }) => id);
 }

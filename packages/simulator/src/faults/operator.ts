@@ -59,7 +59,7 @@ export class Operator {
   /** A process that dies on the way never answers: the action ends when its time is over. */
   #ask({ datacenter, request }: Extract<Move, { readonly kind: "ask" }>, later: () => void): void {
     this.#world.record("operator", request.kind, datacenter);
-    const replica = this.#world.datacenter(datacenter).process?.replica;
+    const replica = this.#world.cluster.datacenter(datacenter).process?.replica;
     if (replica == null) {
       later();
       return;
@@ -80,7 +80,7 @@ export class Operator {
 
   /** What is wanted is fixed at the beginning, whatever others change meanwhile. */
   #goalOf(action: OperatorAction): () => Move {
-    const { topology } = this.#world;
+    const { topology } = this.#world.cluster;
     switch (action.kind) {
       case "transfer_leadership":
         return () => this.#transfer(action.datacenter);
@@ -123,7 +123,7 @@ export class Operator {
   }
 
   #statuses(): readonly ReplicaStatus[] {
-    return this.#world.datacenters.flatMap(({ process }) =>
+    return this.#world.cluster.datacenters.flatMap(({ process }) =>
       process?.replica == null || process.isPaused ? [] : [process.replica.status],
     );
   }

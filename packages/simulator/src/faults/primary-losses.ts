@@ -11,7 +11,7 @@ import {
 import { decodeConfiguration, type Entry } from "@kvorum/raft";
 import type { ControlResult, Lineage, ReplicaStatus } from "@kvorum/replica";
 import { regionOf, relayOrder } from "@kvorum/wan";
-import type { LinkFault, PrimaryLoss } from "../world/fault.ts";
+import type { PrimaryLoss } from "../world/fault.ts";
 import type { World } from "../world/world.ts";
 import { isClusterWell } from "./quorum-guard.ts";
 
@@ -77,16 +77,16 @@ export class PrimaryLosses {
    * @returns false if it is left out
    */
   begin(fault: PrimaryLoss): boolean {
-    const leader = this.#world.replicas.map(({ status }) => status).find(({ role }) => role === "leader");
+    const leader = this.#world.cluster.replicas.map(({ status }) => status).find(({ role }) => role === "leader");
     if (leader?.lease == null || !isClusterWell(this.#world) || this.#active.size > 0) {
       return false;
     }
     const { voters } = leader.configuration;
-    const regions = new Set(voters.map((voter) => regionOf(this.#world.topology, voter)));
+    const regions = new Set(voters.map((voter) => regionOf(this.#world.cluster.topology, voter)));
     if (regions.size !== 1 || regions.has(fault.region)) {
       return false;
     }
-    const undo = fault.how === "down" ? this.#powerOff(voters) : this.#cutOff(fault, leader);
+    const undo = fault.how === "down" ? this.#powerOff(voters) : this.#cutOff(leader);
     const loss = this.#answer(leader, { lost: leader.primaryRegion, heir: fault.region, how: fault.how });
     this.#undo.set(fault, () => {
       this.#active.delete(loss);
@@ -114,19 +114,17 @@ export class PrimaryLosses {
 
   #powerOff(voters: readonly DatacenterId[]): () => void {
     for (const voter of voters) {
-      this.#world.crash(voter);
+      void this.#world.cluster.datacenter(voter).kill();
     }
     return () => {
       for (const voter of voters) {
-        this.#world.datacenter(voter).start();
+        void this.#world.cluster.datacenter(voter).start();
       }
     };
   }
 
-  #cutOff({ atMs, durationMs }: PrimaryLoss, { primaryRegion }: ReplicaStatus): () => void {
-    const cut: LinkFault = { atMs, durationMs, kind: "partition", from: primaryRegion, to: null, bothWays: true };
-    this.#world.network.begin(cut);
-    return () => this.#world.network.end(cut);
+  #cutOff({ primaryRegion }: ReplicaStatus): () => void {
+    return this.#world.cluster.network.overlay([{ from: primaryRegion, to: null, bothWays: true, partitioned: true }]);
   }
 
   /** The operator goes on while the region is away, and afterwards until nobody is bound by a promise to a claim that failed. */
@@ -143,11 +141,11 @@ export class PrimaryLosses {
 
   /** Where voters of several regions were, those who are left may still be enough. */
   #isServed({ lost }: Loss): boolean {
-    return this.#world.replicas.some(({ status }) => status.role === "leader" && status.region !== lost);
+    return this.#world.cluster.replicas.some(({ status }) => status.role === "leader" && status.region !== lost);
   }
 
   #isAnybodyBound(): boolean {
-    return this.#world.datacenters.some(({ process }) => {
+    return this.#world.cluster.datacenters.some(({ process }) => {
       const lineage = process?.replica == null ? undefined : process.stores.log.lineage;
       return lineage?.promised != null && lineage.promised.epoch > lineage.epoch;
     });
@@ -155,9 +153,9 @@ export class PrimaryLosses {
 
   /** At the datacenter of the region that has most; when that one dies on the way, anew. */
   #failOver(loss: Loss): void {
-    const voters = relayOrder(this.#world.topology, this.#heirOf(loss));
+    const voters = relayOrder(this.#world.cluster.topology, this.#heirOf(loss));
     const candidates = voters.flatMap((id) => {
-      const process = this.#world.datacenter(id).process;
+      const process = this.#world.cluster.datacenter(id).process;
       return process?.replica == null || process.isPaused ? [] : [process.replica];
     });
     const [claimant] = candidates.toSorted(
@@ -172,7 +170,7 @@ export class PrimaryLosses {
     let isAnswered = false;
     const watch = (): void =>
       void this.#world.timeline.scheduleIn(OPERATOR_PAUSE_MS, () => {
-        if (!isAnswered && this.#world.datacenter(datacenter).process?.replica !== claimant) {
+        if (!isAnswered && this.#world.cluster.datacenter(datacenter).process?.replica !== claimant) {
           this.#later(loss);
         } else if (!isAnswered) {
           watch();
@@ -196,7 +194,7 @@ export class PrimaryLosses {
 
   /** The region that was to take over may be gone itself by now. */
   #heirOf({ heir }: Loss): Region {
-    const living = this.#world.datacenters.filter(({ isLost }) => !isLost).map(({ region }) => region);
+    const living = this.#world.cluster.datacenters.filter(({ isLost }) => !isLost).map(({ region }) => region);
     return living.includes(heir) ? heir : (living[0] ?? heir);
   }
 

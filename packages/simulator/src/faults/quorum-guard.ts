@@ -11,7 +11,7 @@ const VOTERS_MIN = 3;
 
 /** Every datacenter is up, sees, has its disk, and goes by one committed configuration of one epoch. */
 export function isClusterWell(world: World): boolean {
-  const statuses = world.replicas.map(({ status }) => status);
+  const statuses = world.cluster.replicas.map(({ status }) => status);
   return (
     isEverybodyUp(world) &&
     statuses.every((status) => isSettled(status)) &&
@@ -20,7 +20,7 @@ export function isClusterWell(world: World): boolean {
 }
 
 /** Every datacenter runs, and has its disk. */
-export function isEverybodyUp({ replicas, datacenters }: World): boolean {
+export function isEverybodyUp({ cluster: { replicas, datacenters } }: World): boolean {
   const isUp = datacenters.every(({ process, isDiskBroken }) => process?.isPaused === false && !isDiskBroken);
   return isUp && replicas.length === datacenters.length;
 }
@@ -32,12 +32,12 @@ export function isConfigurationSettled({ configuration, configurationIndex, comm
 
 /** Whether nothing but progress is lost if this datacenter loses its disk now. Who votes, only those can tell who are up. */
 export function mayLoseDisk(world: World, id: DatacenterId): boolean {
-  const configurations = world.replicas.map(({ status }) => status.configuration);
+  const configurations = world.cluster.replicas.map(({ status }) => status.configuration);
   const hasVote = configurations.some(({ voters, outgoing }) => voters.includes(id) || outgoing.includes(id));
-  const areAllThere = configurations.length === world.datacenters.length;
+  const areAllThere = configurations.length === world.cluster.datacenters.length;
   return hasVote
     ? isClusterWell(world) && configurations.every(({ voters }) => voters.length >= VOTERS_MIN)
-    : areAllThere && world.datacenters.every(({ isRotten }) => !isRotten);
+    : areAllThere && world.cluster.datacenters.every(({ isRotten }) => !isRotten);
 }
 
 /** One who lost its disk may be a learner for a while before it is a voter that wins back what it had. */

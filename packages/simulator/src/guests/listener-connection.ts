@@ -3,7 +3,7 @@
 import { type DatacenterId, mustExist } from "@kvorum/base";
 import { type Delivery, type Operation, type Outcome, QUEUE_LEASE_MS, type QueueStep } from "@kvorum/kv";
 import { HeldMessages } from "@kvorum/transport";
-import { clockOf } from "../time/timeline-clock.ts";
+import { ClientLink } from "../clients/client-link.ts";
 import type { Guest } from "./guest.ts";
 
 const TIMEOUT_MS = 2000;
@@ -16,17 +16,19 @@ export class ListenerConnection {
   readonly #guest: Guest;
   readonly #datacenter: DatacenterId;
   readonly #held: HeldMessages;
+  readonly #link: ClientLink;
   #isOpen = true;
   #computesUntilMs = 0;
 
   constructor(guest: Guest) {
     const { world } = guest;
     this.#guest = guest;
+    this.#link = new ClientLink(world, guest.plan.region);
     this.#datacenter = mustExist(leaderOf(guest), "a datacenter that runs");
     this.#held = new HeldMessages({
       gateway: {
         submit: (operation, context, onOutcome) => {
-          if (world.datacenter(this.#datacenter).process?.submit(operation, context, onOutcome) !== true) {
+          if (this.#link.submit(this.#datacenter, operation, context, onOutcome) !== true) {
             onOutcome(NOBODY_THERE);
           }
         },
@@ -39,7 +41,7 @@ export class ListenerConnection {
           }),
         askMachine: (onAnswer) => this.#toListener(() => this.#toNode(onAnswer)),
       },
-      clock: clockOf(world.timeline),
+      clock: world.time.clock,
     });
   }
 
@@ -98,17 +100,17 @@ export class ListenerConnection {
 
   #toNode(onArrival: () => void): void {
     if (this.#isOpen) {
-      this.#guest.world.network.sendClient(this.#guest.plan.region, this.#datacenter, onArrival);
+      this.#link.send(this.#guest.plan.region, this.#datacenter, onArrival);
     }
   }
 
   #toListener(onArrival: () => void): void {
-    this.#guest.world.network.sendClient(this.#datacenter, this.#guest.plan.region, onArrival);
+    this.#link.send(this.#datacenter, this.#guest.plan.region, onArrival);
   }
 }
 
 /** Who leads in the latest epoch; anybody while nobody does. */
 function leaderOf({ world }: Guest): DatacenterId | undefined {
-  const statuses = world.replicas.map(({ status }) => status).toSorted((a, b) => b.epoch - a.epoch);
+  const statuses = world.cluster.replicas.map(({ status }) => status).toSorted((a, b) => b.epoch - a.epoch);
   return (statuses.find(({ role }) => role === "leader") ?? statuses[0])?.datacenter;
 }

@@ -3,12 +3,12 @@
 // Each part is drawn from a stream of its own, and each client and datacenter draws from its own while the run goes on, so
 // that leaving one out changes the others' draws as little as possible.
 import { createPrng, type Prng } from "@kvorum/base";
+import type { ClockSettings } from "@kvorum/cluster/emulated";
 import { OPERATIONS_OPEN_MAX, REGION_LEASE_DURATION_MS, type ReplicaSettings } from "@kvorum/replica";
 import { datacentersOf, type Topology } from "@kvorum/wan";
 import { type ClientPlan, drawClients } from "../clients/client-plan.ts";
 import { drawFaults } from "../faults/fault-plan.ts";
 import { drawGuests, type GuestPlan } from "../guests/guest-plan.ts";
-import type { ClockSettings } from "../time/datacenter-clock.ts";
 import type { Fault } from "../world/fault.ts";
 import { drawTopology } from "./random-topology.ts";
 

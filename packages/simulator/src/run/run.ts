@@ -2,6 +2,7 @@
 // cluster must serve and agree; then the judges of the whole history.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { createHistoryRecorder, type HistoryEvent } from "@kvorum/checker";
+import type { EmulatedDatacenter } from "@kvorum/cluster/emulated";
 import type { StateStore } from "@kvorum/replica";
 import { nsFromMs } from "../clients/client.ts";
 import { Crowd } from "../clients/crowd.ts";
@@ -20,7 +21,6 @@ import { replay } from "../judges/replay.ts";
 import { INSPECTION_INTERVAL_MS, LIVENESS_MS_MAX, RESTART_PAUSE_MS } from "../limits.ts";
 import type { TraceEvent } from "../trace/trace.ts";
 import type { Violation } from "../trace/violation.ts";
-import type { SimulatedDatacenter } from "../world/simulated-datacenter.ts";
 import { World } from "../world/world.ts";
 import type { RunPlan } from "./run-plan.ts";
 
@@ -72,7 +72,11 @@ class Run {
 
   constructor(plan: RunPlan) {
     this.#plan = plan;
-    this.#world = new World(plan);
+    this.#world = new World(plan, {
+      sent: (from, _to, message) => this.#leaders.sent(from, message),
+      dying: (id) => this.#inspect(this.#world.cluster.datacenter(id)),
+      failed: (id, error) => this.#stopped(id, error),
+    });
     const onViolation = (violation: Violation): void => void this.#violations.push(violation);
     this.#leaders = new LeaderJudge(this.#world.probes, onViolation);
     this.#log = new CommittedLog(onViolation);
@@ -93,11 +97,6 @@ class Run {
       onViolation,
       hasFailedOver: () => this.#faults.primaryLosses.hasHappened,
     });
-    this.#world.watch({
-      sent: (from, _to, message) => this.#leaders.sent(from, message),
-      dying: (datacenter) => this.#inspect(datacenter),
-      stopped: (datacenter, error) => this.#stopped(datacenter, error),
-    });
   }
 
   async run(): Promise<RunResult> {
@@ -110,12 +109,16 @@ class Run {
   }
 
   async #phases(): Promise<RunOutcome> {
-    this.#world.startAll();
+    const { cluster } = this.#world;
+    this.#spawn(cluster.setAdversary(this.#plan.adversaryBoundMs ?? null));
+    for (const datacenter of cluster.datacenters) {
+      this.#spawn(datacenter.start());
+    }
     this.#crowd.start();
     this.#guests.start();
     this.#faults.schedule(this.#plan.faults);
     this.#inspectRegularly();
-    await this.#world.timeline.runUntil(this.#plan.safetyMs, () => this.#isOver);
+    await this.#world.time.runUntil(this.#plan.safetyMs, () => this.#isOver);
     this.#crowd.close();
     this.#guests.close();
     this.#faults.healAll();
@@ -148,6 +151,11 @@ class Run {
     return gotOn ? "ok" : "stuck";
   }
 
+  /** Runs a task concurrently; its failure crashes the run. */
+  #spawn(task: Promise<unknown>): void {
+    task.catch((error: unknown) => this.#crashes.push({ judge: "crash", message: sayError(error) }));
+  }
+
   get #isOver(): boolean {
     return this.#violations.length > 0 || this.#crashes.length > 0;
   }
@@ -159,7 +167,7 @@ class Run {
     }
     this.#phase = phase;
     const endAtMs = this.#world.timeline.nowMs + LIVENESS_MS_MAX;
-    await this.#world.timeline.runUntil(endAtMs, () => this.#isOver || isDone());
+    await this.#world.time.runUntil(endAtMs, () => this.#isOver || isDone());
     return !this.#isOver && isDone();
   }
 
@@ -175,7 +183,7 @@ class Run {
 
   /** One leads in the latest epoch, which has begun for good with its first entry, and every replica has applied all that it has committed, to the same effect. */
   #agree(): boolean {
-    const statuses = this.#world.replicas.map(({ status }) => status);
+    const statuses = this.#world.cluster.replicas.map(({ status }) => status);
     const epoch = Math.max(...statuses.map((status) => status.epoch));
     const leader = statuses.find((status) => status.role === "leader" && status.epoch === epoch);
     const beginning = leader?.lineage.at(-1);
@@ -183,7 +191,7 @@ class Run {
       leader !== undefined &&
       beginning?.epoch === epoch &&
       beginning.startIndex <= leader.commitIndex &&
-      statuses.length === this.#world.datacenters.filter(({ isLost }) => !isLost).length &&
+      statuses.length === this.#world.cluster.datacenters.filter(({ isLost }) => !isLost).length &&
       statuses.every((status) => status.epoch === epoch && status.appliedIndex === leader.commitIndex) &&
       new Set(statuses.map(({ stateDigest }) => stateDigest)).size === 1 &&
       this.#owesNothing()
@@ -196,7 +204,7 @@ class Run {
   }
 
   get #anyState(): StateStore | undefined {
-    return this.#world.datacenters.find(({ process }) => process?.replica != null)?.process?.stores.state;
+    return this.#world.cluster.datacenters.find(({ process }) => process?.replica != null)?.process?.stores.state;
   }
 
   #inspectRegularly(): void {
@@ -205,12 +213,12 @@ class Run {
   }
 
   #inspectAll(): void {
-    for (const datacenter of this.#world.datacenters) {
+    for (const datacenter of this.#world.cluster.datacenters) {
       this.#inspect(datacenter);
     }
   }
 
-  #inspect(datacenter: SimulatedDatacenter): void {
+  #inspect(datacenter: EmulatedDatacenter): void {
     const { process, id } = datacenter;
     if (process?.replica == null) {
       return;
@@ -227,7 +235,7 @@ class Run {
 
   /** What the replicas have come to agree on, and what they have quarantined; null if nobody has seen all of it. */
   #judgedLog(): JudgedLog | null {
-    const newest = this.#world.replicas
+    const newest = this.#world.cluster.replicas
       .map(({ status }) => status)
       .toSorted((a, b) => b.epoch - a.epoch || b.appliedIndex - a.appliedIndex)[0];
     const entries = newest === undefined ? null : this.#log.entries(newest.lineage, newest.appliedIndex);
@@ -235,7 +243,7 @@ class Run {
       return null;
     }
     const storesOf = (id: DatacenterId): KeptStores | undefined => {
-      const datacenter = this.#world.datacenter(id);
+      const datacenter = this.#world.cluster.datacenter(id);
       const stores = datacenter.isLost ? datacenter.readDisk() : datacenter.process?.stores;
       return stores && { log: stores.log, branches: this.#branches.withKept(id, stores.branches) };
     };
@@ -256,7 +264,7 @@ class Run {
   #mayLoseDisk(id: DatacenterId): boolean {
     // While an old primary region has not come back its disks hold what no other disk has.
     const isUnique = this.#faults.primaryLosses.hasHappened && !isClusterWell(this.#world);
-    const stores = this.#world.datacenter(id).process?.stores;
+    const stores = this.#world.cluster.datacenter(id).process?.stores;
     if (isUnique || stores === undefined || !mayLoseDisk(this.#world, id)) {
       return false;
     }
@@ -267,14 +275,13 @@ class Run {
 
   /** A process that its disk has failed is gone, as the operating system has it; any other stop is a crash of the run. */
   #stopped(id: DatacenterId, error: unknown): void {
-    const datacenter = this.#world.datacenter(id);
+    const datacenter = this.#world.cluster.datacenter(id);
     const { code } = KvorumError.from(error);
     if (datacenter.isDiskBroken && (code === "disk_full" || code === "data_corrupt")) {
       this.#world.probes.hit(`stopped_${code}`);
       this.#world.record(id, "stopped", code);
-      this.#world.timeline.scheduleIn(0, () => this.#world.crash(id));
       if (code === "disk_full") {
-        this.#world.timeline.scheduleIn(RESTART_PAUSE_MS, () => datacenter.start());
+        this.#world.timeline.scheduleIn(RESTART_PAUSE_MS, () => void datacenter.start());
       }
     } else {
       this.#crashes.push({ judge: "crash", message: `${id}: ${sayError(error)}` });

@@ -1,13 +1,7 @@
 // How much room a file system has.
 import { statfsSync } from "node:fs";
 import { MARGIN_BYTES_MAX, MARGIN_BYTES_MIN, MARGIN_SHARE } from "../limits.ts";
-
-export interface DiskSpace {
-  /** Infinite where the file system does not say: there only a refused write tells. */
-  readonly freeBytes: number;
-  /** With less free than this the disk counts as full. */
-  readonly marginBytes: number;
-}
+import type { DiskSpace } from "./volume.ts";
 
 const UNKNOWN: DiskSpace = { freeBytes: Number.POSITIVE_INFINITY, marginBytes: MARGIN_BYTES_MAX };
 

@@ -2,23 +2,24 @@
 //
 // It looks at the free space now and then, so that writes stop while a margin is left. Another program may take the margin between two
 // looks. Then a write is refused: it gets room from the ballast, or waits. Only writes are repeated, never a flush.
-import { type DiskRoom, lackOfRoom } from "@kvorum/replica";
+import { type CancelTimer, type DiskRoom, lackOfRoom } from "@kvorum/replica";
 import { DISK_BYTES_PER_ENTRY_BYTE, ROOM_LOOK_BYTES, ROOM_LOOK_INTERVAL_MS } from "../limits.ts";
-import { Ballast } from "./ballast.ts";
-import { isRefusedWrite } from "./disk-error.ts";
-import { diskSpaceOf } from "./disk-space.ts";
+import type { Volume } from "./volume.ts";
 
 /** In margins. A full disk has room again only well above where it became full, so that it does not waver. */
 const EXHAUSTED_BELOW = 0.5;
 const ROOMY_FROM = 1.5;
 
+type SetTimer = (delayMs: number, callback: () => void) => CancelTimer;
+
 type Level = "roomy" | "full" | "exhausted";
 
 export class FolderRoom implements DiskRoom {
-  readonly #directory: string;
-  readonly #ballast: Ballast;
+  readonly #volume: Volume;
+  readonly #setTimer: SetTimer;
   #level: Level = "roomy";
-  #attendance: { readonly onChange: () => void; readonly timer: NodeJS.Timeout } | undefined;
+  #attendance: { readonly onChange: () => void } | undefined;
+  #cancelPoll: CancelTimer | undefined;
   /** Work that found no room. Each tries again and says whether it is over. */
   readonly #waiting = new Set<() => boolean>();
   /** Of entries that were announced and are not written yet. */
@@ -28,9 +29,9 @@ export class FolderRoom implements DiskRoom {
   /** Must be free beside the margin before the disk has room again. */
   #demandedBytes = 0;
 
-  constructor(directory: string) {
-    this.#directory = directory;
-    this.#ballast = new Ballast(directory);
+  constructor(volume: Volume, setTimer: SetTimer = setUnrefTimer) {
+    this.#volume = volume;
+    this.#setTimer = setTimer;
   }
 
   get isFull(): boolean {
@@ -46,13 +47,14 @@ export class FolderRoom implements DiskRoom {
     if (!this.isFull && !this.#fillBallast()) {
       this.#become("full");
     }
-    this.#attendance = { onChange, timer: setInterval(() => this.#poll(), ROOM_LOOK_INTERVAL_MS).unref() };
+    this.#attendance = { onChange };
+    this.#schedulePoll();
     return () => this.leave();
   }
 
   /** Nobody attends any more. Harmless when repeated. */
   leave(): void {
-    clearInterval(this.#attendance?.timer);
+    this.#cancelPoll?.();
     this.#attendance = undefined;
     this.#retryWaiting();
   }
@@ -70,7 +72,7 @@ export class FolderRoom implements DiskRoom {
 
   /** Whether so many bytes can be written now without exhausting the disk. */
   fits(bytes: number): boolean {
-    const { freeBytes, marginBytes } = diskSpaceOf(this.#directory);
+    const { freeBytes, marginBytes } = this.#volume.space();
     return freeBytes - bytes >= marginBytes * EXHAUSTED_BELOW;
   }
 
@@ -83,7 +85,7 @@ export class FolderRoom implements DiskRoom {
   /** A write of so many bytes was refused. @returns whether the ballast has made room for it */
   borrow(bytes: number): boolean {
     this.#become("exhausted");
-    return this.#ballast.release(bytes);
+    return this.#volume.releaseBallast(bytes);
   }
 
   /** The disk counts as full until `retry`, which is called at every look and must not throw, says that it is over. */
@@ -92,10 +94,10 @@ export class FolderRoom implements DiskRoom {
     this.#become("exhausted");
   }
 
-  /** Repeats a write of so many bytes that was refused, until it succeeds. @throws KvorumError disk_full — nobody attends */
-  async repeat(bytes: number, write: () => void): Promise<void> {
+  /** Repeats a write of so many bytes that was refused, until it returns true. @throws KvorumError disk_full — nobody attends */
+  async repeat(bytes: number, write: () => boolean): Promise<void> {
     this.borrow(bytes);
-    await this.#until(bytes, () => succeeds(write));
+    await this.#until(bytes, write);
   }
 
   /** @throws KvorumError disk_full — they do not, and nobody attends */
@@ -110,7 +112,7 @@ export class FolderRoom implements DiskRoom {
         if (attempt()) {
           resolve();
         } else if (this.#attendance === undefined) {
-          reject(lackOfRoom(`write ${bytes} bytes in ${this.#directory}: no room on the disk`));
+          reject(lackOfRoom(`write ${bytes} bytes in ${this.#volume.name}: no room on the disk`));
         } else {
           return false;
         }
@@ -132,7 +134,12 @@ export class FolderRoom implements DiskRoom {
     }
   }
 
+  #schedulePoll(): void {
+    this.#cancelPoll = this.#setTimer(ROOM_LOOK_INTERVAL_MS, () => this.#poll());
+  }
+
   #poll(): void {
+    this.#schedulePoll();
     this.#expectedBytes = 0; // a leader that was deposed never writes them
     this.#retryWaiting();
     this.#look();
@@ -160,14 +167,14 @@ export class FolderRoom implements DiskRoom {
   }
 
   #freeMargins(): number {
-    const { freeBytes, marginBytes } = diskSpaceOf(this.#directory);
+    const { freeBytes, marginBytes } = this.#volume.space();
     return (freeBytes - this.#demandedBytes - this.#expectedBytes * DISK_BYTES_PER_ENTRY_BYTE) / marginBytes;
   }
 
   /** Also finds out what the free space does not say: whether a quota is used up. */
   #fillBallast(): boolean {
     try {
-      return this.#ballast.fill();
+      return this.#volume.fillBallast();
     } catch {
       return true; // it is not room that is missing: the next write of a store says what is
     }
@@ -182,14 +189,7 @@ export class FolderRoom implements DiskRoom {
   }
 }
 
-function succeeds(write: () => void): boolean {
-  try {
-    write();
-    return true;
-  } catch (error) {
-    if (isRefusedWrite(error)) {
-      return false;
-    }
-    throw error;
-  }
+function setUnrefTimer(delayMs: number, callback: () => void): CancelTimer {
+  const timer = setTimeout(callback, delayMs).unref();
+  return () => clearTimeout(timer);
 }

@@ -1,5 +1,6 @@
 import type { StateStore } from "@kvorum/replica";
 import { FolderRoom } from "../disk/folder-room.ts";
+import { volumeOf } from "../disk/folder-volume.ts";
 import { stateStoreContract } from "../testing/state-store-contract.ts";
 import { createTemporaryFolder } from "../testing/temporary-folder.ts";
 import { StateFolders } from "./state-folders.ts";
@@ -10,7 +11,10 @@ stateStoreContract("lmdb", async () => {
   let state: StateStore | undefined;
   return {
     open: async () => {
-      state = await LmdbStateStore.open(await StateFolders.open(folder.path, "closed"), new FolderRoom(folder.path));
+      state = await LmdbStateStore.open(
+        await StateFolders.open(folder.path, "closed"),
+        new FolderRoom(volumeOf(folder.path)),
+      );
       return state;
     },
     [Symbol.asyncDispose]: async () => {

@@ -239,7 +239,7 @@ export class FileLogStore implements LogStore {
       if (this.#room === undefined || !isRefusedWrite(error)) {
         throw error;
       }
-      await this.#room.repeat(bytes, write);
+      await this.#room.repeat(bytes, () => succeeds(write));
     }
   }
 
@@ -299,5 +299,17 @@ export class FileLogStore implements LogStore {
       .catch(() => {}); // a store that has failed is closed all the same
     this.#status.close();
     closeFiles(this.#contents);
+  }
+}
+
+function succeeds(write: () => void): boolean {
+  try {
+    write();
+    return true;
+  } catch (error) {
+    if (isRefusedWrite(error)) {
+      return false;
+    }
+    throw error;
   }
 }

@@ -1,10 +1,11 @@
 // A disk that exists in memory, for the simulator and for tests: it outlives the stores that are opened on it, takes its
 // time to flush, and at a crash loses what was not flushed. It models a power cut, the harshest end that a process can have.
-// Writes may fail and bytes may rot, as asked. It does not lie: what it says is flushed is.
+// It may fill up, writes may fail and bytes may rot, as asked. It does not lie: what it says is flushed is.
 import { assert, KvorumError, type LogIndex, type Prng } from "@kvorum/base";
 import { BranchFile } from "./branch-file.ts";
 import { LogFile } from "./log-file.ts";
-import { StateFile } from "./state-file.ts";
+import { StateFile, sizeBytesOf } from "./state-file.ts";
+import { MemoryVolume } from "./volume.ts";
 
 export interface MemoryDiskOptions {
   /** Decides what a crash leaves of what was being flushed. */
@@ -31,6 +32,7 @@ export interface DiskCounters {
 
 /** One process's use of the disk, from opening its stores to closing them or crashing. */
 export interface DiskSession {
+  readonly volume: MemoryVolume;
   /** Counted up by the stores. */
   readonly counters: DiskCounters;
   /** @throws KvorumError closed — the disk crashed under this process */
@@ -43,6 +45,7 @@ export interface DiskSession {
 }
 
 export class MemoryDisk {
+  readonly volume: MemoryVolume = new MemoryVolume(() => this.#log.sizeBytes + sizeBytesOf(this.#state.current));
   readonly #random: Prng;
   readonly #completeFlush: (done: () => void) => void;
   readonly #failWrites: () => WriteFailure | null;
@@ -112,6 +115,7 @@ export class MemoryDisk {
     assert(this.#session === undefined, "a disk has one process at a time: close its stores or crash it first");
     this.#log.recover();
     const session: DiskSession = {
+      volume: this.volume,
       counters: this.#counters,
       assertAlive: () => {
         if (this.#session !== session) {

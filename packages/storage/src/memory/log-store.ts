@@ -4,6 +4,8 @@ import { assert, createLogIndex, createTerm, KvorumError, type LogIndex, type Te
 import type { Entry, HardState, LogBase } from "@kvorum/raft";
 import type { LineageRecord, LogAppend, LogStore } from "@kvorum/replica";
 import { checkAppend, checkCompaction, checkPromises, replacedFrom } from "../check-append.ts";
+import type { FolderRoom } from "../disk/folder-room.ts";
+import { MEMORY_RECORD_BYTES } from "../limits.ts";
 import { StoreStatus } from "../store-status.ts";
 import type { DiskSession } from "./disk.ts";
 import type { LogDrop, LogFile } from "./log-file.ts";
@@ -11,6 +13,7 @@ import type { LogDrop, LogFile } from "./log-file.ts";
 export class MemoryLogStore implements LogStore {
   readonly #file: LogFile;
   readonly #session: DiskSession;
+  readonly #room: FolderRoom | undefined;
   readonly #status = new StoreStatus("memory log store");
   /** The last entry that reads see. Invariant: no later than the file's; earlier while an append replaces the rest. */
   #lastIndex: number;
@@ -18,7 +21,8 @@ export class MemoryLogStore implements LogStore {
   #dropInFlight: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(file: LogFile, session: DiskSession) {
+  constructor(file: LogFile, session: DiskSession, room: FolderRoom | undefined) {
+    this.#room = room;
     this.#file = file;
     this.#session = session;
     this.#lastIndex = file.lastIndex;
@@ -122,6 +126,13 @@ export class MemoryLogStore implements LogStore {
       throw this.#status.fail(new KvorumError(failure, "append to the log on a memory disk: its fault plan says so"));
     }
     this.#lastIndex = Math.min(this.#lastIndex, (replacedFrom(append) ?? Number.MAX_SAFE_INTEGER) - 1);
+    const bytes = append.entries.reduce((sum, { frame }) => sum + frame.length, MEMORY_RECORD_BYTES);
+    const fits = (): boolean => bytes <= this.#session.volume.space().freeBytes;
+    if (this.#room !== undefined && !fits()) {
+      await this.#room.repeat(bytes, fits);
+      this.#session.assertAlive();
+    }
+    this.#room?.wrote(bytes);
     this.#file.write(append);
     await new Promise<void>((resolve) => {
       this.#session.flush(() => {

@@ -1,4 +1,7 @@
 // Opens the stores that a memory disk holds, and closes them together. Mirrors lmdb/open-stores.ts.
+import { addMs } from "@kvorum/base";
+import type { Clock } from "@kvorum/replica";
+import { FolderRoom } from "../disk/folder-room.ts";
 import { checkLostState } from "../lost-state.ts";
 import type { Stores } from "../stores.ts";
 import { MemoryBranchStore } from "./branch-store.ts";
@@ -9,10 +12,11 @@ import { MemoryStateStore } from "./state-store.ts";
 /**
  * Opens the stores on `disk`: a new process on it. What an earlier one left in flight at a crash is taken if it is whole
  * and dropped if it is torn; the state of one that crashed is that of its last checkpoint.
+ * @param clock polls the free space. Without one the disk's capacity is ignored.
  * @throws KvorumError invariant_broken — stores are open on it already
  * @throws KvorumError data_corrupt — an entry near the log's end has rotted, or the log was compacted without a checkpoint
  */
-export function openMemoryStores(disk: MemoryDisk): Stores {
+export function openMemoryStores(disk: MemoryDisk, clock?: Clock): Stores {
   const session = disk.beginSession();
   try {
     checkState(disk);
@@ -20,8 +24,9 @@ export function openMemoryStores(disk: MemoryDisk): Stores {
     session.end();
     throw error;
   }
-  const log = new MemoryLogStore(disk.log, session);
-  const state = new MemoryStateStore(disk.state, session);
+  const room = clock && new FolderRoom(disk.volume, (delayMs, poll) => clock.callAt(addMs(clock.now(), delayMs), poll));
+  const log = new MemoryLogStore(disk.log, session, room);
+  const state = new MemoryStateStore(disk.state, session, room);
   const branches = new MemoryBranchStore(disk.branches, session);
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {

@@ -1,6 +1,8 @@
 // The state's file on the memory disk: the tables as one immutable value, and the value of the last checkpoint. When the
 // power goes while the state is in use, that is what is left of it, records and applied index together.
+
 import type { StateTable } from "@kvorum/kv";
+import { MEMORY_RECORD_BYTES } from "../limits.ts";
 import { OrderedTree } from "./ordered-tree.ts";
 
 /** All tables at one moment; replaced as a whole, never changed. */
@@ -87,4 +89,9 @@ export class StateFile {
     this.#installing = undefined;
     this.#isLost = false;
   }
+}
+
+/** An estimate from the number of rows. */
+export function sizeBytesOf(image: StateImage): number {
+  return Object.values(image).reduce((sum, tree) => sum + tree.size, 0) * MEMORY_RECORD_BYTES;
 }

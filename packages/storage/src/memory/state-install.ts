@@ -32,8 +32,11 @@ export class MemoryStateInstall implements StateInstall {
   async finish(): Promise<void> {
     const tables = this.#mustBeOpen();
     this.#tables = undefined;
-    await this.#actions.takeIn(tables);
-    this.#actions.onEnd();
+    try {
+      await this.#actions.takeIn(tables);
+    } finally {
+      this.#actions.onEnd();
+    }
   }
 
   async abort(): Promise<void> {

@@ -2,16 +2,18 @@
 // throws leaves the old ones. Mirrors lmdb/state-store.ts.
 import { assert } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
-import type { StateInstall, StateSnapshot, StateStore } from "@kvorum/replica";
+import { lackOfRoom, type StateInstall, type StateSnapshot, type StateStore } from "@kvorum/replica";
+import type { FolderRoom } from "../disk/folder-room.ts";
 import { assertStateKey, assertSynchronous, StateGuard } from "../state-guard.ts";
 import { StoreStatus } from "../store-status.ts";
 import type { DiskSession } from "./disk.ts";
 import type { OrderedTree } from "./ordered-tree.ts";
-import type { StateFile, StateImage } from "./state-file.ts";
+import { type StateFile, type StateImage, sizeBytesOf } from "./state-file.ts";
 import { MemoryStateInstall } from "./state-install.ts";
 import { MemoryStateSnapshot } from "./state-snapshot.ts";
 
 export class MemoryStateStore implements StateStore {
+  readonly room: FolderRoom | undefined;
   readonly #file: StateFile;
   readonly #session: DiskSession;
   readonly #status = new StoreStatus("memory state store");
@@ -23,7 +25,8 @@ export class MemoryStateStore implements StateStore {
   #checkpointInFlight: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(file: StateFile, session: DiskSession) {
+  constructor(file: StateFile, session: DiskSession, room: FolderRoom | undefined) {
+    this.room = room;
     this.#file = file;
     this.#session = session;
     file.open();
@@ -71,6 +74,9 @@ export class MemoryStateStore implements StateStore {
   async checkpoint(): Promise<void> {
     this.#assertUsable();
     assert(this.#checkpointInFlight === undefined, "one checkpoint at a time");
+    if (this.room?.fits(sizeBytesOf(this.#file.current)) === false) {
+      throw lackOfRoom("checkpoint the state on a memory disk: not enough free space");
+    }
     this.#session.counters.checkpoints += 1;
     const complete = this.#file.beginCheckpoint();
     this.#checkpointInFlight = this.#flush(complete);
@@ -102,6 +108,10 @@ export class MemoryStateStore implements StateStore {
 
   async #takeIn(image: StateImage): Promise<void> {
     this.#assertUsable();
+    if (this.room?.fits(sizeBytesOf(image)) === false) {
+      this.room.demand(sizeBytesOf(image));
+      throw lackOfRoom("install a snapshot on a memory disk: not enough free space");
+    }
     this.#session.counters.installs += 1;
     await this.#flush(this.#file.beginInstall(image));
     this.#tables = { ...this.#file.current };

@@ -4,8 +4,8 @@ import type { Operation, Outcome } from "@kvorum/kv";
 import { encodeOperations, encodeOutcomes } from "@kvorum/protocol";
 import { FRAME_OVERHEAD_BYTES, SMALL_MESSAGE_BYTES } from "../limits.ts";
 import { monotonicNowMs } from "../monotonic-clock.ts";
+import type { OperationIntake } from "../operation-intake.ts";
 import { arrival, type Caller, departure } from "./caller.ts";
-import type { OperationIntake } from "./operation-intake.ts";
 
 export async function exchange(intake: OperationIntake, caller: Caller, parse: () => Operation): Promise<Outcome> {
   const { outcome, arrivedAtMs } = await outcomeOf(intake, caller, parse);

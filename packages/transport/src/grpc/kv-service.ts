@@ -21,12 +21,12 @@ import {
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 import { HeldMessages } from "../held-messages.ts";
 import { SMALL_MESSAGE_BYTES } from "../limits.ts";
+import type { OperationIntake } from "../operation-intake.ts";
 import { createWallClock } from "../wall-clock.ts";
 import { arrival, type Caller, callerFrom, departure } from "./caller.ts";
 import type { ClientConnections } from "./client-connections.ts";
 import { errorFromOutcome, exchange } from "./exchange.ts";
 import type { NodeIdentity, NodeServices } from "./node-services.ts";
-import type { OperationIntake } from "./operation-intake.ts";
 import { Session, type SessionCall } from "./session.ts";
 import { unary } from "./unary.ts";
 import { UntakenAnswers } from "./untaken-answers.ts";

@@ -23,8 +23,8 @@ import {
   UNTAKEN_BYTES_MAX,
 } from "../limits.ts";
 import { monotonicNowMs } from "../monotonic-clock.ts";
+import type { OnTurnedAway } from "../operation-intake.ts";
 import type { Caller } from "./caller.ts";
-import type { OnTurnedAway } from "./operation-intake.ts";
 import { TOO_MUCH_UNTAKEN } from "./untaken-answers.ts";
 
 export type SessionCall = ServerDuplexStream<SessionFrame, SessionFrameInput>;

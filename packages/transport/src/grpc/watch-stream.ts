@@ -13,9 +13,9 @@ import {
   watchToMessage,
 } from "@kvorum/protocol";
 import { WATCH_OUTGOING_BYTES_MAX, WATCH_POLL_MS } from "../limits.ts";
+import type { OperationIntake } from "../operation-intake.ts";
 import { type Caller, departure } from "./caller.ts";
 import { errorFromOutcome, outcomeBytes, receive, submit } from "./exchange.ts";
-import type { OperationIntake } from "./operation-intake.ts";
 
 export type WatchCall = ServerWritableStream<WatchRequest, WatchResponse>;
 type ReadOutcome = Extract<Outcome, { readonly kind: "read" }>;

@@ -1,4 +1,4 @@
-import { Gate, Timeline } from "@kvorum/transport";
+import { Gate, Timeline, VirtualClock } from "@kvorum/transport";
 import { expect, test } from "vitest";
 import { DatacenterClock } from "./datacenter-clock.ts";
 
@@ -24,25 +24,24 @@ test("gate: what is due while it is shut runs in order when it opens, and never 
 });
 
 test("clock: a timer rings when its own clock shows the instant, whatever true time is", async () => {
-  const timeline = new Timeline();
-  const clock = new DatacenterClock(timeline, { monotonicOffsetMs: 5000, wallOffsetMs: -70, driftShare: 0.01 });
-  const ports = clock.forProcess(gateOn(timeline));
-  const start = ports.now();
+  const trueClock = new VirtualClock();
+  const { timeline } = trueClock;
+  const clock = new DatacenterClock(trueClock, { monotonicOffsetMs: 5000, wallOffsetMs: -70, driftShare: 0.01 });
+  const start = clock.now();
   const rung: number[] = [];
   for (const afterMs of [0, 1, 12.5, 1010]) {
     const at = clock.now();
-    ports.callAt(at, () => rung.push(ports.now() - at));
-    ports.callAt(at, () => rung.push(ports.now() - at))();
+    clock.callAt(at, () => rung.push(clock.now() - at));
+    clock.callAt(at, () => rung.push(clock.now() - at))();
     await timeline.runUntil(timeline.nowMs + afterMs);
   }
   expect(rung.every((lateMs) => lateMs >= 0 && lateMs < 1.02)).toBe(true);
   expect(rung).toHaveLength(4);
-  expect(ports.now() - start).toBeCloseTo(timeline.nowMs * 1.01, 6);
+  expect(clock.now() - start).toBeCloseTo(timeline.nowMs * 1.01, 6);
 });
 
 test("clock: setting the wall clock leaves the monotonic one alone", () => {
-  const timeline = new Timeline();
-  const clock = new DatacenterClock(timeline, { monotonicOffsetMs: 0, wallOffsetMs: 0, driftShare: 0 });
+  const clock = new DatacenterClock(new VirtualClock());
   const [monotonic, wall] = [clock.now(), clock.wallNow()];
   clock.setWall(-60_000);
   expect([clock.now() - monotonic, clock.wallNow() - wall]).toEqual([0, -60_000]);

@@ -1,0 +1,123 @@
+// The production SDK client on a simulated cluster's clock, randomness and connections. Routing, retries and deduplication are
+// inherited; this class only tells virtual time what the application waits for.
+//
+// It starts as a client that has already discovered the cluster, so that opening one takes no virtual time and cannot fail.
+import {
+  addMs,
+  bytesToHex,
+  type DatacenterId,
+  KvorumError,
+  mustExist,
+  type Prng,
+  parseClientId,
+  type Region,
+} from "@kvorum/base";
+import type { Operation, Outcome } from "@kvorum/kv";
+import type { ClusterView } from "@kvorum/protocol";
+import { type ClientClock, type Reach, RemoteSubmitter, Router, TIMEOUT_MS_DEFAULT } from "@kvorum/sdk/remote";
+import { clockBehind, Gate } from "@kvorum/transport";
+import { settlingClock } from "./cluster-time.ts";
+import type { PollActivity } from "./poll-activity.ts";
+import { type ConnectionContext, SimConnection } from "./sim-connection.ts";
+
+export interface SimClientOptions {
+  readonly region: Region;
+  readonly name: string;
+  /** The addresses that it was opened with: preferred among equally near nodes. Default: none. */
+  readonly seeds?: readonly DatacenterId[];
+  /** The only nodes that accept its connections. Default: all. */
+  readonly datacenters?: readonly DatacenterId[] | undefined;
+}
+
+interface ClientContext extends ConnectionContext {
+  readonly view: ClusterView;
+  readonly polls: PollActivity;
+  readonly random: Prng;
+  readonly onClose: () => void;
+}
+
+const CLIENT_ID_BYTES = 16;
+
+export class SimClient extends RemoteSubmitter {
+  readonly #context: ClientContext;
+  readonly #gate: Gate;
+  readonly #connections: readonly SimConnection[];
+  #hasLastOperationFailed = false;
+
+  constructor({ region, name, seeds = [], datacenters }: SimClientOptions, context: ClientContext) {
+    const { time, network, random, view } = context;
+    const gate = new Gate(settlingClock(time).callSoon);
+    const process = { name, region, gate, clock: clockBehind(gate, settlingClock(time)) };
+    const connections = context.datacenters.map((datacenter) => new SimConnection(context, process, datacenter));
+    confine(connections, datacenters ?? null);
+    const connect = ({ address }: { readonly address: string }): SimConnection =>
+      mustExist(
+        connections.find((connection) => connection.address === address),
+        address,
+      );
+    const reachOf = (address: DatacenterId): Reach =>
+      network.isPartitioned(region, address) || connect({ address }).server?.isPaused !== false
+        ? { status: "down", error: new KvorumError("unreachable", "no response when the client was opened") }
+        : { status: "live", rttMs: network.configuredRttMs(region, address) };
+    const clock: ClientClock = {
+      nowMs: process.clock.now,
+      callAfter: (delayMs, callback) => process.clock.callAt(addMs(time.clock.now(), delayMs), callback),
+      callSoon: process.clock.callSoon,
+    };
+    const clientId = parseClientId(
+      bytesToHex(Uint8Array.from({ length: CLIENT_ID_BYTES }, () => random.integer(0, 0xff))),
+    );
+    const target = { seeds, addresses: new Map(), timeoutMs: TIMEOUT_MS_DEFAULT };
+    const router = Router.fromView({ ...target, clientId, clientRegion: region, connect, clock }, view, reachOf);
+    super({ clientId, router, clock, random: () => random.float() });
+    this.#context = context;
+    this.#gate = gate;
+    this.#connections = connections;
+  }
+
+  override async submit(operation: Operation, signal?: AbortSignal): Promise<Outcome> {
+    const { time, polls } = this.#context;
+    const end = time.begin(polls.demandOf(operation));
+    const outcome = await super.submit(operation, signal);
+    polls.record(operation, outcome, signal);
+    this.#hasLastOperationFailed = outcome.kind === "failed";
+    end();
+    return outcome;
+  }
+
+  /** Time advances for the backoff after a failed poll, but not for a listener's keep-alive timer. */
+  override async pause(durationMs: number, signal: AbortSignal): Promise<void> {
+    const isBackoff = this.#hasLastOperationFailed;
+    this.#hasLastOperationFailed = false;
+    const end = this.#context.time.begin(() => isBackoff);
+    await super.pause(durationMs, signal);
+    end();
+  }
+
+  wallNowMs(): number {
+    return Math.round(this.#context.time.clock.wallNow());
+  }
+
+  /** From now on only these nodes accept its connections; null: all do. */
+  confine(datacenters: readonly DatacenterId[] | null): void {
+    confine(this.#connections, datacenters);
+  }
+
+  /** Blocks its event loop, as a long computation does: timers and responses wait. */
+  block(durationMs: number): void {
+    const { clock } = this.#context.time;
+    this.#gate.shut();
+    clock.callAt(addMs(clock.now(), durationMs), () => this.#gate.open());
+  }
+
+  override close(): void {
+    super.close();
+    this.#context.onClose();
+  }
+}
+
+function confine(connections: readonly SimConnection[], datacenters: readonly DatacenterId[] | null): void {
+  for (const connection of connections) {
+    connection.setBlocked(datacenters !== null && !datacenters.includes(connection.address));
+  }
+}

@@ -1,0 +1,100 @@
+// A simulated datacenter as an operator sees it. It measures with a real node's code, so metrics mean the same on every clock.
+import { KvorumError } from "@kvorum/base";
+import { Figures, medianOf, ReadAudit, type VerdictObserver } from "@kvorum/figures";
+import type { LinkMeasurement } from "@kvorum/protocol";
+import type { ClusterNode, ClusterNodeStatus } from "../cluster.ts";
+import type { EmulatedDatacenter } from "./emulated-datacenter.ts";
+
+/** They outlive the processes of a datacenter. */
+export interface NodeMetrics {
+  readonly figures: Figures;
+  readonly audit: ReadAudit;
+  readonly observer: VerdictObserver;
+}
+
+export function createNodeMetrics(options: ConstructorParameters<typeof ReadAudit>[0]): NodeMetrics {
+  const figures = new Figures(options.clock);
+  const audit = new ReadAudit(options);
+  return { figures, audit, observer: observing(figures, audit) };
+}
+
+function observing(figures: Figures, audit: ReadAudit): VerdictObserver {
+  return {
+    quorum: (durationMs) => figures.quorum(durationMs),
+    shipLag: (lagMs) => figures.shipLag(lagMs),
+    durableLag: (lagMs) => figures.durableLag(lagMs),
+    replicationLag: (lagMs) => figures.replicationLag(lagMs),
+    lagUnknown: () => figures.lagUnknown(),
+    acknowledged: (datacentersDurable) => figures.acknowledged(datacentersDurable),
+    readJudged: (verdict) => {
+      figures.readJudged(verdict);
+      audit.readJudged(verdict);
+    },
+    entryStep: (step, index, atMs) => figures.entryStep(step, index, atMs),
+    event: (name, details) => figures.event(name, details),
+  };
+}
+
+/** Responds without network delay. */
+export function createNode(
+  observed: EmulatedDatacenter,
+  all: readonly EmulatedDatacenter[],
+  metrics: () => NodeMetrics,
+): ClusterNode {
+  const { id: datacenter, region } = observed;
+  const others = all.filter((other) => other !== observed);
+  const mustAnswer = (): ClusterNodeStatus => {
+    const { status } = observed;
+    if (status === null) {
+      throw new KvorumError("unreachable", `${datacenter} does not answer: its process is down or frozen`);
+    }
+    return status;
+  };
+  const unjudged = (): number => observed.status?.readsUnjudged ?? 0;
+  return {
+    datacenter,
+    region,
+    status: async () => mustAnswer(),
+    takeFigures: async (options) => {
+      mustAnswer();
+      return { datacenter, region, ...metrics().figures.take(options) };
+    },
+    traceEntries: async (indexes) => {
+      mustAnswer();
+      return { datacenter, region, traces: metrics().figures.trace(indexes) };
+    },
+    startAudit: async (plan) => metrics().audit.start(plan, { unjudged: unjudged() }),
+    takeAudit: async () => metrics().audit.take({ awaitingSinceMs: null, unjudged: unjudged() }),
+    readCommits: async function* ({ fromIndex, toIndex }) {
+      const { appliedIndex } = mustAnswer();
+      for (const commits of observed.commitRecords(fromIndex, toIndex ?? null)) {
+        yield { commits, appliedIndex };
+      }
+    },
+    listBranches: async () => {
+      mustAnswer();
+      return observed.branches;
+    },
+    measureLinks: (options) => Promise.all(others.map((other) => measureLink({ from: observed, to: other, options }))),
+  };
+}
+
+async function measureLink({
+  from,
+  to,
+  options,
+}: {
+  readonly from: EmulatedDatacenter;
+  readonly to: EmulatedDatacenter;
+  readonly options: { readonly samples: number; readonly timeoutMs: number };
+}): Promise<LinkMeasurement> {
+  const roundTripsMs = await from.measureLink(to.id, options);
+  return {
+    from: from.id,
+    to: to.id,
+    configuredRttMs: from.configuredRttMs(to.id),
+    measuredRttMs: medianOf(roundTripsMs),
+    samples: roundTripsMs.length,
+    roundTripsMs,
+  };
+}

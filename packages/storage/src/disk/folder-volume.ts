@@ -1,0 +1,14 @@
+// The file system under a data folder.
+import { Ballast } from "./ballast.ts";
+import { diskSpaceOf } from "./disk-space.ts";
+import type { Volume } from "./volume.ts";
+
+export function volumeOf(directory: string): Volume {
+  const ballast = new Ballast(directory);
+  return {
+    name: directory,
+    space: () => diskSpaceOf(directory),
+    fillBallast: () => ballast.fill(),
+    releaseBallast: (bytes) => ballast.release(bytes),
+  };
+}
