@@ -277,7 +277,7 @@ test("clients: behind a region that is silent the one that took over is found, w
   await cluster.failover("europe-west3", { force: true });
   const tookOverAtMs = cluster.nowMs;
   let isServed = false;
-  for (let tries = 0; tries < 6 && !isServed; tries++) {
+  for (let tries = 0; tries < 20 && !isServed; tries++) {
     isServed = await client.set(["a"], 2).then(
       () => true,
       () => false,

@@ -54,9 +54,10 @@ async function setUp(durationMs: number): Promise<Setup> {
   return { cluster, context, load: { plan, originAtMs } };
 }
 
-// Beyond the links: a flush at the learner, and half of the distance between two reads.
+// Beyond the links: a flush at the learner, one more hop if the SDK reads at the sibling of the relay,
+// and half of the distance between two reads.
 test(
-  "visibility: what probes measure on a cluster at rest is what the links promise, within 2 ms",
+  "visibility: what probes measure on a cluster at rest is what the links promise, within 3 ms",
   async () => {
     const { context, load, cluster } = await setUp(5_000);
     const { recorder } = context;
@@ -73,7 +74,7 @@ test(
       const predicted = predict(found.region);
       expect(found.timeToVisible.count).toBe(20);
       const p50 = found.timeToVisible.percentileMs(50);
-      expect(Math.abs(p50 - mustExist(predicted[predicted.length / 2], "a median"))).toBeLessThan(2);
+      expect(Math.abs(p50 - mustExist(predicted[predicted.length / 2], "a median"))).toBeLessThan(3);
       expect(visibilityOf(found, predict).at(-1)).toMatchObject({ measured: expect.any(Number) });
     }
     expect(visibleShareAfter([1, 2, 2, 5], 2)).toBe(0.75);

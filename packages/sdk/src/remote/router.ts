@@ -158,6 +158,12 @@ export class Router {
   /** Takes a datacenter out until it answers pings again. */
   reportDown(datacenter: RemoteDatacenter, error: KvorumError): void {
     datacenter.markDown(error);
+    // Its whole region may be gone: check the siblings in parallel, rather than wait for a timeout at each in turn.
+    for (const sibling of this.#datacenters) {
+      if (sibling.region === datacenter.region && sibling.reach.status === "live") {
+        void this.#measure(sibling);
+      }
+    }
     this.#viewDoubtful = true;
     this.#rank();
     this.#scheduleRecheck();
