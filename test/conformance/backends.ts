@@ -12,6 +12,9 @@ export const BACKENDS = [
   "embedded",
   /** A live cluster, by gRPC. */
   "cluster",
+  /** Deno with kvorum/register, on a store in memory and on that cluster. */
+  "hook",
+  "hook-cluster",
   /** The same cluster by KV Connect: @deno/kv, and Deno. */
   "connect-npm",
   "connect-deno",

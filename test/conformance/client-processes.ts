@@ -13,11 +13,19 @@ export interface ConnectTarget {
 }
 
 const DENO = join(import.meta.dirname, "..", "..", "node_modules", ".bin", "deno");
-const DENO_FLAGS = ["run", "--allow-all", "--unstable-kv", "--no-config", "--no-lock", "--quiet"];
+const DENO_FLAGS = ["run", "--allow-all", "--unstable-kv", "--no-lock", "--quiet"];
 const OUTPUT_BYTES_MAX = 2 ** 24;
 
 export function runInDeno(backend: Backend, target?: ConnectTarget): Promise<readonly Observation[]> {
   return run(DENO, [...DENO_FLAGS, fileURLToPath(new URL("./deno-process.ts", import.meta.url)), backend], target);
+}
+
+/** The lines that hook-probes.mjs prints. The hook runs without --unstable-kv. */
+export async function runProbes(backend: "deno" | "hook", folder: string): Promise<readonly string[]> {
+  const flags = DENO_FLAGS.filter((flag) => backend === "deno" || flag !== "--unstable-kv");
+  const words = [...flags, join(import.meta.dirname, "hook-probes.mjs"), backend];
+  const { stdout } = await promisify(execFile)(DENO, words, { cwd: folder });
+  return stdout.trim().split("\n");
 }
 
 export function runWithNpmClient(backend: Backend, target?: ConnectTarget): Promise<readonly Observation[]> {

@@ -6,7 +6,7 @@ import { type UpDocument, Workplace } from "../support/kvorum.ts";
 import { DIFFERENCE_GROUPS, DIFFERENCES } from "./all-differences.ts";
 import { BACKENDS, type Backend, canRun } from "./backends.ts";
 import { CASES } from "./cases/all-cases.ts";
-import { type ConnectTarget, runInDeno, runWithNpmClient } from "./client-processes.ts";
+import { type ConnectTarget, runInDeno, runProbes, runWithNpmClient } from "./client-processes.ts";
 import { compare } from "./compare.ts";
 import type { Observation } from "./run-cases.ts";
 import { runOnCluster, runOnEmbeddedStore, runOnStateMachine } from "./sdk-backends.ts";
@@ -50,6 +50,7 @@ type Run = () => Promise<readonly Observation[]>;
 /** They wait for the cluster most of the time, so they run together, each in databases of its own. */
 const runsOnCluster = {
   cluster: startedOnce(async () => runOnCluster((await liveCluster()).address)),
+  "hook-cluster": startedOnce(async () => runInDeno("hook-cluster", await liveCluster())),
   "connect-npm": startedOnce(async () => runWithNpmClient("connect-npm", await liveCluster())),
   "connect-deno": startedOnce(async () => runInDeno("connect-deno", await liveCluster())),
 };
@@ -65,6 +66,8 @@ const RUNS: Readonly<Record<Backend, Run>> = {
     }
     return runsOnCluster.cluster();
   },
+  hook: () => runInDeno("hook"),
+  "hook-cluster": runsOnCluster["hook-cluster"],
   "connect-npm": runsOnCluster["connect-npm"],
   "connect-deno": runsOnCluster["connect-deno"],
 };
@@ -82,6 +85,12 @@ test.each(BACKENDS)("conformance: %s does what the suite states", async (backend
   console.log(`conformance: ${backend}: ${cases} cases, ${differences} of them with a difference that is allowed`);
   expect(findings).toEqual([]);
   expect(cases).toBe(CASES.filter((stated) => canRun(backend, stated)).length);
+});
+
+test("conformance: behind the hook, unusual calls return, throw and reject as on Deno's own store", async () => {
+  const [own, hooked] = await Promise.all([runProbes("deno", workplace.folder), runProbes("hook", workplace.folder)]);
+  expect(own.length).toBeGreaterThan(500);
+  expect(hooked).toEqual(own);
 });
 
 test("conformance: names of cases are unique, and differences are of cases that there are", () => {

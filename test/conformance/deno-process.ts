@@ -13,11 +13,15 @@ interface DenoRuntime {
   readonly exit: () => never;
 }
 
-const { args, openKv, KvU64, exit } = (globalThis as unknown as { readonly Deno: DenoRuntime }).Deno;
-const [backend, url] = args;
+const deno: DenoRuntime = Reflect.get(globalThis, "Deno");
+const [backend, url] = deno.args;
+if (backend === "hook" || backend === "hook-cluster") {
+  await import("../../packages/kvorum/src/register.ts");
+}
+const { openKv, KvU64, exit } = deno;
 
 let databases = 0;
-const open = (): Promise<Kv> => openKv(url === undefined ? ":memory:" : `${url}/db/deno-${databases++}`);
+const open = (): Promise<Kv> => openKv(url === undefined ? ":memory:" : `${url}/db/${backend}-${databases++}`);
 
 const cases = CASES.filter((stated) => canRun(backend, stated));
 for (const observation of await runCases(cases, { kv: await open(), open, KvU64 })) {

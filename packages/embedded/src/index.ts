@@ -8,5 +8,6 @@ export type {
 } from "@kvorum/cluster/emulated";
 export { type CreateClusterOptions, createCluster } from "@kvorum/cluster/emulated";
 export type { KvTarget, OpenKvOptions } from "@kvorum/sdk";
+export { openDenoPath } from "./open-deno-path.ts";
 export { openKv } from "./open-kv.ts";
 export { openFolderStore, openMemoryStore } from "./store/local-store.ts";

@@ -29,4 +29,10 @@ export const MICROTASK_TURNS_MS_MAX = 1;
 /** The longest interval that timers have, in ms: what keeps the process alive rings, to no effect, every 24 days. */
 export const KEEP_ALIVE_INTERVAL_MS = 2_147_483_647;
 
+/** Keys and values in flight at the replica. Further operations wait in order, without a bound, as in Deno. */
+export const IN_FLIGHT_BYTES_MAX = 16 * MIB;
+/** What an operation counts for at least, which bounds their number as well. */
+export const OPERATION_BYTES_MIN = 4096;
+
+assert(IN_FLIGHT_BYTES_MAX / OPERATION_BYTES_MIN < OPERATIONS_OPEN_MAX, "the replica accepts all that is in flight");
 assert(LOCAL_RAFT_TIMING.heartbeatIntervalMs * 3 <= LOCAL_RAFT_TIMING.electionTimeoutMs, "raft's relation holds");

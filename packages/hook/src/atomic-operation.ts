@@ -1,4 +1,5 @@
 // Deno.AtomicOperation over the SDK's.
+
 import type {
   AtomicCheck,
   KvEnqueueOptions,
@@ -6,45 +7,59 @@ import type {
   KvMutation,
   AtomicOperation as SdkAtomicOperation,
 } from "@kvorum/sdk";
+import { KvU64 } from "@kvorum/sdk";
 import { type CommitResult, plainResult, rethrow } from "./deno-shapes.ts";
+import { type AtomicSteps, formatAtomicSteps } from "./format-atomic-steps.ts";
 
 export class AtomicOperation {
   readonly #write: SdkAtomicOperation;
+  readonly #steps: AtomicSteps = { checks: [], mutations: [], enqueues: [] };
 
   constructor(write: SdkAtomicOperation) {
     this.#write = write;
   }
 
   check(...checks: readonly AtomicCheck[]): this {
-    return this.#add((write) => write.check(...checks));
+    this.#write.check(...checks);
+    this.#steps.checks.push(...checks);
+    return this;
   }
 
   mutate(...mutations: readonly KvMutation[]): this {
-    return this.#add((write) => write.mutate(...mutations.map(plainMutation)));
+    for (const mutation of mutations) {
+      this.#add(plainMutation(mutation));
+    }
+    return this;
   }
 
   sum(key: KvKey, n: bigint): this {
-    return this.#add((write) => write.sum(key, n));
+    return this.#add({ type: "sum", key, value: new KvU64(n) });
   }
 
   min(key: KvKey, n: bigint): this {
-    return this.#add((write) => write.min(key, n));
+    return this.#add({ type: "min", key, value: new KvU64(n) });
   }
 
   max(key: KvKey, n: bigint): this {
-    return this.#add((write) => write.max(key, n));
+    return this.#add({ type: "max", key, value: new KvU64(n) });
   }
 
   set(key: KvKey, value: unknown, options?: { readonly expireIn?: number }): this {
-    return this.#add((write) => write.set(key, value, options));
+    return this.#add({ type: "set", key, value, expireIn: options?.expireIn });
   }
 
   delete(key: KvKey): this {
-    return this.#add((write) => write.delete(key));
+    return this.#add({ type: "delete", key });
   }
 
   enqueue(message: unknown, options?: KvEnqueueOptions): this {
-    return this.#add((write) => write.enqueue(message, options));
+    try {
+      this.#write.enqueue(message, options);
+    } catch (error) {
+      rethrow(error);
+    }
+    this.#steps.enqueues.push({ ...options, message });
+    return this;
   }
 
   async commit(): Promise<CommitResult | { ok: false }> {
@@ -57,9 +72,17 @@ export class AtomicOperation {
     return this.#write.then();
   }
 
-  #add(step: (write: SdkAtomicOperation) => void): this {
+  [Symbol.for("Deno.privateCustomInspect")](
+    inspect: (value: unknown, options: unknown) => string,
+    options: unknown,
+  ): string {
+    return formatAtomicSteps(this.#steps, (value) => inspect(value, options));
+  }
+
+  #add(mutation: KvMutation): this {
     try {
-      step(this.#write);
+      this.#write.mutate(mutation);
+      this.#steps.mutations.push(mutation);
     } catch (error) {
       rethrow(error);
     }

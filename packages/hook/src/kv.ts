@@ -1,10 +1,20 @@
 // Deno.Kv over the SDK's Kv, without kvorum's extensions. The classes have Deno's names because programs can print them.
 //
 // Every method calls the SDK before its first `await`, so the SDK sees the application's stack and async context.
-import type { KvEnqueueOptions, KvKey, KvListOptions, KvListSelector, Kv as SdkKv } from "@kvorum/sdk";
+
+import {
+  BadResource,
+  COMMIT_VERSIONSTAMP,
+  type KvEnqueueOptions,
+  type KvKey,
+  type KvListOptions,
+  type KvListSelector,
+  type Kv as SdkKv,
+} from "@kvorum/sdk";
 import { AtomicOperation } from "./atomic-operation.ts";
 import {
   type CommitResult,
+  copySelector,
   type EntryMaybe,
   parseReadOptions,
   plainEntry,
@@ -13,9 +23,10 @@ import {
   rethrow,
 } from "./deno-shapes.ts";
 import { KvListIterator } from "./kv-list-iterator.ts";
+import { mapStream } from "./map-stream.ts";
 
 /** What a handle needs of the SDK's Kv. */
-export type KvBackend = Pick<SdkKv, keyof Kv>;
+export type KvBackend = Pick<SdkKv, Exclude<keyof Kv, symbol | "close" | "commitVersionstamp"> | "closeGracefully">;
 
 const CONSTRUCTOR_TOKEN = Symbol("createDenoKv");
 
@@ -26,6 +37,7 @@ export function createDenoKv(backend: KvBackend): Kv {
 
 export class Kv {
   readonly #backend: KvBackend;
+  #isClosed = false;
 
   constructor(backend: KvBackend, token: symbol) {
     if (token !== CONSTRUCTOR_TOKEN) {
@@ -39,7 +51,7 @@ export class Kv {
   }
 
   commitVersionstamp(): symbol {
-    return this.#backend.commitVersionstamp();
+    return COMMIT_VERSIONSTAMP;
   }
 
   async get<T = unknown>(key: KvKey, options?: ReadOptions): Promise<EntryMaybe<T>> {
@@ -63,7 +75,13 @@ export class Kv {
     options: Omit<KvListOptions, "timeoutMs"> & ReadOptions = {},
   ): KvListIterator<T> {
     const { limit, cursor, reverse, batchSize, consistency } = options;
-    const entries = this.#backend.list<T>(selector, { limit, cursor, reverse, batchSize, consistency });
+    const entries = this.#backend.list<T>(copySelector(selector), {
+      limit,
+      cursor,
+      reverse: reverse === true,
+      batchSize: batchSize ?? undefined,
+      consistency,
+    });
     return new KvListIterator(entries, { consistency });
   }
 
@@ -79,36 +97,21 @@ export class Kv {
   }
 
   watch(keys: readonly KvKey[], options: { readonly raw?: boolean } = {}): ReadableStream<EntryMaybe<unknown>[]> {
-    const reader = this.#backend.watch(keys, { raw: options.raw }).getReader();
-    let isCancelled = false;
-    return new ReadableStream<EntryMaybe<unknown>[]>(
-      {
-        async pull(controller) {
-          const { done, value } = await reader.read();
-          if (isCancelled) {
-            return;
-          }
-          if (done) {
-            controller.close();
-          } else {
-            controller.enqueue(value.map((entry) => plainEntry(entry)));
-          }
-        },
-        async cancel() {
-          isCancelled = true;
-          await reader.cancel();
-        },
-      },
-      // The SDK's stream already reads one emission ahead, as Deno's does.
-      { highWaterMark: 0 },
+    return mapStream(this.#backend.watch(keys, { raw: options.raw }), (entries) =>
+      entries.map((entry) => plainEntry(entry)),
     );
   }
 
   close(): void {
-    this.#backend.close();
+    if (this.#isClosed) {
+      throw new BadResource();
+    }
+    this[Symbol.dispose]();
   }
 
   [Symbol.dispose](): void {
-    this.#backend[Symbol.dispose]();
+    this.#isClosed = true;
+    // In Deno, a write that was not awaited before close() is still applied.
+    this.#backend.closeGracefully();
   }
 }

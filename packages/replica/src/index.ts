@@ -50,3 +50,4 @@ export { CHAIN_START, chainChecksum, checksumOfRows } from "./pulling/snapshot-c
 export { Replica } from "./replica.ts";
 export type { ReplicaEventName } from "./replica-events.ts";
 export type { ReplicaOptions, ReplicaPorts, ReplicaSettings } from "./replica-options.ts";
+export { sizeOfWrite } from "./requests/request.ts";

@@ -1,14 +1,14 @@
 // Timers and clocks that keep running when an application's test fakes the global ones, or jsdom replaces them.
-// They come from Node's modules and are captured at load.
-import { performance } from "node:perf_hooks";
-import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from "node:timers";
+// They are captured at load, from Node's modules where those exist.
+const timers = globalThis.process?.getBuiltinModule?.("node:timers") ?? globalThis;
+const { performance } = globalThis.process?.getBuiltinModule?.("node:perf_hooks") ?? globalThis;
 
 export const realTime = {
-  setTimeout: original(setTimeout, "setTimeout"),
-  clearTimeout: original(clearTimeout, "clearTimeout"),
-  setInterval: original(setInterval, "setInterval"),
-  clearInterval: original(clearInterval, "clearInterval"),
-  setImmediate: original(setImmediate, "setImmediate"),
+  setTimeout: original(timers.setTimeout, "setTimeout"),
+  clearTimeout: original(timers.clearTimeout, "clearTimeout"),
+  setInterval: original(timers.setInterval, "setInterval"),
+  clearInterval: original(timers.clearInterval, "clearInterval"),
+  setImmediate: original(timers.setImmediate, "setImmediate"),
   /** Monotonic, since the start of the process. */
   nowMs: performance.now.bind(performance),
   /** Since 1970. */
@@ -17,5 +17,5 @@ export const realTime = {
 
 /** For fakes installed before this module loads: @sinonjs/fake-timers (Jest, Vitest) keeps what it replaced on its clock. */
 function original<T extends object>(current: T, name: string): T {
-  return (current as { readonly clock?: Readonly<Record<string, T>> }).clock?.[`_${name}`] ?? current;
+  return (current as { readonly clock?: Readonly<Record<string, T>> } | undefined)?.clock?.[`_${name}`] ?? current;
 }

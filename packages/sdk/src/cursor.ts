@@ -16,7 +16,7 @@ export function encodeCursor(range: ListRange, key: Uint8Array): string {
  * @throws TypeError — "invalid cursor" when it cannot be read, "cursor out of bounds" as rangeAfterKey
  */
 export function rangeAfterCursor(range: ListRange, cursor: string, reverse: boolean): ListRange {
-  if (cursor.length % 4 !== 0 || !BASE64URL_PATTERN.test(cursor)) {
+  if (typeof cursor !== "string" || cursor.length % 4 !== 0 || !BASE64URL_PATTERN.test(cursor)) {
     throw new TypeError("invalid cursor");
   }
   const key = concatBytes([range.commonPrefix, Buffer.from(cursor, "base64url")]);

@@ -1,7 +1,6 @@
 // Keys as they come from the caller, in their encoded form. What Deno refuses is refused with its texts; keys that are written or
 // checked may not be empty, and only a key that is set may end in what commitVersionstamp() gives.
-import { isUint8Array } from "@kvorum/base";
-import { encodeKey, type Key } from "@kvorum/keyspace";
+import { encodeKey, type KeyPart } from "@kvorum/keyspace";
 import { checkingArguments } from "./deno-errors.ts";
 import type { KvKey } from "./kv-types.ts";
 
@@ -20,10 +19,7 @@ export function encodeReadKey(key: KvKey): Uint8Array {
   if (!Array.isArray(key)) {
     throw new TypeError(`a key must be an array: received ${key === null ? "null" : typeof key}`);
   }
-  if (!isPlainKey(key)) {
-    throw new TypeError("expected string, number, bigint, ArrayBufferView, boolean");
-  }
-  return checkingArguments(() => encodeKey(key));
+  return checkingArguments(() => encodeKey([...key].map(parseKeyPart)));
 }
 
 /** @throws TypeError — as encodeReadKey, or an empty one */
@@ -41,16 +37,13 @@ export function encodeSetKey(key: KvKey): SetKey {
   return { key: encodeWriteKey(versionstamped ? key.slice(0, -1) : key), versionstamped };
 }
 
-function isPlainKey(key: readonly unknown[]): key is Key {
-  return key.every((part) => {
-    switch (typeof part) {
-      case "string":
-      case "number":
-      case "bigint":
-      case "boolean":
-        return true;
-      default:
-        return isUint8Array(part);
-    }
-  });
+/** As in Deno, any view counts as its bytes. */
+function parseKeyPart(part: unknown): KeyPart {
+  if (typeof part === "string" || typeof part === "number" || typeof part === "bigint" || typeof part === "boolean") {
+    return part;
+  }
+  if (!ArrayBuffer.isView(part)) {
+    throw new TypeError("expected string, number, bigint, ArrayBufferView, boolean");
+  }
+  return new Uint8Array(part.buffer, part.byteOffset, part.byteLength);
 }

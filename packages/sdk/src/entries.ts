@@ -21,7 +21,8 @@ export function entryFromStored<T>(stored: StoredEntry, provenance: KvProvenance
 
 /** The answer for one key that was asked for: its record, or null for value and versionstamp. */
 export function entryOfKey<T>(key: KvKey, stored: StoredEntry | undefined, provenance: KvProvenance): KvEntryMaybe<T> {
-  const copy = [...key];
+  // As in Deno, a found entry has plain Uint8Arrays in its key, whatever views the caller passed.
+  const copy = stored !== undefined && key.some(ArrayBuffer.isView) ? decodeKey(stored.key) : [...key];
   return stored === undefined
     ? { key: copy, value: null, versionstamp: null, provenance }
     : entryOf<T>(copy, stored, provenance);

@@ -3,6 +3,7 @@ export { KvU64 } from "@kvorum/keyspace";
 export { STALENESS_MS_MAX } from "@kvorum/kv";
 export { AtomicOperation } from "./atomic-operation.ts";
 export { BadResource, DataCloneError } from "./deno-errors.ts";
+export { COMMIT_VERSIONSTAMP } from "./encode-kv-key.ts";
 export { Kv, type KvParts, type KvSessionOptions } from "./kv.ts";
 export type {
   AtomicCheck,

@@ -46,6 +46,15 @@ export class KvSession {
   readonly #observers: readonly KvObserver[];
   readonly #needsFrames: boolean;
   readonly #closing = new AbortController();
+  /** Operations without an abort signal, which closing the session does not cancel. */
+  #inFlight = 0;
+  readonly #idleCallbacks: (() => void)[] = [];
+  readonly #onSettled = (): void => {
+    this.#inFlight--;
+    while (this.#inFlight === 0 && this.#idleCallbacks.length > 0) {
+      this.#idleCallbacks.pop()?.();
+    }
+  };
 
   /** @throws TypeError — a level, bookmark or name of a database that is none */
   constructor(parts: KvSessionParts) {
@@ -71,6 +80,15 @@ export class KvSession {
 
   close(): void {
     this.#closing.abort();
+  }
+
+  /** Calls back once nothing is in flight: synchronously, if nothing is now. */
+  whenIdle(callback: () => void): void {
+    if (this.#inFlight === 0) {
+      callback();
+    } else {
+      this.#idleCallbacks.push(callback);
+    }
   }
 
   /** @throws BadResource — closed */
@@ -132,7 +150,12 @@ export class KvSession {
   submit(call: KvCall, operation: Operation, signal?: AbortSignal): Promise<Outcome> {
     this.assertOpen();
     checkingArguments(() => validateOperation(operation));
-    return this.#sendThrough(0, operation, call, signal);
+    const outcome = this.#sendThrough(0, operation, call, signal);
+    if (signal === undefined) {
+      this.#inFlight++;
+      outcome.then(this.#onSettled, this.#onSettled);
+    }
+    return outcome;
   }
 
   timeoutOf(options: KvWriteOptions | undefined): number {

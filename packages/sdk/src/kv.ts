@@ -1,7 +1,8 @@
 // The Deno.Kv API over a Submitter. It knows keys, values and Deno's rules, and nothing of networks: what carries the
 // operations is behind the port.
+
 import { assert, type ClientId, type DatacenterId } from "@kvorum/base";
-import { singleKeyRange, WATCH_KEYS_MAX } from "@kvorum/keyspace";
+import { KEY_READ_BYTES_MAX, singleKeyRange, WATCH_KEYS_MAX } from "@kvorum/keyspace";
 import type { ReadRange } from "@kvorum/kv";
 import { AtomicOperation } from "./atomic-operation.ts";
 import { errorFromOutcome } from "./deno-errors.ts";
@@ -121,7 +122,6 @@ export class Kv {
   /**
    * Visits a range of keys in order. Each batch is one snapshot; what is wrong with the selector is said by next().
    * @throws Error — a limit or batchSize that is not a positive integer (Deno's texts)
-   * @throws TypeError — a batchSize above 1000
    */
   list<T = unknown>(selector: KvListSelector, options: KvListOptions = {}): KvListIterator<T> {
     const batchSize = batchSizeFrom(options);
@@ -184,6 +184,9 @@ export class Kv {
     }
     const level = watchLevelFrom(options, session.consistency);
     const encodedKeys = keys.map(encodeReadKey);
+    if (encodedKeys.some(({ length }) => length > KEY_READ_BYTES_MAX)) {
+      throw new TypeError(`Key too large for read (max ${KEY_READ_BYTES_MAX} bytes)`);
+    }
     const call = session.beginCall("watch");
     return createWatchStream({ session, keys: [...keys], encodedKeys, raw: options.raw ?? false, level, call });
   }
@@ -229,6 +232,12 @@ export class Kv {
   close(): void {
     this.#session.assertOpen();
     this[Symbol.dispose]();
+  }
+
+  /** Like close(), but reads, writes and queue acknowledgements in flight still complete. Idempotent. */
+  closeGracefully(): void {
+    this.#session.close();
+    this.#session.whenIdle(this.#onClose);
   }
 
   [Symbol.dispose](): void {

@@ -75,7 +75,9 @@ test("list: limit and batchSize must be positive integers, and a batch at most 1
     expect(() => kv.list({ prefix }, { limit })).toThrow(`Limit must be a positive integer: received ${limit}`);
     expect(() => kv.list({ prefix }, { batchSize: limit })).toThrow("batchSize must be a positive integer");
   }
-  expect(() => kv.list({ prefix }, { batchSize: 1_001 })).toThrow(new TypeError("Too many entries (max 1000)"));
+  await expect(kv.list({ prefix }, { batchSize: 1_001 }).next()).rejects.toThrow(
+    new TypeError("Too many entries (max 1000)"),
+  );
 });
 
 test("list: selectors that make no sense are refused in Deno's words", async () => {

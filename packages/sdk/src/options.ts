@@ -1,6 +1,6 @@
 // Options of calls and of openKv, checked as Deno checks them.
 import { parseRegion, type Region } from "@kvorum/base";
-import { LIST_BATCH_ENTRIES_DEFAULT, LIST_BATCH_ENTRIES_DEFAULTED_MAX, READ_ENTRIES_MAX } from "@kvorum/keyspace";
+import { LIST_BATCH_ENTRIES_DEFAULT, LIST_BATCH_ENTRIES_DEFAULTED_MAX } from "@kvorum/keyspace";
 import { type Bookmark, type Consistency, STALENESS_MS_MAX, validateConsistency, validateOperation } from "@kvorum/kv";
 import { checkingArguments } from "./deno-errors.ts";
 import type { KvConsistencyLevel, KvListOptions, KvWatchConsistencyLevel, KvWatchOptions } from "./kv-types.ts";
@@ -59,7 +59,6 @@ export function assertTimeout(timeoutMs: number): void {
 /**
  * Entries that a list fetches at once.
  * @throws Error — a limit or batchSize that is not a positive integer (Deno's texts)
- * @throws TypeError — a batchSize above what one read may return
  */
 export function batchSizeFrom({ limit, batchSize }: KvListOptions): number {
   if (limit !== undefined && !isPositiveInteger(limit)) {
@@ -67,9 +66,6 @@ export function batchSizeFrom({ limit, batchSize }: KvListOptions): number {
   }
   if (batchSize !== undefined && !isPositiveInteger(batchSize)) {
     throw new Error(`batchSize must be a positive integer: received ${batchSize}`);
-  }
-  if (batchSize !== undefined && batchSize > READ_ENTRIES_MAX) {
-    throw new TypeError(`Too many entries (max ${READ_ENTRIES_MAX})`);
   }
   return batchSize ?? Math.min(limit ?? LIST_BATCH_ENTRIES_DEFAULT, LIST_BATCH_ENTRIES_DEFAULTED_MAX);
 }

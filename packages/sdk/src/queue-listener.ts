@@ -123,7 +123,9 @@ export class QueueListener {
 
   #step(step: QueueStep, timeoutMs: number): Promise<Outcome> {
     const { database } = this.#session;
-    return this.#session.submit(this.#call, { kind: "queue", step, timeoutMs, database }, this.#ending);
+    // Cancelling an acknowledgement would deliver a handled message again.
+    const signal = step.kind === "finish" ? undefined : this.#ending;
+    return this.#session.submit(this.#call, { kind: "queue", step, timeoutMs, database }, signal);
   }
 
   async #placeFree(): Promise<void> {

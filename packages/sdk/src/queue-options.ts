@@ -4,7 +4,7 @@ import { BACKOFF_MS_DEFAULT } from "./limits.ts";
 
 /** Whole ms until the first delivery. @throws TypeError — not a number in 0..30 days */
 export function delayFrom(delay: number | undefined): number {
-  const delayMs = delay ?? 0;
+  const delayMs = typeof delay === "bigint" ? Number(delay) : (delay ?? 0);
   if (delayMs < 0) {
     throw new TypeError(`Delay must be >= 0: received ${delayMs}`);
   }

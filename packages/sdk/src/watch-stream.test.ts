@@ -163,12 +163,7 @@ test("watch: of no keys ends at once, as in Deno; wrong arguments are refused at
   expect(() => kv.watch(keys)).toThrow(new TypeError("Too many keys (max 10)"));
   expect(() => kv.watch([[Symbol("x")]])).toThrow(TypeError);
   expect(() => kv.watch([["a"]], JSON.parse('{"consistency":"weak"}'))).toThrow(TypeError);
-  await expect(
-    kv
-      .watch([["x".repeat(2_050)]])
-      .getReader()
-      .read(),
-  ).rejects.toThrow(new TypeError("Key too large for read (max 2049 bytes)"));
+  expect(() => kv.watch([["x".repeat(2_050)]])).toThrow(new TypeError("Key too large for read (max 2049 bytes)"));
 });
 
 test("watch: a kv whose reads are eventual watches eventually too", async () => {

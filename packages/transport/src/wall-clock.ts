@@ -1,6 +1,8 @@
 // The production clock: CLOCK_MONOTONIC for durations and lag, the wall clock for leader time.
+
 import { createWallMs, type InstantMs } from "@kvorum/base";
 import type { CancelTimer, Clock } from "@kvorum/replica";
+import { realTime } from "@kvorum/runtime";
 import { monotonicNowMs } from "./monotonic-clock.ts";
 
 export interface WallClockOptions {
@@ -8,23 +10,29 @@ export interface WallClockOptions {
   readonly offsetMs?: number;
   /** Whether a timer that has yet to ring keeps the process from ending by itself. Default: true. */
   readonly keepsAlive?: boolean;
+  /** Default: the clock that all processes of the machine share, which fake timers stop. */
+  readonly now?: () => InstantMs;
 }
 
 /** Timers are precise to about 1 ms; `callSoon` runs after input that has already arrived (setImmediate). */
-export function createWallClock({ offsetMs = 0, keepsAlive = true }: WallClockOptions = {}): Clock {
+export function createWallClock({
+  offsetMs = 0,
+  keepsAlive = true,
+  now = monotonicNowMs,
+}: WallClockOptions = {}): Clock {
   return {
-    now: monotonicNowMs,
-    wallNow: () => createWallMs(Date.now() + offsetMs),
+    now,
+    wallNow: () => createWallMs(realTime.wallNowMs() + offsetMs),
     callAt(at: InstantMs, callback: () => void): CancelTimer {
       // Node cuts fractions off: it would ring early, and then once more.
-      const timer = setTimeout(callback, Math.max(0, Math.ceil(at - monotonicNowMs())));
+      const timer = realTime.setTimeout(callback, Math.max(0, Math.ceil(at - now())));
       if (!keepsAlive) {
         timer.unref();
       }
-      return () => clearTimeout(timer);
+      return () => realTime.clearTimeout(timer);
     },
     callSoon(callback: () => void): void {
-      setImmediate(callback);
+      realTime.setImmediate(callback);
     },
   };
 }

@@ -7,17 +7,17 @@ export const API_DIFFERENCES: readonly DifferenceGroup[] = [
     differences: [
       {
         case: "sum: a result outside min and max is refused",
-        backends: ["deno", "reference", "connect-npm", "connect-deno"],
+        backends: ["deno", "hook", "hook-cluster", "reference", "connect-npm", "connect-deno"],
         seen: ["5", '"no refusal"', '"no refusal"', '"no refusal"'],
       },
       {
         case: "sum: with clamp a result outside becomes the bound",
-        backends: ["deno", "reference", "connect-npm", "connect-deno"],
+        backends: ["deno", "hook", "hook-cluster", "reference", "connect-npm", "connect-deno"],
         seen: ["10", "-8", "10n", "-8n"],
       },
       {
         case: "sum: bounds are of the operand's kind",
-        backends: ["deno", "reference", "connect-npm", "connect-deno"],
+        backends: ["deno", "hook", "hook-cluster", "reference", "connect-npm", "connect-deno"],
         seen: ['"no refusal"', '"no refusal"'],
       },
     ],
@@ -42,7 +42,7 @@ export const API_DIFFERENCES: readonly DifferenceGroup[] = [
     differences: [
       {
         case: "enqueue: ten keys keep what was not delivered, and any of them may be empty",
-        backends: ["state-machine", "embedded", "cluster"],
+        backends: ["state-machine", "embedded", "cluster", "hook", "hook-cluster"],
         seen: [
           '"no refusal"',
           '"TypeError: Too many keysIfUndelivered (max 10)"',

@@ -213,3 +213,14 @@ test("stopAudit: an audit that never began has not ended, and whoever asks is to
   const stopped = new FakeNode({ status: "stopped" });
   await expect(stopAudit(connectionsTo({ a: stopped }))).resolves.toMatchObject({ wasRunning: false });
 });
+
+test.each([
+  ["stale", 1],
+  ["violations", 1],
+  [undefined, 0],
+] as const)("reportAudit: with no read checked, --fail-on %s exits with %i", async (failOn, exitCode) => {
+  const options = { minAge: 0, paint: createPaint(false), signal: SIGNAL, ...(failOn && { failOn }) };
+  const report = await reportAudit(connectionsTo({ a: new FakeNode({ groups: [] }) }), options);
+  expect(report.exitCode).toBe(exitCode);
+  expect(report.text.includes("fails because no eventual read was checked")).toBe(exitCode === 1);
+});

@@ -15,6 +15,10 @@ export interface ReportAuditOptions {
   readonly signal: AbortSignal;
 }
 
+const NO_READS_ADVICE = `Run the application after \`kvorum audit start\`. Strong reads are not audited.
+Deno sends no consistency level over KV Connect: run a Deno program with \`kvorum dev\` or kvorum/register.
+`;
+
 export async function reportAudit(
   connections: AuditConnections,
   { minAge, failOn, paint, signal }: ReportAuditOptions,
@@ -22,9 +26,19 @@ export async function reportAudit(
   const audit = await takeAudit(connections, signal);
   const all = mergeAudits(audit.audits);
   const shown = olderThan(all, minAge);
+  const document = auditDocument(audit, shown);
+  const text = formatAudit(audit, shown, paint);
+  if (failOn !== undefined && all.totals.reads === 0) {
+    const failure = `--fail-on ${failOn} fails because no eventual read was checked`;
+    return {
+      document: { ...document, failure },
+      text: `${text}${paint.warning(failure)}\n${NO_READS_ADVICE}`,
+      exitCode: 1,
+    };
+  }
   return {
-    document: auditDocument(audit, shown),
-    text: formatAudit(audit, shown, paint),
+    document,
+    text,
     exitCode: failOn !== undefined && findingsOf(shown, failOn) > 0 ? 1 : 0,
   };
 }

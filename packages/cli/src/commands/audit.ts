@@ -65,7 +65,7 @@ function createReportCommand(context: CliContext): Command {
         .argParser(durationMsBetween(0, AUDIT_MIN_AGE_MS_MAX)),
     )
     .addOption(
-      new Option("--fail-on <finding>", "exit with 1 if there is one").choices([
+      new Option("--fail-on <finding>", "exit with 1 if there is one, or if no read was checked").choices([
         "stale",
         "violations",
       ] satisfies Finding[]),

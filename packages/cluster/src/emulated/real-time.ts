@@ -1,12 +1,15 @@
 // Real time for an emulated cluster: for whoever wants to see or to demonstrate it as users would. What takes 200 ms takes 200 ms.
+
 import { setTimeout as delay } from "node:timers/promises";
+import { createInstantMs } from "@kvorum/base";
+import { realTime } from "@kvorum/runtime";
 import { createWallClock } from "@kvorum/transport";
 import type { ClusterTime } from "./cluster-time.ts";
 import { LOOK_INTERVAL_MS } from "./limits.ts";
 import { Sleepers } from "./sleepers.ts";
 
 export class RealTime implements ClusterTime {
-  readonly clock = createWallClock();
+  readonly clock = createWallClock({ now: () => createInstantMs(realTime.nowMs()) });
   readonly #sleepers = new Sleepers(this.clock);
 
   begin(): () => void {

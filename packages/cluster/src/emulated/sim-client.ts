@@ -94,7 +94,7 @@ export class SimClient extends RemoteSubmitter {
     end();
   }
 
-  wallNowMs(): number {
+  override wallNowMs(): number {
     return Math.round(this.#context.time.clock.wallNow());
   }
 

@@ -1,7 +1,9 @@
 // The clock of a replica that runs inside somebody else's program: the wall clock, but no reason for the program to go on, and
 // turns that come sooner. Nothing ever arrives here from a network, so a turn need not wait for the event loop to look: what
 // was asked for in the same breath is there when microtasks run.
+import { createInstantMs } from "@kvorum/base";
 import type { Clock } from "@kvorum/replica";
+import { realTime } from "@kvorum/runtime";
 import { createWallClock } from "@kvorum/transport";
 import { MICROTASK_TURNS_MS_MAX } from "../limits.ts";
 
@@ -10,16 +12,16 @@ import { MICROTASK_TURNS_MS_MAX } from "../limits.ts";
  * every MICROTASK_TURNS_MS_MAX a turn is one of the event loop.
  */
 export function createLocalClock(): Clock {
-  const wall = createWallClock({ keepsAlive: false });
+  const wall = createWallClock({ keepsAlive: false, now: () => createInstantMs(realTime.nowMs()) });
   let loopedAtMs = Number.NEGATIVE_INFINITY;
   return {
     ...wall,
     callSoon(callback: () => void): void {
       if (wall.now() - loopedAtMs < MICROTASK_TURNS_MS_MAX) {
-        queueMicrotask(callback);
+        void Promise.resolve().then(callback); // Jest fakes queueMicrotask
         return;
       }
-      setImmediate(() => {
+      realTime.setImmediate(() => {
         loopedAtMs = wall.now();
         callback();
       });

@@ -3,9 +3,12 @@
 //
 // It keeps the process alive while something is under way, and only then: a program that has nothing left to do ends, closed or
 // not, as with Deno.
+
 import { type ClientId, type DatacenterId, type ErrorCode, KvorumError } from "@kvorum/base";
 import type { Gateway, Operation, Outcome } from "@kvorum/kv";
+import { realTime } from "@kvorum/runtime";
 import type { Submitter } from "@kvorum/sdk";
+import { pause, SYSTEM_CLOCK } from "@kvorum/sdk/remote";
 import { KEEP_ALIVE_INTERVAL_MS } from "../limits.ts";
 import { LOCAL_DATACENTER, LOCAL_REGION } from "./local-replica.ts";
 
@@ -38,7 +41,7 @@ export class LocalSubmitter implements Submitter {
   constructor(options: LocalSubmitterOptions) {
     this.clientId = options.clientId;
     this.#options = options;
-    this.#keepAlive = setInterval(() => undefined, KEEP_ALIVE_INTERVAL_MS).unref();
+    this.#keepAlive = realTime.setInterval(() => undefined, KEEP_ALIVE_INTERVAL_MS).unref();
   }
 
   get connectedDatacenter(): DatacenterId | null {
@@ -62,6 +65,14 @@ export class LocalSubmitter implements Submitter {
     });
   }
 
+  pause(durationMs: number, signal: AbortSignal): Promise<void> {
+    return pause(durationMs, signal, SYSTEM_CLOCK);
+  }
+
+  wallNowMs(): number {
+    return realTime.wallNowMs();
+  }
+
   /** The replica has stopped by itself and answers nothing any more. */
   fail(error: unknown): void {
     const { code, message } = KvorumError.from(error);
@@ -72,7 +83,7 @@ export class LocalSubmitter implements Submitter {
     if (!this.#closed) {
       this.#closed = true;
       this.#giveUp({ code: "closed", message: "the store was closed" });
-      clearInterval(this.#keepAlive);
+      realTime.clearInterval(this.#keepAlive);
       this.#options.onClose();
     }
   }

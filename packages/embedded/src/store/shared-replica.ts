@@ -1,11 +1,14 @@
 // The replica of a store, and all who use it in this process: it ends with the last of them.
+
 import { randomBytes } from "node:crypto";
 import { bytesToHex, KvorumError, parseClientId } from "@kvorum/base";
+import type { Gateway } from "@kvorum/kv";
 import type { Replica, ReplicaSettings } from "@kvorum/replica";
 import type { Stores } from "@kvorum/storage";
 import { createLocalClock } from "./local-clock.ts";
 import { openLocalReplica } from "./local-replica.ts";
 import { LocalSubmitter } from "./local-submitter.ts";
+import { createQueueingGateway } from "./queueing-gateway.ts";
 
 const CLIENT_ID_BYTES = 16;
 
@@ -19,6 +22,7 @@ export interface SharedReplicaOptions {
 
 export class SharedReplica {
   readonly #replica: Replica;
+  readonly #gateway: Gateway;
   readonly #onEnd: () => void;
   readonly #users = new Set<LocalSubmitter>();
   /** Why it has stopped by itself; null: it runs. */
@@ -39,6 +43,7 @@ export class SharedReplica {
 
   private constructor(replica: Replica, onEnd: () => void) {
     this.#replica = replica;
+    this.#gateway = createQueueingGateway(replica);
     this.#onEnd = onEnd;
   }
 
@@ -46,7 +51,7 @@ export class SharedReplica {
   join(): LocalSubmitter {
     const user: LocalSubmitter = new LocalSubmitter({
       clientId: parseClientId(bytesToHex(randomBytes(CLIENT_ID_BYTES))),
-      gateway: this.#replica,
+      gateway: this.#gateway,
       onClose: () => this.#leave(user),
     });
     this.#users.add(user);

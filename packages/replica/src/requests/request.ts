@@ -141,7 +141,7 @@ function nameOfRead({ kind, consistency }: Extract<Operation, { readonly kind: "
     : `${consistency.level} ${kind}`;
 }
 
-function sizeOfWrite({ mutations, enqueues }: AtomicWrite): number {
+export function sizeOfWrite({ mutations, enqueues }: AtomicWrite): number {
   const ofMutations = mutations.reduce((bytes, mutation) => bytes + sizeOfMutation(mutation), 0);
   return (enqueues ?? []).reduce((bytes, { payload }) => bytes + payload.length, ofMutations);
 }

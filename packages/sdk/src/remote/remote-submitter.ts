@@ -6,8 +6,10 @@
 // is told of.
 //
 // A poll, which waits at a node for something to happen, takes none of the places of operations that are to be answered soon.
+
 import { assert, type ClientId, type DatacenterId, KvorumError, renewed } from "@kvorum/base";
 import { COMMIT_WINDOW_MAX, isForLeader, type Operation, type Outcome, type SequenceRange } from "@kvorum/kv";
+import { realTime } from "@kvorum/runtime";
 import {
   ATTEMPT_MS_MIN,
   COMMITS_QUEUED_BYTES_MAX,
@@ -107,6 +109,10 @@ export class RemoteSubmitter implements Submitter {
 
   pause(durationMs: number, signal: AbortSignal): Promise<void> {
     return pause(durationMs, signal, this.#timers);
+  }
+
+  wallNowMs(): number {
+    return realTime.wallNowMs();
   }
 
   close(): void {

@@ -2,7 +2,9 @@
 //
 // It looks at the free space now and then, so that writes stop while a margin is left. Another program may take the margin between two
 // looks. Then a write is refused: it gets room from the ballast, or waits. Only writes are repeated, never a flush.
+
 import { type CancelTimer, type DiskRoom, lackOfRoom } from "@kvorum/replica";
+import { realTime } from "@kvorum/runtime";
 import { DISK_BYTES_PER_ENTRY_BYTE, ROOM_LOOK_BYTES, ROOM_LOOK_INTERVAL_MS } from "../limits.ts";
 import type { Volume } from "./volume.ts";
 
@@ -190,6 +192,6 @@ export class FolderRoom implements DiskRoom {
 }
 
 function setUnrefTimer(delayMs: number, callback: () => void): CancelTimer {
-  const timer = setTimeout(callback, delayMs).unref();
-  return () => clearTimeout(timer);
+  const timer = realTime.setTimeout(callback, delayMs).unref();
+  return () => realTime.clearTimeout(timer);
 }

@@ -3,9 +3,11 @@
 //
 // Reads share LMDB's read transaction of this event loop turn, which only a commit of this store renews: `read` and
 // `transact` are synchronous and never nest, so everything inside one `read` is one snapshot.
+
 import { assert, type KvorumError } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
 import { isLackOfRoom, lackOfRoom, type StateInstall, type StateSnapshot, type StateStore } from "@kvorum/replica";
+import { realTime } from "@kvorum/runtime";
 import { diskErrorFrom, isRefusedWrite } from "../disk/disk-error.ts";
 import type { FolderRoom } from "../disk/folder-room.ts";
 import { JOINED_MS_MAX, NEW_ENVIRONMENT_BYTES } from "../limits.ts";
@@ -229,7 +231,7 @@ export class LmdbStateStore implements StateStore {
   }
 
   #commit(): void {
-    clearTimeout(this.#commitTimer);
+    realTime.clearTimeout(this.#commitTimer);
     this.#commitTimer = undefined;
     try {
       this.#environment.commit();
@@ -252,7 +254,7 @@ export class LmdbStateStore implements StateStore {
   };
 
   #transact<T>(work: (writer: StateWriter) => T): T {
-    this.#commitTimer ??= setTimeout(() => this.#commitUnasked(), JOINED_MS_MAX).unref();
+    this.#commitTimer ??= realTime.setTimeout(() => this.#commitUnasked(), JOINED_MS_MAX).unref();
     try {
       return this.#environment.transact(() => runWork(work, this.#writer));
     } catch (error) {

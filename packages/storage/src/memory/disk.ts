@@ -66,7 +66,7 @@ export class MemoryDisk {
 
   constructor(options: MemoryDiskOptions) {
     this.#random = options.random;
-    this.#completeFlush = options.completeFlush ?? queueMicrotask;
+    this.#completeFlush = options.completeFlush ?? ((complete) => void Promise.resolve().then(complete));
     this.#failWrites = options.failWrites ?? (() => null);
   }
 

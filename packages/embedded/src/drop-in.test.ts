@@ -1,0 +1,47 @@
+// What programs written for Deno's own store rely on.
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createDenoKv } from "@kvorum/hook";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { openDenoPath, openKv } from "./index.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "kvorum-drop-in-"));
+afterAll(() => rmSync(folder, { recursive: true, maxRetries: 5 }));
+
+test.each([
+  [25_000, 1],
+  [1_200, 65_536],
+])("store: %i concurrent writes of %i bytes are applied in order", async (length, bytes) => {
+  using kv = await openKv(":memory:", { timeoutMs: 30_000 });
+  const value = new Uint8Array(bytes);
+  const results = await Promise.all(Array.from({ length }, () => kv.set(["a"], value)));
+  const versionstamps = results.map(({ versionstamp }) => versionstamp);
+  expect([...new Set(versionstamps)].sort()).toEqual(versionstamps);
+});
+
+test.each([":memory:", "folder"])("store: %s opens, writes and delivers under fake timers", async (kind) => {
+  vi.useFakeTimers({ now: new Date("2100-01-01") });
+  onTestFinished(() => void vi.useRealTimers());
+  using kv = await openKv(kind === "folder" ? join(folder, "faked") : kind);
+  await kv.enqueue("tea", { delay: 5 });
+  expect(await new Promise((resolve) => void kv.listenQueue(resolve))).toBe("tea");
+});
+
+test("hook: a write that is in flight at close() is applied", async () => {
+  const path = join(folder, "closed.db");
+  const kv = createDenoKv(await openDenoPath(path));
+  const [{ versionstamp }] = await Promise.all([kv.set(["a"], 1), kv.close()]);
+  using reopened = createDenoKv(await openDenoPath(path));
+  expect(await reopened.get(["a"])).toStrictEqual({ key: ["a"], value: 1, versionstamp });
+});
+
+test("openDenoPath: an existing SQLite file is refused and left unchanged", async () => {
+  const path = join(folder, "kv.sqlite3");
+  writeFileSync(path, "SQLite format 3\0");
+  await expect(openDenoPath(path)).rejects.toMatchObject({
+    code: "data_mismatch",
+    remedy: expect.stringContaining("--from-deno"),
+  });
+  expect(readFileSync(path, "utf8")).toBe("SQLite format 3\0");
+});
