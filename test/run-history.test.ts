@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { decodeHistory, judgeAll } from "@kvorum/checker";
+import type { Report } from "@kvorum/scenario";
 import { expect, test } from "vitest";
 import { Workplace } from "./support/kvorum.ts";
 import { runHere } from "./support/run-here.ts";
@@ -25,7 +26,8 @@ test("run --history: every operation is in it, and the judges find nothing wrong
   const words = ["run", "recorded.yaml", "--out", "out", "--history", "history.ndjson"];
   // On a busy machine a link may be measured too long, which is this run's verdict and not this test's.
   const { stdout } = await workplace.run(...words, "--json");
-  const report = JSON.parse(stdout) as { readonly durability: { readonly acknowledged: number } };
+  const report = JSON.parse(stdout) as Report;
+  expect(report.consistency).toMatchObject({ commits: report.durability.acknowledged, violations: [] });
   const history = decodeHistory(readFileSync(join(workplace.folder, "history.ndjson"), "utf8"));
   const acknowledged = history.filter(({ f, type }) => f === "write" && type === "ok");
   expect(acknowledged.length).toBe(report.durability.acknowledged);

@@ -28,10 +28,12 @@ export interface CommittedHistory {
 /**
  * Puts a history and a log together.
  * @param givenLog null: the log is inferred from the history, and what cannot be inferred stays undecided
+ * @param trusted what the inference starts from
  */
 export function createCommittedHistory(
   operations: readonly CompletedOperation[],
   givenLog: ReplicatedLog | null,
+  trusted: ReplicatedLog = { commits: [], branches: [] },
 ): CommittedHistory {
   const commits = logicalCommitsOf(operations);
   const commitByVersionstamp = new Map<string, LogicalCommit>();
@@ -42,7 +44,7 @@ export function createCommittedHistory(
   }
   const base = { operations, commits, givenLog, commitByVersionstamp };
   if (givenLog === null) {
-    const { log, placed, unplaced, unexplained } = inferLog(operations, commits);
+    const { log, placed, unplaced, unexplained } = inferLog(operations, commits, trusted);
     for (const [versionstamp, commit] of placed) {
       commitByVersionstamp.set(versionstamp, commit);
     }

@@ -1,3 +1,4 @@
+export { checkStream } from "./check-stream.ts";
 export { type CommittedHistory, createCommittedHistory } from "./committed-history.ts";
 export { type CompletedOperation, type OperationOutcome, pairOperations } from "./completed-operation.ts";
 export type {
@@ -30,5 +31,5 @@ export { type Bank, bankInvariant, type Invariant, judgeInvariant } from "./judg
 export { judgeLinearizability, type LinearizabilityOptions } from "./judge-linearizability.ts";
 export { judgeSessions } from "./judge-session.ts";
 export { judgeStrictSerializability } from "./judge-strict-serializability.ts";
-export type { LogBranch, LogCommit, ReplicatedLog } from "./replicated-log.ts";
+export { commitIdToText, type LogBranch, type LogCommit, type ReplicatedLog } from "./replicated-log.ts";
 export type { JudgeName, Verdict, Violation } from "./verdict.ts";

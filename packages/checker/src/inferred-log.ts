@@ -7,7 +7,7 @@
 import type { CompletedOperation } from "./completed-operation.ts";
 import type { MutationRecord } from "./history.ts";
 import { type LogicalCommit, logCommitOf } from "./logical-commit.ts";
-import { type LogCommit, type ReplicatedLog, sortCommits } from "./replicated-log.ts";
+import { findBranch, type LogCommit, type ReplicatedLog, sortCommits } from "./replicated-log.ts";
 
 /** A versionstamp that was seen, and that no commit of the history can have. */
 interface UnexplainedSight {
@@ -33,13 +33,20 @@ interface Sight {
   readonly values: Map<string, string | undefined>;
 }
 
-export function inferLog(operations: readonly CompletedOperation[], commits: readonly LogicalCommit[]): InferredLog {
+export function inferLog(
+  operations: readonly CompletedOperation[],
+  commits: readonly LogicalCommit[],
+  trusted: ReplicatedLog,
+): InferredLog {
   const known = new Map<string, LogCommit>();
   for (const commit of commits) {
     const { outcome, versionstamp } = commit;
     if (outcome === "ok" && versionstamp !== null && !known.has(versionstamp)) {
       known.set(versionstamp, logCommitOf(commit, versionstamp));
     }
+  }
+  for (const commit of trusted.commits) {
+    known.set(commit.versionstamp, known.get(commit.versionstamp) ?? commit);
   }
   const unplaced = new Set(commits.filter(({ outcome }) => outcome === "unknown"));
   const unplacedByKey = indexByKey(unplaced);
@@ -51,17 +58,28 @@ export function inferLog(operations: readonly CompletedOperation[], commits: rea
       (commit) => unplaced.has(commit) && explains(commit.mutations, sight),
     );
     const source = candidates[0];
+    const seen = { versionstamp, mutations: seenMutations(sight), commitId: null, committedAtNs: null };
     if (source === undefined) {
       unexplained.push({ versionstamp, seenBy, key: [...sight.values.keys()][0] ?? "" });
-      known.set(versionstamp, { versionstamp, mutations: seenMutations(sight), commitId: null, committedAtNs: null });
+      known.set(versionstamp, seen);
+    } else if (hasValue(sight) && !areInterchangeable(candidates)) {
+      known.set(versionstamp, { ...seen, isPartial: true });
     } else if (hasValue(sight) || candidates.length === 1) {
       unplaced.delete(source);
       placed.set(versionstamp, source);
       known.set(versionstamp, logCommitOf(source, versionstamp));
     }
   }
-  const ordered = sortCommits([...known.values()]);
-  return { log: { commits: ordered, branches: [] }, placed, unplaced: [...unplaced], unexplained };
+  const byBranch = Map.groupBy(sortCommits([...known.values()]), ({ versionstamp }) =>
+    findBranch(trusted, versionstamp),
+  );
+  const branches = trusted.branches.map((branch) => ({ ...branch, commits: byBranch.get(branch) ?? [] }));
+  return { log: { commits: byBranch.get(null) ?? [], branches }, placed, unplaced: [...unplaced], unexplained };
+}
+
+/** Two transfers may write the same balance to one account and differ in the other. */
+function areInterchangeable(commits: readonly LogicalCommit[]): boolean {
+  return new Set(commits.map(({ checks, mutations }) => JSON.stringify([checks, mutations]))).size === 1;
 }
 
 /** What was seen of versionstamps that no acknowledged commit has: those with a value first, since they tell most. */

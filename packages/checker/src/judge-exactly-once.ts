@@ -82,7 +82,7 @@ function judgeSignatures(history: CommittedHistory, draft: VerdictDraft): void {
     }
   }
   const found = new Map<string, string[]>();
-  for (const { mutations, versionstamp } of commitsOf(history.log)) {
+  for (const { mutations, versionstamp } of commitsOf(history.log).filter(({ isPartial }) => !isPartial)) {
     const signature = signatureOf(mutations);
     const list = found.get(signature) ?? [];
     found.set(signature, list);

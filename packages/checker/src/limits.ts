@@ -8,3 +8,9 @@ export const KEYS_TOLD_MAX = 5;
 
 /** Steps of the search for a linearization of one history: some tens of seconds; the search is exponential at worst. */
 export const LINEARIZATION_STEPS_MAX = 5_000_000;
+
+/** Events, plus the keys of those with several, that are checked at once: about 50 MB. */
+export const WINDOW_SIZE = 40_000;
+
+/** Share of a window that is checked again with the next one, so that real-time order is checked across the boundary. */
+export const WINDOW_OVERLAP_SHARE = 0.2;

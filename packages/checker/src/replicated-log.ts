@@ -12,6 +12,8 @@ export interface LogCommit {
   readonly commitId: CommitIdRecord | null;
   /** On the history's clock; null where it is not known. */
   readonly committedAtNs: number | null;
+  /** Only some of its mutations are known, and not which operation made it. */
+  readonly isPartial?: boolean;
 }
 
 /** What a forced failover left behind of an older lineage. */
@@ -31,7 +33,10 @@ export interface ReplicatedLog {
 }
 
 /** The branch that a versionstamp lies on; null for the living lineage. */
-export function findBranch(log: ReplicatedLog, versionstamp: string): LogBranch | null {
+export function findBranch<Branch extends Pick<LogBranch, "after" | "until">>(
+  log: { readonly branches: readonly Branch[] },
+  versionstamp: string,
+): Branch | null {
   return log.branches.find(({ after, until }) => after < versionstamp && versionstamp <= until) ?? null;
 }
 

@@ -4,7 +4,7 @@ import type { DatacenterId, Region } from "@kvorum/base";
 import type { AdminConnection, BranchInfo, LinkMeasurement, NodeStatus, RpoExposure } from "@kvorum/protocol";
 import type { Configuration } from "@kvorum/raft";
 import type { LostWrites } from "@kvorum/replica";
-import type { Kv, KvAudit } from "@kvorum/sdk";
+import type { Kv, KvAudit, KvObserver } from "@kvorum/sdk";
 import type { LinkChange, Topology } from "@kvorum/wan";
 import type { FaultAction, FaultEffect } from "./faults/fault-action.ts";
 
@@ -65,7 +65,7 @@ type NodeCall = "takeFigures" | "readCommits" | "traceEntries" | "startAudit" | 
 export interface ClusterNode extends Pick<AdminConnection, NodeCall> {
   readonly datacenter: DatacenterId;
   readonly region: Region;
-  status(): Promise<ClusterNodeStatus>;
+  status(): Promise<ClusterNodeStatus & { readonly uptimeMs?: number }>;
   measureLinks(options: { readonly samples: number; readonly timeoutMs: number }): Promise<readonly LinkMeasurement[]>;
   /** What forced failovers left behind and this datacenter keeps. */
   listBranches(): Promise<readonly BranchInfo[]>;
@@ -142,6 +142,7 @@ export interface ClientOptions {
   readonly bookmark?: string | undefined;
   /** Which database of the cluster. Default: the one without a name. */
   readonly database?: string | undefined;
+  readonly observer?: KvObserver | undefined;
 }
 
 /** A client of the cluster. */
@@ -158,6 +159,8 @@ export type ClusterKv = Pick<
   | "enqueue"
   | "listenQueue"
   | "watch"
+  | "listDatabases"
+  | "dropDatabase"
   | "close"
   | typeof Symbol.dispose
 >;

@@ -82,7 +82,7 @@ export class LiveCluster implements Cluster {
     return this.#isOnHosts ? slowDisksFromStatus(await this.status()) : readSlowDisks(this.#initial);
   }
 
-  async openClient({ region, name, timeoutMs, bookmark, database }: ClientOptions): Promise<ClusterKv> {
+  async openClient({ region, name, timeoutMs, bookmark, database, observer }: ClientOptions): Promise<ClusterKv> {
     const { datacenters } = this.#initial;
     const ofRegion = datacenters.filter((node) => node.region === region);
     // Without emulated distances the nearest datacenter is the one beside this machine, whichever region the client speaks for.
@@ -93,7 +93,7 @@ export class LiveCluster implements Cluster {
       timeoutMs,
       ...this.#initial.access,
     });
-    return new Kv({ submitter, database, consistency: "strong", timeoutMs, bookmark, audit: auditOf(name) });
+    return new Kv({ submitter, database, consistency: "strong", timeoutMs, bookmark, audit: auditOf(name), observer });
   }
 
   inflict(action: FaultAction, run: Partial<FaultRun> = {}): Promise<FaultEffect> {

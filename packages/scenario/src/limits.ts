@@ -32,10 +32,9 @@ export const PRELOADED_BYTES_MAX = 8 * 1024 * 1024;
 /** Of one atomic write while loading: well within what the store takes, with the longest keys. */
 export const PRELOAD_BATCH_KEYS_MAX = 250;
 export const PRELOAD_BATCH_BYTES_MAX = 400_000;
-/** How long the last looks of a workload may take, in ms: a listener that was cut off polls again by then, and backoffs are over. */
-export const LAST_LOOK_MS_MAX = 20_000;
-/** Between two of them, in ms. */
-export const LAST_LOOK_POLL_MS = 50;
+/** How long a workload's final check waits: a listener or watcher whose long poll was lost has polled again by then. */
+export const FINAL_CHECK_MS_MAX = 30_000;
+export const FINAL_CHECK_POLL_MS = 50;
 export const EXPECTATIONS_MAX = 100;
 /** Keys of one workload: the zipf table has 8 bytes a key. */
 export const KEY_COUNT_MAX = 1_000_000;
@@ -81,8 +80,21 @@ export const QUIESCE_POLL_MS = 50;
 
 /** A probe gives up on a region after this long, in ms, and counts as unseen. */
 export const PROBE_TIMEOUT_MS = 10_000;
-/** A run does not wipe datacenters by itself and is not told who does: in its history every replica has one life. */
-export const INCARNATION_UNKNOWN = 0;
+
+/** Keys whose absence from a range read is recorded: each costs two comparisons per page. */
+export const HISTORY_RANGE_KEYS_MAX = 256;
+/** A longer value is recorded as its length and checksum. */
+export const HISTORY_VALUE_CHARS_MAX = 1_024;
+/** One write of a spool: small enough not to show in measured latencies. */
+export const SPOOL_CHUNK_CHARS = 128 * 1024;
+/** Chunks before a spool opens a file: a short run needs none. */
+export const SPOOL_MEMORY_CHUNKS_MAX = 32;
+/** Between two reads of the log during a run: the 64 KiB logs of a chaos run last several times as long. */
+export const MONITOR_INTERVAL_MS = 250;
+/** Compacted entries are skipped if no other node has supplied them within this time. */
+export const LOG_TAIL_STALL_MS_MAX = 4 * MONITOR_INTERVAL_MS;
+/** Later violations mostly follow from the first. */
+export const REPORTED_VIOLATIONS_MAX = 10;
 
 /** Pause after a probe's read that failed, in ms: a client that refuses at once must not make a busy loop. */
 export const PROBE_RETRY_MS = 100;

@@ -91,7 +91,9 @@ export class QueueListener {
       await (observer?.message === undefined ? handle() : observer.message(this.#call, handle));
       return true;
     } catch (error) {
-      console.error("Exception in queue handler", error); // as Deno does: nobody else is there to be told
+      if (!observer?.isExpectedFailure?.(error)) {
+        console.error("Exception in queue handler", error); // as Deno does: nobody else is there to be told
+      }
       return false;
     }
   }

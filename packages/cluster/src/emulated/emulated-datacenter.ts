@@ -102,6 +102,10 @@ export class EmulatedDatacenter {
     return this.#startedAtMs;
   }
 
+  get uptimeMs(): number {
+    return this.#options.time.clock.now() - this.#startedAtMs;
+  }
+
   /** Whether `start` is disabled. */
   get isLost(): boolean {
     return this.#isLost;

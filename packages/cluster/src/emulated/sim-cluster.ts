@@ -229,10 +229,16 @@ export class SimCluster implements Cluster {
     return this.#clientContext.served.get(outcome);
   }
 
-  readonly openClient = async ({ region, name, timeoutMs, bookmark, database }: ClientOptions): Promise<Kv> => {
+  readonly openClient = async ({
+    region,
+    name,
+    timeoutMs,
+    bookmark,
+    database,
+    observer,
+  }: ClientOptions): Promise<Kv> => {
     const submitter = this.connect({ region, name });
-    const kv = new Kv({ submitter, consistency: "strong", timeoutMs, database, audit: auditOf(name) });
-    return bookmark === undefined ? kv : kv.session({ bookmark, consistency: "strong" });
+    return new Kv({ submitter, consistency: "strong", timeoutMs, database, bookmark, audit: auditOf(name), observer });
   };
 
   readonly status = async (): Promise<ClusterStatus> => {

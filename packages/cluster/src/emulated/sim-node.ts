@@ -54,7 +54,7 @@ export function createNode(
   return {
     datacenter,
     region,
-    status: async () => mustAnswer(),
+    status: async () => ({ ...mustAnswer(), uptimeMs: observed.uptimeMs }),
     takeFigures: async (options) => {
       mustAnswer();
       return { datacenter, region, ...metrics().figures.take(options) };

@@ -2,8 +2,8 @@
 // write that is not there, or that another client made, is lost: it must never happen, but for what the certificate of a forced
 // failover names.
 import type { ClientId, LogIndex, Region } from "@kvorum/base";
-import type { ClusterNode } from "@kvorum/cluster";
-import { parseVersionstampHex, partsOfVersionstamp, versionstampToHex } from "@kvorum/keyspace";
+import { parseVersionstampHex, partsOfVersionstamp } from "@kvorum/keyspace";
+import type { CommitRecord } from "@kvorum/protocol";
 
 /** An acknowledgement as a client got it. Moments are by the run's clock. */
 export interface Acknowledgement {
@@ -15,6 +15,22 @@ export interface Acknowledgement {
   readonly region: Region;
   readonly sentAtMs: number;
   readonly ackedAtMs: number;
+}
+
+export type LoggedCommit = Omit<CommitRecord, "versionstamp"> & { readonly versionstamp: string };
+
+/** The commits of a run in log order. */
+export interface FinalLog extends AsyncIterable<LoggedCommit> {
+  readonly isComplete: boolean;
+  /** Whether its entry was compacted before it could be read. */
+  isUnread(versionstamp: string): boolean;
+}
+
+export interface MissingWrites {
+  readonly missing: readonly string[];
+  readonly duplicates: number;
+  /** Could not be looked up. */
+  readonly unread: number;
 }
 
 export class AcknowledgedWrites {
@@ -50,31 +66,28 @@ export class AcknowledgedWrites {
   }
 
   /**
-   * Versionstamps of the acknowledged writes that the log of this node does not hold; one that was acknowledged twice cannot be
+   * Versionstamps of the acknowledged writes that the log does not hold; one that was acknowledged twice cannot be
    * true both times and counts once more.
    * @throws KvorumError unreachable, deadline_exceeded
    */
-  async findLost(
-    node: Pick<ClusterNode, "readCommits">,
-  ): Promise<{ readonly missing: readonly string[]; readonly duplicates: number }> {
-    const missing = new Map(this.#byVersionstamp);
-    const duplicates = this.#count - missing.size;
-    if (missing.size > 0) {
-      const fromIndex = [...missing.keys()].reduce((first, text) => Math.min(first, indexOf(text)), Infinity);
-      for await (const batch of node.readCommits({ fromIndex })) {
-        for (const commit of batch.commits) {
-          const text = versionstampToHex(commit.versionstamp);
-          if (missing.get(text)?.clientId === commit.clientId) {
-            missing.delete(text);
-          }
-        }
+  async findLost(log: FinalLog): Promise<MissingWrites> {
+    const unmatched = new Map(this.#byVersionstamp);
+    const duplicates = this.#count - unmatched.size;
+    for await (const { versionstamp, clientId } of log) {
+      if (unmatched.get(versionstamp)?.clientId === clientId) {
+        unmatched.delete(versionstamp);
       }
     }
-    return { missing: [...missing.keys()], duplicates };
+    const missing = [...unmatched.keys()].filter((versionstamp) => !log.isUnread(versionstamp));
+    return { missing, duplicates, unread: unmatched.size - missing.length };
   }
 }
 
 /** The log index in a versionstamp of 20 hex digits. */
 export function indexOf(versionstamp: string): LogIndex {
   return partsOfVersionstamp(parseVersionstampHex(versionstamp)).index;
+}
+
+export function epochOf(versionstamp: string): number {
+  return partsOfVersionstamp(parseVersionstampHex(versionstamp)).epoch;
 }

@@ -49,6 +49,25 @@ export function leaveUnjudged(check: Check, reason: string): Check {
   return { ...check, ok: true, detail: `not judged: ${check.detail}`, notJudged: reason };
 }
 
+/** A check that examined nothing is inconclusive. */
+export function requireExamined(count: number, check: Check): Check {
+  return check.ok && count === 0 ? leaveUnjudged(check, "no operation completed that it could examine") : check;
+}
+
+/** Acknowledged commits, successful reads by level, and what the checkers found in them. */
+const consistencySchema = z
+  .strictObject({
+    commits: countOf,
+    strong: countOf,
+    session: countOf,
+    bounded: countOf,
+    eventual: countOf,
+    unknownOutcomes: countOf,
+    violations: z.array(z.strictObject({ checker: z.string(), message: z.string() }).readonly()).readonly(),
+  })
+  .readonly();
+export type ConsistencyRow = z.output<typeof consistencySchema>;
+
 const roleSchema = z.enum(["leader", "follower", "candidate", "pre_candidate", "learner"]);
 
 const topologySchema = z
@@ -117,6 +136,8 @@ export const reportSchema = z
         datacentersDurableAtAckMin: countOf,
       })
       .readonly(),
+    /** Absent from the reports of earlier releases. */
+    consistency: consistencySchema.optional(),
     faults: z.array(faultSchema).readonly(),
     outages: z.array(outageSchema).readonly(),
     failovers: z.array(failoverSchema).readonly(),

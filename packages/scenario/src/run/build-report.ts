@@ -15,6 +15,7 @@ import type { WorkloadRow } from "../report/story-schema.ts";
 import { PLAY } from "../schema/expectation-checks.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
 import { eventsOf, outagesFrom } from "../story/outages.ts";
+import { consistencyCheckOf } from "./consistency-check.ts";
 import type { Findings } from "./findings.ts";
 
 /** What the report takes from the run's options. */
@@ -46,6 +47,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     topology: topologyOf(cluster.topology, findings),
     links: findings.links,
     ...figured,
+    consistency: findings.consistency,
     checks: [
       ...expected(scenario.expectations, { report: figured, rttMs, busy: findings.busy }),
       ...runChecks(findings, figured),
@@ -177,12 +179,15 @@ function runChecks(findings: Findings, { durability, faults }: Figured): readonl
   const { acknowledged, lost, lostUncertified } = durability;
   const failed = faults.filter(({ failure }) => failure !== null);
   const { unrest } = findings;
+  const unread =
+    findings.lost.unread === 0 ? "" : `; ${findings.lost.unread} were compacted before they could be verified`;
   return [
     {
       name: "durability: every acknowledged write is in the log, or on the certificate of a forced failover",
       ok: lostUncertified === 0,
-      detail: `${acknowledged} acknowledged, ${lost} lost, ${lost - lostUncertified} of them certified`,
+      detail: `${acknowledged} acknowledged, ${lost} lost, ${lost - lostUncertified} of them certified${unread}`,
     },
+    consistencyCheckOf(findings.consistency),
     linksCheck(findings.links, findings.busy),
     {
       name: "replicas: healed and caught up in the end, every eventual read judged",

@@ -3,9 +3,9 @@
 import type { ClusterNodeStatus } from "@kvorum/cluster";
 import type { ClusterSampler } from "../figures/cluster-sampler.ts";
 import type { AvailabilitySample } from "../probe/availability-probe.ts";
-import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
+import type { AcknowledgedWrites, MissingWrites } from "../recording/acknowledged-writes.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
-import type { LinkRow } from "../report/report.ts";
+import type { ConsistencyRow, LinkRow } from "../report/report.ts";
 import type { FailoverRow, FaultRow } from "../report/story-schema.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 import type { Stories } from "../story/collect-stories.ts";
@@ -29,7 +29,8 @@ export interface Findings {
   /** What kept the cluster from coming to rest, and what could not be healed. */
   readonly unrest: readonly string[];
   readonly writes: AcknowledgedWrites;
-  readonly lost: { readonly missing: readonly string[]; readonly duplicates: number };
+  readonly lost: MissingWrites;
+  readonly consistency: ConsistencyRow;
   readonly drivers: readonly WorkloadDriver[];
   /** Null: nobody probed. */
   readonly availability: readonly AvailabilitySample[] | null;

@@ -6,6 +6,7 @@ import { OPERATION_TIMEOUT_MS } from "../limits.ts";
 import { AvailabilityProbe } from "../probe/availability-probe.ts";
 import { VisibilityProbe } from "../probe/visibility-probe.ts";
 import { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
+import type { ClientHistory } from "../recording/client-history.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import { workloadNamesOf } from "../schema/checked-scenario.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
@@ -16,6 +17,7 @@ export interface ParticipantsOptions {
   readonly scenario: Scenario;
   readonly cluster: Cluster;
   readonly recorder: RunRecorder;
+  readonly history: ClientHistory;
   readonly seed: number;
   readonly signal: AbortSignal;
 }
@@ -66,7 +68,10 @@ export class Participants {
 
   /** A client for something of its own, as a scenario in TypeScript opens it. */
   async open(request: ClientRequest): Promise<ClusterKv> {
-    const client = await this.#options.cluster.openClient({ ...request, timeoutMs: OPERATION_TIMEOUT_MS });
+    const { cluster, history } = this.#options;
+    const client = await history.record(request, (observer) =>
+      cluster.openClient({ ...request, timeoutMs: OPERATION_TIMEOUT_MS, observer }),
+    );
     this.#clients.push(client);
     this.#namesById.set(client.clientId, `${request.name} in ${request.region}`);
     if (this.#closed) {

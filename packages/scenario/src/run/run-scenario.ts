@@ -6,6 +6,8 @@ import type { Cluster, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
 import { ClusterSampler } from "../figures/cluster-sampler.ts";
 import { WakeDelays } from "../figures/wake-delays.ts";
 import { AUDIT_EXAMPLES_MAX, IN_FLIGHT_MAX } from "../limits.ts";
+import { isAbandoned } from "../recording/abandoned-branches.ts";
+import { ClusterMonitor } from "../recording/cluster-monitor.ts";
 import { RunRecorder } from "../recording/run-recorder.ts";
 import { measureLinks } from "../report/links.ts";
 import type { Report } from "../report/report.ts";
@@ -15,6 +17,7 @@ import type { Scenario } from "../schema/scenario-schema.ts";
 import { collectStories } from "../story/collect-stories.ts";
 import { Timeline } from "../timeline/timeline.ts";
 import { buildReport } from "./build-report.ts";
+import { ConsistencyCheck } from "./consistency-check.ts";
 import { FigureWindows } from "./figure-windows.ts";
 import type { Findings } from "./findings.ts";
 import { statusOf } from "./node-status.ts";
@@ -23,7 +26,6 @@ import { Participants } from "./participants.ts";
 import { liveRegionOf, type Progress } from "./progress.ts";
 import { ProgressTicker } from "./progress-ticker.ts";
 import { quiesce } from "./quiesce.ts";
-import { recordHistory } from "./record-history.ts";
 import { createStage, type Stage, StageNotes } from "./stage.ts";
 
 export interface RunOptions {
@@ -39,7 +41,7 @@ export interface RunOptions {
   /** Stops the run early: faults are healed, and a report of what was done is still made. */
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: Progress) => void;
-  /** Takes every client operation as it is asked and as it is answered. Left out: nothing is recorded. */
+  /** Takes every client operation as it is asked and as it is answered. */
   readonly onHistoryEvent?: (event: HistoryEvent) => void;
   /** What a scenario in TypeScript does beside its workloads, from the start of the load on. */
   readonly play?: (stage: Stage) => Promise<void>;
@@ -73,11 +75,15 @@ class Run {
   readonly #notes = new StageNotes();
   readonly #ticker: ProgressTicker;
   readonly #wakeDelays: WakeDelays;
+  readonly #consistency: ConsistencyCheck;
+  readonly #monitor: ClusterMonitor;
 
   constructor(options: RunOptions) {
     const { scenario, onHistoryEvent } = options;
     this.#options = options;
-    this.#cluster = onHistoryEvent === undefined ? options.cluster : recordHistory(options.cluster, onHistoryEvent);
+    this.#cluster = options.cluster;
+    this.#consistency = new ConsistencyCheck(this.#cluster.clock, onHistoryEvent);
+    this.#monitor = new ClusterMonitor(this.#cluster.clock);
     this.#seed = options.seed ?? scenario.seed;
     const given = options.signal === undefined ? [] : [options.signal];
     this.#signal = AbortSignal.any([...given, this.#broken.signal]);
@@ -91,7 +97,7 @@ class Run {
       signal: this.#signal,
       recorder: this.#recorder,
     };
-    this.#participants = new Participants(shared);
+    this.#participants = new Participants({ ...shared, history: this.#consistency.history });
     this.#timeline = new Timeline({
       steps: scenario.timeline,
       cluster: this.#cluster,
@@ -112,11 +118,14 @@ class Run {
       this.#ticker.enter("done");
       return report;
     } catch (thrown) {
+      this.#broken.abort();
       await this.#undo();
       throw thrown;
     } finally {
       this.#ticker.stop();
       this.#participants.close();
+      this.#consistency.close();
+      this.#monitor.close();
       over.abort();
       await Promise.all([ticking, watching]);
     }
@@ -129,11 +138,13 @@ class Run {
     const statuses = await Promise.all(nodes.map(statusOf));
     const links = await measureLinks(nodes, { clock, signal: this.#signal });
     this.#ticker.enter("clients");
-    await this.#participants.prepare();
-    await this.#load();
-    this.#ticker.enter("rest");
-    const unrest = await this.#comeToRest();
+    const start = (await this.#findLog()).status;
+    const unrest = await this.#exercise(start);
     this.#ticker.enter("collect");
+    const { node, status: end } = await this.#findLog();
+    const log = this.#monitor.finalLog(node, end);
+    const hasAdversary =
+      this.#options.scenario.adversaryMs !== null || statuses.some(({ adversaryBoundMs }) => adversaryBoundMs !== null);
     const { writes, drivers, availability } = this.#participants;
     return {
       startedAt,
@@ -148,7 +159,7 @@ class Run {
       windows: this.#windows.all,
       unrest,
       writes,
-      lost: await writes.findLost(await this.#findLog()),
+      lost: await writes.findLost(log),
       drivers,
       availability: availability?.samples ?? null,
       faults: this.#timeline.faults,
@@ -161,7 +172,23 @@ class Run {
         clientNameOf: (id) => this.#participants.clientNameOf(id),
       }),
       notes: this.#notes,
+      consistency: await this.#consistency.check({ start, end, log, monitor: this.#monitor, hasAdversary }),
     };
+  }
+
+  /** Everything that clients do. @returns what kept the cluster from settling */
+  async #exercise(start: ClusterNodeStatus): Promise<readonly string[]> {
+    const over = new AbortController();
+    const monitoring = this.#monitor.run(this.#cluster.nodes, start, over.signal);
+    try {
+      await this.#participants.prepare();
+      await this.#load();
+      this.#ticker.enter("rest");
+      return await this.#comeToRest();
+    } finally {
+      over.abort();
+      await monitoring;
+    }
   }
 
   /** From the first operation that is due to the answer of the last. */
@@ -255,7 +282,8 @@ class Run {
     await this.#cluster.setAdversary(null);
     const before = await quiesce({ nodes, clock, throughIndex: writes.lastIndex });
     await this.#windows.close(this.#currentPhase());
-    await Promise.all(drivers.map((driver) => driver.finish()));
+    const { lineage } = (await this.#findLog()).status;
+    await Promise.all(drivers.map((driver) => driver.finish((versionstamp) => isAbandoned(lineage, versionstamp))));
     return [...unhealed, ...(before.ok ? [] : [before.reason])];
   }
 
@@ -266,7 +294,7 @@ class Run {
   }
 
   /** The leader, or where none answers the replica that has applied most. */
-  async #findLog(): Promise<ClusterNode> {
+  async #findLog(): Promise<{ readonly node: ClusterNode; readonly status: ClusterNodeStatus }> {
     const answers = await Promise.allSettled(
       this.#cluster.nodes.map(async (node) => ({ node, status: await node.status() })),
     );
@@ -275,7 +303,7 @@ class Run {
     if (best === undefined) {
       throw new KvorumError("unreachable", `none of ${answers.length} datacenters answers: the log cannot be compared`);
     }
-    return best.node;
+    return best;
   }
 
   #stageParts() {

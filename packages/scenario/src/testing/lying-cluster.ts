@@ -2,8 +2,14 @@
 import { KvorumError } from "@kvorum/base";
 import type { Cluster, ClusterKv, ClusterNode } from "@kvorum/cluster";
 import { partsOfVersionstamp } from "@kvorum/keyspace";
+import type { Operation, Outcome } from "@kvorum/kv";
+import type { KvObserver, SendOperation } from "@kvorum/sdk";
+
+/** Changes a request or its response, between the history recorder and the cluster. */
+export type Tamper = (operation: Operation, send: SendOperation) => Promise<Outcome>;
 
 export interface Lies {
+  readonly tamper?: Tamper;
   /** No log shows the commits of this entry. */
   readonly hiddenIndex?: number;
   /** What is added to every round trip that is measured, so many times per node; then the truth. */
@@ -43,11 +49,20 @@ export function createLyingCluster(cluster: Cluster, lies: Lies): LyingCluster {
       if (options.region === lies.refusedRegion) {
         throw new KvorumError("unreachable", "the test says so");
       }
-      const kv = await cluster.openClient(options);
+      const kv = await cluster.openClient({ ...options, observer: tampered(options.observer, lies) });
       open += 1;
       return lyingClient(kv, { mayFail, onClose: () => (open -= 1) });
     },
   };
+}
+
+function tampered(observer: KvObserver | undefined, { tamper }: Lies): KvObserver | undefined {
+  return observer === undefined || tamper === undefined
+    ? observer
+    : {
+        ...observer,
+        roundTrip: (operation, call, send) => observer.roundTrip(operation, call, (sent) => tamper(sent, send)),
+      };
 }
 
 function lyingNode(node: ClusterNode, lies: Lies): ClusterNode {

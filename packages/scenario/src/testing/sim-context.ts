@@ -61,7 +61,7 @@ export async function startSim({ workload, durationMs = 3_000, seed = 1, disturb
     recorder.begin(cluster.nowMs);
     await Promise.all([carryOut(driver, phases, context), meanwhile?.()]);
     await cluster.caughtUp();
-    await driver.finish();
+    await driver.finish(() => false);
   };
   const countOf: SimRun["countOf"] = (region, kind) =>
     recorder.regions.find((row) => row.region === parseRegion(region))?.latency[kind].count ?? 0;

@@ -13,7 +13,7 @@ test("WatchedKey: a notice tells of all versions up to it", () => {
       { ackedAtMs: 20, noticedAtMs: 50 },
     ],
   });
-  expect(key.isBehind).toBe(true);
+  expect(key.isBehind()).toBe(true);
 });
 
 test("WatchedKey: what was noticed before its acknowledgement took no time", () => {
@@ -21,7 +21,7 @@ test("WatchedKey: what was noticed before its acknowledgement took no time", () 
   expect(key.noticed({ versionstamp: "02", atMs: 5 }).notices).toEqual([]);
   expect(key.acknowledged({ versionstamp: "02", atMs: 10 })).toEqual([{ ackedAtMs: 10, noticedAtMs: 10 }]);
   expect(key.acknowledged({ versionstamp: "01", atMs: 12 })).toEqual([{ ackedAtMs: 12, noticedAtMs: 12 }]);
-  expect(key.isBehind).toBe(false);
+  expect(key.isBehind()).toBe(false);
 });
 
 test("WatchedKey: an older version, or none, after a newer one goes back", () => {

@@ -17,19 +17,17 @@ export interface Notice {
 export class WatchedKey {
   /** Acknowledged and not noticed. */
   #open: Version[] = [];
-  /** Versionstamp of the newest that was acknowledged, and of the newest that was noticed; "" before the first. */
-  #acknowledged = "";
+  /** Versionstamp of the last notice; "" before the first. */
   #noticed = "";
 
-  /** The last version that the writer knows of has not come. */
-  get isBehind(): boolean {
-    return this.#noticed < this.#acknowledged;
+  /** Whether an acknowledged version has not come, or the last notice shows one that a forced failover lost. */
+  isBehind(isLost: (versionstamp: string) => boolean = () => false): boolean {
+    return (
+      this.#open.some(({ versionstamp }) => !isLost(versionstamp)) || (this.#noticed !== "" && isLost(this.#noticed))
+    );
   }
 
   acknowledged(version: Version): readonly Notice[] {
-    if (version.versionstamp > this.#acknowledged) {
-      this.#acknowledged = version.versionstamp;
-    }
     if (version.versionstamp <= this.#noticed) {
       return [{ ackedAtMs: version.atMs, noticedAtMs: version.atMs }];
     }
@@ -43,12 +41,10 @@ export class WatchedKey {
     readonly notices: readonly Notice[];
   } {
     const versionstamp = version.versionstamp ?? "";
-    if (versionstamp < this.#noticed) {
-      return { wentBack: true, notices: [] };
-    }
+    const wentBack = versionstamp < this.#noticed;
     this.#noticed = versionstamp;
     const told = this.#open.filter((open) => open.versionstamp <= versionstamp);
     this.#open = this.#open.filter((open) => open.versionstamp > versionstamp);
-    return { wentBack: false, notices: told.map(({ atMs }) => ({ ackedAtMs: atMs, noticedAtMs: version.atMs })) };
+    return { wentBack, notices: told.map(({ atMs }) => ({ ackedAtMs: atMs, noticedAtMs: version.atMs })) };
   }
 }

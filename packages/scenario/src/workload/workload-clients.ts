@@ -6,9 +6,11 @@ import type { ClientRequest, WorkloadContext } from "./workload-driver.ts";
 export class WorkloadClients {
   #clients: readonly ClusterKv[] = [];
 
-  /** @throws KvorumError unreachable, deadline_exceeded — no datacenter takes a client in */
+  /** Does nothing if they are open. @throws KvorumError unreachable, deadline_exceeded — no datacenter takes a client in */
   async open(context: Pick<WorkloadContext, "openClient">, count: number, request: ClientRequest): Promise<void> {
-    this.#clients = await Promise.all(Array.from({ length: count }, () => context.openClient(request)));
+    this.#clients = await Promise.all(
+      Array.from({ length: count }, (_, i) => this.#clients[i] ?? context.openClient(request)),
+    );
   }
 
   get all(): readonly ClusterKv[] {

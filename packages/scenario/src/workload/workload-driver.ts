@@ -5,6 +5,7 @@
 import { type Prng, parseRegion, type Region } from "@kvorum/base";
 import type { ClientOptions, ClusterClock, ClusterKv } from "@kvorum/cluster";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
+import type { RecordedClient } from "../recording/client-history.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { Check } from "../report/report.ts";
 import type { LoadPhase } from "./arrivals.ts";
@@ -26,10 +27,15 @@ export interface WorkloadContext {
   readonly signal: AbortSignal;
   /** Opened for the run, which closes what its driver has not closed. @throws KvorumError unreachable, deadline_exceeded */
   readonly openClient: (request: ClientRequest) => Promise<ClusterKv>;
+  /** Blocks a client's event loop, as a long computation does. Only the simulator can. */
+  readonly blockClient?: (client: ClusterKv, durationMs: number) => void;
 }
 
 /** A client as a driver asks for it; how long its operations may take is the run's to say. */
-export type ClientRequest = Omit<ClientOptions, "timeoutMs">;
+export type ClientRequest = Omit<ClientOptions, "timeoutMs" | "observer"> & Pick<RecordedClient, "session">;
+
+/** Whether a forced failover removed this commit from the log. The durability check verifies that the loss was reported. */
+export type IsLost = (versionstamp: string) => boolean;
 
 export abstract class WorkloadDriver<
   Operation extends PlannedOperation = PlannedOperation,
@@ -57,7 +63,7 @@ export abstract class WorkloadDriver<
   /** What must hold of this workload in any run. Complete after `finish`. */
   abstract get checks(): readonly Check[];
 
-  /** Opens clients and writes what must be there first. @throws KvorumError unreachable, deadline_exceeded, … */
+  /** Opens clients and writes what must be there first. The simulator retries it. @throws KvorumError unreachable, deadline_exceeded, … */
   abstract prepare(): Promise<void>;
 
   /** Everything that is due, of all phases, in the order of time. A seed fixes it, whatever the cluster does. */
@@ -71,8 +77,8 @@ export abstract class WorkloadDriver<
     this.context.recorder.failed(this.regionOf(operation), "resource_exhausted", intendedAtMs);
   }
 
-  /** After the load, the cluster healed and at rest: the last looks. Listeners and watchers end. Never rejects. */
-  finish(): Promise<void> {
+  /** After the load, on a healed cluster: the final checks. Listeners and watchers end. Never rejects. */
+  finish(_isLost: IsLost): Promise<void> {
     return Promise.resolve();
   }
 

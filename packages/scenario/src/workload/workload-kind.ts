@@ -1,4 +1,5 @@
 // What there is to know of a kind of workload: a file in kinds/ has all of it, and workload-schema.ts lists them.
+import type { Prng } from "@kvorum/base";
 import type { z } from "zod";
 import type { WorkloadContext, WorkloadDriver } from "./workload-driver.ts";
 
@@ -12,6 +13,8 @@ export interface WorkloadKind<Workload> {
   otherRegions?(workload: Workload): readonly RegionField[];
   /** What its clients do, in words for people. */
   describe(workload: Workload): string;
+  /** The fields of each workload of this kind that the simulator may add to a seed. Region and rate are drawn for it. */
+  draw?(random: Prng, regions: readonly string[]): readonly Readonly<Record<string, unknown>>[];
   /** @param name what the workload is called in expectations and in the report */
   createDriver(workload: Workload, name: string, context: WorkloadContext): WorkloadDriver;
 }

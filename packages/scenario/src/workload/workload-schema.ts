@@ -2,8 +2,11 @@
 import { z } from "zod";
 import { bankKind } from "./kinds/bank.ts";
 import { counterKind } from "./kinds/counter.ts";
+import { databaseKind } from "./kinds/database.ts";
+import { expiryKind } from "./kinds/expiry.ts";
 import { kvKind } from "./kinds/kv.ts";
 import { queueKind } from "./kinds/queue.ts";
+import { registerKind } from "./kinds/register.ts";
 import { travellerKind } from "./kinds/traveller.ts";
 import { watchKind } from "./kinds/watch.ts";
 import type { WorkloadKind } from "./workload-kind.ts";
@@ -16,6 +19,9 @@ export const workloadSchema = z.discriminatedUnion("kind", [
   queueKind.schema,
   watchKind.schema,
   travellerKind.schema,
+  registerKind.schema,
+  expiryKind.schema,
+  databaseKind.schema,
 ]);
 
 /** One workload with every default filled in. */
@@ -28,4 +34,7 @@ export const WORKLOAD_KINDS: Readonly<Record<Workload["kind"], WorkloadKind<Work
   queue: queueKind,
   watch: watchKind,
   traveller: travellerKind,
+  register: registerKind,
+  expiry: expiryKind,
+  database: databaseKind,
 };

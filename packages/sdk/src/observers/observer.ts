@@ -30,4 +30,6 @@ export interface KvObserver {
   roundTrip(operation: Operation, call: KvCall, send: SendOperation): Promise<Outcome>;
   /** Wraps the handling of one queue message. Calls `handle` once and passes on its result. */
   message?(call: KvCall, handle: () => unknown): unknown;
+  /** Whether a queue handler threw this on purpose, so that it is not printed. */
+  isExpectedFailure?(error: unknown): boolean;
 }

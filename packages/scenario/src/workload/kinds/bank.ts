@@ -6,11 +6,12 @@ import type { KvKey } from "@kvorum/sdk";
 import { z } from "zod";
 import { percentNumber } from "../../common-schema.ts";
 import { BANK_ACCOUNTS_MAX } from "../../limits.ts";
-import type { Check } from "../../report/report.ts";
+import { type Check, requireExamined } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
 import { consistencyOf, levelSchema, maxStalenessSchema } from "../consistency-schema.ts";
 import { loadFields, ONE_RATE } from "../load-schema.ts";
+import { pick } from "../pick.ts";
 import { type ClientOperation, planOperations } from "../plan-operations.ts";
 import { READ_KIND } from "../read-kind.ts";
 import { recordOperation } from "../record-operation.ts";
@@ -50,6 +51,7 @@ export const bankKind = {
   counts: COUNTS,
   describe: ({ accounts, snapshotPercent }) =>
     `transfers between ${accounts} accounts, and ${snapshotPercent} % snapshots of all of them`,
+  draw: (random) => [{ clients: 2, accounts: 4, snapshotConsistency: pick(random, levelSchema.options) }],
   createDriver: (workload, name, context) => new BankDriver(workload, name, context),
 } satisfies WorkloadKind<BankWorkload>;
 
@@ -71,13 +73,17 @@ class BankDriver extends WorkloadDriver<BankOperation, BankWorkload> {
       this.#firstBroken === null
         ? `${snapshots} snapshots add up to ${this.#total}`
         : `${brokenSums} of ${snapshots} snapshots do not add up to ${this.#total}, the first: ${this.#firstBroken}`;
-    return [{ name: `${this.name}: no money is made or lost`, ok: brokenSums === 0, detail }];
+    return [
+      requireExamined(snapshots, { name: `${this.name}: no money is made or lost`, ok: brokenSums === 0, detail }),
+    ];
   }
 
-  /** Opens the accounts, all in one atomic write. */
   async prepare(): Promise<void> {
     await this.#clients.open(this.context, this.workload.clients, { region: this.region, name: this.name });
-    const client = this.#clients.at(0);
+    await this.#openAccounts(this.#clients.at(0));
+  }
+
+  async #openAccounts(client: ClusterKv): Promise<void> {
     const write = client.atomic();
     for (const account of this.#accounts) {
       write.set(account, this.workload.initialBalance);
@@ -119,6 +125,10 @@ class BankDriver extends WorkloadDriver<BankOperation, BankWorkload> {
     const keys = [this.#keyOf(from), this.#keyOf(to)] as const;
     const attempt = async (): ReturnType<typeof acknowledge> => {
       const [source, target] = await client.getMany<[number, number]>(keys, { consistency: "strong" });
+      if (source.versionstamp === null && target.versionstamp === null) {
+        await this.#openAccounts(client); // a forced failover has lost them
+        return null;
+      }
       const moved = Math.min(amount, source.value ?? 0);
       const write = client
         .atomic()

@@ -1,18 +1,19 @@
 // Additions to few counters by many: what clients were told was added must be there in the end, and nothing that nobody asked for.
 // Of an addition whose answer was lost nobody knows; it may be there or not.
-import { KvorumError } from "@kvorum/base";
+import { KvorumError, mustExist } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
 import { formatCount } from "@kvorum/drawing";
 import { type KvKey, KvU64 } from "@kvorum/sdk";
 import { z } from "zod";
-import type { Check } from "../../report/report.ts";
+import { type Check, requireExamined } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
 import { loadFields, ONE_RATE } from "../load-schema.ts";
 import { type ClientOperation, planOperations } from "../plan-operations.ts";
 import { recordOperation } from "../record-operation.ts";
+import { waitUntil } from "../wait.ts";
 import { WorkloadClients } from "../workload-clients.ts";
-import { WorkloadDriver } from "../workload-driver.ts";
+import { type IsLost, WorkloadDriver } from "../workload-driver.ts";
 import type { CountsOf, WorkloadKind } from "../workload-kind.ts";
 import { writeChecked } from "../write-checked.ts";
 
@@ -22,9 +23,11 @@ const counterSchema = z
     ...loadFields,
     counters: z.int().min(1).max(1_000).default(1),
     method: z
-      .enum(["sum", "read-modify-write"])
+      .enum(["sum", "sum-min-max", "read-modify-write"])
       .default("sum")
-      .describe("sum: one mutation; read-modify-write: read, add, write under a check, again until it succeeds"),
+      .describe(
+        "sum: one mutation; sum-min-max: also a sum of numbers, a min and a max of other keys; read-modify-write: read, add, write under a check, again until it succeeds",
+      ),
   })
   .refine(...ONE_RATE)
   .readonly();
@@ -37,8 +40,8 @@ interface CounterOperation extends ClientOperation {
   readonly counter: number;
 }
 
-/** What the counters came to, beyond what they had been before; or why nobody could look. */
-type LastLook =
+/** What the counters came to, beyond what they had been before; or why they could not be read. */
+type FinalRead =
   | { readonly kind: "open" }
   | { readonly kind: "seen"; readonly final: number }
   | { readonly kind: "failed"; readonly failure: KvorumError };
@@ -47,33 +50,43 @@ export const counterKind = {
   schema: counterSchema,
   counts: COUNTS,
   describe: ({ counters, method }) => `adding to ${formatCount(counters, "counter")} by ${method}`,
+  draw: () => [{ method: "sum-min-max" }],
   createDriver: (workload, name, context) => new CounterDriver(workload, name, context),
 } satisfies WorkloadKind<CounterWorkload>;
 
 class CounterDriver extends WorkloadDriver<CounterOperation, CounterWorkload> {
   readonly #clients = new WorkloadClients();
   readonly #counts = { acknowledged: 0, unknown: 0, retries: 0 };
+  readonly #versionstamps: string[] = [];
+  /** Acknowledged additions that a forced failover lost. */
+  #lost = 0;
   #before = 0;
-  #lastLook: LastLook = { kind: "open" };
+  #finalRead: FinalRead = { kind: "open" };
 
-  /** `final` and `drift` once there was a last look; `drift` must be 0. */
+  /** `final` and `drift` once the counters were read; `drift` must be 0. */
   get counts(): Partial<CountsOf<typeof COUNTS>> {
-    const seen = this.#lastLook.kind === "seen" ? this.#lastLook.final : null;
+    const seen = this.#finalRead.kind === "seen" ? this.#finalRead.final : null;
     return { ...this.#counts, ...(seen === null ? {} : { final: seen, drift: this.#driftOf(seen) }) };
   }
 
   get checks(): readonly Check[] {
     const { acknowledged, unknown } = this.#counts;
     const name = `${this.name}: what was added is there, once`;
-    const told = `${acknowledged} additions were acknowledged, of ${unknown} the answer was lost`;
-    const look = this.#lastLook;
-    if (look.kind === "open") {
-      return [{ name, ok: false, detail: `${told}; nobody looked at the counters in the end` }];
+    const told = `${acknowledged} additions were acknowledged, of ${unknown} the answer was lost${this.#lost > 0 ? `, a forced failover lost ${this.#lost}` : ""}`;
+    const read = this.#finalRead;
+    if (read.kind === "open") {
+      return [{ name, ok: false, detail: `${told}; the counters were not read in the end` }];
     }
-    if (look.kind === "failed") {
-      return [{ name, ok: false, detail: `${told}; the counters cannot be read: ${look.failure.message}` }];
+    if (read.kind === "failed") {
+      return [{ name, ok: false, detail: `${told}; the counters cannot be read: ${read.failure.message}` }];
     }
-    return [{ name, ok: this.#driftOf(look.final) === 0, detail: `${told}; the counters stand at ${look.final}` }];
+    return [
+      requireExamined(acknowledged, {
+        name,
+        ok: this.#driftOf(read.final) === 0,
+        detail: `${told}; the counters stand at ${read.final}`,
+      }),
+    ];
   }
 
   /** Notes where the counters stand: a cluster that was there before may have them. */
@@ -91,7 +104,7 @@ class CounterDriver extends WorkloadDriver<CounterOperation, CounterWorkload> {
 
   async execute({ counter, clientNumber }: CounterOperation, intendedAtMs: number): Promise<void> {
     const client = this.#clients.at(clientNumber);
-    const isSum = this.workload.method === "sum";
+    const isSum = this.workload.method !== "read-modify-write";
     const due = { region: this.region, kind: isSum ? "write" : "transaction", intendedAtMs } as const;
     const failure = await recordOperation(this.context, due, () =>
       isSum ? this.#sum(client, this.#keyOf(counter)) : this.#readModifyWrite(client, this.#keyOf(counter)),
@@ -103,16 +116,31 @@ class CounterDriver extends WorkloadDriver<CounterOperation, CounterWorkload> {
     }
   }
 
-  override async finish(): Promise<void> {
+  override async finish(isLost: IsLost): Promise<void> {
+    this.#lost = this.#versionstamps.filter(isLost).length;
     try {
-      this.#lastLook = { kind: "seen", final: (await this.#readSum()) - this.#before };
+      await waitUntil(this.context, async () => {
+        this.#finalRead = { kind: "seen", final: (await this.#readSum()) - this.#before };
+        return true;
+      });
     } catch (thrown) {
-      this.#lastLook = { kind: "failed", failure: KvorumError.from(thrown) };
+      this.#finalRead = { kind: "failed", failure: KvorumError.from(thrown) };
     }
   }
 
   async #sum(client: ClusterKv, key: KvKey): Promise<void> {
-    await acknowledge(this.context, { client, region: this.region }, () => client.atomic().sum(key, 1n).commit());
+    const write = client.atomic().sum(key, 1n);
+    if (this.workload.method === "sum-min-max") {
+      const value = this.context.random.integer(1, 1_000);
+      write
+        .mutate({ type: "sum", key: ["sum", ...key], value })
+        .min(["min", ...key], BigInt(value))
+        .max(["max", ...key], BigInt(value));
+    }
+    const acknowledgement = await acknowledge(this.context, { client, region: this.region }, () => write.commit());
+    this.#versionstamps.push(
+      mustExist(acknowledgement ?? undefined, "the result of a commit without checks").versionstamp,
+    );
   }
 
   async #readModifyWrite(client: ClusterKv, key: KvKey): Promise<void> {
@@ -122,9 +150,10 @@ class CounterDriver extends WorkloadDriver<CounterOperation, CounterWorkload> {
       const write = client.atomic().check({ key, versionstamp }).set(key, next);
       return await acknowledge(this.context, { client, region: this.region }, () => write.commit());
     };
-    await writeChecked(attempt, () => {
+    const { versionstamp } = await writeChecked(attempt, () => {
       this.#counts.retries += 1;
     });
+    this.#versionstamps.push(versionstamp);
   }
 
   /** Of all counters, at strong; they are read a batch at a time, so only at rest it is the sum of one state. */
@@ -138,8 +167,8 @@ class CounterDriver extends WorkloadDriver<CounterOperation, CounterWorkload> {
 
   /** By how much what is there lies outside of what it may be. */
   #driftOf(final: number): number {
-    const { acknowledged, unknown } = this.#counts;
-    return Math.max(0, acknowledged - final, final - acknowledged - unknown);
+    const certain = this.#counts.acknowledged - this.#lost;
+    return Math.max(0, certain - final, final - certain - this.#counts.unknown);
   }
 
   #keyOf(counter: number): KvKey {

@@ -69,6 +69,7 @@ const kvSchema = z
 
 type KvWorkload = z.output<typeof kvSchema>;
 
+const TEXT_ENCODER = new TextEncoder();
 const COUNTS = ["writes", "deletes", "transactions", "reads", "pages", "retries"] as const;
 
 interface KvOperation extends ClientOperation {
@@ -93,8 +94,7 @@ export const kvKind = {
 class KvDriver extends WorkloadDriver<KvOperation, KvWorkload> {
   readonly checks: readonly Check[] = [];
   readonly #clients = new WorkloadClients();
-  /** What values are cut from. */
-  readonly #bytes = new Uint8Array(sizesFrom(this.workload.valueSizeBytes).max);
+  #values = 0;
   readonly #preloadedKeys = preloadedKeysOf(this.workload);
   readonly #ring = new KeyRing(this.workload.keys.count, this.#preloadedKeys);
   readonly #counts = { writes: 0, deletes: 0, transactions: 0, reads: 0, pages: 0, retries: 0 };
@@ -202,12 +202,12 @@ class KvDriver extends WorkloadDriver<KvOperation, KvWorkload> {
   /** The load phase of YCSB: its keys are there before the first operation. */
   async #preload(): Promise<void> {
     const client = this.#clients.at(0);
-    const value = this.#bytes;
-    const keysPerWrite = Math.min(PRELOAD_BATCH_KEYS_MAX, Math.ceil(PRELOAD_BATCH_BYTES_MAX / (value.length + 1)));
+    const valueSizeBytes = sizesFrom(this.workload.valueSizeBytes).max;
+    const keysPerWrite = Math.min(PRELOAD_BATCH_KEYS_MAX, Math.ceil(PRELOAD_BATCH_BYTES_MAX / (valueSizeBytes + 1)));
     for (let first = 0; first < this.#preloadedKeys; first += keysPerWrite) {
       const write = client.atomic();
       for (let key = first; key < Math.min(first + keysPerWrite, this.#preloadedKeys); key++) {
-        write.set(this.#keyOf(key), value);
+        write.set(this.#keyOf(key), this.#valueFor({ valueSizeBytes }));
       }
       await this.#acknowledge(client, () => write.commit());
     }
@@ -221,8 +221,12 @@ class KvDriver extends WorkloadDriver<KvOperation, KvWorkload> {
     return [this.workload.keys.prefix, keyNumber];
   }
 
-  #valueFor({ valueSizeBytes }: KvOperation): Uint8Array {
-    return this.#bytes.subarray(0, valueSizeBytes);
+  /** Begins with a unique text, so that a checker can tell which write a read saw. A shorter value grows to hold it. */
+  #valueFor({ valueSizeBytes }: Pick<KvOperation, "valueSizeBytes">): Uint8Array {
+    const text = `${this.name}:${++this.#values}`;
+    const value = new Uint8Array(Math.max(valueSizeBytes, text.length));
+    TEXT_ENCODER.encodeInto(text, value);
+    return value;
   }
 }
 

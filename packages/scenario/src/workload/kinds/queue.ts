@@ -3,20 +3,25 @@
 // A database has one queue, so each workload has a database of its own. Messages say which run they are of: in a cluster that was
 // there before, an earlier run's may still be waiting.
 import { KvorumError, parseRegion } from "@kvorum/base";
+import type { ClusterKv } from "@kvorum/cluster";
 import { formatCount } from "@kvorum/drawing";
+import type { KvEnqueueOptions } from "@kvorum/sdk";
 import { z } from "zod";
 import { durationText, regionText } from "../../common-schema.ts";
 import { CLIENTS_PER_WORKLOAD_MAX } from "../../limits.ts";
-import type { Check } from "../../report/report.ts";
+import { InjectedFailure } from "../../recording/client-history.ts";
+import { type Check, requireExamined } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
-import { lookUntil } from "../last-look.ts";
 import { loadFields, ONE_RATE } from "../load-schema.ts";
+import { pick } from "../pick.ts";
 import { type ClientOperation, planOperations } from "../plan-operations.ts";
 import { recordOperation } from "../record-operation.ts";
+import { sleep, waitUntil } from "../wait.ts";
 import { WorkloadClients } from "../workload-clients.ts";
-import { WorkloadDriver } from "../workload-driver.ts";
+import { type IsLost, WorkloadDriver } from "../workload-driver.ts";
 import type { CountsOf, WorkloadKind } from "../workload-kind.ts";
+import { checkQueueLeases } from "./queue-leases.ts";
 
 const queueSchema = z
   .strictObject({
@@ -25,6 +30,12 @@ const queueSchema = z
     listenerRegion: regionText.optional().describe("where the listeners are; default: clientRegion"),
     listeners: z.int().min(1).max(CLIENTS_PER_WORKLOAD_MAX).default(1),
     handling: durationText.prefault("0s").describe("how long a listener takes for a message"),
+    unreliable: z
+      .boolean()
+      .default(false)
+      .describe(
+        "handlers fail, stall and crash, messages have delays and few retries, and leases are checked in the end",
+      ),
   })
   .refine(...ONE_RATE)
   .transform(({ handling, ...rest }) => ({ ...rest, handlingMs: handling }))
@@ -32,7 +43,14 @@ const queueSchema = z
 
 type QueueWorkload = z.output<typeof queueSchema>;
 
-const COUNTS = ["enqueued", "delivered", "duplicates", "undelivered"] as const;
+const COUNTS = ["enqueued", "delivered", "duplicates", "undelivered", "deadLetters"] as const;
+
+const UNRELIABLE_HANDLERS = ["succeeds", "succeeds", "succeeds", "stalls", "fails", "fails", "crashes"] as const;
+const UNRELIABLE_DELAYS_MS = [0, 0, 300, 3_000];
+const UNRELIABLE_BACKOFFS_MS = [[], [100], [100, 500]];
+/** Long enough for the SDK to renew the lease. */
+const STALL_MS = 2_500;
+const RESTART_PAUSE_MS = 200;
 
 interface QueueOperation extends ClientOperation {
   readonly message: number;
@@ -50,16 +68,24 @@ export const queueKind = {
   otherRegions: ({ listenerRegion }) => [{ region: listenerRegion, path: ["listenerRegion"] }],
   describe: ({ listeners, listenerRegion, clientRegion }) =>
     `messages to ${formatCount(listeners, "listener")} in ${listenerRegion ?? clientRegion}`,
+  draw: (random, regions) => [{ listeners: 2, listenerRegion: pick(random, regions), unreliable: true }],
   createDriver: (workload, name, context) => new QueueDriver(workload, name, context),
 } satisfies WorkloadKind<QueueWorkload>;
 
 class QueueDriver extends WorkloadDriver<QueueOperation, QueueWorkload> {
   readonly #listenerRegion = parseRegion(this.workload.listenerRegion ?? this.workload.clientRegion);
   readonly #producers = new WorkloadClients();
-  readonly #listeners = new WorkloadClients();
+  readonly #listenerRequest = { region: this.#listenerRegion, name: this.name, database: this.name };
+  #listeners: ClusterKv[] = [];
   /** Messages whose enqueue was acknowledged, and when; and those that came to a handler, and when they did first. */
   readonly #ackedAtMs = new Map<number, number>();
   readonly #deliveredAtMs = new Map<number, number>();
+  /** Versionstamps of acknowledged messages that were not handled yet. */
+  readonly #outstanding = new Map<number, string>();
+  #deadLetters = 0;
+  #newestMessage = -1;
+  #isFinished = false;
+  #leaseChecks: readonly Check[] = [];
   #duplicates = 0;
   #listening: readonly Promise<void>[] = [];
   /** Why a listener ended before it was closed. */
@@ -71,7 +97,8 @@ class QueueDriver extends WorkloadDriver<QueueOperation, QueueWorkload> {
       enqueued: this.#ackedAtMs.size,
       delivered: this.#deliveredAtMs.size,
       duplicates: this.#duplicates,
-      undelivered: this.#undelivered,
+      undelivered: this.#outstanding.size,
+      deadLetters: this.#deadLetters,
     };
   }
 
@@ -79,26 +106,19 @@ class QueueDriver extends WorkloadDriver<QueueOperation, QueueWorkload> {
     const { enqueued, undelivered } = this.counts;
     const failure = this.#listenerFailure === null ? "" : `; a listener ended: ${this.#listenerFailure.message}`;
     const detail = `${undelivered} of ${enqueued} acknowledged messages did not come${failure}`;
-    return [{ name: `${this.name}: every message is delivered`, ok: undelivered === 0, detail }];
+    return [
+      requireExamined(enqueued, { name: `${this.name}: every message is delivered`, ok: undelivered === 0, detail }),
+      ...this.#leaseChecks,
+    ];
   }
 
   async prepare(): Promise<void> {
     const { clients, listeners } = this.workload;
-    await Promise.all([
-      this.#producers.open(this.context, clients, { region: this.region, name: this.name, database: this.name }),
-      this.#listeners.open(this.context, listeners, {
-        region: this.#listenerRegion,
-        name: this.name,
-        database: this.name,
-      }),
-    ]);
-    this.#listening = this.#listeners.all.map((client) =>
-      client
-        .listenQueue((message: Message) => this.#handle(message))
-        .catch((thrown: unknown) => {
-          this.#listenerFailure ??= KvorumError.from(thrown);
-        }),
+    await this.#producers.open(this.context, clients, { ...this.#listenerRequest, region: this.region });
+    this.#listeners = await Promise.all(
+      Array.from({ length: listeners }, () => this.context.openClient(this.#listenerRequest)),
     );
+    this.#listening = this.#listeners.map((client, number) => this.#listen(client, number));
   }
 
   plan(phases: readonly LoadPhase[]): Iterable<QueueOperation> {
@@ -113,25 +133,97 @@ class QueueDriver extends WorkloadDriver<QueueOperation, QueueWorkload> {
   async execute({ clientNumber, message }: QueueOperation, intendedAtMs: number): Promise<void> {
     const client = this.#producers.at(clientNumber);
     await recordOperation(this.context, { region: this.region, kind: "write", intendedAtMs }, async () => {
-      const enqueue = () => client.enqueue({ run: this.#run, message } satisfies Message);
-      const { ackedAtMs } = await acknowledge(this.context, { client, region: this.region }, enqueue);
+      const enqueue = () => client.enqueue({ run: this.#run, message } satisfies Message, this.#optionsFor(message));
+      const { ackedAtMs, versionstamp } = await acknowledge(this.context, { client, region: this.region }, enqueue);
       this.#ackedAtMs.set(message, ackedAtMs);
+      this.#outstanding.set(message, versionstamp);
       this.#recordDelivery(message);
     });
   }
 
   /** Waits for what has not come yet, then ends the listeners. */
-  override async finish(): Promise<void> {
-    await lookUntil(this.context, () => this.#undelivered === 0);
-    for (const client of this.#listeners.all) {
+  override async finish(isLost: IsLost): Promise<void> {
+    for (const [message] of [...this.#outstanding].filter(([, versionstamp]) => isLost(versionstamp))) {
+      this.#outstanding.delete(message);
+    }
+    await waitUntil(this.context, () => this.#isDrained()).catch(() => {}); // what is outstanding fails the check
+    this.#isFinished = true;
+    for (const client of this.#listeners) {
       client[Symbol.dispose]();
     }
     await Promise.all(this.#listening);
+    if (this.workload.unreliable && !this.context.signal.aborted) {
+      const problem = await checkQueueLeases(this.context, this.#listenerRequest).catch(
+        (thrown: unknown) => KvorumError.from(thrown).message,
+      );
+      const detail = problem ?? "redelivered after a crash, and not while its listener was busy";
+      this.#leaseChecks = [
+        {
+          name: `${this.name}: a message stays with its listener until that one is gone`,
+          ok: problem === null,
+          detail,
+        },
+      ];
+    }
   }
 
-  async #handle({ run, message }: Message): Promise<void> {
+  /** A message that has run out of retries is under its keysIfUndelivered. */
+  async #isDrained(): Promise<boolean> {
+    for await (const { value } of this.workload.unreliable
+      ? this.#producers.at(0).list<Message>({ prefix: [this.#run] })
+      : []) {
+      this.#deadLetters += this.#outstanding.delete(value.message) ? 1 : 0;
+    }
+    return this.#outstanding.size === 0;
+  }
+
+  #optionsFor(message: number): KvEnqueueOptions {
+    const { random } = this.context;
+    return this.workload.unreliable
+      ? {
+          delay: pick(random, UNRELIABLE_DELAYS_MS),
+          backoffSchedule: pick(random, UNRELIABLE_BACKOFFS_MS),
+          keysIfUndelivered: [[this.#run, message]],
+        }
+      : {};
+  }
+
+  /** An unreliable listener is restarted when it ends. Never rejects. */
+  async #listen(client: ClusterKv, number: number): Promise<void> {
+    this.#listeners[number] = client;
+    if (!this.#isFinished) {
+      await client
+        .listenQueue((message: Message) => this.#handle(message, client))
+        .catch((thrown: unknown) => {
+          this.#listenerFailure ??= KvorumError.from(thrown);
+        });
+    }
+    client[Symbol.dispose]();
+    while (this.workload.unreliable && !this.#isFinished && !this.context.signal.aborted) {
+      await sleep(this.context, RESTART_PAUSE_MS);
+      const next = await this.context.openClient(this.#listenerRequest).catch(() => null);
+      if (next !== null) {
+        return await this.#listen(next, number);
+      }
+    }
+  }
+
+  async #handle({ run, message }: Message, client: ClusterKv): Promise<void> {
     if (run !== this.#run) {
       return;
+    }
+    // Only first deliveries crash, or a listener that takes many messages at once would never finish any.
+    const behavior = this.workload.unreliable ? pick(this.context.random, UNRELIABLE_HANDLERS) : "succeeds";
+    const isNew = message > this.#newestMessage;
+    this.#newestMessage = Math.max(message, this.#newestMessage);
+    if (behavior === "fails") {
+      throw new InjectedFailure();
+    }
+    if (behavior === "crashes" && isNew) {
+      return client[Symbol.dispose]();
+    }
+    if (behavior === "stalls") {
+      await sleep(this.context, STALL_MS);
     }
     const { clock, signal } = this.context;
     const nowMs = clock.nowMs();
@@ -151,6 +243,7 @@ class QueueDriver extends WorkloadDriver<QueueOperation, QueueWorkload> {
     const ackedAtMs = this.#ackedAtMs.get(message);
     const deliveredAtMs = this.#deliveredAtMs.get(message);
     if (ackedAtMs !== undefined && deliveredAtMs !== undefined) {
+      this.#outstanding.delete(message);
       const endedAtMs = Math.max(ackedAtMs, deliveredAtMs);
       const sample = {
         region: this.#listenerRegion,
@@ -165,9 +258,5 @@ class QueueDriver extends WorkloadDriver<QueueOperation, QueueWorkload> {
   /** Of all clients of all runs, no two have the same id. */
   get #run(): string {
     return this.#producers.at(0).clientId;
-  }
-
-  get #undelivered(): number {
-    return [...this.#ackedAtMs.keys()].filter((message) => !this.#deliveredAtMs.has(message)).length;
   }
 }

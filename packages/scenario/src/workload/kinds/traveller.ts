@@ -6,7 +6,7 @@ import type { ClusterKv } from "@kvorum/cluster";
 import type { KvKey } from "@kvorum/sdk";
 import { z } from "zod";
 import { positiveDurationText, regionText } from "../../common-schema.ts";
-import type { Check } from "../../report/report.ts";
+import { type Check, requireExamined } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
 import { consistencyOf, levelSchema, maxStalenessSchema } from "../consistency-schema.ts";
@@ -89,7 +89,7 @@ class TravellerDriver extends WorkloadDriver<TravellerOperation, TravellerWorklo
         ok: monotonicReads === 0,
         detail: `${monotonicReads} of ${reads} reads were older than one before`,
       },
-    ];
+    ].map((check) => requireExamined(reads, check));
   }
 
   async prepare(): Promise<void> {
@@ -97,7 +97,11 @@ class TravellerDriver extends WorkloadDriver<TravellerOperation, TravellerWorklo
       Array.from({ length: this.workload.clients }, async (_, number) => ({
         number,
         seen: new SeenVersions(),
-        client: await this.context.openClient({ region: this.region, name: this.name }),
+        client: await this.context.openClient({
+          region: this.region,
+          name: this.name,
+          session: `${this.name}/${number}`,
+        }),
         region: this.region,
         sequence: 0,
         busy: Promise.resolve(),
@@ -174,7 +178,12 @@ class TravellerDriver extends WorkloadDriver<TravellerOperation, TravellerWorklo
 
   async #moveTo(region: Region, traveller: Traveller): Promise<void> {
     const { client } = traveller;
-    traveller.client = await this.context.openClient({ region, name: this.name, bookmark: client.bookmark });
+    traveller.client = await this.context.openClient({
+      region,
+      name: this.name,
+      bookmark: client.bookmark,
+      session: `${this.name}/${traveller.number}`,
+    });
     traveller.region = region;
     client[Symbol.dispose]();
     this.#counts.moves += 1;

@@ -1,21 +1,25 @@
 // Somebody writes a few keys, watchers elsewhere are told: how soon, in order, and of the last version in any case. Watches may skip
 // versions, they may not go back.
-import { KvorumError, mustExist, parseRegion, type Region } from "@kvorum/base";
+import { KvorumError, LOG_INDEX_MAX, mustExist, parseRegion, type Region } from "@kvorum/base";
+import type { ClusterKv } from "@kvorum/cluster";
 import { formatCount } from "@kvorum/drawing";
 import type { KvEntryMaybe, KvKey } from "@kvorum/sdk";
 import { z } from "zod";
-import { regionText } from "../../common-schema.ts";
-import type { Check } from "../../report/report.ts";
+import { positiveDurationText, regionText } from "../../common-schema.ts";
+import { lastVersionstampOf } from "../../recording/abandoned-branches.ts";
+import { epochOf } from "../../recording/acknowledged-writes.ts";
+import { type Check, requireExamined } from "../../report/report.ts";
 import { acknowledge } from "../acknowledge.ts";
 import type { LoadPhase } from "../arrivals.ts";
 import { levelSchema } from "../consistency-schema.ts";
-import { lookUntil } from "../last-look.ts";
 import { loadFields, ONE_RATE } from "../load-schema.ts";
+import { pick } from "../pick.ts";
 import { type ClientOperation, planOperations } from "../plan-operations.ts";
 import { recordOperation } from "../record-operation.ts";
+import { waitUntil } from "../wait.ts";
 import { type Notice, WatchedKey } from "../watched-key.ts";
 import { WorkloadClients } from "../workload-clients.ts";
-import { WorkloadDriver } from "../workload-driver.ts";
+import { type IsLost, WorkloadDriver } from "../workload-driver.ts";
 import type { CountsOf, WorkloadKind } from "../workload-kind.ts";
 
 const watchSchema = z
@@ -28,8 +32,12 @@ const watchSchema = z
       .exclude(["bounded"])
       .default("eventual")
       .describe("who tells a watcher: strong: the leader; session and eventual: the nearest replica"),
+    wakeUpWithin: positiveDurationText
+      .optional()
+      .describe("after the load, one more write must reach every watcher within this time"),
   })
   .refine(...ONE_RATE)
+  .transform(({ wakeUpWithin, ...rest }) => ({ ...rest, wakeUpWithinMs: wakeUpWithin }))
   .readonly();
 
 type WatchWorkload = z.output<typeof watchSchema>;
@@ -44,7 +52,9 @@ interface WatchOperation extends ClientOperation {
 
 interface Watcher {
   readonly keys: readonly WatchedKey[];
-  readonly reader: ReadableStreamDefaultReader<readonly KvEntryMaybe<unknown>[]>;
+  client: ClusterKv;
+  /** The state that the last notice came from. */
+  servedFrom: string;
 }
 
 export const watchKind = {
@@ -53,6 +63,13 @@ export const watchKind = {
   otherRegions: ({ writerRegion }) => [{ region: writerRegion, path: ["writerRegion"] }],
   describe: ({ keys, writerRegion }) =>
     `changes of ${formatCount(keys, "key")}, written in ${writerRegion ?? "the primary region"}`,
+  draw: (random, regions) =>
+    ["strong", pick(random, ["session", "eventual"])].map((consistency) => ({
+      consistency,
+      writerRegion: pick(random, regions),
+      ratePerSecond: 0.5,
+      wakeUpWithin: "5s",
+    })),
   createDriver: (workload, name, context) => new WatchDriver(workload, name, context),
 } satisfies WorkloadKind<WatchWorkload>;
 
@@ -61,6 +78,10 @@ class WatchDriver extends WorkloadDriver<WatchOperation, WatchWorkload> {
   readonly #writer = new WorkloadClients();
   readonly #watching = new WorkloadClients();
   readonly #counts = { writes: 0, notices: 0, goingBack: 0 };
+  /** For each notice that went back, the state that the notice before it came from. */
+  readonly #wentBackFrom: string[] = [];
+  #isLost: IsLost = () => false;
+  #isFinished = false;
   #watchers: readonly Watcher[] = [];
   #readings: readonly Promise<void>[] = [];
   /** Why a watch ended before it was cancelled. */
@@ -77,7 +98,7 @@ class WatchDriver extends WorkloadDriver<WatchOperation, WatchWorkload> {
     return [
       {
         name: `${this.name}: watchers learn of the last version`,
-        ok: this.#missedLast === 0,
+        ok: this.#missedLast === 0 && (this.workload.wakeUpWithinMs === undefined || this.#watchFailure === null),
         detail: `${this.#missedLast} of ${this.#watchers.length} watchers do not know a last version${ended}`,
       },
       {
@@ -85,7 +106,7 @@ class WatchDriver extends WorkloadDriver<WatchOperation, WatchWorkload> {
         ok: goingBack === 0,
         detail: `${goingBack} of ${notices} notices were of an older version than one before`,
       },
-    ];
+    ].map((check) => requireExamined(this.#counts.writes, check));
   }
 
   async prepare(): Promise<void> {
@@ -93,16 +114,10 @@ class WatchDriver extends WorkloadDriver<WatchOperation, WatchWorkload> {
       this.#writer.open(this.context, 1, { region: this.#writerRegion, name: this.name }),
       this.#watching.open(this.context, this.workload.clients, { region: this.region, name: this.name }),
     ]);
-    const { keys, consistency } = this.workload;
-    const keyNumbers = Array.from({ length: keys }, (_, number) => number);
     this.#watchers = this.#watching.all.map((client) => ({
-      keys: keyNumbers.map(() => new WatchedKey()),
-      reader: client
-        .watch(
-          keyNumbers.map((number) => this.#keyOf(number)),
-          { consistency },
-        )
-        .getReader(),
+      keys: Array.from({ length: this.workload.keys }, () => new WatchedKey()),
+      client,
+      servedFrom: "",
     }));
     this.#readings = this.#watchers.map((watcher) => this.#read(watcher));
   }
@@ -118,17 +133,10 @@ class WatchDriver extends WorkloadDriver<WatchOperation, WatchWorkload> {
     return planOperations(this.workload, { phases, random, choose });
   }
 
-  async execute({ keyNumber, sequence }: WatchOperation, intendedAtMs: number): Promise<void> {
-    const writer = { client: this.#writer.at(0), region: this.#writerRegion };
-    const due = { region: this.#writerRegion, kind: "write", intendedAtMs } as const;
-    await recordOperation(this.context, due, async () => {
-      const set = () => writer.client.set(this.#keyOf(keyNumber), sequence);
-      const { versionstamp, ackedAtMs: atMs } = await acknowledge(this.context, writer, set);
-      this.#counts.writes += 1;
-      for (const { keys } of this.#watchers) {
-        this.#record(mustExist(keys[keyNumber], "a watched key").acknowledged({ versionstamp, atMs }));
-      }
-    });
+  async execute(operation: WatchOperation, intendedAtMs: number): Promise<void> {
+    await recordOperation(this.context, { region: this.#writerRegion, kind: "write", intendedAtMs }, () =>
+      this.#write(operation),
+    );
   }
 
   protected override regionOf(): Region {
@@ -136,31 +144,75 @@ class WatchDriver extends WorkloadDriver<WatchOperation, WatchWorkload> {
   }
 
   /** Waits for the last versions, then ends the watches. */
-  override async finish(): Promise<void> {
-    await lookUntil(this.context, () => this.#missedLast === 0);
-    await Promise.allSettled(this.#watchers.map(({ reader }) => reader.cancel()));
+  override async finish(isLost: IsLost): Promise<void> {
+    this.#isLost = isLost;
+    const { wakeUpWithinMs, consistency } = this.workload;
+    const isCurrent = (): boolean => this.#missedLast === 0;
+    await waitUntil(this.context, isCurrent);
+    // The first write replaces long polls that faults have lost. The second must wake the watchers before their polls time out.
+    for (const timeoutMs of wakeUpWithinMs === undefined ? [] : [undefined, wakeUpWithinMs]) {
+      await waitUntil(this.context, () => this.#write({ keyNumber: 0, sequence: 0 }).then(() => true)).catch(
+        (thrown: unknown) => {
+          this.#watchFailure ??= KvorumError.from(thrown);
+        },
+      );
+      await waitUntil(this.context, isCurrent, timeoutMs);
+    }
+    // After a forced failover an eventual watch starts over at any replica; the others only leave what was lost.
+    const mayGoBack = (from: string): boolean =>
+      isLost(consistency === "eventual" ? lastVersionstampOf({ epoch: epochOf(from), index: LOG_INDEX_MAX }) : from);
+    this.#counts.goingBack = this.#wentBackFrom.filter((from) => !mayGoBack(from)).length;
+    this.#isFinished = true;
+    for (const { client } of this.#watchers) {
+      client[Symbol.dispose]();
+    }
     await Promise.all(this.#readings);
   }
 
-  /** Until the watch ends. */
-  async #read({ keys, reader }: Watcher): Promise<void> {
-    try {
-      for (let emission = await reader.read(); !emission.done; emission = await reader.read()) {
-        const atMs = this.context.clock.nowMs();
-        for (const [number, { versionstamp }] of emission.value.entries()) {
-          this.#notice(mustExist(keys[number], "a watched key"), { versionstamp, atMs });
-        }
-      }
-    } catch (thrown) {
-      this.#watchFailure ??= KvorumError.from(thrown);
+  async #write({ keyNumber, sequence }: Pick<WatchOperation, "keyNumber" | "sequence">): Promise<void> {
+    const writer = { client: this.#writer.at(0), region: this.#writerRegion };
+    const set = () => writer.client.set(this.#keyOf(keyNumber), sequence);
+    const { versionstamp, ackedAtMs: atMs } = await acknowledge(this.context, writer, set);
+    this.#counts.writes += 1;
+    for (const { keys } of this.#watchers) {
+      this.#record(mustExist(keys[keyNumber], "a watched key").acknowledged({ versionstamp, atMs }));
     }
   }
 
-  #notice(key: WatchedKey, version: Parameters<WatchedKey["noticed"]>[0]): void {
-    const { wentBack, notices } = key.noticed(version);
-    this.#counts.notices += 1;
-    this.#counts.goingBack += wentBack ? 1 : 0;
-    this.#record(notices);
+  /** Until the client is closed. A session whose bookmark was lost is replaced. */
+  async #read(watcher: Watcher): Promise<void> {
+    try {
+      const keys = watcher.keys.map((_, number) => this.#keyOf(number));
+      const reader = watcher.client.watch(keys, { consistency: this.workload.consistency }).getReader();
+      for (let emission = await reader.read(); !emission.done; emission = await reader.read()) {
+        this.#notice(watcher, emission.value);
+      }
+    } catch (thrown) {
+      const failure = KvorumError.from(thrown);
+      const next =
+        failure.code === "bookmark_lost"
+          ? await this.context.openClient({ region: this.region, name: this.name }).catch(() => null)
+          : null;
+      if (next === null || this.#isFinished) {
+        this.#watchFailure ??= failure;
+        return;
+      }
+      watcher.client[Symbol.dispose]();
+      await this.#read(Object.assign(watcher, { client: next, servedFrom: "" }));
+    }
+  }
+
+  #notice(watcher: Watcher, entries: readonly KvEntryMaybe<unknown>[]): void {
+    const [atMs, before] = [this.context.clock.nowMs(), watcher.servedFrom];
+    for (const [number, { versionstamp, provenance }] of entries.entries()) {
+      const { wentBack, notices } = mustExist(watcher.keys[number], "a watched key").noticed({ versionstamp, atMs });
+      watcher.servedFrom = provenance.versionstamp;
+      if (before !== "" && (wentBack || watcher.servedFrom < before)) {
+        this.#wentBackFrom.push(before);
+      }
+      this.#counts.notices += 1;
+      this.#record(notices);
+    }
   }
 
   #record(notices: readonly Notice[]): void {
@@ -170,7 +222,7 @@ class WatchDriver extends WorkloadDriver<WatchOperation, WatchWorkload> {
   }
 
   get #missedLast(): number {
-    return this.#watchers.filter(({ keys }) => keys.some(({ isBehind }) => isBehind)).length;
+    return this.#watchers.filter(({ keys }) => keys.some((key) => key.isBehind(this.#isLost))).length;
   }
 
   #keyOf(number: number): KvKey {

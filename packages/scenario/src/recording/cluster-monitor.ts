@@ -1,0 +1,136 @@
+// Collects during a run what cannot be asked for afterwards: the commit ids in the log, which compaction removes, and when each
+// process was running.
+import type { ClusterClock, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
+import { versionstampToHex } from "@kvorum/keyspace";
+import { LOG_TAIL_STALL_MS_MAX, MONITOR_INTERVAL_MS } from "../limits.ts";
+import { isAbandoned } from "./abandoned-branches.ts";
+import { type FinalLog, indexOf, type LoggedCommit } from "./acknowledged-writes.ts";
+import { Spool } from "./spool.ts";
+
+interface Interval {
+  readonly fromMs: number;
+  toMs: number;
+}
+
+export class ClusterMonitor {
+  readonly #clock: ClusterClock;
+  readonly #commits = new Spool<LoggedCommit>();
+  /** Entries that were compacted before they were read. */
+  readonly #gaps: { readonly fromIndex: number; readonly toIndex: number }[] = [];
+  readonly #uptimes = new Map<string, Interval[]>();
+  #startIndex = 1;
+  #nextIndex = 1;
+  #epoch = 0;
+  #readAtMs = 0;
+
+  constructor(clock: ClusterClock) {
+    this.#clock = clock;
+  }
+
+  /** Never rejects. @param start the most advanced node before the run's first write */
+  async run(nodes: readonly ClusterNode[], start: ClusterNodeStatus, signal: AbortSignal): Promise<void> {
+    this.#startIndex = start.appliedIndex + 1;
+    [this.#nextIndex, this.#epoch, this.#readAtMs] = [this.#startIndex, start.epoch, this.#clock.nowMs()];
+    await Promise.all(
+      nodes.map(async (node) => {
+        while (!signal.aborted) {
+          await this.#poll(node).catch(() => {}); // the scenario may have stopped the node
+          await this.#clock.sleepUntil(this.#clock.nowMs() + MONITOR_INTERVAL_MS, signal);
+        }
+      }),
+    );
+  }
+
+  /** Which of a datacenter's processes ran throughout the interval; undefined if none is known to. */
+  findIncarnation(datacenter: string, { fromMs, toMs }: Interval): number | undefined {
+    const found = this.#uptimes.get(datacenter)?.findIndex((up) => up.fromMs <= fromMs && toMs <= up.toMs);
+    return found === -1 ? undefined : found;
+  }
+
+  /** The log as this node has it now, preceded by what it has compacted since the run began. */
+  finalLog(node: ClusterNode, { firstIndex, lineage }: ClusterNodeStatus): FinalLog {
+    const [tailed, fromIndex] = [this.#commits, Math.max(firstIndex, this.#startIndex)];
+    const gaps = [...this.#gaps, { fromIndex: this.#nextIndex, toIndex: Infinity }].filter(
+      (gap) => gap.fromIndex < firstIndex,
+    );
+    return {
+      isComplete: gaps.length === 0,
+      isUnread: (versionstamp) => {
+        const index = indexOf(versionstamp);
+        return (
+          index < firstIndex &&
+          !isAbandoned(lineage, versionstamp) &&
+          gaps.some((gap) => gap.fromIndex <= index && index <= gap.toIndex)
+        );
+      },
+      async *[Symbol.asyncIterator]() {
+        for (const commit of tailed) {
+          if (indexOf(commit.versionstamp) < firstIndex && !isAbandoned(lineage, commit.versionstamp)) {
+            yield commit;
+          }
+        }
+        yield* readCommits(node, fromIndex);
+      },
+    };
+  }
+
+  close(): void {
+    this.#commits.close();
+  }
+
+  async #poll(node: ClusterNode): Promise<void> {
+    const askedAtMs = this.#clock.nowMs();
+    const status = await node.status();
+    // Uptime is rounded to a millisecond.
+    this.#recordUptime(node.datacenter, { fromMs: this.#clock.nowMs() - (status.uptimeMs ?? 0) + 1, toMs: askedAtMs });
+    for (const { epoch, startIndex } of status.lineage.filter((later) => later.epoch > this.#epoch)) {
+      [this.#epoch, this.#nextIndex] = [epoch, Math.min(this.#nextIndex, startIndex)];
+    }
+    // The leader is read as a rule. The others step in while it is down or has compacted what comes next.
+    const stalledMs = this.#clock.nowMs() - this.#readAtMs;
+    const isLeader = status.role === "leader";
+    const isDue =
+      status.firstIndex <= this.#nextIndex
+        ? isLeader || stalledMs > MONITOR_INTERVAL_MS
+        : isLeader && stalledMs > LOG_TAIL_STALL_MS_MAX;
+    if (isDue && status.lineage.at(-1)?.epoch === this.#epoch && status.appliedIndex >= this.#nextIndex) {
+      await this.#tail(node);
+    }
+  }
+
+  async #tail(node: ClusterNode): Promise<void> {
+    const [fromIndex, epoch] = [this.#nextIndex, this.#epoch];
+    const commits = await Array.fromAsync(readCommits(node, fromIndex));
+    const [first, last] = [commits[0], commits.at(-1)].map((commit) => commit && indexOf(commit.versionstamp));
+    if (first === undefined || last === undefined) {
+      return;
+    }
+    const isGap = first > fromIndex && (await node.status()).firstIndex > fromIndex;
+    if (this.#nextIndex !== fromIndex || this.#epoch !== epoch) {
+      return; // another node responded first
+    }
+    if (isGap) {
+      this.#gaps.push({ fromIndex, toIndex: first - 1 });
+    }
+    for (const commit of commits) {
+      this.#commits.add(commit);
+    }
+    [this.#nextIndex, this.#readAtMs] = [last + 1, this.#clock.nowMs()];
+  }
+
+  #recordUptime(datacenter: string, up: Interval): void {
+    const intervals = this.#uptimes.get(datacenter) ?? [];
+    const last = intervals.at(-1);
+    if (last !== undefined && up.fromMs <= last.toMs) {
+      last.toMs = up.toMs;
+    } else if (up.fromMs <= up.toMs) {
+      this.#uptimes.set(datacenter, [...intervals, up]);
+    }
+  }
+}
+
+async function* readCommits(node: ClusterNode, fromIndex: number): AsyncIterable<LoggedCommit> {
+  for await (const { commits } of node.readCommits({ fromIndex })) {
+    yield* commits.map((commit) => ({ ...commit, versionstamp: versionstampToHex(commit.versionstamp) }));
+  }
+}

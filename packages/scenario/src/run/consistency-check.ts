@@ -1,0 +1,140 @@
+// The consistency check of a run. The history is spooled while the load runs and checked afterwards, so that checking adds nothing
+// to the measured latencies.
+import { type CompletedOperation, checkStream, commitIdToText, type HistoryEvent } from "@kvorum/checker";
+import type { ClusterClock, ClusterNodeStatus } from "@kvorum/cluster";
+import { REPORTED_VIOLATIONS_MAX } from "../limits.ts";
+import { abandonedBranches, lastVersionstampOf } from "../recording/abandoned-branches.ts";
+import type { FinalLog } from "../recording/acknowledged-writes.ts";
+import { ClientHistory } from "../recording/client-history.ts";
+import type { ClusterMonitor } from "../recording/cluster-monitor.ts";
+import { Spool } from "../recording/spool.ts";
+import { type Check, type ConsistencyRow, requireExamined } from "../report/report.ts";
+
+export interface CheckedRun {
+  /** The most advanced node before the first operation and after the last. */
+  readonly start: ClusterNodeStatus;
+  readonly end: ClusterNodeStatus;
+  readonly log: FinalLog;
+  readonly monitor: ClusterMonitor;
+  readonly hasAdversary: boolean;
+}
+
+const NS_PER_MS = 1e6;
+/** The SDK promises that a commit which fails with one of these has not reached the log. */
+const NOT_APPLIED_CODES: readonly unknown[] = ["deadline_exceeded", "unreachable"];
+
+export class ConsistencyCheck {
+  readonly history: ClientHistory;
+  readonly #originMs: number;
+  readonly #events = new Spool<HistoryEvent>();
+  readonly #counts = { commits: 0, strong: 0, session: 0, bounded: 0, eventual: 0, unknownOutcomes: 0 };
+  /** Commit ids, by process. */
+  readonly #inFlight = new Map<string, string>();
+  /** Commits that timed out, by id, and their versionstamp once they were found in the log. */
+  readonly #timedOut = new Map<string, string | null>();
+  /** A commit that the SDK rejects for a full queue gets no sequence number, so that the later recorded ids are wrong. */
+  #areIdsExact = true;
+
+  constructor(clock: ClusterClock, onEvent?: (event: HistoryEvent) => void) {
+    this.#originMs = clock.nowMs();
+    this.history = new ClientHistory({
+      nowNs: () => Math.round((clock.nowMs() - this.#originMs) * NS_PER_MS),
+      sink: (event) => {
+        this.#record(event);
+        onEvent?.(event);
+      },
+    });
+  }
+
+  async check(run: CheckedRun): Promise<ConsistencyRow> {
+    const { start, end, log } = run;
+    // The final log does not tell what happened on an abandoned branch.
+    const canResolve = this.#timedOut.size > 0 && this.#areIdsExact && log.isComplete && start.epoch === end.epoch;
+    if (canResolve) {
+      await this.#locateTimedOut(log);
+    }
+    const rejectedButLogged = new Set<string>();
+    const found = checkStream(this.#events, {
+      startVersionstamp: lastVersionstampOf({ epoch: start.epoch, index: start.commitIndex }),
+      branches: abandonedBranches(end.lineage),
+      amend: (operation) =>
+        this.#withIncarnation(canResolve ? this.#resolve(operation, rejectedButLogged) : operation, run),
+    });
+    const violations = [
+      ...[...rejectedButLogged].map((message) => ({ checker: "durability", message })),
+      ...found.map(({ judge, message }) => ({ checker: judge, message })),
+    ];
+    return { ...this.#counts, violations: violations.slice(0, REPORTED_VIOLATIONS_MAX) };
+  }
+
+  close(): void {
+    this.#events.close();
+  }
+
+  #record(event: HistoryEvent): void {
+    const { type, f, process, consistency, commitId, error } = event;
+    this.#events.add(event);
+    this.#counts[f === "read" ? (consistency ?? "strong") : "commits"] += type === "ok" ? 1 : 0;
+    this.#counts.unknownOutcomes += type === "info" ? 1 : 0;
+    this.#areIdsExact &&= error !== "resource_exhausted";
+    const id = this.#inFlight.get(process);
+    this.#inFlight.delete(process);
+    if (commitId !== undefined) {
+      this.#inFlight.set(process, commitIdToText(commitId));
+    } else if (id !== undefined && (type === "info" || NOT_APPLIED_CODES.includes(error))) {
+      this.#timedOut.set(id, null);
+    }
+  }
+
+  /** The first copy of a commit counts, unless its client had given it up by then. */
+  async #locateTimedOut(log: FinalLog): Promise<void> {
+    const floors = new Map<string | null, number>();
+    for await (const { clientId, sequence, finishedBelow, versionstamp } of log) {
+      const floor = Math.max(floors.get(clientId) ?? 0, finishedBelow);
+      floors.set(clientId, floor);
+      const id = commitIdToText({ clientId: clientId ?? "", sequence });
+      if (sequence >= floor && this.#timedOut.get(id) === null) {
+        this.#timedOut.set(id, versionstamp);
+      }
+    }
+  }
+
+  #resolve(operation: CompletedOperation, rejectedButLogged: Set<string>): CompletedOperation {
+    const { commitId, completion, outcome, checks, process, error } = operation;
+    const versionstamp =
+      commitId === null || completion === null ? undefined : this.#timedOut.get(commitIdToText(commitId));
+    if (versionstamp == null) {
+      return versionstamp === null ? { ...operation, outcome: "refused" } : operation;
+    }
+    if (outcome === "refused") {
+      rejectedButLogged.add(`a commit of ${process} failed with ${error}, but the log has it at ${versionstamp}`);
+    }
+    // The log does not tell whether checks passed.
+    return outcome === "unknown" && checks.length === 0 ? { ...operation, outcome: "ok", versionstamp } : operation;
+  }
+
+  /** Reads must not go backwards within one process. The adversary holds eventual reads behind the others. */
+  #withIncarnation(operation: CompletedOperation, { monitor, hasAdversary }: CheckedRun): CompletedOperation {
+    const { provenance, invokedAtNs, completedAtNs, level, id } = operation;
+    if (provenance === null) {
+      return operation;
+    }
+    const interval = {
+      fromMs: this.#originMs + invokedAtNs / NS_PER_MS,
+      toMs: this.#originMs + completedAtNs / NS_PER_MS,
+    };
+    const known =
+      hasAdversary && level !== "strong" ? undefined : monitor.findIncarnation(provenance.datacenter, interval);
+    return { ...operation, provenance: { ...provenance, incarnation: known ?? -1 - id } };
+  }
+}
+
+export function consistencyCheckOf({ violations, commits, strong, session, bounded, eventual }: ConsistencyRow): Check {
+  const [first] = violations;
+  const examined = `${commits} commits; ${strong} strong, ${session} session, ${bounded} bounded and ${eventual} eventual reads`;
+  return requireExamined(commits + strong + session + bounded + eventual, {
+    name: "consistency: the history satisfies every requested consistency level",
+    ok: first === undefined,
+    detail: first === undefined ? examined : `${first.checker}: ${first.message}`,
+  });
+}
