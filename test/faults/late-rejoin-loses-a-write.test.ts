@@ -20,7 +20,7 @@ test("forced failover: an answer that comes late makes no voter drop what it has
 
   // One more write reaches no learner but C; then the primary region is gone for good, and C for a while.
   const partitioned = { from: "us-west1", bothWays: true, partitioned: true } as const;
-  cluster.wan.configure({ changes: [A, B, "asia-northeast1"].map((to) => ({ ...partitioned, to })) });
+  cluster.sim.network.change({ changes: [A, B, "asia-northeast1"].map((to) => ({ ...partitioned, to })) });
   await write(cluster, "us-west1-a", "unshipped");
   await cluster.clock.runUntil(() => cluster.statusOf(C).appliedIndex > cluster.statusOf(A).lastIndex, soon);
   for (const id of ["us-west1-a", "us-west1-b", "us-west1-c", C]) {

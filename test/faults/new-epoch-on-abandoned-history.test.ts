@@ -83,7 +83,7 @@ test("forced failover: a datacenter that has joined the new epoch takes no snaps
 });
 
 function cut(cluster: ReplicaCluster, from: string, to: string, { bothWays } = { bothWays: true }): void {
-  cluster.wan.configure({ changes: [{ from, to, bothWays, partitioned: true }] });
+  cluster.sim.network.change({ changes: [{ from, to, bothWays, partitioned: true }] });
 }
 
 async function failOver(cluster: ReplicaCluster): Promise<void> {

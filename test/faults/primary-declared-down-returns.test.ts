@@ -39,7 +39,7 @@ test("--primary-down: a leader that hears of a later epoch stops acknowledging, 
   await cluster.untilCaughtUp();
   // The old primary still receives, so the new leader's lease request reaches it.
   const from = cluster.topology.primaryRegion;
-  cluster.wan.configure({ changes: [{ from, to: null, bothWays: false, partitioned: true }] });
+  cluster.sim.network.change({ changes: [{ from, to: null, bothWays: false, partitioned: true }] });
   await cluster.clock.advance(500);
 
   await cluster.control(claimant, { kind: "begin_epoch", voters: europe, isPrimaryDown: true });

@@ -1,8 +1,8 @@
 // Full disks in a cluster, on virtual time: who goes on, who is refused, and how it ends.
-import { addMs } from "@kvorum/base";
-import { type DiskRoom, lackOfRoom, Replica, type ReplicaSettings, type StateStore } from "@kvorum/replica";
+import { mustExist } from "@kvorum/base";
+import { lackOfRoom, type ReplicaSettings, type StateStore } from "@kvorum/replica";
 import { datacentersOf, votersOf } from "@kvorum/wan";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
 
 const LARGE = "x".repeat(60_000);
@@ -13,7 +13,7 @@ const SIBLING = "europe-west3-b";
 
 test("a full leader: hands over, and no write is refused", async () => {
   const { cluster, leader, fill, write, recover } = await start();
-  fill(leader);
+  await fill(leader);
   await write(leader, 5);
   expect(cluster.leader).not.toBe(leader);
   expect(cluster.statusOf(leader).isDiskFull).toBe(true);
@@ -26,7 +26,7 @@ test("a full follower and a full relay: take next to nothing, stop nobody, and p
   const { cluster, leader, followers, fill, write, pass, recover } = await start(SHORT_LOG);
   const full = [...followers.slice(1), RELAY];
   const { lastIndex } = cluster.statusOf(leader);
-  fill(...full);
+  await fill(...full);
   for (const datacenter of full) {
     await write(datacenter, 8);
     await pass(8_000);
@@ -40,7 +40,7 @@ test("a full follower and a full relay: take next to nothing, stop nobody, and p
 
 test("a full majority: writes are refused by a leader that has room", async () => {
   const { cluster, leader, followers, fill, pass, recover } = await start();
-  fill(...followers);
+  await fill(...followers);
   await pass(10);
   const outcome = await cluster.outcomeOf(leader, setOperation("before", "changed"));
   expect(outcome).toMatchObject({ ...REFUSED, message: expect.stringContaining(followers.join(", ")) });
@@ -50,7 +50,7 @@ test("a full majority: writes are refused by a leader that has room", async () =
 
 test("all disks full: the lead is not passed around, and strong reads outlive the leader", async () => {
   const { cluster, fill, pass, recover } = await start();
-  fill(...datacentersOf(cluster.topology));
+  await fill(...datacentersOf(cluster.topology));
   await pass(1_000);
   const leader = await cluster.untilLeader();
   const { term } = cluster.statusOf(leader);
@@ -64,8 +64,8 @@ test("all disks full: the lead is not passed around, and strong reads outlive th
 });
 
 test("a checkpoint without room: is tried again, and the log is cut only then", async () => {
-  const { cluster, leader, states, write, pass, recover } = await start(SHORT_LOG);
-  const refusal = vi.spyOn(states.get(leader) as StateStore, "checkpoint").mockRejectedValue(lackOfRoom("no room"));
+  const { cluster, leader, stateOf, write, pass, recover } = await start(SHORT_LOG);
+  const refusal = vi.spyOn(stateOf(leader), "checkpoint").mockRejectedValue(lackOfRoom("no room"));
   await write(leader, 10);
   await pass(2_000);
   expect(cluster.statusOf(leader).firstIndex).toBe(1);
@@ -75,12 +75,12 @@ test("a checkpoint without room: is tried again, and the log is cut only then", 
 });
 
 test.each(["put", "finish"] as const)("a snapshot without room to %s: is fetched again", async (step) => {
-  const { cluster, leader, states, write, pass, recover } = await start(SHORT_LOG);
+  const { cluster, leader, stateOf, write, pass, recover } = await start(SHORT_LOG);
   const refuse = (): never => {
     throw lackOfRoom("no room");
   };
   const install = { put: () => undefined, finish: async () => undefined, abort: async () => undefined };
-  vi.spyOn(states.get(SIBLING) as StateStore, "beginInstall").mockResolvedValueOnce({ ...install, [step]: refuse });
+  vi.spyOn(stateOf(SIBLING), "beginInstall").mockResolvedValueOnce({ ...install, [step]: refuse });
   cluster.cutOff(SIBLING);
   await write(leader, 20);
   await pass(12_000);
@@ -89,61 +89,33 @@ test.each(["put", "finish"] as const)("a snapshot without room to %s: is fetched
   expect(cluster.eventsOf(SIBLING)).toContainEqual(expect.stringMatching(/^snapshot_failed.*disk_full/));
 });
 
-class ToldRoom implements DiskRoom {
-  isFull = false;
-  isExhausted = false;
-  readonly expect = (): void => undefined;
-  #onChange: (() => void) | undefined;
-
-  attend(onChange: () => void): () => void {
-    this.#onChange = onChange;
-    return () => undefined;
-  }
-
-  set(isFull: boolean): void {
-    this.isFull = isFull;
-    this.isExhausted = isFull;
-    this.#onChange?.();
-  }
-}
-
 async function start(settings: Partial<ReplicaSettings> = {}) {
-  const rooms = new Map<string, ToldRoom>();
-  const states = new Map<string, StateStore>();
-  const { open } = Replica;
-  const opening = vi.spyOn(Replica, "open").mockImplementation((options) => {
-    const room = new ToldRoom();
-    rooms.set(options.placement.datacenter, room);
-    states.set(options.placement.datacenter, Object.assign(options.ports.state, { room }));
-    return open(options);
-  });
-  onTestFinished(() => opening.mockRestore());
   const cluster = new ReplicaCluster({ seed: 5, settings });
   const leader = await cluster.untilLeader();
   await cluster.outcomeOf(leader, setOperation("before", "kept"));
   await cluster.untilCaughtUp();
-  const pass = async (durationMs: number): Promise<void> => {
-    const endAtMs = addMs(cluster.clock.now(), durationMs);
-    await cluster.clock.runUntil(() => cluster.clock.now() >= endAtMs, { withinMs: durationMs + 1_000, what: "time" });
-  };
+  const pass = (durationMs: number): Promise<void> => cluster.clock.advance(durationMs);
+  const stateOf = (id: string): StateStore => mustExist(cluster.sim.datacenter(id).process?.stores.state, id);
   const write = async (datacenter: string, count: number): Promise<void> => {
     for (let i = 0; i < count; i++) {
       expect(await cluster.outcomeOf(datacenter, setOperation(`key-${i}`, LARGE))).toMatchObject({ kind: "committed" });
     }
   };
   /** These are full, and no others. */
-  const fill = (...datacenters: readonly string[]): void => {
-    for (const [datacenter, room] of rooms) {
-      room.set(datacenters.includes(datacenter));
+  const fill = async (...ids: readonly string[]): Promise<void> => {
+    for (const datacenter of cluster.sim.datacenters) {
+      datacenter.setFreeBytes(ids.includes(datacenter.id) ? 0 : null);
     }
+    const isNoticed = (): boolean => ids.every((id) => cluster.statusOf(id).isDiskFull);
+    await cluster.clock.runUntil(isNoticed, { withinMs: 1_000, what: "full disks are noticed" });
   };
   const recover = async (): Promise<void> => {
-    fill();
+    await fill();
     await pass(2_000);
     await write(await cluster.untilLeader(), 1);
     await cluster.untilCaughtUp();
     expect([cluster.digests.length, cluster.fatal]).toEqual([1, []]);
   };
   const followers = votersOf(cluster.topology).filter((voter) => voter !== leader);
-  return { cluster, leader, followers, states, fill, write, pass, recover };
+  return { cluster, leader, followers, stateOf, fill, write, pass, recover };
 }

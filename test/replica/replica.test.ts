@@ -152,7 +152,7 @@ test("a relay cut off from the WAN alone: its sibling does not go stale with it"
   await cluster.untilLeader();
   await cluster.clock.advance(2000);
   for (const region of ["us-east4", "europe-west3"]) {
-    cluster.wan.configure({
+    cluster.sim.network.change({
       changes: [{ from: "asia-southeast1-a", to: region, bothWays: true, partitioned: true }],
     });
   }
@@ -210,7 +210,7 @@ test("a partition shorter than a source's silence: what was lost in it is asked 
 
 test("a link slower than a source may be silent: the learner attaches all the same", async () => {
   const cluster = new ReplicaCluster({ seed: 14 });
-  cluster.wan.configure({ changes: [{ from: "us-east4", to: "asia-southeast1", bothWays: true, rttMs: 1600 }] });
+  cluster.sim.network.change({ changes: [{ from: "us-east4", to: "asia-southeast1", bothWays: true, rttMs: 1600 }] });
   await cluster.untilLeader();
   await cluster.outcomeOf("us-east4-a", setOperation("k", "v"));
   await cluster.untilCaughtUp(10_000);

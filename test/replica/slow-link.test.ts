@@ -26,7 +26,7 @@ async function narrowed(
   const leader = await cluster.untilLeader();
   await cluster.clock.advance(2000);
   const ends = between(leader, cluster);
-  cluster.wan.configure({ changes: [{ ...ends, bothWays: true, bandwidthBytesPerSecond: BYTES_PER_SECOND }] });
+  cluster.sim.network.change({ changes: [{ ...ends, bothWays: true, bandwidthBytesPerSecond: BYTES_PER_SECOND }] });
   return { cluster, leader };
 }
 

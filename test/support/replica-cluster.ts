@@ -1,252 +1,132 @@
-// A whole cluster in one process and on virtual time: the production replica on memory disks, a memory network and the
-// model of the WAN. One seed fixes a run.
-import {
-  addMs,
-  createInstantMs,
-  createPrng,
-  type DatacenterId,
-  mustExist,
-  type Prng,
-  parseClientId,
-  parseDatacenterId,
-} from "@kvorum/base";
+// Helpers for scripted replica tests on a SimCluster: time advances only when the test says so, and operations go straight to one
+// replica, without a client's routing and retries.
+import { assert, type DatacenterId, mustExist, parseClientId } from "@kvorum/base";
+import { SILENT_OBSERVER, SimCluster, VirtualTime } from "@kvorum/cluster/emulated";
 import type { ReadVerdict } from "@kvorum/figures";
-import { StaleReadLedger } from "@kvorum/figures/stale-read-ledger";
 import { encodeKey } from "@kvorum/keyspace";
 import type { Operation, Outcome } from "@kvorum/kv";
-import {
-  type ControlRequest,
-  type ControlResult,
-  OPERATIONS_OPEN_MAX,
-  Replica,
-  type ReplicaObserver,
-  type ReplicaSettings,
-  type ReplicaStatus,
-} from "@kvorum/replica";
-import { createMemoryDisk, type MemoryDisk, openMemoryStores, type Stores } from "@kvorum/storage";
-import { MemoryNetwork, VirtualClock } from "@kvorum/transport";
-import {
-  datacentersOf,
-  findPreset,
-  learnersOf,
-  regionOf,
-  type Topology,
-  votersOf,
-  WanModel,
-  WanTransit,
-} from "@kvorum/wan";
+import type { Branch, ControlRequest, ControlResult, ReplicaSettings, ReplicaStatus } from "@kvorum/replica";
+import { findPreset, type Topology } from "@kvorum/wan";
 
-/** How long a flush of the emulated disk takes, in ms: what a common disk does (performance: p50 0.23 ms). */
-const FLUSH_MS = 0.3;
-
-/** How long a process that is stopped in order takes to close what it has open, in ms: what it has sent gets out. */
-const CLOSE_MS = 2;
-
-const SETTINGS: ReplicaSettings = {
-  reads: { kind: "read_index" },
-  regionLeaseMs: 10_000,
-  operationsOpenMax: OPERATIONS_OPEN_MAX,
-  logKeptBytesMax: 256 * 1024 * 1024,
-  checkpointIntervalMsMin: 5_000,
-  snapshotChunkBytes: 256 * 1024,
-};
-
-interface Running {
-  readonly replica: Replica;
-  readonly stores: Stores;
+interface ReplicaClusterOptions {
+  readonly seed: number;
+  readonly topology?: string;
+  readonly settings?: Partial<ReplicaSettings>;
 }
 
-interface Node {
-  readonly id: DatacenterId;
-  readonly disk: MemoryDisk;
-  running: Running | null;
-  starting: { stopped: boolean };
+interface Observed {
   readonly verdicts: ReadVerdict[];
-  readonly replicationLagsMs: number[];
+  readonly lagsMs: number[];
   readonly events: string[];
 }
 
 export class ReplicaCluster {
-  readonly clock = new VirtualClock();
+  readonly #time = new VirtualTime({ isManual: true });
+  readonly #observed = new Map<string, Observed>();
+  readonly clock = this.#time.clock;
   readonly topology: Topology;
-  readonly wan: WanModel;
-  /** What stopped a replica, if anything did; a test that expects none checks that it is empty. */
+  readonly sim: SimCluster;
+  /** The errors that stopped replicas. */
   readonly fatal: unknown[] = [];
-  readonly #network: MemoryNetwork;
-  readonly #nodes = new Map<DatacenterId, Node>();
-  readonly #random: Prng;
-  readonly #settings: ReplicaSettings;
 
-  constructor({
-    seed,
-    topology = "deploy",
-    settings = {},
-  }: {
-    readonly seed: number;
-    readonly topology?: string;
-    readonly settings?: Partial<ReplicaSettings>;
-  }) {
-    this.#settings = { ...SETTINGS, ...settings };
+  constructor({ seed, topology = "deploy", settings }: ReplicaClusterOptions) {
     this.topology = mustExist(findPreset(topology), `preset ${topology}`);
-    this.wan = new WanModel({ topology: this.topology, seed, enabled: true });
-    this.#random = createPrng(seed);
-    const transit = new WanTransit(this.wan);
-    this.#network = new MemoryNetwork({
-      clock: this.clock,
-      transmit: ({ from, to, ...message }) => {
-        const arrivesAtMs = transit.arrivalAtMs({ from, to }, message);
-        return arrivesAtMs === null ? null : createInstantMs(arrivesAtMs);
+    this.sim = new SimCluster({
+      seed,
+      settings,
+      topology: this.topology,
+      time: this.#time,
+      regionLeaseMs: 10_000,
+      listener: { failed: (_, error) => this.fatal.push(error) },
+      observerOf: (id) => {
+        const observed: Observed = { verdicts: [], lagsMs: [], events: [] };
+        this.#observed.set(id, observed);
+        return {
+          ...SILENT_OBSERVER,
+          readJudged: (verdict) => observed.verdicts.push(verdict),
+          replicationLag: (lagMs) => observed.lagsMs.push(lagMs),
+          event: (name, details) => observed.events.push(`${name} ${JSON.stringify(details)}`),
+        };
       },
     });
-    for (const id of datacentersOf(this.topology)) {
-      const completeFlush = (done: () => void): void => {
-        this.clock.callAt(addMs(this.clock.now(), FLUSH_MS), done);
-      };
-      const disk = createMemoryDisk({ random: this.#random.stream(`disk/${id}`), completeFlush });
-      this.#nodes.set(id, {
-        id,
-        disk,
-        running: null,
-        starting: { stopped: false },
-        verdicts: [],
-        replicationLagsMs: [],
-        events: [],
-      });
-      this.start(id);
-    }
+    void this.sim.start();
   }
 
-  /** The datacenter that leads, by the highest term that any running one claims to lead in. */
+  /** Of the highest term. */
   get leader(): DatacenterId | null {
-    const leaders = this.#running().filter(({ replica }) => replica.status.role === "leader");
-    const newest = leaders.toSorted((a, b) => b.replica.status.term - a.replica.status.term)[0];
-    return newest?.replica.status.datacenter ?? null;
-  }
-
-  statusOf(datacenter: string): ReplicaStatus {
-    return mustExist(this.#node(datacenter).running ?? undefined, `running ${datacenter}`).replica.status;
-  }
-
-  verdictsOf(datacenter: string): readonly ReadVerdict[] {
-    return this.#node(datacenter).verdicts;
-  }
-
-  replicationLagsMsOf(datacenter: string): readonly number[] {
-    return this.#node(datacenter).replicationLagsMs;
-  }
-
-  start(datacenter: string): void {
-    const node = this.#node(datacenter);
-    const stores = openMemoryStores(node.disk);
-    const members = datacentersOf(this.topology).map((id) => ({
-      datacenter: id,
-      region: regionOf(this.topology, id),
-    }));
-    const start = { stopped: false };
-    node.starting = start;
-    void Replica.open({
-      placement: {
-        datacenter: node.id,
-        region: regionOf(this.topology, node.id),
-        members,
-        configuration: { voters: votersOf(this.topology), outgoing: [], learners: learnersOf(this.topology) },
-      },
-      timing: { heartbeatIntervalMs: 100, electionTimeoutMs: 1000 },
-      settings: this.#settings,
-      ports: {
-        clock: this.clock,
-        random: this.#random.stream(`replica/${node.id}`),
-        log: stores.log,
-        state: stores.state,
-        branches: stores.branches,
-        transport: this.#network.attach(node.id),
-      },
-      observer: observerOf(node),
-      witness: new StaleReadLedger((verdict) => node.verdicts.push(verdict)),
-      onFatal: (error) => this.fatal.push(error),
-    }).then(
-      (replica) => {
-        if (start.stopped) {
-          replica.stop();
-        } else {
-          node.running = { replica, stores };
-        }
-      },
-      (error: unknown) => this.fatal.push(error),
+    return (
+      this.sim.statuses.filter(({ role }) => role === "leader").sort((a, b) => b.term - a.term)[0]?.datacenter ?? null
     );
   }
 
-  /** The branches that a running datacenter has quarantined. */
-  branchesOf(datacenter: string): ReturnType<Stores["branches"]["list"]> {
-    return mustExist(this.#node(datacenter).running ?? undefined, `running ${datacenter}`).stores.branches.list();
+  get digests(): readonly string[] {
+    return [...new Set(this.sim.statuses.map(({ stateDigest }) => stateDigest))];
   }
 
-  eventsOf(datacenter: string): readonly string[] {
-    return this.#node(datacenter).events;
+  statusOf(id: string): ReplicaStatus {
+    return mustExist(this.sim.datacenter(id).replica?.status, `running ${id}`);
   }
 
-  /** Asks one datacenter for something as an operator; resolves, on virtual time, with its answer. */
-  async control(datacenter: string, request: ControlRequest, withinMs = 70_000): Promise<ControlResult> {
-    const { replica } = mustExist(this.#node(datacenter).running ?? undefined, `running ${datacenter}`);
-    const pending: { answer: ControlResult | undefined; error: unknown } = { answer: undefined, error: undefined };
-    replica.control(request).then(
-      (answer) => {
-        pending.answer = answer;
-      },
-      (error: unknown) => {
-        pending.error = error;
-      },
-    );
-    await this.clock.runUntil(() => pending.answer !== undefined || pending.error !== undefined, {
-      withinMs,
-      what: request.kind,
-    });
-    if (pending.error !== undefined) {
-      throw pending.error;
-    }
-    return mustExist(pending.answer, "answer");
+  verdictsOf(id: string): readonly ReadVerdict[] {
+    return mustExist(this.#observed.get(id), id).verdicts;
   }
 
-  /** Asks it to stop in order. @returns when it had; null until then, and if it is crashed before */
-  stop(datacenter: string): { stoppedAtMs: number | null } {
-    const { running } = this.#node(datacenter);
+  replicationLagsMsOf(id: string): readonly number[] {
+    return mustExist(this.#observed.get(id), id).lagsMs;
+  }
+
+  eventsOf(id: string): readonly string[] {
+    return mustExist(this.#observed.get(id), id).events;
+  }
+
+  branchesOf(id: string): readonly Branch[] {
+    return this.sim.datacenter(id).branches;
+  }
+
+  isUp(id: string): boolean {
+    return this.sim.datacenter(id).replica !== null;
+  }
+
+  start(id: string): void {
+    void this.sim.datacenter(id).start();
+  }
+
+  /** Begins a graceful shutdown; `stoppedAtMs` is filled in when the process is gone. */
+  stop(id: string): { stoppedAtMs: number | null } {
     const stop: { stoppedAtMs: number | null } = { stoppedAtMs: null };
-    const end = (): void => {
-      if (this.#node(datacenter).running === running) {
-        this.crash(datacenter);
-        stop.stoppedAtMs = this.clock.now();
-      }
-    };
-    void running?.replica.drain().then(() => this.clock.callAt(addMs(this.clock.now(), CLOSE_MS), end));
+    this.sim.datacenter(id).process?.onExit(() => {
+      stop.stoppedAtMs = this.clock.now();
+    });
+    void this.sim.datacenter(id).stop();
     return stop;
   }
 
-  isUp(datacenter: string): boolean {
-    return this.#node(datacenter).running !== null;
+  crash(id: string): void {
+    void this.sim.datacenter(id).kill();
   }
 
-  /** Loses memory and what was not flushed; the disk stays. */
-  crash(datacenter: string): void {
-    const node = this.#node(datacenter);
-    node.starting.stopped = true;
-    node.running?.replica.stop();
-    node.running = null;
-    this.#network.detach(node.id);
-    node.disk.crash();
-  }
-
-  /** Crashes it, and its disk is gone too. */
-  wipe(datacenter: string): void {
-    this.crash(datacenter);
-    this.#node(datacenter).disk.wipe();
+  wipe(id: string): void {
+    void this.sim.datacenter(id).wipe();
   }
 
   cutOff(place: string): void {
-    this.wan.configure({ changes: [{ from: place, to: null, bothWays: true, partitioned: true }] });
+    this.sim.network.change({ changes: [{ from: place, to: null, bothWays: true, partitioned: true }] });
   }
 
   heal(): void {
-    this.wan.configure({ healAll: true });
+    this.sim.network.change({ healAll: true });
+  }
+
+  /** Advances time until an operator's request is answered. */
+  async control(id: string, request: ControlRequest, withinMs = 70_000): Promise<ControlResult> {
+    let isSettled = false;
+    const result = this.sim.datacenter(id).control(request);
+    void Promise.allSettled([result]).then(() => {
+      isSettled = true;
+    });
+    await this.#time.runUntil(this.clock.now() + withinMs, () => isSettled);
+    assert(isSettled, `${request.kind}: not answered within ${withinMs} ms`);
+    return await result;
   }
 
   async untilLeader(): Promise<DatacenterId> {
@@ -254,54 +134,34 @@ export class ReplicaCluster {
     return mustExist(this.leader ?? undefined, "leader");
   }
 
-  /** Until every running replica has applied all that the leader has, and says the same of its state. */
+  /** Until every running replica has applied exactly what the leader has committed. */
   async untilCaughtUp(withinMs = 30_000): Promise<void> {
-    const caughtUp = (): boolean => {
+    const isCaughtUp = (): boolean => {
       const { leader } = this;
-      const applied = leader === null ? -1 : this.statusOf(leader).commitIndex;
-      return this.#running().every(({ replica }) => replica.status.appliedIndex === applied);
+      const commitIndex = leader === null ? -1 : this.statusOf(leader).commitIndex;
+      return this.sim.statuses.every(({ appliedIndex }) => appliedIndex === commitIndex);
     };
-    await this.clock.runUntil(caughtUp, { withinMs, what: "all replicas caught up" });
+    await this.clock.runUntil(isCaughtUp, { withinMs, what: "all replicas caught up" });
   }
 
-  get digests(): readonly string[] {
-    return [...new Set(this.#running().map(({ replica }) => replica.status.stateDigest))];
-  }
-
-  /** Starts an operation at a datacenter; the outcome is filled in when it is there. */
-  submit(datacenter: string, operation: Operation): { outcome: Outcome | undefined } {
-    const pending: { outcome: Outcome | undefined } = { outcome: undefined };
-    const { running } = this.#node(datacenter);
-    if (running === null) {
-      pending.outcome = { kind: "failed", code: "unreachable", message: `${datacenter} is starting`, leader: null };
-      return pending;
+  /** The outcome is filled in when the replica responds. */
+  submit(id: string, operation: Operation): { outcome: Outcome | undefined } {
+    const { replica, region } = this.sim.datacenter(id);
+    if (replica === null) {
+      return { outcome: { kind: "failed", code: "unreachable", message: `${id} is down`, leader: null } };
     }
-    running.replica.submit(
-      operation,
-      { clientRegion: regionOf(this.topology, this.#node(datacenter).id) },
-      (outcome) => {
-        pending.outcome = outcome;
-      },
-    );
+    const pending: { outcome: Outcome | undefined } = { outcome: undefined };
+    replica.submit(operation, { clientRegion: region }, (outcome) => {
+      pending.outcome = outcome;
+    });
     return pending;
   }
 
-  async outcomeOf(datacenter: string, operation: Operation): Promise<Outcome> {
-    const pending = this.submit(datacenter, operation);
+  async outcomeOf(id: string, operation: Operation): Promise<Outcome> {
+    const pending = this.submit(id, operation);
     const withinMs = operation.timeoutMs + 1000;
-    await this.clock.runUntil(() => pending.outcome !== undefined, {
-      withinMs,
-      what: `the outcome of a ${operation.kind}`,
-    });
+    await this.clock.runUntil(() => pending.outcome !== undefined, { withinMs, what: `a ${operation.kind}` });
     return mustExist(pending.outcome, "outcome");
-  }
-
-  #running(): readonly Running[] {
-    return [...this.#nodes.values()].flatMap((node) => (node.running === null ? [] : [node.running]));
-  }
-
-  #node(datacenter: string): Node {
-    return mustExist(this.#nodes.get(parseDatacenterId(datacenter)), datacenter);
   }
 }
 
@@ -336,18 +196,4 @@ export function textOf(outcome: Outcome): string | null {
   }
   const entry = outcome.ranges[0]?.[0];
   return entry === undefined ? null : new TextDecoder().decode(entry.value.data);
-}
-
-function observerOf(node: Node): ReplicaObserver {
-  const ignore = (): void => undefined;
-  return {
-    quorum: ignore,
-    shipLag: ignore,
-    durableLag: ignore,
-    replicationLag: (lagMs) => node.replicationLagsMs.push(lagMs),
-    lagUnknown: ignore,
-    acknowledged: ignore,
-    entryStep: ignore,
-    event: (name, details) => node.events.push(`${name} ${JSON.stringify(details)}`),
-  };
 }

@@ -6,7 +6,6 @@ import { createTopology } from "./parse-topology.ts";
 import { findPreset } from "./presets.ts";
 import { withDatacenter, withoutDatacenter } from "./topology-change.ts";
 import { WanModel } from "./wan-model.ts";
-import { WanTransit } from "./wan-transit.ts";
 
 const deploy = findPreset("deploy") ?? createTopology(null, { source: "test" });
 
@@ -24,8 +23,8 @@ test("configure: what a datacenter takes to answer delays answers to clients, an
   expect(wan.configuredRttMs({ from: "us-east4", to: "us-east4-a" })).toBe(7);
   expect(wan.configuredRttMs({ from: "us-east4-a", to: "us-east4-b" })).toBe(1);
   const arrivesAtMs = (from: string, to: string): number => {
-    const arrival = new WanTransit(wan).arrivalAtMs({ from, to }, { sentAtMs: 1_000, sizeBytes: 0 });
-    return Math.round((arrival ?? Number.NaN) - 1_000);
+    const arrival = wan.link({ from, to }).transmit({ sentAtMs: 1_000, sizeBytes: 0 }, createLinkFlow());
+    return Math.round((arrival.kind === "arrives" ? arrival.deliverAtMs : Number.NaN) - 1_000);
   };
   expect(arrivesAtMs("us-west2", "us-east4-a")).toBe(34);
   expect(arrivesAtMs("us-east4-a", "us-west2")).toBe(40);

@@ -30,7 +30,7 @@ import type { DatacenterClock } from "./datacenter-clock.ts";
 import type { DiskOptions, EmulatedDisk } from "./emulated-disk.ts";
 import type { EmulatedNetwork } from "./emulated-network.ts";
 import { EmulatedProcess } from "./emulated-process.ts";
-import { DRAIN_MS_MAX } from "./limits.ts";
+import { CLOSE_MS, DRAIN_MS_MAX } from "./limits.ts";
 
 export interface EmulatedDatacenterOptions {
   readonly placement: Placement;
@@ -205,6 +205,7 @@ export class EmulatedDatacenter {
     const cancel = time.clock.callAt(addMs(time.clock.now(), DRAIN_MS_MAX), resolve);
     await time.passing(Promise.race([process?.drain(), timeout]));
     cancel();
+    await time.advance(CLOSE_MS);
     if (this.#process === process) {
       await this.kill();
     }

@@ -22,6 +22,8 @@ export const LEASED_REGIONS_MIN = 3;
 
 /** A process that is stopped in order answers what it has taken, but ends after so long, in ms: as in node. */
 export const DRAIN_MS_MAX = 5_000;
+/** How long it then takes to close its servers, in ms. Its replica still responds to peers meanwhile. */
+export const CLOSE_MS = 2;
 
 /** How long a flush of an emulated disk takes, in ms: a common disk's median (docs/benchmark.md). */
 export const FLUSH_MS = 0.3;

@@ -23,8 +23,7 @@ export class VirtualTime implements ClusterTime {
   readonly #sleepers = new Sleepers(this.clock);
   #foreground = 0;
   readonly #background = new Set<Exclude<Demand, "foreground">>();
-  /** Set by `conduct` and `runUntil`: waiting no longer advances time. */
-  #isManual = false;
+  #isManual: boolean;
   /** What the caller may now react to: its code runs before the next event. */
   #isCallersTurn = false;
   #backgroundUntilMs = 0;
@@ -37,6 +36,11 @@ export class VirtualTime implements ClusterTime {
   /** Since the event loop had a turn. */
   #eventsInTurn = 0;
   #isStopped = false;
+
+  /** @param isManual waiting does not advance time: only `runUntil` and `conduct` do */
+  constructor({ isManual = false }: { readonly isManual?: boolean } = {}) {
+    this.#isManual = isManual;
+  }
 
   begin(demand: Demand): () => void {
     if (demand === "foreground") {
@@ -59,11 +63,11 @@ export class VirtualTime implements ClusterTime {
   }
 
   /**
-   * Runs events until `isDone`, which is checked before each, or until `endAtMs`. From the first call on nothing else advances time.
+   * Runs events until `isDone`, which is checked before each, or until `endAtMs`.
    * @throws whatever an event throws
    */
   async runUntil(endAtMs: number, isDone: () => boolean = () => false): Promise<void> {
-    this.#isManual = true;
+    assert(this.#isManual, "only manual time is run explicitly");
     await reactions();
     while (!this.#isStopped && !isDone() && this.clock.now() < endAtMs) {
       await this.#run(endAtMs, isDone);
@@ -163,9 +167,6 @@ export class VirtualTime implements ClusterTime {
       return this.#conductedUntilMs;
     }
     const nowMs = this.clock.now();
-    if (this.#isManual) {
-      return nowMs;
-    }
     if (this.#foreground > 0) {
       return nowMs + STRETCH_MS_MAX;
     }

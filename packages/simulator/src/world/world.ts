@@ -24,7 +24,7 @@ export interface WorldOptions {
 }
 
 export class World {
-  readonly time = new VirtualTime();
+  readonly time = new VirtualTime({ isManual: true });
   readonly timeline = this.time.clock.timeline;
   readonly trace = new Trace();
   readonly probes = new Probes();
