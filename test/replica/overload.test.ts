@@ -19,6 +19,7 @@ test.each(["strong", "eventual"] as const)(
     const served = (): number => lists.filter(({ outcome }) => outcome?.kind === "read").length;
     await cluster.outcomeOf(leader, getOperation("key-0", level));
     expect(served()).toBeLessThan(10);
-    await cluster.clock.runUntil(() => served() === lists.length, { withinMs: 1, what: "all lists" });
+    // The next loop iteration waits for a timer, which takes at least 1 ms.
+    await cluster.clock.runUntil(() => served() === lists.length, { withinMs: lists.length, what: "all lists" });
   },
 );

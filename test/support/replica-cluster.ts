@@ -1,6 +1,6 @@
 // Helpers for scripted replica tests on a SimCluster: time advances only when the test says so, and operations go straight to one
 // replica, without a client's routing and retries.
-import { assert, type DatacenterId, mustExist, parseClientId } from "@kvorum/base";
+import { assert, type DatacenterId, type InstantMs, mustExist, parseClientId } from "@kvorum/base";
 import { SILENT_OBSERVER, SimCluster, VirtualTime } from "@kvorum/cluster/emulated";
 import type { ReadVerdict } from "@kvorum/figures";
 import { encodeKey } from "@kvorum/keyspace";
@@ -23,7 +23,16 @@ interface Observed {
 export class ReplicaCluster {
   readonly #time = new VirtualTime({ isManual: true });
   readonly #observed = new Map<string, Observed>();
-  readonly clock = this.#time.clock;
+  readonly clock = {
+    now: () => this.#time.clock.now(),
+    wallNow: () => this.#time.clock.wallNow(),
+    callAt: (at: InstantMs, callback: () => void) => this.#time.clock.callAt(at, callback),
+    advance: (durationMs: number) => this.#time.runUntil(this.#time.clock.now() + durationMs),
+    runUntil: async (isDone: () => boolean, { withinMs, what }: { withinMs: number; what: string }) => {
+      await this.#time.runUntil(this.#time.clock.now() + withinMs, isDone);
+      assert(isDone(), `${what}: not within ${withinMs} ms of virtual time`);
+    },
+  };
   readonly topology: Topology;
   readonly sim: SimCluster;
   /** The errors that stopped replicas. */
@@ -124,8 +133,7 @@ export class ReplicaCluster {
     void Promise.allSettled([result]).then(() => {
       isSettled = true;
     });
-    await this.#time.runUntil(this.clock.now() + withinMs, () => isSettled);
-    assert(isSettled, `${request.kind}: not answered within ${withinMs} ms`);
+    await this.clock.runUntil(() => isSettled, { withinMs, what: request.kind });
     return await result;
   }
 

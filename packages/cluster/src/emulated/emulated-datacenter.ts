@@ -200,12 +200,16 @@ export class EmulatedDatacenter {
   /** Shuts down gracefully, as on SIGTERM. The process is killed if that takes longer than DRAIN_MS_MAX. */
   async stop(): Promise<void> {
     const process = this.#process;
-    const { time } = this.#options;
-    const { promise: timeout, resolve } = Promise.withResolvers<void>();
-    const cancel = time.clock.callAt(addMs(time.clock.now(), DRAIN_MS_MAX), resolve);
-    await time.passing(Promise.race([process?.drain(), timeout]));
-    cancel();
-    await time.advance(CLOSE_MS);
+    if (process?.replica != null) {
+      const { time } = this.#options;
+      const { promise: ended, resolve } = Promise.withResolvers<void>();
+      const endAfter = (delayMs: number) => time.clock.callAt(addMs(time.clock.now(), delayMs), resolve);
+      const cancelTimeout = endAfter(DRAIN_MS_MAX);
+      process.onExit(resolve);
+      process.drain(() => endAfter(CLOSE_MS));
+      await time.passing(ended);
+      cancelTimeout();
+    }
     if (this.#process === process) {
       await this.kill();
     }

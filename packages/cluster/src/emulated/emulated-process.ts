@@ -99,25 +99,13 @@ export class EmulatedProcess {
     this.#rejectPending();
   }
 
-  /** Transfers leadership and completes the operations in flight. Resolves when that is done or the process is dead. */
-  async drain(): Promise<void> {
+  /** Transfers leadership and completes the operations in flight, then calls back unless it dies first. */
+  drain(onDrained: () => void): void {
     const { replica } = this;
-    if (replica === null) {
-      return;
-    }
-    const { promise, resolve } = Promise.withResolvers<void>();
-    this.onExit(resolve);
-    if (!this.isStopping) {
+    if (replica !== null) {
       this.#state = "stopping";
-      this.gate.enter(
-        () =>
-          void replica
-            .drain()
-            .then(() => this.intake.drain())
-            .then(resolve),
-      );
+      this.gate.enter(() => void replica.drain().then(onDrained));
     }
-    await promise;
   }
 
   kill(): void {

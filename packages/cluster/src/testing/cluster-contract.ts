@@ -29,6 +29,21 @@ export function testCluster(name: string, { open, hasProcesses }: ContractOption
 type Cases = Readonly<Record<string, (its: TestedCluster) => Promise<void>>>;
 
 const EVERYWHERE: Cases = {
+  "error codes: a partition makes a sent write outcome_unknown and a read deadline_exceeded": async (its) => {
+    await its.whole();
+    using far = await its.clientIn(its.away);
+    await far.set(["contract"], "connected");
+    await its.cluster.inflict({ kind: "partition", a: its.away, b: null, oneWay: false });
+    const codes = await errorCodesOf(far);
+    await its.cluster.inflict({ kind: "heal", a: null, b: null });
+    expect(codes).toEqual({ strong: "deadline_exceeded", eventual: null, write: "outcome_unknown" });
+  },
+  "error codes: closing a client makes a write in flight outcome_unknown": async (its) => {
+    const far = await its.clientIn(its.away);
+    const codes = errorCodesOf(far);
+    far.close();
+    expect(await codes).toEqual({ strong: "BadResource", eventual: "BadResource", write: "outcome_unknown" });
+  },
   "says who leads, who votes and where everybody is": async (its) => {
     const { leader, primaryRegion, configuration, datacenters } = await its.whole();
     expect(datacenters.map(({ datacenter }) => datacenter)).toEqual(datacentersOf(its.cluster.topology));
@@ -108,6 +123,17 @@ const WITHOUT_PROCESSES: Cases = {
 };
 
 const WITH_PROCESSES: Cases = {
+  "error codes: once a client has found every node down, everything is unreachable": async (its) => {
+    using near = await its.clientIn(its.home);
+    const datacenters = datacentersOf(its.cluster.topology);
+    await its.cluster.inflict({ kind: "kill", datacenters });
+    await expect(near.get(["contract"], { timeoutMs: 3_000 })).rejects.toThrow();
+    const codes = await errorCodesOf(near);
+    await its.cluster.inflict({ kind: "restart", datacenters, stopFirst: false });
+    expect(codes).toEqual({ strong: "unreachable", eventual: "unreachable", write: "unreachable" });
+    await near.set(["contract"], "reconnected");
+    await its.whole();
+  },
   "when the leader dies another leads; started again it catches up": async (its) => {
     using near = await its.clientIn(its.home);
     const { leader } = await its.whole();
@@ -139,6 +165,26 @@ const WITH_PROCESSES: Cases = {
     expect(new Set(datacenters.map(({ node }) => node?.stateDigest)).size).toBe(1);
   },
 };
+
+/** Of three concurrent calls; null: it succeeded. */
+async function errorCodesOf(kv: ClusterKv): Promise<Record<string, string | null | undefined>> {
+  // Shorter than the SDK takes to give up on a silent node.
+  const timeoutMs = 1_500;
+  const calls = [
+    kv.get(["contract"], { timeoutMs }),
+    kv.get(["contract"], { timeoutMs, consistency: "eventual" }),
+    kv.set(["uncertain"], 1, { timeoutMs }),
+  ];
+  const [strong, eventual, write] = await Promise.all(
+    calls.map((call) =>
+      call.then(
+        () => null,
+        ({ code, name }) => code ?? name,
+      ),
+    ),
+  );
+  return { strong, eventual, write };
+}
 
 const POLL_MS = 50;
 const OPERATION_TIMEOUT_MS = 20_000;
