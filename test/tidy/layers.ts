@@ -169,6 +169,8 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       "transport",
       "checker",
       "cluster",
+      "sdk",
+      "scenario",
     ],
     libraries: ["zod"],
     kind: "runtime",
@@ -269,7 +271,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   ],
   cluster: ["emulated", "processes", "containers", "hosts", "failover", "live", "steps", "faults", "files"],
   console: ["page", "playground", "server", "director", "news"],
-  simulator: ["shrink", "run", "judges", "guests", "clients", "faults", "world", "trace"],
+  simulator: ["shrink", "run", "checkers", "workloads", "faults", "world", "trace"],
 };
 
 /** What tests and test helpers of any package may import on top of its layer. */

@@ -123,8 +123,8 @@ async function shrinkAndSave(context: CliContext, failed: RunResult): Promise<Si
   writeFileSync(file, encodeRegression(regression));
   const replay = `npx kvorum sim --replay ${relative(context.folder, file)}`;
   const report = reportSeed(summarizeSeed({ result, wallMs }, replay), { paint: context.paint, commit: findCommit() });
-  const { faults, clients, topology } = regression.plan;
-  const shrunk = `  shrunk in ${runs} runs to ${faults.length} faults, ${clients.length} clients; ${describeTopology(topology)}\n`;
+  const { faults, workloads, topology } = regression.plan;
+  const shrunk = `  shrunk in ${runs} runs to ${faults.length} faults, ${workloads.length} workloads; ${describeTopology(topology)}\n`;
   const more = isCutShort ? `  not every step was tried; to go on: ${replay} --shrink\n` : "";
   return {
     document: { ...report.document, regression: file, shrinkRuns: runs, shrinkCutShort: isCutShort },
@@ -141,7 +141,7 @@ async function shrinkInTime(context: CliContext, failed: RunResult): Promise<Shr
   const shrunk = await shrinkRun(failed, {
     mayGoOn: async ({ plan, runs }) => {
       const timeShare = (performance.now() - startAtMs) / SHRINK_MS_MAX;
-      const left = `${plan.faults.length} faults, ${plan.clients.length} clients left`;
+      const left = `${plan.faults.length} faults, ${plan.workloads.length} workloads left`;
       progress.show(context.stderr.isTty ? `${runs} runs: ${left}` : left, Math.min(timeShare, 1));
       // Runs wait for promises only: without this turn of the event loop no signal would be heard.
       await setImmediate();

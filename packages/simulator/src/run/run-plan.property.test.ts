@@ -35,7 +35,7 @@ test("run plan: topologies stay within the issue's bounds and have a figure for 
 test("run plan: faults begin in order and within the safety phase, and name places that exist", () => {
   fc.assert(
     fc.property(seeds, (seed) => {
-      const { topology, faults, clients } = drawRunPlan({ seed, safetyMs: SAFETY_MS });
+      const { topology, faults, workloads } = drawRunPlan({ seed, safetyMs: SAFETY_MS });
       const places = new Set<string>([...topology.regions.map(({ region }) => region), ...datacentersOf(topology)]);
       for (const [i, fault] of faults.entries()) {
         expect(fault.atMs).toBeGreaterThanOrEqual(faults[i - 1]?.atMs ?? 0);
@@ -43,7 +43,7 @@ test("run plan: faults begin in order and within the safety phase, and name plac
         expect(fault.durationMs).toBeGreaterThanOrEqual(0);
         expect(placesOf(fault).filter((place) => !places.has(place))).toEqual([]);
       }
-      expect(new Set(clients.map(({ name }) => name)).size).toBe(clients.length);
+      expect(new Set(workloads.map(({ name }) => name)).size).toBe(workloads.length);
     }),
     { numRuns: 50 },
   );

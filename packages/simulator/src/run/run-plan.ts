@@ -6,14 +6,13 @@ import { createPrng, type Prng } from "@kvorum/base";
 import type { ClockSettings } from "@kvorum/cluster/emulated";
 import { OPERATIONS_OPEN_MAX, REGION_LEASE_DURATION_MS, type ReplicaSettings } from "@kvorum/replica";
 import { datacentersOf, type Topology } from "@kvorum/wan";
-import { type ClientPlan, drawClients } from "../clients/client-plan.ts";
 import { drawFaults } from "../faults/fault-plan.ts";
-import { drawGuests, type GuestPlan } from "../guests/guest-plan.ts";
+import { drawWorkloads } from "../workloads/workload-plan.ts";
+import type { LoadPlan } from "../workloads/workload-runner.ts";
 import type { Fault } from "../world/fault.ts";
 import { drawTopology } from "./random-topology.ts";
 
-export interface RunPlan {
-  readonly seed: number;
+export interface RunPlan extends LoadPlan {
   readonly topology: Topology;
   /** How long anything may fail, virtual ms; then the world heals and must make progress. */
   readonly safetyMs: number;
@@ -21,8 +20,6 @@ export interface RunPlan {
   readonly settings: ReplicaSettings;
   /** Eventual reads are held back by up to this much, in ms; absent: they are not. */
   readonly adversaryBoundMs?: number;
-  readonly clients: readonly ClientPlan[];
-  readonly guests: readonly GuestPlan[];
   /** By the instants at which they begin. */
   readonly faults: readonly Fault[];
 }
@@ -58,8 +55,7 @@ export function drawRunPlan({ seed, safetyMs, topology: given }: DrawOptions): R
     safetyMs,
     clocks: drawClocks(topology, random.stream("clocks")),
     settings: drawSettings(random.stream("settings")),
-    clients: drawClients(topology, random.stream("clients")),
-    guests: drawGuests(topology, random.stream("guests")),
+    workloads: drawWorkloads(topology, random.stream("workloads")),
     faults: drawFaults(topology, safetyMs, random.stream("faults")),
   };
 }

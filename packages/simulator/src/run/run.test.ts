@@ -9,8 +9,6 @@ import { run } from "./run.ts";
 import { drawRunPlan, type RunPlan } from "./run-plan.ts";
 
 const SAFETY_MS = 12_000;
-/** Of clients that read all the time. */
-const THINK_MS = 100;
 /** The corpus (test/simulation) has many more. */
 const SEEDS = [2, 3, 4];
 
@@ -59,10 +57,10 @@ test("run: the history survives its text", async () => {
 });
 
 /** All that is read is read at eventual: a strong read shows more than an adversary does, at the same replica too. */
-function withAdversary({ clients, ...plan }: RunPlan): RunPlan {
-  const weights = { checkAndSet: 0, transfer: 0, readStrong: 0, readSession: 0, readBounded: 0, readEventual: 2 };
-  const readers = clients.map((client) => ({ ...client, thinkMs: THINK_MS, mix: { ...client.mix, ...weights } }));
-  return { ...plan, clients: readers, guests: [], adversaryBoundMs: 1_000 };
+function withAdversary({ workloads, ...plan }: RunPlan): RunPlan {
+  const registers = workloads.filter(({ kind }) => kind === "register");
+  const readers = registers.map((workload) => ({ ...workload, clients: 2, ratePerSecond: 20, levels: ["eventual"] }));
+  return { ...plan, workloads: readers, adversaryBoundMs: 1_000 };
 }
 
 test.each([2, 3, 5, 11])(
@@ -79,10 +77,7 @@ test("run: who watches at a region that is lost for good after everything else w
   const topology = mustExist(findPreset("deploy"), "deploy");
   const plan = drawRunPlan({ seed: 1, safetyMs: SAFETY_MS, topology });
   const region = parseRegion("asia-southeast1");
-  const guests = [
-    ...["counter-1", "counter-2", "counter-3"].map((name) => ({ name, kind: "counter", region, thinkMs: 50 }) as const),
-    { name: "watcher", kind: "watcher", region, thinkMs: 50 } as const,
-  ];
+  const workloads = [{ name: "watch", kind: "watch", clientRegion: region, ratePerSecond: 10, wakeUpWithin: "5s" }];
   const faults: RunPlan["faults"] = [
     // Until it is back nobody loses a region for good.
     { kind: "wipe", datacenter: parseDatacenterId("us-east4-b"), atMs: 5_000, durationMs: SAFETY_MS },
@@ -96,7 +91,7 @@ test("run: who watches at a region that is lost for good after everything else w
       durationMs: 1,
     },
   ];
-  const result = await run({ ...plan, clocks: {}, guests, faults });
+  const result = await run({ ...plan, clocks: {}, workloads, faults });
   expect(describeFailure(result)).toBeNull();
   expect(result.probes.lost_for_good).toBe(1);
 });

@@ -1,26 +1,24 @@
 // One run of a plan: the safety phase, in which anything may fail; the liveness phase, in which everything is healed and the
-// cluster must serve and agree; then the judges of the whole history.
+// cluster must serve and agree; then the final checks.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
-import { createHistoryRecorder, type HistoryEvent } from "@kvorum/checker";
+import type { HistoryEvent } from "@kvorum/checker";
 import type { EmulatedDatacenter } from "@kvorum/cluster/emulated";
 import type { StateStore } from "@kvorum/replica";
-import { nsFromMs } from "../clients/client.ts";
-import { Crowd } from "../clients/crowd.ts";
+import { isAbandoned } from "@kvorum/scenario/workloads";
+import { checkRun, type FinalLog } from "../checkers/check-run.ts";
+import { CommittedLog } from "../checkers/committed-log.ts";
+import { DigestChecker } from "../checkers/digest-checker.ts";
+import { ExportedBranches } from "../checkers/exported-branches.ts";
+import { LeaderChecker } from "../checkers/leader-checker.ts";
+import { lostBranch, type VoterStores } from "../checkers/lost-branches.ts";
+import { hasPendingWork } from "../checkers/pending-work.ts";
+import { replay } from "../checkers/replay.ts";
 import { FaultRunner } from "../faults/fault-runner.ts";
 import { isClusterWell, mayLoseDisk } from "../faults/quorum-guard.ts";
-import { Guests } from "../guests/guests.ts";
-import { isSettled } from "../guests/settled.ts";
-import { CommittedLog } from "../judges/committed-log.ts";
-import { DigestJudge } from "../judges/digest-judge.ts";
-import { type JudgedLog, judgeHistory } from "../judges/history-judges.ts";
-import { judgeGuests } from "../judges/judge-guests.ts";
-import { KeptBranches } from "../judges/kept-branches.ts";
-import { LeaderJudge } from "../judges/leader-judge.ts";
-import { type KeptStores, lostBranch } from "../judges/lost-branches.ts";
-import { replay } from "../judges/replay.ts";
 import { INSPECTION_INTERVAL_MS, LIVENESS_MS_MAX, RESTART_PAUSE_MS } from "../limits.ts";
 import type { TraceEvent } from "../trace/trace.ts";
 import type { Violation } from "../trace/violation.ts";
+import { WorkloadRunner } from "../workloads/workload-runner.ts";
 import { World } from "../world/world.ts";
 import type { RunPlan } from "./run-plan.ts";
 
@@ -41,7 +39,7 @@ export interface RunResult {
   readonly virtualMs: number;
   /** Callbacks that ran. */
   readonly events: number;
-  /** Operations of clients and guests; sent again counts once. */
+  /** Of clients, without retries. */
   readonly operations: number;
   readonly faults: number;
   readonly probes: Readonly<Record<string, number>>;
@@ -58,16 +56,16 @@ export async function run(plan: RunPlan): Promise<RunResult> {
 class Run {
   readonly #plan: RunPlan;
   readonly #world: World;
-  readonly #history: HistoryEvent[] = [];
-  readonly #crowd: Crowd;
-  readonly #guests: Guests;
+  readonly #workloads: WorkloadRunner;
   readonly #faults: FaultRunner;
   readonly #violations: Violation[] = [];
   readonly #crashes: Violation[] = [];
-  readonly #leaders: LeaderJudge;
+  readonly #leaders: LeaderChecker;
   readonly #log: CommittedLog;
-  readonly #digests: DigestJudge;
-  readonly #branches = new KeptBranches();
+  readonly #digests: DigestChecker;
+  readonly #branches = new ExportedBranches();
+  /** Reported after those of the history, which name the cause more precisely. */
+  #workloadViolations: readonly Violation[] = [];
   #phase: RunPhase = "safety";
 
   constructor(plan: RunPlan) {
@@ -78,25 +76,11 @@ class Run {
       failed: (id, error) => this.#stopped(id, error),
     });
     const onViolation = (violation: Violation): void => void this.#violations.push(violation);
-    this.#leaders = new LeaderJudge(this.#world.probes, onViolation);
+    this.#leaders = new LeaderChecker(this.#world.probes, onViolation);
     this.#log = new CommittedLog(onViolation);
-    this.#digests = new DigestJudge(onViolation);
+    this.#digests = new DigestChecker(onViolation);
     this.#faults = new FaultRunner({ world: this.#world, mayLoseDisk: (id) => this.#mayLoseDisk(id) });
-    const recorder = createHistoryRecorder({
-      sink: (event) => this.#history.push(event),
-      nowNs: () => nsFromMs(this.#world.timeline.nowMs),
-    });
-    this.#crowd = new Crowd(plan.clients, {
-      world: this.#world,
-      seed: plan.seed,
-      history: recorder,
-    });
-    this.#guests = new Guests(plan.guests, {
-      world: this.#world,
-      seed: plan.seed,
-      onViolation,
-      hasFailedOver: () => this.#faults.primaryLosses.hasHappened,
-    });
+    this.#workloads = new WorkloadRunner(plan, this.#world);
   }
 
   async run(): Promise<RunResult> {
@@ -114,46 +98,50 @@ class Run {
     for (const datacenter of cluster.datacenters) {
       this.#spawn(datacenter.start());
     }
-    this.#crowd.start();
-    this.#guests.start();
+    const isDrained = this.#spawn(this.#workloads.runLoad());
     this.#faults.schedule(this.#plan.faults);
     this.#inspectRegularly();
     await this.#world.time.runUntil(this.#plan.safetyMs, () => this.#isOver);
-    this.#crowd.close();
-    this.#guests.close();
+    this.#workloads.clients.heal();
     this.#faults.healAll();
     const { lastingLosses } = this.#faults;
-    const gotOn =
-      (await this.#until("drain", () => this.#crowd.busy === 0 && !lastingLosses.isPending)) &&
-      (await this.#provesProgress()) &&
+    const isLive =
+      (await this.#until("drain", () => isDrained() && !lastingLosses.isPending)) &&
+      (await this.#until("progress", this.#spawn(this.#workloads.proveProgress()))) &&
+      (await this.#until("agreement", () => this.#agree() && this.#anyState?.read(hasPendingWork) === false)) &&
+      (await this.#until("progress", this.#spawn(this.#finishWorkloads()))) &&
       (await this.#until("agreement", () => this.#agree()));
     if (this.#isOver) {
       return this.#crashes.length > 0 ? "crashed" : "wrong";
     }
-    this.#phase = gotOn ? "judgement" : this.#phase;
-    if (!gotOn && this.#faults.primaryLosses.hasHappened) {
+    this.#phase = isLive ? "judgement" : this.#phase;
+    if (!isLive && this.#faults.primaryLosses.hasHappened) {
       // What was lost is known only once the old primary has given it up.
       return "stuck";
     }
     this.#inspectAll();
-    const log = this.#judgedLog();
-    const { violations, judged } = judgeHistory(this.#history, log);
-    this.#violations.push(...violations, ...(gotOn && log !== null ? this.#judgeGuests(log) : []));
-    for (const [judge, count] of Object.entries(judged)) {
-      // A judge that does not apply is no probe that was missed.
-      if (count > 0) {
-        this.#world.probes.hit(`judged_${judge}`, count);
-      }
-    }
+    const finished = {
+      history: this.#workloads.clients.events,
+      log: this.#finalLog(),
+      state: isLive ? this.#anyState : undefined,
+    };
+    this.#violations.push(...checkRun(finished, this.#world.probes), ...this.#workloadViolations);
     if (this.#violations.length > 0) {
       return "wrong";
     }
-    return gotOn ? "ok" : "stuck";
+    return isLive ? "ok" : "stuck";
   }
 
-  /** Runs a task concurrently; its failure crashes the run. */
-  #spawn(task: Promise<unknown>): void {
-    task.catch((error: unknown) => this.#crashes.push({ judge: "crash", message: sayError(error) }));
+  /** Runs a task concurrently; its failure crashes the run. @returns whether it has succeeded by now */
+  #spawn(task: Promise<unknown>): () => boolean {
+    let isDone = false;
+    task.then(
+      () => {
+        isDone = true;
+      },
+      (error: unknown) => this.#crashes.push({ judge: "crash", message: sayError(error) }),
+    );
+    return () => isDone;
   }
 
   get #isOver(): boolean {
@@ -171,14 +159,10 @@ class Run {
     return !this.#isOver && isDone();
   }
 
-  async #provesProgress(): Promise<boolean> {
-    let isProven = false;
-    this.#crowd.prove(() =>
-      this.#guests.prove(() => {
-        isProven = true;
-      }),
-    );
-    return this.#until("progress", () => isProven);
+  /** Precondition: the replicas agree. */
+  async #finishWorkloads(): Promise<void> {
+    const lineage = this.#world.cluster.replicas[0]?.status.lineage ?? [];
+    this.#workloadViolations = await this.#workloads.finish((versionstamp) => isAbandoned(lineage, versionstamp));
   }
 
   /** One leads in the latest epoch, which has begun for good with its first entry, and every replica has applied all that it has committed, to the same effect. */
@@ -193,14 +177,8 @@ class Run {
       beginning.startIndex <= leader.commitIndex &&
       statuses.length === this.#world.cluster.datacenters.filter(({ isLost }) => !isLost).length &&
       statuses.every((status) => status.epoch === epoch && status.appliedIndex === leader.commitIndex) &&
-      new Set(statuses.map(({ stateDigest }) => stateDigest)).size === 1 &&
-      this.#owesNothing()
+      new Set(statuses.map(({ stateDigest }) => stateDigest)).size === 1
     );
-  }
-
-  /** Precondition: all replicas have the same state. */
-  #owesNothing(): boolean {
-    return this.#anyState?.read((reader) => isSettled(reader, this.#guests.watchers)) === true;
   }
 
   get #anyState(): StateStore | undefined {
@@ -234,7 +212,7 @@ class Run {
   }
 
   /** What the replicas have come to agree on, and what they have quarantined; null if nobody has seen all of it. */
-  #judgedLog(): JudgedLog | null {
+  #finalLog(): FinalLog | null {
     const newest = this.#world.cluster.replicas
       .map(({ status }) => status)
       .toSorted((a, b) => b.epoch - a.epoch || b.appliedIndex - a.appliedIndex)[0];
@@ -242,23 +220,19 @@ class Run {
     if (newest === undefined || entries === null) {
       return null;
     }
-    const storesOf = (id: DatacenterId): KeptStores | undefined => {
+    const storesOf = (id: DatacenterId): VoterStores | undefined => {
       const datacenter = this.#world.cluster.datacenter(id);
       const stores = datacenter.isLost ? datacenter.readDisk() : datacenter.process?.stores;
-      return stores && { log: stores.log, branches: this.#branches.withKept(id, stores.branches) };
+      return stores && { log: stores.log, branches: this.#branches.withExported(id, stores.branches) };
     };
+    const { history } = this.#workloads.clients;
     const compacted = this.#log.between.bind(this.#log);
     const lost = this.#faults.primaryLosses
       .failoversOf(newest.lineage, entries)
-      .map((failover) => lostBranch(failover, entries.slice(0, failover.forkIndex), compacted, storesOf));
-    return { entries: replay(entries), lost };
-  }
-
-  #judgeGuests({ entries, lost }: JudgedLog): readonly Violation[] {
-    const branches = lost.map(({ branch }) => branch);
-    const { evidence } = this.#guests;
-    const { probes } = this.#world;
-    return this.#anyState?.read((reader) => judgeGuests({ evidence, entries, branches, reader, probes })) ?? [];
+      .map((failover) =>
+        lostBranch(failover, { prefix: entries.slice(0, failover.forkIndex), compacted, storesOf, history }),
+      );
+    return { ...replay(entries, history), lost };
   }
 
   #mayLoseDisk(id: DatacenterId): boolean {
@@ -298,11 +272,11 @@ class Run {
       traceHash: trace.hash,
       virtualMs: timeline.nowMs,
       events: timeline.eventsRun,
-      operations: this.#history.filter(({ type }) => type === "invoke").length + this.#guests.operations,
+      operations: this.#workloads.clients.operations,
       faults: this.#faults.begun,
       probes: probes.hits,
       lastEvents: trace.last,
-      history: this.#history,
+      history: this.#workloads.clients.events,
     };
   }
 }

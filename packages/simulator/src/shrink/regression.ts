@@ -3,9 +3,9 @@ import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { OPERATIONS_OPEN_MAX } from "@kvorum/replica";
 import { createTopology } from "@kvorum/wan";
 import { z } from "zod";
-import { GUEST_KINDS } from "../guests/guest-plan.ts";
 import { FAULTS_MAX, RUN_MINUTES_MAX } from "../limits.ts";
 import type { RunPlan } from "../run/run-plan.ts";
+import { upgradeWorkloads, workloadFields } from "../workloads/replay-workloads.ts";
 
 export interface Regression {
   /** The sentence of the failure, for people. */
@@ -20,7 +20,6 @@ const region = z.string().transform(parseRegion);
 const ms = z.number().min(0);
 const timed = { atMs: ms, durationMs: ms };
 const link = { from: z.string(), to: z.string().nullable() };
-const weight = z.number().min(0);
 
 const fault = z.discriminatedUnion("kind", [
   z.strictObject({ ...timed, kind: z.literal("crash"), datacenter }),
@@ -52,27 +51,6 @@ const fault = z.discriminatedUnion("kind", [
   z.strictObject({ ...timed, kind: z.literal("lose_datacenter"), datacenter }),
 ]);
 
-const client = z.strictObject({
-  name: z.string(),
-  region,
-  thinkMs: ms,
-  mix: z.strictObject({
-    write: weight,
-    writeMany: weight,
-    remove: weight,
-    checkAndSet: weight,
-    transfer: weight,
-    readStrong: weight,
-    readSession: weight,
-    readBounded: weight,
-    readEventual: weight,
-  }),
-  roamingShare: z.number().min(0).max(1),
-  operationsMax: z.int().min(0),
-});
-
-const guest = z.strictObject({ name: z.string(), kind: z.enum(GUEST_KINDS), region, thinkMs: ms });
-
 const clock = z.strictObject({ monotonicOffsetMs: z.number(), wallOffsetMs: z.number(), driftShare: z.number() });
 
 const regressionSchema = z.strictObject({
@@ -97,8 +75,7 @@ const regressionSchema = z.strictObject({
       checkpointIntervalMsMin: ms,
       snapshotChunkBytes: z.int().min(1),
     }),
-    clients: z.array(client).min(1),
-    guests: z.array(guest),
+    ...workloadFields,
     faults: z.array(fault).max(FAULTS_MAX),
   }),
 });
@@ -110,7 +87,8 @@ export function encodeRegression(regression: Regression): string {
 /** @throws KvorumError invalid_config — no JSON, or not what encodeRegression writes */
 export function decodeRegression(text: string, fileName: string): Regression {
   try {
-    return regressionSchema.parse(JSON.parse(text));
+    const { plan, ...failure } = regressionSchema.parse(JSON.parse(text));
+    return { ...failure, plan: upgradeWorkloads(plan) };
   } catch (cause) {
     const message = cause instanceof Error ? cause.message : String(cause);
     throw new KvorumError("invalid_config", `${fileName}: ${message}`, { cause });

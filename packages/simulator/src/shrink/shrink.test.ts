@@ -23,21 +23,21 @@ test("minimal list: exactly what is needed stays, in its order", async () => {
   );
 });
 
-test("shrink: leaves the faults, clients and datacenters that the failure needs", async () => {
+test("shrink: leaves the faults, workloads and datacenters that the failure needs", async () => {
   const [first, second] = [mustExist(PLAN.faults[4], "fault"), mustExist(PLAN.faults[9], "fault")];
-  const client = mustExist(PLAN.clients.at(-1), "client").name;
+  const workload = mustExist(PLAN.workloads.at(-1), "workload").name;
   const sameFault = (a: RunPlan["faults"][number], b: RunPlan["faults"][number]): boolean =>
     a.kind === b.kind && a.atMs === b.atMs;
   const failsLikewise = async (plan: RunPlan): Promise<boolean> =>
     [first, second].every((needed) => plan.faults.some((fault) => sameFault(fault, needed))) &&
-    plan.clients.some(({ name }) => name === client) &&
+    plan.workloads.some(({ name }) => name === workload) &&
     datacentersOf(plan.topology).length >= 2;
   const { plan, runs, isCutShort } = await shrink({ plan: PLAN, failsLikewise, mayGoOn });
   expect(plan.faults.map(({ kind, atMs }) => [kind, atMs])).toEqual(
     [first, second].map(({ kind, atMs }) => [kind, atMs]),
   );
-  expect(plan.clients.map(({ name }) => name)).toEqual([client]);
-  expect(plan.clients[0]?.operationsMax).toBe(1);
+  expect(plan.workloads.map(({ name }) => name)).toEqual([workload]);
+  expect(plan.operationsMax).toBe(1);
   expect(plan.clocks).toEqual({});
   expect(datacentersOf(plan.topology).length).toBeLessThanOrEqual(4);
   expect([isCutShort, runs < SHRINK_RUNS_MAX / 2]).toEqual([false, true]);

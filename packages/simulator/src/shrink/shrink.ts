@@ -48,8 +48,7 @@ class Shrinker {
       before = this.plan;
       await this.#descend(endingEarlier);
       await this.#leaveOutKinds();
-      await minimalList(this.plan.guests, (guests) => this.#takeIfFailing({ ...this.plan, guests }));
-      await minimalList(this.plan.clients, (clients) => this.#takeClients(clients));
+      await minimalList(this.plan.workloads, (workloads) => this.#takeWorkloads(workloads));
       await this.#descend(withoutPlaces);
       await minimalList(this.plan.faults, (faults) => this.#takeIfFailing({ ...this.plan, faults }));
       await this.#descend(simplified);
@@ -77,8 +76,8 @@ class Shrinker {
     });
   }
 
-  #takeClients(clients: RunPlan["clients"]): Promise<boolean> {
-    return clients.length === 0 ? Promise.resolve(false) : this.#takeIfFailing({ ...this.plan, clients });
+  #takeWorkloads(workloads: RunPlan["workloads"]): Promise<boolean> {
+    return workloads.length === 0 ? Promise.resolve(false) : this.#takeIfFailing({ ...this.plan, workloads });
   }
 
   async #takeIfFailing(candidate: RunPlan): Promise<boolean> {

@@ -39,15 +39,12 @@ export function simplified(plan: RunPlan): readonly RunPlan[] {
   return [...rightClocks, ...withFewerOperations(plan), ...shorterFaults];
 }
 
-/** At most one operation for each client, or two, or four: the bound that was drawn is far above what a client comes to do. */
+/** At most one operation per workload, or two, or four, and so on. */
 function withFewerOperations(plan: RunPlan): readonly RunPlan[] {
-  const most = Math.max(...plan.clients.map(({ operationsMax }) => operationsMax), 1);
-  return Array.from({ length: Math.ceil(Math.log2(most)) }, (_, doublings) => ({
+  const { operationsMax = plan.safetyMs / 100 } = plan; // no workload is drawn with ten operations a second
+  return Array.from({ length: Math.ceil(Math.log2(operationsMax)) }, (_, doublings) => ({
     ...plan,
-    clients: plan.clients.map((client) => ({
-      ...client,
-      operationsMax: Math.min(client.operationsMax, 2 ** doublings),
-    })),
+    operationsMax: 2 ** doublings,
   }));
 }
 

@@ -1,7 +1,7 @@
 // Checks queue leases on a healthy cluster, with one message and four listeners: one leaves before the message exists, one crashes
 // while it holds it, one holds it for longer than a lease, and one would take it meanwhile.
 import type { ClusterKv } from "@kvorum/cluster";
-import { QUEUE_LEASE_MS } from "@kvorum/kv";
+import { DATABASE_NAME_LENGTH_MAX, QUEUE_LEASE_MS } from "@kvorum/kv";
 import { sleep, waitUntil } from "../wait.ts";
 import type { ClientRequest, WorkloadContext } from "../workload-driver.ts";
 
@@ -11,7 +11,9 @@ const BUSY_MS = 1.5 * QUEUE_LEASE_MS;
 
 /** @returns what went wrong, or null. @throws KvorumError — the message cannot be enqueued */
 export async function checkQueueLeases(context: WorkloadContext, request: ClientRequest): Promise<string | null> {
-  const open = (): Promise<ClusterKv> => context.openClient(request);
+  // A queue of its own: a take that a follower forwarded during the faults outlives its listener, and would delay the message.
+  const open = (): Promise<ClusterKv> =>
+    context.openClient({ ...request, database: `leases.${request.name}`.slice(0, DATABASE_NAME_LENGTH_MAX) });
   const [leaving, crashing, busy, spare] = await Promise.all([open(), open(), open(), open()]);
   let deliveries = 0;
   const listen = (client: ClusterKv, handle: () => Promise<void> | void): void => {

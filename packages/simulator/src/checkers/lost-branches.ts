@@ -1,13 +1,12 @@
 // What forced failovers left behind: the branches that the old voters quarantined, and the certificate of what was lost, made
 // from them as the command line makes it from the disks of a dead region.
-import { bytesToHex, createLogIndex, createWallMs, type DatacenterId, type Epoch, type LogIndex } from "@kvorum/base";
-import type { LogBranch, LogCommit } from "@kvorum/checker";
-import { createVersionstamp, POSITION_MAX, parseVersionstampHex, versionstampToHex } from "@kvorum/keyspace";
+import { createLogIndex, createWallMs, type DatacenterId, type Epoch, type LogIndex } from "@kvorum/base";
+import type { LogBranch } from "@kvorum/checker";
+import { createVersionstamp, POSITION_MAX, versionstampToHex } from "@kvorum/keyspace";
 import type { Entry } from "@kvorum/raft";
 import { type BranchStore, type KeyAtFork, type LogStore, lostWrites, type VoterLog } from "@kvorum/replica";
-import { keyBytes } from "../clients/workload-keys.ts";
 import type { ForcedFailover } from "../faults/primary-losses.ts";
-import { commitsOf } from "./replicated-log.ts";
+import { findRecord, type Replay, replay } from "./replay.ts";
 
 export interface LostBranch {
   readonly branch: LogBranch;
@@ -16,34 +15,37 @@ export interface LostBranch {
 }
 
 /** What the disk of an old voter says of the epoch that ended. */
-export interface KeptStores {
+export interface VoterStores {
   readonly log: LogStore;
   readonly branches: Pick<BranchStore, "list" | "entries">;
 }
 
 const BRANCH_BYTES_MAX = 64 * 1024 * 1024;
 
-/**
- * @param prefix the living log up to the fork
- * @param compacted the world's record of entries of an epoch: what an old voter had compacted beyond the fork
- * @param storesOf what a datacenter has on its disk, also one that is lost
- */
+export interface BranchSources {
+  /** The surviving log up to the fork. */
+  readonly prefix: readonly Entry[];
+  /** The simulator's record of an epoch's entries, for those that an old voter compacted beyond the fork. */
+  readonly compacted: (epoch: Epoch, from: number, to: number) => readonly Entry[];
+  /** Also of a datacenter that is lost. */
+  readonly storesOf: (datacenter: DatacenterId) => VoterStores | undefined;
+  readonly history: Parameters<typeof replay>[1];
+}
+
 export function lostBranch(
   failover: ForcedFailover,
-  prefix: readonly Entry[],
-  compacted: (epoch: Epoch, from: number, to: number) => readonly Entry[],
-  storesOf: (datacenter: DatacenterId) => KeptStores | undefined,
+  { prefix, compacted, storesOf, history }: BranchSources,
 ): LostBranch {
   const { oldEpoch, oldVoters, forkIndex } = failover;
   const logs = oldVoters.map((voter) => voterLogOf(voter, failover, storesOf(voter)));
-  const keys = keysAfter(commitsOf(prefix));
+  const atFork = replay(prefix, history);
   const { versionstamps, exact } = lostWrites({
     epoch: oldEpoch,
     forkIndex,
     voters: oldVoters,
     logs,
     endedAtMs: createWallMs(0),
-    keyAtFork: ({ database, key }) => (database === "" ? (keys.get(bytesToHex(key)) ?? null) : undefined),
+    keyAtFork: ({ database, key }) => (database === "" ? keyAt(atFork, key) : undefined),
   });
   const longest = logs.toSorted((a, b) => b.log.lastIndex - a.log.lastIndex)[0];
   const knownIndex = Math.max(...logs.map(({ commitIndex }) => commitIndex));
@@ -51,7 +53,9 @@ export function lostBranch(
   const gapEnd = (suffix[0]?.index ?? forkIndex + 1) - 1;
   const gap = compacted(oldEpoch, forkIndex + 1, gapEnd);
   const after = positionAfter(failover, forkIndex);
-  const left = commitsOf([...prefix, ...gap, ...suffix]).filter(({ versionstamp }) => versionstamp > after);
+  const left = replay([...prefix, ...gap, ...suffix], history).commits.filter(
+    ({ versionstamp }) => versionstamp > after,
+  );
   // What no log holds any more cannot be listed; a certificate that is not exact says so.
   const unlisted = exact ? [] : left.filter(({ versionstamp }) => versionstamp <= positionAfter(failover, gapEnd));
   const certified = [...versionstamps.map(versionstampToHex), ...unlisted.map(({ versionstamp }) => versionstamp)];
@@ -66,7 +70,7 @@ export function lostBranch(
 function voterLogOf(
   datacenter: DatacenterId,
   { oldEpoch, forkIndex }: ForcedFailover,
-  stores: KeptStores | undefined,
+  stores: VoterStores | undefined,
 ): VoterLog {
   const afterFork = createLogIndex(forkIndex + 1);
   // A wiped disk reports epoch 0 as well; what it held is in the branches that were exported from it.
@@ -107,14 +111,7 @@ function positionAfter({ oldEpoch }: ForcedFailover, index: number | LogIndex): 
   );
 }
 
-/** Where the keys of the workload stand after these commits, by their hex digits; keys that are absent have none. */
-function keysAfter(commits: readonly LogCommit[]): ReadonlyMap<string, KeyAtFork> {
-  const keys = new Map<string, KeyAtFork>();
-  for (const { versionstamp, mutations } of commits) {
-    for (const mutation of mutations) {
-      const found = { versionstamp: parseVersionstampHex(versionstamp), isU64: false };
-      keys.set(bytesToHex(keyBytes(mutation.key)), mutation.kind === "set" ? found : null);
-    }
-  }
-  return keys;
+function keyAt({ state }: Replay, key: Uint8Array): KeyAtFork {
+  const record = state.read((reader) => findRecord(reader, key));
+  return record === undefined ? null : { versionstamp: record.versionstamp, isU64: record.value.encoding === "le64" };
 }

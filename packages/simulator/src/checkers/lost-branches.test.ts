@@ -16,9 +16,12 @@ test("lost branch: the exported branch of a wiped voter counts, though an empty 
   const { log } = openMemoryStores(createMemoryDisk({ random: createPrng(0) }));
   const { branch, certified } = lostBranch(
     { oldEpoch: epoch, epoch: createEpoch(1), forkIndex, oldVoters: [parseDatacenterId("us-a")] },
-    [shared],
-    () => [],
-    () => ({ log, branches: { list: () => [exported], entries: () => [lost] } }),
+    {
+      prefix: [shared],
+      compacted: () => [],
+      history: { mutationsOf: () => [] },
+      storesOf: () => ({ log, branches: { list: () => [exported], entries: () => [lost] } }),
+    },
   );
   expect(certified).toEqual(["00000000000000020000"]);
   expect(branch.commits.map(({ versionstamp }) => versionstamp)).toEqual(certified);

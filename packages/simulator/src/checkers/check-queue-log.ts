@@ -14,7 +14,7 @@ interface Message {
 }
 
 /** @returns what is wrong, a sentence each */
-export function judgeQueueLog(entries: readonly ReplayedEntry[], probes: Probes): readonly string[] {
+export function checkQueueLog(entries: readonly ReplayedEntry[], probes: Probes): readonly string[] {
   const messages = new Map<string, Message>();
   const wrong: string[] = [];
   for (const { entry, applied, commands } of entries) {

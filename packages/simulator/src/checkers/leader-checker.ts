@@ -5,7 +5,7 @@ import type { PeerMessage } from "@kvorum/replica";
 import type { Probes } from "../trace/probes.ts";
 import type { OnViolation } from "../trace/violation.ts";
 
-export class LeaderJudge {
+export class LeaderChecker {
   readonly #leaders = new Map<string, DatacenterId>();
   readonly #probes: Probes;
   readonly #onViolation: OnViolation;

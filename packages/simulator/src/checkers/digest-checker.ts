@@ -7,7 +7,7 @@ interface Stated {
   readonly by: DatacenterId;
 }
 
-export class DigestJudge {
+export class DigestChecker {
   readonly #onViolation: OnViolation;
   readonly #statedAt = new Map<string, Stated>();
 
