@@ -17,6 +17,7 @@ export default defineConfig({
     index: "packages/kvorum/src/index.ts",
     register: "packages/kvorum/src/register.ts",
     testing: "packages/kvorum/src/testing.ts",
+    "testing-register": "packages/kvorum/src/testing-register.ts",
     testcontainers: "packages/kvorum/src/testcontainers.ts",
     scenario: "packages/kvorum/src/scenario.ts",
     kvorum: "packages/cli/bin/kvorum.mjs",

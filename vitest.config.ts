@@ -143,7 +143,13 @@ export default defineConfig({
         },
       },
       {
-        test: { name: "package", include: ["test/package/**/*.test.ts"], testTimeout: processTestTimeoutMs },
+        test: {
+          name: "package",
+          include: ["test/package/**/*.test.ts"],
+          // Each file builds the package.
+          fileParallelism: false,
+          testTimeout: processTestTimeoutMs,
+        },
       },
       {
         resolve,

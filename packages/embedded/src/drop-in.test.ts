@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createDenoKv } from "@kvorum/hook";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
-import { openDenoPath, openKv } from "./index.ts";
+import { createCluster, openDenoPath, openKv } from "./index.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "kvorum-drop-in-"));
 afterAll(() => rmSync(folder, { recursive: true, maxRetries: 5 }));
@@ -44,4 +44,17 @@ test("openDenoPath: an existing SQLite file is refused and left unchanged", asyn
     remedy: expect.stringContaining("--from-deno"),
   });
   expect(readFileSync(path, "utf8")).toBe("SQLite format 3\0");
+});
+
+test("retries: a commit whose response was lost is not retryable, and an idempotency key applies it once", async () => {
+  await using cluster = await createCluster("deploy");
+  const kv = cluster.client("europe-west3");
+  const done = ["payments", "done", 1];
+  const payment = kv.atomic().check({ key: done, versionstamp: null }).set(done, true).sum(["paid"], 1n);
+  await kv.set(["connected"], true);
+  cluster.partition("us-east4", null, { oneWay: true });
+  await expect(payment.commit()).rejects.toMatchObject({ code: "outcome_unknown", retryable: false });
+  cluster.heal();
+  expect(await payment.commit()).toEqual({ ok: false });
+  expect(Number((await kv.get(["paid"])).value)).toBe(1);
 });

@@ -10,4 +10,10 @@ export { type CreateClusterOptions, createCluster } from "@kvorum/cluster/emulat
 export type { KvTarget, OpenKvOptions } from "@kvorum/sdk";
 export { openDenoPath } from "./open-deno-path.ts";
 export { openKv } from "./open-kv.ts";
+export {
+  installRoutedOpenKv,
+  type OpenKvRouting,
+  type RouteOpenKvOptions,
+  routeOpenKv,
+} from "./routing/route-open-kv.ts";
 export { openFolderStore, openMemoryStore } from "./store/local-store.ts";

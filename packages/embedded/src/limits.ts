@@ -34,5 +34,11 @@ export const IN_FLIGHT_BYTES_MAX = 16 * MIB;
 /** What an operation counts for at least, which bounds their number as well. */
 export const OPERATION_BYTES_MIN = 4096;
 
+/** Real time without progress after which virtual time skips to the application's next timer. Local I/O takes less. */
+export const TIMER_SKIP_AFTER_MS = 50;
+
+/** A longer delay counts as 1 ms, as in Node and Deno. */
+export const TIMER_DELAY_MS_MAX = 2 ** 31 - 1;
+
 assert(IN_FLIGHT_BYTES_MAX / OPERATION_BYTES_MIN < OPERATIONS_OPEN_MAX, "the replica accepts all that is in flight");
 assert(LOCAL_RAFT_TIMING.heartbeatIntervalMs * 3 <= LOCAL_RAFT_TIMING.electionTimeoutMs, "raft's relation holds");

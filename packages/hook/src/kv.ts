@@ -26,7 +26,16 @@ import { KvListIterator } from "./kv-list-iterator.ts";
 import { mapStream } from "./map-stream.ts";
 
 /** What a handle needs of the SDK's Kv. */
-export type KvBackend = Pick<SdkKv, Exclude<keyof Kv, symbol | "close" | "commitVersionstamp"> | "closeGracefully">;
+export interface KvBackend
+  extends Pick<
+    SdkKv,
+    "atomic" | "get" | "getMany" | "set" | "delete" | "list" | "enqueue" | "listenQueue" | "closeGracefully"
+  > {
+  watch(
+    keys: readonly KvKey[],
+    options: { readonly raw: boolean | undefined },
+  ): ReadableStream<readonly EntryMaybe<unknown>[]>;
+}
 
 const CONSTRUCTOR_TOKEN = Symbol("createDenoKv");
 

@@ -33,4 +33,5 @@ export {
   type OpenKvOptions,
   STALENESS_MS_MAX,
   UndecodableValue,
+  v8Codec,
 } from "@kvorum/sdk";

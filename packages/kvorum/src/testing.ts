@@ -1,4 +1,5 @@
 // kvorum/testing: a whole emulated cluster inside a test.
+
 export {
   type ClientOptions,
   type CreateClusterOptions,
@@ -7,4 +8,7 @@ export {
   type EmulatedCluster,
   type LinkDirection,
   type ObservedDatacenter,
+  type OpenKvRouting,
+  type RouteOpenKvOptions,
+  routeOpenKv,
 } from "@kvorum/embedded";

@@ -1,5 +1,7 @@
 // Timers and clocks that keep running when an application's test fakes the global ones, or jsdom replaces them.
 // They are captured at load, from Node's modules where those exist.
+import { findDenoSystemTimers } from "./deno-system-timers.ts";
+
 const timers = globalThis.process?.getBuiltinModule?.("node:timers") ?? globalThis;
 const { performance } = globalThis.process?.getBuiltinModule?.("node:perf_hooks") ?? globalThis;
 
@@ -8,7 +10,12 @@ export const realTime = {
   clearTimeout: original(timers.clearTimeout, "clearTimeout"),
   setInterval: original(timers.setInterval, "setInterval"),
   clearInterval: original(timers.clearInterval, "clearInterval"),
+  ...findDenoSystemTimers(),
   setImmediate: original(timers.setImmediate, "setImmediate"),
+  /** Undefined in a browser. A fake of it has no clock of its own. */
+  nextTick: (Reflect.get(Date, "clock")?._nextTick ?? globalThis.process?.nextTick) as
+    | typeof process.nextTick
+    | undefined,
   /** Monotonic, since the start of the process. */
   nowMs: performance.now.bind(performance),
   /** Since 1970. */
@@ -17,5 +24,5 @@ export const realTime = {
 
 /** For fakes installed before this module loads: @sinonjs/fake-timers (Jest, Vitest) keeps what it replaced on its clock. */
 function original<T extends object>(current: T, name: string): T {
-  return (current as { readonly clock?: Readonly<Record<string, T>> } | undefined)?.clock?.[`_${name}`] ?? current;
+  return Reflect.get(Object(current), "clock")?.[`_${name}`] ?? current;
 }

@@ -38,4 +38,4 @@ export { redirectStores } from "./store-redirect.ts";
 export type { Submitter } from "./submitter.ts";
 export type { KvTarget, StoreTarget } from "./target.ts";
 export { UndecodableValue } from "./values/undecodable-value.ts";
-export { bytesOfDeepValue, v8Serializer } from "./values/v8-serializer.ts";
+export { bytesOfDeepValue, v8Codec, v8Serializer } from "./values/v8-serializer.ts";

@@ -1,5 +1,5 @@
 // The API of kvorum/testing: a SimCluster as an application's tests use it, with places named by strings.
-import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { createInstantMs, KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { LostWrites } from "@kvorum/replica";
 import { Kv, type KvAudit, type KvConsistencyLevel } from "@kvorum/sdk";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/sdk/remote";
@@ -46,6 +46,7 @@ export class EmulatedCluster {
   readonly #cluster: SimCluster;
   readonly #clients: Kv[] = [];
   readonly #clientNames = new Set<string>();
+  readonly #closing = new AbortController();
 
   constructor(cluster: SimCluster) {
     this.topology = cluster.topology;
@@ -55,6 +56,16 @@ export class EmulatedCluster {
   /** Ms since some moment before the cluster was made, on its own clock. */
   get nowMs(): number {
     return this.#cluster.time.clock.now();
+  }
+
+  /** Ms since 1970 on its own clock, by which keys expire. */
+  get wallNowMs(): number {
+    return Math.floor(this.#cluster.time.clock.wallNow());
+  }
+
+  /** Aborted by close(). */
+  get closing(): AbortSignal {
+    return this.#closing.signal;
   }
 
   /** The datacenter that leads, by the latest term in the latest epoch; null while none does. */
@@ -94,6 +105,16 @@ export class EmulatedCluster {
   /** Lets time pass until its clock shows `atMs`, or until `signal` is aborted, which is no error. Many may sleep at once. */
   async sleepUntil(atMs: number, signal?: AbortSignal): Promise<void> {
     await this.#cluster.time.sleepUntil(atMs, signal);
+  }
+
+  /** Calls back when `nowMs` reaches `atMs`. Unlike sleepUntil, it does not advance time. @returns a function that cancels it */
+  callAt(atMs: number, callback: () => void): () => void {
+    const { time } = this.#cluster;
+    return time.clock.callAt(createInstantMs(atMs), () => {
+      // Ending a demand makes time pause for the caller's promise reactions. An exception must not stop the cluster.
+      time.begin(() => false)();
+      void Promise.resolve().then(callback);
+    });
   }
 
   /**
@@ -265,6 +286,7 @@ export class EmulatedCluster {
 
   /** Ends everything; calls under way fail. Harmless when repeated. */
   close(): Promise<void> {
+    this.#closing.abort();
     for (const kv of this.#clients) {
       kv[Symbol.dispose]();
     }

@@ -10,9 +10,10 @@
 //
 // It may also be conducted: then it passes as far as it is told to, whoever waits. What happens is the same whether it passes in one
 // stretch or in many.
-import { nextTick } from "node:process";
+
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { addMs, assert, createWallMs } from "@kvorum/base";
+import { realTime } from "@kvorum/runtime";
 import { VirtualClock } from "@kvorum/transport";
 import type { ClusterTime, Demand } from "./cluster-time.ts";
 import { BACKGROUND_MS_MAX, EVENTS_PER_TURN_MAX, LOOK_INTERVAL_MS, STRETCH_MS_MAX } from "./limits.ts";
@@ -222,5 +223,6 @@ export class VirtualTime implements ClusterTime {
 
 /** Resolves when no promise reaction is left to run, nor one that ticks of the process begin. */
 function reactions(): Promise<void> {
-  return new Promise((resolve) => nextTick(resolve));
+  const { nextTick } = realTime;
+  return nextTick === undefined ? nextTurn() : new Promise((resolve) => nextTick(resolve));
 }

@@ -2,7 +2,7 @@
 import { runInNewContext } from "node:vm";
 import { decodeValue } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
-import { DataCloneError, KvU64, UndecodableValue, v8Serializer } from "../index.ts";
+import { DataCloneError, KvU64, UndecodableValue, v8Codec, v8Serializer } from "../index.ts";
 import { openMemoryKv } from "../testing/open-memory-kv.ts";
 
 const loop: { self?: unknown } = {};
@@ -122,4 +122,10 @@ test("values: an undecodable one fails get(), does not stop list(), and can be c
   expect(values).toEqual([expect.any(UndecodableValue), "two"]);
   await kv.set(["copy"], values[0]);
   await expect(kv.get(["copy"])).rejects.toMatchObject({ code: "invalid_argument", bytes });
+});
+
+test("v8Codec: a Buffer takes only its own bytes", () => {
+  const bytes = v8Codec.encodeV8({ salt: Buffer.from("ab") });
+  expect(bytes.buffer.byteLength).toBeLessThan(32);
+  expect(v8Codec.decodeV8(bytes)).toStrictEqual({ salt: Uint8Array.of(97, 98) });
 });

@@ -38,3 +38,13 @@ function deserialize(bytes: Uint8Array): unknown {
     throw new UndecodableValue(bytes, cause);
   }
 }
+
+/** The `encodeV8` and `decodeV8` options of @deno/kv, with which it shares values with Deno and the SDK. */
+export const v8Codec: {
+  readonly encodeV8: (value: unknown) => Uint8Array;
+  readonly decodeV8: (bytes: Uint8Array) => unknown;
+} = {
+  // Copied, because serialized bytes share their buffer with other values.
+  encodeV8: (value) => v8Serializer.serialize(value).slice(),
+  decodeV8: deserialize,
+};

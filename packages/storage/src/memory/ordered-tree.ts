@@ -4,8 +4,11 @@ import { compareBytes } from "@kvorum/base";
 import sortedBtree from "sorted-btree";
 import { TREE_NODE_ITEMS_MAX } from "../limits.ts";
 
+/** The default import of this CommonJS module is its exports object in Node, but the class in Bun and some bundlers. */
+const BTree: typeof sortedBtree.default = sortedBtree.default ?? sortedBtree;
+
 type Bytes = Uint8Array;
-type Tree = InstanceType<typeof sortedBtree.default<Bytes, Bytes>>;
+type Tree = InstanceType<typeof BTree<Bytes, Bytes>>;
 
 export interface TreeRange {
   readonly start: Bytes;
@@ -16,7 +19,7 @@ export interface TreeRange {
 
 export class OrderedTree {
   static readonly empty: OrderedTree = new OrderedTree(
-    new sortedBtree.default<Bytes, Bytes>(undefined, compareBytes, TREE_NODE_ITEMS_MAX),
+    new BTree<Bytes, Bytes>(undefined, compareBytes, TREE_NODE_ITEMS_MAX),
   );
   readonly #tree: Tree;
 

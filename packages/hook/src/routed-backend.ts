@@ -1,0 +1,109 @@
+// The backend of a handle that follows a Router. Its listeners and watches move on to the next route when one ends.
+import {
+  BadResource,
+  type Kv,
+  type KvEntryMaybe,
+  type KvKey,
+  KvorumError,
+  type KvReadOptions,
+  type KvWatchOptions,
+} from "@kvorum/sdk";
+import type { KvBackend } from "./kv.ts";
+import type { Route, Router } from "./router.ts";
+
+type Entries = readonly KvEntryMaybe<unknown>[];
+
+export class RoutedBackend implements KvBackend {
+  readonly #router: Router;
+  readonly #database: string;
+  readonly #targets = new Map<Route, Kv>();
+  readonly #closed = Promise.withResolvers<void>();
+  #isClosed = false;
+
+  constructor(router: Router, database: string) {
+    this.#router = router;
+    this.#database = database;
+  }
+
+  readonly get: Kv["get"] = (key: KvKey, options?: KvReadOptions) => this.#target().get(key, options);
+  readonly getMany: Kv["getMany"] = (keys, options) => this.#target().getMany(keys, options);
+  readonly list: Kv["list"] = (selector, options) => this.#target().list(selector, options);
+  readonly set: Kv["set"] = (key, value, options) => this.#target().set(key, value, options);
+  readonly delete: Kv["delete"] = (key) => this.#target().delete(key);
+  readonly enqueue: Kv["enqueue"] = (message, options) => this.#target().enqueue(message, options);
+  readonly atomic: Kv["atomic"] = () => this.#target().atomic();
+
+  async listenQueue(handler: (message: unknown) => Promise<void> | void): Promise<void> {
+    if (this.#isClosed) {
+      throw new Error("Queue already closed");
+    }
+    while (!this.#isClosed) {
+      await (this.#router.current === undefined ? this.#nextChange() : this.#target().listenQueue(handler));
+    }
+  }
+
+  watch(keys: readonly KvKey[], options?: KvWatchOptions): ReadableStream<Entries> {
+    const attach = (): ReadableStreamDefaultReader<Entries> | undefined =>
+      this.#router.current && this.#target().watch(keys, options).getReader();
+    let reader = attach();
+    let isCancelled = false;
+    const pull = async (controller: ReadableStreamDefaultController<Entries>): Promise<void> => {
+      while (!isCancelled) {
+        if (this.#isClosed || keys.length === 0) {
+          return controller.close();
+        }
+        reader ??= attach();
+        const result = await (reader?.read() ?? this.#nextChange());
+        if (result?.done === false && !isCancelled) {
+          return controller.enqueue(result.value);
+        }
+        reader = undefined;
+      }
+    };
+    const cancel = async (): Promise<void> => {
+      isCancelled = true;
+      await reader?.cancel();
+    };
+    return new ReadableStream({ pull, cancel }, { highWaterMark: 0 });
+  }
+
+  closeGracefully(): void {
+    this.#isClosed = true;
+    this.#closed.resolve();
+    for (const kv of this.#targets.values()) {
+      kv.closeGracefully();
+    }
+  }
+
+  async #nextChange(): Promise<undefined> {
+    await Promise.race([this.#router.changed, this.#closed.promise]);
+  }
+
+  #target(): Kv {
+    if (this.#isClosed) {
+      throw new BadResource();
+    }
+    const route = this.#router.current;
+    if (route === undefined) {
+      throw new KvorumError(
+        "cluster_not_found",
+        "a Deno.openKv() handle was used while no routeOpenKv() is in effect",
+        {
+          remedy:
+            "call routeOpenKv(cluster) first; import a module that reads or writes at load with import(), after that call",
+        },
+      );
+    }
+    return this.#targets.get(route) ?? this.#open(route);
+  }
+
+  #open(route: Route): Kv {
+    const kv = route.open(this.#database);
+    this.#targets.set(route, kv);
+    route.ended.addEventListener("abort", () => {
+      this.#targets.delete(route);
+      kv.closeGracefully();
+    });
+    return kv;
+  }
+}

@@ -1,0 +1,4 @@
+// kvorum/testing/register: imported before the application, it makes module-level Deno.openKv() handles follow routeOpenKv().
+import { installRoutedOpenKv } from "@kvorum/embedded";
+
+installRoutedOpenKv();

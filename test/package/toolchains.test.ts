@@ -1,0 +1,124 @@
+// The installed package under Deno's permissions, in Bun, in bundles and in Jest's sandboxes.
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { type UpDocument, Workplace } from "../support/kvorum.ts";
+import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
+import { InstalledProject } from "./installed-project.ts";
+
+const BUN_PACKAGE = `@oven/bun-${process.platform}-${process.arch === "arm64" ? "aarch64" : process.arch}`;
+const TOOLS = [
+  `${BUN_PACKAGE}@1.5`,
+  "esbuild@0.28",
+  "jest@30",
+  "jest-environment-jsdom@30",
+  "next@16",
+  "react@19",
+  "react-dom@19",
+];
+const DENO = join(REPOSITORY_FOLDER, "node_modules", ".bin", "deno");
+const INSTALL_TIMEOUT_MS = 600_000;
+const OK = { exitCode: 0, output: "ok\n" };
+
+const workplace = new Workplace();
+let project: InstalledProject;
+let address: string;
+
+beforeAll(async () => {
+  project = await InstalledProject.create("--install-links", REPOSITORY_FOLDER, ...TOOLS);
+  const { datacenters } = await workplace.json<UpDocument>("up", "--topology", "local", "--no-wan", "--detach");
+  address = datacenters[0]?.grpc ?? "";
+}, INSTALL_TIMEOUT_MS);
+
+afterAll(async () => {
+  await workplace[Symbol.asyncDispose]();
+  project[Symbol.dispose]();
+}, INSTALL_TIMEOUT_MS);
+
+test("Deno: a cluster client needs only --allow-net, and memory needs no permission", async () => {
+  expect(await project.run([DENO, "run", "--no-prompt", "--allow-net=127.0.0.1", "client.mjs", address])).toEqual(OK);
+  expect(await project.run([DENO, "run", "--no-prompt", "client.mjs", ":memory:"])).toEqual(OK);
+  expect(await project.run([DENO, "run", "--no-prompt", "routed.mjs"])).toEqual(OK);
+});
+
+test("Deno: kvorum/register passes the leak checks of deno test", async () => {
+  for (const target of [":memory:", address]) {
+    expect(await project.mustRun(DENO, "test", "--allow-net=127.0.0.1", "registered.mjs", "--", target)).toContain(
+      "result: ok",
+    );
+  }
+});
+
+test("Deno: a handle that was opened too early to be routed says so", async () => {
+  const source = readFileSync(join(project.folder, "routed.mjs"), "utf8");
+  writeFileSync(join(project.folder, "early.mjs"), source.replace('import "kvorum/testing/register";', ""));
+  expect(await project.run([DENO, "run", "--unstable-kv", "early.mjs"])).toEqual({
+    exitCode: 1,
+    output: expect.stringContaining("cannot be routed"),
+  });
+});
+
+test("Bun: memory, a folder, a cluster and an emulated cluster work", async () => {
+  const bun = ["env", "DO_NOT_TRACK=1", join("node_modules", BUN_PACKAGE, "bin", "bun"), "--no-install"];
+  for (const target of [":memory:", "./bun-data", address]) {
+    expect(await project.run([...bun, "client.mjs", target]), target).toEqual(OK);
+  }
+  expect(await project.run([...bun, "routed.mjs"])).toEqual(OK);
+});
+
+test.each([
+  ["esm", "mjs"],
+  ["cjs", "cjs"],
+])("esbuild: a bundle in %s runs away from node_modules", async (format, extension) => {
+  const bundle = join(workplace.folder, `bundle.${extension}`);
+  await project.mustRun(
+    "npx",
+    "esbuild",
+    "client.mjs",
+    "--bundle",
+    "--minify",
+    "--platform=node",
+    `--format=${format}`,
+    `--outfile=${bundle}`,
+  );
+  expect(await project.run(["node", bundle, address])).toEqual(OK);
+  expect(await project.run(["node", bundle, ":memory:"])).toEqual(OK);
+});
+
+test.each(["--turbopack", "--webpack"])("Next.js: a route built with %s reaches a cluster", async (bundler) => {
+  await project.mustRun("npm", "pkg", "set", "type=module");
+  await project.mustRun(
+    "env",
+    "NEXT_TELEMETRY_DISABLED=1",
+    `KVORUM_KV_PATH=${address}`,
+    "npx",
+    "next",
+    "build",
+    bundler,
+  );
+  expect(readFileSync(join(project.folder, ".next", "server", "app", "index.body"), "utf8")).toBe("ok");
+});
+
+test.each([
+  ["node", false],
+  ["node", true],
+  ["jsdom", false],
+])("Jest: in environment %s, with timers faked before the import: %s", async (testEnvironment, enableGlobally) => {
+  const config = {
+    testEnvironment,
+    fakeTimers: { enableGlobally },
+    transform: {},
+    testTimeout: 20_000,
+    globals: { clusterAddress: address },
+  };
+  const output = await project.mustRun(
+    "node",
+    "--experimental-vm-modules",
+    "node_modules/jest/bin/jest.js",
+    "--no-watchman",
+    "--config",
+    JSON.stringify(config),
+    "sandbox.test",
+  );
+  expect(output).toContain("4 passed");
+});
