@@ -32,6 +32,10 @@ export default defineConfig({
       inject: {
         DisposableStack: ["@whatwg-node/disposablestack", "DisposableStack"],
         AsyncDisposableStack: ["@whatwg-node/disposablestack", "AsyncDisposableStack"],
+        // Jest's jsdom environment hides these globals.
+        ReadableStream: ["node:stream/web", "ReadableStream"],
+        TextDecoder: ["node:util", "TextDecoder"],
+        TextEncoder: ["node:util", "TextEncoder"],
       },
     },
   },

@@ -7,6 +7,9 @@ const STAND_INS = join(import.meta.dirname, "src", "playground", "node");
 /** A module of this repository only declares: one of which nothing is used may be left out, and with it the libraries that it uses. */
 const treeshake = { moduleSideEffects: (id: string) => !/\/packages\/(?!console\/)[^/]+\/src\//u.test(id) };
 
+/** hdr-histogram-js looks for zlib with eval, and falls back without it. */
+const checks = { eval: false };
+
 export default defineConfig({
   root: import.meta.dirname,
   base: "./",
@@ -27,7 +30,8 @@ export default defineConfig({
     rolldownOptions: {
       input: [join(import.meta.dirname, "index.html"), join(import.meta.dirname, "live.html")],
       treeshake,
+      checks,
     },
   },
-  worker: { format: "es", rolldownOptions: { treeshake } },
+  worker: { format: "es", rolldownOptions: { treeshake, checks } },
 });

@@ -13,6 +13,7 @@ const TOOLS = [
   "jest@30",
   "jest-environment-jsdom@30",
   "next@16",
+  "vitest@5",
   "react@19",
   "react-dom@19",
 ];
@@ -121,4 +122,10 @@ test.each([
     "sandbox.test",
   );
   expect(output).toContain("4 passed");
+});
+
+test.each(["forks", "vmThreads"])("Vitest: a store works with jsdom in the pool %s", async (pool) => {
+  expect(
+    await project.mustRun("npx", "vitest", "run", "--environment=jsdom", `--pool=${pool}`, "jsdom.test"),
+  ).toContain("3 passed");
 });

@@ -155,6 +155,18 @@ test("tokens: an unmodified Deno program comes in over TLS, and is told what it 
   await expect(run(reader)).rejects.toThrow("the token reader may read, not write");
 });
 
+test("tokens: under Deno the SDK connects over TLS, but not to a server that it does not trust", async () => {
+  const run = (tls: ClientAccess["tls"]): Promise<{ stdout: string }> => {
+    const options = JSON.stringify({ tls, accessToken: shop, database: "shop" });
+    const program = `import { openKv } from "./packages/sdk/src/index.ts";
+      using kv = await openKv("kvorums://${cluster.addressOf("frankfurt")}", ${options});
+      console.log(String((await kv.set(["sdk"], 1)).ok));`;
+    return promisify(execFile)(DENO, ["eval", "--no-lock", program], { cwd: join(import.meta.dirname, "..", "..") });
+  };
+  expect((await run(cluster.access.tls)).stdout).toBe("true\n");
+  await expect(run({})).rejects.toThrow("not trusted here");
+});
+
 test("tokens: a name is given once, they outlive a restart, and no secret is in a log or on a disk", async () => {
   await expect(addToken("shop")).rejects.toThrow(/exit code 2.*there is a token shop already/s);
   await cluster.stopNode("frankfurt", "SIGTERM");

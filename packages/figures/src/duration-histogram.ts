@@ -1,12 +1,11 @@
 // Distributions: recorded as HDR histograms of whole microseconds, read as ms. Three significant digits: within 0.1 %.
 import type { EncodedHistogram } from "@kvorum/protocol";
-import {
-  build,
-  decodeFromCompressedBase64,
-  encodeIntoCompressedBase64,
-  type Histogram as HdrHistogram,
-} from "hdr-histogram-js";
+// Not the library's index, which instantiates WebAssembly at load and fails to under Jest's jsdom.
+import { decompress, doDecode } from "hdr-histogram-js/dist/JsHistogram.encoding.js";
+import type { JsHistogram as HdrHistogram } from "hdr-histogram-js/dist/JsHistogram.js";
+import { constructorFromBucketSize } from "hdr-histogram-js/dist/JsHistogramFactory.js";
 
+const COUNT_BITS = 64;
 const SIGNIFICANT_DIGITS = 3;
 const MICROSECONDS_PER_MS = 1_000;
 /** Where the histogram starts; it grows by itself. */
@@ -39,20 +38,20 @@ export class DurationHistogram {
   /** Adds what a node recorded; the empty string adds nothing. */
   addEncoded(encoded: EncodedHistogram): void {
     if (encoded !== "") {
-      this.#hdr.add(decodeFromCompressedBase64(encoded, 64, false));
+      this.#hdr.add(decodeHdr(encoded));
     }
   }
 
   /** Takes away what was recorded up to an earlier moment. Precondition: all of it is in here. */
   subtractEncoded(earlier: EncodedHistogram): void {
     if (earlier !== "") {
-      this.#hdr.subtract(decodeFromCompressedBase64(earlier, 64, false));
+      this.#hdr.subtract(decodeHdr(earlier));
     }
   }
 
   /** What `addEncoded` takes, there or at another process; the empty string when nothing was recorded. */
   encoded(): EncodedHistogram {
-    return this.count === 0 ? "" : encodeIntoCompressedBase64(this.#hdr);
+    return this.count === 0 ? "" : this.#hdr.encodeIntoCompressedBase64();
   }
 
   /** 0 ≤ percentile ≤ 100; 0 ms when nothing was recorded. */
@@ -86,12 +85,10 @@ export class DurationHistogram {
 }
 
 function createHdr(): HdrHistogram {
-  return build({
-    bitBucketSize: 64,
-    autoResize: true,
-    lowestDiscernibleValue: 1,
-    highestTrackableValue: HIGHEST_MICROSECONDS_FIRST,
-    numberOfSignificantValueDigits: SIGNIFICANT_DIGITS,
-    useWebAssembly: false,
-  });
+  const Histogram = constructorFromBucketSize(COUNT_BITS);
+  return Object.assign(new Histogram(1, HIGHEST_MICROSECONDS_FIRST, SIGNIFICANT_DIGITS), { autoResize: true });
+}
+
+function decodeHdr(encoded: EncodedHistogram): HdrHistogram {
+  return doDecode(decompress(new Uint8Array(Buffer.from(encoded, "base64"))), COUNT_BITS);
 }

@@ -1,1 +1,2 @@
+// An application that opens its handle at import.
 export const kv = await Deno.openKv(":memory:");

@@ -1,3 +1,4 @@
+// Run by `deno test`.
 import "kvorum/register";
 import { exercise } from "./exercise.mjs";
 

@@ -1,3 +1,4 @@
+// Routes a module-level handle to an emulated cluster.
 import "kvorum/testing/register";
 import { createCluster, routeOpenKv } from "kvorum/testing";
 import { exercise } from "./exercise.mjs";

@@ -1,5 +1,7 @@
 // lmdb is a native addon, so it is loaded when the first folder is opened. Programs that open none need no --allow-ffi under Deno,
 // and their bundlers do not see it.
+import { dirname, join } from "node:path";
+import { runInThisContext } from "node:vm";
 import { KvorumError } from "@kvorum/base";
 import type * as Lmdb from "lmdb";
 
@@ -8,10 +10,7 @@ let loaded: typeof Lmdb | undefined;
 /** @throws KvorumError invalid_config — the addon is missing or may not be loaded */
 export function loadLmdb(): typeof Lmdb {
   try {
-    // Bundlers follow an imported createRequire. In a CommonJS bundle import.meta is empty.
-    loaded ??= process.getBuiltinModule("node:module").createRequire(import.meta.url ?? __filename)(
-      "lmdb",
-    ) as typeof Lmdb;
+    loaded ??= requireLmdb();
     return loaded;
   } catch (cause) {
     const [reason] = KvorumError.from(cause).message.split("\n");
@@ -21,4 +20,13 @@ export function loadLmdb(): typeof Lmdb {
         "under Deno, run with --allow-all; with a bundler, keep kvorum external or install lmdb beside the bundle",
     });
   }
+}
+
+function requireLmdb(): typeof Lmdb {
+  // The runtime's own loader: a test runner's would run lmdb with fake timers, and bundlers follow an imported createRequire.
+  const mainProcess: NodeJS.Process = runInThisContext("globalThis.process") ?? process;
+  // In a CommonJS bundle import.meta is empty.
+  const load = mainProcess.getBuiltinModule("node:module").createRequire(import.meta.url ?? __filename);
+  // The ES module, because the CommonJS build cannot find its addon where jsdom has defined `document`.
+  return load(join(dirname(load.resolve("lmdb")), "..", "node-index.js"));
 }
