@@ -124,8 +124,8 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
     kind: "runtime",
   },
   drawing: {
-    packages: ["wan"],
-    libraries: ["d3-geo", "htm", "preact"],
+    packages: ["wan", "profile"],
+    libraries: ["d3-geo", "htm", "preact", "preact-render-to-string"],
     kind: "sans-io",
   },
   scenario: {
@@ -146,7 +146,20 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
     kind: "runtime",
   },
   console: {
-    packages: ["base", "keyspace", "wan", "protocol", "figures", "sdk", "cluster", "drawing", "scenario"],
+    packages: [
+      "base",
+      "keyspace",
+      "wan",
+      "protocol",
+      "figures",
+      "sdk",
+      "cluster",
+      "drawing",
+      "scenario",
+      "kv",
+      "profile",
+      "typed-json",
+    ],
     libraries: ["@hono/node-server", "hono", "zod"],
     bundled: ["@preact/signals", "d3-geo", "preact", "uplot"],
     kind: "runtime",
@@ -270,7 +283,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "output",
   ],
   cluster: ["emulated", "processes", "containers", "hosts", "failover", "live", "steps", "faults", "files"],
-  console: ["page", "playground", "server", "director", "news"],
+  console: ["page", "playground", "server", "data", "director", "news", "protocol"],
   simulator: ["shrink", "run", "checkers", "workloads", "faults", "world", "trace"],
 };
 

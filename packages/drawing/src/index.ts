@@ -9,8 +9,12 @@ export { type LabelledPoint, type PlacedLabel, placeLabels } from "./map/place-l
 export { type Way, wayBetween } from "./map/way-between.ts";
 export { type Markup, markup } from "./markup.ts";
 export { formatCount, formatMoment, formatMs, formatNumber, formatPercent } from "./number-format.ts";
+export { FindingList } from "./profile/finding-list.ts";
+export { type RegionColors, RegionLabel, RequestLine } from "./profile/labels.ts";
+export { RouteTable } from "./profile/route-table.ts";
+export { Waterfall } from "./profile/waterfall.ts";
 export { type ColoredRegion, datacenterClass, regionClass } from "./region-color.ts";
 export { ScrollArea, type ScrollAreaOptions } from "./scroll-area.ts";
 export type { SpaceTime, SpaceTimeStep, SpaceTimeWhat } from "./space-time.ts";
 export { SpaceTimeDiagram, type SpaceTimeDiagramOptions } from "./space-time-diagram.ts";
-export { DRAWING_STYLE } from "./style/style.ts";
+export { DRAWING_STYLE, STATIC_PAGE_POLICY } from "./style/style.ts";

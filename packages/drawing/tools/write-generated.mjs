@@ -1,7 +1,7 @@
 // Writes what the sources of this package need as data: `npm run generate -w @kvorum/drawing`.
 //
 // - src/map/land-outline.json: the coasts of the world as one SVG path, so that whoever draws a map needs no data set.
-// - src/style/style.json: the text of style.css, for who has no bundler that would import it.
+// - src/style/style.json: the text of the style sheets, for pages that are rendered without a bundler.
 import { readFileSync, writeFileSync } from "node:fs";
 import { geoPath } from "d3-geo";
 import { feature } from "topojson-client";
@@ -11,7 +11,10 @@ import { projection } from "../src/map/projection.ts";
 const source = new URL("../src/", import.meta.url);
 
 write("map/land-outline.json", { path: outline() });
-write("style/style.json", { text: readFileSync(new URL("style/style.css", source), "utf8") });
+write("style/style.json", {
+  text: readFileSync(new URL("style/style.css", source), "utf8"),
+  profile: readFileSync(new URL("style/profile.css", source), "utf8"),
+});
 
 function write(file, content) {
   writeFileSync(new URL(file, source), `${JSON.stringify(content, null, 2)}\n`);

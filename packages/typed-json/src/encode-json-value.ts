@@ -1,13 +1,13 @@
 // From a stored value to JSON that says all of it.
 import { KvorumError } from "@kvorum/base";
-import { KvU64, VALUE_DEPTH_MAX } from "@kvorum/keyspace";
+import { KvU64, VALUE_BYTES_MAX, VALUE_DEPTH_MAX } from "@kvorum/keyspace";
 import { bytesOfDeepValue, v8Serializer } from "@kvorum/sdk";
 import { findForm, type Json, objectFrom } from "./json-form.ts";
 
 /** `value` as a document that JSON.stringify writes without loss; decodeJsonValue gives an equal value back. */
 export function encodeJsonValue(value: unknown): Json {
   try {
-    return encode(value, []);
+    return encode(value, [], { members: MEMBERS_MAX });
   } catch (error) {
     if (error instanceof BeyondJson) {
       return throughV8(value);
@@ -16,10 +16,20 @@ export function encodeJsonValue(value: unknown): Json {
   }
 }
 
-/** A value that contains itself, or is nested deeper than JSON is read and written. */
+/** A member takes at least a byte, so only shared references exceed this. JSON repeats those, in the worst case exponentially. */
+const MEMBERS_MAX = 4 * VALUE_BYTES_MAX;
+
+interface Budget {
+  members: number;
+}
+
+/** A value that contains itself, or is too deep or too large as JSON. */
 class BeyondJson extends Error {}
 
-function encode(value: unknown, ancestors: readonly object[]): Json {
+function encode(value: unknown, ancestors: readonly object[], budget: Budget): Json {
+  if (--budget.members < 0) {
+    throw new BeyondJson();
+  }
   switch (typeof value) {
     case "string":
     case "boolean":
@@ -33,17 +43,17 @@ function encode(value: unknown, ancestors: readonly object[]): Json {
     case "undefined":
       return { $undefined: true };
     case "object":
-      return value === null ? null : encodeObject(value, ancestors);
+      return value === null ? null : encodeObject(value, ancestors, budget);
     default:
       throw new KvorumError("invalid_argument", `a ${typeof value} is not a value that can be stored`);
   }
 }
 
-function encodeObject(value: object, ancestors: readonly object[]): Json {
+function encodeObject(value: object, ancestors: readonly object[], budget: Budget): Json {
   if (ancestors.length === VALUE_DEPTH_MAX || ancestors.includes(value)) {
     throw new BeyondJson();
   }
-  const inside = (member: unknown): Json => encode(member, [...ancestors, value]);
+  const inside = (member: unknown): Json => encode(member, [...ancestors, value], budget);
   if (value instanceof KvU64) {
     return { $u64: `${value.value}` };
   }

@@ -102,3 +102,11 @@ test.each([
 ])("decodeJsonValue: $0 is refused", (document) => {
   expect(() => decodeJsonValue(document as Json)).toThrow(expect.objectContaining({ code: "invalid_argument" }));
 });
+
+test("encodeJsonValue: shared references that would expand exponentially are carried as bytes", () => {
+  let value: unknown = 1;
+  for (let i = 0; i < 40; i++) {
+    value = [value, value];
+  }
+  expect(encodeJsonValue(value)).toEqual({ $v8: Buffer.from(v8Serializer.serialize(value)).toString("base64") });
+});

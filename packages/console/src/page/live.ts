@@ -1,5 +1,25 @@
-// The console of a running cluster.
+// Entry point of the console of a running cluster.
+import { h } from "preact";
+import { ApiClient } from "./api/api-client.ts";
 import { LiveChannel } from "./live-channel.ts";
-import { mount } from "./mount.tsx";
+import { Model } from "./model.ts";
+import { mount } from "./mount.ts";
+import { LivePage } from "./shell/live-page.tsx";
 
-mount(new LiveChannel(new URL(location.href)));
+const url = new URL(location.href);
+
+// A restarted command prints the same URL with a new token, and a browser does not reload for a new fragment.
+addEventListener("hashchange", () => {
+  if (document.querySelector(":target") === null) {
+    location.reload();
+  } else {
+    history.replaceState(null, "", url); // a link within the page must not replace the token
+  }
+});
+
+const api = new ApiClient(url);
+// If the call fails, the Requests view retries it and shows the error.
+const profile = await api.call("getProfile", {}).catch(() => undefined);
+mount(
+  h(LivePage, { model: new Model(new LiveChannel(url)), api, defaultView: profile === null ? "Cluster" : "Requests" }),
+);

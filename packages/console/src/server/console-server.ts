@@ -1,12 +1,15 @@
 // The console of a running cluster: one director for all pages that are open. It looks at the cluster while there is one, and asks
 // nothing of it otherwise.
 import { randomBytes } from "node:crypto";
-import type { Cluster } from "@kvorum/cluster";
+import { type Cluster, LiveCluster } from "@kvorum/cluster";
+import type { ProfileSource } from "@kvorum/profile";
 import type { Hono } from "hono";
 import { bearerAuth } from "hono/bearer-auth";
 import { bodyLimit } from "hono/body-limit";
+import { DataBrowser } from "../data/data-browser.ts";
 import { Director } from "../director/director.ts";
 import type { News } from "../news/news.ts";
+import { addDataRoutes, addProfileRoutes } from "./api-routes.ts";
 import { Audience } from "./audience.ts";
 import { TOKEN_BYTES, WISH_BYTES_MAX } from "./limits.ts";
 import { listenOnLoopback } from "./loopback-server.ts";
@@ -20,6 +23,8 @@ export interface ConsoleOptions extends PageOptions {
   readonly cluster: Cluster;
   /** Null: the usual one, or any where that is taken. */
   readonly port: number | null;
+  /** With it the console opens on the Requests view. */
+  readonly profile?: ProfileSource | undefined;
 }
 
 export interface RunningConsole extends AsyncDisposable {
@@ -51,6 +56,12 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     return context.body(audience.admit([world, timeOf(director), ...history.news]));
   });
   addWishes(app, director);
+  addProfileRoutes(app, options.profile);
+  // The Data view connects to the nodes itself, so it needs real ones.
+  const data = cluster instanceof LiveCluster ? new DataBrowser(cluster) : null;
+  if (data !== null) {
+    addDataRoutes(app, data);
+  }
   addPage(app, "live.html", options);
   const server = await listenOnLoopback(app, port);
   return {
@@ -61,6 +72,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
       await watch.end();
       audience.dismiss();
       await server[Symbol.asyncDispose]();
+      await data?.[Symbol.asyncDispose]();
     },
   };
 }

@@ -1,2 +1,2 @@
-export { type RunningConsole, startConsole } from "./console-server.ts";
+export { type ConsoleOptions, type RunningConsole, startConsole } from "./console-server.ts";
 export { servePlayground } from "./playground-server.ts";

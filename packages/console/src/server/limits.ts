@@ -6,6 +6,8 @@ export const CONSOLE_PORT_DEFAULT = 7_700;
 export const TOKEN_BYTES = 16;
 /** Of a wish, in bytes: the longest is a scenario, and people write them by hand. */
 export const WISH_BYTES_MAX = 256 * 1024;
+/** Of an API request: a 64 KiB value can take megabytes as indented typed JSON. */
+export const API_BODY_BYTES_MAX = 8 * 1024 * 1024;
 /** Characters of a key or a value that is typed into the page: a value may have 64 KiB. */
 export const TYPED_CHARACTERS_MAX = 65_536;
 

@@ -19,8 +19,8 @@ export function createGuardedApp(): Hono {
     if (thrown instanceof HTTPException) {
       return thrown.getResponse();
     }
-    const { code, message } = KvorumError.from(thrown);
-    return context.text(message, code === "invalid_argument" ? 400 : 500);
+    const { code, message, retryable } = KvorumError.from(thrown);
+    return context.text(message, code === "invalid_argument" ? 400 : retryable ? 503 : 500);
   });
   return app;
 }

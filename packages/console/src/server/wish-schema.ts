@@ -1,10 +1,11 @@
 // What a page may wish of a running cluster, checked where it comes in.
-import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { parseDatacenterId, parseRegion } from "@kvorum/base";
 import { type FaultAction, FLUSH_MS_MAX } from "@kvorum/cluster";
 import { BANDWIDTH_BYTES_PER_SECOND_MIN, RTT_MS_MAX } from "@kvorum/wan";
 import { z } from "zod";
 import type { Act } from "../news/act.ts";
 import { TYPED_CHARACTERS_MAX, WISH_BYTES_MAX } from "./limits.ts";
+import { parseBody } from "./parse-body.ts";
 
 const place = z.string();
 const datacenter = z.string().transform(parseDatacenterId);
@@ -62,20 +63,5 @@ const wish = z.strictObject({
 
 /** @throws KvorumError invalid_argument — it is none that a running cluster could fulfil */
 export function actFromWish(body: string): Act {
-  const parsed = wish.safeParse(jsonFrom(body));
-  if (!parsed.success) {
-    throw new KvorumError(
-      "invalid_argument",
-      `this is no wish for a running cluster: ${z.prettifyError(parsed.error)}`,
-    );
-  }
-  return parsed.data.act;
-}
-
-function jsonFrom(body: string): unknown {
-  try {
-    return JSON.parse(body);
-  } catch (cause) {
-    throw new KvorumError("invalid_argument", "a wish is a JSON document", { cause });
-  }
+  return parseBody(wish, body).act;
 }

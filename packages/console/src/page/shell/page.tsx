@@ -1,5 +1,6 @@
 // The whole page: the map in its middle, clients and time below, stories, scenarios and lessons beside it.
 import "@kvorum/drawing/style.css";
+import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { ClientsPanel } from "../clients/clients-panel.tsx";
 import { BrokenList } from "../faults/broken-list.tsx";
@@ -17,7 +18,44 @@ import { useSize } from "../hooks/use-size.ts";
 import { Notices } from "./notices.tsx";
 import { SideTabs } from "./side-tabs.tsx";
 
+/** The playground has only this view. */
 export function Page({ model }: { readonly model: Model }) {
+  return (
+    <>
+      <PageHeader model={model} hasSkipLink />
+      <ClusterView model={model} />
+    </>
+  );
+}
+
+interface PageHeaderProps {
+  readonly model: Model;
+  readonly hasSkipLink: boolean;
+  readonly children?: ComponentChildren;
+}
+
+export function PageHeader({ model, hasSkipLink, children }: PageHeaderProps) {
+  const [world, known] = [model.world.value, model.scene.value];
+  return (
+    <>
+      <a class="skip" href="#clients" hidden={!hasSkipLink}>
+        Skip to the clients
+      </a>
+      <header class="shell-head">
+        <p class="shell-brand">
+          kvorum <span>{world?.topology.name}</span>
+        </p>
+        {children}
+        <div role="status">
+          <h1>{known === null ? "The cluster is starting…" : headlineOf(known)}</h1>
+        </div>
+        <Notices model={model} />
+      </header>
+    </>
+  );
+}
+
+export function ClusterView({ model }: { readonly model: Model }) {
   const [world, known] = [model.world.value, model.scene.value];
   const scene = known ?? (world === null ? null : startingScene(world.topology));
   const [asked, setAsked] = useState<{ readonly target: Target; readonly opener: HTMLElement } | null>(null);
@@ -25,18 +63,6 @@ export function Page({ model }: { readonly model: Model }) {
   const timeSize = useSize(time);
   return (
     <>
-      <a class="skip" href="#clients">
-        Skip to the clients
-      </a>
-      <header class="shell-head">
-        <p class="shell-brand">
-          kvorum <span>{world?.topology.name}</span>
-        </p>
-        <div role="status">
-          <h1>{known === null ? "The cluster is starting…" : headlineOf(known)}</h1>
-        </div>
-        <Notices model={model} />
-      </header>
       <main>
         <div class="shell">
           <div class="shell-stage">

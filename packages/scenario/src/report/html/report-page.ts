@@ -1,6 +1,6 @@
 // report.html: one file that asks nothing of any network, without a script; verdict, answer and expectations on top, readable on
 // a phone, printable. What explains the answer is folded. Every number on it says where in report.json it stands (figure.ts).
-import { DRAWING_STYLE, type Markup, markup } from "@kvorum/drawing";
+import { DRAWING_STYLE, type Markup, markup, STATIC_PAGE_POLICY } from "@kvorum/drawing";
 import { Fragment, h } from "preact";
 import { renderToString } from "preact-render-to-string";
 import { isLinkTrue } from "../links.ts";
@@ -19,9 +19,6 @@ import { spaceTimeSection } from "./space-time-section.ts";
 import { staleSection } from "./stale-section.ts";
 import { REPORT_STYLE } from "./style.ts";
 import { checksSection, headerSection } from "./verdict-section.ts";
-
-/** Only the styles that stand in the page itself: no script, no image, no font, no connection. */
-const SECURITY_POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
 const hasFaults = ({ faults }: Report): boolean => faults.length > 0;
 const never = (): boolean => false;
@@ -95,7 +92,7 @@ export function renderReportPage(report: Report): string {
   return `<!doctype html>${renderToString(markup`<html lang="en">
 <head>
 <meta charset="utf-8"/>
-<meta http-equiv="Content-Security-Policy" content=${SECURITY_POLICY}/>
+<meta http-equiv="Content-Security-Policy" content=${STATIC_PAGE_POLICY}/>
 <meta name="viewport" content="width=device-width, initial-scale=1"/>
 <meta name="color-scheme" content="light dark"/>
 <title>${report.title} · kvorum</title>

@@ -1,0 +1,131 @@
+// The Data view: browse and edit a database, and inspect its queue.
+import { type ColoredRegion, formatCount } from "@kvorum/drawing";
+import type { DatabaseInfo } from "@kvorum/kv";
+import { useEffect, useState } from "preact/hooks";
+import type { EntryKey, ReadSource } from "../../protocol/api.ts";
+import { type QueryContext, useQuery } from "../api/use-query.ts";
+import { Pane } from "../shell/pane.tsx";
+import { EntryEditor, NewEntry } from "./entry-editor.tsx";
+import { EntryList } from "./entry-list.tsx";
+import { QueuePane } from "./queue-pane.tsx";
+import { RegionVersions } from "./region-versions.tsx";
+
+interface DatabaseViewProps {
+  readonly context: QueryContext;
+  readonly regions: readonly ColoredRegion[];
+}
+
+interface Scope extends ReadSource {
+  readonly prefix: string;
+}
+
+export function DatabaseView({ context: outer, regions }: DatabaseViewProps) {
+  const [revision, setRevision] = useState(0);
+  const [chosen, choose] = useState<Partial<Scope>>({});
+  const [selected, select] = useState<EntryKey | "new" | null>(null);
+  const context = { ...outer, revision };
+  const { data: databases = [] } = useQuery(context, "listDatabases", {});
+  const scope: Scope = { database: "", region: null, prefix: "", ...chosen };
+  const { database, region } = scope;
+  // Open the first database that has keys, but never switch under an open editor.
+  const first = databases.find(({ records }) => records > 0)?.name;
+  useEffect(() => {
+    if (first !== undefined && selected === null) {
+      choose((last) => ({ database: first, ...last }));
+    }
+  }, [first]);
+  const changeScope = (change: Partial<Scope>): void => {
+    choose({ ...scope, ...change });
+    select(change.database === undefined ? selected : null);
+  };
+  const refresh = (): void => setRevision((last) => last + 1);
+  const onCreated = (created: EntryKey): void => {
+    select((last) => (last === "new" ? created : last));
+    refresh();
+  };
+  const entry = selected === "new" ? null : selected;
+  return (
+    <>
+      <Toolbar
+        scope={scope}
+        databases={databases}
+        regions={regions}
+        onChange={changeScope}
+        onNew={() => select("new")}
+      />
+      <div class="pane-grid data-columns">
+        <div class="pane-grid">
+          <EntryList
+            key={JSON.stringify(scope)}
+            context={context}
+            {...scope}
+            selectedId={entry?.id}
+            onSelect={select}
+          />
+          <QueuePane context={context} database={database} />
+        </div>
+        <div class="pane-grid" key={entry?.id}>
+          {selected === null && (
+            <Pane name="Entry">
+              <p class="empty">Select an entry to edit it and to see its version in each region.</p>
+            </Pane>
+          )}
+          {selected === "new" && <NewEntry api={context.api} database={database} onCreated={onCreated} />}
+          {entry && <EntryEditor context={context} source={{ database, region }} entry={entry} onWritten={refresh} />}
+          {entry && <RegionVersions context={context} database={database} id={entry.id} regions={regions} />}
+        </div>
+      </div>
+    </>
+  );
+}
+
+interface ToolbarProps extends Pick<DatabaseViewProps, "regions"> {
+  readonly scope: Scope;
+  readonly databases: readonly DatabaseInfo[];
+  readonly onChange: (change: Partial<Scope>) => void;
+  readonly onNew: () => void;
+}
+
+function Toolbar({ scope, databases, regions, onChange, onNew }: ToolbarProps) {
+  const sizes = new Map(databases.map(({ name, records }) => [name, ` · ${formatCount(records, "key")}`]));
+  return (
+    <div class="data-toolbar">
+      <label>
+        Database
+        <select value={scope.database} onChange={(event) => onChange({ database: event.currentTarget.value })}>
+          {[...new Set(["", ...sizes.keys(), scope.database])].map((name) => (
+            <option key={name} value={name}>
+              {name || "(default)"}
+              {sizes.get(name)}
+            </option>
+          ))}
+        </select>
+      </label>
+      <label class="data-prefix">
+        Key prefix
+        <input
+          placeholder={'users or ["users", 7], then Enter'}
+          spellcheck={false}
+          onChange={(event) => onChange({ prefix: event.currentTarget.value })}
+        />
+      </label>
+      <label>
+        Read from
+        <select
+          value={scope.region ?? ""}
+          onChange={(event) => onChange({ region: event.currentTarget.value || null })}
+        >
+          <option value="">leader (strong)</option>
+          {regions.map(({ region }) => (
+            <option key={region} value={region}>
+              {region} (eventual)
+            </option>
+          ))}
+        </select>
+      </label>
+      <button type="button" onClick={onNew}>
+        New entry
+      </button>
+    </div>
+  );
+}

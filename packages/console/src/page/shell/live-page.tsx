@@ -1,0 +1,54 @@
+// The console of a running cluster: its three views. All stay mounted, so a draft or a lesson survives a look at another view.
+import { useState } from "preact/hooks";
+import type { ApiClient } from "../api/api-client.ts";
+import type { QueryContext } from "../api/use-query.ts";
+import { DatabaseView } from "../data/database-view.tsx";
+import type { Model } from "../model.ts";
+import { RequestsView } from "../requests/requests-view.tsx";
+import { ClusterView, PageHeader } from "./page.tsx";
+import "@kvorum/drawing/profile.css";
+import "./views.css";
+import "../data/data.css";
+import "../requests/requests.css";
+
+const VIEWS = ["Requests", "Data", "Cluster"] as const;
+type View = (typeof VIEWS)[number];
+
+interface LivePageProps {
+  readonly model: Model;
+  readonly api: ApiClient;
+  readonly defaultView: View;
+}
+
+export function LivePage({ model, api, defaultView }: LivePageProps) {
+  // The history entry remembers the view across a reload; the URL's fragment is taken by the token.
+  const [view, setView] = useState(VIEWS.find((name) => name === history.state) ?? defaultView);
+  const open = (name: View): void => {
+    history.replaceState(name, "");
+    setView(name);
+  };
+  const contextOf = (name: View): QueryContext => ({ api, mode: name === view ? "poll" : "paused" });
+  const regions = model.world.value?.topology.regions ?? [];
+  return (
+    <div class={view === "Cluster" ? undefined : "view-frame"}>
+      <PageHeader model={model} hasSkipLink={view === "Cluster"}>
+        <nav class="view-switch" aria-label="Views">
+          {VIEWS.map((name) => (
+            <button key={name} type="button" aria-current={name === view} onClick={() => open(name)}>
+              {name}
+            </button>
+          ))}
+        </nav>
+      </PageHeader>
+      <main class="view" hidden={view !== "Requests"}>
+        <RequestsView context={contextOf("Requests")} colors={regions} />
+      </main>
+      <main class="view" hidden={view !== "Data"}>
+        <DatabaseView context={contextOf("Data")} regions={regions} />
+      </main>
+      <div hidden={view !== "Cluster"}>
+        <ClusterView model={model} />
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,39 @@
+// Findings, each with its source line, its cost and the suggested fix.
+import type { FindingKind, FindingSummary } from "@kvorum/profile";
+import { type Markup, markup } from "../markup.ts";
+import { formatCount, formatMs } from "../number-format.ts";
+import { framesText } from "./labels.ts";
+
+const TITLES: Readonly<Record<FindingKind, string>> = {
+  sequential_reads: "Sequential reads",
+  sequential_writes: "Sequential writes",
+  list_batches: "List in batches",
+  conflict_retries: "Conflict retries",
+  missed_own_write: "Missed own write",
+};
+
+export interface FindingListOptions {
+  readonly findings: readonly FindingSummary[];
+  /** Lets an interactive page link a finding to its requests. */
+  readonly renderRoute?: (finding: FindingSummary) => Markup;
+}
+
+export function FindingList({ findings, renderRoute }: FindingListOptions): Markup {
+  if (findings.length === 0) {
+    return markup`<p class="empty">No sequential calls in loops, lists in batches, conflict retries or missed writes.</p>`;
+  }
+  const items = findings.map((finding) => {
+    const { kind, route, frames, summary, advice, durationMs, occurrences, regions } = finding;
+    const isStale = kind === "missed_own_write";
+    return markup`<li>
+<p class="finding-head">
+<span class="tag ${isStale ? "danger" : "warning"}">${TITLES[kind]}</span>
+<code>${framesText(frames)}</code>
+${isStale ? null : markup`<span>${formatMs(durationMs)}</span>`}
+</p>
+<p><code>${summary}</code></p>
+<p class="muted">${renderRoute?.(finding) ?? route} · <span title=${regions.join(", ")}>${formatCount(occurrences, "time")}</span> · ${advice}</p>
+</li>`;
+  });
+  return markup`<ul class="finding-list">${items}</ul>`;
+}

@@ -1,0 +1,51 @@
+// A page on a 1366×768 screen that records every browser error, and the layout checks that each view must pass.
+import { chromium, type Locator, type Page } from "playwright-core";
+import { expect } from "vitest";
+import { barriers, contentWidth, PHONE_WIDTH } from "./shown-page.ts";
+
+const LAPTOP = { width: 1_366, height: 768 };
+
+/** Would add an element if it were ever treated as HTML. */
+export const MARKUP = "<img src=x onerror=alert()>";
+
+export interface LaptopPage extends AsyncDisposable {
+  readonly page: Page;
+  /** Uncaught exceptions and console output, which includes Content-Security-Policy violations. */
+  readonly errors: readonly string[];
+  pane(name: string): Locator;
+  click(button: string): Promise<void>;
+}
+
+export async function openLaptopPage(): Promise<LaptopPage> {
+  const browser = await chromium.launch({ executablePath: process.env.KVORUM_BROWSER ?? "/usr/bin/chromium" });
+  const page = await browser.newPage({ viewport: LAPTOP });
+  const errors: string[] = [];
+  page.on("console", (message) => errors.push(message.text()));
+  page.on("pageerror", (error) => errors.push(error.message));
+  return {
+    page,
+    errors,
+    pane: (name) => page.getByRole("region", { name, exact: true }),
+    click: (name) => page.getByRole("button", { name, exact: true }).click(),
+    [Symbol.asyncDispose]: () => browser.close(),
+  };
+}
+
+/** Accessible in both colour schemes, and no sideways scrolling: of the page on a phone, or of any pane on a laptop. */
+export async function expectUsableLayout(page: Page): Promise<void> {
+  for (const colorScheme of ["dark", "light"] as const) {
+    await page.emulateMedia({ colorScheme });
+    expect(await barriers(page)).toEqual([]);
+  }
+  const tooWide = await page
+    .locator("html, .pane, .pane-body, .pane .scroll")
+    .evaluateAll((all) => all.filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.textContent));
+  expect(tooWide).toEqual([]);
+  await page.setViewportSize({ ...LAPTOP, width: PHONE_WIDTH });
+  expect(await contentWidth(page)).toBe(PHONE_WIDTH);
+  await page.setViewportSize(LAPTOP);
+}
+
+export async function expectToFitWindow(page: Page): Promise<void> {
+  expect(await page.locator("html").evaluate((root) => root.scrollHeight)).toBe(LAPTOP.height);
+}
