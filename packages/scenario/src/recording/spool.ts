@@ -1,5 +1,5 @@
-// An append-only list of JSON values that overflows to a temporary file. In a browser it stays in memory.
-import { KvorumError } from "@kvorum/base";
+// An append-only list of JSON values that overflows to a temporary file. It stays in memory where there is no such file:
+// in a browser, or on a disk that is full or read-only.
 import { SPOOL_CHUNK_CHARS, SPOOL_MEMORY_CHUNKS_MAX } from "../limits.ts";
 
 export class Spool<T> implements Iterable<T> {
@@ -9,8 +9,7 @@ export class Spool<T> implements Iterable<T> {
   #pendingChars = 0;
   #file: number | null = null;
   #fileBytes = 0;
-  /** Reported to the reader, because `add` runs inside a client's operation. */
-  #failure: KvorumError | null = null;
+  #canWrite = true;
 
   add(value: T): void {
     const text = JSON.stringify(value);
@@ -21,12 +20,8 @@ export class Spool<T> implements Iterable<T> {
     }
   }
 
-  /** @throws KvorumError disk_full — the temporary file could not be written */
   *[Symbol.iterator](): Iterator<T> {
     this.#flush();
-    if (this.#failure !== null) {
-      throw this.#failure;
-    }
     for (const read of this.#chunks) {
       yield* JSON.parse(read());
     }
@@ -43,13 +38,12 @@ export class Spool<T> implements Iterable<T> {
   #flush(): void {
     const text = `[${this.#pending.join(",")}]`;
     [this.#pending, this.#pendingChars] = [[], 0];
-    const staysInMemory =
-      this.#chunks.length < SPOOL_MEMORY_CHUNKS_MAX || globalThis.process?.getBuiltinModule === undefined;
+    const overflows = this.#canWrite && this.#chunks.length >= SPOOL_MEMORY_CHUNKS_MAX;
     try {
-      this.#chunks.push(staysInMemory ? () => text : this.#write(text));
-    } catch (cause) {
-      const message = `cannot write the run's history to a temporary file (${cause}): free some space or set TMPDIR`;
-      this.#failure ??= new KvorumError("disk_full", message, { cause });
+      this.#chunks.push(overflows ? this.#write(text) : () => text);
+    } catch {
+      this.#canWrite = false;
+      this.#chunks.push(() => text);
     }
   }
 
