@@ -1,7 +1,7 @@
-// kvorum run --history: a live run leaves a history that the judges take.
+// kvorum run --history: a live run leaves a history that the checkers take.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { decodeHistory, judgeAll } from "@kvorum/checker";
+import { checkHistory, decodeHistory } from "@kvorum/checker";
 import type { Report } from "@kvorum/scenario";
 import { expect, test } from "vitest";
 import { Workplace } from "./support/kvorum.ts";
@@ -20,7 +20,7 @@ workloads:
     valueSizeBytes: 100
 `;
 
-test("run --history: every operation is in it, and the judges find nothing wrong", async () => {
+test("run --history: every operation is in it, and the checkers find nothing wrong", async () => {
   await using workplace = new Workplace();
   writeFileSync(join(workplace.folder, "recorded.yaml"), SCENARIO);
   const words = ["run", "recorded.yaml", "--out", "out", "--history", "history.ndjson"];
@@ -32,16 +32,15 @@ test("run --history: every operation is in it, and the judges find nothing wrong
   const acknowledged = history.filter(({ f, type }) => f === "write" && type === "ok");
   expect(acknowledged.length).toBe(report.durability.acknowledged);
   expect(acknowledged.length).toBeGreaterThan(0);
-  const { ok, violations, reports } = judgeAll(history, {
+  const { ok, violations, reports } = checkHistory(history, {
     log: null,
     certificate: new Set(),
     clockErrorMs: 0,
-    invariants: [],
   });
   expect(violations.map(({ message }) => message)).toEqual([]);
   expect(ok).toBe(true);
-  const judged = reports.filter(({ status }) => status === "passed").map(({ judge }) => judge);
-  expect(judged).toEqual(expect.arrayContaining(["strict-serializability", "consistent-prefix"]));
+  const passed = reports.filter(({ status }) => status === "passed").map(({ checker }) => checker);
+  expect(passed).toEqual(expect.arrayContaining(["strict-serializability", "consistent-prefix"]));
 });
 
 test("run --history: a file that cannot be written is said", async () => {

@@ -4,13 +4,13 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createPrng, type DatacenterId, KvorumError, mustExist, parseDatacenterId } from "@kvorum/base";
 import {
+  type CheckerReport,
+  checkCommitted,
   createCommittedHistory,
   createHistoryRecorder,
   encodeHistoryEvent,
   type HistoryEvent,
   type HistoryRecorder,
-  type JudgeReport,
-  judgeCommitted,
   pairOperations,
 } from "@kvorum/checker";
 import { findPreset } from "@kvorum/wan";
@@ -43,7 +43,7 @@ export interface ChaosResult {
   readonly seed: number;
   /** Sentences. Empty: all is well. */
   readonly violations: readonly string[];
-  readonly reports: readonly JudgeReport[];
+  readonly reports: readonly CheckerReport[];
   /** Answered operations by level: commits, and reads at each. */
   readonly answered: Readonly<Record<string, number>>;
   readonly unknownOutcomes: number;
@@ -197,11 +197,10 @@ type Verdicts = Pick<ChaosResult, "violations" | "reports" | "answered" | "unkno
 function judge(cluster: ChaosCluster, { history, tail, stuck }: Found): Verdicts {
   const operations = pairOperations(history);
   const { log, strangers } = replayLog(tail.commands, operations);
-  const { violations, reports } = judgeCommitted(createCommittedHistory(operations, log), {
+  const { violations, reports } = checkCommitted(createCommittedHistory(operations, log), {
     log,
     certificate: new Set(),
     clockErrorMs: 0,
-    invariants: [],
   });
   const answered: Record<string, number> = { commit: 0, strong: 0, session: 0, bounded: 0, eventual: 0 };
   for (const { outcome, kind, level } of operations) {
@@ -210,7 +209,7 @@ function judge(cluster: ChaosCluster, { history, tail, stuck }: Found): Verdicts
   }
   return {
     violations: [
-      ...violations.map(({ judge: name, message }) => `${name}: ${message}`),
+      ...violations.map(({ checker: name, message }) => `${name}: ${message}`),
       ...strangers.map(
         ({ versionstamp, clientId, sequence }) =>
           `log: ${versionstamp} holds commit ${sequence} of client ${clientId}, which nobody sent`,

@@ -14,7 +14,7 @@ test("a cluster of real processes: nothing that clients are told is wrong, whate
     Object.entries(result.answered).filter(([, count]) => count === 0),
     counts,
   ).toEqual([]);
-  const idle = result.reports.filter(({ judge, status }) => judge !== "linearizability" && status !== "passed");
+  const idle = result.reports.filter(({ status }) => status !== "passed");
   expect(idle, counts).toEqual([]);
   if (result.skipped !== null) {
     process.stderr.write(`chaos: skipped ${result.skipped}\n`);

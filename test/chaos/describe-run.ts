@@ -7,7 +7,9 @@ const MS_PER_MINUTE = 60_000;
 
 /** One line: how much was judged by whom. */
 export function describeCounts({ reports, answered, unknownOutcomes, snapshots, faults }: ChaosResult): string {
-  const judged = reports.map(({ judge, status, judged: count }) => `${judge} ${status === "passed" ? count : status}`);
+  const judged = reports.map(
+    ({ checker, status, checked: count }) => `${checker} ${status === "passed" ? count : status}`,
+  );
   const levels = Object.entries(answered).map(([level, count]) => `${level} ${count}`);
   return [
     `${faults.length} faults, ${snapshots} snapshots taken`,

@@ -1,4 +1,4 @@
-import { createHistoryRecorder, type HistoryEvent, judgeAll, pairOperations } from "@kvorum/checker";
+import { checkHistory, createHistoryRecorder, type HistoryEvent, pairOperations } from "@kvorum/checker";
 import { expect, test } from "vitest";
 import type { LoggedCommand } from "./commit-tail.ts";
 import { replayLog } from "./replay-log.ts";
@@ -83,6 +83,6 @@ test("replayLog: an acknowledged commit that the log lost is found by the judges
     { sequence: 2, value: "y", acknowledged: stamp(2) },
   ]);
   const { log } = replayLog([logged(1, 1)], pairOperations(history));
-  const { violations } = judgeAll(history, { log, certificate: new Set(), clockErrorMs: 0, invariants: [] });
-  expect(violations.map(({ judge }) => judge)).toContain("durability");
+  const { violations } = checkHistory(history, { log, certificate: new Set(), clockErrorMs: 0 });
+  expect(violations.map(({ checker }) => checker)).toContain("durability");
 });

@@ -4,10 +4,11 @@
 // precedes it is summarized as the newest version of each key up to a versionstamp, the horizon. States below the horizon and on
 // abandoned branches are only partly known: a version read there is trusted to have existed and must still be the newest one known,
 // but absent keys and checks are not examined. Data that predates the history is below the first horizon.
+
+import { checkCommitted } from "./check-history.ts";
 import { type CommittedHistory, createCommittedHistory } from "./committed-history.ts";
 import { type CompletedOperation, pairOperations } from "./completed-operation.ts";
 import type { HistoryEvent, MutationRecord } from "./history.ts";
-import { judgeCommitted } from "./judge-all.ts";
 import { WINDOW_OVERLAP_SHARE, WINDOW_SIZE } from "./limits.ts";
 import { findBranch, type LogBranch, type LogCommit, type ReplicatedLog } from "./replicated-log.ts";
 import type { Violation } from "./verdict.ts";
@@ -72,11 +73,10 @@ class WindowChecker {
     const hasBranch = this.#options.branches.some(({ after, until }) => after < newest && until >= this.#horizon);
     const operations = paired.map((operation) => this.#decidablePart(operation, hasBranch));
     const history = createCommittedHistory(operations, null, this.#trustedLog(operations));
-    const { violations } = judgeCommitted(history, {
+    const { violations } = checkCommitted(history, {
       log: null,
       certificate: new Set(),
       clockErrorMs: 0,
-      invariants: [],
     });
     this.#advance(history, events, events.length - Math.ceil(added.length * WINDOW_OVERLAP_SHARE));
     return violations;

@@ -1,4 +1,4 @@
-// A history beside the log that it is judged against: the same for every judge, computed once.
+// A history beside the log that it is checked against: the same for every checker, computed once.
 import type { CompletedOperation } from "./completed-operation.ts";
 import type { KeyObservation, MutationRecord } from "./history.ts";
 import { type InferredLog, inferLog } from "./inferred-log.ts";
@@ -27,7 +27,7 @@ export interface CommittedHistory {
 
 /**
  * Puts a history and a log together.
- * @param givenLog null: the log is inferred from the history, and what cannot be inferred stays undecided
+ * @param givenLog null: the log is inferred from the history, and what cannot be inferred stays inconclusive
  * @param trusted what the inference starts from
  */
 export function createCommittedHistory(

@@ -1,4 +1,4 @@
-// An operation as judges see it: the invocation and the completion of one process, put together.
+// An operation as checkers see it: the invocation and the completion of one process, put together.
 import { assertNever, KvorumError } from "@kvorum/base";
 import type {
   BookmarkRecord,
@@ -73,12 +73,12 @@ export function pairOperations(history: readonly HistoryEvent[]): readonly Compl
     const { event } = placed;
     const invocation = open.get(event.process);
     if (event.type === "invoke") {
-      refuse(invocation !== undefined, event, "invokes while its previous operation is under way");
+      refuse(invocation !== undefined, event, "invokes while its previous operation is in flight");
       open.set(event.process, placed);
       continue;
     }
     if (invocation === undefined) {
-      throw new KvorumError("invalid_argument", `history: ${sayEvent(event)} completes what it has not invoked`);
+      throw new KvorumError("invalid_argument", `history: ${describeEvent(event)} completes what it has not invoked`);
     }
     refuse(invocation.event.f !== event.f, event, `completes what it has invoked as ${invocation.event.f}`);
     open.delete(event.process);
@@ -97,23 +97,23 @@ export function precedes(first: CompletedOperation, second: CompletedOperation):
 }
 
 /** `ok read of process c1 at 12.5 ms`: how a violation names an operation. */
-export function sayOperation(operation: CompletedOperation): string {
+export function describeOperation(operation: CompletedOperation): string {
   const { f, process, invokedAtNs, completedAtNs, outcome } = operation;
-  const until = Number.isFinite(completedAtNs) ? `..${sayMs(completedAtNs)}` : " on";
-  return `${outcome} ${f} #${operation.id} of ${process} (${sayMs(invokedAtNs)}${until} ms)`;
+  const until = Number.isFinite(completedAtNs) ? `..${describeMs(completedAtNs)}` : " on";
+  return `${outcome} ${f} #${operation.id} of ${process} (${describeMs(invokedAtNs)}${until} ms)`;
 }
 
-function sayMs(ns: number): string {
+function describeMs(ns: number): string {
   return (ns / 1e6).toFixed(3);
 }
 
-function sayEvent(event: HistoryEvent): string {
+function describeEvent(event: HistoryEvent): string {
   return `${event.type} ${event.f} of process ${event.process} at ${event.timeNs} ns`;
 }
 
 function refuse(isWrong: boolean, event: HistoryEvent, problem: string): void {
   if (isWrong) {
-    throw new KvorumError("invalid_argument", `history: ${sayEvent(event)} ${problem}`);
+    throw new KvorumError("invalid_argument", `history: ${describeEvent(event)} ${problem}`);
   }
 }
 

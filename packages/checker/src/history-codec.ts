@@ -1,7 +1,7 @@
 // A history as text: one JSON line per event, so that it can be written while it happens and read by other checkers.
 //
 // Fields are checked by hand, since this package has no library: a line that another tool has damaged is refused with
-// its number, and is never judged.
+// its number, and is never checked.
 import { KvorumError } from "@kvorum/base";
 import type { HistoryEvent } from "./history.ts";
 

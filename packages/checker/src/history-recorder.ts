@@ -1,6 +1,6 @@
 // Writes a history while it happens: one call per invocation, one per completion.
 //
-// The recorder keeps the rules of the form by itself: a client with several operations under way appears as several
+// The recorder keeps the rules of the form by itself: a client with several operations in flight appears as several
 // processes, and a process is never heard of again after an outcome that stayed unknown.
 import { assert } from "@kvorum/base";
 import type {
@@ -48,7 +48,7 @@ export type OperationResult =
 /** A failed check; which, where the client was told. Or an error. */
 export type OperationRefusal = { readonly failedChecks?: readonly number[] } | { readonly error: string };
 
-/** An operation under way. Exactly one of its three calls is made, once; one that is never completed counts as unknown. */
+/** An operation in flight. Exactly one of its three calls is made, once; one that is never completed counts as unknown. */
 export interface OpenOperation {
   ok(result: OperationResult): void;
   /** It certainly had no effect. */

@@ -7,11 +7,11 @@ import { createHistoryRecorder, type HistoryRecorder } from "./history-recorder.
 
 const VERSIONSTAMP = "00000000000000010000";
 
-function record(story: (recorder: HistoryRecorder, at: (nowNs: number) => void) => void): readonly HistoryEvent[] {
+function record(script: (recorder: HistoryRecorder, at: (nowNs: number) => void) => void): readonly HistoryEvent[] {
   const events: HistoryEvent[] = [];
   let nowNs = 0;
   const recorder = createHistoryRecorder({ sink: (event) => events.push(event), nowNs: () => nowNs });
-  story(recorder, (next) => {
+  script(recorder, (next) => {
     nowNs = next;
   });
   return events;
@@ -33,7 +33,7 @@ test("recorder: a write of one key is the eight fields that outside checkers tak
   ]);
 });
 
-test("recorder: a client with two operations under way is two processes, and one is retired after an unknown outcome", () => {
+test("recorder: a client with two operations in flight is two processes, and one is retired after an unknown outcome", () => {
   const events = record((recorder) => {
     const first = recorder.invoke(write("c"));
     const second = recorder.invoke(write("c"));
@@ -139,5 +139,5 @@ test("pairOperations: of events of equal time, the one recorded first happened f
 test("pairOperations: a completion without invocation and a busy process are refused", () => {
   const events = record((recorder) => recorder.invoke(write("c")).info("outcome_unknown"));
   expect(() => pairOperations(events.slice(1))).toThrow(KvorumError);
-  expect(() => pairOperations([...events.slice(0, 1), ...events])).toThrow(/under way/);
+  expect(() => pairOperations([...events.slice(0, 1), ...events])).toThrow(/in flight/);
 });

@@ -1,11 +1,11 @@
 // A history: what clients asked and what they were told, as events in the order in which one observer saw them.
 //
 // The first eight fields of an event are the form that outside checkers take. The optional ones are what
-// kvorum's own judges use on top. Keys and values are texts (JSON, typed where JSON cannot carry a value): the writer
-// of the history formats them, and the judges only compare them. A history whose written values are all different
-// can be judged most sharply.
+// kvorum's own checkers use on top. Keys and values are texts (JSON, typed where JSON cannot carry a value): the writer
+// of the history formats them, and the checkers only compare them. A history whose written values are all different
+// can be checked most sharply.
 //
-// A process is a strictly sequential client: it has at most one operation under way, and invokes nothing after an
+// A process is a strictly sequential client: it has at most one operation in flight, and invokes nothing after an
 // operation whose outcome stayed unknown.
 
 /**

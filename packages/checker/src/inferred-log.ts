@@ -10,7 +10,7 @@ import { type LogicalCommit, logCommitOf } from "./logical-commit.ts";
 import { findBranch, type LogCommit, type ReplicatedLog, sortCommits } from "./replicated-log.ts";
 
 /** A versionstamp that was seen, and that no commit of the history can have. */
-interface UnexplainedSight {
+interface UnexplainedObservation {
   readonly versionstamp: string;
   readonly key: string;
   readonly seenBy: CompletedOperation;
@@ -22,11 +22,11 @@ export interface InferredLog {
   readonly placed: ReadonlyMap<string, LogicalCommit>;
   /** Commits of unknown outcome that nobody saw: they may have happened anywhere after their invocation, or never. */
   readonly unplaced: readonly LogicalCommit[];
-  readonly unexplained: readonly UnexplainedSight[];
+  readonly unexplained: readonly UnexplainedObservation[];
 }
 
 /** Everything that was seen of one versionstamp. */
-interface Sight {
+interface Observation {
   readonly versionstamp: string;
   readonly seenBy: CompletedOperation;
   /** Value by key; undefined where only a check named the key. */
@@ -51,20 +51,20 @@ export function inferLog(
   const unplaced = new Set(commits.filter(({ outcome }) => outcome === "unknown"));
   const unplacedByKey = indexByKey(unplaced);
   const placed = new Map<string, LogicalCommit>();
-  const unexplained: UnexplainedSight[] = [];
-  for (const sight of sightsOf(operations, known)) {
-    const { versionstamp, seenBy } = sight;
-    const candidates = candidatesOf(sight, unplacedByKey).filter(
-      (commit) => unplaced.has(commit) && explains(commit.mutations, sight),
+  const unexplained: UnexplainedObservation[] = [];
+  for (const observation of observationsOf(operations, known)) {
+    const { versionstamp, seenBy } = observation;
+    const candidates = candidatesOf(observation, unplacedByKey).filter(
+      (commit) => unplaced.has(commit) && explains(commit.mutations, observation),
     );
     const source = candidates[0];
-    const seen = { versionstamp, mutations: seenMutations(sight), commitId: null, committedAtNs: null };
+    const seen = { versionstamp, mutations: seenMutations(observation), commitId: null, committedAtNs: null };
     if (source === undefined) {
-      unexplained.push({ versionstamp, seenBy, key: [...sight.values.keys()][0] ?? "" });
+      unexplained.push({ versionstamp, seenBy, key: [...observation.values.keys()][0] ?? "" });
       known.set(versionstamp, seen);
-    } else if (hasValue(sight) && !areInterchangeable(candidates)) {
+    } else if (hasValue(observation) && !areInterchangeable(candidates)) {
       known.set(versionstamp, { ...seen, isPartial: true });
-    } else if (hasValue(sight) || candidates.length === 1) {
+    } else if (hasValue(observation) || candidates.length === 1) {
       unplaced.delete(source);
       placed.set(versionstamp, source);
       known.set(versionstamp, logCommitOf(source, versionstamp));
@@ -83,15 +83,18 @@ function areInterchangeable(commits: readonly LogicalCommit[]): boolean {
 }
 
 /** What was seen of versionstamps that no acknowledged commit has: those with a value first, since they tell most. */
-function sightsOf(operations: readonly CompletedOperation[], known: ReadonlyMap<string, LogCommit>): readonly Sight[] {
-  const sights = new Map<string, Sight>();
+function observationsOf(
+  operations: readonly CompletedOperation[],
+  known: ReadonlyMap<string, LogCommit>,
+): readonly Observation[] {
+  const observations = new Map<string, Observation>();
   const see = (seenBy: CompletedOperation, versionstamp: string | null, key: string, value?: string): void => {
     if (versionstamp === null || known.has(versionstamp)) {
       return;
     }
-    const sight = sights.get(versionstamp) ?? { versionstamp, seenBy, values: new Map() };
-    sights.set(versionstamp, sight);
-    sight.values.set(key, value ?? sight.values.get(key));
+    const observation = observations.get(versionstamp) ?? { versionstamp, seenBy, values: new Map() };
+    observations.set(versionstamp, observation);
+    observation.values.set(key, value ?? observation.values.get(key));
   };
   for (const operation of operations) {
     for (const { key, value, versionstamp } of operation.reads) {
@@ -101,11 +104,11 @@ function sightsOf(operations: readonly CompletedOperation[], known: ReadonlyMap<
       see(operation, versionstamp, key);
     }
   }
-  const ordered = [...sights.values()].sort((a, b) => (a.versionstamp < b.versionstamp ? -1 : 1));
-  return [...ordered.filter(hasValue), ...ordered.filter((sight) => !hasValue(sight))];
+  const ordered = [...observations.values()].sort((a, b) => (a.versionstamp < b.versionstamp ? -1 : 1));
+  return [...ordered.filter(hasValue), ...ordered.filter((observation) => !hasValue(observation))];
 }
 
-function hasValue({ values }: Sight): boolean {
+function hasValue({ values }: Observation): boolean {
   return [...values.values()].some((value) => value !== undefined);
 }
 
@@ -126,7 +129,7 @@ function indexByKey(commits: Iterable<LogicalCommit>): ReadonlyMap<string, reado
 
 /** Values are looked up first: they leave the fewest candidates. */
 function candidatesOf(
-  { values }: Sight,
+  { values }: Observation,
   index: ReadonlyMap<string, readonly LogicalCommit[]>,
 ): readonly LogicalCommit[] {
   const [best] = [...values].toSorted(([, a], [, b]) => Number(a === undefined) - Number(b === undefined));
@@ -137,13 +140,13 @@ function nameOf(key: string, value?: string): string {
   return JSON.stringify(value === undefined ? [key] : [key, value]);
 }
 
-function explains(mutations: readonly MutationRecord[], { values }: Sight): boolean {
+function explains(mutations: readonly MutationRecord[], { values }: Observation): boolean {
   return [...values].every(([key, value]) => {
     const last = mutations.findLast((mutation) => mutation.key === key);
     return last?.kind === "set" && (value === undefined || last.value === value);
   });
 }
 
-function seenMutations({ values }: Sight): readonly MutationRecord[] {
+function seenMutations({ values }: Observation): readonly MutationRecord[] {
   return [...values].flatMap(([key, value]) => (value === undefined ? [] : [{ kind: "set" as const, key, value }]));
 }

@@ -1,13 +1,10 @@
-// Bounds of the judges.
+// Bounds of the checkers.
 
 /** Violations that a verdict tells in full: a broken system breaks everything after, and the first ones explain it. */
-export const VIOLATIONS_TOLD_MAX = 50;
+export const VIOLATIONS_REPORTED_MAX = 50;
 
 /** Keys that one sentence names before it says how many more there are. */
-export const KEYS_TOLD_MAX = 5;
-
-/** Steps of the search for a linearization of one history: some tens of seconds; the search is exponential at worst. */
-export const LINEARIZATION_STEPS_MAX = 5_000_000;
+export const KEYS_REPORTED_MAX = 5;
 
 /** Events, plus the keys of those with several, that are checked at once: about 50 MB. */
 export const WINDOW_SIZE = 40_000;

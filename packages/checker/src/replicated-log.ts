@@ -1,4 +1,4 @@
-// The log that a history is judged against: what was really committed, in every lineage.
+// The log that a history is checked against: what was really committed, in every lineage.
 //
 // Versionstamps order everything: a branch that a forced failover left behind lies between the shared prefix and the
 // first commit of the next epoch, since its entries carry the old epoch and higher indexes.

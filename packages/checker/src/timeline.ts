@@ -1,4 +1,4 @@
-// Every state that the store ever had, one after the other, and the question that most judges ask of it: at which
+// Every state that the store ever had, one after the other, and the question that most checkers ask of it: at which
 // positions can a reader have seen this?
 //
 // Position 0 is the empty store, and each step leads to the next position: a commit, or a turn to another lineage, at

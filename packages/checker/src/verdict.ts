@@ -1,20 +1,19 @@
-// What a judge says: how much it judged, what it could not decide, and every violation as a sentence.
+// What a checker says: how much it checked, what it could not decide, and every violation as a sentence.
 import type { CompletedOperation } from "./completed-operation.ts";
 import type { HistoryEvent } from "./history.ts";
-import { VIOLATIONS_TOLD_MAX } from "./limits.ts";
+import { VIOLATIONS_REPORTED_MAX } from "./limits.ts";
 
-export type JudgeName =
+export type CheckerName =
   | "strict-serializability"
   | "durability"
   | "exactly-once"
   | "session"
   | "consistent-prefix"
   | "bounded-staleness"
-  | "linearizability"
-  | "invariant";
+  | "linearizability";
 
 export interface Violation {
-  readonly judge: JudgeName;
+  readonly checker: CheckerName;
   /** One sentence, with the numbers. */
   readonly message: string;
   /** Whoever is involved; the first is the one that should not have been answered as it was. */
@@ -24,50 +23,50 @@ export interface Violation {
 }
 
 export interface Verdict {
-  readonly judge: JudgeName;
-  /** What was judged: operations, commits or reads, as the judge's own docstring says. With 0 it has proved nothing. */
-  readonly judged: number;
-  /** What the history leaves open; never part of `judged`. */
-  readonly undecided: number;
+  readonly checker: CheckerName;
+  /** What was checked: operations, commits or reads, as the checker's own docstring says. With 0 it has proved nothing. */
+  readonly checked: number;
+  /** What the history leaves open; never part of `checked`. */
+  readonly inconclusive: number;
   readonly violationsFound: number;
-  /** The first VIOLATIONS_TOLD_MAX of them. */
+  /** The first VIOLATIONS_REPORTED_MAX of them. */
   readonly violations: readonly Violation[];
 }
 
-/** Collects one judge's verdict; owned by the judge while it runs. */
-export class VerdictDraft {
-  readonly #judge: JudgeName;
+/** Collects one checker's verdict; owned by the checker while it runs. */
+export class VerdictBuilder {
+  readonly #checker: CheckerName;
   readonly #violations: Violation[] = [];
-  #judged = 0;
-  #undecided = 0;
+  #checked = 0;
+  #inconclusive = 0;
   #violationsFound = 0;
 
-  constructor(judge: JudgeName) {
-    this.#judge = judge;
+  constructor(checker: CheckerName) {
+    this.#checker = checker;
   }
 
-  countJudged(count = 1): void {
-    this.#judged += count;
+  countChecked(count = 1): void {
+    this.#checked += count;
   }
 
-  countUndecided(count = 1): void {
-    this.#undecided += count;
+  countInconclusive(count = 1): void {
+    this.#inconclusive += count;
   }
 
   violate(message: string, ...involved: readonly (CompletedOperation | null | undefined)[]): void {
     this.#violationsFound++;
-    if (this.#violations.length >= VIOLATIONS_TOLD_MAX) {
+    if (this.#violations.length >= VIOLATIONS_REPORTED_MAX) {
       return;
     }
     const operations = [...new Set(involved.filter((operation) => operation !== null && operation !== undefined))];
-    this.#violations.push({ judge: this.#judge, message, operations, events: eventsOf(operations) });
+    this.#violations.push({ checker: this.#checker, message, operations, events: eventsOf(operations) });
   }
 
   verdict(): Verdict {
     return {
-      judge: this.#judge,
-      judged: this.#judged,
-      undecided: this.#undecided,
+      checker: this.#checker,
+      checked: this.#checked,
+      inconclusive: this.#inconclusive,
       violationsFound: this.#violationsFound,
       violations: this.#violations,
     };

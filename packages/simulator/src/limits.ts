@@ -12,7 +12,7 @@ export const FAULTS_MAX = 2000;
 
 /** After the safety phase, everything healed: within this much virtual time, in ms, the cluster must serve and agree. */
 export const LIVENESS_MS_MAX = 90_000;
-/** The judges that look at whole replicas do so this often, in virtual ms; others see every message. */
+/** The checkers that inspect whole replicas do so this often, in virtual ms; others see every message. */
 export const INSPECTION_INTERVAL_MS = 250;
 /** A supervisor starts a process that stopped by itself again after this, in virtual ms. */
 export const RESTART_PAUSE_MS = 1000;

@@ -1,5 +1,5 @@
 // Correct histories at random: overlapping operations on a sequential store, each of which takes effect at one point
-// between its invocation and its completion. What judges must accept, and what corruptions start from.
+// between its invocation and its completion. What checkers must accept, and what corruptions start from.
 import { createPrng, type Prng } from "@kvorum/base";
 import type {
   CheckRecord,
@@ -11,7 +11,7 @@ import type {
 } from "../history.ts";
 import { createHistoryRecorder, type OpenOperation } from "../history-recorder.ts";
 import type { LogCommit, ReplicatedLog } from "../replicated-log.ts";
-import { versionstampOf } from "./story.ts";
+import { versionstampOf } from "./scripted-history.ts";
 
 export interface RandomHistoryOptions {
   readonly seed: number;

@@ -62,7 +62,7 @@ export class ConsistencyCheck {
     });
     const violations = [
       ...[...rejectedButLogged].map((message) => ({ checker: "durability", message })),
-      ...found.map(({ judge, message }) => ({ checker: judge, message })),
+      ...found.map(({ checker, message }) => ({ checker, message })),
     ];
     return { ...this.#counts, violations: violations.slice(0, REPORTED_VIOLATIONS_MAX) };
   }

@@ -8,12 +8,12 @@ export interface OpenLoopOptions<Operation extends { readonly atMs: number }> {
   /** The instant to which each atMs is added. */
   readonly startAtMs: number;
   readonly clock: ClusterClock;
-  /** Stops further starts; what is under way is still awaited. */
+  /** Stops further starts; what is in flight is still awaited. */
   readonly signal: AbortSignal;
   readonly inFlightMax: number;
   /** Must not reject. */
   readonly execute: (operation: Operation, intendedAtMs: number) => Promise<void>;
-  /** Called instead of `execute` when inFlightMax operations are under way. */
+  /** Called instead of `execute` when inFlightMax operations are in flight. */
   readonly refuse: (operation: Operation) => void;
 }
 

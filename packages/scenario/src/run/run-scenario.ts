@@ -274,7 +274,7 @@ class Run {
     }
   }
 
-  /** Heals what is broken, waits for the replicas, lets the drivers have their last look. @returns what kept it from rest */
+  /** Heals what is broken, waits for the replicas, runs the workloads' final checks. @returns what kept it from rest */
   async #comeToRest(): Promise<readonly string[]> {
     const { nodes, clock } = this.#cluster;
     const { writes, drivers } = this.#participants;

@@ -1,7 +1,7 @@
 // What one person has seen and written, key by key, and so what a session owes them: reads of their own key show their last write,
 // and no read of any key goes back behind an earlier one.
 //
-// Judged by versionstamps, whose order is that of the commits. What a read owes is what was known when it began.
+// Checked by versionstamps, whose order is that of the commits. What a read owes is what was known when it began.
 
 /** By key; null: nothing. 20 hex digits. */
 interface Debt {

@@ -69,10 +69,10 @@ export abstract class WorkloadDriver<
   /** Everything that is due, of all phases, in the order of time. A seed fixes it, whatever the cluster does. */
   abstract plan(phases: readonly LoadPhase[]): Iterable<Operation>;
 
-  /** Never rejects: a failure is a figure. `intendedAtMs` is by the clock. */
+  /** Never rejects: a failure is recorded. `intendedAtMs` is by the clock. */
   abstract execute(operation: Operation, intendedAtMs: number): Promise<void>;
 
-  /** It was due and is not started, since too many are under way. */
+  /** It was due and is not started, since too many are in flight. */
   refuse(operation: Operation, intendedAtMs: number): void {
     this.context.recorder.failed(this.regionOf(operation), "resource_exhausted", intendedAtMs);
   }
@@ -82,7 +82,7 @@ export abstract class WorkloadDriver<
     return Promise.resolve();
   }
 
-  /** Whose figure an operation is. */
+  /** The region whose metrics include the operation. */
   protected regionOf(_operation: Operation): Region {
     return this.region;
   }

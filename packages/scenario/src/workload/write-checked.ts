@@ -1,12 +1,12 @@
-// A write that depends on what was read: read, then write under a check, and all of it again when somebody else was faster.
+// A write that depends on what was read: read, then write under a check, and retry both after a conflict.
 import { KvorumError } from "@kvorum/base";
 import { CHECKED_WRITE_TRIES_MAX } from "../limits.ts";
 import type { Acknowledgement } from "../recording/acknowledged-writes.ts";
 
 /**
  * @param attempt reads and commits; null: a check did not hold
- * @param onRetry before each repetition
- * @throws KvorumError expectation_failed — somebody else was faster every time. @throws whatever `attempt` throws
+ * @param onRetry before each retry
+ * @throws KvorumError expectation_failed — every attempt conflicted. @throws whatever `attempt` throws
  */
 export async function writeChecked(
   attempt: () => Promise<Acknowledgement | null>,

@@ -1,5 +1,5 @@
 // The checks at the end of a run: the clients' history and the final state, each against the log.
-import { type HistoryEvent, judgeAll } from "@kvorum/checker";
+import { checkHistory, type HistoryEvent } from "@kvorum/checker";
 import type { StateStore } from "@kvorum/replica";
 import type { Probes } from "../trace/probes.ts";
 import type { Violation } from "../trace/violation.ts";
@@ -23,18 +23,17 @@ export interface FinishedRun {
 
 export function checkRun({ history, log, state }: FinishedRun, probes: Probes): readonly Violation[] {
   const { entries = [], lost = [] } = log ?? {};
-  const { violations, reports } = judgeAll(history, {
+  const { violations, reports } = checkHistory(history, {
     log: log && { commits: log.commits, branches: lost.map(({ branch }) => branch) },
     certificate: new Set(lost.flatMap(({ certified }) => certified)),
     clockErrorMs: 0,
-    invariants: [],
   });
-  for (const { judge, judged } of reports.filter((report) => report.judged > 0)) {
-    probes.hit(`judged_${judge}`, judged);
+  for (const { checker, checked } of reports.filter((report) => report.checked > 0)) {
+    probes.hit(`judged_${checker}`, checked);
   }
   countSweeps(entries, probes);
   return [
-    ...violations.map(({ judge, message }) => ({ judge, message })),
+    ...violations.map(({ checker, message }) => ({ judge: checker, message })),
     ...(state?.read((reader) => checkArithmetic(entries, reader)) ?? []).map((message) => ({
       judge: "counter",
       message,

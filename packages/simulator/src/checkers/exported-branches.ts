@@ -1,4 +1,4 @@
-// The quarantined branches of disks that were lost: whoever replaced such a disk had exported them before.
+// The quarantined branches of wiped disks, which an operator exports before replacing a disk.
 import type { DatacenterId } from "@kvorum/base";
 import type { Entry } from "@kvorum/raft";
 import type { Branch, BranchStore } from "@kvorum/replica";

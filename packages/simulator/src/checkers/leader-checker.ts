@@ -1,5 +1,4 @@
-// At most one leader per term and epoch (Raft §5.2, election safety), judged by what leaders do: only they send appends and
-// heartbeats, so that one who never spoke as a leader harmed nobody.
+// At most one leader per term and epoch (Raft §5.2, election safety). A leader is recognized by its appends and heartbeats.
 import type { DatacenterId } from "@kvorum/base";
 import type { PeerMessage } from "@kvorum/replica";
 import type { Probes } from "../trace/probes.ts";

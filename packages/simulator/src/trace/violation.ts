@@ -1,6 +1,7 @@
-// What a judge found: which of the store's promises was broken, in one sentence with numbers.
+// What a checker found: which guarantee was violated, in one sentence with numbers.
 export interface Violation {
   /** The broken invariant by its name, such as `log-matching`. */
+  /** The checker or the kind of workload. `--json` and replay files have this field. */
   readonly judge: string;
   readonly message: string;
 }

@@ -1,5 +1,4 @@
-// Additions to few counters by many: what clients were told was added must be there in the end, and nothing that nobody asked for.
-// Of an addition whose answer was lost nobody knows; it may be there or not.
+// Many clients increment a few counters. Each acknowledged increment counts exactly once, one of unknown outcome at most once.
 import { KvorumError, mustExist } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
 import { formatCount } from "@kvorum/drawing";

@@ -1,4 +1,4 @@
-// Reads and writes of single keys, pages of keys, and read-modify-writes: the load that most scenarios are made of. It judges
+// Reads and writes of single keys, pages of keys, and read-modify-writes: the load that most scenarios are made of. It checks
 // nothing itself; how stale its reads were, the replicas know.
 
 import type { ClusterKv } from "@kvorum/cluster";

@@ -1,4 +1,4 @@
-// Somebody writes a few keys, watchers elsewhere are told: how soon, in order, and of the last version in any case. Watches may skip
+// One client writes a few keys, watchers elsewhere are notified: how soon, in order, and of the last version in any case. Watches may skip
 // versions, they may not go back.
 import { KvorumError, LOG_INDEX_MAX, mustExist, parseRegion, type Region } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";

@@ -1,4 +1,4 @@
-// Small histories, one line per operation, for the judges' tests.
+// Small histories, one line per operation, for the checkers' tests.
 import { type CommittedHistory, createCommittedHistory } from "../committed-history.ts";
 import { pairOperations } from "../completed-operation.ts";
 import type { ConsistencyLevel, HistoryEvent, KeyObservation, MutationRecord } from "../history.ts";
@@ -47,7 +47,7 @@ interface CommitLine extends LineBase {
 
 export type Line = ReadLine | CommitLine;
 
-/** The events of a story, in the order of time; of equal times, completions come first. */
+/** The events of a script, in the order of time; of equal times, completions come first. */
 export function eventsOf(lines: readonly Line[]): readonly HistoryEvent[] {
   const rank = ({ type }: HistoryEvent): number => (type === "invoke" ? 1 : 0);
   return lines

@@ -2,43 +2,43 @@
 //
 // Since all replicas are held to the order of one log, no two of them can show two writes in different orders.
 import { type CommittedHistory, decidableReads } from "./committed-history.ts";
-import { type CompletedOperation, sayOperation } from "./completed-operation.ts";
+import { type CompletedOperation, describeOperation } from "./completed-operation.ts";
 import type { KeyObservation } from "./history.ts";
 import { sweepInRealTime } from "./real-time-sweep.ts";
-import { type Verdict, VerdictDraft } from "./verdict.ts";
+import { type Verdict, VerdictBuilder } from "./verdict.ts";
 
 /**
- * Judges every answered read: against the state at the versionstamp that it says it was served at, in the lineage of
+ * Checks every answered read: against the state at the versionstamp that it says it was served at, in the lineage of
  * that versionstamp; a weak read that does not say it, against all states there ever were.
  */
-export function judgeConsistentPrefix(history: CommittedHistory): Verdict {
-  const draft = new VerdictDraft("consistent-prefix");
+export function checkConsistentPrefix(history: CommittedHistory): Verdict {
+  const builder = new VerdictBuilder("consistent-prefix");
   for (const operation of history.operations) {
     if (operation.kind === "read" && operation.outcome === "ok") {
       const reads = decidableReads(history, operation);
       if (operation.provenance === null && (operation.level === "strong" || reads.length === 0)) {
-        draft.countUndecided();
+        builder.countInconclusive();
       } else {
-        draft.countJudged();
-        judgeState(operation, reads, history, draft);
+        builder.countChecked();
+        checkState(operation, reads, history, builder);
       }
     }
   }
-  judgeReplicas(history, draft);
-  return draft.verdict();
+  checkReplicas(history, builder);
+  return builder.verdict();
 }
 
-function judgeState(
+function checkState(
   operation: CompletedOperation,
   reads: readonly KeyObservation[],
   { timeline, commitByVersionstamp }: CommittedHistory,
-  draft: VerdictDraft,
+  builder: VerdictBuilder,
 ): void {
   const { provenance } = operation;
   if (provenance === null) {
     if (timeline.earliestPosition(reads, 0) === null) {
-      draft.violate(
-        `${sayOperation(operation)} saw ${sayReads(reads)}, which is no prefix of the log`,
+      builder.violate(
+        `${describeOperation(operation)} saw ${describeReads(reads)}, which is no prefix of the log`,
         operation,
         ...reads.map(({ versionstamp }) => commitByVersionstamp.get(versionstamp ?? "")?.operation),
       );
@@ -49,8 +49,8 @@ function judgeState(
   const wrong = reads.find((read) => !timeline.isSeenAt(read, position));
   if (wrong !== undefined) {
     const expected = timeline.versionAt(wrong.key, position);
-    draft.violate(
-      `${sayOperation(operation)} was served from ${provenance.versionstamp} by ${provenance.datacenter} and saw ${sayReads([wrong])}, where the log has ${sayReads([{ key: wrong.key, ...expected }])}`,
+    builder.violate(
+      `${describeOperation(operation)} was served from ${provenance.versionstamp} by ${provenance.datacenter} and saw ${describeReads([wrong])}, where the log has ${describeReads([{ key: wrong.key, ...expected }])}`,
       operation,
       commitByVersionstamp.get(wrong.versionstamp ?? "")?.operation,
       commitByVersionstamp.get(expected.versionstamp ?? "")?.operation,
@@ -58,7 +58,7 @@ function judgeState(
   }
 }
 
-function judgeReplicas({ operations }: CommittedHistory, draft: VerdictDraft): void {
+function checkReplicas({ operations }: CommittedHistory, builder: VerdictBuilder): void {
   const highest = new Map<string, { readonly versionstamp: string; readonly owner: CompletedOperation }>();
   const reads = operations.filter(({ provenance, outcome }) => provenance !== null && outcome === "ok");
   const floors = new Map<CompletedOperation, CompletedOperation>();
@@ -77,8 +77,8 @@ function judgeReplicas({ operations }: CommittedHistory, draft: VerdictDraft): v
     },
   });
   for (const [operation, owner] of floors) {
-    draft.violate(
-      `${replicaOf(operation)} went backwards: it served ${sayOperation(operation)} from ${servedAt(operation)} after ${sayOperation(owner)} from ${servedAt(owner)}`,
+    builder.violate(
+      `${replicaOf(operation)} went backwards: it served ${describeOperation(operation)} from ${servedAt(operation)} after ${describeOperation(owner)} from ${servedAt(owner)}`,
       operation,
       owner,
     );
@@ -93,7 +93,7 @@ function servedAt({ provenance }: CompletedOperation): string {
   return provenance?.versionstamp ?? "";
 }
 
-function sayReads(reads: readonly KeyObservation[]): string {
+function describeReads(reads: readonly KeyObservation[]): string {
   return reads
     .map(({ key, value, versionstamp }) => (value === null ? `${key} absent` : `${key} = ${value} (${versionstamp})`))
     .join(", ");

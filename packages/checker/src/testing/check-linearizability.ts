@@ -1,15 +1,15 @@
-// Linearizability of the strong operations by what they saw alone, without trusting any versionstamp: for histories
-// that carry none, and as a second opinion on small ones. Exponential at worst, and therefore bounded.
+// Linearizability of the strong operations by what they saw alone, without trusting any versionstamp: the tests'
+// oracle for small histories. Exponential at worst, and therefore bounded.
 //
 // Keys that no operation uses together are independent, and each group of keys is searched by itself (linearizability
 // is local). Checks name versionstamps: one holds if the key was last written by the commit that was told this
 // versionstamp, or by one that was never told any.
-import type { CommittedHistory } from "./committed-history.ts";
-import { type CompletedOperation, sayOperation } from "./completed-operation.ts";
-import type { CheckRecord } from "./history.ts";
-import type { LogicalCommit } from "./logical-commit.ts";
+import type { CommittedHistory } from "../committed-history.ts";
+import { type CompletedOperation, describeOperation } from "../completed-operation.ts";
+import type { CheckRecord } from "../history.ts";
+import type { LogicalCommit } from "../logical-commit.ts";
+import { type Verdict, VerdictBuilder } from "../verdict.ts";
 import { type SearchItem, type SequentialModel, searchLinearization } from "./search-linearization.ts";
-import { type Verdict, VerdictDraft } from "./verdict.ts";
 
 export interface LinearizabilityOptions {
   /** Steps of the search, for all groups of keys together; smaller groups go first. */
@@ -22,27 +22,27 @@ interface Item extends SearchItem {
   readonly commit: LogicalCommit | null;
 }
 
-/** Judges every strong read and every commit that may have been decided; a group whose search is cut off is undecided. */
-export function judgeLinearizability(history: CommittedHistory, { stepsMax }: LinearizabilityOptions): Verdict {
-  const draft = new VerdictDraft("linearizability");
+/** Checks every strong read and every commit that may have been decided; a group whose search is cut off is inconclusive. */
+export function checkLinearizability(history: CommittedHistory, { stepsMax }: LinearizabilityOptions): Verdict {
+  const builder = new VerdictBuilder("linearizability");
   let stepsLeft = stepsMax;
   for (const items of groupsOf(itemsOf(history)).toSorted((a, b) => a.length - b.length)) {
     const result = searchLinearization(items, MAP_MODEL, stepsLeft);
     stepsLeft -= result.steps;
     if (result.kind === "unknown") {
-      draft.countUndecided(items.length);
+      builder.countInconclusive(items.length);
       continue;
     }
-    draft.countJudged(items.length);
+    builder.countChecked(items.length);
     if (result.kind === "impossible") {
       const { operation } = result.stuckAt;
-      draft.violate(
-        `no order of ${items.length} operations explains the answer of ${sayOperation(operation)}: ${JSON.stringify(operation.kind === "read" ? operation.reads : operation.checks)}`,
+      builder.violate(
+        `no order of ${items.length} operations explains the answer of ${describeOperation(operation)}: ${JSON.stringify(operation.kind === "read" ? operation.reads : operation.checks)}`,
         operation,
       );
     }
   }
-  return draft.verdict();
+  return builder.verdict();
 }
 
 function itemsOf({ operations, commits }: CommittedHistory): readonly Item[] {

@@ -1,15 +1,15 @@
 import { createPrng } from "@kvorum/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { type CheckContext, type CheckResult, checkHistory } from "./check-history.ts";
+import { checkStrictSerializability } from "./check-strict-serializability.ts";
 import { type CommittedHistory, createCommittedHistory } from "./committed-history.ts";
 import { type CompletedOperation, pairOperations } from "./completed-operation.ts";
 import type { HistoryEvent, KeyObservation } from "./history.ts";
-import { type JudgeContext, type Judgement, judgeAll } from "./judge-all.ts";
-import { judgeLinearizability } from "./judge-linearizability.ts";
-import { judgeStrictSerializability } from "./judge-strict-serializability.ts";
-import { type SequentialModel, searchLinearization } from "./search-linearization.ts";
+import { checkLinearizability } from "./testing/check-linearizability.ts";
 import { createRandomHistory, type RandomHistory, type RandomHistoryOptions } from "./testing/random-history.ts";
-import type { JudgeName } from "./verdict.ts";
+import { type SequentialModel, searchLinearization } from "./testing/search-linearization.ts";
+import type { CheckerName } from "./verdict.ts";
 
 const options = (size: { readonly operations: number }): fc.Arbitrary<RandomHistoryOptions> =>
   fc.record({
@@ -24,28 +24,27 @@ const options = (size: { readonly operations: number }): fc.Arbitrary<RandomHist
 const withoutFailover = (size: { readonly operations: number }): fc.Arbitrary<RandomHistoryOptions> =>
   options(size).map((chosen) => ({ ...chosen, hasFailover: false }));
 
-const contextOf = ({ log, certificate }: RandomHistory): JudgeContext => ({
+const contextOf = ({ log, certificate }: RandomHistory): CheckContext => ({
   log,
   certificate,
   clockErrorMs: 0,
-  invariants: [],
 });
-const messagesOf = ({ violations }: Judgement): readonly string[] => violations.map(({ message }) => message);
+const messagesOf = ({ violations }: CheckResult): readonly string[] => violations.map(({ message }) => message);
 
-test("judges: a correct history is accepted, and every judge has had something to judge", () => {
-  const judged = new Map<JudgeName, number>();
+test("checkers: a correct history is accepted, and every checker has had something to check", () => {
+  const checked = new Map<CheckerName, number>();
   fc.assert(
     fc.property(options({ operations: 150 }), (chosen) => {
       const history = createRandomHistory(chosen);
-      const judgement = judgeAll(history.events, contextOf(history));
-      expect(messagesOf(judgement)).toEqual([]);
-      for (const report of judgement.reports) {
-        judged.set(report.judge, (judged.get(report.judge) ?? 0) + report.judged);
+      const result = checkHistory(history.events, contextOf(history));
+      expect(messagesOf(result)).toEqual([]);
+      for (const report of result.reports) {
+        checked.set(report.checker, (checked.get(report.checker) ?? 0) + report.checked);
       }
     }),
     { numRuns: 60 },
   );
-  const expected: readonly JudgeName[] = [
+  const expected: readonly CheckerName[] = [
     "strict-serializability",
     "durability",
     "exactly-once",
@@ -53,30 +52,30 @@ test("judges: a correct history is accepted, and every judge has had something t
     "consistent-prefix",
     "bounded-staleness",
   ];
-  for (const judge of expected) {
-    expect({ judge, judged: judged.get(judge) }).toEqual({ judge, judged: expect.any(Number) });
-    expect(judged.get(judge)).toBeGreaterThan(100);
+  for (const checker of expected) {
+    expect({ checker, checked: checked.get(checker) }).toEqual({ checker, checked: expect.any(Number) });
+    expect(checked.get(checker)).toBeGreaterThan(100);
   }
 });
 
-test("judges: a correct history is accepted without its log too", () => {
+test("checkers: a correct history is accepted without its log too", () => {
   fc.assert(
     fc.property(withoutFailover({ operations: 150 }), (chosen) => {
       const { events } = createRandomHistory(chosen);
-      const context: JudgeContext = { log: null, certificate: new Set(), clockErrorMs: 0, invariants: [] };
-      expect(messagesOf(judgeAll(events, context))).toEqual([]);
+      const context: CheckContext = { log: null, certificate: new Set(), clockErrorMs: 0 };
+      expect(messagesOf(checkHistory(events, context))).toEqual([]);
     }),
     { numRuns: 60 },
   );
 });
 
-test("judgeLinearizability: a correct history is accepted", () => {
+test("checkLinearizability: a correct history is accepted", () => {
   fc.assert(
     fc.property(withoutFailover({ operations: 60 }), (chosen) => {
       const { events } = createRandomHistory(chosen);
-      const verdict = judgeLinearizability(committed(events), { stepsMax: 200_000 });
+      const verdict = checkLinearizability(committed(events), { stepsMax: 200_000 });
       expect(verdict.violations.map(({ message }) => message)).toEqual([]);
-      expect(verdict.judged + verdict.undecided).toBeGreaterThan(0);
+      expect(verdict.checked + verdict.inconclusive).toBeGreaterThan(0);
     }),
     { numRuns: 50 },
   );
@@ -85,7 +84,7 @@ test("judgeLinearizability: a correct history is accepted", () => {
 /** A single corruption of a correct history: null where the history offers no place for it. */
 interface Corruption {
   readonly name: string;
-  readonly judge: JudgeName;
+  readonly checker: CheckerName;
   readonly corrupt: (history: RandomHistory, pick: Picker) => RandomHistory | null;
 }
 
@@ -234,18 +233,18 @@ function changeValue(level: string) {
 }
 
 const CORRUPTIONS: readonly Corruption[] = [
-  { name: "a strong read gives another value", judge: "strict-serializability", corrupt: changeValue("strong") },
-  { name: "an eventual read gives another value", judge: "consistent-prefix", corrupt: changeValue("eventual") },
-  { name: "a strong read is taken to the past", judge: "strict-serializability", corrupt: takeReadToThePast },
-  { name: "an acknowledged commit is lost", judge: "durability", corrupt: dropAcknowledged },
-  { name: "a refused commit is in the log", judge: "durability", corrupt: admitRefused },
-  { name: "a commit is applied twice", judge: "exactly-once", corrupt: applyTwice },
-  { name: "two commits change places", judge: "strict-serializability", corrupt: swapCommits },
-  { name: "a session does not read its write", judge: "session", corrupt: serveSessionFromThePast },
-  { name: "a bound is not kept", judge: "bounded-staleness", corrupt: serveBoundedFromThePast },
+  { name: "a strong read gives another value", checker: "strict-serializability", corrupt: changeValue("strong") },
+  { name: "an eventual read gives another value", checker: "consistent-prefix", corrupt: changeValue("eventual") },
+  { name: "a strong read is taken to the past", checker: "strict-serializability", corrupt: takeReadToThePast },
+  { name: "an acknowledged commit is lost", checker: "durability", corrupt: dropAcknowledged },
+  { name: "a refused commit is in the log", checker: "durability", corrupt: admitRefused },
+  { name: "a commit is applied twice", checker: "exactly-once", corrupt: applyTwice },
+  { name: "two commits change places", checker: "strict-serializability", corrupt: swapCommits },
+  { name: "a session does not read its write", checker: "session", corrupt: serveSessionFromThePast },
+  { name: "a bound is not kept", checker: "bounded-staleness", corrupt: serveBoundedFromThePast },
 ];
 
-test.each(CORRUPTIONS)("judges: caught is every history in which $name", ({ judge, corrupt }) => {
+test.each(CORRUPTIONS)("checkers: caught is every history in which $name", ({ checker, corrupt }) => {
   let corrupted = 0;
   fc.assert(
     fc.property(withoutFailover({ operations: 80 }), (chosen) => {
@@ -254,8 +253,10 @@ test.each(CORRUPTIONS)("judges: caught is every history in which $name", ({ judg
       const history = corrupt(createRandomHistory(chosen), pick);
       if (history !== null) {
         corrupted++;
-        const caught = judgeAll(history.events, contextOf(history)).violations.map((violation) => violation.judge);
-        expect(caught).toContain(judge);
+        const caught = checkHistory(history.events, contextOf(history)).violations.map(
+          (violation) => violation.checker,
+        );
+        expect(caught).toContain(checker);
       }
     }),
     { numRuns: 40 },
@@ -320,7 +321,7 @@ function mixUpReads(history: RandomHistory, pick: Picker): RandomHistory {
   });
 }
 
-function judgeByDefinition({ operations, commits, commitByVersionstamp }: CommittedHistory): boolean {
+function checkByDefinition({ operations, commits, commitByVersionstamp }: CommittedHistory): boolean {
   const versionstamps = new Map([...commitByVersionstamp].map(([versionstamp, commit]) => [commit, versionstamp]));
   const reads = operations
     .filter(({ kind, level, outcome }) => kind === "read" && level === "strong" && outcome === "ok")
@@ -338,7 +339,7 @@ function judgeByDefinition({ operations, commits, commitByVersionstamp }: Commit
   return result.kind === "linearizable";
 }
 
-test("strict serializability: near-linear judging and the definition, by exhaustive search, agree on small histories", () => {
+test("strict serializability: near-linear checking and the definition, by exhaustive search, agree on small histories", () => {
   const verdicts = { accepted: 0, rejected: 0 };
   fc.assert(
     fc.property(withoutFailover({ operations: 14 }), fc.boolean(), (chosen, isMixedUp) => {
@@ -347,10 +348,10 @@ test("strict serializability: near-linear judging and the definition, by exhaust
       const correct = createRandomHistory(chosen);
       const { events, log } = isMixedUp ? mixUpReads(correct, pick) : correct;
       const history = committed(events, log);
-      const isAccepted = judgeStrictSerializability(history).violationsFound === 0;
-      expect(isAccepted).toBe(judgeByDefinition(history));
+      const isAccepted = checkStrictSerializability(history).violationsFound === 0;
+      expect(isAccepted).toBe(checkByDefinition(history));
       verdicts[isAccepted ? "accepted" : "rejected"]++;
-      if (judgeLinearizability(history, { stepsMax: 1_000_000 }).violationsFound > 0) {
+      if (checkLinearizability(history, { stepsMax: 1_000_000 }).violationsFound > 0) {
         expect(isAccepted).toBe(false);
       }
     }),

@@ -1,17 +1,17 @@
 // Bounded staleness: a read with bound b shows everything that had been acknowledged b before it was asked.
 import { type CommittedHistory, decidableReads } from "./committed-history.ts";
-import { type CompletedOperation, sayOperation } from "./completed-operation.ts";
+import { type CompletedOperation, describeOperation } from "./completed-operation.ts";
 import { countWhile } from "./count-while.ts";
-import { type Verdict, VerdictDraft } from "./verdict.ts";
+import { type Verdict, VerdictBuilder } from "./verdict.ts";
 
 export interface BoundedStalenessOptions {
   /** How far the history's clock may be off between two clients, in ms: 0 where there is only one. */
   readonly clockErrorMs: number;
 }
 
-/** Judges every bounded read that says its bound. */
-export function judgeBoundedStaleness(history: CommittedHistory, { clockErrorMs }: BoundedStalenessOptions): Verdict {
-  const draft = new VerdictDraft("bounded-staleness");
+/** Checks every bounded read that says its bound. */
+export function checkBoundedStaleness(history: CommittedHistory, { clockErrorMs }: BoundedStalenessOptions): Verdict {
+  const builder = new VerdictBuilder("bounded-staleness");
   const acknowledged = new Acknowledgements(history);
   for (const operation of history.operations) {
     if (operation.level !== "bounded" || operation.outcome !== "ok") {
@@ -19,22 +19,22 @@ export function judgeBoundedStaleness(history: CommittedHistory, { clockErrorMs 
     }
     const { maxStalenessMs } = operation;
     if (maxStalenessMs === null) {
-      draft.countUndecided();
+      builder.countInconclusive();
       continue;
     }
-    draft.countJudged();
+    builder.countChecked();
     const horizonNs = operation.invokedAtNs - (maxStalenessMs + clockErrorMs) * 1e6;
     const newest = acknowledged.newestBefore(horizonNs);
     if (newest !== null && !shows(operation, newest.position, history)) {
       const ageMs = (operation.invokedAtNs - newest.commit.completedAtNs) / 1e6;
-      draft.violate(
-        `${sayOperation(operation)} with bound ${maxStalenessMs} ms missed ${sayOperation(newest.commit)}, which had been acknowledged ${ageMs.toFixed(3)} ms before`,
+      builder.violate(
+        `${describeOperation(operation)} with bound ${maxStalenessMs} ms missed ${describeOperation(newest.commit)}, which had been acknowledged ${ageMs.toFixed(3)} ms before`,
         operation,
         newest.commit,
       );
     }
   }
-  return draft.verdict();
+  return builder.verdict();
 }
 
 function shows(operation: CompletedOperation, position: number, history: CommittedHistory): boolean {

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { judgeStrictSerializability } from "./judge-strict-serializability.ts";
+import { checkStrictSerializability } from "./check-strict-serializability.ts";
 import type { ReplicatedLog } from "./replicated-log.ts";
-import { commitsOf, historyOf, type Line, logOf, versionstampOf } from "./testing/story.ts";
+import { commitsOf, historyOf, type Line, logOf, versionstampOf } from "./testing/scripted-history.ts";
 
-const judge = (lines: readonly Line[], log: ReplicatedLog | null = null) =>
-  judgeStrictSerializability(historyOf(lines, log));
+const checker = (lines: readonly Line[], log: ReplicatedLog | null = null) =>
+  checkStrictSerializability(historyOf(lines, log));
 const messages = (lines: readonly Line[], log: ReplicatedLog | null = null): readonly string[] =>
-  judge(lines, log).violations.map(({ message }) => message);
+  checker(lines, log).violations.map(({ message }) => message);
 
 test("strict serializability: overlapping operations may stand in either order", () => {
   const lines: readonly Line[] = [
@@ -15,7 +15,7 @@ test("strict serializability: overlapping operations may stand in either order",
     { by: "c", ms: [25, 30], saw: { x: ["1", 1] } },
     { by: "d", ms: [26, 31], saw: { x: ["2", 2] } },
   ];
-  expect(judge(lines)).toMatchObject({ judged: 4, undecided: 0, violations: [] });
+  expect(checker(lines)).toMatchObject({ checked: 4, inconclusive: 0, violations: [] });
 });
 
 test("strict serializability: a stale read is one that started after the newer value was acknowledged", () => {
@@ -130,15 +130,18 @@ test("strict serializability: an unknown outcome may take effect late, or never,
   expect(messages([{ by: "a", ms: [0, 10], saw: { x: ["1", 5] } }, unknown])).toHaveLength(1);
 });
 
-test("strict serializability: without the log an absence after an unknown delete is undecided, with it it is judged", () => {
+test("strict serializability: without the log an absence after an unknown delete is inconclusive, with it it is checked", () => {
   const lines: readonly Line[] = [
     { by: "w", ms: [0, 10], wrote: { x: "1" }, end: 1 },
     { by: "w", ms: [20, 30], wrote: { x: null }, end: "unknown" },
     { by: "a", ms: [40, 50], saw: { x: null } },
   ];
-  expect(judge(lines)).toMatchObject({ judged: 1, undecided: 1, violationsFound: 0 });
-  expect(judge(lines, logOf({ 1: { x: "1" }, 2: { x: null } }))).toMatchObject({ undecided: 0, violationsFound: 0 });
-  expect(judge(lines, logOf({ 1: { x: "1" } }))).toMatchObject({ undecided: 0, violationsFound: 1 });
+  expect(checker(lines)).toMatchObject({ checked: 1, inconclusive: 1, violationsFound: 0 });
+  expect(checker(lines, logOf({ 1: { x: "1" }, 2: { x: null } }))).toMatchObject({
+    inconclusive: 0,
+    violationsFound: 0,
+  });
+  expect(checker(lines, logOf({ 1: { x: "1" } }))).toMatchObject({ inconclusive: 0, violationsFound: 1 });
 });
 
 test("strict serializability: attempts with one commit id are one commit, from the first attempt on", () => {
@@ -147,7 +150,7 @@ test("strict serializability: attempts with one commit id are one commit, from t
     { by: "a", ms: [11, 20], saw: { x: ["1", 1] } },
     { by: "w2", ms: [30, 40], wrote: { x: "1" }, end: 1, id: "w" },
   ];
-  expect(judge(lines)).toMatchObject({ judged: 2, violations: [] });
+  expect(checker(lines)).toMatchObject({ checked: 2, violations: [] });
 });
 
 test("strict serializability: what a forced failover lost is gone for the new epoch, and not before", () => {

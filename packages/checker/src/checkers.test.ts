@@ -1,22 +1,20 @@
 import { expect, test } from "vitest";
-import type { HistoryEvent } from "./history.ts";
-import { type JudgeContext, judgeAll } from "./judge-all.ts";
-import { judgeBoundedStaleness } from "./judge-bounded-staleness.ts";
-import { judgeConsistentPrefix } from "./judge-consistent-prefix.ts";
-import { judgeDurability } from "./judge-durability.ts";
-import { judgeExactlyOnce } from "./judge-exactly-once.ts";
-import { bankInvariant, judgeInvariant } from "./judge-invariant.ts";
-import { judgeLinearizability } from "./judge-linearizability.ts";
-import { judgeSessions } from "./judge-session.ts";
+import { checkBoundedStaleness } from "./check-bounded-staleness.ts";
+import { checkConsistentPrefix } from "./check-consistent-prefix.ts";
+import { checkDurability } from "./check-durability.ts";
+import { checkExactlyOnce } from "./check-exactly-once.ts";
+import { type CheckContext, checkHistory } from "./check-history.ts";
+import { checkSessions } from "./check-session.ts";
 import type { LogBranch, ReplicatedLog } from "./replicated-log.ts";
-import { commitsOf, eventsOf, historyOf, type Line, logOf, versionstampOf, type Written } from "./testing/story.ts";
+import { checkLinearizability } from "./testing/check-linearizability.ts";
+import { commitsOf, eventsOf, historyOf, type Line, logOf, versionstampOf } from "./testing/scripted-history.ts";
 import type { Verdict } from "./verdict.ts";
 
 const messages = ({ violations }: Verdict): readonly string[] => violations.map(({ message }) => message);
 const LOG = logOf({ 1: { x: "1" }, 2: { y: "1" }, 3: { x: "2" }, 4: { y: null } });
 
 const durability = (lines: readonly Line[], log: ReplicatedLog, lost: readonly string[] = []) =>
-  messages(judgeDurability({ history: historyOf(lines, log), log, certificate: new Set(lost) }));
+  messages(checkDurability({ history: historyOf(lines, log), log, certificate: new Set(lost) }));
 
 test("durability: an acknowledged commit is in the log, unless the certificate says that it was lost", () => {
   const lines: readonly Line[] = [{ by: "a", ms: [0, 10], wrote: { x: "1" }, end: 1 }];
@@ -49,14 +47,14 @@ test("exactly once: a commit stands in the log once, by its id or by what it wro
     { by: "a", ms: [0, 10], wrote: { x: "1" }, end: "unknown", id: "a" },
     { by: "b", ms: [20, 30], wrote: { x: "1" }, end: 2, id: "a" },
   ];
-  expect(messages(judgeExactlyOnce(historyOf(lines, logOf({ 2: { x: "1" } }))))).toEqual([]);
-  const twice = messages(judgeExactlyOnce(historyOf(lines, logOf({ 1: { x: "1" }, 2: { x: "1" } }))));
+  expect(messages(checkExactlyOnce(historyOf(lines, logOf({ 2: { x: "1" } }))))).toEqual([]);
+  const twice = messages(checkExactlyOnce(historyOf(lines, logOf({ 1: { x: "1" }, 2: { x: "1" } }))));
   expect(twice[0]).toMatch(/asked for 1 times and stands in the log 2 times/);
   const commits = commitsOf({ 1: { x: "1" }, 2: { x: "1" } }).map((commit) => ({
     ...commit,
     commitId: { clientId: "a", sequence: 1 },
   }));
-  expect(messages(judgeExactlyOnce(historyOf(lines, { commits, branches: [] })))[0]).toMatch(
+  expect(messages(checkExactlyOnce(historyOf(lines, { commits, branches: [] })))[0]).toMatch(
     /commit a\/1 stands .* twice/,
   );
 });
@@ -66,10 +64,10 @@ test("exactly once: all attempts of a commit are told the same", () => {
     { by: "a", ms: [0, 10], wrote: { x: "1" }, end: 1, id: "a" },
     { by: "b", ms: [20, 30], wrote: { x: "1" }, end: 2, id: "a" },
   ];
-  expect(messages(judgeExactlyOnce(historyOf(lines)))[0]).toMatch(/told two outcomes/);
+  expect(messages(checkExactlyOnce(historyOf(lines)))[0]).toMatch(/told two outcomes/);
 });
 
-const sessions = (lines: readonly Line[], log: ReplicatedLog = LOG) => messages(judgeSessions(historyOf(lines, log)));
+const sessions = (lines: readonly Line[], log: ReplicatedLog = LOG) => messages(checkSessions(historyOf(lines, log)));
 const OWN_WRITE: Line = { by: "a", ms: [0, 10], wrote: { x: "2" }, end: 3, session: "s" };
 
 test("session: it reads its own writes, and another session need not", () => {
@@ -115,7 +113,7 @@ test("session: one that has seen a lost branch is not moved off it in silence", 
 });
 
 const prefix = (lines: readonly Line[], log: ReplicatedLog | null = LOG) =>
-  messages(judgeConsistentPrefix(historyOf(lines, log)));
+  messages(checkConsistentPrefix(historyOf(lines, log)));
 const eventual = (by: string, ms: readonly [number, number]) => ({ by, ms, level: "eventual" }) as const;
 
 test("consistent prefix: a read is the state at the versionstamp that it was served at", () => {
@@ -180,28 +178,18 @@ test("bounded staleness: what was acknowledged before the bound is seen", () => 
       ...(at === undefined ? {} : { at }),
     },
   ];
-  const bounded = (story: readonly Line[], clockErrorMs = 0) =>
-    messages(judgeBoundedStaleness(historyOf(story), { clockErrorMs }));
+  const bounded = (script: readonly Line[], clockErrorMs = 0) =>
+    messages(checkBoundedStaleness(historyOf(script), { clockErrorMs }));
   expect(bounded(lines(69))).toEqual([]);
   expect(bounded(lines(71))[0]).toMatch(/bound 50 ms missed .* 51\.000 ms before/);
   expect(bounded(lines(71, 2))).toHaveLength(1);
   expect(bounded(lines(71), 5)).toEqual([]);
 });
 
-test("invariant: money neither appears nor disappears, and a bank without accounts has none", () => {
-  const bank = bankInvariant({ accounts: ["x", "y"], total: 10, parseBalance: Number });
-  const judge = (saw: Line & { readonly saw: unknown }) => judgeInvariant(historyOf([saw]).operations, bank);
-  const base = { by: "a", ms: [0, 10], level: "eventual" } as const;
-  expect(judge({ ...base, saw: { x: ["7", 1], y: ["3", 1] } })).toMatchObject({ judged: 1, violations: [] });
-  expect(judge({ ...base, saw: { x: null, y: null } })).toMatchObject({ judged: 1, violations: [] });
-  expect(judge({ ...base, saw: { x: ["7", 1] } })).toMatchObject({ judged: 0 });
-  expect(messages(judge({ ...base, saw: { x: ["7", 1], y: ["4", 1] } }))[0]).toMatch(/hold 11 instead of 10/);
-});
-
 const linearizability = (lines: readonly Line[], stepsMax = 10_000) =>
-  judgeLinearizability(historyOf(lines), { stepsMax });
+  checkLinearizability(historyOf(lines), { stepsMax });
 
-test("linearizability: a register is judged by its values alone", () => {
+test("linearizability: a register is checked by its values alone", () => {
   const writes: readonly Line[] = [
     { by: "a", ms: [0, 10], wrote: { x: "1" }, end: 9 },
     { by: "b", ms: [5, 20], wrote: { x: "2" }, end: 8 },
@@ -212,7 +200,7 @@ test("linearizability: a register is judged by its values alone", () => {
   expect(messages(linearizability(both))[0]).toMatch(/no order of 4 operations explains the answer of ok read #3 of d/);
 });
 
-test("linearizability: an unknown write may happen late or never, and groups of keys are judged apart", () => {
+test("linearizability: an unknown write may happen late or never, and groups of keys are checked apart", () => {
   const unknown: Line = { by: "w", ms: [0, 10], wrote: { x: "1" }, end: "unknown" };
   const absent: Line = { by: "a", ms: [20, 30], saw: { x: null } };
   const present: Line = { by: "a", ms: [40, 50], saw: { x: ["1", 1] } };
@@ -220,7 +208,7 @@ test("linearizability: an unknown write may happen late or never, and groups of 
   expect(linearizability([unknown, absent, present]).violations).toEqual([]);
   const later: Line = { by: "a", ms: [60, 70], saw: { x: null } };
   const back = [unknown, present, later, { by: "b", ms: [0, 9], saw: { y: null } } as const];
-  expect(linearizability(back)).toMatchObject({ judged: 4, violationsFound: 1 });
+  expect(linearizability(back)).toMatchObject({ checked: 4, violationsFound: 1 });
 });
 
 test("linearizability: a search that is cut off decides nothing", () => {
@@ -229,15 +217,15 @@ test("linearizability: a search that is cut off decides nothing", () => {
     (_, i): Line => ({ by: `w${i}`, ms: [0, 10], wrote: { x: `${i}` }, end: i + 1 }),
   );
   const verdict = linearizability([...lines, { by: "r", ms: [20, 30], saw: { x: ["none", 99] } }], 500);
-  expect(verdict).toMatchObject({ judged: 0, undecided: 21, violationsFound: 0 });
+  expect(verdict).toMatchObject({ checked: 0, inconclusive: 21, violationsFound: 0 });
 });
 
-const CONTEXT: JudgeContext = { log: null, certificate: new Set(), clockErrorMs: 0, invariants: [] };
+const CONTEXT: CheckContext = { log: null, certificate: new Set(), clockErrorMs: 0 };
 
-test("judgeAll: a judge without a subject is skipped with the reason, and never passes", () => {
-  const { ok, reports } = judgeAll(eventsOf([OWN_WRITE]), CONTEXT);
+test("checkHistory: a checker without a subject is skipped with the reason, and never passes", () => {
+  const { ok, reports } = checkHistory(eventsOf([OWN_WRITE]), CONTEXT);
   expect(ok).toBe(true);
-  const statuses = reports.map(({ judge, status, judged }) => [judge, status, judged]);
+  const statuses = reports.map(({ checker, status, checked }) => [checker, status, checked]);
   expect(statuses).toEqual([
     ["strict-serializability", "passed", 1],
     ["durability", "skipped", 0],
@@ -245,19 +233,6 @@ test("judgeAll: a judge without a subject is skipped with the reason, and never 
     ["session", "skipped", 0],
     ["consistent-prefix", "skipped", 0],
     ["bounded-staleness", "skipped", 0],
-    ["linearizability", "skipped", 0],
   ]);
-  expect(reports.find(({ judge }) => judge === "durability")?.reason).toBe("the log of the cluster is not known");
-});
-
-test("judgeAll: a history without versionstamps is left to the search", () => {
-  const written: Written = { x: "1" };
-  const events: readonly HistoryEvent[] = eventsOf([
-    { by: "a", ms: [0, 10], wrote: written, end: 1 },
-    { by: "b", ms: [20, 30], saw: { x: null } },
-  ]).map((event) => ({ ...event, versionstamp: null }));
-  const { ok, reports, violations } = judgeAll(events, CONTEXT);
-  expect(ok).toBe(false);
-  expect(reports.filter(({ status }) => status !== "skipped").map(({ judge }) => judge)).toEqual(["linearizability"]);
-  expect(violations[0]?.events.map(({ type }) => type)).toEqual(["invoke", "ok"]);
+  expect(reports.find(({ checker }) => checker === "durability")?.reason).toBe("the log of the cluster is not known");
 });

@@ -2,11 +2,11 @@
 //
 // Only the certificate of a forced failover excuses a loss, and a certificate that names what was not lost is wrong too.
 import type { CommittedHistory } from "./committed-history.ts";
-import { sayOperation } from "./completed-operation.ts";
+import { describeOperation } from "./completed-operation.ts";
 import type { MutationRecord } from "./history.ts";
 import type { LogicalCommit } from "./logical-commit.ts";
 import { commitIdToText, type LogCommit, type ReplicatedLog } from "./replicated-log.ts";
-import { type Verdict, VerdictDraft } from "./verdict.ts";
+import { type Verdict, VerdictBuilder } from "./verdict.ts";
 
 export interface DurabilitySubject {
   readonly history: CommittedHistory;
@@ -16,75 +16,75 @@ export interface DurabilitySubject {
   readonly certificate: ReadonlySet<string>;
 }
 
-/** Judges every acknowledged and every refused commit, and the order of the log. */
-export function judgeDurability({ history, log, certificate }: DurabilitySubject): Verdict {
-  const draft = new VerdictDraft("durability");
-  judgeOrder(log, draft);
+/** Checks every acknowledged and every refused commit, and the order of the log. */
+export function checkDurability({ history, log, certificate }: DurabilitySubject): Verdict {
+  const builder = new VerdictBuilder("durability");
+  checkOrder(log, builder);
   const byVersionstamp = new Map(log.commits.map((commit) => [commit.versionstamp, commit]));
   for (const versionstamp of certificate) {
     if (byVersionstamp.has(versionstamp)) {
-      draft.violate(`the certificate says that ${versionstamp} was lost, but it is in the log`);
+      builder.violate(`the certificate says that ${versionstamp} was lost, but it is in the log`);
     }
   }
   const traces = new LogTraces(log.commits, history.commits);
   for (const commit of history.commits) {
     if (commit.outcome === "ok" && commit.versionstamp !== null) {
-      draft.countJudged();
-      judgeAcknowledged(commit, byVersionstamp.get(commit.versionstamp), certificate, draft);
+      builder.countChecked();
+      checkAcknowledged(commit, byVersionstamp.get(commit.versionstamp), certificate, builder);
     } else if (commit.outcome === "ok") {
-      draft.countUndecided();
+      builder.countInconclusive();
     } else if (commit.outcome !== "unknown") {
-      judgeRefused(commit, traces, draft);
+      checkRefused(commit, traces, builder);
     }
   }
-  return draft.verdict();
+  return builder.verdict();
 }
 
-function judgeOrder(log: ReplicatedLog, draft: VerdictDraft): void {
+function checkOrder(log: ReplicatedLog, builder: VerdictBuilder): void {
   for (const commits of [log.commits, ...log.branches.map((branch) => branch.commits)]) {
     let last = "";
     for (const { versionstamp } of commits) {
       if (versionstamp <= last) {
-        draft.violate(`the log has ${versionstamp} behind ${last}: versionstamps must increase`);
+        builder.violate(`the log has ${versionstamp} behind ${last}: versionstamps must increase`);
       }
       last = versionstamp;
     }
   }
 }
 
-function judgeAcknowledged(
+function checkAcknowledged(
   commit: LogicalCommit,
   found: LogCommit | undefined,
   certificate: ReadonlySet<string>,
-  draft: VerdictDraft,
+  builder: VerdictBuilder,
 ): void {
   const { operation, versionstamp } = commit;
   if (versionstamp === null || (found === undefined && certificate.has(versionstamp))) {
     return;
   }
   if (found === undefined) {
-    draft.violate(
-      `${sayOperation(operation)} was acknowledged at ${versionstamp}, and the log does not have it`,
+    builder.violate(
+      `${describeOperation(operation)} was acknowledged at ${versionstamp}, and the log does not have it`,
       operation,
     );
   } else if (signatureOf(found.mutations) !== signatureOf(commit.mutations)) {
-    draft.violate(
-      `${sayOperation(operation)} was acknowledged at ${versionstamp}, and the log has other mutations there: ${signatureOf(found.mutations)} instead of ${signatureOf(commit.mutations)}`,
+    builder.violate(
+      `${describeOperation(operation)} was acknowledged at ${versionstamp}, and the log has other mutations there: ${signatureOf(found.mutations)} instead of ${signatureOf(commit.mutations)}`,
       operation,
     );
   }
 }
 
-function judgeRefused(commit: LogicalCommit, traces: LogTraces, draft: VerdictDraft): void {
+function checkRefused(commit: LogicalCommit, traces: LogTraces, builder: VerdictBuilder): void {
   const { operation } = commit;
   if (!traces.canTell(commit)) {
-    draft.countUndecided();
+    builder.countInconclusive();
     return;
   }
-  draft.countJudged();
+  builder.countChecked();
   const versionstamp = traces.findVersionstamp(commit);
   if (versionstamp !== undefined) {
-    draft.violate(`${sayOperation(operation)} was refused, and the log has it at ${versionstamp}`, operation);
+    builder.violate(`${describeOperation(operation)} was refused, and the log has it at ${versionstamp}`, operation);
   }
 }
 

@@ -6,27 +6,27 @@
 // each takes the earliest such position that is not before anything that had already completed. If a placement exists
 // at all, this one is it: positions only ever bound later operations from below, so a smaller one never hurts.
 import { type CommittedHistory, decidableReads, mayHaveChanged } from "./committed-history.ts";
-import { type CompletedOperation, sayOperation } from "./completed-operation.ts";
+import { type CompletedOperation, describeOperation } from "./completed-operation.ts";
 import type { CheckRecord, KeyObservation } from "./history.ts";
-import { KEYS_TOLD_MAX } from "./limits.ts";
+import { KEYS_REPORTED_MAX } from "./limits.ts";
 import type { LogicalCommit } from "./logical-commit.ts";
 import { sweepInRealTime } from "./real-time-sweep.ts";
 import type { Timeline } from "./timeline.ts";
-import { type Verdict, VerdictDraft } from "./verdict.ts";
+import { type Verdict, VerdictBuilder } from "./verdict.ts";
 
 type Subject = { readonly invokedOrder: number; readonly completedOrder: number } & (
   | { readonly kind: "read"; readonly operation: CompletedOperation }
   | { readonly kind: "commit"; readonly operation: CompletedOperation; readonly commit: LogicalCommit }
 );
 
-/** Judges every strong read, every commit that took place, and every failed check. */
-export function judgeStrictSerializability(history: CommittedHistory): Verdict {
-  const judge = new StrictSerializabilityJudge(history);
+/** Checks every strong read, every commit that took place, and every failed check. */
+export function checkStrictSerializability(history: CommittedHistory): Verdict {
+  const checker = new StrictSerializabilityChecker(history);
   sweepInRealTime(subjectsOf(history), {
-    invoked: (subject) => judge.place(subject),
-    completed: (subject) => judge.raiseFloor(subject.operation),
+    invoked: (subject) => checker.place(subject),
+    completed: (subject) => checker.raiseFloor(subject.operation),
   });
-  return judge.verdict();
+  return checker.verdict();
 }
 
 function subjectsOf({ operations, commitByVersionstamp, commits }: CommittedHistory): readonly Subject[] {
@@ -56,12 +56,12 @@ interface Floor {
   readonly owner: CompletedOperation | null;
 }
 
-class StrictSerializabilityJudge {
+class StrictSerializabilityChecker {
   readonly #history: CommittedHistory;
   readonly #timeline: Timeline;
   readonly #versionstampOf = new Map<LogicalCommit, string>();
   readonly #positions = new Map<CompletedOperation, number>();
-  readonly #draft = new VerdictDraft("strict-serializability");
+  readonly #builder = new VerdictBuilder("strict-serializability");
   #floor: Floor = { position: 0, owner: null };
 
   constructor(history: CommittedHistory) {
@@ -71,15 +71,15 @@ class StrictSerializabilityJudge {
       this.#versionstampOf.set(commit, versionstamp);
     }
     for (const { versionstamp, key, seenBy } of history.unexplained) {
-      this.#draft.violate(
-        `${sayOperation(seenBy)} saw ${key} at versionstamp ${versionstamp}, which no commit of the history can have`,
+      this.#builder.violate(
+        `${describeOperation(seenBy)} saw ${key} at versionstamp ${versionstamp}, which no commit of the history can have`,
         seenBy,
       );
     }
   }
 
   verdict(): Verdict {
-    return this.#draft.verdict();
+    return this.#builder.verdict();
   }
 
   /** Finds the position of an operation at its invocation, when all that must stand before it is known. */
@@ -105,23 +105,23 @@ class StrictSerializabilityJudge {
     const versionstamp = this.#versionstampOf.get(commit) ?? "";
     const position = this.#timeline.findPosition(versionstamp);
     if (position === undefined) {
-      this.#draft.countUndecided();
+      this.#builder.countInconclusive();
       return;
     }
-    this.#draft.countJudged();
+    this.#builder.countChecked();
     this.#positions.set(operation, position);
     if (this.#floor.position >= position) {
-      this.#draft.violate(
-        `${sayOperation(operation)} was committed at ${versionstamp}, before what ${this.#sayOwner()} had already been told`,
+      this.#builder.violate(
+        `${describeOperation(operation)} was committed at ${versionstamp}, before what ${this.#describeOwner()} had already been told`,
         operation,
         this.#floor.owner,
       );
     }
-    this.#judgeChecks(commit, position - 1);
+    this.#verifyChecks(commit, position - 1);
   }
 
   /** The checks of a commit that took place held in the very state that it changed. */
-  #judgeChecks({ checks, operation }: LogicalCommit, position: number): void {
+  #verifyChecks({ checks, operation }: LogicalCommit, position: number): void {
     for (const { key, versionstamp } of checks) {
       const found = this.#timeline.versionAt(key, position).versionstamp;
       if (found === versionstamp) {
@@ -129,11 +129,11 @@ class StrictSerializabilityJudge {
       }
       const isPlaced = versionstamp !== null && this.#timeline.findPosition(versionstamp) !== undefined;
       if (!isPlaced && mayHaveChanged(this.#history, operation, key, versionstamp === null ? "delete" : "set")) {
-        this.#draft.countUndecided();
+        this.#builder.countInconclusive();
         continue;
       }
-      this.#draft.violate(
-        `${sayOperation(operation)} was committed on the check that ${key} is at ${sayVersionstamp(versionstamp)}, but it was at ${sayVersionstamp(found)}`,
+      this.#builder.violate(
+        `${describeOperation(operation)} was committed on the check that ${key} is at ${describeVersionstamp(versionstamp)}, but it was at ${describeVersionstamp(found)}`,
         operation,
         this.#writerOf(found),
       );
@@ -143,23 +143,23 @@ class StrictSerializabilityJudge {
   #placeFailedCheck(commit: LogicalCommit): void {
     const { operation, checks } = commit;
     if (checks.length === 0) {
-      this.#draft.countUndecided();
+      this.#builder.countInconclusive();
       return;
     }
     const position = this.#earliestFailure(commit);
     const isOpen = checks.some(({ key }) => mayHaveChanged(this.#history, operation, key));
     if (isOpen && position !== this.#floor.position) {
-      this.#draft.countUndecided();
+      this.#builder.countInconclusive();
       return;
     }
-    this.#draft.countJudged();
+    this.#builder.countChecked();
     if (position !== null) {
       this.#positions.set(operation, position);
       return;
     }
-    const told = checks.map(({ key, versionstamp }) => `${key} at ${sayVersionstamp(versionstamp)}`);
-    this.#draft.violate(
-      `${sayOperation(operation)} was refused, but none of its checks (${sayList(told)}) failed at any moment from its invocation on as it was told`,
+    const told = checks.map(({ key, versionstamp }) => `${key} at ${describeVersionstamp(versionstamp)}`);
+    this.#builder.violate(
+      `${describeOperation(operation)} was refused, but none of its checks (${describeList(told)}) failed at any moment from its invocation on as it was told`,
       operation,
       this.#floor.owner,
     );
@@ -188,10 +188,10 @@ class StrictSerializabilityJudge {
   #placeRead(operation: CompletedOperation): void {
     const decidable = decidableReads(this.#history, operation);
     if (decidable.length === 0) {
-      this.#draft.countUndecided();
+      this.#builder.countInconclusive();
       return;
     }
-    this.#draft.countJudged();
+    this.#builder.countChecked();
     const position = this.#timeline.earliestPosition(decidable, this.#floor.position);
     if (position === null) {
       this.#explainRead(operation, decidable);
@@ -203,15 +203,18 @@ class StrictSerializabilityJudge {
   #explainRead(operation: CompletedOperation, reads: readonly KeyObservation[]): void {
     const never = reads.find((read) => this.#timeline.earliestPosition([read], 0) === null);
     if (never !== undefined) {
-      this.#draft.violate(`${sayOperation(operation)} saw ${sayRead(never)}, which was never so`, operation);
+      this.#builder.violate(
+        `${describeOperation(operation)} saw ${describeRead(never)}, which was never so`,
+        operation,
+      );
       return;
     }
     const { position } = this.#floor;
     const stale = reads.find((read) => this.#timeline.earliestPosition([read], position) === null);
     if (stale !== undefined) {
       const found = this.#timeline.versionAt(stale.key, position).versionstamp;
-      this.#draft.violate(
-        `${sayOperation(operation)} saw ${sayRead(stale)}, but before it asked ${this.#sayOwner()} had already been told of a state with ${stale.key} at ${sayVersionstamp(found)}`,
+      this.#builder.violate(
+        `${describeOperation(operation)} saw ${describeRead(stale)}, but before it asked ${this.#describeOwner()} had already been told of a state with ${stale.key} at ${describeVersionstamp(found)}`,
         operation,
         this.#writerOf(found),
         this.#floor.owner,
@@ -219,8 +222,8 @@ class StrictSerializabilityJudge {
       return;
     }
     const writers = reads.map(({ versionstamp }) => this.#writerOf(versionstamp));
-    this.#draft.violate(
-      `${sayOperation(operation)} saw ${sayList(reads.map(sayRead))}, which was never so at one moment from its invocation on`,
+    this.#builder.violate(
+      `${describeOperation(operation)} saw ${describeList(reads.map(describeRead))}, which was never so at one moment from its invocation on`,
       operation,
       ...writers,
     );
@@ -230,20 +233,20 @@ class StrictSerializabilityJudge {
     return versionstamp === null ? null : (this.#history.commitByVersionstamp.get(versionstamp)?.operation ?? null);
   }
 
-  #sayOwner(): string {
-    return this.#floor.owner === null ? "nobody" : sayOperation(this.#floor.owner);
+  #describeOwner(): string {
+    return this.#floor.owner === null ? "nobody" : describeOperation(this.#floor.owner);
   }
 }
 
-function sayVersionstamp(versionstamp: string | null): string {
+function describeVersionstamp(versionstamp: string | null): string {
   return versionstamp ?? "absent";
 }
 
-function sayRead({ key, value, versionstamp }: KeyObservation): string {
+function describeRead({ key, value, versionstamp }: KeyObservation): string {
   return value === null ? `${key} absent` : `${key} = ${value} (${versionstamp ?? "version not told"})`;
 }
 
-function sayList(parts: readonly string[]): string {
-  const told = parts.slice(0, KEYS_TOLD_MAX).join(", ");
-  return parts.length > KEYS_TOLD_MAX ? `${told} and ${parts.length - KEYS_TOLD_MAX} more` : told;
+function describeList(parts: readonly string[]): string {
+  const told = parts.slice(0, KEYS_REPORTED_MAX).join(", ");
+  return parts.length > KEYS_REPORTED_MAX ? `${told} and ${parts.length - KEYS_REPORTED_MAX} more` : told;
 }

@@ -1,33 +1,34 @@
-// Exactly once: however often a client repeats a commit, the log has it once, and every attempt is told the same.
+// Exactly once: however often a client retries a commit, the log has it once, and every attempt is told the same.
+
+import { signatureOf } from "./check-durability.ts";
 import { type CommittedHistory, commitsOf } from "./committed-history.ts";
-import { sayOperation } from "./completed-operation.ts";
-import { signatureOf } from "./judge-durability.ts";
+import { describeOperation } from "./completed-operation.ts";
 import type { LogicalCommit } from "./logical-commit.ts";
 import { commitIdToText, findBranch, type ReplicatedLog } from "./replicated-log.ts";
-import { type Verdict, VerdictDraft } from "./verdict.ts";
+import { type Verdict, VerdictBuilder } from "./verdict.ts";
 
 /**
- * Judges every commit that may have taken effect: its id, and where it has none what it wrote, stands in the log (as
+ * Checks every commit that may have taken effect: its id, and where it has none what it wrote, stands in the log (as
  * given, or as far as the history shows it) at most as often as it was asked for.
  */
-export function judgeExactlyOnce(history: CommittedHistory): Verdict {
-  const draft = new VerdictDraft("exactly-once");
+export function checkExactlyOnce(history: CommittedHistory): Verdict {
+  const builder = new VerdictBuilder("exactly-once");
   for (const commit of history.commits) {
-    judgeAnswers(commit, history.log, draft);
+    checkAnswers(commit, history.log, builder);
   }
-  judgeIds(history, draft);
-  judgeSignatures(history, draft);
-  return draft.verdict();
+  checkIds(history, builder);
+  checkSignatures(history, builder);
+  return builder.verdict();
 }
 
 /** All attempts that were told an outcome were told the same one. */
-function judgeAnswers({ attempts, operation }: LogicalCommit, log: ReplicatedLog, draft: VerdictDraft): void {
+function checkAnswers({ attempts, operation }: LogicalCommit, log: ReplicatedLog, builder: VerdictBuilder): void {
   for (const attempt of attempts) {
     const isTold = attempt.outcome === "ok" || attempt.outcome === "check_failed";
     const isSame = attempt.outcome === operation.outcome && attempt.versionstamp === operation.versionstamp;
     if (isTold && !isSame && !isLost(log, operation.versionstamp) && !isLost(log, attempt.versionstamp)) {
-      draft.violate(
-        `one commit was told two outcomes: ${sayOperation(operation)} ${sayPlace(operation.versionstamp)}, ${sayOperation(attempt)} ${sayPlace(attempt.versionstamp)}`,
+      builder.violate(
+        `one commit was told two outcomes: ${describeOperation(operation)} ${describePlace(operation.versionstamp)}, ${describeOperation(attempt)} ${describePlace(attempt.versionstamp)}`,
         attempt,
         operation,
       );
@@ -35,16 +36,16 @@ function judgeAnswers({ attempts, operation }: LogicalCommit, log: ReplicatedLog
   }
 }
 
-/** A commit of a lost branch may be repeated in the next epoch. */
+/** A commit of a lost branch may be retried in the next epoch. */
 function isLost(log: ReplicatedLog, versionstamp: string | null): boolean {
   return versionstamp !== null && findBranch(log, versionstamp) !== null;
 }
 
-function sayPlace(versionstamp: string | null): string {
+function describePlace(versionstamp: string | null): string {
   return versionstamp === null ? "without effect" : `at ${versionstamp}`;
 }
 
-function judgeIds({ log, commits }: CommittedHistory, draft: VerdictDraft): void {
+function checkIds({ log, commits }: CommittedHistory, builder: VerdictBuilder): void {
   const byId = new Map<string, LogicalCommit>();
   for (const commit of commits) {
     const { commitId } = commit.operation;
@@ -62,7 +63,7 @@ function judgeIds({ log, commits }: CommittedHistory, draft: VerdictDraft): void
       const first = firstById.get(id);
       firstById.set(id, first ?? versionstamp);
       if (first !== undefined && first !== versionstamp) {
-        draft.violate(
+        builder.violate(
           `commit ${id} stands in the log twice, at ${first} and at ${versionstamp}`,
           byId.get(id)?.operation,
         );
@@ -71,7 +72,7 @@ function judgeIds({ log, commits }: CommittedHistory, draft: VerdictDraft): void
   }
 }
 
-function judgeSignatures(history: CommittedHistory, draft: VerdictDraft): void {
+function checkSignatures(history: CommittedHistory, builder: VerdictBuilder): void {
   const asked = new Map<string, LogicalCommit[]>();
   for (const commit of history.commits) {
     if ((commit.outcome === "ok" || commit.outcome === "unknown") && commit.mutations.length > 0) {
@@ -91,10 +92,10 @@ function judgeSignatures(history: CommittedHistory, draft: VerdictDraft): void {
     }
   }
   for (const [signature, commits] of asked) {
-    draft.countJudged(commits.length);
+    builder.countChecked(commits.length);
     const versionstamps = found.get(signature) ?? [];
     if (versionstamps.length > commits.length) {
-      draft.violate(
+      builder.violate(
         `${signature} was asked for ${commits.length} times and stands in the log ${versionstamps.length} times, at ${versionstamps.join(" and ")}`,
         ...commits.map(({ operation }) => operation),
       );

@@ -2,18 +2,18 @@
 import { createEpoch, createLogIndex } from "@kvorum/base";
 import { createVersionstamp, versionstampToHex } from "@kvorum/keyspace";
 import { type CommittedHistory, decidableReads } from "./committed-history.ts";
-import { type CompletedOperation, sayOperation } from "./completed-operation.ts";
+import { type CompletedOperation, describeOperation } from "./completed-operation.ts";
 import type { BookmarkRecord } from "./history.ts";
 import { sweepInRealTime } from "./real-time-sweep.ts";
 import { findBranch } from "./replicated-log.ts";
-import { type Verdict, VerdictDraft } from "./verdict.ts";
+import { type Verdict, VerdictBuilder } from "./verdict.ts";
 
 /**
- * Judges every session read that says its session or its bookmark: against the commits, strong reads and session reads
+ * Checks every session read that says its session or its bookmark: against the commits, strong reads and session reads
  * that its session had completed before it, by the state it was served from, or else by what it saw.
  */
-export function judgeSessions(history: CommittedHistory): Verdict {
-  const draft = new VerdictDraft("session");
+export function checkSessions(history: CommittedHistory): Verdict {
+  const builder = new VerdictBuilder("session");
   const sessions = new Map<string, CompletedOperation[]>();
   for (const operation of history.operations) {
     const isSubject = operation.outcome === "ok" && (operation.level === "session" || operation.level === "strong");
@@ -23,25 +23,25 @@ export function judgeSessions(history: CommittedHistory): Verdict {
       list.push(operation);
     }
     if (operation.level === "session" && operation.outcome === "ok") {
-      judgeBookmark(operation, history, draft);
+      checkBookmark(operation, history, builder);
       if (operation.session !== null || operation.bookmark !== null) {
-        draft.countJudged();
+        builder.countChecked();
       } else {
-        draft.countUndecided();
+        builder.countInconclusive();
       }
     }
   }
   for (const operations of sessions.values()) {
-    const session = new SessionJudge(history, draft);
+    const session = new SessionChecker(history, builder);
     sweepInRealTime(operations, {
       invoked: (operation) => session.place(operation),
       completed: (operation) => session.raiseFloor(operation),
     });
   }
-  return draft.verdict();
+  return builder.verdict();
 }
 
-function judgeBookmark(operation: CompletedOperation, history: CommittedHistory, draft: VerdictDraft): void {
+function checkBookmark(operation: CompletedOperation, history: CommittedHistory, builder: VerdictBuilder): void {
   const { bookmark, provenance } = operation;
   if (bookmark === null || provenance === null) {
     return;
@@ -49,13 +49,16 @@ function judgeBookmark(operation: CompletedOperation, history: CommittedHistory,
   const seen = firstVersionstampOf(bookmark);
   const served = provenance.versionstamp;
   if (served < seen) {
-    draft.violate(`${sayOperation(operation)} carried bookmark ${seen} and was served from ${served}`, operation);
+    builder.violate(
+      `${describeOperation(operation)} carried bookmark ${seen} and was served from ${served}`,
+      operation,
+    );
     return;
   }
   const branch = findBranch(history.log, seen);
   if (branch !== null && findBranch(history.log, served) !== branch) {
-    draft.violate(
-      `${sayOperation(operation)} carried bookmark ${seen} of a branch that was left behind, and was served from ${served} instead of being told so`,
+    builder.violate(
+      `${describeOperation(operation)} carried bookmark ${seen} of a branch that was left behind, and was served from ${served} instead of being told so`,
       operation,
     );
   }
@@ -72,15 +75,15 @@ interface Floor {
   readonly owner: CompletedOperation | null;
 }
 
-class SessionJudge {
+class SessionChecker {
   readonly #history: CommittedHistory;
-  readonly #draft: VerdictDraft;
+  readonly #builder: VerdictBuilder;
   readonly #positions = new Map<CompletedOperation, number>();
   #floor: Floor = { position: 0, owner: null };
 
-  constructor(history: CommittedHistory, draft: VerdictDraft) {
+  constructor(history: CommittedHistory, builder: VerdictBuilder) {
     this.#history = history;
-    this.#draft = draft;
+    this.#builder = builder;
   }
 
   place(operation: CompletedOperation): void {
@@ -94,14 +97,14 @@ class SessionJudge {
     const { owner } = this.#floor;
     if (position === null || position < this.#floor.position) {
       const promise = owner?.kind === "commit" ? "its own write" : "what it had read";
-      this.#draft.violate(
-        `${sayOperation(operation)} of session ${operation.session} ${sayServed(operation)}, which is older than ${promise}: ${owner === null ? "nothing" : sayOperation(owner)}`,
+      this.#builder.violate(
+        `${describeOperation(operation)} of session ${operation.session} ${describeServed(operation)}, which is older than ${promise}: ${owner === null ? "nothing" : describeOperation(owner)}`,
         operation,
         owner,
       );
     } else if (owner !== null && this.#hasLeftBranch(operation, owner)) {
-      this.#draft.violate(
-        `${sayOperation(operation)} of session ${operation.session} ${sayServed(operation)}, although the session had seen a branch that was left behind: ${sayOperation(owner)}`,
+      this.#builder.violate(
+        `${describeOperation(operation)} of session ${operation.session} ${describeServed(operation)}, although the session had seen a branch that was left behind: ${describeOperation(owner)}`,
         operation,
         owner,
       );
@@ -139,7 +142,7 @@ class SessionJudge {
   }
 }
 
-function sayServed({ provenance, reads }: CompletedOperation): string {
+function describeServed({ provenance, reads }: CompletedOperation): string {
   return provenance === null
     ? `saw ${JSON.stringify(reads.map(({ key, value }) => [key, value]))}`
     : `was served from ${provenance.versionstamp} by ${provenance.datacenter}`;
