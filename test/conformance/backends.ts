@@ -7,8 +7,6 @@ export const BACKENDS = [
   "deno",
   /** @deno/kv's own store: the same engine behind another client. */
   "reference",
-  /** The state machine alone, behind the SDK. */
-  "state-machine",
   "embedded",
   /** A live cluster, by gRPC. */
   "cluster",

@@ -9,7 +9,7 @@ import { CASES } from "./cases/all-cases.ts";
 import { type ConnectTarget, runInDeno, runProbes, runWithNpmClient } from "./client-processes.ts";
 import { compare } from "./compare.ts";
 import type { Observation } from "./run-cases.ts";
-import { runOnCluster, runOnEmbeddedStore, runOnStateMachine } from "./sdk-backends.ts";
+import { runOnCluster, runOnEmbeddedStore } from "./sdk-backends.ts";
 
 interface LiveCluster extends ConnectTarget {
   /** gRPC, of one of its datacenters. */
@@ -58,7 +58,6 @@ const runsOnCluster = {
 const RUNS: Readonly<Record<Backend, Run>> = {
   deno: () => runInDeno("deno"),
   reference: () => runWithNpmClient("reference"),
-  "state-machine": runOnStateMachine,
   embedded: runOnEmbeddedStore,
   cluster: () => {
     for (const run of Object.values(runsOnCluster)) {

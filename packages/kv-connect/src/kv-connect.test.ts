@@ -10,8 +10,8 @@ import type { MarkedClient } from "./client-marks.ts";
 import { KvConnect, type KvConnectOptions } from "./kv-connect.ts";
 import { BODY_BYTES_MAX } from "./limits.ts";
 import { decodeMessage, encodeMessage } from "./testing/datapath-client.ts";
-import { MemoryGateway } from "./testing/memory-gateway.ts";
 import { framesOf, openRawClient, type RawAnswer, type RawClient } from "./testing/raw-client.ts";
+import { RecordingGateway } from "./testing/recording-gateway.ts";
 
 const key = Buffer.from([2, 97, 0]);
 const all = { start: Buffer.alloc(0), end: Buffer.from([0xff]), limit: 10, reverse: false };
@@ -24,8 +24,8 @@ const watchOne = encodeMessage("Watch", { keys: [{ key }] });
 const NO_AUDIT = { isRunning: false } as ClientAudit;
 const NO_LEADER: Outcome = { kind: "failed", code: "no_leader", message: "", leader: null };
 
-function setUp(options: Partial<KvConnectOptions> = {}): { gateway: MemoryGateway; kvConnect: KvConnect } {
-  const gateway = new MemoryGateway();
+function setUp(options: Partial<KvConnectOptions> = {}): { gateway: RecordingGateway; kvConnect: KvConnect } {
+  const gateway = new RecordingGateway();
   const kvConnect = new KvConnect({
     cluster: "test",
     region: parseRegion("us-east4"),
@@ -127,7 +127,7 @@ test.each(["http1", "http2"] as const)(
     await client.post({ path: "/eventual/atomic_write", headers, body: setOne });
     await client.post({ path: "/eventual/snapshot_read", headers, body: readAll });
     await client.post({ path: "/strong/snapshot_read", headers, body: readAll });
-    expect(audit.notes).toEqual(["shop acknowledged 1", "shop saw 1", "shop saw 1"]);
+    expect(audit.notes).toEqual(["shop acknowledged 2", "shop saw 2", "shop saw 2"]);
     audit.isRunning = false;
     await client.post({ path: "/eventual/snapshot_read", headers, body: readAll });
     expect(audit.notes).toHaveLength(3);
@@ -150,7 +150,7 @@ test("watch: while an audit runs its polls carry the client's words, and what wa
   await client.post({ path: "/strong/atomic_write", headers, body: setOne });
   await frames.next();
   await kvConnect.drain();
-  expect(audit.notes).toEqual(expect.arrayContaining(["shop saw 0", "shop acknowledged 1", "shop saw 1"]));
+  expect(audit.notes).toEqual(expect.arrayContaining(["shop saw 1", "shop acknowledged 2", "shop saw 2"]));
   const words = gateway.operations.flatMap((operation) => (operation.kind === "watch" ? [operation.audit] : []));
   expect(words.every((each) => each?.remembered?.name === "shop")).toBe(true);
 });
@@ -352,8 +352,8 @@ test.each(["http1", "http2"] as const)(
     const watches = gateway.operations.filter(({ kind }) => kind === "watch");
     expect(watches).toMatchObject([
       { seen: null, consistency: { level: "strong" } },
-      { seen: [null], consistency: { level: "session", bookmark: { epoch: 1, index: 0 } } },
-      { consistency: { level: "session", bookmark: { epoch: 1, index: 1 } } },
+      { seen: [null], consistency: { level: "session", bookmark: { epoch: 0, index: 1 } } },
+      { consistency: { level: "session", bookmark: { epoch: 0, index: 2 } } },
     ]);
     await kvConnect.drain();
     expect(await frames.next()).toEqual({ done: true, value: undefined });
@@ -383,7 +383,7 @@ test("watch: a silence of five seconds is a ping, and a leader that is gone for 
 });
 
 test("watch: what it has shown does not stay in memory", async () => {
-  const store = new MemoryGateway();
+  const store = new RecordingGateway();
   const answers: WeakRef<Outcome>[] = [];
   const { kvConnect } = setUp({
     gateway: {

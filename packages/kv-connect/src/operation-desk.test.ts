@@ -4,7 +4,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { CommitIds } from "./commit-ids.ts";
 import { COMMIT_MS_MAX } from "./limits.ts";
 import { OperationDesk } from "./operation-desk.ts";
-import { MemoryGateway } from "./testing/memory-gateway.ts";
+import { RecordingGateway } from "./testing/recording-gateway.ts";
 
 const asker = { clientRegion: parseRegion("us-east4") };
 const write = { checks: [], mutations: [] };
@@ -17,12 +17,12 @@ function failure(code: "outcome_unknown" | "no_leader" | "shutting_down" | "disk
   return { kind: "failed", code, message: code, leader: null };
 }
 
-function commitIdsOf(gateway: MemoryGateway): unknown[] {
+function commitIdsOf(gateway: RecordingGateway): unknown[] {
   return gateway.operations.map((operation) => (operation.kind === "commit" ? operation.write.commitId : null));
 }
 
 test("commit: an unknown outcome is asked for under the same commit id until it is known, also past a missing leader", async () => {
-  const gateway = new MemoryGateway();
+  const gateway = new RecordingGateway();
   const answers = [failure("outcome_unknown"), failure("no_leader"), undefined];
   gateway.intercept = () => answers.shift();
   expect(await new OperationDesk(gateway).commit(write, asker)).toMatchObject({ kind: "committed" });
@@ -34,7 +34,7 @@ test("commit: an unknown outcome is asked for under the same commit id until it 
 test.each(["disk_full", "unauthenticated"] as const)(
   "commit: %s at a second attempt says nothing of the first",
   async (code) => {
-    const gateway = new MemoryGateway();
+    const gateway = new RecordingGateway();
     const answers = [failure("outcome_unknown"), failure(code), undefined];
     gateway.intercept = () => answers.shift();
     expect(await new OperationDesk(gateway).commit(write, asker)).toMatchObject({ kind: "committed" });
@@ -42,7 +42,7 @@ test.each(["disk_full", "unauthenticated"] as const)(
 );
 
 test("commit: what was refused for certain is not repeated here: the client does that", async () => {
-  const gateway = new MemoryGateway();
+  const gateway = new RecordingGateway();
   gateway.intercept = () => failure("no_leader");
   expect(await new OperationDesk(gateway).commit(write, asker)).toMatchObject(failure("no_leader"));
   expect(gateway.operations).toHaveLength(1);
@@ -50,7 +50,7 @@ test("commit: what was refused for certain is not repeated here: the client does
 
 test("commit: an outcome that stays unknown is called so in the end", async () => {
   vi.useFakeTimers({ toFake: ["performance"] });
-  const gateway = new MemoryGateway();
+  const gateway = new RecordingGateway();
   const answers = [failure("outcome_unknown")];
   gateway.intercept = () => {
     vi.advanceTimersByTime(COMMIT_MS_MAX);
@@ -60,7 +60,7 @@ test("commit: an outcome that stays unknown is called so in the end", async () =
 });
 
 test("drain: refuses what comes, waits for what was taken, and not for watches", async () => {
-  const gateway = new MemoryGateway();
+  const gateway = new RecordingGateway();
   const desk = new OperationDesk(gateway);
   const watch = { kind: "watch", keys: [], seen: [], consistency: { level: "strong" }, timeoutMs: 60_000 } as const;
   gateway.intercept = ({ kind }) => (kind === "watch" ? "never" : undefined);
@@ -91,7 +91,7 @@ test("commit ids: a commit that stays open holds up its own window, and a full w
 });
 
 test("drain: ends a wait that is under way, and one that begins later", async () => {
-  const desk = new OperationDesk(new MemoryGateway());
+  const desk = new OperationDesk(new RecordingGateway());
   const never = new Promise(() => undefined);
   const waiting = desk.untilDraining(never);
   await desk.drain();

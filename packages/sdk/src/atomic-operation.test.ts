@@ -115,7 +115,7 @@ test("commitVersionstamp: becomes the last part of a key that is set, and is ref
 
 test("commit: nothing but an empty write still has a versionstamp, and an operation may be committed again", async () => {
   const { kv } = openMemoryKv();
-  expect(await kv.atomic().commit()).toMatchObject({ ok: true, versionstamp: "00000000000000010000" });
+  expect(await kv.atomic().commit()).toMatchObject({ ok: true, versionstamp: "00000000000000020000" });
   const twice = kv.atomic().sum(["n"], 1n);
   await twice.commit();
   await twice.commit();

@@ -16,7 +16,7 @@ test("get: an absent key has neither value nor versionstamp, and still a provena
     provenance: {
       region: "us-east4",
       datacenter: "us-east4-a",
-      versionstamp: "0".repeat(20),
+      versionstamp: "0000000000000001ffff",
       ageMs: 0,
       strong: true,
     },
@@ -32,9 +32,9 @@ test("set: what was set is read back with the versionstamp of its commit", async
   const { kv } = openMemoryKv();
   const commit = await kv.set(["user", 1n, true], { name: "Ada", born: new Date(0), tags: new Set(["x"]) });
   const entry = await kv.get(["user", 1n, true]);
-  expect(commit).toEqual({ ok: true, versionstamp: "00000000000000010000", datacentersDurable: 2 });
+  expect(commit).toEqual({ ok: true, versionstamp: "00000000000000020000", datacentersDurable: 1 });
   expect(entry.versionstamp).toBe(commit.versionstamp);
-  expect(entry.provenance.versionstamp).toBe(commit.versionstamp);
+  expect(entry.provenance.versionstamp).toBe("0000000000000002ffff");
   expect(entry.value).toEqual({ name: "Ada", born: new Date(0), tags: new Set(["x"]) });
 });
 
@@ -82,7 +82,7 @@ test("consistency: the client's own unless the call names one, and nothing but t
     { level: "eventual" },
     { level: "strong" },
     { level: "bounded", maxStalenessMs: 250 },
-    { level: "session", bookmark: { epoch: 0, index: 0 } },
+    { level: "session", bookmark: { epoch: 0, index: 1 } },
   ]);
   for (const level of ['"weak"', '{"level":"strong"}', '{"level":"bounded"}']) {
     await expect(kv.get(["a"], JSON.parse(`{"consistency":${level}}`))).rejects.toThrow(TypeError);

@@ -40,7 +40,7 @@ test("list: entries carry key, value, versionstamp and the provenance of their b
   const { kv } = await openAlphabet();
   const [first, second, third] = await Array.fromAsync(kv.list({ prefix }, { batchSize: 2, limit: 3 }));
   expect(first?.key).toEqual(["letter", "a"]);
-  expect(first?.versionstamp).toBe("00000000000000020000");
+  expect(first?.versionstamp).toBe("00000000000000030000");
   expect(first?.provenance).toBe(second?.provenance);
   expect(third?.provenance).not.toBe(first?.provenance);
   expect(third?.provenance.datacenter).toBe("us-east4-a");

@@ -184,12 +184,13 @@ test("listenQueue: every database has a queue of its own", async () => {
 });
 
 test("listenQueue: resolves when the kv closes, and afterwards is refused in Deno's words", async () => {
-  const { kv } = openMemoryKv();
+  const { kv, submitter } = openMemoryKv();
   const listening = [kv.listenQueue(() => undefined), kv.session().listenQueue(() => undefined)];
   await vi.advanceTimersByTimeAsync(100);
   kv.close();
   await Promise.all(listening);
   await expect(kv.listenQueue(() => undefined)).rejects.toThrow(new Error("Queue already closed"));
+  await submitter.store.stop();
   expect(vi.getTimerCount()).toBe(0);
 });
 

@@ -1,12 +1,8 @@
 // kv.session(): reads that see what the session has written and read.
 import { expect, test } from "vitest";
-import { BadResource, Kv } from "./index.ts";
+import { BadResource } from "./index.ts";
 import { MemorySubmitter } from "./testing/memory-submitter.ts";
-
-function openMemoryKv(): { readonly kv: Kv; readonly submitter: MemorySubmitter } {
-  const submitter = new MemorySubmitter();
-  return { kv: new Kv({ submitter, consistency: "strong", timeoutMs: 5_000 }), submitter };
-}
+import { openMemoryKv } from "./testing/open-memory-kv.ts";
 
 /** The consistency of every read submitted, in order. */
 function levelsOf({ operations }: MemorySubmitter): readonly unknown[] {
@@ -24,8 +20,8 @@ test("session: its reads carry what it has written and read, and nothing that ot
   await session.get(["a"]);
   await session.get(["a"]);
   const at = (index: number) => ({ level: "session", bookmark: { epoch: 0, index } });
-  expect(levelsOf(submitter)).toEqual([at(2), at(2), at(3)]);
-  expect(session.bookmark).toBe("0:3");
+  expect(levelsOf(submitter)).toEqual([at(3), at(3), at(4)]);
+  expect(session.bookmark).toBe("0:4");
 });
 
 test("session: reads of any level move the bookmark, so that later ones are monotonic", async () => {
@@ -33,21 +29,21 @@ test("session: reads of any level move the bookmark, so that later ones are mono
   const session = kv.session();
   await kv.set(["a"], 1);
   await session.get(["a"], { consistency: "eventual" });
-  expect(session.bookmark).toBe("0:1");
+  expect(session.bookmark).toBe("0:2");
   await kv.set(["a"], 2);
   for await (const _ of session.list({ prefix: [] }, { consistency: "strong" })) {
     // visited
   }
-  expect(session.bookmark).toBe("0:2");
+  expect(session.bookmark).toBe("0:3");
 });
 
 test("session: goes on elsewhere from its bookmark", async () => {
   const here = openMemoryKv();
   const session = here.kv.session();
   await session.set(["a"], 1);
-  const elsewhere = openMemoryKv();
+  const elsewhere = openMemoryKv({ submitter: new MemorySubmitter(here.submitter.store) });
   await elsewhere.kv.session({ bookmark: session.bookmark }).get(["a"]);
-  expect(levelsOf(elsewhere.submitter)).toEqual([{ level: "session", bookmark: { epoch: 0, index: 1 } }]);
+  expect(levelsOf(elsewhere.submitter)).toEqual([{ level: "session", bookmark: { epoch: 0, index: 2 } }]);
   expect(() => here.kv.session({ bookmark: "yesterday" })).toThrow(TypeError);
 });
 
@@ -55,7 +51,7 @@ test("session: a client's own reads at this level are those of one session too",
   const { kv, submitter } = openMemoryKv();
   await kv.set(["a"], 1);
   await kv.get(["a"], { consistency: "session" });
-  expect(levelsOf(submitter)).toEqual([{ level: "session", bookmark: { epoch: 0, index: 1 } }]);
+  expect(levelsOf(submitter)).toEqual([{ level: "session", bookmark: { epoch: 0, index: 2 } }]);
 });
 
 test("session: a bookmark that a forced failover left behind is refused by name", async () => {
@@ -63,7 +59,7 @@ test("session: a bookmark that a forced failover left behind is refused by name"
   const session = kv.session();
   await session.set(["a"], 1);
   await session.set(["a"], 2);
-  submitter.store.beginEpoch(1, 1);
+  submitter.store.failOver(2);
   await expect(session.get(["a"])).rejects.toMatchObject({ code: "bookmark_lost", retryable: false });
 });
 
@@ -71,9 +67,9 @@ test("session: a write lost by a failover is not forgotten over a later write, e
   const { kv, submitter } = openMemoryKv();
   const session = kv.session();
   await session.set(["a"], 1);
-  submitter.store.beginEpoch(1, 0);
+  submitter.store.failOver(1);
   await session.set(["a"], 2);
-  expect(session.bookmark).toBe("0:1,1:2");
+  expect(session.bookmark).toBe("0:2,1:4");
   await expect(session.get(["a"])).rejects.toMatchObject({ code: "bookmark_lost" });
 });
 
@@ -81,13 +77,13 @@ test("session: after a failover that lost nothing of it, one read of nothing con
   const { kv, submitter } = openMemoryKv();
   const session = kv.session();
   await session.set(["a"], 1);
-  submitter.store.beginEpoch(1, 1);
+  submitter.store.failOver(2);
   await session.set(["a"], 2);
   expect((await session.get(["a"])).value).toBe(2);
   await session.get(["a"]);
   const reads = submitter.operations.flatMap((operation) => (operation.kind === "read" ? [operation] : []));
   expect(reads.map(({ ranges }) => ranges.length)).toEqual([0, 1, 1]);
-  expect(session.bookmark).toBe("1:2");
+  expect(session.bookmark).toBe("1:5");
 });
 
 test("session: closing it leaves the client open, and closing the client ends it", async () => {

@@ -18,7 +18,7 @@ test("watch: emits what is there at once, then every change", async () => {
   await kv.set(["a"], 1);
   const reader = kv.watch<[number, string]>([["a"], ["b"]]).getReader();
   expect((await reader.read()).value).toMatchObject([
-    { key: ["a"], value: 1, versionstamp: "00000000000000010000" },
+    { key: ["a"], value: 1, versionstamp: "00000000000000020000" },
     { key: ["b"], value: null, versionstamp: null, provenance: { datacenter: "us-east4-a" } },
   ]);
   await kv.set(["b"], "x");
@@ -92,8 +92,8 @@ test("watch: goes to the nearest replica, and after its first answer to none tha
   }
   const [first, second, third] = watchesOf(submitter);
   expect([first?.seen, first?.consistency]).toEqual([null, { level: "eventual" }]);
-  expect(second?.consistency).toEqual({ level: "session", bookmark: { epoch: 0, index: 1 } });
-  expect(third?.consistency).toEqual({ level: "session", bookmark: { epoch: 0, index: 2 } });
+  expect(second?.consistency).toEqual({ level: "session", bookmark: { epoch: 0, index: 2 } });
+  expect(third?.consistency).toEqual({ level: "session", bookmark: { epoch: 0, index: 3 } });
   kv.close();
 });
 
@@ -105,12 +105,12 @@ test("watch: of a session begins with what that has seen, and adds to it; a stro
     .watch([["a"]])
     .getReader()
     .read();
-  expect(watchesOf(submitter)[0]?.consistency).toEqual({ level: "session", bookmark: { epoch: 0, index: 1 } });
+  expect(watchesOf(submitter)[0]?.consistency).toEqual({ level: "session", bookmark: { epoch: 0, index: 2 } });
   await kv.set(["a"], 2);
   const strong = session.watch([["a"]], { consistency: "strong" }).getReader();
   await strong.read();
   expect(watchesOf(submitter).at(-1)?.consistency).toEqual({ level: "strong" });
-  expect(session.bookmark).toBe("0:2");
+  expect(session.bookmark).toBe("0:3");
   kv.close();
 });
 
@@ -119,11 +119,11 @@ test("watch: after a forced failover it goes on from what is left, unless it pro
   await kv.set(["a"], 1);
   const reader = kv.watch([["a"]]).getReader();
   const session = kv
-    .session({ bookmark: "0:1" })
+    .session({ bookmark: "0:2" })
     .watch([["a"]])
     .getReader();
   await Promise.all([reader.read(), session.read()]);
-  submitter.store.beginEpoch(1, 0);
+  submitter.store.failOver(1);
   const lost = expect(session.read()).rejects.toMatchObject({ code: "bookmark_lost" });
   const next = valuesOf(reader);
   await kv.set(["a"], 2);

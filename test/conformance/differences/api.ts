@@ -27,12 +27,12 @@ export const API_DIFFERENCES: readonly DifferenceGroup[] = [
     differences: [
       {
         case: "values: what cannot be cloned is refused",
-        backends: ["state-machine", "embedded", "cluster"],
+        backends: ["embedded", "cluster"],
         seen: ['"DataCloneError"', '"DataCloneError"', '"DataCloneError"', '"DataCloneError"', "null"],
       },
       {
         case: "enqueue: what cannot be cloned is refused",
-        backends: ["state-machine", "embedded", "cluster"],
+        backends: ["embedded", "cluster"],
         seen: ['"DataCloneError"', "true"],
       },
     ],
@@ -42,7 +42,7 @@ export const API_DIFFERENCES: readonly DifferenceGroup[] = [
     differences: [
       {
         case: "enqueue: ten keys keep what was not delivered, and any of them may be empty",
-        backends: ["state-machine", "embedded", "cluster", "hook", "hook-cluster"],
+        backends: ["embedded", "cluster", "hook", "hook-cluster"],
         seen: [
           '"no refusal"',
           '"TypeError: Too many keysIfUndelivered (max 10)"',

@@ -78,7 +78,7 @@ test("watch: goes on elsewhere when its datacenter dies, with what changed meanw
   await vi.advanceTimersByTimeAsync(2_000);
   expect(watch.seen).toEqual([null, 1, 2]);
   const [moved] = cluster.at("europe-west3-a").operationsReceived;
-  expect(moved).toMatchObject({ kind: "watch", consistency: { level: "session", bookmark: { epoch: 0, index: 1 } } });
+  expect(moved).toMatchObject({ kind: "watch", consistency: { level: "session", bookmark: { epoch: 0, index: 2 } } });
   kv.close();
 });
 

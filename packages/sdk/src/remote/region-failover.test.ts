@@ -47,7 +47,7 @@ test("region failover: a write finds the leader in a region that had none when t
   const { result, tookMs } = await passing(kv.set(["a"], 2));
   expect(result).toMatchObject({ ok: true });
   expect(tookMs).toBeLessThan(1_500);
-  expect(cluster.store.commitsApplied).toBe(2);
+  expect(cluster.versionstamps.size).toBe(2);
   kv.close();
 });
 
@@ -151,7 +151,7 @@ test("routing: whether a bookmark survived a failover is asked of the leader", a
   const cluster = createLedFromAmerica();
   const kv = await openMeasured(cluster);
   await passing(kv.set(["a"], 1));
-  cluster.store.beginEpoch(1, 1);
+  cluster.store.failOver(2);
   await passing(kv.set(["a"], 2));
   await passing(kv.get(["a"], { consistency: "session" }));
   expect(receivedIn(cluster, "us-east4-a")).toBe(3);

@@ -199,7 +199,7 @@ test("leader: when it dies its work goes to the next datacenter of its region at
   const { result, tookMs } = await passing(writing);
   expect(result).toMatchObject({ ok: true });
   expect(tookMs).toBeLessThan(250);
-  expect(cluster.store.commitsApplied).toBe(1);
+  expect(cluster.versionstamps.size).toBe(1);
   cluster.at("us-east4-a").health = "up";
   await vi.advanceTimersByTimeAsync(3_000);
   const [fromOld] = receivedInAmerica(cluster);

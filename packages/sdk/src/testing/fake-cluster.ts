@@ -1,4 +1,4 @@
-// A cluster for tests of the remote client: several datacenters over one store, each at its own distance, each able to
+// A cluster for tests of the remote client: several datacenters over one replica, each at its own distance, each able to
 // die, to go silent, to refuse. Connections have the delays of a network on whatever timers the test has (vitest's fake
 // ones), so a test decides when anything arrives.
 import {
@@ -10,9 +10,10 @@ import {
   parseRegion,
   type Region,
 } from "@kvorum/base";
-import type { Operation, Outcome } from "@kvorum/kv";
+import { versionstampToHex } from "@kvorum/keyspace";
+import { isForLeader, type Operation, type Outcome } from "@kvorum/kv";
 import type { ClusterView, KvConnection, KvConnectionOptions, SessionEvents, SessionStream } from "@kvorum/protocol";
-import { MemoryStore } from "./memory-store.ts";
+import { MemoryReplica } from "@kvorum/storage/testing";
 
 export interface FakeDatacenter {
   readonly datacenter: DatacenterId;
@@ -48,7 +49,9 @@ interface FakePlace {
 }
 
 export class FakeCluster {
-  readonly store = new MemoryStore();
+  readonly store = new MemoryReplica();
+  /** Of all commits; a deduplicated retry adds none. */
+  readonly versionstamps = new Set<string>();
   datacenters: readonly FakeDatacenter[];
   /** Who carries out what needs the leader, as every datacenter says; null: each does, and names nobody. */
   leader: DatacenterId | null = null;
@@ -111,16 +114,27 @@ export class FakeCluster {
     };
   };
 
-  /**
-   * Carries an operation out at `target`, or forwards it to the leader; calls back once. Returns what calls a poll off.
-   */
-  submit(operation: Operation, target: FakeDatacenter, onOutcome: (outcome: Outcome) => void): () => void {
+  /** Executes an operation at `target`, or forwards it to the leader; calls back once. */
+  submit(
+    operation: Operation,
+    target: FakeDatacenter,
+    isThere: () => boolean,
+    onOutcome: (outcome: Outcome) => void,
+  ): void {
     const server = isForLeader(operation) && this.leader !== null ? this.at(this.leader) : target;
     if (server.health !== "up") {
       onOutcome({ kind: "failed", code: "no_leader", message: `${server.datacenter} is gone`, leader: null });
-      return () => undefined;
+      return;
     }
-    return this.store.submit(operation, server, onOutcome);
+    const { datacenter, region } = server;
+    this.store.submit(operation, { clientRegion: target.region, isThere }, (outcome) => {
+      if (outcome.kind === "committed") {
+        this.versionstamps.add(versionstampToHex(outcome.versionstamp));
+      }
+      onOutcome(
+        outcome.kind === "read" ? { ...outcome, provenance: { ...outcome.provenance, datacenter, region } } : outcome,
+      );
+    });
   }
 
   #openSession(target: FakeDatacenter | undefined, events: SessionEvents): SessionStream {
@@ -153,11 +167,6 @@ export class FakeCluster {
   }
 }
 
-function isForLeader(operation: Operation): boolean {
-  const readLike = operation.kind === "read" || operation.kind === "watch";
-  return !readLike || operation.consistency.level === "strong";
-}
-
 function createDatacenter({ datacenter, rttMs }: FakePlace): FakeDatacenter {
   return {
     datacenter: parseDatacenterId(datacenter),
@@ -181,7 +190,6 @@ class FakeSession implements SessionStream {
   readonly #cluster: FakeCluster;
   readonly #events: SessionEvents;
   readonly #onClosed: () => void;
-  readonly #polls = new Set<() => void>();
   #open = true;
 
   constructor(target: FakeDatacenter, cluster: FakeCluster, events: SessionEvents, onClosed: () => void) {
@@ -213,23 +221,17 @@ class FakeSession implements SessionStream {
     }
     target.frameSizes.push(items.length);
     target.operationsReceived.push(...items.map(({ operation }) => operation));
-    let frame: SessionOutcome[] | null = [];
+    const isAnswerLost = target.answersToLose > 0;
     for (const { requestId, operation } of items) {
       this.#carryOut(operation, (outcome) => {
-        if (frame === null) {
+        if (!isAnswerLost) {
           this.#answer([{ requestId, outcome }]);
-        } else {
-          frame.push({ requestId, outcome });
         }
       });
     }
-    const outcomes = frame;
-    frame = null;
-    if (target.answersToLose > 0) {
+    if (isAnswerLost) {
       target.answersToLose -= items.length;
       after(target.rttMs / 2, () => this.cut("connection reset"));
-    } else if (outcomes.length > 0) {
-      this.#answer(outcomes);
     }
   }
 
@@ -246,16 +248,13 @@ class FakeSession implements SessionStream {
     if (refuses !== null) {
       onOutcome({ kind: "failed", code: refuses, message: `${datacenter} refuses`, leader: null });
     } else {
-      this.#polls.add(this.#cluster.submit(operation, this.target, onOutcome));
+      this.#cluster.submit(operation, this.target, () => this.#open, onOutcome);
     }
   }
 
   #end(error: Error | null): void {
     if (this.#open) {
       this.#open = false;
-      for (const callOff of this.#polls) {
-        callOff();
-      }
       this.#onClosed();
       this.#events.onEnd(error);
     }

@@ -1,21 +1,21 @@
-// The Kv API's port without a network: every operation is carried out at once on a store in memory, or waits there.
-import { parseClientId, parseDatacenterId, parseRegion } from "@kvorum/base";
+// The Kv API's port over an in-memory replica. It records the operations that it is given.
+import { type DatacenterId, parseClientId } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
+import { MemoryReplica } from "@kvorum/storage/testing";
 import type { Submitter } from "../submitter.ts";
-import { MemoryStore } from "./memory-store.ts";
 
-const PLACE = { datacenter: parseDatacenterId("us-east4-a"), region: parseRegion("us-east4") };
 const CLOSED: Outcome = { kind: "failed", code: "closed", message: "closed", leader: null };
 
 export class MemorySubmitter implements Submitter {
   readonly clientId = parseClientId("00112233445566778899aabbccddeeff");
-  readonly connectedDatacenter = PLACE.datacenter;
-  readonly store: MemoryStore;
+  readonly connectedDatacenter: DatacenterId;
+  readonly store: MemoryReplica;
   readonly operations: Operation[] = [];
   readonly #closing = new AbortController();
 
-  constructor(store = new MemoryStore()) {
+  constructor(store = new MemoryReplica()) {
     this.store = store;
+    this.connectedDatacenter = store.member.datacenter;
   }
 
   async submit(operation: Operation, signal: AbortSignal = this.#closing.signal): Promise<Outcome> {
@@ -25,11 +25,8 @@ export class MemorySubmitter implements Submitter {
     }
     this.operations.push(operation);
     return await new Promise((resolve) => {
-      const callOff = this.store.submit(operation, PLACE, resolve);
-      ending.addEventListener("abort", () => {
-        callOff();
-        resolve(CLOSED);
-      });
+      this.store.submit(operation, { clientRegion: this.store.member.region, isThere: () => !ending.aborted }, resolve);
+      ending.addEventListener("abort", () => resolve(CLOSED));
     });
   }
 

@@ -69,7 +69,7 @@ test("foreign client: unary Kv takes typed keys and gives back what was written"
   };
   const value = { encoding: "VALUE_ENCODING_BYTES", data: Buffer.from("Ada") };
   const written = await call(kv, "AtomicWrite", { checks: [{ key }], mutations: [{ set: { key, value } }] });
-  expect(written).toMatchObject({ ok: true, datacentersDurable: 2, versionstamp: expect.any(Buffer) });
+  expect(written).toMatchObject({ ok: true, datacentersDurable: 1, versionstamp: expect.any(Buffer) });
   expect(await call(kv, "AtomicWrite", { checks: [{ key }], mutations: [] })).toMatchObject({ failedChecks: [0] });
   const range = { start: { encoded: Buffer.from([0x00]) }, end: { encoded: Buffer.from([0xff]) } };
   const read = await call(kv, "SnapshotRead", {
@@ -81,7 +81,7 @@ test("foreign client: unary Kv takes typed keys and gives back what was written"
   expect(read).toMatchObject({
     keys: [{ entry }, {}],
     ranges: [{ entries: [entry] }],
-    provenance: { datacenter: "dc-a" },
+    provenance: { datacenter: "us-east4-a" },
   });
   kv.close();
 });
@@ -148,7 +148,7 @@ test("foreign client: watch tells the state at once, then each change of a watch
   const cancelled = new Promise((resolve) => stream.on("error", resolve));
   const messages = on(stream, "data");
   const next = async (): Promise<unknown> => (await messages.next()).value?.[0];
-  expect(await next()).toMatchObject({ keys: [{}, {}], provenance: { datacenter: "dc-a" } });
+  expect(await next()).toMatchObject({ keys: [{}, {}], provenance: { datacenter: "us-east4-a" } });
   await set(watched, "one");
   expect(await next()).toMatchObject({ keys: [{ entry: { value: { data: Buffer.from("one") } } }, {}] });
   await set(other, "not watched");

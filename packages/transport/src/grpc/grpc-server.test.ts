@@ -22,11 +22,11 @@ import {
   type SessionStream,
   TRACED_INDEXES_MAX,
 } from "@kvorum/protocol";
+import { MemoryReplica } from "@kvorum/storage/testing";
 import { expect, test } from "vitest";
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 import { SESSION_OPERATIONS_MAX } from "../limits.ts";
 import { createFakeServices, FAKE_STATUS, NO_WAN } from "../testing/fake-services.ts";
-import { MapGateway } from "../testing/map-gateway.ts";
 import { type GrpcServer, startGrpcServer } from "./grpc-server.ts";
 import type { NodeServices } from "./node-services.ts";
 
@@ -132,9 +132,12 @@ test("gRPC server: a session carries operations of one call in one message and a
     { requestId: 1, operation: setOperation("Ada") },
     { requestId: 2, operation: readOperation },
   ]);
-  expect(await outcomeOf(1)).toMatchObject({ kind: "committed", datacentersDurable: 2 });
-  const read = await outcomeOf(2);
-  expect(read).toMatchObject({ kind: "read", provenance: { region: "here", datacenter: "dc-a", ageMs: 1.5 } });
+  expect(await outcomeOf(1)).toMatchObject({ kind: "committed", datacentersDurable: 1 });
+  expect(await outcomeOf(2)).toMatchObject({ kind: "read" });
+  // That read was concurrent with the commit; this one follows it.
+  stream.send([{ requestId: 3, operation: readOperation }]);
+  const read = await outcomeOf(3);
+  expect(read).toMatchObject({ kind: "read", provenance: { region: "us-east4", datacenter: "us-east4-a" } });
   const entries = read.kind === "read" ? mustExist(read.ranges[0], "the range") : [];
   expect(entries.map(({ key, value }) => [bytesToHex(key), Buffer.from(value.data).toString()])).toEqual([
     [bytesToHex(KEY), "Ada"],
@@ -224,18 +227,18 @@ test("gRPC server: a stopping node ends a foreign client's watch with a status t
 
 test("gRPC server: a watch polls with what it has seen; strong stays strong, anything else becomes a session", async () => {
   const asked: Operation[] = [];
-  const map = new MapGateway();
+  const replica = new MemoryReplica();
   const gateway: Gateway = {
     submit: (operation, context, onOutcome) => {
       asked.push(operation);
-      map.submit(operation, context, onOutcome);
+      replica.submit(operation, context, onOutcome);
     },
   };
   await using node = await run({ gateway });
   const client = dial(loadServices().Kv, node.address, {});
   for (const [level, first, second] of [
     ["CONSISTENCY_STRONG", { level: "strong" }, { level: "strong" }],
-    ["CONSISTENCY_EVENTUAL", { level: "eventual" }, { level: "session", bookmark: { epoch: 0, index: 0 } }],
+    ["CONSISTENCY_EVENTUAL", { level: "eventual" }, { level: "session", bookmark: { epoch: 0, index: 1 } }],
   ] as const) {
     const call = client.watch({ keys: [{ encoded: KEY }], consistency: level });
     call.on("error", () => undefined); // of its own cancellation
@@ -275,16 +278,20 @@ test("gRPC server: a client that takes no outcomes is not read from, and served 
   const frames = 20;
   const operationsPerFrame = 64;
   const value = { encoding: "bytes", data: new Uint8Array(60_000) } as const;
+  const replica = new MemoryReplica();
+  const outcomeOf = (operation: Operation) =>
+    new Promise<Outcome>((resolve) => replica.submit(operation, { clientRegion: replica.member.region }, resolve));
+  const write = { commitId: null, checks: [], mutations: [{ kind: "set", key: KEY, value }] } as const;
+  await outcomeOf({ kind: "commit", timeoutMs: 5_000, write });
+  const large = await outcomeOf(readOperation);
   let submitted = 0;
+  // Answers synchronously, so that the outcomes of one frame fill the stream before the next frame is read.
   const gateway: Gateway = {
-    submit: (operation, context, onOutcome) => {
+    submit: (_operation, _context, onOutcome) => {
       submitted += 1;
-      map.submit(operation, context, onOutcome);
+      onOutcome(large);
     },
   };
-  const map = new MapGateway();
-  const write = { commitId: null, checks: [], mutations: [{ kind: "set", key: KEY, value }] } as const;
-  map.submit({ kind: "commit", timeoutMs: 1, write }, undefined, () => undefined);
   await using node = await run({ gateway });
   const client = dial(loadServices().Kv, node.address, {});
   const call = client.session();
@@ -412,11 +419,11 @@ test("gRPC server: requests and answers of a client's region cross its link, bot
 
 test("gRPC server: nothing of a client whose link is cut gets to the gateway", async () => {
   const submitted: Operation[] = [];
-  const map = new MapGateway();
+  const replica = new MemoryReplica();
   const gateway: Gateway = {
     submit: (operation, context, onOutcome) => {
       submitted.push(operation);
-      map.submit(operation, context, onOutcome);
+      replica.submit(operation, context, onOutcome);
     },
   };
   const openClientLink: EmulatedWan["openClientLink"] = () => ({ receive: () => undefined, send: () => undefined });

@@ -12,9 +12,9 @@ import {
 } from "@kvorum/base";
 import { createVersionstamp } from "@kvorum/keyspace";
 import type { AuditGroup, BranchInfo, NodeAudit, NodeStatus, StatePosition } from "@kvorum/protocol";
+import { MemoryReplica } from "@kvorum/storage/testing";
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 import type { AdminHandlers, NodeServices } from "../grpc/node-services.ts";
-import { MapGateway } from "./map-gateway.ts";
 
 /** A WAN that is switched off: every client stands beside the datacenter. */
 export const NO_WAN: Pick<EmulatedWan, "openClientLink" | "networkRttMs"> = {
@@ -166,7 +166,7 @@ export const FAKE_POSITION: StatePosition = {
 
 export function createFakeServices(given: Partial<NodeServices> = {}): NodeServices {
   return {
-    gateway: new MapGateway(),
+    gateway: new MemoryReplica(),
     discover: () => ({
       cluster: "test",
       primaryRegion: REGION,
