@@ -12,8 +12,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: "byPreference[0] ??",
       },
     ],
-    seed: 21,
-    judge: "stuck in the agreement phase",
+    killedBy: { test: "packages/replica/src/pulling/source-line.test.ts" },
   },
   {
     name: "voter-never-claims",
@@ -26,8 +25,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: 'if (role.kind === "voter") {',
       },
     ],
-    seed: 21,
-    judge: "stuck in the drain phase",
+    killedBy: { test: "test/faults/region-lost-while-moving.test.ts" },
   },
   {
     name: "late-answer-obeyed",
@@ -49,8 +47,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: "if (hardState.term === 0) {",
       },
     ],
-    seed: 162,
-    judge: "crash",
+    killedBy: { test: "test/faults/late-rejoin-loses-a-write.test.ts" },
   },
   {
     name: "former-life-acknowledges",
@@ -62,8 +59,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: "const countsFromRound = 0;",
       },
     ],
-    seed: 217,
-    judge: "crash",
+    killedBy: { test: "packages/raft/src/raft.test.ts" },
   },
   {
     name: "answered-with-anothers-commit",
@@ -81,8 +77,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: "if (proposed === undefined) {\n      return { acknowledged: 0",
       },
     ],
-    seed: 104,
-    judge: "crash",
+    killedBy: { test: "test/faults/answered-with-anothers-commit.test.ts" },
   },
   {
     name: "digests-across-epochs",
@@ -94,8 +89,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: "ages.reset();",
       },
     ],
-    seed: 144,
-    judge: "stuck in the agreement phase",
+    killedBy: { test: "test/faults/healthy-replica-called-diverged.test.ts" },
   },
   {
     name: "branch-under-new-epoch",
@@ -107,8 +101,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: "const forkIndex = forkIndexOf(lineage, { lineage: former.lineage, lastIndex: createLogIndex(0) });",
       },
     ],
-    seed: 13,
-    judge: "stuck in the drain phase",
+    killedBy: { test: "test/faults/new-epoch-on-abandoned-history.test.ts" },
   },
   {
     name: "branch-written-over",
@@ -121,8 +114,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
           "await branches.save(branch, entries);\n  await branches.save({ ...branch, lastIndex: afterIndex }, []);",
       },
     ],
-    seed: 39,
-    judge: "crash",
+    killedBy: { test: "test/replica/failover.test.ts" },
   },
   {
     name: "fenced-leader-stays",
@@ -134,7 +126,6 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: "return this.#lease !== null && this.isLeaseNeeded && -now >=",
       },
     ],
-    seed: 223,
-    judge: "stuck in the progress phase",
+    killedBy: { test: "test/faults/fenced-leader-yields.test.ts" },
   },
 ];

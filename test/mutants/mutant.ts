@@ -14,9 +14,19 @@ export interface Mutant {
   /** What was done wrong, and where it was seen. */
   readonly pitfall: string;
   readonly edits: readonly SourceEdit[];
-  /** The seed whose run kills it, and the judge that speaks first. */
-  readonly seed: number;
-  readonly judge: string;
+  /**
+   * A scripted test file that fails, or a checker of the simulator that fails on some seed of the corpus. Name a checker only
+   * if many seeds expose the bug: any change to the simulator redraws them all.
+   */
+  readonly killedBy: { readonly test: string } | { readonly checker: string };
+}
+
+/** The source of a module with the mutant's edits of it, if any. */
+export function mutate(
+  { edits }: Mutant,
+  { path, source }: { readonly path: string; readonly source: string },
+): string {
+  return edits.filter(({ file }) => path.endsWith(`/${file}`)).reduce(applyEdit, source);
 }
 
 /** @throws Error — the text to be replaced does not stand exactly once in the source */

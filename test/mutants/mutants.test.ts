@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { applyEdit } from "./mutant.ts";
@@ -6,9 +6,13 @@ import { MUTANTS } from "./mutants.ts";
 
 const ROOT = join(import.meta.dirname, "..", "..");
 
-test("mutants: each has a name of its own, a seed and a judge", () => {
+test("mutants: names are unique, and the tests that they name exist", () => {
   expect(new Set(MUTANTS.map(({ name }) => name)).size).toBe(MUTANTS.length);
-  expect(MUTANTS.filter(({ seed, judge }) => seed <= 0 || judge === "").map(({ name }) => name)).toEqual([]);
+  expect(
+    MUTANTS.filter(({ killedBy }) => "test" in killedBy && !existsSync(join(ROOT, killedBy.test))).map(
+      ({ name }) => name,
+    ),
+  ).toEqual([]);
 });
 
 test.each(MUTANTS)("mutant $name: what it replaces stands exactly once in the source", ({ edits }) => {

@@ -1,9 +1,14 @@
-// Every pitfall that a judge is seen to catch. A judge is trusted only for as long as it still catches old bugs.
+// All mutants. A checker or a test is trusted only as long as it detects known bugs.
+
 import { FAILOVER_MUTANTS } from "./failover-mutants.ts";
 import type { Mutant } from "./mutant.ts";
+import { REGRESSION_MUTANTS } from "./regression-mutants.ts";
+import { SDK_MUTANTS } from "./sdk-mutants.ts";
 
 export const MUTANTS: readonly Mutant[] = [
   ...FAILOVER_MUTANTS,
+  ...REGRESSION_MUTANTS,
+  ...SDK_MUTANTS,
   {
     name: "read-before-noop",
     pitfall: "a leader answers reads before an entry of its own term is committed",
@@ -14,8 +19,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "return true;",
       },
     ],
-    seed: 69,
-    judge: "strict-serializability",
+    killedBy: { test: "packages/raft/src/raft.test.ts" },
   },
   {
     name: "read-without-round",
@@ -27,8 +31,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "if (rounds.isReadWaiting) {",
       },
     ],
-    seed: 69,
-    judge: "strict-serializability",
+    killedBy: { test: "packages/raft/src/raft.test.ts" },
   },
   {
     name: "promise-before-flush",
@@ -40,8 +43,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "return index >= 0;",
       },
     ],
-    seed: 7,
-    judge: "crash",
+    killedBy: { test: "packages/raft/src/raft.test.ts" },
   },
   {
     name: "applied-index-apart",
@@ -53,8 +55,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: 'if (state.position.index % 5 === 0) writer.put("meta", APPLIED_KEY, bytes.take());',
       },
     ],
-    seed: 1,
-    judge: "crash",
+    killedBy: { checker: "crash" },
   },
   {
     name: "lost-disk-votes",
@@ -66,8 +67,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "if (isLost && !hasOthers) {",
       },
     ],
-    seed: 5,
-    judge: "crash",
+    killedBy: { test: "packages/raft/src/raft.test.ts" },
   },
   {
     name: "minority-decides",
@@ -79,8 +79,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "return Math.max(1, Math.floor(voters.length / 2));",
       },
     ],
-    seed: 2,
-    judge: "committed-entry-changed",
+    killedBy: { checker: "committed-entry-changed" },
   },
   {
     name: "configuration-not-kept",
@@ -92,8 +91,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "configuration: cluster.configuration,",
       },
     ],
-    seed: 1,
-    judge: "crash",
+    killedBy: { test: "test/faults/stale-membership.test.ts" },
   },
   {
     name: "compacted-past-checkpoint",
@@ -105,8 +103,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "const throughNow = createLogIndex(Math.max(through, checkpointIndex));",
       },
     ],
-    seed: 1,
-    judge: "crash",
+    killedBy: { test: "packages/replica/src/apply/compaction.test.ts" },
   },
   {
     name: "session-not-waited-for",
@@ -118,8 +115,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: 'return { kind: epoch >= 0 || index >= 0 ? "serve" : "wait" };',
       },
     ],
-    seed: 1,
-    judge: "session",
+    killedBy: { checker: "session" },
   },
   {
     name: "bounded-without-proof",
@@ -131,8 +127,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "return context.provenAgeMs === null || consistency.maxStalenessMs >= 0",
       },
     ],
-    seed: 1,
-    judge: "bounded-staleness",
+    killedBy: { checker: "bounded-staleness" },
   },
   {
     name: "age-from-arrival",
@@ -144,8 +139,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "createInstantMs(this.#askedLastAtMs)",
       },
     ],
-    seed: 9,
-    judge: "bounded-staleness",
+    killedBy: { test: "packages/replica/src/shipping/complete-age.test.ts" },
   },
   {
     name: "retry-applied-twice",
@@ -157,8 +151,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "undefined",
       },
     ],
-    seed: 1,
-    judge: "exactly-once",
+    killedBy: { checker: "exactly-once" },
   },
   {
     name: "leader-time-goes-back",
@@ -170,8 +163,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "createWallMs(content.leaderTimeMs)",
       },
     ],
-    seed: 3,
-    judge: "crash",
+    killedBy: { test: "packages/raft/src/raft.test.ts" },
   },
   {
     name: "half-applied",
@@ -184,8 +176,7 @@ export const MUTANTS: readonly Mutant[] = [
           'if (failedChecks.length > 0) { const first = mutations[0]; if (first?.kind === "set") putRecord(context, useDatabase(context, name), { key: first.key, value: first.value, expireAtMs: null });',
       },
     ],
-    seed: 2,
-    judge: "strict-serializability",
+    killedBy: { checker: "strict-serializability" },
   },
   {
     name: "short-batch",
@@ -197,8 +188,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: '.range("records", { start, end, limit: Math.min(limit, 2), reverse })',
       },
     ],
-    seed: 1,
-    judge: "strict-serializability",
+    killedBy: { checker: "strict-serializability" },
   },
   {
     name: "check-ignored",
@@ -210,8 +200,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "if (reader === undefined && holds(reader, databaseNumber, check)) {",
       },
     ],
-    seed: 2,
-    judge: "strict-serializability",
+    killedBy: { checker: "strict-serializability" },
   },
   {
     name: "branch-not-kept",
@@ -224,8 +213,7 @@ export const MUTANTS: readonly Mutant[] = [
           "await branches.save({ ...branch, firstIndex: createLogIndex(forkIndex + 1), lastIndex: forkIndex, commitIndex: forkIndex }, []);",
       },
     ],
-    seed: 39,
-    judge: "strict-serializability",
+    killedBy: { test: "test/replica/failover.test.ts" },
   },
   {
     name: "lost-bookmark-accepted",
@@ -237,8 +225,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "if (!check.ok && bookmark.index < 0) {",
       },
     ],
-    seed: 39,
-    judge: "session",
+    killedBy: { test: "packages/replica/src/requests/router.test.ts" },
   },
   {
     name: "expiry-by-own-clock",
@@ -266,8 +253,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "dueTimers(context.writer, (globalThis as any).mutantWallMs ?? context.nowMs, SWEEP_ROWS_MAX)",
       },
     ],
-    seed: 1,
-    judge: "equal-digests",
+    killedBy: { checker: "equal-digests" },
   },
   {
     name: "sum-applied-twice",
@@ -280,8 +266,7 @@ export const MUTANTS: readonly Mutant[] = [
           'if (known !== undefined && write.mutations.some(({ kind }) => kind === "sum")) applyWrite(context, write); if (known !== undefined) {',
       },
     ],
-    seed: 4,
-    judge: "counter",
+    killedBy: { checker: "counter" },
   },
   {
     name: "wake-up-lost",
@@ -294,8 +279,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "if (role.isLeader) router.entryVisible(entry);",
       },
     ],
-    seed: 1,
-    judge: "stuck in the agreement phase",
+    killedBy: { checker: "watch" },
   },
   {
     name: "silent-take-lost",
@@ -307,8 +291,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "removeMessage(context.writer, database.number, id);",
       },
     ],
-    seed: 1,
-    judge: "queue",
+    killedBy: { checker: "queue" },
   },
   {
     name: "finish-forgotten",
@@ -321,8 +304,7 @@ export const MUTANTS: readonly Mutant[] = [
           "if (delivery.ok && delivery.delivery > 1) {\n    removeMessage(context.writer, database.number, delivery);\n  } else if (delivery.ok) {\n    wait(context, database, delivery, { ...status, dueAtMs: context.nowMs });",
       },
     ],
-    seed: 1,
-    judge: "queue",
+    killedBy: { checker: "queue" },
   },
   {
     name: "busy-listener-forgotten",
@@ -334,8 +316,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "this.#answered();",
       },
     ],
-    seed: 1,
-    judge: "crew",
+    killedBy: { checker: "queue" },
   },
   {
     name: "former-expiry-stays",
@@ -348,8 +329,7 @@ export const MUTANTS: readonly Mutant[] = [
           'const was = writer.get("records", storedKey); expireAtMs ??= was === undefined ? null : recordFacts(was).expireAtMs; endFormer(context, database, { storedKey, key });',
       },
     ],
-    seed: 1,
-    judge: "expiry",
+    killedBy: { checker: "expiry" },
   },
   {
     name: "sweep-waited-for-for-ever",
@@ -366,8 +346,7 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "inFlight.index === appliedIndex",
       },
     ],
-    seed: 1,
-    judge: "stuck in the agreement phase",
+    killedBy: { test: "packages/replica/src/requests/sweeper.test.ts" },
   },
   {
     name: "drop-keeps-records",
@@ -379,7 +358,14 @@ export const MUTANTS: readonly Mutant[] = [
         replace: "if (changes === undefined) databases.drop(name);",
       },
     ],
-    seed: 1,
-    judge: "tenant",
+    killedBy: { checker: "database" },
   },
 ];
+
+export function mustFindMutant(name: string): Mutant {
+  const mutant = MUTANTS.find((candidate) => candidate.name === name);
+  if (mutant === undefined) {
+    throw new Error(`mutant "${name}" is none of ${MUTANTS.map((candidate) => candidate.name).join(", ")}`);
+  }
+  return mutant;
+}
