@@ -12,7 +12,7 @@ import { findBrowser } from "./find-browser.mjs";
 const folder = join(dirname(dirname(fileURLToPath(import.meta.url))), "docs", "images");
 const key = "greeting";
 
-function storyOf(...acts) {
+function actionsOf(...acts) {
   return acts.map(([atMs, act], i) => ({ id: i + 1, atMs, act }));
 }
 
@@ -21,7 +21,7 @@ function write(value) {
 }
 
 /** Singapore reads while the second value is on its way over the ocean. */
-const staleRead = storyOf(
+const staleRead = actionsOf(
   [0, { kind: "watch", key }],
   [1_000, write("hello")],
   [3_000, write("bonjour")],
@@ -29,7 +29,7 @@ const staleRead = storyOf(
 );
 
 /** Singapore hears nothing of a write, and a voter is dead. */
-const cutOff = storyOf(
+const cutOff = actionsOf(
   [0, { kind: "watch", key }],
   [1_000, write("hello")],
   [3_000, { kind: "fault", action: { kind: "partition", a: "asia-southeast1", b: null, oneWay: false } }],

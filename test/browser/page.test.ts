@@ -1,7 +1,7 @@
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { News } from "../../packages/console/src/news/news.ts";
-import { SCENE } from "../../packages/console/src/page/testing/staged-news.ts";
+import { SCENE } from "../../packages/console/src/page/testing/staged-updates.ts";
+import type { Update } from "../../packages/console/src/protocol/update.ts";
 import { barriers, contentWidth, overflowing, overlapping } from "./shown-page.ts";
 import { type StagedServer, serveStagedPage } from "./staged-page.ts";
 
@@ -22,20 +22,20 @@ afterAll(async () => {
   await server[Symbol.asyncDispose]();
 });
 
-async function tell(page: Page, ...news: readonly News[]): Promise<void> {
-  await page.evaluate((told) => Reflect.get(globalThis, "stage").channel.tell(...told), news);
+async function tell(page: Page, ...updates: readonly Update[]): Promise<void> {
+  await page.evaluate((told) => Reflect.get(globalThis, "stage").channel.tell(...told), updates);
 }
 
 /** The faults that somebody made on the page, in their order. */
 async function faultsWished(page: Page): Promise<readonly unknown[]> {
-  const wishes: readonly unknown[] = await page.evaluate(() => Reflect.get(globalThis, "stage").channel.wishes);
-  return wishes.flatMap((wish) => {
-    const act: unknown = Reflect.get(Object(wish), "act");
+  const commands: readonly unknown[] = await page.evaluate(() => Reflect.get(globalThis, "stage").channel.commands);
+  return commands.flatMap((command) => {
+    const act: unknown = Reflect.get(Object(command), "act");
     return Reflect.get(Object(act), "kind") === "fault" ? [Reflect.get(Object(act), "action")] : [];
   });
 }
 
-const CUT: News = {
+const CUT: Update = {
   kind: "scene",
   scene: { ...SCENE, links: [{ from: "us-east4", to: "asia-southeast1", bothWays: true, partitioned: true }] },
 };

@@ -29,7 +29,7 @@ async function run(page: Page, yaml: string): Promise<void> {
   await page.getByRole("button", { name: "Run", exact: true }).click();
 }
 
-test("story: a write shows its way from the client over the leader to every copy", async () => {
+test("trace: a write shows its way from the client over the leader to every copy", async () => {
   await using page = await openPage("A write's story");
   await page.getByText("No write yet.").waitFor();
   await write(page, "first");

@@ -1,8 +1,8 @@
 import type { BrowserContext } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Wish } from "../../packages/console/src/news/channel.ts";
-import type { News, TimeState } from "../../packages/console/src/news/news.ts";
 import { fragmentOf } from "../../packages/console/src/playground/link.ts";
+import type { Command } from "../../packages/console/src/protocol/channel.ts";
+import type { TimeState, Update } from "../../packages/console/src/protocol/update.ts";
 import { type BuiltPlayground, buildPlayground } from "./built-playground.ts";
 
 /** What may travel before the first sight. */
@@ -15,7 +15,7 @@ beforeAll(async () => {
 });
 afterAll(() => built[Symbol.asyncDispose]());
 
-/** Whatever the page shows: its worker is wished to and listened to as the page does it. */
+/** Whatever the page shows: its worker is sent to and listened to as the page does it. */
 const LISTENING = `
   globalThis.told = [];
   let onTime = () => {};
@@ -26,14 +26,14 @@ const LISTENING = `
         told.push(...data);
         data.filter(({ kind }) => kind === "time").forEach(({ time }) => onTime(time));
       });
-      globalThis.wish = (wished) => new Promise((resolve) => {
+      globalThis.send = (sent) => new Promise((resolve) => {
         onTime = (time) => {
           // Pictures that are on their way tell of the speed before, or of a moment on the way.
-          if (time.way === undefined && (wished.kind !== "speed" || time.speed === wished.speed)) {
+          if (time.way === undefined && (sent.kind !== "speed" || time.speed === sent.speed)) {
             resolve(time);
           }
         };
-        this.postMessage(wished);
+        this.postMessage(sent);
       });
     }
   };
@@ -45,8 +45,8 @@ interface Playground {
   readonly asked: readonly string[];
   readonly complaints: readonly string[];
   /** @returns the time that is told next */
-  wish(wish: Wish): Promise<TimeState>;
-  told(): Promise<readonly News[]>;
+  send(command: Command): Promise<TimeState>;
+  told(): Promise<readonly Update[]>;
 }
 
 /** Its time stands still. */
@@ -60,43 +60,43 @@ async function openPlayground(fragment = ""): Promise<Playground> {
   await page.addInitScript({ content: LISTENING });
   await page.goto(`${built.server.url}#${fragment}`);
   await page.waitForFunction(() =>
-    (Reflect.get(globalThis, "told") as readonly News[]).some(({ kind }) => kind === "time"),
+    (Reflect.get(globalThis, "told") as readonly Update[]).some(({ kind }) => kind === "time"),
   );
-  const wish = (wished: Wish) => page.evaluate<TimeState>(`wish(${JSON.stringify(wished)})`);
-  await wish({ kind: "speed", speed: 0 });
-  return { context, asked, complaints, wish, told: () => page.evaluate<News[]>("told") };
+  const send = (sent: Command) => page.evaluate<TimeState>(`send(${JSON.stringify(sent)})`);
+  await send({ kind: "speed", speed: 0 });
+  return { context, asked, complaints, send, told: () => page.evaluate<Update[]>("told") };
 }
 
 test("playground: plain files below any path are enough, from no other host, and then no network", async () => {
-  const { context, asked, complaints, wish } = await openPlayground();
+  const { context, asked, complaints, send } = await openPlayground();
   expect(built.server.compressedBytes).toBeLessThan(COMPRESSED_BYTES_MAX);
   await context.setOffline(true);
-  expect(await wish({ kind: "go", atMs: 20_000 })).toMatchObject({ atMs: 20_000 });
+  expect(await send({ kind: "go", atMs: 20_000 })).toMatchObject({ atMs: 20_000 });
   expect(asked.filter((url) => !url.startsWith(built.server.url))).toEqual([]);
   expect(complaints).toEqual([]);
   await context.close();
 });
 
 test("playground: going back and living again comes to the same, and so does whoever opens its link", async () => {
-  const { context, wish } = await openPlayground();
-  await wish({ kind: "go", atMs: 3_000 });
+  const { context, send } = await openPlayground();
+  await send({ kind: "go", atMs: 3_000 });
   const act = { kind: "set", client: "a", region: "us-east4", key: "cart", value: '["ä", 1.5]' } as const;
-  await wish({ kind: "act", act });
-  const lived = await wish({ kind: "go", atMs: 10_000 });
-  await wish({ kind: "go", atMs: 500 });
-  expect(await wish({ kind: "go", atMs: 10_000 })).toEqual(lived);
+  await send({ kind: "act", act });
+  const lived = await send({ kind: "go", atMs: 10_000 });
+  await send({ kind: "go", atMs: 500 });
+  expect(await send({ kind: "go", atMs: 10_000 })).toEqual(lived);
   await context.close();
 
   const acts = [{ id: 1, atMs: 3_000, act }];
   const other = await openPlayground(await fragmentOf({ topology: "deploy", seed: 1, acts, atMs: 10_000 }));
-  expect(await other.wish({ kind: "speed", speed: 0 })).toEqual(lived);
+  expect(await other.send({ kind: "speed", speed: 0 })).toEqual(lived);
   await other.context.close();
 });
 
 test("playground: a link that is broken says so, and opens an ordinary playground", async () => {
   const { context, told } = await openPlayground("moment=abc");
-  const news = await told();
-  expect(news).toContainEqual({ kind: "notice", message: expect.stringContaining("the link holds no moment") });
-  expect(news).toContainEqual({ kind: "world", world: expect.objectContaining({ preset: "deploy" }) });
+  const updates = await told();
+  expect(updates).toContainEqual({ kind: "notice", message: expect.stringContaining("the link holds no moment") });
+  expect(updates).toContainEqual({ kind: "world", world: expect.objectContaining({ preset: "deploy" }) });
   await context.close();
 });

@@ -1,4 +1,4 @@
-// The console's page with news from a test instead of a cluster: built as it is published, and served with the policy that it has to
+// The console's page with updates from a test instead of a cluster: built as it is published, and served with the policy that it has to
 // live with.
 import { mkdtempSync, rmSync } from "node:fs";
 import { readFile } from "node:fs/promises";

@@ -283,7 +283,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "output",
   ],
   cluster: ["emulated", "processes", "containers", "hosts", "failover", "live", "steps", "faults", "files"],
-  console: ["page", "playground", "server", "data", "director", "news", "protocol"],
+  console: ["page", "playground", "server", "data", "controller", "protocol"],
   simulator: ["shrink", "run", "checkers", "workloads", "faults", "world", "trace"],
 };
 

@@ -1,13 +1,13 @@
-// What the page knows: everything that it was told, and nothing else. Who draws reads these signals.
+// The Cluster view's state as signals, built only from the updates received.
 import { batch, computed, type ReadonlySignal, type Signal, signal } from "@preact/signals";
-import type { Act, DoneAct } from "../news/act.ts";
-import type { Channel, Wish } from "../news/channel.ts";
-import type { Event, Flow, News, Outcome, Sample, TimeState, World } from "../news/news.ts";
-import type { Scene } from "../news/scene.ts";
+import type { Channel, Command } from "../protocol/channel.ts";
+import type { Scene } from "../protocol/scene.ts";
+import type { Event, Flow, Outcome, Sample, TimeState, Update, World } from "../protocol/update.ts";
+import type { TimedAction, UserAction } from "../protocol/user-action.ts";
 
 /** An act and what came of it. */
-export interface Deed extends DoneAct {
-  /** Null: it is under way. */
+export interface ActionRecord extends TimedAction {
+  /** Null: it is in flight. */
   readonly ended: { readonly atMs: number; readonly outcome: Outcome } | null;
 }
 
@@ -20,7 +20,7 @@ export class Model {
   /** Words for the reader, until they are dismissed. */
   readonly notice: Signal<string | null> = signal(null);
   /** In the order in which they were done. */
-  readonly deeds: ReadonlySignal<readonly Deed[]> = computed(() => deedsFrom(this.#events.value));
+  readonly records: ReadonlySignal<readonly ActionRecord[]> = computed(() => recordsFrom(this.#events.value));
   readonly #world: Signal<World | null> = signal(null);
   readonly #time: Signal<TimeState | null> = signal(null);
   readonly #scene: Signal<Scene | null> = signal(null);
@@ -37,15 +37,15 @@ export class Model {
     this.scene = this.#scene;
     this.samples = this.#samples;
     this.events = this.#events;
-    channel.listen((news) => batch(() => this.#take(news)));
+    channel.listen((updates) => batch(() => this.#take(updates)));
   }
 
-  act(act: Act): void {
-    this.wish({ kind: "act", act });
+  act(act: UserAction): void {
+    this.send({ kind: "act", act });
   }
 
-  wish(wish: Wish): void {
-    this.#channel.wish(wish);
+  send(command: Command): void {
+    this.#channel.send(command);
   }
 
   /** Flows are drawn as they come; who comes later gets the last ones. @returns ends it */
@@ -55,14 +55,14 @@ export class Model {
     return () => void this.#onFlows.delete(draw);
   }
 
-  #take(news: readonly News[]): void {
+  #take(updates: readonly Update[]): void {
     const samples: Sample[] = [];
     const events: Event[] = [];
     const keep = (): void => {
       this.#samples.value = samples.length === 0 ? this.#samples.value : [...this.#samples.value, ...samples.splice(0)];
       this.#events.value = events.length === 0 ? this.#events.value : [...this.#events.value, ...events.splice(0)];
     };
-    for (const one of news) {
+    for (const one of updates) {
       switch (one.kind) {
         case "world":
           samples.length = 0;
@@ -100,7 +100,7 @@ export class Model {
   }
 }
 
-function deedsFrom(events: readonly Event[]): readonly Deed[] {
+function recordsFrom(events: readonly Event[]): readonly ActionRecord[] {
   const ends = new Map(events.flatMap((event) => (event.kind === "ended" ? [[event.id, event] as const] : [])));
   return events.flatMap((event) =>
     event.kind === "acted"

@@ -1,4 +1,4 @@
-// The playground: a cluster in a worker of this browser. It starts while the page is still on its way.
+// Entry point of the playground. The worker starts its cluster while the page still loads.
 
 import { h } from "preact";
 import { openPlayground } from "../playground/playground-channel.ts";

@@ -1,6 +1,6 @@
-// What is under way on the links, told as it leaves: messages of one kind that take one way at about the same time are one flow.
+// Groups messages of one kind that are sent on one link at about the same time into one flow.
 import type { EmulatedMessage } from "@kvorum/cluster/emulated";
-import type { Flow } from "../news/news.ts";
+import type { Flow } from "../protocol/update.ts";
 import { FRAME_MS } from "./limits.ts";
 
 type OpenFlow = Flow & { messages: number };

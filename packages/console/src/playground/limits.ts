@@ -1,4 +1,4 @@
-// Bounds and fixed figures of the playground, each with its unit and reason.
+// Limits and constants of the playground.
 
 /** Moments are whole fractions of a ms: their sums and differences are exact, and so is coming back to one. */
 export const MOMENTS_PER_MS = 1024;
@@ -12,9 +12,9 @@ export const FRAME_MS_MAX = 32;
 /** How far a step looks for a message that arrives, in ms of the cluster: heartbeats are more frequent. */
 export const STEP_MS_MAX = 10_000;
 
-/** How long a story may be, in ms of the cluster: running a quarter of an hour again takes several seconds. */
-export const STORY_MS_MAX = 15 * 60_000;
-/** Coming to a moment may take so long, in ms of the day: a busy story takes long to live again, and is shown as far as it got. */
+/** Longest recording, in cluster time: replaying 15 minutes takes several seconds. */
+export const RECORDING_MS_MAX = 15 * 60_000;
+/** Real time allowed for a seek. A replay that takes longer stops where it is. */
 export const JUMP_MS_MAX = 20_000;
 /** Of what the map showed a picture is remembered for each so many ms of the cluster: a quarter of an hour takes some MB. */
 export const REMEMBERED_EVERY_MS = 250;
@@ -24,7 +24,7 @@ export const ON_THE_WAY_MS = 250;
 export const FRAGMENT_CHARACTERS_MAX = 32_000;
 /** What a fragment may unfold to, in bytes: a few hundred acts and a scenario. */
 export const MOMENT_BYTES_MAX = 256 * 1024;
-export const ACTS_MAX = 1_000;
+export const ACTIONS_MAX = 1_000;
 export const SCENARIO_CHARACTERS_MAX = 20_000;
 /** Of a key, a value or a name in a link: what people type. */
 export const TEXT_CHARACTERS_MAX = 2_000;

@@ -1,8 +1,8 @@
 import { mustExist } from "@kvorum/base";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import type { Moment } from "../news/channel.ts";
-import { ACTS_MAX, FRAGMENT_CHARACTERS_MAX, STORY_MS_MAX } from "./limits.ts";
+import type { Moment } from "../protocol/channel.ts";
+import { ACTIONS_MAX, FRAGMENT_CHARACTERS_MAX, RECORDING_MS_MAX } from "./limits.ts";
 import { fragmentOf, isMomentFragment, momentOf, valueOfFragment } from "./link.ts";
 import { parseMoment } from "./parse-moment.ts";
 
@@ -50,8 +50,8 @@ test.each([
 const [act] = MOMENT.acts;
 test.each([
   ["no moment", [], /the link holds no moment/],
-  ["a story without end", { ...MOMENT, atMs: STORY_MS_MAX + 1 }, /atMs/],
-  ["acts without number", { ...MOMENT, acts: Array(ACTS_MAX + 1).fill(act) }, /acts/],
+  ["a recording without end", { ...MOMENT, atMs: RECORDING_MS_MAX + 1 }, /atMs/],
+  ["acts without number", { ...MOMENT, acts: Array(ACTIONS_MAX + 1).fill(act) }, /acts/],
   ["an act that there is not", { ...MOMENT, acts: [{ id: 1, atMs: 0, act: { kind: "explode" } }] }, /acts\[0\]/],
   ["a name that is none", { ...MOMENT, acts: [killing("<b>")] }, /<b>/],
 ])("link: one that holds %s is refused, and says why", (_what, value, says) => {

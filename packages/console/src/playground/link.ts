@@ -1,8 +1,8 @@
-// A moment in the fragment of an address: JSON, deflated, in base64url. What was not written here is not trusted: see parse-moment.ts.
+// Encodes a moment in a URL fragment: JSON, deflated, base64url. Decoded input is untrusted: see parse-moment.ts.
 import { KvorumError } from "@kvorum/base";
-import type { DoneAct } from "../news/act.ts";
-import type { Moment } from "../news/channel.ts";
-import type { TimeState, World } from "../news/news.ts";
+import type { Moment } from "../protocol/channel.ts";
+import type { TimeState, World } from "../protocol/update.ts";
+import type { TimedAction } from "../protocol/user-action.ts";
 import { FRAGMENT_CHARACTERS_MAX, MOMENT_BYTES_MAX } from "./limits.ts";
 
 const PREFIX = "moment=";
@@ -11,7 +11,7 @@ const PREFIX = "moment=";
 export function momentOf(
   { preset, topology, seed, settings }: World,
   { atMs }: TimeState,
-  acts: readonly DoneAct[],
+  acts: readonly TimedAction[],
 ): Moment {
   return {
     topology: preset ?? topology,
@@ -22,7 +22,7 @@ export function momentOf(
   };
 }
 
-/** `moment=…`, without the #. @throws KvorumError invalid_argument — the moment is too long a story for a link */
+/** `moment=…`, without the #. @throws KvorumError invalid_argument — the moment is too long a recording for a link */
 export async function fragmentOf(moment: Moment): Promise<string> {
   const json = new Blob([JSON.stringify(moment)]);
   const bytes = await new Response(json.stream().pipeThrough(new CompressionStream("deflate-raw"))).bytes();

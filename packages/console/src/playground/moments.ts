@@ -1,4 +1,4 @@
-// Where time can stand, in ms. Moments are so chosen that their sums and differences are exact, and so is coming back to one.
+// Rounds times to binary fractions of a millisecond, so that sums and differences, and therefore replays, are exact.
 import { MOMENTS_PER_MS } from "./limits.ts";
 
 /** The nearest moment. */

@@ -1,18 +1,18 @@
-// A moment that somebody else wrote: checked, and bounded, before anything is done with it.
+// Validates and bounds the untrusted content of a playground link.
 import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { FaultAction } from "@kvorum/cluster";
 import { schemaProblems, topologySchema } from "@kvorum/wan";
 import { z } from "zod";
-import type { Act } from "../news/act.ts";
-import type { Moment } from "../news/channel.ts";
-import { ACTS_MAX, SCENARIO_CHARACTERS_MAX, STORY_MS_MAX, TEXT_CHARACTERS_MAX } from "./limits.ts";
+import type { Moment } from "../protocol/channel.ts";
+import type { UserAction } from "../protocol/user-action.ts";
+import { ACTIONS_MAX, RECORDING_MS_MAX, SCENARIO_CHARACTERS_MAX, TEXT_CHARACTERS_MAX } from "./limits.ts";
 
 const text = z.string().max(TEXT_CHARACTERS_MAX);
 const datacenter = text.transform(parseDatacenterId);
-const datacenters = z.array(datacenter).max(ACTS_MAX);
+const datacenters = z.array(datacenter).max(ACTIONS_MAX);
 const ends = { a: text, b: text.nullable() };
 const client = { client: z.enum(["a", "b"]), region: text };
-const atMs = z.number().min(0).max(STORY_MS_MAX);
+const atMs = z.number().min(0).max(RECORDING_MS_MAX);
 
 const actionSchema = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("partition"), ...ends, oneWay: z.boolean() }),
@@ -45,7 +45,7 @@ const actSchema = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("fault"), action: actionSchema }),
   z.strictObject({ kind: z.literal("run"), scenario: z.string().max(SCENARIO_CHARACTERS_MAX) }),
   z.strictObject({ kind: z.literal("stop_run") }),
-]) satisfies z.ZodType<Act>;
+]) satisfies z.ZodType<UserAction>;
 
 const momentSchema = z.strictObject({
   topology: z.union([text, topologySchema]),
@@ -53,7 +53,7 @@ const momentSchema = z.strictObject({
   settings: z
     .strictObject({ regionLeaseMs: z.int().min(0).nullable(), operationsOpenMax: z.int().min(1).nullable() })
     .exactOptional(),
-  acts: z.array(z.strictObject({ id: z.int().min(1), atMs, act: actSchema })).max(ACTS_MAX),
+  acts: z.array(z.strictObject({ id: z.int().min(1), atMs, act: actSchema })).max(ACTIONS_MAX),
   atMs,
 }) satisfies z.ZodType<Moment>;
 

@@ -1,10 +1,10 @@
-// The playground's worker: a cluster and its time machine, told of and wished to by the page.
+// The playground's worker: runs the cluster, receives commands and posts updates.
 import "./node/buffer.ts";
 import { FRAME_MS } from "./limits.ts";
 import { valueOfFragment } from "./link.ts";
 import { parseMoment } from "./parse-moment.ts";
-import type { PlaygroundWish } from "./playground-channel.ts";
-import { TimeMachine } from "./time-machine.ts";
+import { Playback } from "./playback.ts";
+import type { PlaygroundCommand } from "./playground-channel.ts";
 
 let frameAtMs = performance.now();
 
@@ -16,28 +16,28 @@ async function nextFrame(): Promise<number> {
   return passedMs;
 }
 
-const machine = new TimeMachine({ onNews: (news) => postMessage(news), nextFrame });
+const machine = new Playback({ onUpdates: (updates) => postMessage(updates), nextFrame });
 
-async function take(wish: PlaygroundWish): Promise<void> {
-  switch (wish.kind) {
+async function take(command: PlaygroundCommand): Promise<void> {
+  switch (command.kind) {
     case "open_ordinary":
       machine.openOrdinary();
       break;
     case "open_link":
-      await openLink(wish.fragment);
+      await openLink(command.fragment);
       break;
     default:
-      machine.wish(wish);
+      machine.send(command);
   }
 }
 
 async function openLink(fragment: string): Promise<void> {
   try {
-    machine.wish({ kind: "open", moment: parseMoment(await valueOfFragment(fragment)) });
+    machine.send({ kind: "open", moment: parseMoment(await valueOfFragment(fragment)) });
   } catch (error) {
     machine.refuse(error);
   }
 }
 
-addEventListener("message", ({ data }: MessageEvent<PlaygroundWish>) => void take(data));
+addEventListener("message", ({ data }: MessageEvent<PlaygroundCommand>) => void take(data));
 await machine.run();

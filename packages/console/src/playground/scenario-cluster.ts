@@ -1,7 +1,7 @@
 // The cluster that a scenario is made for: a new one, as `kvorum run` would start it.
 import { loadScenario } from "@kvorum/scenario";
 import { createTopology } from "@kvorum/wan";
-import type { Moment } from "../news/channel.ts";
+import type { Moment } from "../protocol/channel.ts";
 
 /** Null: the text is no scenario; what is wrong with it is said when it is run. */
 export function clusterOf(scenario: string): Omit<Moment, "acts" | "atMs"> | null {

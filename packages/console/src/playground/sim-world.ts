@@ -1,12 +1,12 @@
-// One life of an emulated cluster from its beginning on. Time passes in it as it is told to, and what is done to it is done at exact
-// moments: the same acts at the same moments give the same life, to the message. Moments are ms since the world began.
+// One deterministic run of an emulated cluster: the same actions at the same times produce the same messages. The caller
+// advances time, in ms since the start.
 import { RunningHash } from "@kvorum/base";
 import type { Cluster } from "@kvorum/cluster";
 import { createSimCluster, type TrafficObserver, VirtualTime } from "@kvorum/cluster/emulated";
 import type { Topology } from "@kvorum/wan";
-import { Director } from "../director/director.ts";
-import type { Act, DoneAct } from "../news/act.ts";
-import type { ClusterSettings, Flow, News } from "../news/news.ts";
+import { ClusterController } from "../controller/cluster-controller.ts";
+import type { ClusterSettings, Flow, Update } from "../protocol/update.ts";
+import type { TimedAction, UserAction } from "../protocol/user-action.ts";
 import { FlowGroups } from "./flow-groups.ts";
 import { FRAME_MS } from "./limits.ts";
 import { momentAfter, momentAt } from "./moments.ts";
@@ -15,40 +15,40 @@ export interface SimWorldOptions {
   readonly topology: Topology;
   readonly seed: number;
   readonly settings: ClusterSettings | undefined;
-  readonly onNews: (news: readonly News[]) => void;
+  readonly onUpdates: (updates: readonly Update[]) => void;
 }
 
 interface SimWorldParts {
   readonly time: VirtualTime;
   readonly cluster: Cluster;
   readonly traffic: Traffic;
-  readonly onNews: SimWorldOptions["onNews"];
+  readonly onUpdates: SimWorldOptions["onUpdates"];
 }
 
 export class SimWorld {
   readonly #time: VirtualTime;
   readonly #cluster: Cluster;
   readonly #traffic: Traffic;
-  readonly #director: Director;
+  readonly #controller: ClusterController;
   readonly #over = new AbortController();
   readonly #beganAtMs: number;
 
   /** Resolves when the cluster serves everywhere. */
-  static async begin({ topology, seed, settings, onNews }: SimWorldOptions): Promise<SimWorld> {
+  static async begin({ topology, seed, settings, onUpdates }: SimWorldOptions): Promise<SimWorld> {
     const time = new VirtualTime();
     const traffic = new Traffic();
     const cluster = await createSimCluster({ regionLeaseMs: null, ...settings, topology, seed, time, traffic });
     await time.conduct(momentAfter(time.clock.now()));
-    return new SimWorld({ time, cluster, traffic, onNews });
+    return new SimWorld({ time, cluster, traffic, onUpdates });
   }
 
-  private constructor({ time, cluster, traffic, onNews }: SimWorldParts) {
+  private constructor({ time, cluster, traffic, onUpdates }: SimWorldParts) {
     this.#time = time;
     this.#cluster = cluster;
     this.#traffic = traffic;
     this.#beganAtMs = time.clock.now();
-    this.#director = new Director({ cluster, onNews });
-    void this.#director.run(this.#over.signal);
+    this.#controller = new ClusterController({ cluster, onUpdates });
+    void this.#controller.run(this.#over.signal);
   }
 
   get atMs(): number {
@@ -97,15 +97,15 @@ export class SimWorld {
   }
 
   /** Does it at this moment. @returns what is noted, to do the same again */
-  async act(act: Act): Promise<DoneAct> {
-    const done = this.#director.act(act);
+  async act(act: UserAction): Promise<TimedAction> {
+    const done = this.#controller.act(act);
     await this.#settle();
     return done;
   }
 
   /** Does at this moment what was done at it before. */
-  async repeat(done: DoneAct): Promise<void> {
-    this.#director.repeat(done);
+  async repeat(done: TimedAction): Promise<void> {
+    this.#controller.repeat(done);
     await this.#settle();
   }
 

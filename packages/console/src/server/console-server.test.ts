@@ -5,14 +5,14 @@ import type { Cluster } from "@kvorum/cluster";
 import { createSimCluster } from "@kvorum/cluster/emulated";
 import { findPreset, type Topology } from "@kvorum/wan";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import type { Act } from "../news/act.ts";
-import type { News } from "../news/news.ts";
 import { LiveChannel } from "../page/live-channel.ts";
+import type { Update } from "../protocol/update.ts";
+import type { UserAction } from "../protocol/user-action.ts";
 import { type RunningConsole, startConsole } from "./console-server.ts";
-import { WISH_BYTES_MAX } from "./limits.ts";
+import { COMMAND_BYTES_MAX } from "./limits.ts";
 
 const SINGAPORE = "asia-southeast1";
-const CUT_OFF: Act = { kind: "fault", action: { kind: "partition", a: SINGAPORE, b: null, oneWay: false } };
+const CUT_OFF: UserAction = { kind: "fault", action: { kind: "partition", a: SINGAPORE, b: null, oneWay: false } };
 
 let cluster: Cluster;
 /** How often anybody asked the cluster how it is. */
@@ -48,7 +48,7 @@ async function ask({ path, method = "GET", headers = {}, body }: Asked) {
   const { hash } = new URL(shown.url);
   const asking = request(new URL(path, shown.url), {
     method,
-    // A connection of its own: one on which a wish was too long is closed.
+    // A connection of its own: one on which a command was too long is closed.
     agent: false,
     headers: { authorization: `Bearer ${hash.slice(1)}`, ...headers },
   });
@@ -57,30 +57,30 @@ async function ask({ path, method = "GET", headers = {}, body }: Asked) {
   return { status: answer.statusCode, headers: answer.headers, text: await text(answer) };
 }
 
-function wish(body: string, headers: Readonly<Record<string, string>> = {}) {
+function send(body: string, headers: Readonly<Record<string, string>> = {}) {
   return ask({ path: "/api/wishes", method: "POST", body, headers });
 }
 
 /** A page that is open until the test ends, and all that it was told. */
 function openPage(url = shown.url) {
   const channel = new LiveChannel(new URL(url));
-  const told: News[] = [];
+  const told: Update[] = [];
   const waiting = new Set<() => void>();
-  const close = channel.listen((news) => {
-    told.push(...news);
+  const close = channel.listen((updates) => {
+    told.push(...updates);
     for (const look of waiting) {
       look();
     }
   });
   onTestFinished(close);
-  const until = <Kind extends News["kind"]>(
+  const until = <Kind extends Update["kind"]>(
     kind: Kind,
-    isMeant: (news: Extract<News, { kind: Kind }>) => boolean = () => true,
-  ): Promise<Extract<News, { kind: Kind }>> =>
+    isMeant: (updates: Extract<Update, { kind: Kind }>) => boolean = () => true,
+  ): Promise<Extract<Update, { kind: Kind }>> =>
     new Promise((resolve) => {
       const look = (): void => {
-        const found = told.find((news): news is Extract<News, { kind: Kind }> => {
-          return news.kind === kind && isMeant(news as Extract<News, { kind: Kind }>);
+        const found = told.find((updates): updates is Extract<Update, { kind: Kind }> => {
+          return updates.kind === kind && isMeant(updates as Extract<Update, { kind: Kind }>);
         });
         if (found !== undefined) {
           waiting.delete(look);
@@ -99,13 +99,13 @@ test("console: while no page is open the cluster is asked nothing", () => {
 
 test("console: a page sees what another one did before it came", async () => {
   const first = openPage();
-  first.channel.wish({ kind: "act", act: CUT_OFF });
+  first.channel.send({ kind: "act", act: CUT_OFF });
   await first.until("event", ({ event }) => event.kind === "ended");
   const later = openPage();
   const { world } = await later.until("world");
   expect(world.topology.name).toBe("deploy");
   expect(later.told.indexOf(await later.until("event", ({ event }) => event.kind === "acted"))).toBeGreaterThan(0);
-  const { scene } = await later.until("scene", (news) => news.scene.links.some((link) => link.partitioned));
+  const { scene } = await later.until("scene", (updates) => updates.scene.links.some((link) => link.partitioned));
   expect(scene.links).toMatchObject([{ from: SINGAPORE, to: null, bothWays: true }]);
 });
 
@@ -118,38 +118,38 @@ test.each([
     /<b>/,
   ],
   ["the time of a running cluster", '{"kind":"speed","speed":2}', /nobody's/],
-])("console: a wrong wish is told what is wrong: %s", async (_, body, message) => {
-  const refused = await wish(body);
+])("console: a wrong command is told what is wrong: %s", async (_, body, message) => {
+  const refused = await send(body);
   expect(refused).toMatchObject({ status: 400, text: expect.stringMatching(message) });
   expect(refused.headers["content-type"]).toMatch(/^text\/plain/);
 });
 
-test("console: a wish may be as long as a scenario, and no longer", async () => {
-  expect(await wish(" ".repeat(WISH_BYTES_MAX + 1))).toMatchObject({ status: 413 });
+test("console: a command may be as long as a scenario, and no longer", async () => {
+  expect(await send(" ".repeat(COMMAND_BYTES_MAX + 1))).toMatchObject({ status: 413 });
 });
 
-test("console: a page that wishes something wrong sees it among its deeds", async () => {
+test("console: a page that sends an invalid command sees it among its records", async () => {
   const { channel, until } = openPage();
-  const act: Act = { kind: "fault", action: { kind: "loss", a: SINGAPORE, b: null, percent: 101 } };
-  channel.wish({ kind: "act", act });
-  const { event } = await until("event", (news) => news.event.kind === "ended" && news.event.id < 0);
+  const act: UserAction = { kind: "fault", action: { kind: "loss", a: SINGAPORE, b: null, percent: 101 } };
+  channel.send({ kind: "act", act });
+  const { event } = await until("event", (updates) => updates.event.kind === "ended" && updates.event.id < 0);
   expect(event).toMatchObject({ outcome: { kind: "failed", message: expect.stringContaining("percent") } });
 });
 
-test("console: without the token of the address nobody is told anything, nor may wish", async () => {
+test("console: without the token of the address updates and commands are refused", async () => {
   const headers = { authorization: "Bearer guessed" };
   expect(await ask({ path: "/api/news", headers })).toMatchObject({ status: 401 });
-  expect(await wish(JSON.stringify({ kind: "act", act: CUT_OFF }), headers)).toMatchObject({ status: 401 });
+  expect(await send(JSON.stringify({ kind: "act", act: CUT_OFF }), headers)).toMatchObject({ status: 401 });
 });
 
 test("console: another name that leads to this machine is refused, and so is a page of another origin", async () => {
   const { host, port } = new URL(shown.url);
   const act = JSON.stringify({ kind: "act", act: { kind: "stop_run" } });
-  expect(await wish(act, { host: `rebound.example:${port}` })).toMatchObject({ status: 403 });
-  expect(await wish(act, { origin: "http://localhost:3000" })).toMatchObject({ status: 403 });
-  expect(await wish(act, { origin: "null" })).toMatchObject({ status: 403 });
-  expect(await wish(act, { origin: `http://${host}` })).toMatchObject({ status: 202 });
-  expect(await wish(act, { host: `localhost:${port}`, origin: `http://localhost:${port}` })).toMatchObject({
+  expect(await send(act, { host: `rebound.example:${port}` })).toMatchObject({ status: 403 });
+  expect(await send(act, { origin: "http://localhost:3000" })).toMatchObject({ status: 403 });
+  expect(await send(act, { origin: "null" })).toMatchObject({ status: 403 });
+  expect(await send(act, { origin: `http://${host}` })).toMatchObject({ status: 202 });
+  expect(await send(act, { host: `localhost:${port}`, origin: `http://localhost:${port}` })).toMatchObject({
     status: 202,
   });
 });
@@ -175,15 +175,15 @@ test("console: a taken port is another one's, unless it was asked for", async ()
   await expect(startConsole({ cluster, port, onMessage: () => {} })).rejects.toMatchObject({ code: "port_busy" });
 });
 
-test("console: a page is told how a scenario of the command was judged, though the command ends with it", async () => {
+test("console: a page is told the results of a scenario of the command, though the command ends with it", async () => {
   const ending = await startConsole({ cluster, port: null, onMessage: () => {} });
   const { until } = openPage(ending.url);
   await until("scene");
-  ending.scenarios.begin("a story");
+  ending.scenarios.begin("a trace");
   ending.scenarios.end({ checks: [] });
   await ending[Symbol.asyncDispose]();
-  const { scene } = await until("scene", (news) => news.scene.run !== null);
-  expect(scene.run).toMatchObject({ title: "a story", step: "done", fraction: 1 });
+  const { scene } = await until("scene", (updates) => updates.scene.run !== null);
+  expect(scene.run).toMatchObject({ title: "a trace", step: "done", fraction: 1 });
 });
 
 test("console: time stands still on a page whose console has ended", async () => {

@@ -1,22 +1,21 @@
-// The console of a running cluster: one director for all pages that are open. It looks at the cluster while there is one, and asks
-// nothing of it otherwise.
+// The console's server. All pages share one controller, which polls the cluster only while a page is connected.
 import { randomBytes } from "node:crypto";
 import { type Cluster, LiveCluster } from "@kvorum/cluster";
 import type { ProfileSource } from "@kvorum/profile";
 import type { Hono } from "hono";
 import { bearerAuth } from "hono/bearer-auth";
 import { bodyLimit } from "hono/body-limit";
+import { ClusterController } from "../controller/cluster-controller.ts";
 import { DataBrowser } from "../data/data-browser.ts";
-import { Director } from "../director/director.ts";
-import type { News } from "../news/news.ts";
+import type { Update } from "../protocol/update.ts";
 import { addDataRoutes, addProfileRoutes } from "./api-routes.ts";
-import { Audience } from "./audience.ts";
-import { TOKEN_BYTES, WISH_BYTES_MAX } from "./limits.ts";
+import { parseCommand } from "./command-schema.ts";
+import { COMMAND_BYTES_MAX, TOKEN_BYTES } from "./limits.ts";
 import { listenOnLoopback } from "./loopback-server.ts";
-import { NewsHistory } from "./news-history.ts";
+import { OnDemandTask } from "./on-demand-task.ts";
 import { addPage, createGuardedApp, type PageOptions } from "./page-app.ts";
-import { Watch } from "./watch.ts";
-import { actFromWish } from "./wish-schema.ts";
+import { Subscribers } from "./subscribers.ts";
+import { UpdateHistory } from "./update-history.ts";
 
 export interface ConsoleOptions extends PageOptions {
   /** Owned by the caller. */
@@ -28,34 +27,34 @@ export interface ConsoleOptions extends PageOptions {
 }
 
 export interface RunningConsole extends AsyncDisposable {
-  /** Whoever has it may do to the cluster what they like. */
+  /** Contains the token, which gives full access to the cluster. */
   readonly url: string;
   /** To be told of a scenario that the command itself runs on the cluster. */
-  readonly scenarios: Pick<Director["scenarios"], "begin" | "progress" | "end" | "fail">;
+  readonly scenarios: Pick<ClusterController["scenarios"], "begin" | "progress" | "end" | "fail">;
 }
 
 /** @throws KvorumError port_busy — the port that was asked for is taken */
 export async function startConsole(options: ConsoleOptions): Promise<RunningConsole> {
   const { cluster, port } = options;
-  const history = new NewsHistory();
-  const director = new Director({
+  const history = new UpdateHistory();
+  const controller = new ClusterController({
     cluster,
-    onNews: (news) => {
-      history.add(news);
-      audience.tell([timeOf(director), ...news]);
+    onUpdates: (updates) => {
+      history.add(updates);
+      subscribers.tell([timeOf(controller), ...updates]);
     },
   });
-  const watch = new Watch((signal) => director.run(signal));
-  const audience = new Audience((pages) => watch.setWanted(pages > 0));
+  const task = new OnDemandTask((signal) => controller.run(signal));
+  const subscribers = new Subscribers((pages) => task.setWanted(pages > 0));
   const token = randomBytes(TOKEN_BYTES).toString("base64url");
   const app = createGuardedApp();
   app.use("/api/*", bearerAuth({ token }));
   app.get("/api/news", (context) => {
-    const world: News = { kind: "world", world: { mode: cluster.mode, topology: cluster.topology, seed: null } };
+    const world: Update = { kind: "world", world: { mode: cluster.mode, topology: cluster.topology, seed: null } };
     context.header("content-type", "text/event-stream");
-    return context.body(audience.admit([world, timeOf(director), ...history.news]));
+    return context.body(subscribers.admit([world, timeOf(controller), ...history.updates]));
   });
-  addWishes(app, director);
+  addCommandRoute(app, controller);
   addProfileRoutes(app, options.profile);
   // The Data view connects to the nodes itself, so it needs real ones.
   const data = cluster instanceof LiveCluster ? new DataBrowser(cluster) : null;
@@ -67,24 +66,24 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   return {
     // What stands behind the # is sent to nobody, and is in no log.
     url: `${server.url}/#${token}`,
-    scenarios: director.scenarios,
+    scenarios: controller.scenarios,
     [Symbol.asyncDispose]: async () => {
-      await watch.end();
-      audience.dismiss();
+      await task.end();
+      subscribers.dismiss();
       await server[Symbol.asyncDispose]();
       await data?.[Symbol.asyncDispose]();
     },
   };
 }
 
-function addWishes(app: Hono, director: Director): void {
-  app.post("/api/wishes", bodyLimit({ maxSize: WISH_BYTES_MAX }), async (context) => {
-    director.act(actFromWish(await context.req.text()));
+function addCommandRoute(app: Hono, controller: ClusterController): void {
+  app.post("/api/wishes", bodyLimit({ maxSize: COMMAND_BYTES_MAX }), async (context) => {
+    controller.act(parseCommand(await context.req.text()));
     return context.body(null, 202);
   });
 }
 
 /** Nobody can stop it, and it has no end yet. */
-function timeOf({ nowMs }: Director): News {
+function timeOf({ nowMs }: ClusterController): Update {
   return { kind: "time", time: { atMs: nowMs, endMs: nowMs, speed: 1, isOurs: false, traceHash: null } };
 }

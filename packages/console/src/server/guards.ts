@@ -1,5 +1,5 @@
-// Who may talk to a server of this machine's loopback interface. Any page that is open in the browser can reach it, and so can one whose
-// name was made to lead here (DNS rebinding): both are told from our own page by the headers that a browser does not let pages choose.
+// Protects the loopback server from other pages in the browser, including DNS rebinding, by checking the Host and Origin
+// headers, which a page cannot forge.
 import type { MiddlewareHandler } from "hono";
 import { secureHeaders } from "hono/secure-headers";
 

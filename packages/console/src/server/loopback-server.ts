@@ -9,7 +9,7 @@ import { CLOSE_MS_MAX, CONSOLE_PORT_DEFAULT } from "./limits.ts";
 
 const HOST = "127.0.0.1";
 
-/** Disposing of it lets answers under way end within CLOSE_MS_MAX. */
+/** Disposing of it lets answers in flight end within CLOSE_MS_MAX. */
 export interface LoopbackServer extends AsyncDisposable {
   /** Without a path. */
   readonly url: string;

@@ -1,5 +1,5 @@
-// The built page, as files. The published package comes with them. A clone builds them when somebody first asks for the page, and again
-// after its sources have changed.
+// The built page. The published package includes it; a clone builds it on the first request, and again after its sources
+// change.
 import { spawn } from "node:child_process";
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";

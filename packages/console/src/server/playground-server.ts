@@ -1,4 +1,4 @@
-// The playground at an address of this machine: nothing but files.
+// Serves the playground's static files on loopback.
 import { type LoopbackServer, listenOnLoopback } from "./loopback-server.ts";
 import { addPage, createGuardedApp, type PageOptions } from "./page-app.ts";
 

@@ -1,15 +1,15 @@
-// The last answer that a client got: what it says, who gave it, and the way that it took.
+// A client's last response: the result, the serving node and the path.
 import { placeOf } from "@kvorum/wan";
-import type { Leg } from "../../news/news.ts";
-import type { Deed } from "../model.ts";
-import { answerWords } from "./answer-words.ts";
-import { sayMs } from "./say.ts";
+import type { Leg } from "../../protocol/update.ts";
+import type { ActionRecord } from "../model.ts";
+import { answerText } from "./answer-text.ts";
+import { formatDuration } from "./format.ts";
 
 const MARKS = { waiting: "…", good: "✓", old: "◔", failed: "✕" } as const;
 
-export function Answer({ deed }: { readonly deed: Deed }) {
-  const { mood, headline, value, lines, missed } = answerWords(deed);
-  const outcome = deed.ended?.outcome;
+export function Answer({ record }: { readonly record: ActionRecord }) {
+  const { mood, headline, value, lines, missed } = answerText(record);
+  const outcome = record.ended?.outcome;
   const legs = outcome?.kind === "written" || outcome?.kind === "read" ? outcome.legs : [];
   return (
     <div class={`clients-answer clients-${mood}`}>
@@ -28,8 +28,8 @@ export function Answer({ deed }: { readonly deed: Deed }) {
       {lines.map((line) => (
         <p key={line}>{line}</p>
       ))}
-      {legs.length === 0 || deed.ended === null ? null : (
-        <Legs legs={legs} fromMs={deed.atMs} tookMs={deed.ended.atMs - deed.atMs} />
+      {legs.length === 0 || record.ended === null ? null : (
+        <Legs legs={legs} fromMs={record.atMs} tookMs={record.ended.atMs - record.atMs} />
       )}
     </div>
   );
@@ -52,7 +52,7 @@ function Legs({ legs, fromMs, tookMs }: LegsProps) {
             {placeOf(leg.from)} → {placeOf(leg.to)}
           </span>
           <span class="clients-leg-what">{leg.what}</span>
-          <span class="clients-leg-ms">{sayMs(leg.arrivedAtMs - leg.sentAtMs)}</span>
+          <span class="clients-leg-ms">{formatDuration(leg.arrivedAtMs - leg.sentAtMs)}</span>
           <span class="clients-leg-track" aria-hidden="true">
             <span style={{ marginLeft: share(leg.sentAtMs - fromMs), width: share(leg.arrivedAtMs - leg.sentAtMs) }} />
           </span>

@@ -1,8 +1,8 @@
 // One of the two clients: where it is, what it writes, and how it reads.
 import { clientRegionsOf, placeOf, type Topology } from "@kvorum/wan";
 import type { Signal } from "@preact/signals";
-import type { ClientName, ReadLevel } from "../../news/act.ts";
-import type { Deed } from "../model.ts";
+import type { ClientName, ReadLevel } from "../../protocol/user-action.ts";
+import type { ActionRecord } from "../model.ts";
 import { Answer } from "./answer.tsx";
 
 /** What is chosen on the card. */
@@ -28,7 +28,7 @@ interface ClientCardProps {
   readonly topology: Topology;
   readonly region: string;
   readonly proposedValue: string;
-  readonly last: Deed | null;
+  readonly last: ActionRecord | null;
   readonly onWrite: () => void;
   readonly onRead: () => void;
 }
@@ -58,7 +58,7 @@ export function ClientCard(props: ClientCardProps) {
       </header>
       <WriteForm {...props} />
       <ReadForm {...props} />
-      <div role="status">{last === null ? null : <Answer deed={last} />}</div>
+      <div role="status">{last === null ? null : <Answer record={last} />}</div>
     </section>
   );
 }

@@ -2,10 +2,10 @@
 import { clientRegionsOf, type Topology } from "@kvorum/wan";
 import { type Signal, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
-import type { ClientName } from "../../news/act.ts";
-import type { Deed, Model } from "../model.ts";
-import { StoppedNote } from "../timeline/stopped-note.tsx";
-import { begin, findDeed, found } from "./await-deed.ts";
+import type { ClientName } from "../../protocol/user-action.ts";
+import type { ActionRecord, Model } from "../model.ts";
+import { PausedNote } from "../timeline/paused-note.tsx";
+import { begin, findRecord, found } from "./await-action.ts";
 import { ClientCard, type ClientChoice } from "./client-card.tsx";
 import { WatchedRow } from "./watched-row.tsx";
 
@@ -26,7 +26,7 @@ export function ClientsPanel({ model }: { readonly model: Model }) {
   const key = typedKey.value ?? model.scene.value?.watched?.key ?? KEY_DEFAULT;
   const regionOf = (choice: ClientChoice): string =>
     regionFor(choice, world.topology, model.scene.value?.primaryRegion ?? world.topology.primaryRegion);
-  const proposedValue = proposeValue(model.deeds.value);
+  const proposedValue = proposeValue(model.records.value);
   const watch = (): void => {
     if (model.scene.peek()?.watched?.key !== key) {
       model.act({ kind: "watch", key });
@@ -44,7 +44,7 @@ export function ClientsPanel({ model }: { readonly model: Model }) {
     const act = { kind: "set", client: choice.name, region: regionOf(choice), key, value } as const;
     choice.value.value = null;
     const id = await begin(model, act, signal);
-    const { outcome } = await found(() => findDeed(model, id)?.ended ?? null, signal);
+    const { outcome } = await found(() => findRecord(model, id)?.ended ?? null, signal);
     if (other.follows.peek() && outcome.kind === "written") {
       read(other);
     }
@@ -55,7 +55,7 @@ export function ClientsPanel({ model }: { readonly model: Model }) {
       topology={world.topology}
       region={regionOf(choice)}
       proposedValue={proposedValue}
-      last={lastOf(model.deeds.value, choice.name)}
+      last={lastOf(model.records.value, choice.name)}
       onWrite={() => void write(choice, other).catch(() => {})}
       onRead={() => read(choice)}
     />
@@ -70,8 +70,8 @@ export function ClientsPanel({ model }: { readonly model: Model }) {
         {card(a, b)}
         {card(b, a)}
       </div>
-      {[a, b].some(({ name }) => lastOf(model.deeds.value, name)?.ended === null) ? (
-        <StoppedNote model={model} />
+      {[a, b].some(({ name }) => lastOf(model.records.value, name)?.ended === null) ? (
+        <PausedNote model={model} />
       ) : null}
       <WatchedRow model={model} />
     </section>
@@ -117,15 +117,15 @@ function regionFor({ name, region }: ClientChoice, topology: Topology, primaryRe
   return chosen ?? (name === "a" ? primaryRegion : (far?.region ?? primaryRegion));
 }
 
-function lastOf(deeds: readonly Deed[], name: ClientName): Deed | null {
+function lastOf(records: readonly ActionRecord[], name: ClientName): ActionRecord | null {
   return (
-    deeds.findLast(
+    records.findLast(
       ({ act }) => (act.kind === "set" || act.kind === "delete" || act.kind === "get") && act.client === name,
     ) ?? null
   );
 }
 
-function proposeValue(deeds: readonly Deed[]): string {
-  const writes = deeds.filter(({ act }) => act.kind === "set").length;
+function proposeValue(records: readonly ActionRecord[]): string {
+  const writes = records.filter(({ act }) => act.kind === "set").length;
   return GREETINGS[writes % GREETINGS.length] ?? "hello";
 }

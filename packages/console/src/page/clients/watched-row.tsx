@@ -1,4 +1,4 @@
-// What every region has under one key at this moment: one sees a value travel.
+// The current value of one key in every region.
 import { placeOf } from "@kvorum/wan";
 import type { Model } from "../model.ts";
 import "./clients.css";

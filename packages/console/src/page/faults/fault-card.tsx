@@ -1,8 +1,8 @@
-// The menu of a place: what can be done to it. What cannot be undone asks first.
+// The fault menu of a datacenter, region or link. Irreversible actions ask for confirmation.
 import type { FaultAction } from "@kvorum/cluster";
 import type { Topology } from "@kvorum/wan";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { Scene } from "../../news/scene.ts";
+import type { Scene } from "../../protocol/scene.ts";
 import { aboutTarget, type Choice, type MenuEntry, menuOf, type Target, targetName } from "./fault-menu.ts";
 
 interface FaultCardProps {

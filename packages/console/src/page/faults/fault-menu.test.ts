@@ -1,7 +1,7 @@
 import { parseDatacenterId, parseRegion } from "@kvorum/base";
 import { expect, test } from "vitest";
-import type { Scene, SceneDatacenter } from "../../news/scene.ts";
-import { SCENE, TOPOLOGY } from "../testing/staged-news.ts";
+import type { Scene, SceneDatacenter } from "../../protocol/scene.ts";
+import { SCENE, TOPOLOGY } from "../testing/staged-updates.ts";
 import { menuOf, type Target } from "./fault-menu.ts";
 
 const datacenter = (name: string): Target => ({ kind: "datacenter", datacenter: parseDatacenterId(name) });

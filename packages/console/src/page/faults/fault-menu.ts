@@ -1,9 +1,9 @@
-// What can be done to a place of the map: the entries of its menu, in plain words, with the fault that each is.
+// The entries of the fault menu for a datacenter, region or link.
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { FaultAction } from "@kvorum/cluster";
 import { placeOf, type Topology } from "@kvorum/wan";
-import type { Scene } from "../../news/scene.ts";
-import { behindOf, PART_HINTS, PART_WORDS } from "../words/place-words.ts";
+import type { Scene } from "../../protocol/scene.ts";
+import { behindOf, ROLE_HINTS, ROLE_LABELS } from "../labels/place-labels.ts";
 
 /** What was clicked. */
 export type Target =
@@ -52,7 +52,7 @@ export function aboutTarget(target: Target, scene: Scene): string {
     return target.kind === "region" ? behindOf(scene, target.region).says : "";
   }
   const found = scene.datacenters.find(({ datacenter }) => datacenter === target.datacenter);
-  return found === undefined ? "" : `${PART_WORDS[found.part]}: ${PART_HINTS[found.part]}`;
+  return found === undefined ? "" : `${ROLE_LABELS[found.part]}: ${ROLE_HINTS[found.part]}`;
 }
 
 export function menuOf(target: Target, scene: Scene, topology: Topology): readonly MenuEntry[] {

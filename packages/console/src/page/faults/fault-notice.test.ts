@@ -1,24 +1,24 @@
 import { parseRegion } from "@kvorum/base";
 import { expect, test } from "vitest";
-import type { Deed } from "../model.ts";
-import { faultDeed } from "../testing/deeds.ts";
+import type { ActionRecord } from "../model.ts";
+import { faultRecord } from "../testing/action-records.ts";
 import { faultNotice } from "./fault-notice.ts";
 
 const FORCED = { kind: "failover", to: parseRegion("europe-west3"), force: true } as const;
 
 test("faultNotice: what a forced failover lost is counted, and where it is kept is said once it is known", () => {
   const lost = { commits: 2, versionstamps: ["0001", "0002"] };
-  const deed = faultDeed(FORCED, { kind: "failed_over", epoch: 2, lost });
+  const record = faultRecord(FORCED, { kind: "failed_over", epoch: 2, lost });
   const kept = { kind: "branch_kept", atMs: 9_000, datacenter: "us-east4-a", branch: "epoch-1", entries: 2 } as const;
   const written = { kind: "written", versionstamp: "0001", datacentersDurable: 2, legs: [] } as const;
-  const write: Deed = {
+  const write: ActionRecord = {
     id: 0,
     atMs: 900,
     act: { kind: "set", client: "a", region: "us-east4", key: "cart", value: "one" },
     ended: { atMs: 903, outcome: written },
   };
-  expect(faultNotice([write, deed], [kept])).toEqual({
-    id: deed.id,
+  expect(faultNotice([write, record], [kept])).toEqual({
+    id: record.id,
     mood: "bad",
     says: "Frankfurt took over by force. 2 confirmed writes were lost.",
     lostWrites: [
@@ -31,21 +31,25 @@ test("faultNotice: what a forced failover lost is counted, and where it is kept 
 
 test("faultNotice: what was lost is still said when somebody has healed the links", () => {
   const lost = { commits: 1, versionstamps: ["0001"] };
-  const failover = faultDeed(FORCED, { kind: "failed_over", epoch: 2, lost });
-  const healed = faultDeed({ kind: "heal", a: null, b: null }, { kind: "done" });
+  const failover = faultRecord(FORCED, { kind: "failed_over", epoch: 2, lost });
+  const healed = faultRecord({ kind: "heal", a: null, b: null }, { kind: "done" });
   expect(faultNotice([failover, healed], [])?.says).toContain("1 confirmed write was lost");
 });
 
 test("faultNotice: a planned failover loses nothing", () => {
-  const deed = faultDeed({ ...FORCED, force: false }, { kind: "failed_over", epoch: 1, lost: null });
-  expect(faultNotice([deed], [])?.says).toBe("Frankfurt takes the writes. Nothing was lost.");
+  const record = faultRecord({ ...FORCED, force: false }, { kind: "failed_over", epoch: 1, lost: null });
+  expect(faultNotice([record], [])?.says).toBe("Frankfurt takes the writes. Nothing was lost.");
 });
 
 test("faultNotice: a fault that came to nothing says why", () => {
-  const deed = faultDeed(FORCED, { kind: "failed", code: "unavailable", message: "no majority of regions promised" });
-  expect(faultNotice([deed], [])).toMatchObject({ mood: "bad", says: "no majority of regions promised" });
+  const record = faultRecord(FORCED, {
+    kind: "failed",
+    code: "unavailable",
+    message: "no majority of regions promised",
+  });
+  expect(faultNotice([record], [])).toMatchObject({ mood: "bad", says: "no majority of regions promised" });
 });
 
 test("faultNotice: a fault that is seen on the map needs no words", () => {
-  expect(faultNotice([faultDeed({ kind: "heal", a: null, b: null }, { kind: "done" })], [])).toBeNull();
+  expect(faultNotice([faultRecord({ kind: "heal", a: null, b: null }, { kind: "done" })], [])).toBeNull();
 });

@@ -1,7 +1,7 @@
-// What is said of the latest fault that somebody made on the page: that it is under way, why it failed, or what a failover cost.
+// The notice about the latest fault injected from the page: its progress, its error, or the writes that a failover lost.
 import { placeOf } from "@kvorum/wan";
-import type { Event, Outcome } from "../../news/news.ts";
-import type { Deed } from "../model.ts";
+import type { Event, Outcome } from "../../protocol/update.ts";
+import type { ActionRecord } from "../model.ts";
 
 export interface LostWrite {
   readonly versionstamp: string;
@@ -21,36 +21,40 @@ export interface FaultNotice {
 }
 
 /** Null: there is nothing to say, the map shows it. What a forced failover cost is said until the next one. */
-export function faultNotice(deeds: readonly Deed[], events: readonly Event[]): FaultNotice | null {
-  const faults = deeds.filter(({ act }) => act.kind === "fault");
-  const latest = noticeOf(faults.at(-1), deeds, events);
+export function faultNotice(records: readonly ActionRecord[], events: readonly Event[]): FaultNotice | null {
+  const faults = records.filter(({ act }) => act.kind === "fault");
+  const latest = noticeOf(faults.at(-1), records, events);
   if (latest !== null) {
     return latest;
   }
-  const failover = noticeOf(faults.findLast(isFailover), deeds, events);
+  const failover = noticeOf(faults.findLast(isFailover), records, events);
   return failover?.mood === "good" ? null : failover;
 }
 
-function isFailover({ act }: Deed): boolean {
+function isFailover({ act }: ActionRecord): boolean {
   return act.kind === "fault" && act.action.kind === "failover";
 }
 
-function noticeOf(deed: Deed | undefined, deeds: readonly Deed[], events: readonly Event[]): FaultNotice | null {
-  if (deed?.act.kind !== "fault") {
+function noticeOf(
+  record: ActionRecord | undefined,
+  records: readonly ActionRecord[],
+  events: readonly Event[],
+): FaultNotice | null {
+  if (record?.act.kind !== "fault") {
     return null;
   }
-  const { id } = deed;
-  const { action } = deed.act;
+  const { id } = record;
+  const { action } = record.act;
   const region = action.kind === "failover" ? placeOf(action.to) : "";
-  if (deed.ended === null) {
+  if (record.ended === null) {
     return action.kind === "failover" ? plain(id, "waiting", `The writes are moving to ${region}…`) : null;
   }
-  const { outcome } = deed.ended;
+  const { outcome } = record.ended;
   switch (outcome.kind) {
     case "failed":
       return plain(id, "bad", outcome.message);
     case "failed_over":
-      return failoverNotice({ id, region }, outcome.lost, { deeds, branches: branchesSince(events, deed.atMs) });
+      return failoverNotice({ id, region }, outcome.lost, { records, branches: branchesSince(events, record.atMs) });
     case "written":
     case "read":
     case "done":
@@ -63,7 +67,7 @@ type Lost = Extract<Outcome, { kind: "failed_over" }>["lost"];
 function failoverNotice(
   { id, region }: { readonly id: number; readonly region: string },
   lost: Lost,
-  { deeds, branches }: { readonly deeds: readonly Deed[]; readonly branches: readonly string[] },
+  { records, branches }: { readonly records: readonly ActionRecord[]; readonly branches: readonly string[] },
 ): FaultNotice {
   if (lost === null || lost.commits === 0) {
     return plain(id, "good", `${region} takes the writes. Nothing was lost.`);
@@ -77,13 +81,13 @@ function failoverNotice(
     id,
     mood: "bad",
     says: `${region} took over by force. ${cost}`,
-    lostWrites: versionstamps.map((versionstamp) => ({ versionstamp, wrote: wroteAt(versionstamp, deeds) })),
+    lostWrites: versionstamps.map((versionstamp) => ({ versionstamp, wrote: wroteAt(versionstamp, records) })),
     branches,
   };
 }
 
-function wroteAt(versionstamp: string, deeds: readonly Deed[]): string | null {
-  const writer = deeds.find(({ ended }) => {
+function wroteAt(versionstamp: string, records: readonly ActionRecord[]): string | null {
+  const writer = records.find(({ ended }) => {
     const outcome = ended?.outcome;
     return outcome?.kind === "written" && outcome.versionstamp === versionstamp;
   });

@@ -1,4 +1,4 @@
-// How a place on the map, or in its table, asks for its menu.
+// The callback with which the map and its table open the fault menu.
 import type { Target } from "./fault-menu.ts";
 
 /** @param opener the menu stands beside it, and gives the focus back to it */

@@ -1,4 +1,4 @@
-// What the reader's system says of itself, such as that nothing should move; it may change while the page is open.
+// Tracks a media query, such as prefers-reduced-motion.
 import { useEffect, useState } from "preact/hooks";
 
 export function useMedia(query: string): boolean {

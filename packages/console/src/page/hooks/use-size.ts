@@ -1,4 +1,4 @@
-// How large an element is with its padding, whenever that changes.
+// Tracks the border-box size of an element.
 import type { RefObject } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
 

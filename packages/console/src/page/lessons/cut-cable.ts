@@ -1,8 +1,8 @@
-// Lesson: what a region can do that nobody reaches.
-import { sayMs } from "../clients/say.ts";
+// Lesson: what a partitioned region can still serve.
+import { formatDuration } from "../clients/format.ts";
 import type { Lesson, Step } from "./lesson.ts";
 import { inflict, read, until, untilEverywhere, write } from "./moves.ts";
-import type { Seen } from "./seen.ts";
+import type { Observations } from "./observations.ts";
 
 const KEY = "lesson-price";
 
@@ -11,14 +11,14 @@ export const CUT_CABLE: Lesson = {
   title: "A cut ocean cable",
   about: "A region is cut off from the world. Who notices, and what?",
   risk: "It cuts one region off from the others for a while.",
-  steps: [cut, ask, insist, mended],
+  steps: [cut, ask, insist, healed],
   closing: ({ cast: { home, far } }) => [
     `${home.name} never waits for ${far.name}, so it never notices that ${far.name} is gone.`,
     `${far.name} has a choice that no cleverness takes away: an old answer, or none. The reader chooses, by how it reads.`,
   ],
 };
 
-function cut({ cast: { home, far } }: Seen): Step {
+function cut({ cast: { home, far } }: Observations): Step {
   return {
     says: [
       `A price stands at *10*, in every region. Then an anchor tears the cables of *${far.name}*: nothing gets in or out.`,
@@ -52,14 +52,14 @@ function cut({ cast: { home, far } }: Seen): Step {
       return {
         isTrue: isWritten ? (isAsQuick ? 2 : 1) : 0,
         says: [
-          `${isWritten ? "Saved" : "No success"} after *${sayMs(afterMs)}*. Before the cut it had taken ${sayMs(beforeMs)}.`,
+          `${isWritten ? "Saved" : "No success"} after *${formatDuration(afterMs)}*. Before the cut it had taken ${formatDuration(beforeMs)}.`,
         ],
       };
     },
   };
 }
 
-function ask({ cast: { far } }: Seen): Step {
+function ask({ cast: { far } }: Observations): Step {
   return {
     says: [`Meanwhile somebody in ${far.name} looks at the price, the usual way: from the copy next door.`],
     asks: {
@@ -77,16 +77,16 @@ function ask({ cast: { far } }: Seen): Step {
         isTrue: answer === null ? 0 : answer.value === "10" ? 1 : answer.value === "20" ? 2 : null,
         says: [
           answer === null
-            ? `There was no answer within ${sayMs(seen.tookMs("old"))}.`
-            : `*${answer.value ?? "nothing"}*, in ${sayMs(seen.tookMs("old"))}, as if nothing had happened.`,
-          `The cables tore *${sayMs(seen.deed("old").atMs - seen.deed("cut").atMs)}* ago. Since then no news has come to ${far.name}, and none has left.`,
+            ? `There was no answer within ${formatDuration(seen.tookMs("old"))}.`
+            : `*${answer.value ?? "nothing"}*, in ${formatDuration(seen.tookMs("old"))}, as if nothing had happened.`,
+          `The cables tore *${formatDuration(seen.record("old").atMs - seen.record("cut").atMs)}* ago. Since then no news has come to ${far.name}, and none has left.`,
         ],
       };
     },
   };
 }
 
-function insist({ cast: { far } }: Seen): Step {
+function insist({ cast: { far } }: Observations): Step {
   return {
     says: [
       `At the checkout an old price will not do. The client in ${far.name} insists on the newest: a *strong* read.`,
@@ -109,15 +109,15 @@ function insist({ cast: { far } }: Seen): Step {
         isTrue: answer === null ? 1 : answer.value === "10" ? 0 : null,
         says: [
           answer === null
-            ? `It tried for *${sayMs(seen.tookMs("strong"))}* and gave up. An honest “I do not know”.`
-            : `*${answer.value ?? "nothing"}*, after ${sayMs(seen.tookMs("strong"))}, from ${answer.datacenter}.`,
+            ? `It tried for *${formatDuration(seen.tookMs("strong"))}* and gave up. An honest “I do not know”.`
+            : `*${answer.value ?? "nothing"}*, after ${formatDuration(seen.tookMs("strong"))}, from ${answer.datacenter}.`,
         ],
       };
     },
   };
 }
 
-function mended({ cast: { far } }: Seen): Step {
+function healed({ cast: { far } }: Observations): Step {
   return {
     says: ["A ship finds the ends of the cable and splices them."],
     asks: {
@@ -137,8 +137,11 @@ function mended({ cast: { far } }: Seen): Step {
     tells: (seen) => {
       const waitedMs = seen.reachedAfterMs("caught up", "heal");
       return waitedMs === null
-        ? { isTrue: null, says: [`Not within ${sayMs(20_000)}. Something else keeps it away.`] }
-        : { isTrue: 0, says: [`After *${sayMs(waitedMs)}*. It fetched everything that it had missed, in order.`] };
+        ? { isTrue: null, says: [`Not within ${formatDuration(20_000)}. Something else keeps it away.`] }
+        : {
+            isTrue: 0,
+            says: [`After *${formatDuration(waitedMs)}*. It fetched everything that it had missed, in order.`],
+          };
     },
   };
 }

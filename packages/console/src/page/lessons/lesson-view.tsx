@@ -1,14 +1,14 @@
-// One lesson: what it says, what it asks, and what came of it.
+// One lesson: its text, its question and the result.
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { WatchedRow } from "../clients/watched-row.tsx";
 import type { Model } from "../model.ts";
-import { StoppedNote } from "../timeline/stopped-note.tsx";
-import type { Lesson, Step, Telling } from "./lesson.ts";
-import type { LessonPlay, Stage } from "./lesson-play.ts";
+import { PausedNote } from "../timeline/paused-note.tsx";
+import type { Explanation, Lesson, Step } from "./lesson.ts";
+import type { LessonRunner, Stage } from "./lesson-runner.ts";
 
 interface LessonViewProps {
-  readonly play: LessonPlay;
+  readonly play: LessonRunner;
   readonly model: Model;
   /** Null: this is the last one. */
   readonly next: Lesson | null;
@@ -33,7 +33,7 @@ export function LessonView({ play, model, next, onBegin, onLeave }: LessonViewPr
         </button>
       </header>
       <StageView play={play} stage={stage} />
-      {stage.kind === "preparing" || stage.kind === "acting" ? <StoppedNote model={model} /> : null}
+      {stage.kind === "preparing" || stage.kind === "acting" ? <PausedNote model={model} /> : null}
       {stage.kind === "over" || stage.kind === "stuck" ? (
         <p class="lessons-buttons">
           {next === null || stage.kind === "stuck" ? null : (
@@ -59,7 +59,7 @@ function followReader(article: HTMLElement | null): void {
   }
 }
 
-function StageView({ play, stage }: { readonly play: LessonPlay; readonly stage: Stage }) {
+function StageView({ play, stage }: { readonly play: LessonRunner; readonly stage: Stage }) {
   switch (stage.kind) {
     case "preparing":
       return (
@@ -77,16 +77,16 @@ function StageView({ play, stage }: { readonly play: LessonPlay; readonly stage:
       return <Words says={stage.says} isTurn />;
     case "asking":
     case "acting":
-    case "telling":
+    case "explanation":
       return (
         <>
           <Words says={stage.step.says} isTurn={stage.kind === "asking"} />
           <Choices step={stage.step} chosen={stage.kind === "asking" ? undefined : stage.chosen} play={play} />
           <div role="status">
             {stage.kind === "acting" ? <p class="lessons-acting">{stage.says}…</p> : null}
-            {stage.kind === "telling" ? <Told {...stage} /> : null}
+            {stage.kind === "explanation" ? <Told {...stage} /> : null}
           </div>
-          {stage.kind === "telling" ? (
+          {stage.kind === "explanation" ? (
             <p class="lessons-buttons">
               <button type="button" class="lessons-go lessons-turn" onClick={() => play.answer(null)}>
                 Go on
@@ -102,7 +102,7 @@ interface ChoicesProps {
   readonly step: Step;
   /** Undefined: nothing yet. Null: there was nothing to choose. */
   readonly chosen: number | null | undefined;
-  readonly play: LessonPlay;
+  readonly play: LessonRunner;
 }
 
 function Choices({ step: { asks }, chosen, play }: ChoicesProps) {
@@ -130,10 +130,10 @@ function Choices({ step: { asks }, chosen, play }: ChoicesProps) {
 interface ToldProps {
   readonly step: Step;
   readonly chosen: number | null;
-  readonly telling: Telling;
+  readonly explanation: Explanation;
 }
 
-function Told({ step: { asks }, chosen, telling: { isTrue, says } }: ToldProps) {
+function Told({ step: { asks }, chosen, explanation: { isTrue, says } }: ToldProps) {
   const choice = typeof asks === "string" || chosen === null ? null : (asks.choices[chosen] ?? null);
   const isRight = chosen === isTrue;
   return (

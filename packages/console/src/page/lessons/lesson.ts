@@ -1,7 +1,7 @@
-// A lesson is data: it sets the scene, asks for a prediction, says what to do to the cluster, and reads the answer off what came of it.
-// In its words, *stars* stand around what is to stand out.
-import type { Act } from "../../news/act.ts";
-import type { Seen } from "./seen.ts";
+// A lesson is data: each step asks for a prediction, lists actions on the cluster, and derives the answer from their outcomes.
+// In its text, *asterisks* mark emphasis.
+import type { UserAction } from "../../protocol/user-action.ts";
+import type { Observations } from "./observations.ts";
 
 export interface Lesson {
   /** What it writes under, of its own on a cluster that others use; null: it writes no key. */
@@ -11,8 +11,8 @@ export interface Lesson {
   readonly about: string;
   /** What it does that others on a running cluster would notice; null: nothing. */
   readonly risk: string | null;
-  readonly steps: readonly ((seen: Seen) => Step)[];
-  readonly closing: (seen: Seen) => readonly string[];
+  readonly steps: readonly ((seen: Observations) => Step)[];
+  readonly closing: (seen: Observations) => readonly string[];
 }
 
 export interface Step {
@@ -25,7 +25,7 @@ export interface Step {
   readonly speed?: number;
   /** Time stands still afterwards, where it can be told to, so that one can look at that very moment. */
   readonly isStopped?: boolean;
-  readonly tells: (seen: Seen) => Telling;
+  readonly tells: (seen: Observations) => Explanation;
 }
 
 export interface Question {
@@ -40,7 +40,7 @@ export interface Choice {
 }
 
 /** What really happened. */
-export interface Telling {
+export interface Explanation {
   /** Which choice came true; null: none of them, or there was none. */
   readonly isTrue: number | null;
   readonly says: readonly string[];
@@ -52,7 +52,7 @@ export type Move =
       readonly kind: "act";
       readonly name: string;
       readonly says: string;
-      readonly act: Act;
+      readonly act: UserAction;
       readonly isAwaited?: boolean;
     }
   /** Waits for a state of the cluster, and no longer than `withinMs` of its time. */
@@ -60,6 +60,6 @@ export type Move =
       readonly kind: "until";
       readonly name: string;
       readonly says: string;
-      readonly isSo: (seen: Seen) => boolean;
+      readonly isSo: (seen: Observations) => boolean;
       readonly withinMs: number;
     };

@@ -1,15 +1,15 @@
-// Six lessons to choose from, and the one that is played.
+// The list of lessons, and the running one.
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import type { Model } from "../model.ts";
 import { LESSONS } from "./all-lessons.ts";
 import type { Lesson } from "./lesson.ts";
-import { LessonPlay } from "./lesson-play.ts";
+import { LessonRunner } from "./lesson-runner.ts";
 import { LessonView } from "./lesson-view.tsx";
 import "./lessons.css";
 
 export function LessonsPanel({ model }: { readonly model: Model }) {
-  const play = useSignal<LessonPlay | null>(null);
+  const play = useSignal<LessonRunner | null>(null);
   /** Until the cluster is as the lesson before had found it. */
   const inOrder = useRef(Promise.resolve());
   const leave = (): void => {
@@ -18,7 +18,7 @@ export function LessonsPanel({ model }: { readonly model: Model }) {
   };
   const begin = (lesson: Lesson): void => {
     leave();
-    play.value = new LessonPlay(lesson, model, inOrder.current);
+    play.value = new LessonRunner(lesson, model, inOrder.current);
   };
   useEffect(() => leave, []);
   const world = model.world.value;

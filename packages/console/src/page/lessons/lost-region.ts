@@ -1,9 +1,9 @@
-// Lesson: what it costs to go on without a region that is gone.
+// Lesson: what a forced failover loses.
 import { formatCount } from "@kvorum/drawing";
-import { sayMs } from "../clients/say.ts";
+import { formatDuration } from "../clients/format.ts";
 import type { Lesson, Step } from "./lesson.ts";
 import { failOver, inflict, read, switchOff, switchOn, until, untilEverywhere, write } from "./moves.ts";
-import type { Seen } from "./seen.ts";
+import type { Observations } from "./observations.ts";
 
 const KEY = "lesson-order";
 /** A region that comes back has to find out first that the others have gone on. */
@@ -21,7 +21,7 @@ export const LOST_REGION: Lesson = {
   ],
 };
 
-function lastOrder({ cast: { home } }: Seen): Step {
+function lastOrder({ cast: { home } }: Observations): Step {
   return {
     says: [
       `A shop writes its orders in *${home.name}*. Order 1 is saved, and has reached the other regions.`,
@@ -49,15 +49,15 @@ function lastOrder({ cast: { home } }: Seen): Step {
         isTrue: isWritten ? 0 : 1,
         says: [
           isWritten
-            ? `Saved in *${sayMs(seen.tookMs("second"))}*, on disks in ${home.name}, and nowhere else. The customer reads “thank you”.`
-            : `No success after ${sayMs(seen.tookMs("second"))}.`,
+            ? `Saved in *${formatDuration(seen.tookMs("second"))}*, on disks in ${home.name}, and nowhere else. The customer reads “thank you”.`
+            : `No success after ${formatDuration(seen.tookMs("second"))}.`,
         ],
       };
     },
   };
 }
 
-function decide({ cast: { home, near }, datacenters }: Seen): Step {
+function decide({ cast: { home, near }, datacenters }: Observations): Step {
   const burning = datacenters.filter(({ region }) => region === home.region).map(({ datacenter }) => datacenter);
   return {
     says: [
@@ -96,7 +96,7 @@ function decide({ cast: { home, near }, datacenters }: Seen): Step {
       return {
         isTrue: isThere ? 0 : lost === null || lost.commits === null ? 1 : lost.commits > 0 ? 2 : null,
         says: [
-          `${near.name} took over in *${sayMs(seen.tookMs("failover"))}*. Its newest order is *${answer?.value ?? "unknown"}*.`,
+          `${near.name} took over in *${formatDuration(seen.tookMs("failover"))}*. Its newest order is *${answer?.value ?? "unknown"}*.`,
           lost === null || lost.commits === null
             ? "Nobody could read the old disks, so nobody knows what is missing."
             : `The certificate of the failover lists *${formatCount(lost.commits, "write")}* that had been promised and is gone. Somebody can call the customer.`,
@@ -106,7 +106,7 @@ function decide({ cast: { home, near }, datacenters }: Seen): Step {
   };
 }
 
-function comeBack({ cast: { home, near }, datacenters }: Seen): Step {
+function comeBack({ cast: { home, near }, datacenters }: Observations): Step {
   const dark = datacenters.filter(({ state }) => state === "gone").map(({ datacenter }) => datacenter);
   return {
     says: [
@@ -151,7 +151,7 @@ function comeBack({ cast: { home, near }, datacenters }: Seen): Step {
                 `Its own end of the story is kept at ${branch.datacenter}, as the branch ${branch.branch}: people can look it up.`,
               ]),
           isHome
-            ? `Then ${home.name} took the lead again in *${sayMs(seen.tookMs("home"))}*. That was planned, so nothing was lost.`
+            ? `Then ${home.name} took the lead again in *${formatDuration(seen.tookMs("home"))}*. That was planned, so nothing was lost.`
             : `${near.name} keeps the lead: ${failureOf(seen, "home")}`,
         ],
       };
@@ -159,11 +159,11 @@ function comeBack({ cast: { home, near }, datacenters }: Seen): Step {
   };
 }
 
-function isBack(seen: Seen): boolean {
+function isBack(seen: Observations): boolean {
   const { home, near } = seen.cast;
   return seen.datacenters.every(({ state }) => state === "up") && seen.valueIn(home) === seen.valueIn(near);
 }
 
-function failureOf(seen: Seen, name: string): string {
+function failureOf(seen: Observations, name: string): string {
   return seen.outcome(name, "failed")?.message ?? "nobody says why.";
 }

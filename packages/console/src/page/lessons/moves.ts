@@ -1,16 +1,16 @@
-// What lessons do, said briefly.
+// Constructors for the actions of a lesson.
 import { parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { FaultAction } from "@kvorum/cluster";
-import type { ClientName, ReadLevel } from "../../news/act.ts";
-import type { CastRegion } from "./cast.ts";
+import type { ClientName, ReadLevel } from "../../protocol/user-action.ts";
 import type { Move } from "./lesson.ts";
-import type { Seen } from "./seen.ts";
+import type { LessonRegion } from "./lesson-regions.ts";
+import type { Observations } from "./observations.ts";
 
 export type ActMove = Extract<Move, { kind: "act" }>;
 
 interface At {
   readonly client: ClientName;
-  readonly at: CastRegion;
+  readonly at: LessonRegion;
   readonly key: string;
 }
 
@@ -39,12 +39,12 @@ export function switchOn(name: string, says: string, datacenters: readonly strin
 export function failOver(
   name: string,
   says: string,
-  { to, force }: { readonly to: CastRegion; readonly force: boolean },
+  { to, force }: { readonly to: LessonRegion; readonly force: boolean },
 ): ActMove {
   return inflict(name, says, { kind: "failover", to: parseRegion(to.region), force });
 }
 
-export function until(name: string, says: string, isSo: (seen: Seen) => boolean, withinMs = 10_000): Move {
+export function until(name: string, says: string, isSo: (seen: Observations) => boolean, withinMs = 10_000): Move {
   return { kind: "until", name, says, isSo, withinMs };
 }
 

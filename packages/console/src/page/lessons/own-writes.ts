@@ -1,9 +1,9 @@
-// Lesson: why one's own change may seem to be gone, and what a session does about it.
+// Lesson: how an eventual read misses the client's own write, and how a session prevents it.
 import { placeOf } from "@kvorum/wan";
-import { sayMs } from "../clients/say.ts";
+import { formatDuration } from "../clients/format.ts";
 import type { Lesson, Step } from "./lesson.ts";
 import { inflict, read, untilEverywhere, write } from "./moves.ts";
-import type { Seen } from "./seen.ts";
+import type { Observations } from "./observations.ts";
 
 const KEY = "lesson-profile";
 /** Of the slow link, there and back: long enough to be noticed by people, too. */
@@ -21,7 +21,7 @@ export const OWN_WRITES: Lesson = {
   ],
 };
 
-function slowCable({ cast: { home, near }, datacenters }: Seen): Step {
+function slowCable({ cast: { home, near }, datacenters }: Observations): Step {
   const relay = datacenters.find(({ region, part }) => region === near.region && part === "relay");
   return {
     says: [
@@ -42,14 +42,14 @@ function slowCable({ cast: { home, near }, datacenters }: Seen): Step {
     tells: (seen) => ({
       isTrue: null,
       says: [
-        `“draft 1” was saved in *${sayMs(seen.tookMs("first"))}*: to ${home.name} and back. By now it is everywhere.`,
-        `From here on, news takes about ${sayMs(SLOW_RTT_MS / 2)} to get to ${near.name}.`,
+        `“draft 1” was saved in *${formatDuration(seen.tookMs("first"))}*: to ${home.name} and back. By now it is everywhere.`,
+        `From here on, news takes about ${formatDuration(SLOW_RTT_MS / 2)} to get to ${near.name}.`,
       ],
     }),
   };
 }
 
-function saveAndLook({ cast: { near } }: Seen): Step {
+function saveAndLook({ cast: { near } }: Observations): Step {
   return {
     says: [
       "You change it to *draft 2*. The page says “saved”, and at once shows your profile, from the copy next door.",
@@ -75,7 +75,7 @@ function saveAndLook({ cast: { near } }: Seen): Step {
       return {
         isTrue: answer?.value === "draft 2" ? 0 : isOld ? 1 : null,
         says: [
-          `Your page showed *${answer?.value ?? "nothing"}*${answer?.missed == null ? "" : `, ${sayMs(answer.missed.committedBeforeMs)} after “${answer.missed.value ?? "nothing"}” had been committed`}.`,
+          `Your page showed *${answer?.value ?? "nothing"}*${answer?.missed == null ? "" : `, ${formatDuration(answer.missed.committedBeforeMs)} after “${answer.missed.value ?? "nothing"}” had been committed`}.`,
           ...(isOld
             ? ["You would save again, or write to support. Nothing was lost, and still something is wrong."]
             : []),
@@ -85,7 +85,7 @@ function saveAndLook({ cast: { near } }: Seen): Step {
   };
 }
 
-function session({ cast: { near } }: Seen): Step {
+function session({ cast: { near } }: Observations): Step {
   return {
     says: [
       "A *session* is a bookmark that your browser carries: “I have seen this much”. Whoever answers must have seen as much.",
@@ -121,8 +121,8 @@ function session({ cast: { near } }: Seen): Step {
         isTrue: answer === null ? null : answer.value !== "draft 3" ? 0 : sessionMs > 2 * lookMs ? 1 : 2,
         says: [
           answer === null
-            ? `This time there was no answer within ${sayMs(sessionMs)}.`
-            : `*${answer.value ?? "nothing"}*, after *${sayMs(sessionMs)}*, from ${placeOf(answer.region)}. Without the session it had been ${sayMs(lookMs)}.`,
+            ? `This time there was no answer within ${formatDuration(sessionMs)}.`
+            : `*${answer.value ?? "nothing"}*, after *${formatDuration(sessionMs)}*, from ${placeOf(answer.region)}. Without the session it had been ${formatDuration(lookMs)}.`,
         ],
       };
     },

@@ -1,10 +1,10 @@
-// Lesson: what a queue promises when the lead moves in the middle of it.
+// Lesson: queue delivery across a leadership change.
 import { formatCount } from "@kvorum/drawing";
-import { sayMs } from "../clients/say.ts";
-import type { CastRegion } from "./cast.ts";
+import { formatDuration } from "../clients/format.ts";
 import type { Lesson, Move, Step } from "./lesson.ts";
+import type { LessonRegion } from "./lesson-regions.ts";
 import { type ActMove, failOver, switchOff, switchOn, until } from "./moves.ts";
-import type { Seen } from "./seen.ts";
+import type { Observations } from "./observations.ts";
 
 const DELIVERY_MS_MAX = 30_000;
 
@@ -20,7 +20,7 @@ export const QUEUE_FAILOVER: Lesson = {
   ],
 };
 
-function send(name: string, value: string, at: CastRegion): ActMove {
+function send(name: string, value: string, at: LessonRegion): ActMove {
   const act = { kind: "enqueue", client: "a", region: at.region, value } as const;
   return { kind: "act", name, says: `Somebody in ${at.name} sends ${value}`, act };
 }
@@ -29,20 +29,20 @@ function untilDelivered(value: string): Move {
   return until(value, `${value} is on its way`, (seen) => deliveriesOf(seen, value).length > 0, DELIVERY_MS_MAX);
 }
 
-function deliveriesOf(seen: Seen, value: string): readonly { readonly atMs: number }[] {
+function deliveriesOf(seen: Observations, value: string): readonly { readonly atMs: number }[] {
   return seen.events.filter((event) => event.kind === "delivered" && event.value === value);
 }
 
 /** How often it came, and how long after it had been sent. */
-function sayDelivery(seen: Seen, name: string, value: string): string {
+function sayDelivery(seen: Observations, name: string, value: string): string {
   const deliveries = deliveriesOf(seen, value);
   const [first] = deliveries;
   return first === undefined
-    ? `${value} has not arrived within ${sayMs(DELIVERY_MS_MAX)}.`
-    : `${value} arrived after *${sayMs(first.atMs - seen.deed(name).atMs)}*, *${deliveries.length === 1 ? "once" : formatCount(deliveries.length, "time")}*.`;
+    ? `${value} has not arrived within ${formatDuration(DELIVERY_MS_MAX)}.`
+    : `${value} arrived after *${formatDuration(first.atMs - seen.record(name).atMs)}*, *${deliveries.length === 1 ? "once" : formatCount(deliveries.length, "time")}*.`;
 }
 
-function listen({ cast: { home, near } }: Seen): Step {
+function listen({ cast: { home, near } }: Observations): Step {
   return {
     says: [
       `A shop in ${home.name} sends its orders through a *queue*: a list in the store, from which others take work.`,
@@ -64,7 +64,7 @@ function listen({ cast: { home, near } }: Seen): Step {
   };
 }
 
-function move({ cast: { home, near } }: Seen): Step {
+function move({ cast: { home, near } }: Observations): Step {
   return {
     says: [
       `${home.name} takes all writes, those of the queue among them. For maintenance, that task moves to *${near.name}*.`,
@@ -99,14 +99,14 @@ function move({ cast: { home, near } }: Seen): Step {
           sayDelivery(seen, "second", "order 2"),
           seen.outcome("move", "failed_over") === null
             ? "The move itself did not succeed this time."
-            : `The move took *${sayMs(seen.tookMs("move"))}*, and the way back *${sayMs(seen.tookMs("home"))}*.`,
+            : `The move took *${formatDuration(seen.tookMs("move"))}*, and the way back *${formatDuration(seen.tookMs("home"))}*.`,
         ],
       };
     },
   };
 }
 
-function crash({ cast: { home }, leader }: Seen): Step {
+function crash({ cast: { home }, leader }: Observations): Step {
   const leading = leader === null ? [] : [leader];
   return {
     says: [
@@ -137,8 +137,8 @@ function crash({ cast: { home }, leader }: Seen): Step {
         isTrue: isSent || deliveries > 0 ? Math.min(2, deliveries) : null,
         says: [
           isSent
-            ? `The shop was told “sent” after *${sayMs(seen.tookMs("third"))}*: somebody else had to take the lead first.`
-            : `Nobody took it in, and the shop was told so after ${sayMs(seen.tookMs("third"))}.`,
+            ? `The shop was told “sent” after *${formatDuration(seen.tookMs("third"))}*: somebody else had to take the lead first.`
+            : `Nobody took it in, and the shop was told so after ${formatDuration(seen.tookMs("third"))}.`,
           sayDelivery(seen, "third", "order 3"),
         ],
       };

@@ -1,8 +1,8 @@
-// Lesson: why an answer from next door may be old.
-import { sayMs } from "../clients/say.ts";
-import type { Lesson, Step, Telling } from "./lesson.ts";
+// Lesson: why the nearest replica may return a stale value.
+import { formatDuration } from "../clients/format.ts";
+import type { Explanation, Lesson, Step } from "./lesson.ts";
 import { read, until, untilEverywhere, write } from "./moves.ts";
-import type { Seen } from "./seen.ts";
+import type { Observations } from "./observations.ts";
 
 const KEY = "lesson-colour";
 
@@ -18,7 +18,7 @@ export const STALE_READ: Lesson = {
   ],
 };
 
-function copies({ cast: { home, far } }: Seen): Step {
+function copies({ cast: { home, far } }: Observations): Step {
   return {
     says: [
       `This store keeps a copy of everything in each of its regions, so that readers in ${far.name} need not ask ${home.name}.`,
@@ -36,17 +36,17 @@ function copies({ cast: { home, far } }: Seen): Step {
       return {
         isTrue: null,
         says: [
-          `Saved in *${sayMs(seen.tookMs("blue"))}*, on disks in ${home.name}.`,
+          `Saved in *${formatDuration(seen.tookMs("blue"))}*, on disks in ${home.name}.`,
           crossedMs === null
             ? "It has not yet reached every region: something is in its way."
-            : `Then it crossed the oceans, and about *${sayMs(crossedMs)}* later every copy said blue.`,
+            : `Then it crossed the oceans, and about *${formatDuration(crossedMs)}* later every copy said blue.`,
         ],
       };
     },
   };
 }
 
-function race({ cast: { home, far } }: Seen): Step {
+function race({ cast: { home, far } }: Observations): Step {
   return {
     says: [`Somebody in ${home.name} writes *green*. The very moment it is saved, somebody in ${far.name} reads.`],
     asks: {
@@ -75,7 +75,7 @@ function race({ cast: { home, far } }: Seen): Step {
   };
 }
 
-function tellRace(seen: Seen): Telling {
+function tellRace(seen: Observations): Explanation {
   const { home, far } = seen.cast;
   const answer = seen.outcome("race", "read");
   if (answer === null) {
@@ -84,7 +84,7 @@ function tellRace(seen: Seen): Telling {
       says: [`This time there was no answer in ${far.name}.`],
     };
   }
-  const took = `${far.name} answered *${answer.value ?? "nothing"}* in *${sayMs(seen.tookMs("race"))}*`;
+  const took = `${far.name} answered *${answer.value ?? "nothing"}* in *${formatDuration(seen.tookMs("race"))}*`;
   if (answer.missed === null) {
     return {
       isTrue: answer.value === "green" ? 0 : answer.value === "blue" ? 1 : null,
@@ -94,14 +94,14 @@ function tellRace(seen: Seen): Telling {
   return {
     isTrue: answer.value === "blue" ? 1 : null,
     says: [
-      `${took}, from its own copy. *${answer.missed.value ?? "The deletion"}* had been committed ${sayMs(answer.missed.committedBeforeMs)} before, in ${home.name}.`,
+      `${took}, from its own copy. *${answer.missed.value ?? "The deletion"}* had been committed ${formatDuration(answer.missed.committedBeforeMs)} before, in ${home.name}.`,
       "That is a *stale read*: an answer that was true a moment ago. Nothing is broken. News travels, and this reader was faster.",
       ...(seen.isTimeOurs ? ["Time stands still for you: on the map, green is on its way."] : []),
     ],
   };
 }
 
-function price({ cast: { home, far } }: Seen): Step {
+function price({ cast: { home, far } }: Observations): Step {
   return {
     says: [`The reader in ${far.name} can insist on the newest value. That is called a *strong* read.`],
     asks: {
@@ -118,13 +118,13 @@ function price({ cast: { home, far } }: Seen): Step {
       if (answer === null) {
         return {
           isTrue: null,
-          says: [`This time nobody could promise it, and the read failed after ${sayMs(strongMs)}.`],
+          says: [`This time nobody could promise it, and the read failed after ${formatDuration(strongMs)}.`],
         };
       }
       return {
         isTrue: strongMs > 2 * nearMs ? 1 : 0,
         says: [
-          `*${answer.value ?? "nothing"}*, after *${sayMs(strongMs)}*. The copy next door had taken ${sayMs(nearMs)}.`,
+          `*${answer.value ?? "nothing"}*, after *${formatDuration(strongMs)}*. The copy next door had taken ${formatDuration(nearMs)}.`,
           `The question went to ${home.name}, where all writes go, and the answer came back.`,
         ],
       };

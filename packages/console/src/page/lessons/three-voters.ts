@@ -1,8 +1,8 @@
 // Lesson: why a write needs a majority, and what that buys.
-import { sayMs } from "../clients/say.ts";
+import { formatDuration } from "../clients/format.ts";
 import type { Lesson, Step } from "./lesson.ts";
 import { read, switchOff, switchOn, until, write } from "./moves.ts";
-import type { Seen } from "./seen.ts";
+import type { Observations } from "./observations.ts";
 
 const KEY = "lesson-note";
 
@@ -18,13 +18,13 @@ export const THREE_VOTERS: Lesson = {
   ],
 };
 
-type Datacenters = Seen["datacenters"];
+type Datacenters = Observations["datacenters"];
 
 function votersIn(datacenters: Datacenters): number {
   return datacenters.filter(({ part }) => part === "leader" || part === "voter").length;
 }
 
-function loseOne({ cast: { home }, datacenters, leader }: Seen): Step {
+function loseOne({ cast: { home }, datacenters, leader }: Observations): Step {
   const voters = votersIn(datacenters);
   return {
     says: [
@@ -51,7 +51,7 @@ function loseOne({ cast: { home }, datacenters, leader }: Seen): Step {
       return {
         isTrue: isWritten ? 1 : 0,
         says: [
-          `${isWritten ? "Saved" : "No success"} after *${sayMs(seen.tookMs("without one"))}*.`,
+          `${isWritten ? "Saved" : "No success"} after *${formatDuration(seen.tookMs("without one"))}*.`,
           ...(elected === undefined
             ? []
             : [
@@ -63,7 +63,7 @@ function loseOne({ cast: { home }, datacenters, leader }: Seen): Step {
   };
 }
 
-function loseTwo({ cast: { home }, datacenters, leader }: Seen): Step {
+function loseTwo({ cast: { home }, datacenters, leader }: Observations): Step {
   const alive = datacenters
     .filter(({ part, state }) => part === "voter" && state === "up")
     .map((one) => one.datacenter);
@@ -96,18 +96,18 @@ function loseTwo({ cast: { home }, datacenters, leader }: Seen): Step {
         isTrue: isWritten ? 0 : 1,
         says: [
           isWritten
-            ? `Saved after ${sayMs(seen.tookMs("alone"))}.`
-            : `After *${sayMs(seen.tookMs("alone"))}* the client gave up. Better no answer than a promise that cannot be kept.`,
+            ? `Saved after ${formatDuration(seen.tookMs("alone"))}.`
+            : `After *${formatDuration(seen.tookMs("alone"))}* the client gave up. Better no answer than a promise that cannot be kept.`,
           answer === null
             ? "Reading did not work either."
-            : `Reading still works, for whoever is content with a copy: *${answer.value ?? "nothing"}*, in ${sayMs(seen.tookMs("read alone"))}.`,
+            : `Reading still works, for whoever is content with a copy: *${answer.value ?? "nothing"}*, in ${formatDuration(seen.tookMs("read alone"))}.`,
         ],
       };
     },
   };
 }
 
-function comeBack({ cast: { home }, datacenters }: Seen): Step {
+function comeBack({ cast: { home }, datacenters }: Observations): Step {
   const gone = datacenters.filter(({ state }) => state === "gone").map(({ datacenter }) => datacenter);
   return {
     says: ["Nobody has to repair anything by hand. Power is enough."],
@@ -126,7 +126,7 @@ function comeBack({ cast: { home }, datacenters }: Seen): Step {
       says: [
         seen.outcome("together", "written") === null
           ? "Not yet: this time it takes longer."
-          : `They elected a leader, caught up with each other, and saved the next write in *${sayMs(seen.tookMs("together"))}*.`,
+          : `They elected a leader, caught up with each other, and saved the next write in *${formatDuration(seen.tookMs("together"))}*.`,
       ],
     }),
   };

@@ -1,12 +1,12 @@
-// The cluster's clock between two pieces of news about it. A playground's may stand still, run slowly or fast, and go back.
+// Interpolates the cluster's clock between updates. The playground's clock can pause, change speed and rewind.
 
-export interface ClockNews {
+export interface ClockUpdate {
   readonly atMs: number;
   readonly speed: number;
 }
 
 export class ClusterClock {
-  #heard: ClockNews = { atMs: 0, speed: 0 };
+  #heard: ClockUpdate = { atMs: 0, speed: 0 };
   #heardAtMs = 0;
   #shownMs = Number.NEGATIVE_INFINITY;
 
@@ -16,15 +16,15 @@ export class ClusterClock {
   }
 
   /** @param pageMs of the page's own clock, as for `at` */
-  hear(news: ClockNews, pageMs: number): void {
-    if (news.speed === 0) {
+  hear(updates: ClockUpdate, pageMs: number): void {
+    if (updates.speed === 0) {
       this.restart(); // it stands exactly there
     }
-    this.#heard = news;
+    this.#heard = updates;
     this.#heardAtMs = pageMs;
   }
 
-  /** While time runs it waits rather than going back: news may be late, and a busy cluster slower than it should be. */
+  /** While time runs it waits rather than going back: updates may be late, and a busy cluster slower than it should be. */
   at(pageMs: number): number {
     const nowMs = this.#heard.atMs + (pageMs - this.#heardAtMs) * this.#heard.speed;
     this.#shownMs = Math.max(this.#shownMs, nowMs);

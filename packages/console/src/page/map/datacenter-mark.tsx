@@ -1,12 +1,12 @@
-// The sign of a datacenter: its shape is the part that it takes, what stands in it is its letter, or what is wrong with it.
-import type { Part, SceneDatacenter } from "../../news/scene.ts";
-import type { LinkTrouble } from "./place-trouble.ts";
+// A datacenter's icon: the shape shows its role, the content its letter or its fault.
+import type { Role, SceneDatacenter } from "../../protocol/scene.ts";
+import type { LinkFault } from "./place-faults.ts";
 
 interface DatacenterMarkProps {
-  readonly part: Part;
+  readonly part: Role;
   readonly state: SceneDatacenter["state"];
   readonly letter: string;
-  readonly links?: LinkTrouble;
+  readonly links?: LinkFault;
   readonly isDiskSlow?: boolean;
 }
 
@@ -39,7 +39,7 @@ export function DatacenterMark({ part, state, letter, links = null, isDiskSlow =
   );
 }
 
-function Shape({ part }: { readonly part: Part }) {
+function Shape({ part }: { readonly part: Role }) {
   switch (part) {
     case "leader":
       return (

@@ -1,6 +1,6 @@
 // Dots onto a canvas: one path per kind, so that thousands of them cost a few calls.
 import type { Way } from "@kvorum/drawing";
-import type { FlowKind } from "../../news/news.ts";
+import type { FlowKind } from "../../protocol/update.ts";
 import type { Dot } from "./flow-field.ts";
 
 /** What a dot leaves behind it. */
@@ -27,11 +27,11 @@ export function drawDots(
   context: CanvasRenderingContext2D,
   dots: readonly Dot[],
   looks: readonly DotLook[],
-  findWay: (from: string, to: string) => Way | null,
+  findPath: (from: string, to: string) => Way | null,
 ): void {
   for (const { kinds, color } of looks) {
     const spots = dots.flatMap((dot) => {
-      const way = !kinds.includes(dot.kind) || dot.travelled === 0 ? null : findWay(dot.from, dot.to);
+      const way = !kinds.includes(dot.kind) || dot.travelled === 0 ? null : findPath(dot.from, dot.to);
       return way === null ? [] : [spotOn(way, dot)];
     });
     context.fillStyle = color;

@@ -1,12 +1,12 @@
-// What is under way, moving over the map. It draws only while something moves.
+// Animates the messages in flight. It draws only while something moves.
 import type { Way } from "@kvorum/drawing";
 import { effect } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
-import type { Flow, FlowKind } from "../../news/news.ts";
+import type { Flow, FlowKind } from "../../protocol/update.ts";
 import type { Model } from "../model.ts";
 import { ClusterClock } from "./cluster-clock.ts";
 import { type DotLook, drawDots } from "./draw-dots.ts";
-import { findWay } from "./find-way.ts";
+import { findPath } from "./find-path.ts";
 import { FlowField } from "./flow-field.ts";
 import { FLOW_LOOKS } from "./flow-kinds.ts";
 import type { MapLayout } from "./map-layout.ts";
@@ -96,7 +96,7 @@ function rememberWays(layout: MapLayout): (from: string, to: string) => Way | nu
   const known = new Map<string, Way | null>();
   return (from, to) => {
     const key = `${from} ${to}`;
-    const way = known.get(key) ?? findWay(layout, from, to);
+    const way = known.get(key) ?? findPath(layout, from, to);
     known.set(key, way);
     return way;
   };

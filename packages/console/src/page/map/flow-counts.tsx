@@ -1,8 +1,8 @@
-// For people who want nothing to move: how many messages took each link in the last second, as a number that stands on it.
+// For reduced motion: messages per second on each link, as a number.
 import { useEffect, useState } from "preact/hooks";
-import type { FlowKind } from "../../news/news.ts";
+import type { FlowKind } from "../../protocol/update.ts";
 import type { Model } from "../model.ts";
-import { findRegion } from "./find-way.ts";
+import { findRegion } from "./find-path.ts";
 import type { MapLayout } from "./map-layout.ts";
 
 interface FlowCountsProps {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Flow } from "../../news/news.ts";
+import type { Flow } from "../../protocol/update.ts";
 import { FlowField } from "./flow-field.ts";
 
 const FRAME_MS = 16;
@@ -37,7 +37,7 @@ test("FlowField: however fast time passes, a dot can be followed with the eye", 
   expect(drawUntilEmpty(field, 50)).toBeGreaterThan(700);
 });
 
-test("FlowField: a moment that is opened shows what is under way in it, exactly where it is", () => {
+test("FlowField: a moment that is opened shows what is in flight in it, exactly where it is", () => {
   const field = new FlowField();
   field.take([SHIPPED, { ...SHIPPED, arrivesAtMs: 60 }], { atMs: 70, isRunning: false });
   expect(field.dots.map(({ travelled }) => travelled)).toEqual([0.7]);
@@ -61,7 +61,7 @@ test("FlowField: a message that is lost does not come further than half its way"
   expect(field.dots).toEqual([]);
 });
 
-test("FlowField: what is under way stays when the clock is a little late", () => {
+test("FlowField: what is in flight stays when the clock is a little late", () => {
   const field = new FlowField();
   field.take([SHIPPED], STANDS);
   field.advance({ atMs: 40, isRunning: false }, FRAME_MS);

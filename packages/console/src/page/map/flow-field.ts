@@ -1,6 +1,6 @@
-// The messages that are under way on the map, as dots. An ocean takes a twentieth of a second, too short to see: dots never travel
-// faster than in slow motion, however fast time passes. When it passes slowly enough they are exactly where the messages are.
-import type { Flow, FlowKind } from "../../news/news.ts";
+// Messages in flight as dots. Crossing an ocean takes about 50 ms, too short to see, so the dots' speed is capped. At a low
+// enough playback speed their positions are exact.
+import type { Flow, FlowKind } from "../../protocol/update.ts";
 
 export interface Dot {
   readonly kind: FlowKind;
@@ -18,7 +18,7 @@ export interface FieldClock {
   readonly isRunning: boolean;
 }
 
-interface Journey extends Dot {
+interface OperationPath extends Dot {
   readonly departsAtMs: number;
   readonly flightMs: number;
   travelled: number;
@@ -34,13 +34,13 @@ const FLIGHT_MS_LOST = 90;
 const LOST_AT = 0.5;
 /** More than this many cannot be told apart anyway. */
 const DOTS_MAX = 1_500;
-/** News comes in batches, after the fact. Dots depart that much later, so that they do not depart in batches; never longer. */
+/** Updates arrive late and in batches. Dots are delayed by up to this much, so that they depart evenly. */
 const DELAY_MS_MAX = 1_000;
-/** Of what the delay was, per batch, when news comes sooner again. */
+/** Decay of that delay per batch, when updates arrive sooner again. */
 const DELAY_KEPT = 0.98;
 
 export class FlowField {
-  #journeys: Journey[] = [];
+  #journeys: OperationPath[] = [];
   #delayMs = 0;
   #clockMs = 0;
 
@@ -72,7 +72,7 @@ export class FlowField {
     this.#journeys = this.#journeys.filter(({ travelled, isLost }) => travelled < (isLost ? LOST_AT : 1));
   }
 
-  /** Another time begins, in which nothing is under way yet. */
+  /** Another time begins, in which nothing is in flight yet. */
   clear(): void {
     this.#journeys = [];
     this.#delayMs = 0;

@@ -1,5 +1,5 @@
 // The kinds of messages that the map tells apart, in the order of its legend.
-import type { FlowKind } from "../../news/news.ts";
+import type { FlowKind } from "../../protocol/update.ts";
 
 export interface FlowLook {
   readonly name: string;

@@ -1,6 +1,6 @@
 import type { LinkChange } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import { TOPOLOGY } from "../testing/staged-news.ts";
+import { TOPOLOGY } from "../testing/staged-updates.ts";
 import { linkStateOf, linkStateWords } from "./link-state.ts";
 
 const wordsFor = (...changes: readonly LinkChange[]): string =>

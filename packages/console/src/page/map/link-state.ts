@@ -1,4 +1,4 @@
-// What the link between two regions is like, as far as somebody changed it: how it is drawn, and in how many words.
+// The faults on the link between two regions, and their label.
 import type { LinkChange, Topology } from "@kvorum/wan";
 
 export interface LinkState {
@@ -31,13 +31,13 @@ export function linkStateOf(
       return state;
     }
     const way = bothWays ? "both" : isThere ? "there" : "back";
-    const isWhole = [from, ...(to === null ? [] : [to])].every((place) => place === a || place === b);
+    const isHealthy = [from, ...(to === null ? [] : [to])].every((place) => place === a || place === b);
     return {
       cut: partitioned === true ? joined(state.cut, way) : state.cut,
       rttMs: rttMs ?? state.rttMs,
       lossPercent: lossPercent ?? state.lossPercent,
       bytesPerSecond: bandwidthBytesPerSecond ?? state.bytesPerSecond,
-      isPartly: state === WHOLE ? !isWhole : state.isPartly && !isWhole,
+      isPartly: state === WHOLE ? !isHealthy : state.isPartly && !isHealthy,
     };
   }, WHOLE);
 }

@@ -1,6 +1,6 @@
 import { createTopology, PRESET_NAMES, type Topology } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import { mustFindPreset } from "../testing/staged-news.ts";
+import { mustFindPreset } from "../testing/staged-updates.ts";
 import { layoutMap, type MapLayout, type PlacedRegion } from "./map-layout.ts";
 
 const SIZES = [
@@ -81,9 +81,9 @@ test.each(cases)("layoutMap: $name on $width px: what is written on a link cover
 });
 
 test.each(cases)("layoutMap: $name on $width px: regions of clients stand beside everything", ({ topology, size }) => {
-  const { outposts, regions, links } = layoutMap(topology, size);
-  for (const [i, one] of outposts.entries()) {
-    const others = [...regions, ...outposts.slice(i + 1), ...links.map(({ label }) => ({ ...label, radius: 8 }))];
+  const { clientRegions, regions, links } = layoutMap(topology, size);
+  for (const [i, one] of clientRegions.entries()) {
+    const others = [...regions, ...clientRegions.slice(i + 1), ...links.map(({ label }) => ({ ...label, radius: 8 }))];
     for (const other of others) {
       expect(Math.hypot(one.x - other.x, one.y - other.y), one.name).toBeGreaterThan(other.radius + one.radius);
     }

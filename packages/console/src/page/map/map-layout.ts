@@ -1,10 +1,9 @@
-// Where everything stands on the map, in pixels: the part of the world that has the regions, with their datacenters in a ring around
-// the clients.
+// Pixel positions on the map: the visible part of the world, and each region's datacenters in a ring around its clients.
 import type { DatacenterId, Region } from "@kvorum/base";
 import { layOutMap, type Point, ringAround, type Way, wayBetween } from "@kvorum/drawing";
 import { placeOf, type Topology } from "@kvorum/wan";
-import { type Outpost, placeOutposts } from "./outposts.ts";
-import { type Box, freestOf, spotsAround } from "./room.ts";
+import { type ClientRegion, placeClientRegions } from "./client-regions.ts";
+import { type Box, freestOf, spotsAround } from "./free-space.ts";
 import { type Extent, spreadApart } from "./spread-apart.ts";
 
 export interface PlacedDatacenter extends Point {
@@ -36,7 +35,7 @@ export interface MapLayout {
   readonly height: number;
   /** With datacenters. */
   readonly regions: readonly PlacedRegion[];
-  readonly outposts: readonly Outpost[];
+  readonly clientRegions: readonly ClientRegion[];
   readonly links: readonly PlacedLink[];
   /** From the units of the world to pixels: first larger, then moved. */
   readonly view: { readonly scale: number; readonly x: number; readonly y: number };
@@ -47,7 +46,7 @@ interface MapSize {
   readonly height: number;
 }
 
-/** Room for a region's name and figures below its circle. */
+/** Space for a region's name and lag below its circle. */
 const LABEL_HEIGHT = 42;
 const LABEL_WIDTH = 108;
 /** A map of one region still shows where in the world it is: the world is 720 units wide. */
@@ -90,7 +89,7 @@ export function layoutMap(topology: Topology, size: MapSize): MapLayout {
   return {
     ...size,
     regions,
-    outposts: placeOutposts(topology.clientRegions, clientSpots, { taken, size }),
+    clientRegions: placeClientRegions(topology.clientRegions, clientSpots, { taken, size }),
     links,
     view,
   };
@@ -109,7 +108,7 @@ function boxOfLabel({ x, y }: Point, { width }: MapSize): Box {
   return { x, y, width: Math.min(widthMax, Math.max(widthMin, width / 8)), height };
 }
 
-/** At the middle of a link, or as near to it as there is room. */
+/** At the middle of a link, or as near to it as there is space. */
 const LABEL_SHARES = Array.from({ length: 17 }, (_, i) => 0.5 + (i % 2 === 0 ? 1 : -1) * Math.ceil(i / 2) * 0.025);
 
 function labelled(
@@ -142,10 +141,10 @@ function extentOf(radius: number): Extent {
 function viewOf(spots: readonly Point[], { width, height }: MapSize, radius: number): MapLayout["view"] {
   const [xs, ys] = [spots.map(({ x }) => x), spots.map(({ y }) => y)];
   const [left, right, top, bottom] = [Math.min(...xs), Math.max(...xs), Math.min(...ys), Math.max(...ys)];
-  const room = { x: width - Math.max(LABEL_WIDTH, width / 5), y: height - 2 * radius - LABEL_HEIGHT - height / 8 };
+  const space = { x: width - Math.max(LABEL_WIDTH, width / 5), y: height - 2 * radius - LABEL_HEIGHT - height / 8 };
   const scale = Math.min(
-    room.x / Math.max(1, right - left),
-    Math.max(room.y, height / 3) / Math.max(1, bottom - top),
+    space.x / Math.max(1, right - left),
+    Math.max(space.y, height / 3) / Math.max(1, bottom - top),
     width / UNITS_SHOWN_MIN,
   );
   return {

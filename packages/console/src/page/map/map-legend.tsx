@@ -1,32 +1,32 @@
 // What the colours and shapes of the map mean. A kind of message that is not wanted can be switched off.
 
-import type { Part } from "../../news/scene.ts";
-import { PART_HINTS, PART_WORDS } from "../words/place-words.ts";
+import type { Role } from "../../protocol/scene.ts";
+import { ROLE_HINTS, ROLE_LABELS } from "../labels/place-labels.ts";
 import { DatacenterMark } from "./datacenter-mark.tsx";
 import { FLOW_LOOKS, type FlowLook } from "./flow-kinds.ts";
 
-const PARTS: readonly Part[] = ["leader", "voter", "relay", "learner"];
+const PARTS: readonly Role[] = ["leader", "voter", "relay", "learner"];
 
 interface MapLegendProps {
   /** Whether there are regions without datacenters. */
-  readonly hasOutposts: boolean;
+  readonly hasClientRegions: boolean;
   readonly hidden: ReadonlySet<FlowLook>;
   readonly onToggle: (look: FlowLook) => void;
 }
 
-export function MapLegend({ hasOutposts, hidden, onToggle }: MapLegendProps) {
+export function MapLegend({ hasClientRegions, hidden, onToggle }: MapLegendProps) {
   return (
     <>
       <ul aria-label="Datacenters">
         {PARTS.map((part) => (
-          <li key={part} title={PART_HINTS[part]}>
+          <li key={part} title={ROLE_HINTS[part]}>
             <DatacenterMark part={part} state="up" letter="" />
-            {PART_WORDS[part]}
+            {ROLE_LABELS[part]}
           </li>
         ))}
-        {hasOutposts ? (
+        {hasClientRegions ? (
           <li title="A region without datacenters: its clients ask the nearest one">
-            <span class="map-outpost-key" />
+            <span class="map-client-region-key" />
             region of clients
           </li>
         ) : null}

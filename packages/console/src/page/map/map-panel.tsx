@@ -1,19 +1,19 @@
-// The map: who has the data, how the links are, and what is under way.
+// The map: replicas, links and messages in flight.
 import { regionClass } from "@kvorum/drawing";
 import type { Topology } from "@kvorum/wan";
 import type { ComponentChildren } from "preact";
 import { useMemo, useRef, useState } from "preact/hooks";
-import type { Scene } from "../../news/scene.ts";
+import type { Scene } from "../../protocol/scene.ts";
 import type { OpenMenu } from "../faults/open-menu.ts";
 import type { Model } from "../model.ts";
 import { FlowCanvas } from "./flow-canvas.tsx";
 import { FlowCounts } from "./flow-counts.tsx";
 import { type FlowLook, HIDDEN_AT_FIRST, hiddenKinds } from "./flow-kinds.ts";
-import { MapGround } from "./map-ground.tsx";
+import { MapBackground } from "./map-background.tsx";
 import { layoutMap } from "./map-layout.ts";
 import { MapLegend } from "./map-legend.tsx";
+import { MapPaths } from "./map-paths.tsx";
 import { MapPlaces } from "./map-places.tsx";
-import { MapWays } from "./map-ways.tsx";
 import "./map.css";
 import { useMedia } from "../hooks/use-media.ts";
 import { useSize } from "../hooks/use-size.ts";
@@ -48,8 +48,8 @@ export function MapPanel({ model, topology, scene, openMenu, children }: MapPane
         <div class="map-frame" ref={frame}>
           {size === null ? null : (
             <>
-              <MapGround layout={layout} topology={topology} scene={scene} seriesOf={seriesOf} />
-              <MapWays model={model} layout={layout} />
+              <MapBackground layout={layout} topology={topology} scene={scene} seriesOf={seriesOf} />
+              <MapPaths model={model} layout={layout} />
               {isStill ? (
                 <FlowCounts model={model} layout={layout} hidden={kinds} />
               ) : (
@@ -62,7 +62,7 @@ export function MapPanel({ model, topology, scene, openMenu, children }: MapPane
         {children}
       </div>
       <div class="map-below">
-        <MapLegend hasOutposts={layout.outposts.length > 0} hidden={hidden} onToggle={toggle} />
+        <MapLegend hasClientRegions={layout.clientRegions.length > 0} hidden={hidden} onToggle={toggle} />
         <button
           type="button"
           aria-expanded={isTableSeen}

@@ -1,15 +1,15 @@
 // Everything on the map that can be clicked: datacenters, names of regions, and the labels of links. Each opens its menu.
 import { createLatencyMatrix, type Topology } from "@kvorum/wan";
 import { useMemo } from "preact/hooks";
-import type { Scene } from "../../news/scene.ts";
+import type { Scene } from "../../protocol/scene.ts";
 import type { Target } from "../faults/fault-menu.ts";
 import type { OpenMenu } from "../faults/open-menu.ts";
-import { behindOf, durationText, PART_WORDS, STATE_WORDS } from "../words/place-words.ts";
+import { behindOf, durationText, ROLE_LABELS, STATE_LABELS } from "../labels/place-labels.ts";
+import type { ClientRegion } from "./client-regions.ts";
 import { DatacenterMark } from "./datacenter-mark.tsx";
 import { linkStateOf, linkStateWords } from "./link-state.ts";
 import type { MapLayout, PlacedDatacenter, PlacedLink, PlacedRegion } from "./map-layout.ts";
-import type { Outpost } from "./outposts.ts";
-import { conditionWords, linkTroubleAt } from "./place-trouble.ts";
+import { conditionWords, linkFaultAt } from "./place-faults.ts";
 
 interface MapPlacesProps {
   readonly layout: MapLayout;
@@ -36,8 +36,8 @@ export function MapPlaces({ layout, topology, scene, seriesOf, openMenu }: MapPl
           <RegionButton placed={region} scene={scene} openMenu={openMenu} />
         </div>
       ))}
-      {layout.outposts.map((outpost) => (
-        <OutpostButton key={outpost.region} placed={outpost} scene={scene} openMenu={openMenu} />
+      {layout.clientRegions.map((clientRegion) => (
+        <ClientRegionButton key={clientRegion.region} placed={clientRegion} scene={scene} openMenu={openMenu} />
       ))}
     </div>
   );
@@ -54,8 +54,8 @@ function DatacenterButton({ placed, scene, openMenu }: DatacenterButtonProps) {
   const found = scene.datacenters.find((one) => one.datacenter === datacenter);
   const [part, state] = [found?.part ?? "learner", found?.state ?? "silent"];
   const target: Target = { kind: "datacenter", datacenter };
-  const condition = found === undefined ? STATE_WORDS.silent : conditionWords(found, scene);
-  const name = `${datacenter}, ${PART_WORDS[part]}, ${condition}`;
+  const condition = found === undefined ? STATE_LABELS.silent : conditionWords(found, scene);
+  const name = `${datacenter}, ${ROLE_LABELS[part]}, ${condition}`;
   return (
     <button
       type="button"
@@ -70,7 +70,7 @@ function DatacenterButton({ placed, scene, openMenu }: DatacenterButtonProps) {
         part={part}
         state={state}
         letter={letter}
-        links={linkTroubleAt(scene, datacenter)}
+        links={linkFaultAt(scene, datacenter)}
         isDiskSlow={(found?.flushMs ?? null) !== null}
       />
     </button>
@@ -99,16 +99,20 @@ function RegionButton({ placed, scene, openMenu }: RegionButtonProps) {
   );
 }
 
-interface OutpostButtonProps {
-  readonly placed: Outpost;
+interface ClientRegionButtonProps {
+  readonly placed: ClientRegion;
   readonly scene: Scene;
   readonly openMenu: OpenMenu;
 }
 
-/** A region of clients. Where its name finds no room it is seen when somebody points at it. */
-function OutpostButton({ placed: { region, name, x, y, side, isNamed }, scene, openMenu }: OutpostButtonProps) {
-  const isCut = linkTroubleAt(scene, region) === "cut";
-  const looks = ["map-outpost", `map-${side}`, isNamed ? "map-named" : "", isCut ? "map-unreached" : ""];
+/** A region of clients. Where its name finds no space it is seen when somebody points at it. */
+function ClientRegionButton({
+  placed: { region, name, x, y, side, isNamed },
+  scene,
+  openMenu,
+}: ClientRegionButtonProps) {
+  const isCut = linkFaultAt(scene, region) === "cut";
+  const looks = ["map-client-region", `map-${side}`, isNamed ? "map-named" : "", isCut ? "map-unreached" : ""];
   return (
     <button
       type="button"

@@ -1,11 +1,11 @@
-// The map as a table: always there for those who listen to the page, and for everybody who asks for it.
+// The map as a table: always present for screen readers, and visible on request.
 import { placeOf, type Topology } from "@kvorum/wan";
-import type { Scene } from "../../news/scene.ts";
+import type { Scene } from "../../protocol/scene.ts";
 import type { OpenMenu } from "../faults/open-menu.ts";
-import { durationText, PART_WORDS } from "../words/place-words.ts";
+import { durationText, ROLE_LABELS } from "../labels/place-labels.ts";
 import { linkStateOf, linkStateWords } from "./link-state.ts";
 import type { MapLayout } from "./map-layout.ts";
-import { conditionWords } from "./place-trouble.ts";
+import { conditionWords } from "./place-faults.ts";
 
 interface PlaceTableProps {
   readonly layout: MapLayout;
@@ -25,7 +25,7 @@ export function PlaceTable({ layout, topology, scene, isSeen, openMenu }: PlaceT
           <tr>
             <th scope="col">Region</th>
             <th scope="col">Datacenter</th>
-            <th scope="col">Part</th>
+            <th scope="col">Role</th>
             <th scope="col">State</th>
             <th scope="col">Behind by</th>
           </tr>
@@ -46,7 +46,7 @@ export function PlaceTable({ layout, topology, scene, isSeen, openMenu }: PlaceT
                       {datacenter}
                     </Name>
                   </td>
-                  <td>{found === undefined ? "unknown" : PART_WORDS[found.part]}</td>
+                  <td>{found === undefined ? "unknown" : ROLE_LABELS[found.part]}</td>
                   <td>{found === undefined ? "unknown" : conditionWords(found, scene)}</td>
                   <td>{behindText(found?.ageMs ?? null, found?.lagEntries ?? null)}</td>
                 </tr>

@@ -13,7 +13,7 @@ export interface Thing extends Point {
   readonly extent: Extent;
 }
 
-/** A crowd settles in fewer; one that has no room never does. */
+/** A layout converges in fewer iterations, or never if there is no space. */
 const ROUNDS_MAX = 200;
 
 /** In the order of the things. */

@@ -1,6 +1,6 @@
-// A cluster of which nothing is known yet but its topology: the map is there while it starts.
+// A placeholder scene from the topology, shown while the cluster starts.
 import type { Topology } from "@kvorum/wan";
-import type { Scene } from "../../news/scene.ts";
+import type { Scene } from "../../protocol/scene.ts";
 
 export function startingScene({ primaryRegion, regions }: Topology): Scene {
   const unknown = { lagEntries: null, ageMs: null } as const;

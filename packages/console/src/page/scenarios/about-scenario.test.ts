@@ -5,7 +5,7 @@ import { aboutScenario } from "./about-scenario.ts";
 
 const FOLDER = join(import.meta.dirname, "../../../../../scenarios");
 
-test("scenario: its title, its story and what to look at are read from the file as people wrote it", () => {
+test("scenario: its title, its description and what to look at are read from the file as people wrote it", () => {
   const yaml = `# yaml-language-server: $schema=./schema.json
 #
 # A headline.
@@ -23,15 +23,15 @@ regionLease: 2s
   expect(aboutScenario(yaml)).toEqual({
     name: "test",
     title: "A title: with a colon",
-    story: "What happens here. Look at:",
+    description: "What happens here. Look at:",
     points: ["one thing;", "another thing."],
     settings: ["topology: deploy", "regionLease: 2s"],
   });
 });
 
-test("library: every scenario has a name, a title and a story", () => {
+test("library: every scenario has a name, a title and a description", () => {
   const files = readdirSync(FOLDER).filter((name) => name.endsWith(".yaml"));
   const abouts = files.map((file) => aboutScenario(readFileSync(join(FOLDER, file), "utf8")));
   expect(abouts.map(({ name }) => `${name}.yaml`)).toEqual(files);
-  expect(abouts.filter(({ title, story }) => title === "" || story === "")).toEqual([]);
+  expect(abouts.filter(({ title, description }) => title === "" || description === "")).toEqual([]);
 });

@@ -1,10 +1,10 @@
-// What a scenario of the library is about: its title, and what its author wrote above it.
+// Reads a scenario's title and description from its leading comment.
 
 export interface ScenarioAbout {
   readonly name: string;
   readonly title: string;
   /** Why one would run it. */
-  readonly story: string;
+  readonly description: string;
   /** What to look at, a point each. */
   readonly points: readonly string[];
   /** What it would have its cluster started with, as its lines say it: another cluster may not come to what it expects. */
@@ -13,7 +13,7 @@ export interface ScenarioAbout {
 
 const SETTING = /^(?:topology|regionLease|operationsOpenMax|adversary):.*$/gm;
 
-/** @param yaml begins with a comment: a headline, then the story, then "- " points, as every file of the library does */
+/** @param yaml begins with a comment: a headline, then the description, then "- " points, as every file of the library does */
 export function aboutScenario(yaml: string): ScenarioAbout {
   const [comment = ""] = yaml.split(/^(?!#)/m, 1);
   const text = comment
@@ -23,11 +23,11 @@ export function aboutScenario(yaml: string): ScenarioAbout {
     .join("\n")
     .trim();
   const [, ...paragraphs] = text.split(/\n\s*\n/);
-  const [story = "", ...points] = paragraphs.join("\n").split(/\n\s*- /);
+  const [description = "", ...points] = paragraphs.join("\n").split(/\n\s*- /);
   return {
     name: fieldOf(yaml, "name"),
     title: fieldOf(yaml, "title"),
-    story: oneLine(story),
+    description: oneLine(description),
     points: points.map(oneLine),
     settings: [...yaml.matchAll(SETTING)].map(([line]) => line),
   };

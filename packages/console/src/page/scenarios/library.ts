@@ -1,4 +1,4 @@
-// The scenarios that come with kvorum, as the texts that they are. In a chunk of its own: it is fetched when somebody looks at them.
+// The YAML of the bundled scenarios, in a chunk that is loaded on demand.
 const FILES = import.meta.glob<string>("../../../../../scenarios/*.yaml", {
   query: "?raw",
   import: "default",

@@ -1,10 +1,10 @@
-// The run of a scenario: begin it and stop it, how far it is, and what became of each expectation.
+// A scenario run: start and stop, progress, and the result of each expectation.
 import { formatCount } from "@kvorum/drawing";
 import type { Check, RunStep } from "@kvorum/scenario";
-import type { SceneRun } from "../../news/scene.ts";
-import { mend, mendingActions } from "../lessons/mending.ts";
+import type { SceneRun } from "../../protocol/scene.ts";
+import { healCluster, healingActions } from "../lessons/heal-cluster.ts";
 import type { Model } from "../model.ts";
-import { StoppedNote } from "../timeline/stopped-note.tsx";
+import { PausedNote } from "../timeline/paused-note.tsx";
 
 const STEPS: Readonly<Record<RunStep, string>> = {
   links: "measuring the distances",
@@ -27,11 +27,11 @@ const OUTCOMES = {
 export function RunView({ model, canRun }: { readonly model: Model; readonly canRun: boolean }) {
   const scene = model.scene.value;
   const run = scene?.run ?? null;
-  const last = model.deeds.value.findLast(({ act }) => act.kind === "run");
+  const last = model.records.value.findLast(({ act }) => act.kind === "run");
   const isRunning = last !== undefined && last.ended === null;
   // A playground begins anew for it.
   const isLive = model.world.value?.mode === "live";
-  const isBroken = isLive && scene !== null && !isRunning && mendingActions(scene).length > 0;
+  const isBroken = isLive && scene !== null && !isRunning && healingActions(scene).length > 0;
   const refusal = last?.ended?.outcome.kind === "failed" ? last.ended.outcome.message : null;
   return (
     <>
@@ -46,11 +46,11 @@ export function RunView({ model, canRun }: { readonly model: Model; readonly can
           <span>On the timeline you can make time go faster.</span>
         ) : null}
       </div>
-      {isRunning ? <StoppedNote model={model} /> : null}
+      {isRunning ? <PausedNote model={model} /> : null}
       {isBroken ? (
         <p>
           A scenario begins with a cluster that is whole, and something is broken.{" "}
-          <button type="button" onClick={() => mend(model)}>
+          <button type="button" onClick={() => healCluster(model)}>
             Mend it
           </button>
         </p>

@@ -2,7 +2,7 @@
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
-import type { World } from "../../news/news.ts";
+import type { World } from "../../protocol/update.ts";
 import type { Model } from "../model.ts";
 import { aboutScenario, type ScenarioAbout } from "./about-scenario.ts";
 import { RunView } from "./run-view.tsx";
@@ -96,7 +96,7 @@ function About({ scenario, world, onEdit }: AboutProps) {
           not all that it expects comes true. <code>npx kvorum run {scenario.name}</code> starts the right one.
         </p>
       )}
-      <p>{withCode(scenario.story)}</p>
+      <p>{withCode(scenario.description)}</p>
       <ul>
         {scenario.points.map((point) => (
           <li key={point}>{withCode(point)}</li>

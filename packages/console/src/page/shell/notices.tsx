@@ -1,6 +1,7 @@
-// What the reader must know beside the cluster: that a moment is still being lived again, or why something could not be shown.
+// Status messages: the progress of a replay, or why something could not be shown.
+
+import { durationText } from "../labels/place-labels.ts";
 import type { Model } from "../model.ts";
-import { durationText } from "../words/place-words.ts";
 
 export function Notices({ model }: { readonly model: Model }) {
   const [time, notice] = [model.time.value, model.notice.value];

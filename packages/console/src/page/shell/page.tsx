@@ -1,17 +1,17 @@
-// The whole page: the map in its middle, clients and time below, stories, scenarios and lessons beside it.
+// The page header and the Cluster view: the map, clients and timeline, with lessons, traces and scenarios at the side.
 import "@kvorum/drawing/style.css";
 import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { ClientsPanel } from "../clients/clients-panel.tsx";
-import { BrokenList } from "../faults/broken-list.tsx";
 import { FaultCard } from "../faults/fault-card.tsx";
+import { FaultList } from "../faults/fault-list.tsx";
 import type { Target } from "../faults/fault-menu.ts";
 import "../faults/faults.css";
+import { headlineOf } from "../labels/place-labels.ts";
 import { MapPanel } from "../map/map-panel.tsx";
 import { startingScene } from "../map/starting-scene.ts";
 import type { Model } from "../model.ts";
 import { TimelinePanel } from "../timeline/timeline-panel.tsx";
-import { headlineOf } from "../words/place-words.ts";
 import "./controls.css";
 import "./shell.css";
 import { useSize } from "../hooks/use-size.ts";
@@ -75,7 +75,7 @@ export function ClusterView({ model }: { readonly model: Model }) {
                 scene={scene}
                 openMenu={(target, opener) => setAsked({ target, opener })}
               >
-                <BrokenList model={model} scene={scene} />
+                <FaultList model={model} scene={scene} />
               </MapPanel>
             )}
           </div>

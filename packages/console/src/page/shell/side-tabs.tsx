@@ -1,13 +1,13 @@
-// The side area: one of lessons, story and scenarios at a time. Arrow keys go from tab to tab.
+// The side tabs for lessons, write traces and scenarios, navigable with the arrow keys.
 import { useRef, useState } from "preact/hooks";
 import { LessonsPanel } from "../lessons/lessons-panel.tsx";
 import type { Model } from "../model.ts";
 import { ScenariosPanel } from "../scenarios/scenarios-panel.tsx";
-import { StoryPanel } from "../story/story-panel.tsx";
+import { TracePanel } from "../trace/trace-panel.tsx";
 
 const TABS = [
   { id: "lessons", name: "Lessons", Panel: LessonsPanel },
-  { id: "story", name: "A write's story", Panel: StoryPanel },
+  { id: "trace", name: "A write's story", Panel: TracePanel },
   { id: "scenarios", name: "Scenarios", Panel: ScenariosPanel },
 ] as const;
 
@@ -25,7 +25,7 @@ export function SideTabs({ model }: { readonly model: Model }) {
     }
   };
   return (
-    <aside class="shell-side" aria-label="Lessons, stories and scenarios">
+    <aside class="shell-side" aria-label="Lessons, traces and scenarios">
       <div class="shell-tabs" role="tablist" ref={list} onKeyDown={go}>
         {TABS.map(({ id, name }, i) => (
           <button

@@ -1,27 +1,27 @@
-// A channel without a cluster: it tells what a test, or whoever works on the look of the page, wants the page to know.
-import type { Channel, Wish } from "../../news/channel.ts";
-import type { News } from "../../news/news.ts";
+// A channel without a cluster, whose updates come from a test.
+import type { Channel, Command } from "../../protocol/channel.ts";
+import type { Update } from "../../protocol/update.ts";
 
 export class StagedChannel implements Channel {
-  /** All that the page wished, in its order. */
-  readonly wishes: Wish[] = [];
-  readonly #told: News[] = [];
-  readonly #listeners = new Set<(news: readonly News[]) => void>();
+  /** The commands that the page sent, in order. */
+  readonly commands: Command[] = [];
+  readonly #told: Update[] = [];
+  readonly #listeners = new Set<(updates: readonly Update[]) => void>();
 
-  tell(...news: readonly News[]): void {
-    this.#told.push(...news);
-    for (const onNews of this.#listeners) {
-      onNews(news);
+  tell(...updates: readonly Update[]): void {
+    this.#told.push(...updates);
+    for (const onUpdates of this.#listeners) {
+      onUpdates(updates);
     }
   }
 
-  wish(wish: Wish): void {
-    this.wishes.push(wish);
+  send(command: Command): void {
+    this.commands.push(command);
   }
 
-  listen(onNews: (news: readonly News[]) => void): () => void {
-    this.#listeners.add(onNews);
-    onNews(this.#told);
-    return () => void this.#listeners.delete(onNews);
+  listen(onUpdates: (updates: readonly Update[]) => void): () => void {
+    this.#listeners.add(onUpdates);
+    onUpdates(this.#told);
+    return () => void this.#listeners.delete(onUpdates);
   }
 }

@@ -1,4 +1,4 @@
-// A link that brings whoever opens it to this very moment of this very history.
+// Copies a link that reproduces the playground's current state.
 import { KvorumError } from "@kvorum/base";
 import { useSignal } from "@preact/signals";
 import { fragmentOf, momentOf } from "../../playground/link.ts";
@@ -15,7 +15,7 @@ export function CopyLink({ model }: { readonly model: Model }) {
   const copy = async (): Promise<void> => {
     const [world, time] = [model.world.peek(), model.time.peek()];
     if (world !== null && time !== null) {
-      const fragment = await fragmentOf(momentOf(world, time, model.deeds.peek()));
+      const fragment = await fragmentOf(momentOf(world, time, model.records.peek()));
       said.value = await copied(new URL(`#${fragment}`, location.href).href);
     }
   };

@@ -1,13 +1,13 @@
-// Curves over time, drawn by uPlot; the legend beside them says how high each is at the end.
+// A time series chart, drawn by uPlot. The legend shows each series' last value.
 import { useLayoutEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
-import { sayMoment, sayMs } from "../clients/say.ts";
+import { formatDuration, formatTime } from "../clients/format.ts";
 import type { Curve, Curves } from "./curves.ts";
-import type { Stretch } from "./stretch.ts";
+import type { TimeRange } from "./time-range.ts";
 
 const HEIGHT = 130;
-/** The room of the scale, left of the plot; timeline.css has the same. */
+/** Width of the axis left of the plot; must match timeline.css. */
 const SCALE_WIDTH = 52;
 /** Half of the last moment's label, right of the plot; timeline.css has the same. */
 const EDGE_WIDTH = 16;
@@ -19,17 +19,17 @@ const CURSOR = uPlot.sync("timeline");
 interface CurvesChartProps {
   readonly title: string;
   readonly data: Curves;
-  readonly stretch: Stretch;
+  readonly timeRange: TimeRange;
   /** The class that gives a region its colour, as `--series`. */
   readonly colorClassOf: (region: string) => string;
 }
 
-export function CurvesChart({ title, data, stretch, colorClassOf }: CurvesChartProps) {
+export function CurvesChart({ title, data, timeRange, colorClassOf }: CurvesChartProps) {
   const place = useRef<HTMLDivElement>(null);
   const legend = useRef<HTMLUListElement>(null);
   const chart = useRef<uPlot | null>(null);
-  const shown = useRef(stretch);
-  shown.current = stretch;
+  const shown = useRef(timeRange);
+  shown.current = timeRange;
   const ids = data.curves.map(({ id }) => id).join("\n");
   useLayoutEffect(() => {
     const root = place.current;
@@ -54,7 +54,7 @@ export function CurvesChart({ title, data, stretch, colorClassOf }: CurvesChartP
       chart.current = null;
     };
   }, [ids]);
-  useLayoutEffect(() => chart.current?.setData(tableOf(data)), [data, stretch.fromMs, stretch.toMs]);
+  useLayoutEffect(() => chart.current?.setData(tableOf(data)), [data, timeRange.fromMs, timeRange.toMs]);
   return (
     <figure class="timeline-chart">
       <figcaption>
@@ -82,7 +82,7 @@ function LineKey({ dash }: Pick<Curve, "dash">) {
 
 function latestOf({ valuesMs }: Curve): string {
   const latest = valuesMs.findLast((value) => value !== null);
-  return latest === undefined || latest === null ? "" : sayMs(latest);
+  return latest === undefined || latest === null ? "" : formatDuration(latest);
 }
 
 function tableOf({ atMs, curves }: Curves): uPlot.AlignedData {
@@ -90,7 +90,7 @@ function tableOf({ atMs, curves }: Curves): uPlot.AlignedData {
 }
 
 interface Look {
-  readonly shown: { readonly current: Stretch };
+  readonly shown: { readonly current: TimeRange };
   readonly colorOf: (curve: number) => string;
   readonly width: number;
 }
@@ -115,9 +115,9 @@ function optionsFor(curves: readonly Curve[], { shown, colorOf, width }: Look): 
         size: 24,
         ticks: { show: false },
         incrs: AXIS_STEPS_MS,
-        values: (_, all) => all.map((atMs) => sayMoment(atMs).replace(/\.00$/, "")),
+        values: (_, all) => all.map((atMs) => formatTime(atMs).replace(/\.00$/, "")),
       },
-      { stroke: soft, grid, size: SCALE_WIDTH, ticks: { show: false }, values: (_, all) => all.map(sayMs) },
+      { stroke: soft, grid, size: SCALE_WIDTH, ticks: { show: false }, values: (_, all) => all.map(formatDuration) },
     ],
     series: [
       {},

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Sample } from "../../news/news.ts";
+import type { Sample } from "../../protocol/update.ts";
 import { ageCurves, latencyCurves, thinned } from "./curves.ts";
 
 const sample = (atMs: number, more: Partial<Sample> = {}): Sample => ({ atMs, regions: [], latencies: [], ...more });

@@ -1,6 +1,6 @@
-// What the samples say, as columns over time: one per region, or per region and kind of operation.
+// Converts samples to time series: one per region, or per region and kind of operation.
 import { placeOf } from "@kvorum/wan";
-import type { OperationKind, Sample } from "../../news/news.ts";
+import type { OperationKind, Sample } from "../../protocol/update.ts";
 
 export interface Curve {
   readonly id: string;

@@ -1,18 +1,18 @@
-// What happened, on one axis of time; in a playground also the handle that turns time back.
+// Charts and events on one time axis, with the playback controls in the playground.
 import { regionClass } from "@kvorum/drawing";
 import { useComputed, useSignal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
-import { sayMoment, sayMs } from "../clients/say.ts";
+import { formatDuration, formatTime } from "../clients/format.ts";
 import type { Model } from "../model.ts";
+import { Annotations } from "./annotations.tsx";
 import { ageCurves, type Curves, latencyCurves, thinned } from "./curves.ts";
 import { CurvesChart } from "./curves-chart.tsx";
-import { Happenings } from "./happenings.tsx";
-import { reachOf, type Stretch, stretchTo } from "./stretch.ts";
-import { TimeMachine } from "./time-machine.tsx";
-import { useCalm } from "./use-calm.ts";
+import { PlaybackControls } from "./playback-controls.tsx";
+import { reachOf, type TimeRange, timeRangeTo } from "./time-range.ts";
+import { useThrottled } from "./use-throttled.ts";
 import "./timeline.css";
 
-/** Nobody reads figures that change more often. */
+/** Numbers that change more often cannot be read. */
 const REDRAWN_MS_MIN = 250;
 /** Nobody listens to more. */
 const TABLE_ROWS_MAX = 40;
@@ -23,42 +23,42 @@ export function TimelinePanel({ model }: { readonly model: Model }) {
   if (reachMs.value === null) {
     return null;
   }
-  const stretch = stretchTo(reachMs.value, { isOurs: isOurs.value });
+  const timeRange = timeRangeTo(reachMs.value, { isOurs: isOurs.value });
   return (
     <section class="timeline" aria-labelledby="timeline-title">
       <h2 id="timeline-title">Timeline</h2>
-      {isOurs.value ? <TimeMachine model={model} stretch={stretch} /> : null}
-      <Plots model={model} stretch={stretch} />
+      {isOurs.value ? <PlaybackControls model={model} timeRange={timeRange} /> : null}
+      <Plots model={model} timeRange={timeRange} />
     </section>
   );
 }
 
 interface PlotsProps {
   readonly model: Model;
-  readonly stretch: Stretch;
+  readonly timeRange: TimeRange;
 }
 
-function Plots({ model, stretch }: PlotsProps) {
-  const samples = useCalm(model.samples, REDRAWN_MS_MIN).value;
+function Plots({ model, timeRange }: PlotsProps) {
+  const samples = useThrottled(model.samples, REDRAWN_MS_MIN).value;
   const { ages, latencies } = useMemo(() => {
-    const shown = samples.filter(({ atMs }) => atMs >= stretch.fromMs);
+    const shown = samples.filter(({ atMs }) => atMs >= timeRange.fromMs);
     return { ages: ageCurves(shown), latencies: latencyCurves(shown) };
-  }, [samples, stretch.fromMs]);
+  }, [samples, timeRange.fromMs]);
   const regions = model.world.value?.topology.regions ?? [];
   const colorClassOf = (region: string): string => regionClass(regions, region);
   return (
     <>
       <div class="timeline-plots">
-        <Happenings model={model} stretch={stretch} />
-        <CurvesChart title="How far each region is behind" {...{ data: ages, stretch, colorClassOf }} />
-        <CurvesChart title="How long reads and writes take" {...{ data: latencies, stretch, colorClassOf }} />
+        <Annotations model={model} timeRange={timeRange} />
+        <CurvesChart title="How far each region is behind" {...{ data: ages, timeRange, colorClassOf }} />
+        <CurvesChart title="How long reads and writes take" {...{ data: latencies, timeRange, colorClassOf }} />
       </div>
       <AsTable ages={ages} latencies={latencies} />
     </>
   );
 }
 
-/** The curves for whoever does not see them; made once somebody asks for it. */
+/** The charts as tables, rendered on demand. */
 function AsTable({ ages, latencies }: { readonly ages: Curves; readonly latencies: Curves }) {
   const isOpen = useSignal(false);
   return (
@@ -98,7 +98,7 @@ function CurvesTable({ title, curves: { atMs, curves } }: { readonly title: stri
         <tbody>
           {atMs.map((moment, i) => (
             <tr key={moment}>
-              <th scope="row">{sayMoment(moment)}</th>
+              <th scope="row">{formatTime(moment)}</th>
               {curves.map(({ id, valuesMs }) => (
                 <td key={id}>{sayMaybe(valuesMs[i])}</td>
               ))}
@@ -111,5 +111,5 @@ function CurvesTable({ title, curves: { atMs, curves } }: { readonly title: stri
 }
 
 function sayMaybe(valueMs: number | null | undefined): string {
-  return valueMs === null || valueMs === undefined ? "–" : sayMs(valueMs);
+  return valueMs === null || valueMs === undefined ? "–" : formatDuration(valueMs);
 }

@@ -1,0 +1,37 @@
+// Reports each copy of a quarantined branch, which a datacenter creates when it returns after a forced failover.
+import type { Cluster } from "@kvorum/cluster";
+import type { Scene } from "../protocol/scene.ts";
+import type { Event } from "../protocol/update.ts";
+import { answersWithin } from "./answers-within.ts";
+import { TRACE_MS_MAX } from "./limits.ts";
+
+export class Branches {
+  readonly #cluster: Cluster;
+  readonly #onEvent: (event: Event) => void;
+  readonly #told = new Set<string>();
+
+  constructor(cluster: Cluster, onEvent: (event: Event) => void) {
+    this.#cluster = cluster;
+    this.#onEvent = onEvent;
+  }
+
+  /** Only a later epoch can have left anything behind. Never rejects. */
+  async look({ epoch, atMs }: Scene): Promise<void> {
+    if (epoch <= FIRST_EPOCH) {
+      return;
+    }
+    const { nodes, clock } = this.#cluster;
+    const asked = nodes.map(async (node) => ({ datacenter: node.datacenter, branches: await node.listBranches() }));
+    for (const { datacenter, branches } of await answersWithin(asked, { clock, waitMs: TRACE_MS_MAX })) {
+      for (const { id: branch, firstIndex, lastIndex } of branches) {
+        const copy = `${datacenter} ${branch}`;
+        if (!this.#told.has(copy)) {
+          this.#told.add(copy);
+          this.#onEvent({ kind: "branch_kept", atMs, datacenter, branch, entries: lastIndex - firstIndex + 1 });
+        }
+      }
+    }
+  }
+}
+
+const FIRST_EPOCH = 0;

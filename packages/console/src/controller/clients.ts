@@ -1,0 +1,95 @@
+// The page's clients, each in one region at a time. A client that moves keeps its session, so its reads stay monotonic.
+import { KvorumError, type Region } from "@kvorum/base";
+import type { Cluster, ClusterKv } from "@kvorum/cluster";
+import { clientRegionsOf, meantPlaceText } from "@kvorum/wan";
+
+export interface WantedClient {
+  readonly name: string;
+  readonly region: string;
+  /** Of each of its operations. */
+  readonly timeoutMs: number;
+}
+
+interface Client {
+  readonly region: Region;
+  readonly kv: Promise<ClusterKv>;
+  operations: number;
+}
+
+export class Clients {
+  readonly #cluster: Cluster;
+  readonly #byName = new Map<string, Client>();
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  /**
+   * Lets `work` use the client.
+   * @throws KvorumError invalid_argument — no such region; unreachable, deadline_exceeded — no datacenter takes it in
+   * @throws whatever `work` throws
+   */
+  async use<T>(wanted: WantedClient, work: (kv: ClusterKv) => Promise<T>): Promise<T> {
+    const { name } = wanted;
+    const client = await this.#moved(wanted);
+    client.operations += 1;
+    try {
+      return await work(await client.kv);
+    } catch (error) {
+      await this.#forgetUnopened(name, client);
+      throw error;
+    } finally {
+      client.operations -= 1;
+      if (this.#byName.get(name) !== client && client.operations === 0) {
+        await closeOne(client);
+      }
+    }
+  }
+
+  async close(): Promise<void> {
+    const clients = [...this.#byName.values()];
+    this.#byName.clear();
+    await Promise.all(clients.map(closeOne));
+  }
+
+  async #moved({ name, region: wanted, timeoutMs }: WantedClient): Promise<Client> {
+    const region = this.#regionNamed(wanted);
+    const before = this.#byName.get(name);
+    if (before?.region === region) {
+      return before;
+    }
+    const bookmark = before === undefined ? undefined : (await before.kv).bookmark;
+    const kv = this.#cluster.openClient({ region, name, timeoutMs, bookmark });
+    const client = { region, kv, operations: 0 };
+    this.#byName.set(name, client);
+    if (before?.operations === 0) {
+      await closeOne(before);
+    }
+    return client;
+  }
+
+  /** The next one may find the cluster in better shape. */
+  async #forgetUnopened(name: string, client: Client): Promise<void> {
+    const isOpen = await client.kv.then(
+      () => true,
+      () => false,
+    );
+    if (!isOpen && this.#byName.get(name) === client) {
+      this.#byName.delete(name);
+    }
+  }
+
+  #regionNamed(wanted: string): Region {
+    const known = clientRegionsOf(this.#cluster.topology);
+    const found = known.find((region) => region === wanted);
+    if (found === undefined) {
+      throw new KvorumError("invalid_argument", `there is no region ${wanted}; ${meantPlaceText(wanted, known)}`);
+    }
+    return found;
+  }
+}
+
+/** One that was never opened has nothing to close, and one whose cluster has ended is closed. */
+async function closeOne({ kv }: Client): Promise<void> {
+  await kv.then((opened) => opened.close()).catch(() => undefined);
+}

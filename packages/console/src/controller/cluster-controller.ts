@@ -1,0 +1,177 @@
+// Polls a cluster, performs the user's actions on it, and publishes both as updates. It uses only the Cluster port, so the same
+// code runs in the console's server and in the playground's worker.
+import { KvorumError } from "@kvorum/base";
+import type { Cluster, FaultEffect } from "@kvorum/cluster";
+import type { Scene } from "../protocol/scene.ts";
+import type { Event, Outcome, Update } from "../protocol/update.ts";
+import type { TimedAction, UserAction } from "../protocol/user-action.ts";
+import { Branches } from "./branches.ts";
+import { ClientOperations, type EndedAction } from "./client-operations.ts";
+import { Clients } from "./clients.ts";
+import { eventsBetween } from "./conditions.ts";
+import { Latencies } from "./latencies.ts";
+import { LOST_SHOWN_MAX, POLL_MS_LIVE, POLL_MS_SIM, SAMPLE_MS } from "./limits.ts";
+import { LiveFlows } from "./live-flows.ts";
+import { ScenarioManager } from "./scenario-manager.ts";
+import { sceneOf } from "./scene-of.ts";
+import { WatchedKey } from "./watched-key.ts";
+import { WriteTracer } from "./write-tracer.ts";
+
+export interface ClusterControllerOptions {
+  /** Owned by the caller. */
+  readonly cluster: Cluster;
+  /** In the order in which it happened. Moments are ms since the controller was made, by the cluster's clock. */
+  readonly onUpdates: (updates: readonly Update[]) => void;
+}
+
+export class ClusterController {
+  /** What runs on the cluster; a command that runs a scenario itself tells it here. */
+  readonly scenarios: ScenarioManager;
+  readonly #cluster: Cluster;
+  readonly #onUpdates: ClusterControllerOptions["onUpdates"];
+  readonly #originAtMs: number;
+  readonly #clients: Clients;
+  readonly #operations: ClientOperations;
+  readonly #traces: WriteTracer;
+  readonly #watched: WatchedKey;
+  readonly #branches: Branches;
+  readonly #latencies = new Latencies();
+  /** Null for an emulated cluster, which reports its messages itself. */
+  readonly #liveFlows: LiveFlows | null;
+  #scene: Scene | null = null;
+  #sampledAtMs = Number.NEGATIVE_INFINITY;
+  #lastId = 0;
+
+  constructor({ cluster, onUpdates }: ClusterControllerOptions) {
+    this.#cluster = cluster;
+    this.#onUpdates = onUpdates;
+    this.#originAtMs = cluster.clock.nowMs();
+    this.#clients = new Clients(cluster);
+    const shared = { cluster, originAtMs: this.#originAtMs, onEvent: (event: Event) => this.#tell(event) };
+    this.#traces = new WriteTracer(shared);
+    this.#operations = new ClientOperations({
+      ...shared,
+      clients: this.#clients,
+      traces: this.#traces,
+      latencies: this.#latencies,
+    });
+    this.#branches = new Branches(cluster, shared.onEvent);
+    this.#watched = new WatchedKey(cluster, this.#clients);
+    this.scenarios = new ScenarioManager(cluster, this.#latencies);
+    this.#liveFlows = cluster.mode === "live" ? new LiveFlows(cluster.topology) : null;
+  }
+
+  /** Ms since it was made. */
+  get nowMs(): number {
+    return this.#cluster.clock.nowMs() - this.#originAtMs;
+  }
+
+  /** Looks at the cluster at equal distances of its time until `signal`, then closes what was opened. Never rejects. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock, mode } = this.#cluster;
+    const everyMs = mode === "live" ? POLL_MS_LIVE : POLL_MS_SIM;
+    while (!signal.aborted) {
+      const startedAtMs = clock.nowMs();
+      await this.#look();
+      // Half of the time at most: an engine of containers takes long to say which of them run.
+      const tookMs = clock.nowMs() - startedAtMs;
+      await clock.sleepUntil(startedAtMs + Math.max(everyMs, tookMs * 2), signal);
+    }
+    // What has happened since the last look is told, too: how a scenario was judged, for one.
+    await this.#look();
+    this.scenarios.stop();
+    await this.#clients.close();
+  }
+
+  /** Starts the action; its outcome is published as an update. @returns the record for a replay */
+  act(act: UserAction): TimedAction {
+    const done = { id: this.#lastId + 1, atMs: this.nowMs, act };
+    this.repeat(done);
+    return done;
+  }
+
+  /** Begins what was done before. The caller sees to the moment. */
+  repeat(done: TimedAction): void {
+    this.#lastId = Math.max(this.#lastId, done.id);
+    this.#tell({ kind: "acted", ...done });
+    void this.#carryOut(done);
+  }
+
+  async #carryOut({ id, act }: TimedAction): Promise<void> {
+    const ended = await this.#perform(id, act).catch((error): EndedAction => {
+      const { code, message } = KvorumError.from(error);
+      return { atMs: this.nowMs, outcome: { kind: "failed", code, message } };
+    });
+    this.#tell({ kind: "ended", id, ...ended });
+  }
+
+  async #perform(id: number, act: UserAction): Promise<EndedAction> {
+    switch (act.kind) {
+      case "watch":
+        this.#watched.key = act.key;
+        return this.#endNow({ kind: "done" });
+      case "fault":
+        return this.#endNow(outcomeOf(await this.#cluster.inflict(act.action)));
+      case "run":
+        return this.#endNow(await this.scenarios.perform(act.scenario));
+      case "stop_run":
+        this.scenarios.stop();
+        return this.#endNow({ kind: "done" });
+      default:
+        return await this.#operations.perform(id, act);
+    }
+  }
+
+  #endNow(outcome: Outcome): EndedAction {
+    return { atMs: this.nowMs, outcome };
+  }
+
+  async #look(): Promise<void> {
+    const { topology } = this.#cluster;
+    const [watched, status, links, slowDisks] = await Promise.all([
+      // A scenario ends once nobody reads any more.
+      this.scenarios.run?.step === "rest" ? this.#watched.latest : this.#watched.look(),
+      this.#cluster.status(),
+      this.#cluster.links(),
+      this.#cluster.slowDisks(),
+    ]);
+    const atMs = this.nowMs;
+    const run = this.scenarios.run;
+    const scene = sceneOf({ atMs, topology, status, links: links.active, slowDisks, watched, run });
+    const events = eventsBetween(this.#scene, scene);
+    this.#scene = scene;
+    const flows = this.#liveFlows?.look({ atMs, status }, links) ?? [];
+    this.#onUpdates([
+      ...events.map((event) => ({ kind: "event", event }) as const),
+      { kind: "scene", scene },
+      ...(flows.length > 0 ? [{ kind: "flows", flows } as const] : []),
+    ]);
+    this.#sample(scene);
+    this.#traces.look(status);
+    await this.#branches.look(scene);
+  }
+
+  #sample({ atMs, regions }: Scene): void {
+    if (atMs - this.#sampledAtMs >= SAMPLE_MS) {
+      this.#sampledAtMs = atMs;
+      const ages = regions.map(({ region, ageMs }) => ({ region, ageMs }));
+      this.#onUpdates([{ kind: "sample", sample: { atMs, regions: ages, latencies: this.#latencies.take() } }]);
+    }
+  }
+
+  #tell(event: Event): void {
+    this.#onUpdates([{ kind: "event", event }]);
+  }
+}
+
+function outcomeOf(effect: FaultEffect): Outcome {
+  if (effect.kind === "done") {
+    return effect;
+  }
+  const { epoch, certificate } = effect;
+  const lost =
+    certificate === null
+      ? null
+      : { commits: certificate.commits, versionstamps: certificate.versionstamps.slice(0, LOST_SHOWN_MAX) };
+  return { kind: "failed_over", epoch, lost };
+}

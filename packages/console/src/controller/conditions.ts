@@ -1,0 +1,81 @@
+// Derives events from two consecutive scenes, so that faults injected with `kvorum fault` appear too.
+import type { FaultAction } from "@kvorum/cluster";
+import { faultOf } from "@kvorum/cluster/faults";
+import type { LinkChange } from "@kvorum/wan";
+import type { Scene, SceneDatacenter } from "../protocol/scene.ts";
+import type { Event } from "../protocol/update.ts";
+
+/** Something that holds for a while. Equal ids are the same thing. */
+interface Condition {
+  readonly id: string;
+  readonly says: string;
+  readonly places: readonly string[];
+}
+
+const DATACENTER_SAYS: Readonly<Partial<Record<SceneDatacenter["state"], string>>> = {
+  paused: "is paused",
+  silent: "does not answer",
+  gone: "is down",
+  diverged: "has diverged",
+};
+
+/** @param before null: nothing is known of before, and what holds now has just begun */
+export function eventsBetween(before: Scene | null, now: Scene): readonly Event[] {
+  const { atMs } = now;
+  const [old, current] = [before === null ? [] : conditionsOf(before), conditionsOf(now)];
+  const isIn = (conditions: readonly Condition[], { id }: Condition): boolean =>
+    conditions.some((other) => other.id === id);
+  return [
+    ...old.filter((one) => !isIn(current, one)).map(({ id }) => ({ kind: "healed", atMs, id }) as const),
+    ...current.filter((one) => !isIn(old, one)).map((one) => ({ kind: "broken", atMs, ...one }) as const),
+    ...leadershipEvents(before, now),
+  ];
+}
+
+function leadershipEvents(before: Scene | null, { atMs, leader, term, epoch, primaryRegion }: Scene): readonly Event[] {
+  if (before === null) {
+    return [];
+  }
+  const isElected = leader !== null && (leader !== before.leader || term !== before.term || epoch !== before.epoch);
+  const isMoved = primaryRegion !== before.primaryRegion;
+  return [
+    ...(isMoved ? [{ kind: "new_primary", atMs, region: primaryRegion, epoch } as const] : []),
+    ...(isElected ? [{ kind: "elected", atMs, leader, term } as const] : []),
+  ];
+}
+
+function conditionsOf({ links, datacenters }: Scene): readonly Condition[] {
+  return [
+    ...links.map((change) => ({
+      id: `link ${JSON.stringify(change)}`,
+      says: faultOf(actionOf(change)).says,
+      places: change.to === null ? [change.from] : [change.from, change.to],
+    })),
+    ...datacenters.flatMap(conditionsAt),
+  ];
+}
+
+function conditionsAt({ datacenter, state, flushMs }: SceneDatacenter): readonly Condition[] {
+  const places = [datacenter];
+  const words = DATACENTER_SAYS[state];
+  return [
+    ...(words === undefined ? [] : [{ id: `${state} ${datacenter}`, says: `${datacenter} ${words}`, places }]),
+    ...(flushMs === null
+      ? []
+      : [{ id: `disk ${datacenter}`, says: `every flush at ${datacenter} takes ${flushMs} ms longer`, places }]),
+  ];
+}
+
+/** A change of links as the fault that makes it. */
+function actionOf({ from, to, bothWays, ...change }: LinkChange): FaultAction {
+  const ends = { a: from, b: to };
+  if (change.partitioned === true) {
+    return { kind: "partition", ...ends, oneWay: !bothWays };
+  }
+  if (change.rttMs !== undefined) {
+    return { kind: "slow-link", ...ends, rttMs: change.rttMs };
+  }
+  return change.lossPercent === undefined
+    ? { kind: "bandwidth", ...ends, bytesPerSecond: change.bandwidthBytesPerSecond ?? 0 }
+    : { kind: "loss", ...ends, percent: change.lossPercent };
+}

@@ -1,0 +1,85 @@
+// Estimates the traffic between real datacenters from the difference of their message counters between two polls.
+import type { ClusterStatus, LinksInForce } from "@kvorum/cluster";
+import type { FlowKind } from "@kvorum/figures";
+import type { SentMessages } from "@kvorum/protocol";
+import { type Topology, WanModel } from "@kvorum/wan";
+import type { Flow } from "../protocol/update.ts";
+
+/** The cluster as it was at a moment, in ms since the world began. */
+export interface Look {
+  readonly atMs: number;
+  readonly status: ClusterStatus;
+}
+
+/** How long a message takes from one datacenter to another, in ms; null: it does not arrive. */
+export type LinkDelays = (from: string, to: string) => number | null;
+
+const KINDS: readonly FlowKind[] = ["append", "ship", "request", "answer", "heartbeat", "other"];
+
+/** Messages of one kind between two looks are shown as so many that follow each other: more than one, so that it looks like a stream. */
+const FLOWS_MAX = 3;
+
+export class LiveFlows {
+  readonly #topology: Topology;
+  #before: Look | null = null;
+
+  constructor(topology: Topology) {
+    this.#topology = topology;
+  }
+
+  /** @returns what was sent since the look before */
+  look(now: Look, links: LinksInForce): readonly Flow[] {
+    const before = this.#before;
+    this.#before = now;
+    return before === null ? [] : flowsBetween(before, now, linkDelaysOf(this.#topology, links));
+  }
+}
+
+export function linkDelaysOf(topology: Topology, { enabled, active }: LinksInForce): LinkDelays {
+  const wan = new WanModel({ topology, seed: 0, enabled });
+  wan.configure({ changes: active });
+  return (from, to) => {
+    const { partitioned, oneWayMs } = wan.link({ from, to }).conditions;
+    return partitioned ? null : oneWayMs;
+  };
+}
+
+/** Of a datacenter that was silent at one of the two nobody knows what it sent. */
+export function flowsBetween(before: Look, after: Look, wayTimeMs: LinkDelays): readonly Flow[] {
+  return after.status.datacenters.flatMap(({ datacenter, node }) => {
+    const nodeBefore = before.status.datacenters.find((one) => one.datacenter === datacenter)?.node ?? null;
+    if (node === null || nodeBefore === null) {
+      return [];
+    }
+    return node.sentMessages.flatMap((sent) => {
+      const sentBefore = nodeBefore.sentMessages.find(({ to }) => to === sent.to);
+      const takesMs = wayTimeMs(datacenter, sent.to);
+      return KINDS.flatMap((kind) =>
+        momentsBetween(before, after, newMessages(kind, sent, sentBefore)).map(({ sentAtMs, messages }) => ({
+          kind,
+          from: datacenter,
+          to: sent.to,
+          messages,
+          sentAtMs,
+          arrivesAtMs: takesMs === null ? null : sentAtMs + takesMs,
+        })),
+      );
+    });
+  });
+}
+
+/** A process that has started again counts from nothing. */
+function newMessages(kind: FlowKind, now: SentMessages, before: SentMessages | undefined): number {
+  const known = before?.[kind] ?? 0;
+  return now[kind] >= known ? now[kind] - known : now[kind];
+}
+
+/** Spread evenly: when exactly they were sent nobody has noted. */
+function momentsBetween(before: Look, after: Look, messages: number) {
+  const count = Math.min(messages, FLOWS_MAX);
+  const stepMs = (after.atMs - before.atMs) / count;
+  return Array.from({ length: count }, (_, i) => ({
+    sentAtMs: before.atMs + stepMs * (i + 0.5),
+    messages: Math.floor(((i + 1) * messages) / count) - Math.floor((i * messages) / count),
+  }));
+}

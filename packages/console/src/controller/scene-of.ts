@@ -1,0 +1,85 @@
+// Converts the nodes' status into the scene that the page draws.
+import type { ClusterStatus, DatacenterStatus } from "@kvorum/cluster";
+import { regionOf, type Topology } from "@kvorum/wan";
+import type { Role, Scene, SceneDatacenter, SceneRegion } from "../protocol/scene.ts";
+
+export interface PollResult {
+  readonly atMs: number;
+  readonly topology: Topology;
+  readonly status: ClusterStatus;
+  readonly links: Scene["links"];
+  /** How much longer flushes take, in ms, by datacenter. */
+  readonly slowDisks: Readonly<Record<string, number>>;
+  readonly watched: Scene["watched"];
+  readonly run: Scene["run"];
+}
+
+export function sceneOf({ atMs, topology, status, links, slowDisks, watched, run }: PollResult): Scene {
+  const { leader, term, epoch, primaryRegion } = status;
+  const datacenters = status.datacenters.map((one) => ({
+    datacenter: one.datacenter,
+    region: one.region,
+    part: partOf(one, { leader, topology }),
+    state: stateOf(one),
+    lagEntries: one.lagEntries,
+    // A region that is cut off cannot tell how old its state is: it has what there was when it last heard of the leader.
+    ageMs: one.node?.freshnessAgeMs ?? one.node?.silenceMs ?? null,
+    flushMs: slowDisks[one.datacenter] ?? null,
+  }));
+  return {
+    atMs,
+    leader,
+    term,
+    epoch,
+    primaryRegion,
+    datacenters,
+    regions: topology.regions.map(({ region }) => regionAmong(datacenters, region)),
+    links,
+    watched,
+    run,
+  };
+}
+
+function partOf(
+  { datacenter, region, learner, node }: DatacenterStatus,
+  { leader, topology }: { readonly leader: string | null; readonly topology: Topology },
+): Role {
+  if (datacenter === leader) {
+    return "leader";
+  }
+  if (!learner) {
+    return "voter";
+  }
+  const source = node?.shipSource ?? null;
+  return source !== null && regionOf(topology, source) !== region ? "relay" : "learner";
+}
+
+function stateOf({ process, node }: DatacenterStatus): SceneDatacenter["state"] {
+  if (process !== "running") {
+    return process;
+  }
+  if (node === null) {
+    return "silent";
+  }
+  if (node.diverged !== null) {
+    return "diverged";
+  }
+  return node.catchUp !== null || node.isRecovering ? "catching_up" : "up";
+}
+
+/** As its readers find it who are lucky: its datacenter that is furthest. */
+function regionAmong(datacenters: readonly SceneDatacenter[], region: string): SceneRegion {
+  const within = datacenters.filter((one) => one.region === region);
+  return {
+    region,
+    ageMs: leastOf(within.map(({ ageMs }) => ageMs)),
+    lagEntries: leastOf(within.map(({ lagEntries }) => lagEntries)),
+  };
+}
+
+function leastOf(figures: readonly (number | null)[]): number | null {
+  return figures.reduce(
+    (least, figure) => (figure === null ? least : Math.min(figure, least ?? Number.POSITIVE_INFINITY)),
+    null,
+  );
+}

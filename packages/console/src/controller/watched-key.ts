@@ -1,0 +1,81 @@
+// Polls one key with an eventual read in every region.
+import type { Cluster } from "@kvorum/cluster";
+import type { KvEntryMaybe } from "@kvorum/sdk";
+import type { RegionValue, Scene } from "../protocol/scene.ts";
+import { answersWithin } from "./answers-within.ts";
+import type { Clients } from "./clients.ts";
+import { VALUE_MS_MAX, VALUES_WAIT_MS } from "./limits.ts";
+import { keyFromText, textOfValue } from "./typed-text.ts";
+
+/** A region's last response, and the read in flight. */
+interface Eye {
+  readonly region: string;
+  value: RegionValue;
+  underWay: Promise<void> | null;
+}
+
+export class WatchedKey {
+  readonly #cluster: Pick<Cluster, "clock">;
+  readonly #clients: Clients;
+  readonly #eyes: readonly Eye[];
+  #key: string | null = null;
+
+  constructor(cluster: Pick<Cluster, "clock" | "topology">, clients: Clients) {
+    this.#cluster = cluster;
+    this.#clients = clients;
+    this.#eyes = cluster.topology.regions.map(({ region }) => ({ region, value: unknownAt(region), underWay: null }));
+  }
+
+  /** From now on this one, typed as people type it; null: none. */
+  set key(key: string | null) {
+    this.#key = key;
+    for (const eye of this.#eyes) {
+      eye.value = unknownAt(eye.region);
+    }
+  }
+
+  /** Asks every region that has answered the question before. Never rejects. */
+  async look(): Promise<Scene["watched"]> {
+    const key = this.#key;
+    if (key === null) {
+      return null;
+    }
+    const asked = this.#eyes.map((eye) => {
+      eye.underWay ??= this.#ask(eye, key).finally(() => {
+        eye.underWay = null;
+      });
+      return eye.underWay;
+    });
+    await answersWithin(asked, { clock: this.#cluster.clock, waitMs: VALUES_WAIT_MS });
+    return this.latest;
+  }
+
+  /** As it was found last; asks nobody. */
+  get latest(): Scene["watched"] {
+    return this.#key === null ? null : { key: this.#key, values: this.#eyes.map(({ value }) => value) };
+  }
+
+  /** Never rejects: silence is the answer. */
+  async #ask(eye: Eye, key: string): Promise<void> {
+    const wanted = { name: `eye in ${eye.region}`, region: eye.region, timeoutMs: VALUE_MS_MAX };
+    const found = await this.#clients
+      .use(wanted, (kv) => kv.get(keyFromText(key), { consistency: "eventual" }))
+      .catch(() => null);
+    if (this.#key === key) {
+      eye.value = valueAt(eye.region, found);
+    }
+  }
+}
+
+/** A client whose region is down is served by another one: that says nothing of its own. */
+function valueAt(region: string, found: KvEntryMaybe<unknown> | null): RegionValue {
+  if (found === null || found.provenance.region !== region) {
+    return { ...unknownAt(region), isSilent: true };
+  }
+  const { value, versionstamp } = found;
+  return { region, value: versionstamp === null ? null : textOfValue(value), versionstamp, isSilent: false };
+}
+
+function unknownAt(region: string): RegionValue {
+  return { region, value: null, versionstamp: null, isSilent: false };
+}

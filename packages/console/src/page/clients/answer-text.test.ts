@@ -1,0 +1,47 @@
+import { expect, test } from "vitest";
+import type { Outcome } from "../../protocol/update.ts";
+import { answerText } from "./answer-text.ts";
+
+const GET = { kind: "get", client: "b", region: "asia-southeast1", key: "greeting", consistency: "eventual" } as const;
+
+const READ: Outcome = {
+  kind: "read",
+  value: "v1",
+  versionstamp: "00000000000000010000",
+  datacenter: "asia-southeast1-a",
+  region: "asia-southeast1",
+  ageMs: 0,
+  isStrong: false,
+  missed: null,
+  legs: [],
+};
+
+function wordsOf(outcome: Outcome) {
+  return answerText({ id: 1, atMs: 100, act: GET, ended: { atMs: 101.2, outcome } });
+}
+
+test("answer: a stale one says what it missed, and when that was committed", () => {
+  const missed = { value: "v2", versionstamp: "00000000000000020000", committedBeforeMs: 86.3 };
+  expect(wordsOf({ ...READ, missed })).toMatchObject({
+    mood: "old",
+    headline: "Read in 1.2 ms",
+    value: "v1",
+    missed: "It missed v2, committed 86 ms before this answer.",
+  });
+});
+
+test("answer: it says who served it, and what that one knew of its age", () => {
+  const agesMs = [0, 40, null];
+  expect(agesMs.map((ageMs) => wordsOf({ ...READ, ageMs }).lines)).toEqual([
+    ["asia-southeast1-a in Singapore answered. It had everything that it had heard of."],
+    ["asia-southeast1-a in Singapore answered. It was 40 ms behind what it had heard of."],
+    ["asia-southeast1-a in Singapore answered. It had not heard from the others for a while."],
+  ]);
+});
+
+test("answer: a failure is told as the cluster worded it", () => {
+  expect(wordsOf({ kind: "failed", code: "unreachable", message: "nobody answers" })).toMatchObject({
+    mood: "failed",
+    lines: ["nobody answers"],
+  });
+});

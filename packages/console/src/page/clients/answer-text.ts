@@ -1,0 +1,77 @@
+// Describes the outcome of a client operation.
+import { formatCount } from "@kvorum/drawing";
+import { placeOf } from "@kvorum/wan";
+import type { Outcome } from "../../protocol/update.ts";
+import type { ActionRecord } from "../model.ts";
+import { formatDuration } from "./format.ts";
+
+export interface AnswerText {
+  /** `old`: true once, and no more. */
+  readonly mood: "waiting" | "good" | "old" | "failed";
+  readonly headline: string;
+  /** What was read, to stand out; undefined: nothing was read. Null: there is nothing under the key. */
+  readonly value?: string | null;
+  readonly lines: readonly string[];
+  /** What a stale answer did not show. */
+  readonly missed: string | null;
+}
+
+export function answerText({ act, atMs, ended }: ActionRecord): AnswerText {
+  if (ended === null) {
+    return { mood: "waiting", headline: waitingFor(act.kind), lines: [], missed: null };
+  }
+  const tookMs = ended.atMs - atMs;
+  const { outcome } = ended;
+  switch (outcome.kind) {
+    case "written":
+      return {
+        mood: "good",
+        headline: `${act.kind === "delete" ? "Deleted" : "Saved"} in ${formatDuration(tookMs)}`,
+        lines: [`It is on disk in ${formatCount(outcome.datacentersDurable, "datacenter")}; the others are told.`],
+        missed: null,
+      };
+    case "read":
+      return readWords(outcome, tookMs);
+    case "failed":
+      return {
+        mood: "failed",
+        headline: `No success after ${formatDuration(tookMs)}`,
+        lines: [outcome.message],
+        missed: null,
+      };
+    case "done":
+    case "failed_over":
+      return { mood: "good", headline: `Done in ${formatDuration(tookMs)}`, lines: [], missed: null };
+  }
+}
+
+function waitingFor(kind: ActionRecord["act"]["kind"]): string {
+  return kind === "get" ? "Asking…" : kind === "delete" ? "Deleting…" : "Saving…";
+}
+
+function readWords(read: Extract<Outcome, { kind: "read" }>, tookMs: number): AnswerText {
+  const { value, datacenter, region, missed } = read;
+  return {
+    mood: missed === null ? "good" : "old",
+    headline: `Read in ${formatDuration(tookMs)}`,
+    value,
+    lines: [`${datacenter} in ${placeOf(region)} answered. ${formatAge(read)}`],
+    missed:
+      missed === null
+        ? null
+        : `It missed ${missed.value === null ? "a deletion" : missed.value}, committed ${formatDuration(missed.committedBeforeMs)} before this answer.`,
+  };
+}
+
+/** How old the state was that the answer came from, as far as the datacenter itself could tell. */
+function formatAge({ ageMs, isStrong }: Extract<Outcome, { kind: "read" }>): string {
+  if (isStrong) {
+    return "This was the newest there was.";
+  }
+  if (ageMs === null) {
+    return "It had not heard from the others for a while.";
+  }
+  return ageMs === 0
+    ? "It had everything that it had heard of."
+    : `It was ${formatDuration(ageMs)} behind what it had heard of.`;
+}

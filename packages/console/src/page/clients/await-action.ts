@@ -1,0 +1,52 @@
+// Waits for a condition on the model's signals, or for the outcome of an action.
+import { effect } from "@preact/signals";
+import type { UserAction } from "../../protocol/user-action.ts";
+import type { ActionRecord, Model } from "../model.ts";
+
+/** Resolves with the first thing that `look` finds, and looks again whenever a signal that it read has changed. */
+export function found<T>(look: () => T | null, signal: AbortSignal): Promise<T> {
+  const { promise, resolve, reject } = Promise.withResolvers<T>();
+  const looking = new AbortController();
+  const end = effect(() => {
+    const what = looking.signal.aborted ? null : look();
+    if (what !== null) {
+      looking.abort();
+      resolve(what);
+    }
+  });
+  const giveUp = (): void => reject(signal.reason);
+  signal.addEventListener("abort", giveUp, { once: true });
+  if (signal.aborted) {
+    giveUp();
+  }
+  return promise.finally(() => {
+    end();
+    signal.removeEventListener("abort", giveUp);
+  });
+}
+
+/** Sends the action and resolves with its id. Other pages may act concurrently, so the record is matched by content. */
+export function begin(model: Model, act: UserAction, signal: AbortSignal): Promise<number> {
+  const before = new Set(model.records.peek().map(({ id }) => id));
+  const wanted = sameText(act);
+  const noted = found(
+    () => model.records.value.find((record) => !before.has(record.id) && sameText(record.act) === wanted) ?? null,
+    signal,
+  );
+  model.act(act);
+  return noted.then(({ id }) => id);
+}
+
+/** Null: it was never done, or time was turned back to before it. */
+export function findRecord(model: Model, id: number): ActionRecord | null {
+  return model.records.value.find((record) => record.id === id) ?? null;
+}
+
+/** Equal for equal acts: one that travelled may have its fields in another order. */
+function sameText(act: UserAction): string {
+  return JSON.stringify(act, (_, value: unknown) =>
+    typeof value === "object" && value !== null && !Array.isArray(value)
+      ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : value,
+  );
+}

@@ -1,0 +1,69 @@
+// Derives the active faults from a scene, each with the action that heals it.
+import { parseDatacenterId } from "@kvorum/base";
+import type { FaultAction } from "@kvorum/cluster";
+import { type LinkChange, placeOf } from "@kvorum/wan";
+import type { Scene, SceneDatacenter } from "../../protocol/scene.ts";
+import { durationText } from "../labels/place-labels.ts";
+
+export interface ActiveFault {
+  /** The same as long as it is broken in the same way. */
+  readonly id: string;
+  readonly says: string;
+  /** Null: the fix deletes data, so only the datacenter's own menu offers it. */
+  readonly remedy: { readonly label: string; readonly action: FaultAction } | null;
+}
+
+export function activeFaults(scene: Scene): readonly ActiveFault[] {
+  const all = [...scene.links.flatMap(brokenLink), ...scene.datacenters.flatMap(brokenDatacenter)];
+  return [...new Map(all.map((broken) => [broken.id, broken])).values()];
+}
+
+/** Heals everything in as few actions as possible: one covers all links and disks. */
+export function healAll(broken: readonly ActiveFault[]): readonly FaultAction[] {
+  const actions = broken.flatMap(({ remedy }) => remedy?.action ?? []);
+  const ofProcesses = actions.filter(({ kind }) => kind === "resume" || kind === "restart");
+  return [
+    ...(ofProcesses.length === actions.length ? [] : [{ kind: "heal", a: null, b: null } as const]),
+    ...ofProcesses,
+  ];
+}
+
+function brokenLink(change: LinkChange): readonly ActiveFault[] {
+  const says = linkWords(change);
+  const { from, to, bothWays } = change;
+  const action: FaultAction = { kind: "heal", a: from, b: to };
+  return says === "" ? [] : [{ id: `${from} ${to} ${bothWays} ${says}`, says, remedy: { label: "Heal", action } }];
+}
+
+function linkWords(change: LinkChange): string {
+  const { from, to, bothWays, partitioned, rttMs, lossPercent, bandwidthBytesPerSecond } = change;
+  const [source, target] = [placeOf(from), to === null ? "everybody else" : placeOf(to)];
+  const ends = `${source} ${bothWays ? "–" : "→"} ${target}`;
+  if (partitioned === true) {
+    const isCutOff = to === null && bothWays;
+    return isCutOff ? `${source} is cut off` : `${ends}: cut`;
+  }
+  const parts = [
+    ...(rttMs === undefined ? [] : [`${durationText(rttMs)} there and back`]),
+    ...(lossPercent === undefined ? [] : [`${lossPercent} % of packets lost`]),
+    ...(bandwidthBytesPerSecond === undefined ? [] : [`${Math.round(bandwidthBytesPerSecond / 1_000)} kB/s`]),
+  ];
+  return parts.length === 0 ? "" : `${ends}: ${parts.join(", ")}`;
+}
+
+function brokenDatacenter({ datacenter, state, flushMs }: SceneDatacenter): readonly ActiveFault[] {
+  const datacenters = [parseDatacenterId(datacenter)];
+  const broken = (says: string, remedy: ActiveFault["remedy"]): ActiveFault => ({
+    id: `${datacenter} ${says}`,
+    says: `${datacenter} ${says}`,
+    remedy,
+  });
+  const start: FaultAction = { kind: "restart", datacenters, stopFirst: false };
+  const fastDisk: FaultAction = { kind: "slow-disk", datacenters, flushMs: null };
+  return [
+    ...(state === "paused" ? [broken("is paused", { label: "Resume", action: { kind: "resume", datacenters } })] : []),
+    ...(state === "gone" ? [broken("is gone", { label: "Start", action: start })] : []),
+    ...(state === "diverged" ? [broken("differs from the others: wipe it", null)] : []),
+    ...(flushMs === null ? [] : [broken(`has a slow disk: +${flushMs} ms`, { label: "Heal", action: fastDisk })]),
+  ];
+}

@@ -1,0 +1,102 @@
+// The active faults with a button to heal each, and the result of the latest fault or failover.
+import type { FaultAction } from "@kvorum/cluster";
+import { useState } from "preact/hooks";
+import type { Scene } from "../../protocol/scene.ts";
+import type { Model } from "../model.ts";
+import { type ActiveFault, activeFaults, healAll } from "./active-faults.ts";
+import { type FaultNotice, faultNotice } from "./fault-notice.ts";
+
+/** More would cover the map, so they are collapsed. */
+const SEEN_MAX = 2;
+
+export function FaultList({ model, scene }: { readonly model: Model; readonly scene: Scene }) {
+  const broken = activeFaults(scene);
+  const inflictAll = (actions: readonly FaultAction[]): void => {
+    for (const action of actions) {
+      model.act({ kind: "fault", action });
+    }
+  };
+  const [readId, setReadId] = useState<number | null>(null);
+  const latest = faultNotice(model.records.value, model.events.value);
+  const notice = latest?.id === readId ? null : latest;
+  return (
+    <section class="faults" aria-label="What is broken">
+      {broken.length === 0 ? (
+        <p class="faults-hint">{notice === null ? "Click a datacenter, a region or a link to break it." : null}</p>
+      ) : (
+        <>
+          {broken.length <= SEEN_MAX ? (
+            <Remedies broken={broken} inflictAll={inflictAll} />
+          ) : (
+            <details class="faults-many">
+              <summary>{broken.length} things are broken</summary>
+              <Remedies broken={broken} inflictAll={inflictAll} />
+            </details>
+          )}
+          {broken.length === 1 ? null : (
+            <button type="button" onClick={() => inflictAll(healAll(broken))}>
+              Heal all
+            </button>
+          )}
+        </>
+      )}
+      <div role="status">{notice === null ? null : <Notice {...notice} onRead={() => setReadId(notice.id)} />}</div>
+    </section>
+  );
+}
+
+interface RemediesProps {
+  readonly broken: readonly ActiveFault[];
+  readonly inflictAll: (actions: readonly FaultAction[]) => void;
+}
+
+function Remedies({ broken, inflictAll }: RemediesProps) {
+  return (
+    <ul class="faults-remedies">
+      {broken.map(({ id, says, remedy }) => (
+        <li key={id}>
+          <span>{says}</span>
+          {remedy === null ? null : (
+            <button type="button" aria-label={`${remedy.label}: ${says}`} onClick={() => inflictAll([remedy.action])}>
+              {remedy.label}
+            </button>
+          )}
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+interface NoticeProps extends FaultNotice {
+  readonly onRead: () => void;
+}
+
+function Notice({ mood, says, lostWrites, branches, onRead }: NoticeProps) {
+  return (
+    <div class={`faults-notice faults-${mood}`}>
+      <p>
+        {says}{" "}
+        {mood === "waiting" ? null : (
+          <button type="button" onClick={onRead}>
+            Dismiss
+          </button>
+        )}
+      </p>
+      {branches.map((branch) => (
+        <p key={branch}>{branch}.</p>
+      ))}
+      {lostWrites.length === 0 ? null : (
+        <details>
+          <summary>Which writes</summary>
+          <ul>
+            {lostWrites.map(({ versionstamp, wrote }) => (
+              <li key={versionstamp}>
+                {wrote} <code>{versionstamp}</code>
+              </li>
+            ))}
+          </ul>
+        </details>
+      )}
+    </div>
+  );
+}

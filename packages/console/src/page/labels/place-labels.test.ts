@@ -1,0 +1,40 @@
+import { expect, test } from "vitest";
+import type { Scene } from "../../protocol/scene.ts";
+import { SCENE } from "../testing/staged-updates.ts";
+import { behindOf, durationText, headlineOf } from "./place-labels.ts";
+
+function singaporeAged(ageMs: number | null): Scene {
+  return {
+    ...SCENE,
+    regions: SCENE.regions.map((one) => (one.region === "asia-southeast1" ? { ...one, ageMs } : one)),
+  };
+}
+
+test("headlineOf: who takes the writes, and who follows", () => {
+  expect(headlineOf(SCENE)).toBe("Virginia takes the writes, Frankfurt and Singapore follow.");
+});
+
+test("headlineOf: a region that is old falls behind", () => {
+  expect(headlineOf(singaporeAged(8_000))).toBe(
+    "Virginia takes the writes, Frankfurt follows. Singapore falls behind.",
+  );
+});
+
+test("headlineOf: without a leader nobody takes writes", () => {
+  expect(headlineOf({ ...SCENE, leader: null })).toBe("Nobody takes writes: Virginia has no leader.");
+});
+
+test("behindOf: a region that nobody hears of is out of touch", () => {
+  expect(behindOf(singaporeAged(null), "asia-southeast1")).toEqual({ says: "out of touch", isMuch: true });
+});
+
+test.each([
+  [0.4, "<1 ms"],
+  [118.4, "118 ms"],
+  [1_000, "1 s"],
+  [2_340, "2.3 s"],
+  [59_000, "59 s"],
+  [130_000, "2 min"],
+])("durationText: %d ms is %s", (ms, text) => {
+  expect(durationText(ms)).toBe(text);
+});

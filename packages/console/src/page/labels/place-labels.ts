@@ -1,0 +1,88 @@
+// Labels for regions and datacenters on the map and in its table.
+import { placeOf } from "@kvorum/wan";
+import type { Role, Scene, SceneDatacenter } from "../../protocol/scene.ts";
+
+export const ROLE_LABELS: Readonly<Record<Role, string>> = {
+  leader: "leader",
+  voter: "voter",
+  relay: "relay",
+  learner: "learner",
+};
+
+/** What each part does, for somebody who has never seen it. */
+export const ROLE_HINTS: Readonly<Record<Role, string>> = {
+  leader: "takes the writes",
+  voter: "confirms them",
+  relay: "fetches them for its region",
+  learner: "gets a copy",
+};
+
+export const STATE_LABELS: Readonly<Record<SceneDatacenter["state"], string>> = {
+  up: "up",
+  catching_up: "catching up",
+  paused: "paused",
+  silent: "silent",
+  gone: "gone",
+  diverged: "differs",
+};
+
+/** From here on a region is called out for being old. */
+const BEHIND_MS_MUCH = 2_000;
+
+export interface Behind {
+  readonly says: string;
+  readonly isMuch: boolean;
+}
+
+export function behindOf(scene: Scene, region: string): Behind {
+  const found = scene.regions.find((one) => one.region === region);
+  const own = scene.datacenters.filter((one) => one.region === region);
+  if (own.length === 0) {
+    return { says: "clients only", isMuch: false };
+  }
+  if (own.every(({ state }) => state === "gone")) {
+    return { says: "gone", isMuch: true };
+  }
+  if (region === scene.primaryRegion) {
+    return scene.leader === null ? { says: "no leader", isMuch: true } : { says: "takes the writes", isMuch: false };
+  }
+  if (found === undefined || found.ageMs === null) {
+    return { says: "out of touch", isMuch: true };
+  }
+  return found.ageMs < 1
+    ? { says: "up to date", isMuch: false }
+    : { says: `${durationText(found.ageMs)} behind`, isMuch: found.ageMs >= BEHIND_MS_MUCH };
+}
+
+/** Short, and steady enough to be read while it changes. */
+export function durationText(ms: number): string {
+  if (ms < 1) {
+    return "<1 ms";
+  }
+  if (ms < 1_000) {
+    return `${Math.round(ms)} ms`;
+  }
+  const seconds = ms / 1_000;
+  return ms < 60_000 ? `${Number(seconds.toFixed(ms < 10_000 ? 1 : 0))} s` : `${Math.floor(seconds / 60)} min`;
+}
+
+/** One sentence about the whole cluster: who takes the writes, and who follows. */
+export function headlineOf(scene: Scene): string {
+  const primary = placeOf(scene.primaryRegion);
+  if (scene.leader === null) {
+    return `Nobody takes writes: ${primary} has no leader.`;
+  }
+  const others = scene.regions.map(({ region }) => region).filter((region) => region !== scene.primaryRegion);
+  const served = others.filter((region) => scene.datacenters.some((one) => one.region === region));
+  const following = served.filter((region) => !behindOf(scene, region).isMuch).map(placeOf);
+  const lost = served.filter((region) => behindOf(scene, region).isMuch).map(placeOf);
+  const sentences = [
+    `${primary} takes the writes${following.length === 0 ? "" : `, ${listText(following)} follow${following.length === 1 ? "s" : ""}`}.`,
+    ...(lost.length === 0 ? [] : [`${listText(lost)} ${lost.length === 1 ? "falls" : "fall"} behind.`]),
+  ];
+  return sentences.join(" ");
+}
+
+function listText(names: readonly string[]): string {
+  return names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
+}

@@ -1,0 +1,27 @@
+import { expect, test } from "vitest";
+import type { SceneDatacenter } from "../../protocol/scene.ts";
+import { healingActions, isHealthy } from "./heal-cluster.ts";
+
+function datacenter(name: string, state: SceneDatacenter["state"], flushMs: number | null = null): SceneDatacenter {
+  return { datacenter: name, region: "local", part: "voter", state, lagEntries: 0, ageMs: 0, flushMs };
+}
+
+test("healing: each thing that is broken is undone in its own way", () => {
+  const scene = {
+    datacenters: [datacenter("local-a", "up", 80), datacenter("local-b", "paused"), datacenter("local-c", "gone")],
+    links: [],
+    leader: "local-a",
+  };
+  expect(isHealthy(scene)).toBe(false);
+  expect(healingActions(scene)).toEqual([
+    { kind: "heal", a: null, b: null },
+    { kind: "resume", datacenters: ["local-b"] },
+    { kind: "restart", datacenters: ["local-c"], stopFirst: false },
+  ]);
+});
+
+test("healing: nothing is done to a cluster that is whole", () => {
+  const scene = { datacenters: [datacenter("local-a", "up")], links: [], leader: "local-a" };
+  expect(isHealthy(scene)).toBe(true);
+  expect(healingActions(scene)).toEqual([]);
+});

@@ -1,0 +1,53 @@
+// Heals all faults and moves the primary region back to where it was.
+import { parseDatacenterId, parseRegion } from "@kvorum/base";
+import type { FaultAction } from "@kvorum/cluster";
+import type { Scene, SceneDatacenter } from "../../protocol/scene.ts";
+import { begin, found } from "../clients/await-action.ts";
+import type { Model } from "../model.ts";
+
+/** Nothing for a cluster that is whole. */
+export function healingActions({ datacenters, links }: Pick<Scene, "datacenters" | "links">): readonly FaultAction[] {
+  const those = (state: SceneDatacenter["state"]) =>
+    datacenters.filter((one) => one.state === state).map(({ datacenter }) => parseDatacenterId(datacenter));
+  const [paused, gone] = [those("paused"), those("gone")];
+  const actions: FaultAction[] = [];
+  if (links.length > 0 || datacenters.some(({ flushMs }) => flushMs !== null)) {
+    actions.push({ kind: "heal", a: null, b: null });
+  }
+  if (paused.length > 0) {
+    actions.push({ kind: "resume", datacenters: paused });
+  }
+  if (gone.length > 0) {
+    actions.push({ kind: "restart", datacenters: gone, stopFirst: false });
+  }
+  return actions;
+}
+
+export function isHealthy({ datacenters, links, leader }: Pick<Scene, "datacenters" | "links" | "leader">): boolean {
+  return leader !== null && links.length === 0 && datacenters.every(({ state }) => state === "up");
+}
+
+/** Undoes what is broken at this moment; it takes the cluster a while. */
+export function healCluster(model: Model): void {
+  const scene = model.scene.peek();
+  for (const action of scene === null ? [] : healingActions(scene)) {
+    model.act({ kind: "fault", action });
+  }
+}
+
+/** Moves the lead to a region as soon as everything is whole; nothing to do where it has it. */
+export async function restorePrimary(model: Model, home: string): Promise<void> {
+  const { signal } = new AbortController();
+  const isMoving = (): boolean =>
+    model.records.value.some(
+      ({ act, ended }) => ended === null && act.kind === "fault" && act.action.kind === "failover",
+    );
+  await found(() => (isMoving() ? null : true), signal);
+  if (model.scene.peek()?.primaryRegion === home) {
+    return;
+  }
+  await found(() => (model.scene.value !== null && isHealthy(model.scene.value) ? true : null), signal);
+  const action = { kind: "failover", to: parseRegion(home), force: false } as const;
+  await begin(model, { kind: "fault", action }, signal);
+  await found(() => (isMoving() ? null : true), signal);
+}

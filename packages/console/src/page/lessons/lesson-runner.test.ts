@@ -1,0 +1,109 @@
+import { expect, test } from "vitest";
+import { found } from "../clients/await-action.ts";
+import { Model } from "../model.ts";
+import { LESSONS } from "./all-lessons.ts";
+import { CUT_CABLE } from "./cut-cable.ts";
+import { LessonRunner, type Stage } from "./lesson-runner.ts";
+import { LOST_REGION } from "./lost-region.ts";
+import { STALE_READ } from "./stale-read.ts";
+import { openTestChannel } from "./testing/test-channel.ts";
+
+const TIMEOUT_MS = 20_000;
+
+type StageOf<K extends Stage["kind"]> = Extract<Stage, { kind: K }>;
+
+/** @returns the next stage at which it is the reader's turn, or the end */
+async function readersTurn(
+  play: LessonRunner,
+  after: Stage | null,
+): Promise<StageOf<"asking" | "explanation" | "over" | "stuck">> {
+  return await found(() => {
+    const stage = play.stage.value;
+    return stage === after || stage.kind === "preparing" || stage.kind === "acting" ? null : stage;
+  }, AbortSignal.timeout(TIMEOUT_MS));
+}
+
+/** Always makes the first choice. @returns which choices came true, and how it ended */
+async function playThrough(
+  play: LessonRunner,
+): Promise<{ readonly came: readonly (number | null)[]; readonly end: Stage }> {
+  const came: (number | null)[] = [];
+  let stage = await readersTurn(play, null);
+  while (stage.kind === "asking" || stage.kind === "explanation") {
+    if (stage.kind === "explanation") {
+      came.push(stage.explanation.isTrue);
+    }
+    play.answer(0);
+    stage = await readersTurn(play, stage);
+  }
+  return { came, end: stage };
+}
+
+test("lessons: an ordinary cluster answers as each of them teaches", async () => {
+  await using channel = await openTestChannel("deploy");
+  const model = new Model(channel);
+  const answers = [];
+  for (const lesson of LESSONS) {
+    const { came, end } = await playThrough(new LessonRunner(lesson, model));
+    answers.push([lesson.title, end.kind, ...came]);
+  }
+  expect(answers).toEqual([
+    ["A stale read", "over", null, 1, 1],
+    ["Read your own writes", "over", null, 1, 1],
+    ["Why three voters", "over", 1, 1, null],
+    ["A cut ocean cable", "over", 2, 1, 1, 0],
+    ["A lost region, and what it cost", "over", 0, 2, 1],
+    ["A queue through a failover", "over", null, 2, 1],
+  ]);
+});
+
+test("lesson: a user who leaves in the middle finds the cluster healed", async () => {
+  await using channel = await openTestChannel("deploy");
+  const model = new Model(channel);
+  const play = new LessonRunner(CUT_CABLE, model);
+  const question = await readersTurn(play, null);
+  play.answer(0);
+  await readersTurn(play, question);
+  await found(() => (model.scene.value?.links.length === 0 ? null : true), AbortSignal.timeout(TIMEOUT_MS));
+  play.leave();
+  const links = await found(
+    () => (model.scene.value?.links.length === 0 ? model.scene.value.links : null),
+    AbortSignal.timeout(TIMEOUT_MS),
+  );
+  expect(links).toEqual([]);
+});
+
+test("lesson: a user who leaves after a forced failover finds the primary region restored", async () => {
+  await using channel = await openTestChannel("deploy");
+  const model = new Model(channel);
+  const play = new LessonRunner(LOST_REGION, model);
+  let stage = await readersTurn(play, null);
+  for (let answered = 0; answered < 3; answered += 1) {
+    play.answer(0);
+    stage = await readersTurn(play, stage);
+  }
+  expect(model.scene.value?.primaryRegion).toBe("europe-west3");
+  await play.leave();
+  expect(model.scene.value).toMatchObject({ primaryRegion: "us-east4", links: [] });
+});
+
+test("lesson: when time is turned back under it, it says so instead of explanation what did not happen", async () => {
+  await using channel = await openTestChannel("deploy");
+  const play = new LessonRunner(STALE_READ, new Model(channel));
+  const question = await readersTurn(play, null);
+  play.answer(null);
+  const told = await readersTurn(play, question);
+  play.answer(null);
+  const next = await readersTurn(play, told);
+  play.answer(0);
+  await found(() => (play.stage.value.kind === "acting" ? true : null), AbortSignal.timeout(TIMEOUT_MS));
+  channel.forget();
+  const end = await readersTurn(play, next);
+  expect(end).toMatchObject({ kind: "stuck", why: expect.stringContaining("Time was turned back") });
+});
+
+test("lesson: a cluster of one region cannot play it, and the reader is told why", async () => {
+  await using channel = await openTestChannel("local");
+  const { end } = await playThrough(new LessonRunner(STALE_READ, new Model(channel)));
+  expect(end).toMatchObject({ kind: "stuck", why: expect.stringContaining("two regions") });
+});

@@ -1,0 +1,203 @@
+// Runs a lesson on the page's cluster, real or emulated.
+import { effect, type ReadonlySignal, signal } from "@preact/signals";
+import type { Scene } from "../../protocol/scene.ts";
+import { begin, findRecord, found } from "../clients/await-action.ts";
+import type { Model } from "../model.ts";
+import { healCluster, isHealthy, restorePrimary } from "./heal-cluster.ts";
+import type { Explanation, Lesson, Move, Step } from "./lesson.ts";
+import { lessonRegionsOf } from "./lesson-regions.ts";
+import { Observations, StuckError, TIME_TURNED } from "./observations.ts";
+
+/** A cluster in which everything broke is whole again within seconds. */
+const HEALING_MS_MAX = 30_000;
+/** What is shown in slow motion takes a tenth of a second; where it takes longer, something is in its way. */
+const SLOW_MOTION_MS_MAX = 300;
+
+export type Stage =
+  /** The cluster is put in order. */
+  | { readonly kind: "preparing" }
+  | { readonly kind: "asking"; readonly step: Step }
+  | { readonly kind: "acting"; readonly step: Step; readonly chosen: number | null; readonly says: string }
+  | {
+      readonly kind: "explanation";
+      readonly step: Step;
+      readonly chosen: number | null;
+      readonly explanation: Explanation;
+    }
+  | { readonly kind: "over"; readonly says: readonly string[] }
+  | { readonly kind: "stuck"; readonly why: string };
+
+export class LessonRunner {
+  readonly lesson: Lesson;
+  /** Which of its steps, from 0. */
+  readonly position: ReadonlySignal<number>;
+  readonly stage: ReadonlySignal<Stage>;
+  readonly #position = signal(0);
+  readonly #stage = signal<Stage>({ kind: "preparing" });
+  /** What the reader has answered to the stage that is shown. */
+  readonly #answer = signal<{ readonly chosen: number | null } | null>(null);
+  readonly #model: Model;
+  readonly #left = new AbortController();
+  /** As the reader had it when the lesson began. */
+  readonly #speed: number;
+  /** The primary region that the lesson found; null: it has not begun. */
+  #home: string | null = null;
+  /** Where time stood when the last step was over. */
+  #toldAtMs = 0;
+
+  /** @param inOrder once it is so, the lesson begins */
+  constructor(lesson: Lesson, model: Model, inOrder: Promise<void> = Promise.resolve()) {
+    this.lesson = lesson;
+    this.#model = model;
+    this.position = this.#position;
+    this.stage = this.#stage;
+    this.#speed = model.time.peek()?.speed || 1;
+    void this.#play(inOrder);
+  }
+
+  /** @param chosen the position of a choice; null: there was nothing to predict, or nothing more to read */
+  answer(chosen: number | null): void {
+    this.#answer.value = { chosen };
+  }
+
+  /** Allowed at any time. Resolves when all faults are healed. */
+  async leave(): Promise<void> {
+    this.#left.abort();
+    this.#runTime();
+    healCluster(this.#model);
+    this.#model.act({ kind: "watch", key: null });
+    if (this.#home !== null) {
+      await restorePrimary(this.#model, this.#home);
+    }
+  }
+
+  async #play(inOrder: Promise<void>): Promise<void> {
+    try {
+      await inOrder;
+      const seen = await this.#prepare();
+      for (const [position, stepOf] of this.lesson.steps.entries()) {
+        const step = stepOf(seen);
+        this.#position.value = position;
+        const { chosen } = await this.#show({ kind: "asking", step });
+        await this.#act(step, chosen, seen);
+        await this.#show({ kind: "explanation", step, chosen, explanation: step.tells(seen) });
+      }
+      this.#runTime();
+      healCluster(this.#model);
+      this.#stage.value = { kind: "over", says: this.lesson.closing(seen) };
+    } catch (error) {
+      if (error instanceof StuckError) {
+        this.#stage.value = { kind: "stuck", why: error.message };
+      } else if (!this.#left.signal.aborted) {
+        throw error;
+      }
+    }
+  }
+
+  async #prepare(): Promise<Observations> {
+    if (this.#model.records.peek().some(({ act, ended }) => act.kind === "run" && ended === null)) {
+      throw new StuckError("A scenario is running. Stop it, or let it end, and begin again.");
+    }
+    this.#runTime();
+    healCluster(this.#model);
+    this.#model.act({ kind: "watch", key: this.lesson.key });
+    await this.#until((scene) => isHealthy(scene), HEALING_MS_MAX);
+    const world = this.#model.world.peek();
+    const scene = this.#model.scene.peek();
+    const cast = world === null || scene === null ? null : lessonRegionsOf(world.topology, scene.primaryRegion);
+    if (cast === null) {
+      throw new StuckError("This lesson needs a cluster with copies in two regions, and this one has them in one.");
+    }
+    this.#home = cast.home.region;
+    return new Observations(this.#model, cast);
+  }
+
+  /** @returns what the reader says to it */
+  async #show(stage: Stage): Promise<{ readonly chosen: number | null }> {
+    this.#answer.value = null;
+    this.#stage.value = stage;
+    return await found(() => this.#answer.value, this.#left.signal);
+  }
+
+  async #act(step: Step, chosen: number | null, seen: Observations): Promise<void> {
+    const { moves, speed, isStopped = false } = step;
+    await this.#returnToRecording(seen);
+    this.#runTime(speed);
+    const endHaste = this.#endSlowMotionInTime();
+    try {
+      for (const move of moves) {
+        this.#stage.value = { kind: "acting", step, chosen, says: move.says };
+        await this.#move(move, seen);
+      }
+    } finally {
+      endHaste();
+    }
+    this.#runTime(isStopped ? 0 : this.#speed);
+    this.#toldAtMs = seen.nowMs;
+  }
+
+  /** Nobody wants to watch in slow motion how somebody waits. */
+  #endSlowMotionInTime(): () => void {
+    let slowSinceMs: number | null = null;
+    return effect(() => {
+      const time = this.#model.time.value;
+      if (time !== null && time.speed > 0 && time.speed < 1) {
+        slowSinceMs ??= time.atMs;
+        if (time.atMs - slowSinceMs > SLOW_MOTION_MS_MAX) {
+          this.#runTime();
+        }
+      }
+    });
+  }
+
+  /** The reader may have turned time back meanwhile, to look at something again. */
+  async #returnToRecording(seen: Observations): Promise<void> {
+    const { time } = this.#model;
+    const atMs = this.#toldAtMs;
+    if (seen.isTimeOurs && seen.nowMs < atMs && atMs <= (time.peek()?.endMs ?? 0)) {
+      this.#model.send({ kind: "go", atMs });
+      await found(() => ((time.value?.atMs ?? 0) < atMs ? null : true), this.#left.signal);
+    }
+    if (!seen.isRemembered) {
+      throw new StuckError(TIME_TURNED);
+    }
+  }
+
+  async #move(move: Move, seen: Observations): Promise<void> {
+    if (move.kind === "until") {
+      seen.noteWait(move.name, await this.#until(() => move.isSo(seen), move.withinMs));
+      return;
+    }
+    const { signal } = this.#left;
+    const id = await begin(this.#model, move.act, signal);
+    seen.noteRecord(move.name, id);
+    if (move.isAwaited ?? true) {
+      const end = await found(() => {
+        const record = findRecord(this.#model, id);
+        return record === null ? "forgotten" : record.ended;
+      }, signal);
+      if (end === "forgotten") {
+        throw new StuckError(TIME_TURNED);
+      }
+    }
+  }
+
+  /** @returns whether it came to it within that much of the cluster's time */
+  async #until(isSo: (scene: Scene) => boolean, withinMs: number): Promise<boolean> {
+    const { time, scene } = this.#model;
+    const fromMs = time.peek()?.atMs ?? 0;
+    return await found(() => {
+      const now = scene.value;
+      const isOver = (time.value?.atMs ?? 0) - fromMs > withinMs;
+      return now !== null && isSo(now) ? true : isOver ? false : null;
+    }, this.#left.signal);
+  }
+
+  /** A running cluster's time is nobody's, and passes. */
+  #runTime(speed = this.#speed): void {
+    const time = this.#model.time.peek();
+    if (time?.isOurs === true && time.speed !== speed) {
+      this.#model.send({ kind: "speed", speed });
+    }
+  }
+}

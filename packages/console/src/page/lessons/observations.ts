@@ -1,0 +1,112 @@
+// What a lesson has observed on the cluster since it began. All its measurements come from here.
+
+import type { SceneDatacenter } from "../../protocol/scene.ts";
+import type { Event, Outcome } from "../../protocol/update.ts";
+import type { ActionRecord, Model } from "../model.ts";
+import type { LessonRegions } from "./lesson-regions.ts";
+
+type EndedRecord = ActionRecord & { readonly ended: NonNullable<ActionRecord["ended"]> };
+type OutcomeOf<K extends Outcome["kind"]> = Extract<Outcome, { kind: K }>;
+
+/** A lesson cannot go on; the message tells its reader why. */
+export class StuckError extends Error {
+  override readonly name = "StuckError";
+}
+
+export const TIME_TURNED =
+  "Time was turned back to before this lesson did what it speaks of. Begin it again: it takes its answers from what happened.";
+
+export class Observations {
+  readonly cast: LessonRegions;
+  readonly #model: Model;
+  readonly #sinceMs: number;
+  readonly #records = new Map<string, number>();
+  readonly #reached = new Map<string, number | null>();
+
+  constructor(model: Model, cast: LessonRegions) {
+    this.cast = cast;
+    this.#model = model;
+    this.#sinceMs = this.nowMs;
+  }
+
+  get nowMs(): number {
+    return this.#model.time.value?.atMs ?? 0;
+  }
+
+  /** Whether one can stop time here, and turn it back. */
+  get isTimeOurs(): boolean {
+    return this.#model.time.value?.isOurs ?? false;
+  }
+
+  get leader(): string | null {
+    return this.#model.scene.value?.leader ?? null;
+  }
+
+  get datacenters(): readonly SceneDatacenter[] {
+    return this.#model.scene.value?.datacenters ?? [];
+  }
+
+  /** Since the lesson began. */
+  get events(): readonly Event[] {
+    return this.#model.events.value.filter(({ atMs }) => atMs >= this.#sinceMs);
+  }
+
+  /** What an eventual read of the lesson's key finds there at this moment; null: nothing, or nobody answers. */
+  valueIn({ region }: { readonly region: string }): string | null {
+    return this.#model.scene.value?.watched?.values.find((one) => one.region === region)?.value ?? null;
+  }
+
+  isEverywhere(value: string): boolean {
+    const values = this.#model.scene.value?.watched?.values ?? [];
+    return values.length > 0 && values.every((one) => one.value === value);
+  }
+
+  noteRecord(name: string, id: number): void {
+    this.#records.set(name, id);
+  }
+
+  /** That it came to what was waited for; `isSo` false: it did not, in time. */
+  noteWait(name: string, isSo: boolean): void {
+    this.#reached.set(name, isSo ? (this.#model.scene.value?.atMs ?? null) : null);
+  }
+
+  /** Time from the end of an action until the awaited condition, to within a poll; null on timeout. */
+  reachedAfterMs(name: string, actionName: string): number | null {
+    const reachedAtMs = this.#reached.get(name) ?? null;
+    return reachedAtMs === null ? null : Math.max(0, reachedAtMs - this.record(actionName).ended.atMs);
+  }
+
+  /** @throws StuckError — time was turned back to before its end */
+  record(name: string): EndedRecord {
+    const record = this.#model.records.value.find(({ id }) => id === this.#records.get(name));
+    if (record === undefined || record.ended === null) {
+      throw new StuckError(TIME_TURNED);
+    }
+    return { ...record, ended: record.ended };
+  }
+
+  /** Whether all that was done has still happened; it has not where time was turned back to before it. */
+  get isRemembered(): boolean {
+    const known = new Set(this.#model.records.value.map(({ id }) => id));
+    return [...this.#records.values()].every((id) => known.has(id));
+  }
+
+  isEnded(name: string): boolean {
+    return this.#model.records.value.some(({ id, ended }) => id === this.#records.get(name) && ended !== null);
+  }
+
+  tookMs(name: string): number {
+    const { atMs, ended } = this.record(name);
+    return ended.atMs - atMs;
+  }
+
+  /** Null: it came to something else. */
+  outcome<K extends Outcome["kind"]>(name: string, kind: K): OutcomeOf<K> | null {
+    const { outcome } = this.record(name).ended;
+    return isOfKind(outcome, kind) ? outcome : null;
+  }
+}
+
+function isOfKind<K extends Outcome["kind"]>(outcome: Outcome, kind: K): outcome is OutcomeOf<K> {
+  return outcome.kind === kind;
+}

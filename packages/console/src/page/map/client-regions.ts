@@ -1,0 +1,85 @@
+// Places the regions that have only clients, with a label where there is space.
+import type { Region } from "@kvorum/base";
+import type { Point } from "@kvorum/drawing";
+import { placeOf } from "@kvorum/wan";
+import { type Box, coveredOf, freestOf, spotsAround } from "./free-space.ts";
+import type { PlacedRegion } from "./map-layout.ts";
+
+export interface ClientRegion extends PlacedRegion {
+  /** Where its name stands. */
+  readonly side: "left" | "right";
+  /** Whether the name is always seen; else it would cover something. */
+  readonly isNamed: boolean;
+}
+
+interface MapSize {
+  readonly width: number;
+  readonly height: number;
+}
+
+const RADIUS = 4;
+/** Wide enough for a finger or an unsteady hand. */
+const TARGET = 24;
+const NAME_HEIGHT = 18;
+const CHARACTER_WIDTH = 7;
+/** On a wide map its lower left corner tells what is broken. */
+const CORNER: Box = { x: 170, y: 0, width: 340, height: 64 };
+const CORNER_WIDTH_MIN = 500;
+
+/** @param spots where they are in the world, in the order of the regions @param taken by everything else */
+export function placeClientRegions(
+  regions: readonly Region[],
+  spots: readonly Point[],
+  { taken, size }: { readonly taken: readonly Box[]; readonly size: MapSize },
+): readonly ClientRegion[] {
+  const written = [
+    ...taken,
+    ...(size.width < CORNER_WIDTH_MIN ? [] : [{ ...CORNER, y: size.height - CORNER.height / 2 }]),
+  ];
+  const free = spots.map((spot) => {
+    const box = freestOf(targetsAround(spot, size), written) ?? spot;
+    written.push(targetAt(box));
+    return box;
+  });
+  return regions.map((region, i) => {
+    const spot = free[i] ?? { x: 0, y: 0 };
+    const name = placeOf(region);
+    const space = nameBoxes(spot, name).find(({ box }) => isInside(box, size) && coveredOf(box, written) === 0);
+    if (space !== undefined) {
+      written.push(space.box);
+    }
+    const side = space?.side ?? (spot.x > size.width / 2 ? "left" : "right");
+    return { x: spot.x, y: spot.y, region, name, radius: RADIUS, datacenters: [], side, isNamed: space !== undefined };
+  });
+}
+
+function nameBoxes(
+  { x, y }: Point,
+  name: string,
+): readonly { readonly side: ClientRegion["side"]; readonly box: Box }[] {
+  const width = name.length * CHARACTER_WIDTH;
+  const aside = (TARGET + width) / 2;
+  return [
+    { side: "right", box: { x: x + aside, y, width, height: NAME_HEIGHT } },
+    { side: "left", box: { x: x - aside, y, width, height: NAME_HEIGHT } },
+  ];
+}
+
+function isInside({ x, width }: Box, size: MapSize): boolean {
+  return x - width / 2 >= 0 && x + width / 2 <= size.width;
+}
+
+function targetAt({ x, y }: Point): Box {
+  return { x, y, width: TARGET, height: TARGET };
+}
+
+/** Where it is in the world, or at the edge that is nearest to it; and then further and further away from there. */
+function targetsAround(spot: Point, size: MapSize): readonly Box[] {
+  const nearest = inside(spot, size);
+  return [nearest, ...spotsAround(nearest).map((at) => inside(at, size))].map(targetAt);
+}
+
+function inside({ x, y }: Point, { width, height }: MapSize): Point {
+  const margin = TARGET / 2;
+  return { x: Math.min(width - margin, Math.max(margin, x)), y: Math.min(height - margin, Math.max(margin, y)) };
+}

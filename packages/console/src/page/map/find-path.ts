@@ -1,0 +1,85 @@
+// A message's path on the map: from its sender onto the link that the two regions share, and on to its receiver.
+import { type Point, type Way, wayBetween } from "@kvorum/drawing";
+import type { MapLayout, PlacedRegion } from "./map-layout.ts";
+
+interface End {
+  readonly region: PlacedRegion;
+  readonly spot: Point;
+}
+
+/** Null: one of the ends is not on the map. */
+export function findPath(layout: MapLayout, from: string, to: string): Way | null {
+  const [source, target] = [findEnd(layout, from), findEnd(layout, to)];
+  if (source === null || target === null) {
+    return null;
+  }
+  const link = layout.links.find(({ a, b }) => {
+    const isThere = a === source.region && b === target.region;
+    return isThere || (a === target.region && b === source.region);
+  });
+  if (link === undefined) {
+    return inLane(wayBetween(source.spot, target.spot).pointAt);
+  }
+  const isThere = link.a === source.region;
+  return inLane(alongLink((share) => link.way.pointAt(isThere ? share : 1 - share), source, target));
+}
+
+/** The region in which an end of a message is. */
+export function findRegion({ regions, clientRegions }: MapLayout, place: string): PlacedRegion | null {
+  const isIn = ({ region, datacenters }: PlacedRegion): boolean =>
+    region === place || datacenters.some(({ datacenter }) => datacenter === place);
+  return regions.find(isIn) ?? clientRegions.find(isIn) ?? null;
+}
+
+function findEnd(layout: MapLayout, place: string): End | null {
+  const region = findRegion(layout, place);
+  return region === null
+    ? null
+    : { region, spot: region.datacenters.find(({ datacenter }) => datacenter === place) ?? region };
+}
+
+type PointAt = Way["pointAt"];
+
+/** The share of the way within which a message comes onto the link. */
+const RAMP = 0.3;
+
+function alongLink(linkAt: PointAt, { region: a, spot: from }: End, { region: b, spot: to }: End): PointAt {
+  return (share) => {
+    const { x, y } = linkAt(share);
+    const [leaving, arriving] = [Math.max(0, 1 - share / RAMP) ** 2, Math.max(0, 1 - (1 - share) / RAMP) ** 2];
+    return {
+      x: x + (from.x - a.x) * leaving + (to.x - b.x) * arriving,
+      y: y + (from.y - a.y) * leaving + (to.y - b.y) * arriving,
+    };
+  };
+}
+
+const LANE_PX = 3.5;
+/** A way is looked up for each dot in each frame: it is a row of points, with straight lines between them. */
+const WAY_POINTS = 48;
+
+/** What goes there and what comes back keep to their own side, like traffic on a road; they meet at both ends. */
+function inLane(middleAt: PointAt): Way {
+  const points = Array.from({ length: WAY_POINTS + 1 }, (_, i): Point => {
+    const share = i / WAY_POINTS;
+    const [before, at, after] = [
+      middleAt(Math.max(0, share - 1 / WAY_POINTS)),
+      middleAt(share),
+      middleAt(Math.min(1, share + 1 / WAY_POINTS)),
+    ];
+    const [dx, dy] = [after.x - before.x, after.y - before.y];
+    const aside = (LANE_PX * Math.min(1, 8 * share, 8 * (1 - share))) / (Math.hypot(dx, dy) || 1);
+    return { x: at.x - dy * aside, y: at.y + dx * aside };
+  });
+  return {
+    path: `M${points.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`).join("L")}`,
+    pointAt: (share) => {
+      const position = Math.max(0, Math.min(1, share)) * WAY_POINTS;
+      const [a, b] = [points[Math.floor(position)], points[Math.ceil(position)]];
+      const rest = position % 1;
+      return a === undefined || b === undefined
+        ? middleAt(share)
+        : { x: a.x + (b.x - a.x) * rest, y: a.y + (b.y - a.y) * rest };
+    },
+  };
+}

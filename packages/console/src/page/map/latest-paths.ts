@@ -1,0 +1,74 @@
+// The path of each client's latest operation, with the duration of each leg.
+import type { Point, Way } from "@kvorum/drawing";
+import type { Leg } from "../../protocol/update.ts";
+import type { ClientName } from "../../protocol/user-action.ts";
+import { durationText } from "../labels/place-labels.ts";
+import type { ActionRecord } from "../model.ts";
+import { findPath, findRegion } from "./find-path.ts";
+import type { MapLayout } from "./map-layout.ts";
+
+export interface OperationPath {
+  /** Of the act. */
+  readonly id: number;
+  readonly client: ClientName;
+  readonly legs: readonly Leg[];
+}
+
+export interface ShownLeg {
+  readonly way: Way;
+  /** Drawn when its turn comes, in slow motion. */
+  readonly beginsAfterMs: number;
+  readonly lastsMs: number;
+  /** Null: within a region, too short for a label. */
+  readonly label: (Point & { readonly text: string }) | null;
+}
+
+const CLIENTS: readonly ClientName[] = ["a", "b"];
+
+/** One of each client that has done something whose way is known. */
+export function latestPaths(records: readonly ActionRecord[]): readonly OperationPath[] {
+  return CLIENTS.flatMap((client) => {
+    const last = records.findLast(
+      (record) => "client" in record.act && record.act.client === client && legsOf(record).length > 0,
+    );
+    return last === undefined ? [] : [{ id: last.id, client, legs: legsOf(last) }];
+  });
+}
+
+function legsOf({ ended }: ActionRecord): readonly Leg[] {
+  const outcome = ended?.outcome;
+  return outcome?.kind === "read" || outcome?.kind === "written" ? outcome.legs : [];
+}
+
+/** Labels stand nearer to where a leg begins, so that there and back do not cover each other. */
+const LABEL_AT = 0.28;
+/** So long the whole is drawn, however long it took; but nothing is drawn slower than this many times. */
+const DRAWN_MS = 1_800;
+const SLOWER_MAX = 10;
+
+export function showLegs(legs: readonly Leg[], layout: MapLayout): readonly ShownLeg[] {
+  const beginsAtMs = Math.min(...legs.map(({ sentAtMs }) => sentAtMs));
+  const tookMs = Math.max(...legs.map(({ arrivedAtMs }) => arrivedAtMs)) - beginsAtMs;
+  const slower = Math.min(SLOWER_MAX, DRAWN_MS / Math.max(1, tookMs));
+  return legs.flatMap(({ from, to, sentAtMs, arrivedAtMs }) => {
+    const way = findPath(layout, from, to);
+    if (way === null) {
+      return [];
+    }
+    const isNear = findRegion(layout, from) === findRegion(layout, to);
+    return [
+      {
+        way,
+        beginsAfterMs: (sentAtMs - beginsAtMs) * slower,
+        lastsMs: (arrivedAtMs - sentAtMs) * slower,
+        label: isNear ? null : labelOf(way, arrivedAtMs - sentAtMs),
+      },
+    ];
+  });
+}
+
+function labelOf(way: Way, durationMs: number): ShownLeg["label"] {
+  const isEastwards = way.pointAt(1).x >= way.pointAt(0).x;
+  const time = durationText(durationMs);
+  return { ...way.pointAt(LABEL_AT), text: isEastwards ? `${time} →` : `← ${time}` };
+}

@@ -1,0 +1,59 @@
+// Draws the paths of the clients' latest operations.
+import { computed } from "@preact/signals";
+import { useMemo } from "preact/hooks";
+import type { ClientName } from "../../protocol/user-action.ts";
+import type { Model } from "../model.ts";
+import { latestPaths, type OperationPath, showLegs } from "./latest-paths.ts";
+import type { MapLayout } from "./map-layout.ts";
+
+export function MapPaths({ model, layout }: { readonly model: Model; readonly layout: MapLayout }) {
+  const journeys = useMemo(() => computed(() => latestPaths(model.records.value)), [model]).value;
+  return (
+    <svg class="map-way" viewBox={`0 0 ${layout.width} ${layout.height}`} aria-hidden="true">
+      {journeys.map((journey) => (
+        <Way key={journey.id} journey={journey} layout={layout} />
+      ))}
+    </svg>
+  );
+}
+
+/** Both may be in one region. */
+const CLIENT_ASIDE_PX: Readonly<Record<ClientName, number>> = { a: -5, b: 5 };
+
+function Way({ journey, layout }: { readonly journey: OperationPath; readonly layout: MapLayout }) {
+  const shown = useMemo(() => showLegs(journey.legs, layout), [journey.id, layout]);
+  const start = shown[0]?.way.pointAt(0);
+  return (
+    <g>
+      {shown.map(({ way, beginsAfterMs, lastsMs }, i) => (
+        <path
+          key={`${i} ${way.path}`}
+          d={way.path}
+          pathLength="1"
+          style={{ animationDelay: `${beginsAfterMs}ms`, animationDuration: `${lastsMs}ms` }}
+        />
+      ))}
+      {shown.map(({ label, beginsAfterMs }, i) =>
+        label === null ? null : (
+          <text
+            key={`${i} ${label.text}`}
+            x={label.x}
+            y={label.y + 4}
+            text-anchor="middle"
+            style={{ animationDelay: `${beginsAfterMs}ms` }}
+          >
+            {label.text}
+          </text>
+        ),
+      )}
+      {start === undefined ? null : (
+        <g transform={`translate(${start.x + CLIENT_ASIDE_PX[journey.client]} ${start.y})`}>
+          <circle r="7" />
+          <text class="map-client" y="4" text-anchor="middle">
+            {journey.client.toUpperCase()}
+          </text>
+        </g>
+      )}
+    </g>
+  );
+}

@@ -1,0 +1,22 @@
+import type { LinkChange } from "@kvorum/wan";
+import { expect, test } from "vitest";
+import { SCENE } from "../testing/staged-updates.ts";
+import { conditionWords, linkFaultAt } from "./place-faults.ts";
+
+const ALONE: LinkChange = { from: "us-east4-b", to: null, bothWays: true };
+
+test("linkFaultAt: a datacenter that is cut off is marked, and its neighbour is not", () => {
+  const scene = { links: [{ ...ALONE, partitioned: true }] };
+  expect(linkFaultAt(scene, "us-east4-b")).toBe("cut");
+  expect(linkFaultAt(scene, "us-east4-a")).toBeNull();
+});
+
+test("linkFaultAt: slow or lossy links are weak", () => {
+  expect(linkFaultAt({ links: [{ ...ALONE, lossPercent: 20 }] }, "us-east4-b")).toBe("weak");
+});
+
+test("conditionWords: a slow disk and bad links are said beside the state", () => {
+  const [, voter] = SCENE.datacenters;
+  const scene = { links: [{ ...ALONE, rttMs: 300 }] };
+  expect(voter && conditionWords({ ...voter, flushMs: 200 }, scene)).toBe("up, bad links, slow disk");
+});

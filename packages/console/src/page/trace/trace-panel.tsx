@@ -1,0 +1,152 @@
+// The list of the clients' writes, and the trace of the selected one.
+import { type SpaceTime, SpaceTimeDiagram } from "@kvorum/drawing";
+import { placeOf, type Topology } from "@kvorum/wan";
+import { useSignal } from "@preact/signals";
+import { useRef } from "preact/hooks";
+import type { UserAction } from "../../protocol/user-action.ts";
+import { formatDuration, formatPlaces, formatTime } from "../clients/format.ts";
+import type { Model } from "../model.ts";
+import { tracesOf, type WriteTrace } from "./write-traces.ts";
+import "./trace.css";
+
+export function TracePanel({ model }: { readonly model: Model }) {
+  /** Null: the latest whose way is known. */
+  const chosen = useSignal<number | null>(null);
+  const world = model.world.value;
+  const traces = tracesOf(model.records.value, model.events.value);
+  const open =
+    traces.find(({ record }) => record.id === chosen.value) ??
+    traces.find(({ spaceTime }) => spaceTime !== null) ??
+    null;
+  return (
+    <section class="trace">
+      {traces.length === 0 ? (
+        <p class="trace-note">
+          No write yet. Write something as client A or B: here you will see which way it took, from datacenter to
+          datacenter.
+        </p>
+      ) : (
+        <ul class="trace-list" aria-label="Writes, the latest first">
+          {traces.map((trace) => (
+            <li key={trace.record.id}>
+              <button
+                type="button"
+                aria-pressed={trace === open}
+                disabled={trace.spaceTime === null}
+                onClick={() => {
+                  chosen.value = trace.record.id;
+                }}
+              >
+                <WriteName {...trace} />
+              </button>
+            </li>
+          ))}
+        </ul>
+      )}
+      {open === null || open.spaceTime === null || world === null ? null : (
+        <Diagram name={nameOf(open.record.act)} spaceTime={open.spaceTime} topology={world.topology} />
+      )}
+    </section>
+  );
+}
+
+function WriteName({ record, spaceTime, isLost }: WriteTrace) {
+  const { act, atMs, ended } = record;
+  const state =
+    ended === null
+      ? "being saved…"
+      : ended.outcome.kind === "failed"
+        ? "not saved"
+        : `saved in ${formatDuration(ended.atMs - atMs)}${isLost ? ", lost by a forced failover" : spaceTime === null ? ", still on its way…" : ""}`;
+  return (
+    <>
+      <strong>{nameOf(act)}</strong>
+      <small>
+        {formatTime(atMs)}
+        {"region" in act ? `, from ${placeOf(act.region)}` : ""}, {state}
+      </small>
+    </>
+  );
+}
+
+/** Of a write, what it does. */
+function nameOf(act: UserAction): string {
+  switch (act.kind) {
+    case "set":
+      return `${act.key} = ${act.value}`;
+    case "delete":
+      return `${act.key} deleted`;
+    case "enqueue":
+      return `message ${act.value}`;
+    default:
+      return "";
+  }
+}
+
+interface DiagramProps {
+  readonly name: string;
+  readonly spaceTime: SpaceTime;
+  readonly topology: Topology;
+}
+
+/** Scrolls where it stands; there is a larger one for who wants to see the whole. */
+function Diagram({ name, spaceTime, topology }: DiagramProps) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const isLarge = useSignal(false);
+  const enlarge = (): void => {
+    isLarge.value = true;
+    dialog.current?.showModal();
+  };
+  return (
+    <figure class="trace-diagram">
+      <figcaption>
+        <p>{formatPlaces(spaceTime.sentence, topology)}</p>
+        <button type="button" onClick={enlarge}>
+          See it whole
+        </button>
+      </figcaption>
+      <SpaceTimeDiagram name={`The way of ${name}`} spaceTime={spaceTime} path={null} />
+      <Glossary />
+      <dialog
+        ref={dialog}
+        aria-label={name}
+        onClose={() => {
+          isLarge.value = false;
+        }}
+      >
+        <form method="dialog">
+          <strong>{name}</strong>
+          <button type="submit">Close</button>
+        </form>
+        {isLarge.value ? (
+          <>
+            <SpaceTimeDiagram name={`The whole way of ${name}`} spaceTime={spaceTime} path={null} />
+            <Glossary />
+          </>
+        ) : null}
+      </dialog>
+    </figure>
+  );
+}
+
+/** The words at the points of the diagram, in the order in which they come. */
+const WORDS: readonly (readonly [word: string, means: string])[] = [
+  ["appended", "the leader has taken it in"],
+  ["flushed", "it is on disk there"],
+  ["committed", "enough disks have it: it counts"],
+  ["acknowledged", "the client hears that it is saved"],
+  ["received", "it has come from another region"],
+  ["applied", "reads there show it"],
+];
+
+function Glossary() {
+  return (
+    <dl class="trace-words">
+      {WORDS.map(([word, means]) => (
+        <div key={word}>
+          <dt>{word}</dt> <dd>{means}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}

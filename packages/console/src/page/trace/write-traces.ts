@@ -1,0 +1,45 @@
+// Pairs each write of the page's clients with its trace.
+import type { SpaceTime } from "@kvorum/drawing";
+import type { Event } from "../../protocol/update.ts";
+import type { ActionRecord } from "../model.ts";
+
+/** The latest ones: more would be a list to scroll through. */
+const WRITES_MAX = 8;
+
+export interface WriteTrace {
+  readonly record: ActionRecord;
+  /** Null: its way is not known as far as it will be. */
+  readonly spaceTime: SpaceTime | null;
+  /** It was saved, and a forced failover went on without it. */
+  readonly isLost: boolean;
+}
+
+/** The latest first. */
+export function tracesOf(records: readonly ActionRecord[], events: readonly Event[]): readonly WriteTrace[] {
+  const lostAtMs = lossesOf(records);
+  return records
+    .filter(({ act }) => act.kind === "set" || act.kind === "delete" || act.kind === "enqueue")
+    .slice(-WRITES_MAX)
+    .toReversed()
+    .map((record) => {
+      const outcome = record.ended?.outcome;
+      const untilMs = outcome?.kind === "written" ? lostAtMs.get(outcome.versionstamp) : undefined;
+      // Another write has taken the place of a lost one in the log: what is told later is the way of that one.
+      const told = events.findLast(
+        (event) =>
+          event.kind === "story" && event.id === record.id && event.atMs < (untilMs ?? Number.POSITIVE_INFINITY),
+      );
+      return { record, spaceTime: told?.kind === "story" ? told.spaceTime : null, isLost: untilMs !== undefined };
+    });
+}
+
+/** When the failover began that each of them did not survive, by versionstamp. */
+function lossesOf(records: readonly ActionRecord[]): ReadonlyMap<string, number> {
+  return new Map(
+    records.flatMap(({ atMs, ended }) =>
+      ended?.outcome.kind === "failed_over"
+        ? (ended.outcome.lost?.versionstamps ?? []).map((versionstamp) => [versionstamp, atMs] as const)
+        : [],
+    ),
+  );
+}

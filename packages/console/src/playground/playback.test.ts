@@ -1,0 +1,263 @@
+import { parseDatacenterId, parseRegion } from "@kvorum/base";
+import type { FaultAction } from "@kvorum/cluster";
+import { expect, onTestFinished, test, vi } from "vitest";
+import type { Command, Moment } from "../protocol/channel.ts";
+import type { TimeState, Update } from "../protocol/update.ts";
+import type { UserAction } from "../protocol/user-action.ts";
+import { ON_THE_WAY_MS } from "./limits.ts";
+import { Playback } from "./playback.ts";
+
+const VIRGINIA = "us-east4";
+const FRANKFURT = "europe-west3";
+const SINGAPORE = "asia-southeast1";
+const SCREEN_MS = 1_000 / 60;
+
+const inflict = (action: FaultAction): UserAction => ({ kind: "fault", action });
+const at = (name: string) => [parseDatacenterId(name)];
+const set = (key: string, value: string): UserAction => ({ kind: "set", client: "a", region: VIRGINIA, key, value });
+const get = (consistency: "eventual" | "strong"): UserAction => ({
+  kind: "get",
+  client: "b",
+  region: SINGAPORE,
+  key: "cart",
+  consistency,
+});
+const SCENARIO = `
+name: busy
+duration: 2s
+workloads:
+  - { name: readers, clientRegion: ${SINGAPORE}, keys: { count: 5 }, ratePerSecond: 40, mix: { write: 20, strongRead: 20, eventualRead: 60 } }
+timeline:
+  - { at: 1s, fault: { kind: loss, a: ${VIRGINIA}, b: ${FRANKFURT}, percent: 10 } }
+`;
+
+/** A scenario, clients, faults of every sort, and a region that is lost: at which moment what is done. */
+const RECORDING: readonly (readonly [number, UserAction])[] = [
+  [10, { kind: "run", scenario: SCENARIO }],
+  [5_100, { kind: "watch", key: "cart" }],
+  [5_250, set("cart", "one")],
+  [5_250, get("eventual")],
+  [5_400.7, { kind: "listen", client: "b", region: SINGAPORE }],
+  [5_500, { kind: "enqueue", client: "a", region: VIRGINIA, value: "parcel" }],
+  [6_000, inflict({ kind: "kill", datacenters: at("us-east4-b") })],
+  [6_300, inflict({ kind: "slow-disk", datacenters: at("us-east4-c"), flushMs: 7 })],
+  [7_000, inflict({ kind: "partition", a: SINGAPORE, b: null, oneWay: true })],
+  [7_500, inflict({ kind: "restart", datacenters: at("us-east4-b"), stopFirst: false })],
+  [7_600, inflict({ kind: "pause", datacenters: at("europe-west3-a") })],
+  [8_000, inflict({ kind: "heal", a: null, b: null })],
+  [8_200, inflict({ kind: "resume", datacenters: at("europe-west3-a") })],
+  [8_500, inflict({ kind: "wipe", datacenters: at("europe-west3-b") })],
+  [9_500, get("strong")],
+  [15_000, inflict({ kind: "kill", datacenters: at("us-east4-c") })],
+  [15_500, inflict({ kind: "restart", datacenters: at("us-east4-c"), stopFirst: false })],
+  [16_000, inflict({ kind: "failover", to: parseRegion(FRANKFURT), force: false })],
+  [19_000, set("cart", "two")],
+];
+const END_MS = 30_000;
+const STEPS = 1_000;
+
+async function createMachine(moment: Partial<Moment> = {}) {
+  const told: Update[] = [];
+  let onTime = (_time: TimeState): void => {};
+  const machine = new Playback({
+    onUpdates: (updates) => {
+      told.push(...updates);
+      for (const one of updates) {
+        if (one.kind === "time") {
+          onTime(one.time);
+        }
+      }
+    },
+    nextFrame: async () => SCREEN_MS,
+  });
+  const running = machine.run();
+  onTestFinished(async () => {
+    machine.close();
+    await running;
+  });
+  /** Resolves with the first time that is told from then on and fits. */
+  const until = (isIt: (time: TimeState) => boolean): Promise<TimeState> =>
+    new Promise((resolve) => {
+      onTime = (time) => {
+        if (isIt(time)) {
+          onTime = () => {};
+          resolve(time);
+        }
+      };
+    });
+  const send = async (sent: Command): Promise<TimeState> => {
+    const time = until(({ way }) => way === undefined);
+    machine.send(sent);
+    return await time;
+  };
+  await send({ kind: "open", moment: { topology: "deploy", seed: 7, acts: [], atMs: 0, ...moment } });
+  return { machine, told, until, send };
+}
+
+test("playback: a recording is the same to the message, whether told in pictures, in one stretch, or by steps", async () => {
+  const { send, until, machine, told } = await createMachine();
+  machine.send({ kind: "speed", speed: 1 });
+  for (const [atMs, act] of RECORDING) {
+    await until((time) => time.atMs >= atMs);
+    machine.send({ kind: "act", act });
+  }
+  await until(({ atMs }) => atMs >= END_MS);
+  const lived = await send({ kind: "speed", speed: 0 });
+  const eventsLived = eventsOf(told);
+  expect(failuresIn(told)).toEqual([]);
+  expect(eventsLived.filter(({ kind }) => kind === "ended")).toHaveLength(RECORDING.length - 1); // one listens on
+
+  await send({ kind: "go", atMs: 0 });
+  told.length = 0;
+  await send({ kind: "go", atMs: 0 });
+  expect(await send({ kind: "go", atMs: lived.atMs })).toEqual(lived);
+  expect(eventsOf(toldAnew(told))).toEqual(eventsLived);
+
+  await send({ kind: "go", atMs: 0 });
+  for (let steps = 0; steps < STEPS; steps++) {
+    await send({ kind: "step" });
+  }
+  expect(await send({ kind: "go", atMs: lived.atMs })).toEqual(lived);
+}, 120_000);
+
+test("playback: a moment that was lived through is seen at once, and the cluster follows", async () => {
+  const { machine, until, send, told } = await createMachine();
+  await send({ kind: "act", act: set("cart", "one") });
+  const { endMs } = await send({ kind: "go", atMs: 20_000 });
+  const eventsThere = eventsOf(told.splice(0)).filter(({ atMs }) => atMs <= 4_000);
+  const seen = until(() => true);
+  const there = seen.then(() => until(({ way }) => way === undefined));
+  machine.send({ kind: "go", atMs: 4_000 });
+  expect(await seen).toMatchObject({ atMs: 4_000, endMs, way: { atMs: 0, toMs: 4_000 } });
+  expect(eventsOf(told.splice(0))).toEqual(eventsThere);
+  expect(await there).toMatchObject({ atMs: 4_000, traceHash: expect.any(String) });
+  expect(eventsOf(told)).toEqual(eventsThere);
+});
+
+test("playback: on a long way to a moment one sees how far it is", async () => {
+  const { machine, until } = await createMachine();
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const onTheWay = until(({ way }) => way !== undefined);
+  const there = onTheWay.then(() => until(({ way }) => way === undefined));
+  machine.send({ kind: "go", atMs: 60_000 });
+  await new Promise((resolve) => setImmediate(resolve));
+  vi.advanceTimersByTime(ON_THE_WAY_MS);
+  expect((await onTheWay).atMs).toBeLessThan(60_000);
+  expect((await there).atMs).toBe(60_000);
+});
+
+test("playback: a step ends when the next message arrives, and shows it", async () => {
+  const { send, told } = await createMachine();
+  const hashes = new Set<string | null>();
+  for (let steps = 0; steps < 20; steps++) {
+    told.length = 0;
+    const { atMs, traceHash } = await send({ kind: "step" });
+    expect(atMs).toBeGreaterThan(0);
+    hashes.add(traceHash);
+  }
+  expect(hashes.size).toBe(20);
+});
+
+test("playback: who goes back and does something else begins another future", async () => {
+  const { send, told } = await createMachine();
+  await send({ kind: "go", atMs: 1_000 });
+  await send({ kind: "act", act: set("cart", "one") });
+  await send({ kind: "go", atMs: 2_000 });
+  await send({ kind: "act", act: set("cart", "two") });
+  const first = await send({ kind: "go", atMs: 5_000 });
+  // Looking back changes nothing: what was done lies ahead, and is done again.
+  expect(await send({ kind: "go", atMs: 1_500 })).toMatchObject({ atMs: 1_500, endMs: 5_000 });
+  expect(await send({ kind: "go", atMs: 5_000 })).toEqual(first);
+  await send({ kind: "go", atMs: 1_500 });
+  told.length = 0;
+  expect(await send({ kind: "act", act: set("cart", "another") })).toMatchObject({ endMs: 1_500 });
+  const second = await send({ kind: "go", atMs: 5_000 });
+  expect(second.traceHash).not.toBe(first.traceHash);
+  const values = eventsOf(told).flatMap((event) =>
+    event.kind === "acted" && event.act.kind === "set" ? [event.act.value] : [],
+  );
+  expect(values).toEqual(["another"]);
+});
+
+test("playback: going back is told from a new world on, with what is in flight at that moment", async () => {
+  const { send, told } = await createMachine();
+  await send({ kind: "go", atMs: 3_000 });
+  told.length = 0;
+  await send({ kind: "go", atMs: 2_000 });
+  const kinds = toldAnew(told).map(({ kind }) => kind);
+  expect(kinds[0]).toBe("world");
+  expect(kinds.filter((kind) => kind === "scene")).toHaveLength(1);
+  expect(kinds.at(-1)).toBe("time");
+  const flows = told.flatMap((updates) => (updates.kind === "flows" ? updates.flows : []));
+  expect(flows.length).toBeGreaterThan(0);
+  expect(flows.every(({ arrivesAtMs }) => arrivesAtMs !== null && arrivesAtMs > 2_000)).toBe(true);
+});
+
+test("playback: of jumps that come faster than they can be made the last one counts", async () => {
+  const { machine, until } = await createMachine();
+  for (const atMs of [60_000, 30_000, 50_000, 700]) {
+    machine.send({ kind: "go", atMs });
+  }
+  expect(await until(({ atMs }) => atMs === 700)).toMatchObject({ atMs: 700 });
+});
+
+test("playback: what is done between two jumps is done where the first one leads", async () => {
+  const { machine, until, told } = await createMachine();
+  machine.send({ kind: "go", atMs: 4_000 });
+  machine.send({ kind: "act", act: set("cart", "one") });
+  machine.send({ kind: "go", atMs: 5_000 });
+  await until(({ atMs }) => atMs === 5_000);
+  expect(eventsOf(told)).toContainEqual(expect.objectContaining({ kind: "acted", atMs: 4_000 }));
+});
+
+test("playback: a moment that cannot be is refused in words, and what was there goes on", async () => {
+  const { machine, send, told } = await createMachine();
+  const atOnce = await send({ kind: "go", atMs: 400 });
+  machine.send({ kind: "open", moment: { topology: "moon", seed: 1, acts: [], atMs: 0 } });
+  expect(await send({ kind: "speed", speed: 0 })).toEqual(atOnce);
+  expect(told).toContainEqual({ kind: "notice", message: expect.stringContaining("there is no topology moon") });
+});
+
+test("flows: messages of clients and datacenters, and null for those that are lost", async () => {
+  const { send, told } = await createMachine();
+  await send({ kind: "act", act: inflict({ kind: "partition", a: SINGAPORE, b: null, oneWay: false }) });
+  await send({ kind: "act", act: set("cart", "one") });
+  for (let steps = 0; steps < 200; steps++) {
+    await send({ kind: "step" });
+  }
+  const flows = told.flatMap((updates) => (updates.kind === "flows" ? updates.flows : []));
+  expect(flows).toContainEqual(expect.objectContaining({ kind: "request", from: VIRGINIA }));
+  expect(flows).toContainEqual(expect.objectContaining({ kind: "answer", to: VIRGINIA }));
+  expect(flows).toContainEqual(expect.objectContaining({ kind: "append" }));
+  expect(flows).toContainEqual(expect.objectContaining({ kind: "ship", to: expect.stringContaining(FRANKFURT) }));
+  const cutOff = flows.filter(({ from, to }) => to.startsWith(SINGAPORE) !== from.startsWith(SINGAPORE));
+  expect(cutOff.length).toBeGreaterThan(0);
+  expect(cutOff.filter(({ sentAtMs }) => sentAtMs > 0).every(({ arrivesAtMs }) => arrivesAtMs === null)).toBe(true);
+});
+
+/** What counts: before it one is told what is remembered. */
+function toldAnew(told: readonly Update[]): readonly Update[] {
+  return told.slice(told.findLastIndex(({ kind }) => kind === "world"));
+}
+
+function eventsOf(told: readonly Update[]) {
+  return told.flatMap((updates) => (updates.kind === "event" ? [updates.event] : []));
+}
+
+function failuresIn(told: readonly Update[]) {
+  return eventsOf(told).filter((event) => event.kind === "ended" && event.outcome.kind === "failed");
+}
+
+test("playback: a scenario brings the cluster that it is made for", async () => {
+  const { send, told } = await createMachine();
+  const workload =
+    "{ name: readers, clientRegion: local, keys: { count: 5 }, ratePerSecond: 5, mix: { eventualRead: 100 } }";
+  const scenario = `name: small\ntopology: local\noperationsOpenMax: 9\nduration: 1s\nworkloads:\n  - ${workload}\n`;
+  await send({ kind: "act", act: { kind: "run", scenario } });
+  const worlds = told.flatMap((one) => (one.kind === "world" ? [one.world] : []));
+  expect(worlds.at(-1)).toMatchObject({ preset: "local", settings: { operationsOpenMax: 9, regionLeaseMs: null } });
+  await send({ kind: "go", atMs: 60_000 });
+  expect(failuresIn(told)).toEqual([]);
+  expect(eventsOf(told)).toContainEqual(expect.objectContaining({ kind: "ended", outcome: { kind: "done" } }));
+});

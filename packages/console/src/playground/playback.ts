@@ -1,0 +1,216 @@
+// Plays, pauses and rewinds the playground. A moment is a topology, a seed and timed actions, so rewinding replays from the
+// start. Independent of the page and the worker.
+import { assert, KvorumError } from "@kvorum/base";
+import { topologyFrom } from "@kvorum/cluster/emulated";
+import type { Command, Moment } from "../protocol/channel.ts";
+import type { TimeState, Update } from "../protocol/update.ts";
+import type { UserAction } from "../protocol/user-action.ts";
+import { FRAME_MS_MAX, JUMP_MS_MAX, ON_THE_WAY_MS, RECORDING_MS_MAX, SPEED_MAX, SPEED_MIN } from "./limits.ts";
+import { momentAt } from "./moments.ts";
+import { type Recording, Replay } from "./replay.ts";
+import { clusterOf } from "./scenario-cluster.ts";
+import { UpdateCache } from "./update-cache.ts";
+
+export interface PlaybackOptions {
+  readonly onUpdates: (updates: readonly Update[]) => void;
+  /** Resolves when the next picture is due. @returns ms of the day since the last one */
+  readonly nextFrame: () => Promise<number>;
+}
+
+export class Playback {
+  readonly #options: PlaybackOptions;
+  readonly #commands: Command[] = [];
+  #onCommand: (() => void) | null = null;
+  /** Null before the first moment is open. */
+  #replay: Replay | null = null;
+  #speed = 0;
+  #isClosed = false;
+
+  constructor(options: PlaybackOptions) {
+    this.#options = options;
+  }
+
+  /** The result arrives as updates. */
+  send(command: Command): void {
+    this.#commands.push(command);
+    if (this.#isJumpNext) {
+      this.#replay?.world.halt(); // wherever it is on the way to, nothing is to happen there
+    }
+    this.#onCommand?.();
+  }
+
+  /** A cluster to which nothing has been done, and whose time passes as ours. */
+  openOrdinary(): void {
+    this.send({ kind: "open", moment: { topology: "deploy", seed: 1, acts: [], atMs: 0 } });
+    this.send({ kind: "speed", speed: 1 });
+  }
+
+  /** Reports a failed command. A page without a cluster yet gets the default one. */
+  refuse(error: unknown): void {
+    this.#options.onUpdates([{ kind: "notice", message: KvorumError.from(error).message }]);
+    if (this.#replay === null) {
+      this.openOrdinary();
+    }
+  }
+
+  /** Executes commands in order and advances time between them, until `close`. */
+  async run(): Promise<void> {
+    while (!this.#isClosed) {
+      const command = this.#nextCommand();
+      if (command !== undefined) {
+        await this.#grant(command).catch((error) => this.refuse(error));
+      } else if (this.#speed > 0) {
+        await this.#playFrame();
+      } else {
+        await new Promise<void>((resolve) => {
+          this.#onCommand = resolve;
+        });
+      }
+    }
+    await this.#replay?.world.close();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#onCommand?.();
+  }
+
+  /** Of jumps that wait one after the other only the last is made. */
+  #nextCommand(): Command | undefined {
+    const [command, next] = [this.#commands.shift(), this.#commands[0]];
+    const isVain = (command?.kind === "go" && this.#isJumpNext) || (command?.kind === "open" && next?.kind === "open");
+    return isVain ? this.#nextCommand() : command;
+  }
+
+  get #isJumpNext(): boolean {
+    const [next] = this.#commands;
+    return next?.kind === "go" || next?.kind === "open";
+  }
+
+  async #grant(command: Command): Promise<void> {
+    switch (command.kind) {
+      case "act":
+        await this.#act(command.act);
+        break;
+      case "speed":
+        this.#speed = command.speed <= 0 ? 0 : Math.min(SPEED_MAX, Math.max(SPEED_MIN, command.speed));
+        break;
+      case "step":
+        this.#speed = 0;
+        await this.#here.step();
+        break;
+      case "go":
+        await this.#go(Math.min(RECORDING_MS_MAX, Math.max(0, command.atMs)));
+        break;
+      case "open":
+        await this.#open(command.moment);
+        break;
+    }
+    if (!this.#isJumpNext) {
+      this.#tell(); // else it would be seen for a moment only
+    }
+  }
+
+  /** A scenario begins with a new cluster: what was done to this one would change what comes of it. */
+  async #act(act: UserAction): Promise<void> {
+    const wanted = act.kind === "run" ? clusterOf(act.scenario) : null;
+    if (wanted !== null) {
+      const speed = this.#speed;
+      await this.#open({ ...wanted, acts: [], atMs: 0 });
+      this.#speed = speed;
+    }
+    await this.#here.act(act);
+  }
+
+  async #playFrame(): Promise<void> {
+    const { world } = this.#here;
+    const passedMs = Math.min(FRAME_MS_MAX, await this.#options.nextFrame());
+    world.joinFlows(this.#speed);
+    await this.#here.passTo(Math.min(RECORDING_MS_MAX, world.atMs + passedMs * this.#speed));
+    if (world.atMs >= RECORDING_MS_MAX) {
+      this.#speed = 0;
+    }
+    this.#tell();
+  }
+
+  /** All actions so far, including those after the current time when rewound. */
+  async #go(atMs: number): Promise<void> {
+    const { world, recording, updates, past } = this.#here;
+    const isRemembered = atMs <= recording.cache.untilMs;
+    if (isRemembered) {
+      const remembered = [{ kind: "world", world: recording.world } as const, ...recording.cache.at(atMs)];
+      this.#tellTime(remembered, { atMs, way: { atMs: 0, toMs: atMs } });
+    }
+    if (momentAt(atMs) < world.atMs) {
+      await this.#begin(recording);
+    } else if (isRemembered && !updates.hasWorld) {
+      updates.add(past);
+    }
+    await this.#jumpTo(atMs, { isRemembered });
+  }
+
+  async #open({ topology, seed, settings, acts, atMs }: Moment): Promise<void> {
+    const inOrder = acts.map((done) => ({ ...done, atMs: momentAt(done.atMs) })).toSorted((a, b) => a.atMs - b.atMs);
+    const endMs = Math.max(atMs, inOrder.at(-1)?.atMs ?? 0);
+    const preset = typeof topology === "string" ? { preset: topology } : {};
+    const world = {
+      mode: "sim",
+      topology: topologyFrom(topology),
+      ...preset,
+      ...(settings === undefined ? {} : { settings }),
+      seed,
+    } as const;
+    this.#options.onUpdates([{ kind: "world", world }]); // its map is there while it starts
+    await this.#begin({ world, acts: inOrder, endMs, cache: new UpdateCache() });
+    this.#speed = 0;
+    await this.#jumpTo(atMs, { isRemembered: false });
+  }
+
+  async #begin(recording: Recording): Promise<void> {
+    const replay = await Replay.begin(recording);
+    await this.#replay?.world.close();
+    this.#replay = replay;
+  }
+
+  /** Of the messages only those are told that are in flight at its end. @param isRemembered its end is seen already */
+  async #jumpTo(toMs: number, { isRemembered }: { readonly isRemembered: boolean }): Promise<void> {
+    const { world, updates } = this.#here;
+    let waitedMs = 0;
+    const showWay = setInterval(() => {
+      world.takeFlows();
+      this.#tellTime(isRemembered ? [] : updates.take(), {
+        atMs: isRemembered ? toMs : world.atMs,
+        way: { atMs: world.atMs, toMs },
+      });
+      waitedMs += ON_THE_WAY_MS;
+      if (waitedMs === JUMP_MS_MAX && !isRemembered) {
+        world.halt();
+        updates.add([{ kind: "notice", message: "this moment is far: you see how far your machine came in time" }]);
+      }
+    }, ON_THE_WAY_MS);
+    if (!this.#isJumpNext) {
+      await this.#here.passTo(toMs);
+    }
+    clearInterval(showWay);
+    const flows = world.takeFlows().filter(({ arrivesAtMs }) => arrivesAtMs !== null && arrivesAtMs > world.atMs);
+    updates.add([{ kind: "flows", flows }]);
+  }
+
+  /** Everything since the last time. */
+  #tell(): void {
+    const { world, updates } = this.#here;
+    updates.add([{ kind: "flows", flows: world.takeFlows() }]);
+    this.#tellTime(updates.take(), { atMs: world.atMs, traceHash: world.traceHash });
+  }
+
+  #tellTime(updates: readonly Update[], moment: Pick<TimeState, "atMs" | "way"> & Partial<TimeState>): void {
+    const { endMs } = this.#here.recording;
+    const time = { endMs, speed: this.#speed, isOurs: true, traceHash: null, ...moment };
+    this.#options.onUpdates([...updates, { kind: "time", time }]);
+  }
+
+  get #here(): Replay {
+    assert(this.#replay !== null, "a moment is opened before anything else is sent");
+    return this.#replay;
+  }
+}
