@@ -49,13 +49,13 @@ try {
     const page = await browser.newPage({ viewport: { width: 1_280, height: 1_060 }, colorScheme });
     const moment = { topology: "deploy", seed: 1, acts: staleRead, atMs: 3_060 };
     await page.goto(`${server.url}/#${await fragmentOf(moment)}`);
-    await page.getByText("Already old.").waitFor();
+    await page.getByText("Stale read.").waitFor();
     await page.screenshot({ path: join(folder, `stale-read-${colorScheme}.png`) });
     await page.close();
   }
   const page = await browser.newPage({ viewport: { width: 1_280, height: 860 } });
   await page.goto(`${server.url}/#${await fragmentOf({ topology: "deploy", seed: 1, acts: cutOff, atMs: 9_000 })}`);
-  await page.getByRole("tab", { name: "A write's story" }).click();
+  await page.getByRole("tab", { name: "Write trace" }).click();
   await page.getByRole("button", { name: /greeting = bonjour .*saved in/ }).click();
   await page.locator(".timeline-hash").waitFor();
   await page.screenshot({ path: join(folder, "cut-off.png") });

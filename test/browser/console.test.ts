@@ -36,7 +36,7 @@ test("console: the page shows every datacenter of the cluster", async () => {
 
 test("console: a region that is cut off with the mouse is so for the commands, and what they heal is healed on the page", async () => {
   await page.getByRole("button", { name: /^Singapore/ }).click();
-  await page.getByRole("button", { name: "Cut off: Both ways" }).click();
+  await page.getByRole("button", { name: "Partition: Both ways" }).click();
   await page.getByRole("button", { name: /^Heal: / }).waitFor();
   expect((await workplace.run("status")).stdout).toContain("asia-southeast1 is cut off");
   await workplace.run("fault", "heal");
@@ -45,7 +45,7 @@ test("console: a region that is cut off with the mouse is so for the commands, a
 
 test("console: a datacenter that a command kills is seen to be gone", async () => {
   await workplace.run("fault", "kill", "europe-west3-b");
-  await page.getByRole("button", { name: /^europe-west3-b, .*gone/ }).waitFor();
+  await page.getByRole("button", { name: /^europe-west3-b, .*down/ }).waitFor();
 });
 
 test("console: what a client writes on the page a command reads, as the text that it is", async () => {

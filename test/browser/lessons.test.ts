@@ -22,7 +22,7 @@ async function begin(lesson: string): Promise<Reader> {
   await page.goto(built.server.url);
   await page.getByLabel("Speed").selectOption("10");
   await page.getByRole("button", { name: lesson }).click();
-  const next = page.getByRole("button", { name: "Go on" });
+  const next = page.getByRole("button", { name: "Continue" });
   return {
     page,
     answer: async (choice) => {
@@ -57,7 +57,7 @@ async function untilInOrder(page: Page): Promise<void> {
   await page.getByRole("button", { name: /^Heal/ }).first().waitFor({ state: "detached" });
 }
 
-test("lesson, a stale read: the copy next door is quick and old, the newest value costs an ocean", async () => {
+test("lesson, a stale read: the local replica is quick and old, the newest value costs an ocean", async () => {
   await using reader = await begin("A stale read");
   const [, crossedMs] = durationsIn(await reader.answer("Write blue in Virginia"));
   expect(crossedMs).toBeGreaterThan(50);
@@ -82,7 +82,7 @@ test("lesson, a stale read: the copy next door is quick and old, the newest valu
 
 test("lesson, read your own writes: one's change seems to be gone, and a session waits for it", async () => {
   await using reader = await begin("Read your own writes");
-  await reader.answer("Save “draft 1”, then slow the line down");
+  await reader.answer("Save “draft 1”, then slow the link down");
   await reader.goOn();
   expect(await reader.answer("draft 2")).toMatch(/showed draft 1, [\d.]+ ms after “draft 2” had been committed/);
   await reader.goOn();

@@ -46,7 +46,7 @@ test("page: a link is cut with the keyboard alone, seen as cut, and healed", asy
   await page.getByRole("button", { name: /^Link Virginia – Singapore/ }).focus();
   await page.keyboard.press("Enter");
   await page.getByRole("dialog").waitFor();
-  expect(await page.locator(":focus").getAttribute("aria-label")).toBe("Cut: Both ways");
+  expect(await page.locator(":focus").getAttribute("aria-label")).toBe("Partition: Both ways");
   await page.keyboard.press("Enter");
   expect(await faultsWished(page)).toEqual([{ kind: "partition", a: "us-east4", b: "asia-southeast1", oneWay: false }]);
   expect(await page.locator(":focus").getAttribute("aria-label")).toMatch(/^Link Virginia – Singapore/);
@@ -73,10 +73,10 @@ test("page: writes are moved by force only after a warning", async () => {
   await using shown = await server.open(browser, DESKTOP);
   const { page } = shown;
   await page.getByRole("button", { name: /^Frankfurt/ }).click();
-  await page.getByRole("button", { name: /By force/ }).click();
+  await page.getByRole("button", { name: /Force failover/ }).click();
   await page.getByText("has not received are lost").waitFor();
   expect(await faultsWished(page)).toEqual([]);
-  await page.getByRole("button", { name: "By force" }).click();
+  await page.getByRole("button", { name: "Force failover" }).click();
   expect(await faultsWished(page)).toEqual([{ kind: "failover", to: "europe-west3", force: true }]);
 });
 

@@ -30,13 +30,13 @@ async function run(page: Page, yaml: string): Promise<void> {
 }
 
 test("trace: a write shows its way from the client over the leader to every copy", async () => {
-  await using page = await openPage("A write's story");
+  await using page = await openPage("Write trace");
   await page.getByText("No write yet.").waitFor();
   await write(page, "first");
   await write(page, "second");
   await page.getByRole("button", { name: /greeting = second .*saved in [\d.]+ ms$/ }).waitFor();
   await page.getByRole("button", { name: /greeting = first/ }).click();
-  const diagram = page.getByRole("region", { name: "The way of greeting = first" });
+  const diagram = page.getByRole("region", { name: "Trace of greeting = first" });
   const places = await diagram.locator(".place").allTextContents();
   expect(places.join(" ")).toMatch(
     /client in.*us-east4-a.*us-east4-b.*us-east4-c.*europe-west3-a.*europe-west3-b.*asia-southeast1-a.*asia-southeast1-b/,
@@ -75,7 +75,7 @@ test("scenarios: one's own runs, and what is wrong with it is said with its line
 });
 
 test("timeline: dragged back, one goes on differently from there", async () => {
-  await using page = await openPage("A write's story");
+  await using page = await openPage("Write trace");
   const [moment, slider] = [page.locator(".timeline-moment"), page.getByRole("slider")];
   await write(page, "what was");
   await page.getByRole("button", { name: /what was .*saved in [\d.]+ ms$/ }).waitFor();

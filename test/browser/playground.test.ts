@@ -96,7 +96,7 @@ test("playground: going back and living again comes to the same, and so does who
 test("playground: a link that is broken says so, and opens an ordinary playground", async () => {
   const { context, told } = await openPlayground("moment=abc");
   const updates = await told();
-  expect(updates).toContainEqual({ kind: "notice", message: expect.stringContaining("the link holds no moment") });
+  expect(updates).toContainEqual({ kind: "notice", message: expect.stringContaining("the link is invalid") });
   expect(updates).toContainEqual({ kind: "world", world: expect.objectContaining({ preset: "deploy" }) });
   await context.close();
 });

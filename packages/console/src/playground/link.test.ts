@@ -39,17 +39,17 @@ test("link: it names a preset, and holds any other topology", async () => {
 });
 
 test.each([
-  ["cut off", async () => (await fragmentOf(MOMENT)).slice(0, -20), /may have been cut off/],
-  ["no base64", async () => "moment=%%%", /may have been cut off/],
+  ["cut off", async () => (await fragmentOf(MOMENT)).slice(0, -20), /may have been truncated/],
+  ["no base64", async () => "moment=%%%", /may have been truncated/],
   ["too long", async () => `moment=${"A".repeat(FRAGMENT_CHARACTERS_MAX)}`, /the link is too long/],
-  ["small, and without end when unfolded", () => deflated("0".repeat(20_000_000)), /unfolds to more than/],
+  ["small, and without end when unfolded", () => deflated("0".repeat(20_000_000)), /decompresses to more than/],
 ])("link: one that is %s is refused in words", async (_what, fragment, says) => {
   await expect(fragment().then(valueOfFragment)).rejects.toThrow(says);
 });
 
 const [act] = MOMENT.acts;
 test.each([
-  ["no moment", [], /the link holds no moment/],
+  ["no moment", [], /the link is invalid/],
   ["a recording without end", { ...MOMENT, atMs: RECORDING_MS_MAX + 1 }, /atMs/],
   ["acts without number", { ...MOMENT, acts: Array(ACTIONS_MAX + 1).fill(act) }, /acts/],
   ["an act that there is not", { ...MOMENT, acts: [{ id: 1, atMs: 0, act: { kind: "explode" } }] }, /acts\[0\]/],

@@ -28,7 +28,10 @@ export async function fragmentOf(moment: Moment): Promise<string> {
   const bytes = await new Response(json.stream().pipeThrough(new CompressionStream("deflate-raw"))).bytes();
   const fragment = PREFIX + base64UrlFrom(bytes);
   if (fragment.length > FRAGMENT_CHARACTERS_MAX || json.size > MOMENT_BYTES_MAX) {
-    throw new KvorumError("invalid_argument", `this story is too long for a link: ${describeSizes(fragment.length)}`);
+    throw new KvorumError(
+      "invalid_argument",
+      `this recording is too long for a link: ${describeSizes(fragment.length)}`,
+    );
   }
   return fragment;
 }
@@ -48,7 +51,7 @@ export async function valueOfFragment(fragment: string): Promise<unknown> {
     if (cause instanceof KvorumError) {
       throw cause;
     }
-    throw new KvorumError("invalid_argument", "the link holds no moment: it may have been cut off on its way", {
+    throw new KvorumError("invalid_argument", "the link is invalid: it may have been truncated", {
       cause,
     });
   }
@@ -63,7 +66,7 @@ async function inflate(bytes: Uint8Array<ArrayBuffer>): Promise<string> {
   for await (const part of unfolded) {
     sizeBytes += part.length;
     if (sizeBytes > MOMENT_BYTES_MAX) {
-      throw new KvorumError("invalid_argument", `the link unfolds to more than ${MOMENT_BYTES_MAX} bytes`);
+      throw new KvorumError("invalid_argument", `the link decompresses to more than ${MOMENT_BYTES_MAX} bytes`);
     }
     text += decoder.decode(part, { stream: true });
   }

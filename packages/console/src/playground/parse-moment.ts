@@ -64,5 +64,5 @@ export function parseMoment(value: unknown): Moment {
     return parsed.data;
   }
   const [problem] = schemaProblems(parsed.error.issues, value);
-  throw new KvorumError("invalid_argument", `the link holds no moment: ${problem?.message ?? "it has another form"}`);
+  throw new KvorumError("invalid_argument", `the link is invalid: ${problem?.message ?? "it has another form"}`);
 }

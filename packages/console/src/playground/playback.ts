@@ -185,7 +185,7 @@ export class Playback {
       waitedMs += ON_THE_WAY_MS;
       if (waitedMs === JUMP_MS_MAX && !isRemembered) {
         world.halt();
-        updates.add([{ kind: "notice", message: "this moment is far: you see how far your machine came in time" }]);
+        updates.add([{ kind: "notice", message: "the replay timed out before its target, and stopped here" }]);
       }
     }, ON_THE_WAY_MS);
     if (!this.#isJumpNext) {

@@ -57,7 +57,7 @@ const act: z.ZodType<UserAction> = z.discriminatedUnion("kind", [
 ]);
 
 const command = z.strictObject({
-  kind: z.literal("act", { error: "the time of a running cluster is nobody's: it takes acts only" }),
+  kind: z.literal("act", { error: "a running cluster accepts only actions, not playback commands" }),
   act,
 });
 

@@ -117,7 +117,7 @@ test.each([
     '{"kind":"act","act":{"kind":"fault","action":{"kind":"kill","datacenters":["<b>"]}}}',
     /<b>/,
   ],
-  ["the time of a running cluster", '{"kind":"speed","speed":2}', /nobody's/],
+  ["the time of a running cluster", '{"kind":"speed","speed":2}', /only actions/],
 ])("console: a wrong command is told what is wrong: %s", async (_, body, message) => {
   const refused = await send(body);
   expect(refused).toMatchObject({ status: 400, text: expect.stringMatching(message) });

@@ -10,7 +10,10 @@ export const ownPagesOnly: MiddlewareHandler = async (context, next) => {
   const host = context.req.header("host") ?? "";
   const origin = context.req.header("origin") ?? `http://${host}`;
   if (!LOOPBACK_NAMES.includes(host.replace(/:\d+$/, "")) || origin !== `http://${host}`) {
-    return context.text(`the console answers its own page at localhost; this was asked of ${host} by ${origin}\n`, 403);
+    return context.text(
+      `the console accepts only same-origin requests on localhost; found host ${host}, origin ${origin}\n`,
+      403,
+    );
   }
   return await next();
 };

@@ -35,7 +35,7 @@ async function listen(server: Server, port: number): Promise<void> {
   try {
     await once(server, "listening");
   } catch (cause) {
-    throw new KvorumError("port_busy", `port ${port} on ${HOST} cannot be listened to`, { cause });
+    throw new KvorumError("port_busy", `cannot listen on ${HOST}:${port}`, { cause });
   }
 }
 

@@ -33,9 +33,9 @@ test("answer: a stale one says what it missed, and when that was committed", () 
 test("answer: it says who served it, and what that one knew of its age", () => {
   const agesMs = [0, 40, null];
   expect(agesMs.map((ageMs) => wordsOf({ ...READ, ageMs }).lines)).toEqual([
-    ["asia-southeast1-a in Singapore answered. It had everything that it had heard of."],
-    ["asia-southeast1-a in Singapore answered. It was 40 ms behind what it had heard of."],
-    ["asia-southeast1-a in Singapore answered. It had not heard from the others for a while."],
+    ["asia-southeast1-a in Singapore answered. It had applied every commit known to it."],
+    ["asia-southeast1-a in Singapore answered. It was 40 ms behind the latest commit known to it."],
+    ["asia-southeast1-a in Singapore answered. Its replication lag was unknown."],
   ]);
 });
 

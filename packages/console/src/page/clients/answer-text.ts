@@ -27,7 +27,9 @@ export function answerText({ act, atMs, ended }: ActionRecord): AnswerText {
       return {
         mood: "good",
         headline: `${act.kind === "delete" ? "Deleted" : "Saved"} in ${formatDuration(tookMs)}`,
-        lines: [`It is on disk in ${formatCount(outcome.datacentersDurable, "datacenter")}; the others are told.`],
+        lines: [
+          `It is on disk in ${formatCount(outcome.datacentersDurable, "datacenter")}; the others replicate it asynchronously.`,
+        ],
         missed: null,
       };
     case "read":
@@ -35,7 +37,7 @@ export function answerText({ act, atMs, ended }: ActionRecord): AnswerText {
     case "failed":
       return {
         mood: "failed",
-        headline: `No success after ${formatDuration(tookMs)}`,
+        headline: `Failed after ${formatDuration(tookMs)}`,
         lines: [outcome.message],
         missed: null,
       };
@@ -46,7 +48,7 @@ export function answerText({ act, atMs, ended }: ActionRecord): AnswerText {
 }
 
 function waitingFor(kind: ActionRecord["act"]["kind"]): string {
-  return kind === "get" ? "Asking…" : kind === "delete" ? "Deleting…" : "Saving…";
+  return kind === "get" ? "Reading…" : kind === "delete" ? "Deleting…" : "Saving…";
 }
 
 function readWords(read: Extract<Outcome, { kind: "read" }>, tookMs: number): AnswerText {
@@ -66,12 +68,12 @@ function readWords(read: Extract<Outcome, { kind: "read" }>, tookMs: number): An
 /** How old the state was that the answer came from, as far as the datacenter itself could tell. */
 function formatAge({ ageMs, isStrong }: Extract<Outcome, { kind: "read" }>): string {
   if (isStrong) {
-    return "This was the newest there was.";
+    return "This was the latest committed value.";
   }
   if (ageMs === null) {
-    return "It had not heard from the others for a while.";
+    return "Its replication lag was unknown.";
   }
   return ageMs === 0
-    ? "It had everything that it had heard of."
-    : `It was ${formatDuration(ageMs)} behind what it had heard of.`;
+    ? "It had applied every commit known to it."
+    : `It was ${formatDuration(ageMs)} behind the latest commit known to it.`;
 }

@@ -19,10 +19,10 @@ export function Answer({ record }: { readonly record: ActionRecord }) {
         </span>{" "}
         {headline}
       </p>
-      {value === undefined ? null : <p class="clients-value">{value ?? <em>nothing there</em>}</p>}
+      {value === undefined ? null : <p class="clients-value">{value ?? <em>not found</em>}</p>}
       {missed === null ? null : (
         <p class="clients-missed">
-          <strong>Already old.</strong> {missed}
+          <strong>Stale read.</strong> {missed}
         </p>
       )}
       {lines.map((line) => (
@@ -45,7 +45,7 @@ interface LegsProps {
 function Legs({ legs, fromMs, tookMs }: LegsProps) {
   const share = (durationMs: number): string => `${Math.min(100, (100 * durationMs) / Math.max(tookMs, 0.01))}%`;
   return (
-    <ol class="clients-legs" aria-label="The way that it took">
+    <ol class="clients-legs" aria-label="Path of the operation">
       {legs.map((leg) => (
         <li key={`${leg.sentAtMs} ${leg.from} ${leg.to} ${leg.what}`}>
           <span class="clients-leg-ends">

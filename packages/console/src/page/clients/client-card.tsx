@@ -18,9 +18,9 @@ export interface ClientChoice {
 }
 
 const LEVELS: readonly { readonly level: ReadLevel; readonly means: string }[] = [
-  { level: "eventual", means: "The nearest copy: quick, maybe a little old." },
+  { level: "eventual", means: "The nearest replica: fast, possibly stale." },
   { level: "session", means: "Never older than what this client has seen." },
-  { level: "strong", means: "The newest there is, however far away." },
+  { level: "strong", means: "The latest value, from the leader." },
 ];
 
 interface ClientCardProps {

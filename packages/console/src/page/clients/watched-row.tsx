@@ -25,7 +25,7 @@ export function WatchedRow({ model }: { readonly model: Model }) {
               <dt>{placeOf(region)}</dt>
               <dd>
                 {isSilent ? <em>no answer</em> : (value ?? <em>nothing yet</em>)}
-                {isOld ? <small> not the newest</small> : null}
+                {isOld ? <small> stale</small> : null}
               </dd>
             </div>
           );

@@ -22,7 +22,7 @@ test("activeFaults: a region that is cut off is said in words, and healed where 
 test("activeFaults: a link that is slow and lossy is one thing, with both settings", () => {
   const links = [{ from: "us-east4", to: "europe-west3", bothWays: true, rttMs: 1_000, lossPercent: 20 }];
   expect(activeFaults({ ...SCENE, links }).map(({ says }) => says)).toEqual([
-    "Virginia – Frankfurt: 1 s there and back, 20 % of packets lost",
+    "Virginia – Frankfurt: 1 s round trip, 20 % of packets lost",
   ]);
 });
 

@@ -37,14 +37,14 @@ function brokenLink(change: LinkChange): readonly ActiveFault[] {
 
 function linkWords(change: LinkChange): string {
   const { from, to, bothWays, partitioned, rttMs, lossPercent, bandwidthBytesPerSecond } = change;
-  const [source, target] = [placeOf(from), to === null ? "everybody else" : placeOf(to)];
+  const [source, target] = [placeOf(from), to === null ? "all others" : placeOf(to)];
   const ends = `${source} ${bothWays ? "–" : "→"} ${target}`;
   if (partitioned === true) {
     const isCutOff = to === null && bothWays;
     return isCutOff ? `${source} is cut off` : `${ends}: cut`;
   }
   const parts = [
-    ...(rttMs === undefined ? [] : [`${durationText(rttMs)} there and back`]),
+    ...(rttMs === undefined ? [] : [`${durationText(rttMs)} round trip`]),
     ...(lossPercent === undefined ? [] : [`${lossPercent} % of packets lost`]),
     ...(bandwidthBytesPerSecond === undefined ? [] : [`${Math.round(bandwidthBytesPerSecond / 1_000)} kB/s`]),
   ];
@@ -62,8 +62,8 @@ function brokenDatacenter({ datacenter, state, flushMs }: SceneDatacenter): read
   const fastDisk: FaultAction = { kind: "slow-disk", datacenters, flushMs: null };
   return [
     ...(state === "paused" ? [broken("is paused", { label: "Resume", action: { kind: "resume", datacenters } })] : []),
-    ...(state === "gone" ? [broken("is gone", { label: "Start", action: start })] : []),
-    ...(state === "diverged" ? [broken("differs from the others: wipe it", null)] : []),
+    ...(state === "gone" ? [broken("is down", { label: "Start", action: start })] : []),
+    ...(state === "diverged" ? [broken("has diverged: wipe it", null)] : []),
     ...(flushMs === null ? [] : [broken(`has a slow disk: +${flushMs} ms`, { label: "Heal", action: fastDisk })]),
   ];
 }

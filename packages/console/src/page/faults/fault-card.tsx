@@ -40,7 +40,7 @@ export function FaultCard({ target, opener, scene, topology, inflict, onClose }:
       class="faults-card"
       popover="auto"
       role="dialog"
-      aria-label={`What to do to ${name}`}
+      aria-label={`Actions for ${name}`}
       onToggle={({ newState }) => newState === "closed" && onClose()}
     >
       <h2>
@@ -56,7 +56,7 @@ export function FaultCard({ target, opener, scene, topology, inflict, onClose }:
         <div class="faults-question">
           <p>{asked.warning}</p>
           <button type="button" onClick={() => setAsked(null)}>
-            Leave it
+            Cancel
           </button>{" "}
           <button type="button" class="faults-grave" onClick={() => choose(asked)}>
             {asked.label.replace("…", "")}

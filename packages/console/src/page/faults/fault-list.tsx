@@ -20,16 +20,18 @@ export function FaultList({ model, scene }: { readonly model: Model; readonly sc
   const latest = faultNotice(model.records.value, model.events.value);
   const notice = latest?.id === readId ? null : latest;
   return (
-    <section class="faults" aria-label="What is broken">
+    <section class="faults" aria-label="Active faults">
       {broken.length === 0 ? (
-        <p class="faults-hint">{notice === null ? "Click a datacenter, a region or a link to break it." : null}</p>
+        <p class="faults-hint">
+          {notice === null ? "Click a datacenter, a region or a link to inject a fault." : null}
+        </p>
       ) : (
         <>
           {broken.length <= SEEN_MAX ? (
             <Remedies broken={broken} inflictAll={inflictAll} />
           ) : (
             <details class="faults-many">
-              <summary>{broken.length} things are broken</summary>
+              <summary>{broken.length} active faults</summary>
               <Remedies broken={broken} inflictAll={inflictAll} />
             </details>
           )}

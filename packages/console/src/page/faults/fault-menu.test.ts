@@ -16,8 +16,8 @@ function titles(target: Target, scene: Scene): readonly string[] {
 }
 
 test("menuOf: a leader can hand over, another voter can be given the lead, a learner neither", () => {
-  expect(titles(datacenter("us-east4-a"), SCENE)).toContain("Hand over the lead");
-  expect(titles(datacenter("us-east4-b"), SCENE)).toContain("Give it the lead");
+  expect(titles(datacenter("us-east4-a"), SCENE)).toContain("Transfer leadership");
+  expect(titles(datacenter("us-east4-b"), SCENE)).toContain("Make leader");
   expect(titles(datacenter("europe-west3-a"), SCENE).filter((title) => title.includes("lead"))).toEqual([]);
 });
 
@@ -34,11 +34,11 @@ test("menuOf: what is paused can go on", () => {
 test("menuOf: moving the writes by force asks first, and says what may be lost", () => {
   const regions = SCENE.regions.map((one) => (one.region === frankfurt ? { ...one, lagEntries: 3 } : one));
   const menu = menuOf({ kind: "region", region: frankfurt }, { ...SCENE, regions }, TOPOLOGY);
-  const [planned, forced] = menu.find(({ title }) => title === "Move the writes to Frankfurt")?.choices ?? [];
+  const [planned, forced] = menu.find(({ title }) => title === "Fail over to Frankfurt")?.choices ?? [];
   expect(planned).toMatchObject({ action: { kind: "failover", to: frankfurt, force: false }, warning: null });
   expect(forced?.action).toEqual({ kind: "failover", to: frankfurt, force: true });
   expect(forced?.warning).toContain(
-    "Virginia confirmed and Frankfurt has not received are lost. It is 3 entries behind",
+    "Virginia acknowledged and Frankfurt has not received are lost. It is 3 entries behind",
   );
 });
 
@@ -79,5 +79,5 @@ test("menuOf: wiping most of the voters warns that writes stop", () => {
   const warningFor = (target: Target): string | null | undefined =>
     menuOf(target, SCENE, TOPOLOGY).find(({ title }) => title === "Wipe")?.choices[0]?.warning;
   expect(warningFor({ kind: "region", region: virginia })).toContain("writes stop");
-  expect(warningFor({ kind: "region", region: frankfurt })).toContain("fetched from the others");
+  expect(warningFor({ kind: "region", region: frankfurt })).toContain("restored from other replicas");
 });

@@ -70,7 +70,7 @@ function datacenterMenu(datacenter: DatacenterId, scene: Scene): readonly MenuEn
   const found = scene.datacenters.find((one) => one.datacenter === datacenter);
   const isVoter = found?.part === "voter" || found?.part === "leader";
   return [
-    ...cutEntries(datacenter, "It runs, and nobody hears of it."),
+    ...cutEntries(datacenter, "It keeps running, isolated from the network."),
     ...processEntries([datacenter], [found?.state ?? "up"]),
     ...(isVoter && found.state === "up" ? [leadEntry(datacenter, found.part === "leader")] : []),
     ...linkEntries(datacenter, null),
@@ -86,7 +86,7 @@ function regionMenu(region: Region, scene: Scene, topology: Topology): readonly 
   }
   const states = scene.datacenters.filter((one) => one.region === region).map(({ state }) => state);
   return [
-    ...cutEntries(region, "It runs, and no other region hears of it."),
+    ...cutEntries(region, "It keeps running, isolated from other regions."),
     ...(region === scene.primaryRegion ? [] : [primaryEntry(region, scene)]),
     ...processEntries(datacenters, states),
     ...linkEntries(region, null),
@@ -99,8 +99,8 @@ function linkMenu({ a, b }: { readonly a: Region; readonly b: Region }): readonl
   const [nameA, nameB] = [placeOf(a), placeOf(b)];
   return [
     {
-      title: "Cut",
-      hint: "Nothing gets through.",
+      title: "Partition",
+      hint: "Drop all traffic.",
       choices: [
         sure("Both ways", { kind: "partition", a, b, oneWay: false }),
         sure(`${nameA} → ${nameB}`, { kind: "partition", a, b, oneWay: true }),
@@ -114,31 +114,31 @@ function linkMenu({ a, b }: { readonly a: Region; readonly b: Region }): readonl
 function cutEntries(place: string, hint: string): readonly MenuEntry[] {
   const choices = [
     sure("Both ways", { kind: "partition", a: place, b: null, oneWay: false }),
-    sure("It can only hear", { kind: "partition", a: place, b: null, oneWay: true }),
+    sure("Block outgoing traffic", { kind: "partition", a: place, b: null, oneWay: true }),
   ];
-  return [{ title: "Cut off", hint, choices }];
+  return [{ title: "Partition", hint, choices }];
 }
 
 function linkEntries(a: string, b: string | null): readonly MenuEntry[] {
   return [
     {
-      title: "Slow down",
-      hint: "There and back takes this long.",
+      title: "Add latency",
+      hint: "Set the round-trip time.",
       choices: RTT_CHOICES_MS.map((rttMs) => sure(msText(rttMs), { kind: "slow-link", a, b, rttMs })),
     },
     {
-      title: "Lose packets",
-      hint: "They are sent again, and arrive late.",
+      title: "Packet loss",
+      hint: "Lost packets are retransmitted.",
       choices: LOSS_CHOICES_PERCENT.map((percent) => sure(`${percent} %`, { kind: "loss", a, b, percent })),
     },
     {
-      title: "Make narrow",
-      hint: "So much gets through, the rest waits.",
+      title: "Limit bandwidth",
+      hint: "Excess traffic is queued.",
       choices: BANDWIDTH_CHOICES.map(({ label, bytesPerSecond }) =>
         sure(label, { kind: "bandwidth", a, b, bytesPerSecond }),
       ),
     },
-    { title: "Heal", hint: "As it was.", choices: [sure("Heal", { kind: "heal", a, b })] },
+    { title: "Heal", hint: "Remove the injected faults.", choices: [sure("Heal", { kind: "heal", a, b })] },
   ];
 }
 
@@ -151,15 +151,13 @@ function processEntries(
   const isGone = states.includes("gone");
   const runs = states.some((state) => state !== "paused" && state !== "gone");
   return [
-    ...(isPaused ? [entry("Resume", "Goes on as if nothing had happened.", { kind: "resume", datacenters })] : []),
-    ...(isGone
-      ? [entry("Start", "With what is on its disk.", { kind: "restart", datacenters, stopFirst: false })]
-      : []),
+    ...(isPaused ? [entry("Resume", "Continue the suspended process.", { kind: "resume", datacenters })] : []),
+    ...(isGone ? [entry("Start", "Recover from its disk.", { kind: "restart", datacenters, stopFirst: false })] : []),
     ...(runs
       ? [
-          entry("Pause", "Frozen, not stopped: its memory stays.", { kind: "pause", datacenters }),
-          entry("Kill", "Ends at once; what was not on disk is gone.", { kind: "kill", datacenters }),
-          entry("Restart", "Stopped in order, and started again.", { kind: "restart", datacenters, stopFirst: true }),
+          entry("Pause", "Suspend the process, keeping its memory.", { kind: "pause", datacenters }),
+          entry("Kill", "Crash it, losing what is not on disk.", { kind: "kill", datacenters }),
+          entry("Restart", "Shut down gracefully and start again.", { kind: "restart", datacenters, stopFirst: true }),
         ]
       : []),
   ];
@@ -167,8 +165,8 @@ function processEntries(
 
 function leadEntry(datacenter: DatacenterId, isLeader: boolean): MenuEntry {
   return isLeader
-    ? entry("Hand over the lead", "Another voter takes the writes.", { kind: "transfer-leadership", to: null })
-    : entry("Give it the lead", "It takes the writes from then on.", { kind: "transfer-leadership", to: datacenter });
+    ? entry("Transfer leadership", "Another voter becomes the leader.", { kind: "transfer-leadership", to: null })
+    : entry("Make leader", "Transfer leadership to this voter.", { kind: "transfer-leadership", to: datacenter });
 }
 
 function diskEntry(datacenters: readonly DatacenterId[], scene: Scene): MenuEntry {
@@ -176,8 +174,8 @@ function diskEntry(datacenters: readonly DatacenterId[], scene: Scene): MenuEntr
     sure(`+${msText(flushMs)}`, { kind: "slow-disk", datacenters, flushMs }),
   );
   const isSlow = chosenOf(datacenters, scene).some(({ flushMs }) => flushMs !== null);
-  const asBefore = isSlow ? [sure("As it was", { kind: "slow-disk", datacenters, flushMs: null })] : [];
-  return { title: "Slow disk", hint: "Every write to it takes longer.", choices: [...slower, ...asBefore] };
+  const asBefore = isSlow ? [sure("Normal", { kind: "slow-disk", datacenters, flushMs: null })] : [];
+  return { title: "Slow disk", hint: "Delay every flush.", choices: [...slower, ...asBefore] };
 }
 
 function wipeEntry(datacenters: readonly DatacenterId[], scene: Scene): MenuEntry {
@@ -185,12 +183,12 @@ function wipeEntry(datacenters: readonly DatacenterId[], scene: Scene): MenuEntr
   const wiped = chosenOf(datacenters, scene).filter((one) => voters.includes(one));
   const consequence =
     2 * wiped.length > voters.length
-      ? "Most voters are among them: writes stop, until you move them by force to another region."
-      : "What was there is fetched from the others again.";
+      ? "That is a majority of the voters: writes stop until you force a failover to another region."
+      : "The data is restored from other replicas.";
   const warning = `Everything on the disk of ${datacenters.join(", ")} is deleted. ${consequence}`;
   return {
     title: "Wipe",
-    hint: "Its disk is emptied.",
+    hint: "Erase its disk.",
     choices: [{ label: "Wipe…", action: { kind: "wipe", datacenters }, warning }],
   };
 }
@@ -205,14 +203,14 @@ function primaryEntry(region: Region, scene: Scene): MenuEntry {
   const known =
     behind === null || behind === 0 ? "" : ` It is ${behind} ${behind === 1 ? "entry" : "entries"} behind now.`;
   return {
-    title: `Move the writes to ${name}`,
-    hint: `In order if ${primary} answers; by force if it is lost.`,
+    title: `Fail over to ${name}`,
+    hint: `Planned if ${primary} is reachable, forced if it is lost.`,
     choices: [
-      sure("In order", { kind: "failover", to: region, force: false }),
+      sure("Planned", { kind: "failover", to: region, force: false }),
       {
-        label: "By force…",
+        label: "Force failover…",
         action: { kind: "failover", to: region, force: true },
-        warning: `${name} goes on with what it has. Writes that ${primary} confirmed and ${name} has not received are lost.${known}`,
+        warning: `${name} continues from its own log. Writes that ${primary} acknowledged and ${name} has not received are lost.${known}`,
       },
     ],
   };

@@ -20,12 +20,12 @@ test("faultNotice: what a forced failover lost is counted, and where it is kept 
   expect(faultNotice([write, record], [kept])).toEqual({
     id: record.id,
     mood: "bad",
-    says: "Frankfurt took over by force. 2 confirmed writes were lost.",
+    says: "Frankfurt took over by force. 2 acknowledged writes were lost.",
     lostWrites: [
       { versionstamp: "0001", wrote: "cart = one" },
       { versionstamp: "0002", wrote: null },
     ],
-    branches: ["us-east4-a keeps what was there as branch epoch-1"],
+    branches: ["us-east4-a keeps the lost writes as branch epoch-1"],
   });
 });
 
@@ -33,7 +33,7 @@ test("faultNotice: what was lost is still said when somebody has healed the link
   const lost = { commits: 1, versionstamps: ["0001"] };
   const failover = faultRecord(FORCED, { kind: "failed_over", epoch: 2, lost });
   const healed = faultRecord({ kind: "heal", a: null, b: null }, { kind: "done" });
-  expect(faultNotice([failover, healed], [])?.says).toContain("1 confirmed write was lost");
+  expect(faultNotice([failover, healed], [])?.says).toContain("1 acknowledged write was lost");
 });
 
 test("faultNotice: a planned failover loses nothing", () => {

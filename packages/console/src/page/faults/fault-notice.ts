@@ -47,7 +47,7 @@ function noticeOf(
   const { action } = record.act;
   const region = action.kind === "failover" ? placeOf(action.to) : "";
   if (record.ended === null) {
-    return action.kind === "failover" ? plain(id, "waiting", `The writes are moving to ${region}…`) : null;
+    return action.kind === "failover" ? plain(id, "waiting", `Failing over to ${region}…`) : null;
   }
   const { outcome } = record.ended;
   switch (outcome.kind) {
@@ -75,8 +75,8 @@ function failoverNotice(
   const { commits, versionstamps } = lost;
   const cost =
     commits === null
-      ? "Nobody knows how many writes were lost."
-      : `${commits} confirmed ${commits === 1 ? "write was" : "writes were"} lost.`;
+      ? "The number of lost writes is unknown."
+      : `${commits} acknowledged ${commits === 1 ? "write was" : "writes were"} lost.`;
   return {
     id,
     mood: "bad",
@@ -107,7 +107,7 @@ function branchesSince(events: readonly Event[], sinceMs: number): readonly stri
   const kept = events.filter((event) => event.kind === "branch_kept").filter(({ atMs }) => atMs >= sinceMs);
   return [...Map.groupBy(kept, ({ branch }) => branch)].map(([branch, copies]) => {
     const places = copies.map(({ datacenter }) => datacenter).join(" and ");
-    return `${places} ${copies.length === 1 ? "keeps" : "keep"} what was there as branch ${branch}`;
+    return `${places} ${copies.length === 1 ? "keeps" : "keep"} the lost writes as branch ${branch}`;
   });
 }
 

@@ -21,11 +21,11 @@ test("headlineOf: a region that is old falls behind", () => {
 });
 
 test("headlineOf: without a leader nobody takes writes", () => {
-  expect(headlineOf({ ...SCENE, leader: null })).toBe("Nobody takes writes: Virginia has no leader.");
+  expect(headlineOf({ ...SCENE, leader: null })).toBe("Writes are unavailable: Virginia has no leader.");
 });
 
-test("behindOf: a region that nobody hears of is out of touch", () => {
-  expect(behindOf(singaporeAged(null), "asia-southeast1")).toEqual({ says: "out of touch", isMuch: true });
+test("behindOf: a region that nobody hears of is lag unknown", () => {
+  expect(behindOf(singaporeAged(null), "asia-southeast1")).toEqual({ says: "lag unknown", isMuch: true });
 });
 
 test.each([

@@ -12,18 +12,18 @@ export const ROLE_LABELS: Readonly<Record<Role, string>> = {
 /** What each part does, for somebody who has never seen it. */
 export const ROLE_HINTS: Readonly<Record<Role, string>> = {
   leader: "takes the writes",
-  voter: "confirms them",
-  relay: "fetches them for its region",
-  learner: "gets a copy",
+  voter: "votes on commits and elections",
+  relay: "pulls the log for its region",
+  learner: "replicates without voting",
 };
 
 export const STATE_LABELS: Readonly<Record<SceneDatacenter["state"], string>> = {
   up: "up",
   catching_up: "catching up",
   paused: "paused",
-  silent: "silent",
-  gone: "gone",
-  diverged: "differs",
+  silent: "unresponsive",
+  gone: "down",
+  diverged: "diverged",
 };
 
 /** From here on a region is called out for being old. */
@@ -41,13 +41,13 @@ export function behindOf(scene: Scene, region: string): Behind {
     return { says: "clients only", isMuch: false };
   }
   if (own.every(({ state }) => state === "gone")) {
-    return { says: "gone", isMuch: true };
+    return { says: "down", isMuch: true };
   }
   if (region === scene.primaryRegion) {
     return scene.leader === null ? { says: "no leader", isMuch: true } : { says: "takes the writes", isMuch: false };
   }
   if (found === undefined || found.ageMs === null) {
-    return { says: "out of touch", isMuch: true };
+    return { says: "lag unknown", isMuch: true };
   }
   return found.ageMs < 1
     ? { says: "up to date", isMuch: false }
@@ -70,7 +70,7 @@ export function durationText(ms: number): string {
 export function headlineOf(scene: Scene): string {
   const primary = placeOf(scene.primaryRegion);
   if (scene.leader === null) {
-    return `Nobody takes writes: ${primary} has no leader.`;
+    return `Writes are unavailable: ${primary} has no leader.`;
   }
   const others = scene.regions.map(({ region }) => region).filter((region) => region !== scene.primaryRegion);
   const served = others.filter((region) => scene.datacenters.some((one) => one.region === region));

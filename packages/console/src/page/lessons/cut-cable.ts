@@ -14,7 +14,7 @@ export const CUT_CABLE: Lesson = {
   steps: [cut, ask, insist, healed],
   closing: ({ cast: { home, far } }) => [
     `${home.name} never waits for ${far.name}, so it never notices that ${far.name} is gone.`,
-    `${far.name} has a choice that no cleverness takes away: an old answer, or none. The reader chooses, by how it reads.`,
+    `${far.name} can return a stale value or an error. The consistency level of each read decides which.`,
   ],
 };
 
@@ -22,20 +22,20 @@ function cut({ cast: { home, far } }: Observations): Step {
   return {
     says: [
       `A price stands at *10*, in every region. Then an anchor tears the cables of *${far.name}*: nothing gets in or out.`,
-      `In ${home.name} somebody changes the price to *20*.`,
+      `In ${home.name} a client changes the price to *20*.`,
     ],
     asks: {
       text: `Does it work in ${home.name}?`,
       choices: [
         {
-          text: "No, every copy must hear of it first",
-          otherwise: "A write waits for the datacenters next door, never for another region.",
+          text: "No, every replica must receive it first",
+          otherwise: "A write waits for the voters of the primary region, never for another region.",
         },
         {
           text: "Yes, but slower",
-          otherwise: `Nobody in ${home.name} waits for ${far.name}, so nobody waited in vain.`,
+          otherwise: `Replication to ${far.name} is asynchronous, so the commit does not wait for it.`,
         },
-        { text: "Yes, as quickly as ever", otherwise: "Mostly it is so. This time it took longer." },
+        { text: "Yes, as quickly as ever", otherwise: "Usually. This time it took longer." },
       ],
     },
     moves: [
@@ -52,7 +52,7 @@ function cut({ cast: { home, far } }: Observations): Step {
       return {
         isTrue: isWritten ? (isAsQuick ? 2 : 1) : 0,
         says: [
-          `${isWritten ? "Saved" : "No success"} after *${formatDuration(afterMs)}*. Before the cut it had taken ${formatDuration(beforeMs)}.`,
+          `${isWritten ? "Saved" : "Failed"} after *${formatDuration(afterMs)}*. Before the cut it had taken ${formatDuration(beforeMs)}.`,
         ],
       };
     },
@@ -61,13 +61,13 @@ function cut({ cast: { home, far } }: Observations): Step {
 
 function ask({ cast: { far } }: Observations): Step {
   return {
-    says: [`Meanwhile somebody in ${far.name} looks at the price, the usual way: from the copy next door.`],
+    says: [`Meanwhile a client in ${far.name} looks at the price, the usual way: from the local replica.`],
     asks: {
       text: "What do they get?",
       choices: [
-        { text: "An error", otherwise: "The copy next door is whole, and this kind of read asks nobody else." },
-        { text: "10", otherwise: "Mostly it is so. This time the copy knew more." },
-        { text: "20", otherwise: `The change was made behind the cut. Nobody in ${far.name} can know of it.` },
+        { text: "An error", otherwise: "The local replica is healthy, and an eventual read contacts no other node." },
+        { text: "10", otherwise: "Usually. This time the replica was up to date." },
+        { text: "20", otherwise: `The write was made during the partition, so ${far.name} cannot have it.` },
       ],
     },
     moves: [read("old", "eventual", { client: "b", at: far, key: KEY })],
@@ -79,7 +79,7 @@ function ask({ cast: { far } }: Observations): Step {
           answer === null
             ? `There was no answer within ${formatDuration(seen.tookMs("old"))}.`
             : `*${answer.value ?? "nothing"}*, in ${formatDuration(seen.tookMs("old"))}, as if nothing had happened.`,
-          `The cables tore *${formatDuration(seen.record("old").atMs - seen.record("cut").atMs)}* ago. Since then no news has come to ${far.name}, and none has left.`,
+          `The cables tore *${formatDuration(seen.record("old").atMs - seen.record("cut").atMs)}* ago. Since then no message has reached ${far.name}, and none has left.`,
         ],
       };
     },
@@ -98,7 +98,7 @@ function insist({ cast: { far } }: Observations): Step {
           text: "10, the best that is known there",
           otherwise: "A strong read never passes off an old value as the newest.",
         },
-        { text: "An error, after a while", otherwise: "Here somebody could be reached who knew." },
+        { text: "An error, after a while", otherwise: "This time the leader was reachable." },
       ],
     },
     speed: 5,
@@ -109,7 +109,7 @@ function insist({ cast: { far } }: Observations): Step {
         isTrue: answer === null ? 1 : answer.value === "10" ? 0 : null,
         says: [
           answer === null
-            ? `It tried for *${formatDuration(seen.tookMs("strong"))}* and gave up. An honest “I do not know”.`
+            ? `It tried for *${formatDuration(seen.tookMs("strong"))}* and failed rather than return a stale value.`
             : `*${answer.value ?? "nothing"}*, after ${formatDuration(seen.tookMs("strong"))}, from ${answer.datacenter}.`,
         ],
       };
@@ -123,21 +123,21 @@ function healed({ cast: { far } }: Observations): Step {
     asks: {
       text: `When does ${far.name} know the price of 20?`,
       choices: [
-        { text: "Within seconds, by itself", otherwise: "Mostly it is so. This time it took longer." },
+        { text: "Within seconds, by itself", otherwise: "Usually. This time it took longer." },
         {
           text: "When somebody writes it again",
-          otherwise: `${far.name} knows where it stopped, and asks for everything since.`,
+          otherwise: `${far.name} resumes replication from its last log entry.`,
         },
       ],
     },
     moves: [
-      inflict("heal", "The cable is mended", { kind: "heal", a: null, b: null }),
+      inflict("heal", "The cable is repaired", { kind: "heal", a: null, b: null }),
       until("caught up", `${far.name} asks for what it missed`, (seen) => seen.valueIn(seen.cast.far) === "20", 20_000),
     ],
     tells: (seen) => {
       const waitedMs = seen.reachedAfterMs("caught up", "heal");
       return waitedMs === null
-        ? { isTrue: null, says: [`Not within ${formatDuration(20_000)}. Something else keeps it away.`] }
+        ? { isTrue: null, says: [`Not within ${formatDuration(20_000)}. Another fault blocks replication.`] }
         : {
             isTrue: 0,
             says: [`After *${formatDuration(waitedMs)}*. It fetched everything that it had missed, in order.`],

@@ -87,7 +87,7 @@ test("lesson: a user who leaves after a forced failover finds the primary region
   expect(model.scene.value).toMatchObject({ primaryRegion: "us-east4", links: [] });
 });
 
-test("lesson: when time is turned back under it, it says so instead of explanation what did not happen", async () => {
+test("lesson: when time is turned back under it, it says so instead of explaining what did not happen", async () => {
   await using channel = await openTestChannel("deploy");
   const play = new LessonRunner(STALE_READ, new Model(channel));
   const question = await readersTurn(play, null);
@@ -99,7 +99,7 @@ test("lesson: when time is turned back under it, it says so instead of explanati
   await found(() => (play.stage.value.kind === "acting" ? true : null), AbortSignal.timeout(TIMEOUT_MS));
   channel.forget();
   const end = await readersTurn(play, next);
-  expect(end).toMatchObject({ kind: "stuck", why: expect.stringContaining("Time was turned back") });
+  expect(end).toMatchObject({ kind: "stuck", why: expect.stringContaining("was rewound") });
 });
 
 test("lesson: a cluster of one region cannot play it, and the reader is told why", async () => {

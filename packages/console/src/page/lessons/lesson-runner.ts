@@ -106,7 +106,7 @@ export class LessonRunner {
     const scene = this.#model.scene.peek();
     const cast = world === null || scene === null ? null : lessonRegionsOf(world.topology, scene.primaryRegion);
     if (cast === null) {
-      throw new StuckError("This lesson needs a cluster with copies in two regions, and this one has them in one.");
+      throw new StuckError("This lesson needs a cluster with replicas in two regions, and this one has them in one.");
     }
     this.#home = cast.home.region;
     return new Observations(this.#model, cast);

@@ -42,7 +42,7 @@ export function LessonView({ play, model, next, onBegin, onLeave }: LessonViewPr
             </button>
           )}
           <button type="button" onClick={() => onBegin(lesson)}>
-            Once more
+            Restart lesson
           </button>
         </p>
       ) : null}
@@ -64,7 +64,7 @@ function StageView({ play, stage }: { readonly play: LessonRunner; readonly stag
     case "preparing":
       return (
         <p class="lessons-turn" tabIndex={-1} role="status">
-          Putting the cluster in order…
+          Healing the cluster…
         </p>
       );
     case "stuck":
@@ -89,7 +89,7 @@ function StageView({ play, stage }: { readonly play: LessonRunner; readonly stag
           {stage.kind === "explanation" ? (
             <p class="lessons-buttons">
               <button type="button" class="lessons-go lessons-turn" onClick={() => play.answer(null)}>
-                Go on
+                Continue
               </button>
             </p>
           ) : null}
@@ -153,7 +153,7 @@ function Told({ step: { asks }, chosen, explanation: { isTrue, says } }: ToldPro
       {choice === null || isRight ? null : (
         <p class="lessons-otherwise">
           {isTrue === null
-            ? "Something else was in the way. A lesson mends the cluster when it begins: leave it, and begin again."
+            ? "Another fault interfered. Restart the lesson to heal the cluster."
             : `You said “${choice.text}”. ${choice.otherwise}`}
         </p>
       )}

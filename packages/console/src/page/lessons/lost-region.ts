@@ -13,11 +13,11 @@ export const LOST_REGION: Lesson = {
   key: KEY,
   title: "A lost region, and what it cost",
   about: "The region that takes all writes burns down. What is lost, and who knows?",
-  risk: "It stops the whole primary region and goes on without it. Writes of others may be lost for good.",
+  risk: "It stops the whole primary region and forces a failover. Other clients' writes may be lost permanently.",
   steps: [lastOrder, decide, comeBack],
   closing: ({ cast: { home } }) => [
-    `A write is safe from the loss of a datacenter when it is saved, and from the loss of ${home.name} a moment later, when others have heard of it.`,
-    "That moment is the price of quick writes. It can be measured, and what falls into it has a name on a list.",
+    `A write is safe from the loss of a datacenter when it is saved, and from the loss of ${home.name} a moment later, once it is replicated.`,
+    "That window is the price of fast writes. It can be measured, and the lost-write certificate lists the writes in it.",
   ],
 };
 
@@ -30,10 +30,10 @@ function lastOrder({ cast: { home } }: Observations): Step {
     asks: {
       text: "Is order 2 accepted?",
       choices: [
-        { text: "Yes", otherwise: `Mostly it is so. This time ${home.name} knew already that it was alone.` },
+        { text: "Yes", otherwise: `Usually. This time ${home.name} knew already that it was alone.` },
         {
-          text: "No, nobody else can hear of it",
-          otherwise: `${home.name} does not ask other regions for each write: that would make every write as slow as an ocean.`,
+          text: "No, it cannot be replicated",
+          otherwise: `${home.name} does not ask other regions for each write: that would add a cross-region round trip to every write.`,
         },
       ],
     },
@@ -50,7 +50,7 @@ function lastOrder({ cast: { home } }: Observations): Step {
         says: [
           isWritten
             ? `Saved in *${formatDuration(seen.tookMs("second"))}*, on disks in ${home.name}, and nowhere else. The customer reads “thank you”.`
-            : `No success after ${formatDuration(seen.tookMs("second"))}.`,
+            : `Failed after ${formatDuration(seen.tookMs("second"))}.`,
         ],
       };
     },
@@ -61,17 +61,20 @@ function decide({ cast: { home, near }, datacenters }: Observations): Step {
   const burning = datacenters.filter(({ region }) => region === home.region).map(({ datacenter }) => datacenter);
   return {
     says: [
-      `Now the power goes, too. All of ${home.name} is dark, and nobody can write anywhere.`,
-      `Somebody has to decide: wait for ${home.name}, or go on in *${near.name}* without it. We go on.`,
-      `${near.name} has to wait a little first, until ${home.name} would have stopped by itself if it were still alive somewhere.`,
+      `Now the power goes, too. All of ${home.name} is down, and writes fail in every region.`,
+      `An operator must decide: wait for ${home.name}, or force a failover to *${near.name}*. We fail over.`,
+      `${near.name} first waits for the region lease to expire, in case ${home.name} is still running.`,
     ],
     asks: {
       text: "What becomes of order 2?",
       choices: [
-        { text: `${near.name} has it`, otherwise: `It was saved behind the cut. ${near.name} never heard of it.` },
+        {
+          text: `${near.name} has it`,
+          otherwise: `It was committed during the partition, and never reached ${near.name}.`,
+        },
         {
           text: "It is lost, and nobody will ever know",
-          otherwise: "The disks still tell what was on them, and a list is made of what the others lack.",
+          otherwise: "The old voters' logs show which writes the other regions lack.",
         },
         { text: "It is lost, and somebody has a list", otherwise: "This time there was nothing to put on the list." },
       ],
@@ -79,7 +82,7 @@ function decide({ cast: { home, near }, datacenters }: Observations): Step {
     speed: 5,
     moves: [
       switchOff("fire", `${home.name} goes dark`, burning),
-      failOver("failover", `${near.name} takes over, once ${home.name} may not speak for the cluster any more`, {
+      failOver("failover", `${near.name} takes over, once the lease of ${home.name} has expired`, {
         to: near,
         force: true,
       }),
@@ -98,8 +101,8 @@ function decide({ cast: { home, near }, datacenters }: Observations): Step {
         says: [
           `${near.name} took over in *${formatDuration(seen.tookMs("failover"))}*. Its newest order is *${answer?.value ?? "unknown"}*.`,
           lost === null || lost.commits === null
-            ? "Nobody could read the old disks, so nobody knows what is missing."
-            : `The certificate of the failover lists *${formatCount(lost.commits, "write")}* that had been promised and is gone. Somebody can call the customer.`,
+            ? "The old disks could not be read, so the lost writes are unknown."
+            : `The certificate of the failover lists *${formatCount(lost.commits, "write")}* as acknowledged and lost. The shop can contact the customer.`,
         ],
       };
     },
@@ -110,7 +113,7 @@ function comeBack({ cast: { home, near }, datacenters }: Observations): Step {
   const dark = datacenters.filter(({ state }) => state === "gone").map(({ datacenter }) => datacenter);
   return {
     says: [
-      `The fire is out, and ${home.name} starts again, with order 2 on its disks. ${near.name} has gone on without it.`,
+      `The fire is out, and ${home.name} starts again, with order 2 on its disks. ${near.name} has continued without it.`,
     ],
     asks: {
       text: "What does the store say then?",
@@ -121,21 +124,21 @@ function comeBack({ cast: { home, near }, datacenters }: Observations): Step {
         },
         {
           text: "order 1, and order 2 is kept aside",
-          otherwise: "Mostly it is so. This time something else came of it.",
+          otherwise: "Usually. This time something else came of it.",
         },
         {
           text: `Each region says its own`,
-          otherwise: `${home.name} finds out that the others have gone on, and follows them.`,
+          otherwise: `${home.name} learns of the failover and follows the new primary.`,
         },
       ],
     },
     speed: 2,
     moves: [
-      inflict("heal", "The cables are mended", { kind: "heal", a: null, b: null }),
+      inflict("heal", "The cables are repaired", { kind: "heal", a: null, b: null }),
       switchOn("power", `${home.name} starts`, dark),
       until("back", `${home.name} learns what happened`, isBack, RETURN_MS_MAX),
       read("now", "eventual", { client: "a", at: home, key: KEY }),
-      failOver("home", `The lead goes back to ${home.name}, as planned and without loss`, { to: home, force: false }),
+      failOver("home", `Leadership goes back to ${home.name}, as planned and without loss`, { to: home, force: false }),
     ],
     tells: (seen) => {
       const value = seen.outcome("now", "read")?.value ?? null;
@@ -144,15 +147,15 @@ function comeBack({ cast: { home, near }, datacenters }: Observations): Step {
       return {
         isTrue: value === "order 1" ? 1 : value === "order 2" ? 0 : null,
         says: [
-          `${home.name} says *${value ?? "nothing yet"}*, as everybody does.`,
+          `${home.name} says *${value ?? "nothing yet"}*, like every other region.`,
           ...(branch === undefined
             ? []
             : [
-                `Its own end of the story is kept at ${branch.datacenter}, as the branch ${branch.branch}: people can look it up.`,
+                `Its unreplicated writes are kept at ${branch.datacenter}, as the branch ${branch.branch}, for inspection.`,
               ]),
           isHome
-            ? `Then ${home.name} took the lead again in *${formatDuration(seen.tookMs("home"))}*. That was planned, so nothing was lost.`
-            : `${near.name} keeps the lead: ${failureOf(seen, "home")}`,
+            ? `Then ${home.name} became the primary again in *${formatDuration(seen.tookMs("home"))}*. That was planned, so nothing was lost.`
+            : `${near.name} remains the primary: ${failureOf(seen, "home")}`,
         ],
       };
     },
@@ -165,5 +168,5 @@ function isBack(seen: Observations): boolean {
 }
 
 function failureOf(seen: Observations, name: string): string {
-  return seen.outcome(name, "failed")?.message ?? "nobody says why.";
+  return seen.outcome(name, "failed")?.message ?? "no reason was given.";
 }

@@ -16,12 +16,12 @@ interface At {
 
 export function write(name: string, value: string, { client, at, key }: At): Move {
   const act = { kind: "set", client, region: at.region, key, value } as const;
-  return { kind: "act", name, says: `Somebody in ${at.name} writes ${value}`, act };
+  return { kind: "act", name, says: `A client in ${at.name} writes ${value}`, act };
 }
 
 export function read(name: string, consistency: ReadLevel, { client, at, key }: At): Move {
   const act = { kind: "get", client, region: at.region, key, consistency } as const;
-  return { kind: "act", name, says: `Somebody in ${at.name} reads`, act };
+  return { kind: "act", name, says: `A client in ${at.name} reads`, act };
 }
 
 export function inflict(name: string, says: string, action: FaultAction): ActMove {

@@ -14,7 +14,7 @@ export class StuckError extends Error {
 }
 
 export const TIME_TURNED =
-  "Time was turned back to before this lesson did what it speaks of. Begin it again: it takes its answers from what happened.";
+  "The simulation was rewound past this lesson's actions, on which its answers depend. Restart the lesson.";
 
 export class Observations {
   readonly cast: LessonRegions;

@@ -13,11 +13,11 @@ export const OWN_WRITES: Lesson = {
   key: KEY,
   title: "Read your own writes",
   about: "You save, you look, and your change is gone. Where is it?",
-  risk: "One region hears of writes half a second later than usual while it goes on.",
+  risk: "It delays replication to one region by half a second.",
   steps: [slowCable, saveAndLook, session],
   closing: () => [
     "People forgive a page that is a moment behind others. They do not forgive one that forgets what they just typed.",
-    "So let a person's requests share a session. It costs a wait only when the copy next door is behind *that* person.",
+    "So let a person's requests share a session. It costs a wait only when the local replica is behind *that* person.",
   ],
 };
 
@@ -26,13 +26,13 @@ function slowCable({ cast: { home, near }, datacenters }: Observations): Step {
   return {
     says: [
       `You live in ${near.name} and edit your profile. Your page does two things: it saves, then it shows what is there.`,
-      `Today the line on which ${near.name} hears the news from ${home.name} is slow. Your own connection is fine.`,
+      `Today replication from ${home.name} to ${near.name} is slow. Your own connection is fine.`,
     ],
-    asks: "Save “draft 1”, then slow the line down",
+    asks: "Save “draft 1”, then slow the link down",
     moves: [
       write("first", "draft 1", { client: "a", at: near, key: KEY }),
       untilEverywhere("draft 1"),
-      inflict("slow", `The line from ${home.name} to ${near.name} becomes slow`, {
+      inflict("slow", `The link from ${home.name} to ${near.name} becomes slow`, {
         kind: "slow-link",
         a: relay?.datacenter ?? near.region,
         b: home.region,
@@ -43,7 +43,7 @@ function slowCable({ cast: { home, near }, datacenters }: Observations): Step {
       isTrue: null,
       says: [
         `“draft 1” was saved in *${formatDuration(seen.tookMs("first"))}*: to ${home.name} and back. By now it is everywhere.`,
-        `From here on, news takes about ${formatDuration(SLOW_RTT_MS / 2)} to get to ${near.name}.`,
+        `From here on, a write takes about ${formatDuration(SLOW_RTT_MS / 2)} to get to ${near.name}.`,
       ],
     }),
   };
@@ -52,16 +52,17 @@ function slowCable({ cast: { home, near }, datacenters }: Observations): Step {
 function saveAndLook({ cast: { near } }: Observations): Step {
   return {
     says: [
-      "You change it to *draft 2*. The page says “saved”, and at once shows your profile, from the copy next door.",
+      "You change it to *draft 2*. The page says “saved”, and at once shows your profile, from the local replica.",
     ],
     asks: {
       text: "What do you see?",
       choices: [
         {
           text: "draft 2",
-          otherwise: "You were told that it is saved, and it is. But the copy that your page read had not heard of it.",
+          otherwise:
+            "You were told that it is saved, and it is. But the replica that your page read had not received it.",
         },
-        { text: "draft 1", otherwise: "It mostly is so. This time the news came in time." },
+        { text: "draft 1", otherwise: "Usually. This time the write was replicated in time." },
       ],
     },
     speed: 0.25,
@@ -88,7 +89,7 @@ function saveAndLook({ cast: { near } }: Observations): Step {
 function session({ cast: { near } }: Observations): Step {
   return {
     says: [
-      "A *session* is a bookmark that your browser carries: “I have seen this much”. Whoever answers must have seen as much.",
+      "A *session* is a bookmark that your browser carries: “I have seen this much”. The replica that answers must have applied at least that.",
       "You save *draft 3*, and look again, with the session this time.",
     ],
     asks: {
@@ -100,11 +101,11 @@ function session({ cast: { near } }: Observations): Step {
         },
         {
           text: "draft 3, after a wait",
-          otherwise: "Here the copy next door had caught up already, so that there was nothing to wait for.",
+          otherwise: "Here the local replica had caught up already, so that there was nothing to wait for.",
         },
         {
           text: "draft 3, as quickly as before",
-          otherwise: "The copy next door had not heard of it, so somebody had to wait, or to ask further away.",
+          otherwise: "The local replica did not have it yet, so the read had to wait or go to the leader.",
         },
       ],
     },

@@ -11,18 +11,18 @@ const DELIVERY_MS_MAX = 30_000;
 export const QUEUE_FAILOVER: Lesson = {
   key: null,
   title: "A queue through a failover",
-  about: "A message is under way while the lead moves to another continent. Does it arrive?",
+  about: "A message is in flight while leadership moves to another continent. Does it arrive?",
   risk: "The primary region moves to another one and back. Writes wait for a moment, twice.",
   steps: [listen, move, crash],
   closing: () => [
-    "A queue promises that each message is handed over until somebody has said “done”. So none is lost, and one may come twice.",
-    "Let whoever handles messages be ready for that: “order 2 is paid” can be written twice without harm, “take 10 more” cannot.",
+    "Delivery is at least once: a message is redelivered until a handler acknowledges it, so it may arrive twice.",
+    "Make handlers idempotent: “order 2 is paid” can be written twice without harm, “take 10 more” cannot.",
   ],
 };
 
 function send(name: string, value: string, at: LessonRegion): ActMove {
   const act = { kind: "enqueue", client: "a", region: at.region, value } as const;
-  return { kind: "act", name, says: `Somebody in ${at.name} sends ${value}`, act };
+  return { kind: "act", name, says: `A client in ${at.name} sends ${value}`, act };
 }
 
 function untilDelivered(value: string): Move {
@@ -75,21 +75,21 @@ function move({ cast: { home, near } }: Observations): Step {
       choices: [
         {
           text: "It is lost in the move",
-          otherwise: "Before the lead moves, the new place has everything that the old one had.",
+          otherwise: "Before leadership moves, the new leader has the whole log.",
         },
         {
           text: "The shop gets an error",
-          otherwise: "The client tries again by itself until it reaches whoever leads, and the message counts once.",
+          otherwise: "The client retries until it reaches the leader, and the enqueue is applied once.",
         },
-        { text: "It arrives", otherwise: "Mostly it does. This time it did not come within half a minute." },
+        { text: "It arrives", otherwise: "Usually. This time it did not come within half a minute." },
       ],
     },
     moves: [
-      { ...failOver("move", `The lead moves to ${near.name}`, { to: near, force: false }), isAwaited: false },
+      { ...failOver("move", `Leadership moves to ${near.name}`, { to: near, force: false }), isAwaited: false },
       send("second", "order 2", home),
       untilDelivered("order 2"),
-      until("moved", `${near.name} takes the lead`, (seen) => seen.isEnded("move"), DELIVERY_MS_MAX),
-      failOver("home", `Maintenance is over: the lead goes back to ${home.name}`, { to: home, force: false }),
+      until("moved", `${near.name} becomes the primary`, (seen) => seen.isEnded("move"), DELIVERY_MS_MAX),
+      failOver("home", `Maintenance is over: leadership goes back to ${home.name}`, { to: home, force: false }),
     ],
     tells: (seen) => {
       const isSent = seen.outcome("second", "failed") === null;
@@ -115,12 +115,12 @@ function crash({ cast: { home }, leader }: Observations): Step {
     asks: {
       text: "How often does order 3 arrive?",
       choices: [
-        { text: "Never", otherwise: "The shop's client goes on trying until somebody leads again and has it on disk." },
-        { text: "Once", otherwise: "Mostly it is so, and nobody promises it." },
+        { text: "Never", otherwise: "The shop's client retries until a new leader has committed it." },
+        { text: "Once", otherwise: "Usually, but it is not guaranteed." },
         {
           text: "Twice",
           otherwise:
-            "It can happen, when a crash comes between the packing and the word that it is packed. This time it did not.",
+            "It can happen, when a crash comes between the packing and its acknowledgement. This time it did not.",
         },
       ],
     },
@@ -137,8 +137,8 @@ function crash({ cast: { home }, leader }: Observations): Step {
         isTrue: isSent || deliveries > 0 ? Math.min(2, deliveries) : null,
         says: [
           isSent
-            ? `The shop was told “sent” after *${formatDuration(seen.tookMs("third"))}*: somebody else had to take the lead first.`
-            : `Nobody took it in, and the shop was told so after ${formatDuration(seen.tookMs("third"))}.`,
+            ? `The shop was told “sent” after *${formatDuration(seen.tookMs("third"))}*: a new leader had to be elected first.`
+            : `The enqueue failed after ${formatDuration(seen.tookMs("third"))}.`,
           sayDelivery(seen, "third", "order 3"),
         ],
       };

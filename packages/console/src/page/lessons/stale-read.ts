@@ -13,7 +13,7 @@ export const STALE_READ: Lesson = {
   risk: null,
   steps: [copies, race, price],
   closing: () => [
-    "Every read chooses: the copy next door, at once and maybe a moment old, or the newest value, for a trip to where it is kept.",
+    "Every read chooses: the local replica, fast and possibly stale, or the latest value, for a round trip to the leader.",
     "A list of articles can be a moment old. The price at the checkout should not be.",
   ],
 };
@@ -22,7 +22,7 @@ function copies({ cast: { home, far } }: Observations): Step {
   return {
     says: [
       `This store keeps a copy of everything in each of its regions, so that readers in ${far.name} need not ask ${home.name}.`,
-      `Writes all go to *${home.name}*. The other regions are told right after.`,
+      `Writes all go to *${home.name}*. They are replicated to the other regions asynchronously.`,
     ],
     asks: `Write blue in ${home.name}`,
     moves: [
@@ -38,8 +38,8 @@ function copies({ cast: { home, far } }: Observations): Step {
         says: [
           `Saved in *${formatDuration(seen.tookMs("blue"))}*, on disks in ${home.name}.`,
           crossedMs === null
-            ? "It has not yet reached every region: something is in its way."
-            : `Then it crossed the oceans, and about *${formatDuration(crossedMs)}* later every copy said blue.`,
+            ? "It has not yet reached every region: a fault blocks replication."
+            : `Then it crossed the oceans, and about *${formatDuration(crossedMs)}* later every replica had blue.`,
         ],
       };
     },
@@ -48,7 +48,7 @@ function copies({ cast: { home, far } }: Observations): Step {
 
 function race({ cast: { home, far } }: Observations): Step {
   return {
-    says: [`Somebody in ${home.name} writes *green*. The very moment it is saved, somebody in ${far.name} reads.`],
+    says: [`A client in ${home.name} writes *green*. The very moment it is saved, a client in ${far.name} reads.`],
     asks: {
       text: `What does the reader in ${far.name} see?`,
       choices: [
@@ -56,10 +56,10 @@ function race({ cast: { home, far } }: Observations): Step {
           text: "green",
           otherwise: `It was saved, that is true: safe on disks in ${home.name}. Saved does not mean known everywhere.`,
         },
-        { text: "blue", otherwise: "Mostly it is so. This time the news was there before the question." },
+        { text: "blue", otherwise: "Usually. This time the write arrived before the read." },
         {
           text: "Nothing, until green arrives",
-          otherwise: "This kind of read, called eventual, waits for nobody. It takes what the copy next door has.",
+          otherwise: "An eventual read never waits. It returns what the local replica has.",
         },
       ],
     },
@@ -69,7 +69,7 @@ function race({ cast: { home, far } }: Observations): Step {
       write("green", "green", { client: "a", at: home, key: KEY }),
       read("race", "eventual", { client: "b", at: far, key: KEY }),
       // What regions have is looked at now and then: time stops once that shows green, too, and before it has crossed an ocean.
-      until("green at home", "green sets out", (seen) => seen.valueIn(home) === "green", 60),
+      until("green at home", "green is being replicated", (seen) => seen.valueIn(home) === "green", 60),
     ],
     tells: tellRace,
   };
@@ -94,9 +94,9 @@ function tellRace(seen: Observations): Explanation {
   return {
     isTrue: answer.value === "blue" ? 1 : null,
     says: [
-      `${took}, from its own copy. *${answer.missed.value ?? "The deletion"}* had been committed ${formatDuration(answer.missed.committedBeforeMs)} before, in ${home.name}.`,
-      "That is a *stale read*: an answer that was true a moment ago. Nothing is broken. News travels, and this reader was faster.",
-      ...(seen.isTimeOurs ? ["Time stands still for you: on the map, green is on its way."] : []),
+      `${took}, from its own replica. *${answer.missed.value ?? "The deletion"}* had been committed ${formatDuration(answer.missed.committedBeforeMs)} before, in ${home.name}.`,
+      "That is a *stale read*: an answer that was true a moment ago. Nothing is broken. Replication takes time, and this reader was faster.",
+      ...(seen.isTimeOurs ? ["The simulation is paused: on the map, green is on its way."] : []),
     ],
   };
 }
@@ -118,14 +118,14 @@ function price({ cast: { home, far } }: Observations): Step {
       if (answer === null) {
         return {
           isTrue: null,
-          says: [`This time nobody could promise it, and the read failed after ${formatDuration(strongMs)}.`],
+          says: [`This time the leader did not answer, and the read failed after ${formatDuration(strongMs)}.`],
         };
       }
       return {
         isTrue: strongMs > 2 * nearMs ? 1 : 0,
         says: [
-          `*${answer.value ?? "nothing"}*, after *${formatDuration(strongMs)}*. The copy next door had taken ${formatDuration(nearMs)}.`,
-          `The question went to ${home.name}, where all writes go, and the answer came back.`,
+          `*${answer.value ?? "nothing"}*, after *${formatDuration(strongMs)}*. The local replica had taken ${formatDuration(nearMs)}.`,
+          `The request went to ${home.name}, where all writes go, and the answer came back.`,
         ],
       };
     },

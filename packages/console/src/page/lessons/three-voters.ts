@@ -10,10 +10,10 @@ export const THREE_VOTERS: Lesson = {
   key: KEY,
   title: "Why three voters",
   about: "One machine dies and nobody notices. Two die and nothing works. Why?",
-  risk: "It stops datacenters of the primary region. For a while nobody can write.",
+  risk: "It stops datacenters of the primary region. Writes fail for a while.",
   steps: [loseOne, loseTwo, comeBack],
   closing: ({ datacenters }) => [
-    "More than half must agree. Two groups that each have more than half would share somebody, and that one would know of both.",
+    "A commit needs a majority. Any two majorities share a voter, so they cannot decide differently.",
     `So three can lose one, and five can lose two. This cluster has ${votersIn(datacenters)} voters.`,
   ],
 };
@@ -28,17 +28,17 @@ function loseOne({ cast: { home }, datacenters, leader }: Observations): Step {
   const voters = votersIn(datacenters);
   return {
     says: [
-      `${home.name} has ${voters} datacenters that vote. A write counts once more than half of them have it on disk.`,
-      `One of them, *${leader ?? "nobody"}*, leads: it takes the writes and tells the others. We switch it off.`,
+      `${home.name} has ${voters} datacenters that vote. A write commits once a majority has it on disk.`,
+      `One of them, *${leader ?? "nobody"}*, is the leader: it accepts writes and replicates them. We switch it off.`,
     ],
     asks: {
-      text: "Can somebody write after that?",
+      text: "Can a client write after that?",
       choices: [
         {
           text: "No, the leader is gone",
-          otherwise: "To lead is an office, not a machine: any of the others can take it over.",
+          otherwise: "The remaining voters can elect a new leader.",
         },
-        { text: "Yes, after a moment", otherwise: "Mostly it is so. This time the others did not manage in time." },
+        { text: "Yes, after a moment", otherwise: "Usually. This time the others did not manage in time." },
       ],
     },
     moves: [
@@ -51,11 +51,11 @@ function loseOne({ cast: { home }, datacenters, leader }: Observations): Step {
       return {
         isTrue: isWritten ? 1 : 0,
         says: [
-          `${isWritten ? "Saved" : "No success"} after *${formatDuration(seen.tookMs("without one"))}*.`,
+          `${isWritten ? "Saved" : "Failed"} after *${formatDuration(seen.tookMs("without one"))}*.`,
           ...(elected === undefined
             ? []
             : [
-                `The others noticed the silence and elected *${elected.leader}*. All that had been saved is there: more than half had it.`,
+                `The others missed its heartbeats and elected *${elected.leader}*. All that had been saved is there: more than half had it.`,
               ]),
         ],
       };
@@ -71,14 +71,14 @@ function loseTwo({ cast: { home }, datacenters, leader }: Observations): Step {
   // As many more as it takes until those that are left are no majority.
   const victims = alive.filter((one) => one !== leader).slice(0, Math.ceil(voters / 2) - 1);
   return {
-    says: [`${victims.join(" and ")} goes, too. *${leader ?? "One"}* is left, in best health, with all the data.`],
+    says: [`${victims.join(" and ")} goes, too. *${leader ?? "One"}* is left, healthy, with all the data.`],
     asks: {
-      text: "Can somebody write now?",
+      text: "Can a client write now?",
       choices: [
         {
           text: "Yes, one is enough",
           otherwise:
-            "It cannot know whether the others are dead or merely out of reach. If they lived and went on, too, there would be two truths.",
+            "It cannot know whether the others are down or only unreachable. If both sides accepted writes, their data would diverge.",
         },
         { text: "No", otherwise: "Here enough of them were left to agree." },
       ],
@@ -100,7 +100,7 @@ function loseTwo({ cast: { home }, datacenters, leader }: Observations): Step {
             : `After *${formatDuration(seen.tookMs("alone"))}* the client gave up. Better no answer than a promise that cannot be kept.`,
           answer === null
             ? "Reading did not work either."
-            : `Reading still works, for whoever is content with a copy: *${answer.value ?? "nothing"}*, in ${formatDuration(seen.tookMs("read alone"))}.`,
+            : `Reading still works, with eventual consistency: *${answer.value ?? "nothing"}*, in ${formatDuration(seen.tookMs("read alone"))}.`,
         ],
       };
     },
@@ -110,7 +110,7 @@ function loseTwo({ cast: { home }, datacenters, leader }: Observations): Step {
 function comeBack({ cast: { home }, datacenters }: Observations): Step {
   const gone = datacenters.filter(({ state }) => state === "gone").map(({ datacenter }) => datacenter);
   return {
-    says: ["Nobody has to repair anything by hand. Power is enough."],
+    says: ["Recovery is automatic once the nodes restart."],
     asks: "Switch them on again",
     moves: [
       switchOn("power", "Power on", gone),

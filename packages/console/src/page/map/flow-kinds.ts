@@ -11,15 +11,15 @@ export interface FlowLook {
 
 const HEARTBEATS: FlowLook = {
   name: "heartbeats",
-  hint: "“I am still here”",
+  hint: "periodic liveness messages",
   kinds: ["heartbeat", "other"],
   color: "--flow-heartbeat",
 };
 
 export const FLOW_LOOKS: readonly FlowLook[] = [
-  { name: "clients", hint: "what they ask, and the answers", kinds: ["request", "answer"], color: "--flow-client" },
-  { name: "votes", hint: "a write on its way to the voters", kinds: ["append"], color: "--flow-append" },
-  { name: "copies", hint: "confirmed writes on their way to other regions", kinds: ["ship"], color: "--flow-ship" },
+  { name: "clients", hint: "requests and responses", kinds: ["request", "answer"], color: "--flow-client" },
+  { name: "Raft", hint: "log entries sent to the voters", kinds: ["append"], color: "--flow-append" },
+  { name: "replication", hint: "committed writes shipped to other regions", kinds: ["ship"], color: "--flow-ship" },
   HEARTBEATS,
 ];
 

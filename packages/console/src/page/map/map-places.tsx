@@ -150,7 +150,7 @@ function LinkButton({ link: { a, b, label }, rttMs, topology, scene, openMenu }:
       type="button"
       class={`map-middle${look}`}
       style={{ left: `${label.x}px`, top: `${label.y}px` }}
-      aria-label={`Link ${a.name} – ${b.name}: ${words === "" ? `there and back ${says}` : says}`}
+      aria-label={`Link ${a.name} – ${b.name}: ${words === "" ? `round trip ${says}` : says}`}
       aria-haspopup="dialog"
       onClick={({ currentTarget }) => openMenu({ kind: "link", a: a.region, b: b.region }, currentTarget)}
     >

@@ -14,7 +14,7 @@ export function linkFaultAt({ links }: Pick<Scene, "links">, place: string): Lin
   return own.some(({ partitioned }) => partitioned === true) ? "cut" : "weak";
 }
 
-const FAULT_LABELS = { cut: "cut off", weak: "bad links" } as const;
+const FAULT_LABELS = { cut: "cut off", weak: "degraded links" } as const;
 
 /** Everything that holds for a datacenter at this moment, such as "up, slow disk". */
 export function conditionWords({ datacenter, state, flushMs }: SceneDatacenter, scene: Pick<Scene, "links">): string {

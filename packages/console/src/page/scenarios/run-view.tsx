@@ -7,11 +7,11 @@ import type { Model } from "../model.ts";
 import { PausedNote } from "../timeline/paused-note.tsx";
 
 const STEPS: Readonly<Record<RunStep, string>> = {
-  links: "measuring the distances",
-  clients: "its users arrive",
-  load: "its users read and write",
-  rest: "the cluster comes to rest",
-  collect: "counting",
+  links: "measuring the links",
+  clients: "starting the clients",
+  load: "running the workload",
+  rest: "waiting for the replicas to converge",
+  collect: "collecting results",
   done: "done",
 };
 
@@ -19,9 +19,9 @@ const STEPS: Readonly<Record<RunStep, string>> = {
 const PLACE = /^scenario:(\d+):\d+: /gm;
 
 const OUTCOMES = {
-  holds: { mark: "✓", word: "holds" },
+  holds: { mark: "✓", word: "passed" },
   failed: { mark: "✕", word: "failed" },
-  not_judged: { mark: "?", word: "nobody can say" },
+  not_judged: { mark: "?", word: "inconclusive" },
 } as const;
 
 export function RunView({ model, canRun }: { readonly model: Model; readonly canRun: boolean }) {
@@ -43,7 +43,7 @@ export function RunView({ model, canRun }: { readonly model: Model; readonly can
           Stop
         </button>
         {isRunning && (model.time.value?.speed ?? 0) > 0 && model.time.value?.isOurs ? (
-          <span>On the timeline you can make time go faster.</span>
+          <span>You can raise the speed on the timeline.</span>
         ) : null}
       </div>
       {isRunning ? <PausedNote model={model} /> : null}
@@ -51,7 +51,7 @@ export function RunView({ model, canRun }: { readonly model: Model; readonly can
         <p>
           A scenario begins with a cluster that is whole, and something is broken.{" "}
           <button type="button" onClick={() => healCluster(model)}>
-            Mend it
+            Heal the cluster
           </button>
         </p>
       ) : null}
@@ -76,7 +76,7 @@ function Progress({ run: { title, step, phase, fraction } }: { readonly run: Sce
         <strong>{title}</strong>: {STEPS[step]}
         {step === "load" ? `, phase “${phase}”` : ""}
       </p>
-      {step === "done" ? null : <progress aria-label="How far the scenario is" max={1} value={fraction} />}
+      {step === "done" ? null : <progress aria-label="Scenario progress" max={1} value={fraction} />}
     </div>
   );
 }
@@ -86,7 +86,7 @@ function Checks({ checks }: { readonly checks: readonly Check[] }) {
   return (
     <section aria-label="Expectations">
       <h2>
-        {holding} of {formatCount(checks.length, "expectation")} hold
+        {holding} of {formatCount(checks.length, "expectation")} passed
       </h2>
       <ul class="scenarios-checks">
         {checks.toSorted(byOutcome).map((check) => {

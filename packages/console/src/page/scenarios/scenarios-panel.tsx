@@ -93,7 +93,7 @@ function About({ scenario, world, onEdit }: AboutProps) {
       {missing.length === 0 || world?.mode === "sim" ? null : (
         <p class="scenarios-elsewhere">
           It is made for a cluster of its own, with <code>{missing.join(", ").replace(/:$/, "")}</code>. On this one,
-          not all that it expects comes true. <code>npx kvorum run {scenario.name}</code> starts the right one.
+          some expectations will fail. <code>npx kvorum run {scenario.name}</code> starts the right one.
         </p>
       )}
       <p>{withCode(scenario.description)}</p>

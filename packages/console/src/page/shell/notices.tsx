@@ -9,7 +9,7 @@ export function Notices({ model }: { readonly model: Model }) {
     <div role="status" class="shell-notices">
       {time?.way === undefined ? null : (
         <p class="shell-way">
-          The cluster lives through it again, up to {durationText(time.way.toMs)}…
+          Replaying up to {durationText(time.way.toMs)}…
           <progress max={time.way.toMs} value={time.way.atMs} aria-hidden="true" />
         </p>
       )}

@@ -7,7 +7,7 @@ import { TracePanel } from "../trace/trace-panel.tsx";
 
 const TABS = [
   { id: "lessons", name: "Lessons", Panel: LessonsPanel },
-  { id: "trace", name: "A write's story", Panel: TracePanel },
+  { id: "trace", name: "Write trace", Panel: TracePanel },
   { id: "scenarios", name: "Scenarios", Panel: ScenariosPanel },
 ] as const;
 

@@ -5,9 +5,9 @@ export function PausedNote({ model }: { readonly model: Model }) {
   const time = model.time.value;
   return time === null || !time.isOurs || time.speed > 0 ? null : (
     <p class="timeline-stopped">
-      Time stands still.{" "}
+      The simulation is paused.{" "}
       <button type="button" onClick={() => model.send({ kind: "speed", speed: 1 })}>
-        Let it run
+        Resume
       </button>
     </p>
   );

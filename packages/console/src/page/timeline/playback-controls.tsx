@@ -57,10 +57,7 @@ export function PlaybackControls({ model, timeRange }: TimeMachineProps) {
         </label>
         <output class="timeline-moment">{formatTime(time.atMs)}</output>
         {time.traceHash === null ? null : (
-          <span
-            class="timeline-hash"
-            title="Fingerprint of every message until this moment: equal ones, equal histories"
-          >
+          <span class="timeline-hash" title="Hash of all messages so far: equal hashes mean equal histories">
             <span class="timeline-unseen">Fingerprint </span>
             <code>{time.traceHash.slice(0, HASH_CHARACTERS)}</code>
           </span>
@@ -96,7 +93,7 @@ function Slider({ model, time, timeRange, onTurn }: SliderProps) {
     <div class="timeline-slider" style={{ "--reach": `${100 * shareOf(time.endMs, timeRange)}%` }}>
       <input
         type="range"
-        aria-label="Moment: go back, or forward again"
+        aria-label="Playback position"
         aria-valuetext={formatTime(atMs)}
         min={0}
         max={Math.max(1, time.endMs)}

@@ -50,8 +50,8 @@ function Plots({ model, timeRange }: PlotsProps) {
     <>
       <div class="timeline-plots">
         <Annotations model={model} timeRange={timeRange} />
-        <CurvesChart title="How far each region is behind" {...{ data: ages, timeRange, colorClassOf }} />
-        <CurvesChart title="How long reads and writes take" {...{ data: latencies, timeRange, colorClassOf }} />
+        <CurvesChart title="Replication lag by region" {...{ data: ages, timeRange, colorClassOf }} />
+        <CurvesChart title="Read and write latency" {...{ data: latencies, timeRange, colorClassOf }} />
       </div>
       <AsTable ages={ages} latencies={latencies} />
     </>
@@ -68,11 +68,11 @@ function AsTable({ ages, latencies }: { readonly ages: Curves; readonly latencie
         isOpen.value = currentTarget.open;
       }}
     >
-      <summary>The curves as tables</summary>
+      <summary>The charts as tables</summary>
       {isOpen.value ? (
         <>
-          <CurvesTable title="How far each region is behind" curves={thinned(ages, TABLE_ROWS_MAX)} />
-          <CurvesTable title="How long reads and writes take" curves={thinned(latencies, TABLE_ROWS_MAX)} />
+          <CurvesTable title="Replication lag by region" curves={thinned(ages, TABLE_ROWS_MAX)} />
+          <CurvesTable title="Read and write latency" curves={thinned(latencies, TABLE_ROWS_MAX)} />
         </>
       ) : null}
     </details>

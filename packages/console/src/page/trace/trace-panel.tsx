@@ -22,8 +22,7 @@ export function TracePanel({ model }: { readonly model: Model }) {
     <section class="trace">
       {traces.length === 0 ? (
         <p class="trace-note">
-          No write yet. Write something as client A or B: here you will see which way it took, from datacenter to
-          datacenter.
+          No write yet. Write something as client A or B: its trace then appears here, from datacenter to datacenter.
         </p>
       ) : (
         <ul class="trace-list" aria-label="Writes, the latest first">
@@ -57,7 +56,7 @@ function WriteName({ record, spaceTime, isLost }: WriteTrace) {
       ? "being saved…"
       : ended.outcome.kind === "failed"
         ? "not saved"
-        : `saved in ${formatDuration(ended.atMs - atMs)}${isLost ? ", lost by a forced failover" : spaceTime === null ? ", still on its way…" : ""}`;
+        : `saved in ${formatDuration(ended.atMs - atMs)}${isLost ? ", lost by a forced failover" : spaceTime === null ? ", still replicating…" : ""}`;
   return (
     <>
       <strong>{nameOf(act)}</strong>
@@ -102,10 +101,10 @@ function Diagram({ name, spaceTime, topology }: DiagramProps) {
       <figcaption>
         <p>{formatPlaces(spaceTime.sentence, topology)}</p>
         <button type="button" onClick={enlarge}>
-          See it whole
+          Enlarge
         </button>
       </figcaption>
-      <SpaceTimeDiagram name={`The way of ${name}`} spaceTime={spaceTime} path={null} />
+      <SpaceTimeDiagram name={`Trace of ${name}`} spaceTime={spaceTime} path={null} />
       <Glossary />
       <dialog
         ref={dialog}
@@ -120,7 +119,7 @@ function Diagram({ name, spaceTime, topology }: DiagramProps) {
         </form>
         {isLarge.value ? (
           <>
-            <SpaceTimeDiagram name={`The whole way of ${name}`} spaceTime={spaceTime} path={null} />
+            <SpaceTimeDiagram name={`Full trace of ${name}`} spaceTime={spaceTime} path={null} />
             <Glossary />
           </>
         ) : null}
@@ -131,10 +130,10 @@ function Diagram({ name, spaceTime, topology }: DiagramProps) {
 
 /** The words at the points of the diagram, in the order in which they come. */
 const WORDS: readonly (readonly [word: string, means: string])[] = [
-  ["appended", "the leader has taken it in"],
+  ["appended", "the leader added it to its log"],
   ["flushed", "it is on disk there"],
-  ["committed", "enough disks have it: it counts"],
-  ["acknowledged", "the client hears that it is saved"],
+  ["committed", "a majority of voters has it on disk"],
+  ["acknowledged", "the client received the response"],
   ["received", "it has come from another region"],
   ["applied", "reads there show it"],
 ];
