@@ -161,7 +161,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       "typed-json",
     ],
     libraries: ["@hono/node-server", "hono", "zod"],
-    bundled: ["@preact/signals", "d3-geo", "preact", "uplot"],
+    bundled: ["@preact/signals", "preact", "uplot"],
     kind: "runtime",
   },
   bench: {
