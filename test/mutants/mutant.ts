@@ -21,14 +21,6 @@ export interface Mutant {
   readonly killedBy: { readonly test: string } | { readonly checker: string };
 }
 
-/** The source of a module with the mutant's edits of it, if any. */
-export function mutate(
-  { edits }: Mutant,
-  { path, source }: { readonly path: string; readonly source: string },
-): string {
-  return edits.filter(({ file }) => path.endsWith(`/${file}`)).reduce(applyEdit, source);
-}
-
 /** @throws Error — the text to be replaced does not stand exactly once in the source */
 export function applyEdit(source: string, { file, find, replace }: SourceEdit): string {
   const parts = source.split(find);

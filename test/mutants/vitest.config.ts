@@ -1,17 +1,17 @@
-// Runs tests against the mutant that KVORUM_MUTANT names. Vitest loads sources itself, so the hook in register.ts does not see them.
+// Runs the test file of the mutant that KVORUM_MUTANT names. Node loads the modules, through register.ts: Vite would cache a
+// transformed module by its file, and serve one mutant's source to the next.
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
-import { mutate } from "./mutant.ts";
 import { mustFindMutant } from "./mutants.ts";
 
-const mutant = mustFindMutant(process.env.KVORUM_MUTANT ?? "");
+const { killedBy } = mustFindMutant(process.env.KVORUM_MUTANT ?? "");
 
 export default defineConfig({
   root: join(import.meta.dirname, "..", ".."),
-  plugins: [{ name: "mutant", enforce: "pre", transform: (source, path) => mutate(mutant, { path, source }) }],
   test: {
-    include: "test" in mutant.killedBy ? [mutant.killedBy.test] : [],
-    deps: { interopDefault: false },
+    include: "test" in killedBy ? [killedBy.test] : [],
+    experimental: { viteModuleRunner: false, nodeLoader: false },
+    execArgv: ["--import", import.meta.resolve("./register.ts")],
     setupFiles: ["test/support/put-back.ts", "test/support/fixed-draws.ts"],
     // A timeout on a busy machine must not count as a kill.
     testTimeout: 0,
