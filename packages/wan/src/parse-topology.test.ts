@@ -1,7 +1,6 @@
 import { KvorumError } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { createTopology, parseTopology } from "./parse-topology.ts";
-import { topologyJsonSchema } from "./topology-schema.ts";
 
 const GOOD = `
 name: lab
@@ -180,15 +179,6 @@ test.each([
   ],
 ])("parseTopology: extending, %s is refused where it stands", (_, text, expected) => {
   expect(problemsOf(text)[0]).toMatch(expected);
-});
-
-test("topologyJsonSchema: describes the file, for editors, whole or starting from a preset", () => {
-  expect(topologyJsonSchema()).toMatchObject({
-    anyOf: [
-      { type: "object", required: ["name", "primaryRegion", "regions"], additionalProperties: false },
-      { type: "object", required: ["extends"], additionalProperties: false },
-    ],
-  });
 });
 
 test("parseTopology: mistyped names say what was meant, each at its line and column", () => {

@@ -86,9 +86,3 @@ export const extendingTopologySchema = z.strictObject({
 export type TopologyInput = WholeTopologyInput | z.input<typeof extendingTopologySchema>;
 export type WholeTopologyInput = z.input<typeof topologySchema>;
 export type TopologyFile = z.output<typeof topologySchema>;
-
-/** The JSON Schema of a topology file, for editors. */
-export function topologyJsonSchema(): Readonly<Record<string, unknown>> {
-  const fileSchema = z.union([topologySchema, extendingTopologySchema]);
-  return { title: "kvorum topology", ...z.toJSONSchema(fileSchema, { io: "input" }) };
-}

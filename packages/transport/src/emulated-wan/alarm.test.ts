@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { monotonicNowMs } from "../monotonic-clock.ts";
+import { createVirtualTimers } from "../testing/virtual-timers.ts";
 import { createAlarm, createSystemTimers, EARLY_MS_MAX } from "./alarm.ts";
-import { createVirtualTimers } from "./virtual-timers.ts";
 
 const IDLE = { timerLateMs: 0.06, turnMs: 0.01 };
 

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { createVirtualTimers } from "../testing/virtual-timers.ts";
 import { DelayQueue } from "./delay-queue.ts";
 import { DELIVERIES_PER_TURN_MAX, HELD_BYTES_MAX } from "./limits.ts";
-import { createVirtualTimers } from "./virtual-timers.ts";
 
 const LOOP = { timerLateMs: 0.3, turnMs: 0.01 };
 

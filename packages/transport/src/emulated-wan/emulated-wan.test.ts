@@ -3,10 +3,10 @@ import { createTopology, type Topology } from "@kvorum/wan";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { monotonicNowMs } from "../monotonic-clock.ts";
+import { createVirtualTimers, type VirtualTimers } from "../testing/virtual-timers.ts";
 import { EARLY_MS_MAX } from "./alarm.ts";
 import { createEmulatedWan, type EmulatedWan } from "./emulated-wan.ts";
 import { STAMP_AGE_MS_MAX } from "./limits.ts";
-import { createVirtualTimers, type VirtualTimers } from "./virtual-timers.ts";
 
 const VIRGINIA = parseDatacenterId("us-east4-a");
 const VIRGINIA_B = parseDatacenterId("us-east4-b");

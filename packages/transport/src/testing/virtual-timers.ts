@@ -1,7 +1,7 @@
 // An event loop on virtual time for tests: timers on a grid of whole ms and late as Node's are, turns, naps that overshoot.
 // Deliberately not a mock: what is scheduled runs in the order in which a real loop would run it.
 import { createInstantMs } from "@kvorum/base";
-import type { AlarmTimers } from "./alarm.ts";
+import type { AlarmTimers } from "../emulated-wan/alarm.ts";
 
 export interface VirtualTimers extends AlarmTimers {
   /** Runs the loop, timers included, until `atMs`. */
