@@ -36,7 +36,7 @@ timeline:
 expectations:
   - { figure: durability.lost, equals: 0 }
   - { figure: durability.datacentersDurableAtAckMin, atLeast: 2 }
-  - { figure: outages.rtoMs, below: 5000 }
+  - { figure: writeMs, region: us-east4, percentile: p99, below: 5000 }
   - { figure: operations.failed, region: us-east4, equals: 0 }
   - { figure: operations.failed, region: europe-west3, equals: 0 }
   - { figure: operations.failed, region: asia-southeast1, equals: 0 }

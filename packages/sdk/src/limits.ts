@@ -86,8 +86,8 @@ export const MEASURE_GRACE_MS_MIN = 50;
 export const RTT_TOLERANCE_MS = 3;
 /** How often a datacenter that is down is asked whether it is back. */
 export const RECHECK_MS = 1_000;
-/** The same while none answers: operations wait for the first one. */
-export const RECHECK_ALL_DOWN_MS = 100;
+/** The same while none answers, and once right after a failure, which may have been only a broken connection. */
+export const RECHECK_SOON_MS = 100;
 /** How often all datacenters are measured again. */
 export const REMEASURE_MS = 15_000;
 

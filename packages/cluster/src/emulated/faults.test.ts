@@ -319,3 +319,14 @@ test("clients: the connections of a process that is killed break, and a watch go
   expect((await next).value?.[0].value).toBe(1);
   expect(cluster.nowMs - wroteAtMs).toBeLessThan(1_100);
 });
+
+test("clients: stay in their region while its nodes restart in quick succession", async () => {
+  await using cluster = await createCluster("deploy");
+  const client = cluster.client("us-east4", { consistency: "eventual" });
+  for (const datacenter of ["us-east4-a", "us-east4-b", "us-east4-c", "us-east4-b"]) {
+    await cluster.stop(datacenter);
+    expect(await timeOf(cluster, () => client.get(["a"]))).toBeLessThan(50);
+    await cluster.restart(datacenter);
+    await cluster.advance(200);
+  }
+});

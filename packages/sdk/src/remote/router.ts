@@ -14,8 +14,8 @@ import {
   MEASURE_GRACE_MS_MIN,
   MEASURE_PINGS,
   PING_TIMEOUT_MS,
-  RECHECK_ALL_DOWN_MS,
   RECHECK_MS,
+  RECHECK_SOON_MS,
   REMEASURE_MS,
 } from "../limits.ts";
 import type { CancelTimer, ClientClock } from "./client-clock.ts";
@@ -57,6 +57,7 @@ export class Router {
   #refreshing = false;
   #remeasureAtMs: number;
   #cancelRecheck: CancelTimer | null = null;
+  #recheckAtMs = Number.POSITIVE_INFINITY;
   #closed = false;
   /** Those who wait for a datacenter to answer. Invariant: empty while #ranked is not. */
   #waiting: (() => void)[] = [];
@@ -166,7 +167,8 @@ export class Router {
     }
     this.#viewDoubtful = true;
     this.#rank();
-    this.#scheduleRecheck();
+    // A diverged node answers pings, so an early recheck would only send operations back to it.
+    this.#scheduleRecheck(error.code === "replica_diverged" ? RECHECK_MS : RECHECK_SOON_MS);
   }
 
   /** Datacenters that do not answer, by the reason: "A and B (connection refused), C (…)". */
@@ -256,16 +258,19 @@ export class Router {
     }
   }
 
-  /** Does not keep the process alive: operations that wait do that. */
-  #scheduleRecheck(): void {
-    this.#cancelRecheck?.();
-    if (!this.#closed) {
-      const pauseMs = this.nearest === null ? RECHECK_ALL_DOWN_MS : RECHECK_MS;
-      this.#cancelRecheck = this.#options.clock.callAfter(pauseMs, () => this.#recheck(), { unref: true });
+  /** Never postpones a recheck, or a series of failures would prevent it. Does not keep the process alive. */
+  #scheduleRecheck(delayMs = this.nearest === null ? RECHECK_SOON_MS : RECHECK_MS): void {
+    const { clock } = this.#options;
+    const atMs = clock.nowMs() + delayMs;
+    if (!this.#closed && atMs < this.#recheckAtMs) {
+      this.#cancelRecheck?.();
+      this.#recheckAtMs = atMs;
+      this.#cancelRecheck = clock.callAfter(delayMs, () => this.#recheck(), { unref: true });
     }
   }
 
   #recheck(): void {
+    this.#recheckAtMs = Number.POSITIVE_INFINITY;
     const nowMs = this.#options.clock.nowMs();
     const remeasure = nowMs >= this.#remeasureAtMs;
     if (remeasure) {
