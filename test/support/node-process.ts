@@ -49,11 +49,11 @@ export class NodeProcess implements AsyncDisposable {
   }
 
   /** Starts the process; settings override the ones it was made with. */
-  start(settings: Record<string, unknown> = {}): void {
+  start(settings: Record<string, unknown> = {}, program: string = NODE_BIN): void {
     const file = join(this.folder, "config.json");
     writeFileSync(file, JSON.stringify({ ...this.settings, ...settings }));
     this.#stderr = "";
-    this.#child = spawn(process.execPath, [NODE_BIN, "--config", file], { stdio: ["ignore", "ignore", "pipe"] });
+    this.#child = spawn(process.execPath, [program, "--config", file], { stdio: ["ignore", "ignore", "pipe"] });
     this.#child.stderr?.setEncoding("utf8").on("data", (text: string) => {
       this.#stderr += text;
     });

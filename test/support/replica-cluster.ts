@@ -37,6 +37,8 @@ export class ReplicaCluster {
   readonly sim: SimCluster;
   /** The errors that stopped replicas. */
   readonly fatal: unknown[] = [];
+  /** Between datacenters, since the start. */
+  messagesSent = 0;
 
   constructor({ seed, topology = "deploy", settings }: ReplicaClusterOptions) {
     this.topology = mustExist(findPreset(topology), `preset ${topology}`);
@@ -46,7 +48,7 @@ export class ReplicaCluster {
       topology: this.topology,
       time: this.#time,
       regionLeaseMs: 10_000,
-      listener: { failed: (_, error) => this.fatal.push(error) },
+      listener: { failed: (_, error) => this.fatal.push(error), sent: () => this.messagesSent++ },
       observerOf: (id) => {
         const observed: Observed = { verdicts: [], lagsMs: [], events: [] };
         this.#observed.set(id, observed);

@@ -12,7 +12,7 @@ const OF_PEERS: Readonly<Record<Exclude<PeerMessage["kind"], "raft" | "ship_entr
   epoch_promise: "other",
   epoch_refused: "other",
   epoch_notice: "other",
-  digest: "heartbeat",
+  heartbeat: "heartbeat",
   ship_pull: "heartbeat",
   ship_credit: "heartbeat",
   ship_stop: "other",
@@ -25,6 +25,8 @@ const OF_PEERS: Readonly<Record<Exclude<PeerMessage["kind"], "raft" | "ship_entr
   snapshot_gone: "ship",
   forward_request: "request",
   forward_response: "answer",
+  forward_inquiry: "other",
+  forward_missing: "other",
   ping: "other",
   pong: "other",
 };

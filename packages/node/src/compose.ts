@@ -9,6 +9,7 @@ import { KvConnect } from "@kvorum/kv-connect";
 import {
   CHECKPOINT_INTERVAL_MS_MIN,
   type Clock,
+  type FindPeerVersion,
   isReadyForClients,
   type PeerTransport,
   type Placement,
@@ -96,6 +97,7 @@ export async function startNode(
     clock,
     stores: { ...stores, log },
     transport: traffic.counting(tracing.transport),
+    findPeerVersion: (datacenter) => transport.findVersion(datacenter),
     observer,
     reads,
     onFatal,
@@ -124,12 +126,14 @@ interface ReplicaParts {
   readonly clock: Clock;
   readonly stores: Pick<Stores, "log" | "state" | "branches">;
   readonly transport: PeerTransport;
+  readonly findPeerVersion: FindPeerVersion;
   readonly observer: ReplicaObserver;
   readonly reads: StaleReadLedger;
   readonly onFatal: (error: unknown) => void;
 }
 
-function openReplica({ config, clock, stores, transport, observer, reads, onFatal }: ReplicaParts): Promise<Replica> {
+function openReplica(parts: ReplicaParts): Promise<Replica> {
+  const { config, clock, stores, transport, findPeerVersion, observer, reads, onFatal } = parts;
   return Replica.open({
     placement: placementOf(config),
     timing: RAFT_TIMING,
@@ -141,6 +145,7 @@ function openReplica({ config, clock, stores, transport, observer, reads, onFata
       state: stores.state,
       branches: stores.branches,
       transport,
+      findPeerVersion,
     },
     observer,
     witness: reads,

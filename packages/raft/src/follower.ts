@@ -1,7 +1,7 @@
 // The follower: takes the leader's entries, and tells where the logs part (Raft §5.3).
 import { assert, createLogIndex, type DatacenterId, type LogIndex, type Term } from "@kvorum/base";
 import type { Entry } from "./entry.ts";
-import type { Append, Heartbeat } from "./message.ts";
+import { type Append, COMMIT_NOTICE_ROUND, type Heartbeat } from "./message.ts";
 import { endRecoveryIfCaughtUp } from "./recovery.ts";
 import type { FollowerRole } from "./role.ts";
 import type { RaftState } from "./state.ts";
@@ -65,7 +65,9 @@ export function handleHeartbeat(state: RaftState, message: Heartbeat): void {
     state.log.commitTo(message.commitIndex);
     endRecoveryIfCaughtUp(state);
   }
-  answerHeartbeat(state, message.from, message.round);
+  if (message.round !== COMMIT_NOTICE_ROUND) {
+    answerHeartbeat(state, message.from, message.round);
+  }
 }
 
 /** The leader is not to hand over to this voter while it is about to stop. */

@@ -32,6 +32,7 @@ export function becomeLeader(state: RaftState): void {
     transfer: null,
     isTakeoverInvited: false,
     isSendDue: true,
+    isIdle: false,
   };
   state.role = role;
   followVoters(state, role, nextIndex);
@@ -51,6 +52,14 @@ export function tickLeader(state: RaftState, role: LeaderRole): void {
   }
   giveUpTransferIfLate(state, role);
   role.isSendDue = true;
+}
+
+/** Leaving the idle state starts a heartbeat round at once. */
+export function setLeaderIdle(state: RaftState, role: LeaderRole, isIdle: boolean): void {
+  if (role.isIdle && !isIdle) {
+    role.heartbeatAtMs = state.now;
+  }
+  role.isIdle = isIdle;
 }
 
 /** What collected since the last takeReady goes out: a read round, if reads wait for one, and entries. */

@@ -42,6 +42,9 @@ export const ROUNDS_UNCONFIRMED_MAX = 256;
  */
 export const COMMIT_NOTICE_INTERVAL_MS = 5;
 
+/** Heartbeats of an idle leader per election timeout: two in a row may be lost without causing an election. */
+export const IDLE_HEARTBEATS_PER_ELECTION_TIMEOUT = 4;
+
 /** A follower that answers heartbeats but acknowledges nothing for this many heartbeat intervals is asked what it has. */
 export const STALL_HEARTBEATS = 2;
 

@@ -49,6 +49,9 @@ export type AppendResponse = Addressed & { readonly kind: "append_response" } & 
       }
   );
 
+/** The round of a heartbeat that only announces the commit index. It confirms nothing, so it gets no response. */
+export const COMMIT_NOTICE_ROUND = 0;
+
 /** Keeps leadership and confirms it: `round` is echoed (thesis §6.4). */
 export interface Heartbeat extends Addressed {
   readonly kind: "heartbeat";

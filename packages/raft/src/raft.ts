@@ -48,6 +48,8 @@ export interface Raft {
   step(message: RaftMessage, now: InstantMs): void;
   /** The leader that this voter follows is sending something that is not here yet: it lives. Harmless at any time. */
   hearLeader(now: InstantMs): void;
+  /** An idle leader sends fewer heartbeats; election timeouts do not change. No effect in other roles. */
+  setIdle(isIdle: boolean): void;
   /**
    * Appends one `commands` entry with this payload at the leader. Its leader time is at least that of the entry before.
    * The entry is committed if `status.commitIndex` reaches its index while the entry there still has its term.

@@ -3,7 +3,13 @@
 import { addMs, createLogIndex, type DatacenterId, type InstantMs, type LogIndex, type Term } from "@kvorum/base";
 import type { Entry } from "./entry.ts";
 import type { FollowerProgress } from "./follower-progress.ts";
-import { APPEND_BYTES_MAX, COMMIT_NOTICE_INTERVAL_MS, STALL_HEARTBEATS } from "./limits.ts";
+import {
+  APPEND_BYTES_MAX,
+  COMMIT_NOTICE_INTERVAL_MS,
+  IDLE_HEARTBEATS_PER_ELECTION_TIMEOUT,
+  STALL_HEARTBEATS,
+} from "./limits.ts";
+import { COMMIT_NOTICE_ROUND } from "./message.ts";
 import type { LeaderRole } from "./role.ts";
 import type { RaftState } from "./state.ts";
 
@@ -12,7 +18,7 @@ export function replicate(state: RaftState, role: LeaderRole): void {
   for (const [follower, progress] of role.progress) {
     sendEntries(state, follower, progress);
     if (isNoticeOwed(state, progress) && state.now >= progress.noticeAtMs) {
-      sendHeartbeat(state, follower, progress);
+      sendHeartbeat(state, follower, progress, COMMIT_NOTICE_ROUND);
       progress.noticeAtMs = addMs(state.now, COMMIT_NOTICE_INTERVAL_MS);
     }
   }
@@ -32,9 +38,11 @@ export function noticeDueAtMs(state: RaftState, role: LeaderRole): number {
 /** Tells every follower that this leader lives, and asks whether it still leads, on behalf of the round started last. */
 export function broadcastHeartbeat(state: RaftState, role: LeaderRole): void {
   for (const [follower, progress] of role.progress) {
-    sendHeartbeat(state, follower, progress);
+    sendHeartbeat(state, follower, progress, state.rounds.round);
   }
-  role.heartbeatAtMs = addMs(state.now, state.timing.heartbeatIntervalMs);
+  const { heartbeatIntervalMs, electionTimeoutMs } = state.timing;
+  const idleIntervalMs = role.isIdle ? electionTimeoutMs / IDLE_HEARTBEATS_PER_ELECTION_TIMEOUT : 0;
+  role.heartbeatAtMs = addMs(state.now, Math.max(heartbeatIntervalMs, idleIntervalMs));
 }
 
 /**
@@ -94,7 +102,7 @@ function sendSnapshotNotice(state: RaftState, follower: DatacenterId, progress: 
   state.send({ kind: "snapshot_notice", from: state.id, to: follower, term: state.term, index, indexTerm });
 }
 
-function sendHeartbeat(state: RaftState, follower: DatacenterId, progress: FollowerProgress): void {
+function sendHeartbeat(state: RaftState, follower: DatacenterId, progress: FollowerProgress, round: number): void {
   const commitIndex = createLogIndex(Math.min(state.log.commitIndex, progress.matchIndex));
   progress.told(commitIndex, commitIndex);
   state.send({
@@ -103,7 +111,7 @@ function sendHeartbeat(state: RaftState, follower: DatacenterId, progress: Follo
     to: follower,
     term: state.term,
     commitIndex,
-    round: state.rounds.round,
+    round,
   });
 }
 

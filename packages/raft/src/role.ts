@@ -46,6 +46,8 @@ export interface LeaderRole {
   isTakeoverInvited: boolean;
   /** Something may have to be sent to followers at the next takeReady. */
   isSendDue: boolean;
+  /** Heartbeats are sent at the idle rate. */
+  isIdle: boolean;
 }
 
 export type Role = FollowerRole | CandidateRole | LeaderRole;

@@ -14,7 +14,7 @@ import { type Configuration, createConfiguration, type Membership } from "./conf
 import { loadConfigurations } from "./configuration-history.ts";
 import type { Entry } from "./entry.ts";
 import { followLeader } from "./follower.ts";
-import { advanceCommit, durableIndexOf, flushLeader, tickLeader } from "./leader.ts";
+import { advanceCommit, durableIndexOf, flushLeader, setLeaderIdle, tickLeader } from "./leader.ts";
 import { appendEntry, isOverloaded } from "./leader-append.ts";
 import { askRead, isCommitIndexKnown, isReadRoundDue } from "./leader-reads.ts";
 import { beginTransfer, continueTransfer } from "./leadership-transfer.ts";
@@ -109,6 +109,13 @@ class RaftVoter implements Raft {
     const state = this.#enter(now);
     assert(message.to === state.id, `a message to ${message.to} reached ${state.id}`);
     handleMessage(state, message);
+  }
+
+  setIdle(isIdle: boolean): void {
+    const { role } = this.#state;
+    if (role.role === "leader") {
+      setLeaderIdle(this.#state, role, isIdle);
+    }
   }
 
   hearLeader(now: InstantMs): void {

@@ -1,4 +1,5 @@
 export type { CommitRecord } from "./apply/commit-records.ts";
+export { type FindPeerVersion, PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from "./cluster/cluster-version.ts";
 export type { Member, Placement } from "./cluster/placement.ts";
 export type { RegionExposure } from "./cluster/rpo-ledger.ts";
 export {
@@ -33,12 +34,15 @@ export type { CancelTimer, Clock } from "./ports/clock.ts";
 export { type DiskRoom, isLackOfRoom, lackOfRoom } from "./ports/disk-room.ts";
 export type { LineageRecord, LogAppend, LogStore } from "./ports/log-store.ts";
 export type {
+  Announcement,
+  CommitReport,
   ControlMessage,
   DigestStatement,
   ForwardLaneMessage,
   Lineage,
   MessageHandler,
   MessagePart,
+  PeerHeartbeat,
   PeerLane,
   PeerMessage,
   PeerTransport,

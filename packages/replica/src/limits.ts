@@ -28,8 +28,6 @@ export const ANSWER_ENTRY_BYTES = 128;
 export const REQUEST_SWEEP_INTERVAL_MS = 50;
 /** A forwarded operation without an answer is asked after this often, in ms: above the longest round trip of the matrix (0.4 s) with room. */
 export const FORWARD_QUIET_MS_MAX = 1_500;
-/** Pings from this number on ask after the forwarded operation whose number is behind it; those that measure links count from 1. */
-export const INQUIRY_PING_ID_MIN = 2 ** 40;
 /**
  * A session's read waits this long, in ms, for its bookmark to be applied before it goes to the leader: a replica that keeps up
  * has it within the longest one-way delay (0.2 s) and a flush; one that does not is not worth more than a round trip.
@@ -68,8 +66,22 @@ export const SHIP_WINDOW_BYTES = 8 * 1024 * 1024;
  * that is larger goes by itself.
  */
 export const SHIP_BATCH_BYTES_MAX = 120 * 1024;
-/** An idle source says that it is alive, and as of when it is complete, this often, in ms. */
+/** A source without new entries says that it is alive, and as of when it is complete, this often, in ms. */
 export const SHIP_HEARTBEAT_INTERVAL_MS = 100;
+/** The same for an idle learner, in ms. With the longest one-way delay (0.2 s) it stays below SHIP_SILENCE_MS_MAX. */
+export const SHIP_HEARTBEAT_IDLE_INTERVAL_MS = 500;
+/** An idle heartbeat may leave this much early or late, in ms, to share a wake-up with other work. */
+export const SHIP_HEARTBEAT_SLACK_MS = 50;
+/** A learner whose proven age exceeds this, in ms, is on a slow or failing link and is not idle. Two idle intervals are normal. */
+export const IDLE_PROVEN_AGE_MS_MAX = 1_300;
+/** A replica is idle this long after its log last changed, in ms: a client that writes once a second keeps the full rate. */
+export const IDLE_AFTER_WRITE_MS = 2_000;
+/** The same after a bounded read, in ms. Longer, because a read that finds the age proof too old costs a round trip to the leader. */
+export const IDLE_AFTER_BOUNDED_READ_MS = 60_000;
+/** Flushed bytes at which a learner returns credit without waiting for its next heartbeat: most of the window stays open. */
+export const SHIP_CREDIT_BYTES = SHIP_WINDOW_BYTES / 16;
+/** Credits that report a flush to a voter are this far apart, in ms. The reported RPO exposure is too high by at most this. */
+export const SHIP_CREDIT_INTERVAL_MS = 10;
 /** A source that was silent this long, in ms, is left for another: ten heartbeats, above two round trips of the longest link. */
 export const SHIP_SILENCE_MS_MAX = 1000;
 /** A source that has not answered the first pull yet gets this long, in ms: a slow link's round trip, and a busy source. */
@@ -182,12 +194,14 @@ export const DIGESTS_KEPT = 16_384;
 /** Statements about entries not yet applied here that are kept per peer; the oldest come to be compared first. */
 export const DIGEST_STATEMENTS_AHEAD_MAX = 8;
 /**
- * Voters state their digests to each other this often, in ms. Digests are chained, so a statement speaks for everything before
+ * Voters send their heartbeat, with their digest, this often, in ms. Digests are chained, so a statement speaks for everything before
  * it: stating them more often would only find a divergence sooner.
  */
-export const DIGEST_INTERVAL_MS = 1000;
+export const PEER_HEARTBEAT_INTERVAL_MS = 1000;
+/** The same while idle, in ms. Below DIGEST_GRACE_MS, so that an idle voter is not counted as silent. */
+export const PEER_HEARTBEAT_IDLE_INTERVAL_MS = 2000;
 /** A replica that is contradicted waits this long, in ms, for the voters that have not spoken: several of their statements. */
-export const DIGEST_GRACE_MS = 3 * DIGEST_INTERVAL_MS;
+export const DIGEST_GRACE_MS = 3 * PEER_HEARTBEAT_INTERVAL_MS;
 
 /** Proofs of age that wait for apply: at one a heartbeat, 25 s of lag; while it is full further ones are not taken. */
 export const AGE_PROOFS_PENDING_MAX = 256;
@@ -213,13 +227,11 @@ export const REGION_LEASE_ACQUIRE_MS_MAX = 2_000;
 export const SILENT_ELECTION_TIMEOUTS = 2;
 /** A blank voter that hears of other blank voters only, a majority of them, waits this long, in ms, for the other datacenters. */
 export const BLANK_START_GRACE_MS = 2_000;
-/** The leader tells everybody which epoch it is and who votes, this often, in ms: one small message each. */
-export const NEWS_INTERVAL_MS = 1_000;
+/** A new epoch is announced to learners this long after its voters, in ms (cluster-news.ts, tellVoters). */
+export const ANNOUNCEMENT_DELAY_MS = 1_000;
 /** Questions whose answers a replica still takes: a source, one on trial, and the latest of those that it asks around with. */
 export const QUESTIONS_OPEN_MAX = 16;
 
-/** A ping of this number says that its sender's disk is full: far above that of every other. */
-export const DISK_FULL_PING_ID = 2 ** 47;
 /** A full voter says so this often, in ms: with every heartbeat. */
 export const DISK_FULL_REPEAT_MS = 100;
 /** How long that is believed, in ms: several may be lost or late, and writes go on soon after the last. */

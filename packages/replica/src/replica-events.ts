@@ -24,6 +24,7 @@ export const REPLICA_EVENTS = {
   snapshot_fetch: "This replica is too far behind for the log and fetches the state of `source`.",
   snapshot_failed: "A snapshot could not be taken in.",
   branch_quarantined: "Entries that a forced failover left behind were set aside here.",
+  cluster_version: "The lowest protocol version among the members has changed.",
   blank_start: "This replica started with an empty disk and has heard whether there is a cluster.",
   disk_full_begun: "The disk of this replica has no room: it writes nothing new, and goes on serving reads.",
   disk_full_ended: "The disk of this replica has room again.",

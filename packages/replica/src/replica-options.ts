@@ -1,6 +1,7 @@
 // What a replica is started with.
 import type { Prng } from "@kvorum/base";
 import type { RaftOptions, RaftTiming } from "@kvorum/raft";
+import type { FindPeerVersion } from "./cluster/cluster-version.ts";
 import type { Placement } from "./cluster/placement.ts";
 import type { ReadWitness, ReplicaObserver } from "./observer.ts";
 import type { BranchStore } from "./ports/branch-store.ts";
@@ -16,6 +17,8 @@ export interface ReplicaPorts {
   readonly state: StateStore;
   readonly branches: BranchStore;
   readonly transport: PeerTransport;
+  /** Default: all peers run this build, as they do within one process. */
+  readonly findPeerVersion?: FindPeerVersion;
 }
 
 export interface ReplicaSettings {

@@ -4,8 +4,10 @@ import { Applier } from "./apply/applier.ts";
 import { Compactor } from "./apply/compactor.ts";
 import { VisibleEntries } from "./apply/visible-entries.ts";
 import { ClusterNews } from "./cluster/cluster-news.ts";
+import { ClusterVersion, PROTOCOL_VERSION } from "./cluster/cluster-version.ts";
 import { OpenQuestions } from "./cluster/open-questions.ts";
 import { Participation } from "./cluster/participation.ts";
+import { PeerHeartbeats } from "./cluster/peer-heartbeats.ts";
 import { RpoLedger } from "./cluster/rpo-ledger.ts";
 import type { Standing } from "./cluster/standing.ts";
 import { EpochDesk } from "./failover/epoch-desk.ts";
@@ -66,6 +68,8 @@ export interface ReplicaParts {
   readonly work: LeaderWork;
   readonly ending: OrderlyStop;
   readonly disk: DiskDesk;
+  readonly clusterVersion: ClusterVersion;
+  readonly heartbeats: PeerHeartbeats;
 }
 
 export function createReplicaParts(options: ReplicaOptions, standing: Standing, hooks: LoopHooks): ReplicaParts {
@@ -74,7 +78,9 @@ export function createReplicaParts(options: ReplicaOptions, standing: Standing, 
   const now = clock.now();
   const self = placement.datacenter;
   const commitTimes = new CommitTimes();
+  const clusterVersion = new ClusterVersion(ports.findPeerVersion ?? (() => PROTOCOL_VERSION), observer);
   const shared = {
+    clusterVersion,
     ...ports,
     standing,
     writes: new SerialLog(ports.log),
@@ -84,7 +90,7 @@ export function createReplicaParts(options: ReplicaOptions, standing: Standing, 
     witness,
     adversary: new Adversary(),
     guests: new GuestOperations(transport),
-    router: new Router({ ...settings, transport, now }),
+    router: new Router({ ...settings, transport, clusterVersion, now }),
     observer,
     questions: new OpenQuestions(now),
     line: new SourceLine(),
@@ -125,6 +131,7 @@ export function createReplicaParts(options: ReplicaOptions, standing: Standing, 
     visible,
     readServer: new ReadServer({ ...shared, ...placement }),
     controls: new ControlDesk({ self, standing, epochs }),
+    heartbeats: new PeerHeartbeats(parts),
     probe: new LinkProbe(clock, transport),
     work: new LeaderWork(parts),
     mail: new RoleMail({ ...parts, roles, appliedIndex: () => shared.applier.appliedIndex }),

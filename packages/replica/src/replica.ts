@@ -18,17 +18,18 @@ import {
 } from "@kvorum/base";
 import { type ClientContext, createStateMachine, type Gateway, type Operation, type Outcome } from "@kvorum/kv";
 import { type CommitRecord, commitRecordsBetween } from "./apply/commit-records.ts";
+import { Activity } from "./cluster/activity.ts";
 import { freshnessAgeMs } from "./cluster/freshness.ts";
 import { Standing } from "./cluster/standing.ts";
 import type { DeskView } from "./failover/epoch-desk.ts";
-import { DISK_FULL_PING_ID, INQUIRY_PING_ID_MIN, SHIP_HEARTBEAT_INTERVAL_MS } from "./limits.ts";
+import { SHIP_HEARTBEAT_INTERVAL_MS } from "./limits.ts";
 import { isMarkedLost } from "./log/hard-state.ts";
 import { checkBookmark, epochAt } from "./log/lineage.ts";
 import type { ControlRequest, ControlResult } from "./operator/control.ts";
 import { describeReplica, type ReplicaStatus } from "./operator/status.ts";
 import type { BranchStore } from "./ports/branch-store.ts";
 import type { Clock } from "./ports/clock.ts";
-import type { MessagePart, PeerMessage } from "./ports/peer-transport.ts";
+import type { MessagePart, PeerHeartbeat, PeerMessage } from "./ports/peer-transport.ts";
 import type { ReplicaOptions } from "./replica-options.ts";
 import { createReplicaParts, type ReplicaParts } from "./replica-parts.ts";
 import type { ReadContext } from "./requests/read-context.ts";
@@ -42,7 +43,7 @@ import { WakeTimer } from "./turn/wake-timer.ts";
 
 interface Received {
   readonly from: DatacenterId;
-  readonly message: PeerMessage | MessagePart;
+  readonly message: Exclude<PeerMessage, { readonly kind: "ping" | "pong" }> | MessagePart;
 }
 
 export class Replica implements Gateway {
@@ -50,6 +51,7 @@ export class Replica implements Gateway {
   readonly #clock: Clock;
   readonly #parts: ReplicaParts;
   readonly #timer: WakeTimer;
+  readonly #activity = new Activity();
   #inbox: Received[] = [];
   #submitted: Request[] = [];
   #turnIsDue = false;
@@ -206,12 +208,10 @@ export class Replica implements Gateway {
   }
 
   #receive(from: DatacenterId, message: PeerMessage | MessagePart): void {
-    if (message.kind === "ping" && message.pingId < INQUIRY_PING_ID_MIN) {
+    if (message.kind === "ping") {
       this.#options.ports.transport.send(from, { kind: "pong", pingId: message.pingId });
-    } else if (message.kind === "pong" && message.pingId < INQUIRY_PING_ID_MIN) {
+    } else if (message.kind === "pong") {
       this.#parts.probe.returned(from, message.pingId);
-    } else if (message.kind === "ping" && message.pingId === DISK_FULL_PING_ID) {
-      this.#parts.disk.heardFull(from, this.#clock.now());
     } else {
       this.#inbox.push({ from, message });
       this.#requestTurn();
@@ -253,7 +253,7 @@ export class Replica implements Gateway {
       }
       this.#parts.router.sweep(this.#leaderView(now), now);
       this.#parts.leadership.look(this.#role, now);
-      this.#parts.disk.tick(this.#role, now);
+      this.#parts.disk.tick();
       this.#finishTurn(now);
     } catch (error) {
       this.stop();
@@ -271,7 +271,7 @@ export class Replica implements Gateway {
     for (const { from, message } of inbox) {
       if (!this.#parts.roles.isRunning || message.kind === "forward_response") {
         this.#dispatch(from, message, now);
-      } else if (message.kind === "forward_request" || message.kind === "ping") {
+      } else if (message.kind === "forward_request" || message.kind === "forward_inquiry") {
         this.#inbox.push({ from, message });
       } else if (message.kind === "raft") {
         this.#parts.mail.hold(from, message, now);
@@ -279,7 +279,7 @@ export class Replica implements Gateway {
     }
   }
 
-  #dispatch(from: DatacenterId, message: PeerMessage | MessagePart, now: InstantMs): void {
+  #dispatch(from: DatacenterId, message: Received["message"], now: InstantMs): void {
     switch (message.kind) {
       case "part":
         this.#parts.mail.partOfMessage(from, message, now);
@@ -296,11 +296,8 @@ export class Replica implements Gateway {
       case "epoch_notice":
         this.#parts.epochs.receive(from, message, this.#deskView(now));
         break;
-      case "digest":
-        this.#parts.news.heard(from, message.epoch, now);
-        if (message.epoch === this.#role.epoch) {
-          this.#parts.alarm.stated(from, message.statement, now);
-        }
+      case "heartbeat":
+        this.#takeHeartbeat(from, message, now);
         break;
       case "ship_entries":
       case "ship_refused":
@@ -325,14 +322,41 @@ export class Replica implements Gateway {
       case "forward_response":
         this.#parts.router.forwardReturned(message.requestId, message.outcome, this.#leaderView(now), now);
         break;
-      case "ping":
-        this.#parts.guests.inquired(from, message.pingId);
+      case "forward_inquiry":
+        this.#parts.guests.inquired(from, message.requestId);
         break;
-      case "pong":
-        this.#parts.router.forwardMissing(message.pingId, this.#leaderView(now), now);
+      case "forward_missing":
+        this.#parts.router.forwardMissing(message.requestId, this.#leaderView(now), now);
         break;
       default:
         assertNever(message);
+    }
+  }
+
+  #takeHeartbeat(from: DatacenterId, { digest, announcement, isDiskFull }: PeerHeartbeat, now: InstantMs): void {
+    const { epochs, news, alarm, disk } = this.#parts;
+    if (announcement !== null) {
+      epochs.receive(from, { kind: "epoch_notice", ...announcement }, this.#deskView(now));
+    }
+    if (digest !== null) {
+      news.heard(from, digest.epoch, now);
+      if (digest.epoch === this.#role.epoch) {
+        alarm.stated(from, digest.statement, now);
+      }
+    }
+    if (isDiskFull) {
+      disk.heardFull(from, now);
+    }
+  }
+
+  #tickHeartbeats(now: InstantMs): void {
+    const role = this.#role;
+    this.#activity.observeLog(role.lastIndex, now);
+    const isIdle = this.#activity.isIdle(now) && this.#parts.shipping.isIdle;
+    role.setIdle(isIdle);
+    if (role.kind === "voter") {
+      this.#parts.clusterVersion.update(role.status.configuration);
+      this.#parts.heartbeats.tick(role, isIdle, now);
     }
   }
 
@@ -350,6 +374,7 @@ export class Replica implements Gateway {
     const submitted = this.#submitted;
     this.#submitted = [];
     for (const request of submitted) {
+      this.#activity.observeOperation(request.operation, now);
       this.#parts.router.accept(request, view, now);
     }
   }
@@ -410,7 +435,8 @@ export class Replica implements Gateway {
     });
     this.#parts.catchUp.tick(now);
     this.#parts.leaderless.tick(this.#role, now);
-    if (this.#parts.alarm.tick(this.#role, now)) {
+    this.#tickHeartbeats(now);
+    if (this.#parts.alarm.tick(now)) {
       this.#serveNoMore();
     }
     if (!this.#parts.roles.isChanging) {
@@ -431,7 +457,7 @@ export class Replica implements Gateway {
 
   #finishTurn(now: InstantMs): void {
     this.#parts.ending.endIfDrained();
-    const needsPulse = this.#parts.shipping.hasLearners || this.#parts.controls.isBusy || this.#parts.roles.isChanging;
+    const needsPulse = this.#parts.controls.isBusy || this.#parts.roles.isChanging;
     const wakeAtMs = Math.min(
       this.#parts.participation.hasTime ? this.#role.wakeAtMs : Number.POSITIVE_INFINITY,
       // While a change of role has hold of the state its end asks for a turn; asked for before, turns would follow without a pause.
@@ -445,6 +471,7 @@ export class Replica implements Gateway {
       this.#role.kind === "learner" || this.#parts.roles.isChanging
         ? Number.POSITIVE_INFINITY
         : this.#parts.work.wakeAtMs(now),
+      this.#parts.roles.isRunning ? Number.POSITIVE_INFINITY : this.#parts.shipping.wakeAtMs,
       needsPulse ? addMs(now, SHIP_HEARTBEAT_INTERVAL_MS) : Number.POSITIVE_INFINITY,
     );
     // While a change of role has hold of the state nothing is read from it: the change's end asks for a turn.

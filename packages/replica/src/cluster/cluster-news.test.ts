@@ -1,7 +1,7 @@
 // One datacenter's view of who lives in which epoch, with the log and the transport faked.
 import { createEpoch, createInstantMs, createLogIndex, parseDatacenterId } from "@kvorum/base";
 import { expect, test } from "vitest";
-import { NEWS_INTERVAL_MS, NEWS_REPEAT_MS_MIN } from "../limits.ts";
+import { ANNOUNCEMENT_DELAY_MS, NEWS_REPEAT_MS_MIN } from "../limits.ts";
 import type { Lineage } from "../ports/peer-transport.ts";
 import { SourceLine } from "../pulling/source-line.ts";
 import type { RoleChange } from "../roles/roles.ts";
@@ -67,13 +67,12 @@ test("ClusterNews: who lives in an earlier epoch is told, whatever it says, thou
   expect(told).toHaveLength(3);
 });
 
-test("ClusterNews: a leader tells everybody else once in a while", () => {
+test("ClusterNews: a new epoch is announced to its voters first, and in heartbeats later", () => {
   const { news, told } = startInEpoch(0);
-  news.tellEverybody(at(0));
-  news.tellEverybody(at(NEWS_INTERVAL_MS - 1));
-  expect(told).toEqual(["dc-a epoch_notice", "dc-b epoch_notice"]);
-  news.tellEverybody(at(NEWS_INTERVAL_MS));
-  expect(told).toHaveLength(4);
+  news.tellVoters([A], at(0));
+  expect(told).toEqual(["dc-a epoch_notice"]);
+  expect(news.mayAnnounce(at(ANNOUNCEMENT_DELAY_MS - 1))).toBe(false);
+  expect(news.mayAnnounce(at(ANNOUNCEMENT_DELAY_MS))).toBe(true);
 });
 
 test("ClusterNews: a replica that has yet to see where its epoch began tells nobody", () => {

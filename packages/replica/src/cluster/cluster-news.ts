@@ -7,14 +7,11 @@
 // Who begins an epoch tells its voters at once, and whoever leads tells everybody once in a while: nobody depends on a datacenter that is
 // gone.
 import { addMs, createInstantMs, type DatacenterId, type Epoch, type InstantMs } from "@kvorum/base";
-import { NEWS_INTERVAL_MS, NEWS_REPEAT_MS_MIN } from "../limits.ts";
+import { ANNOUNCEMENT_DELAY_MS, NEWS_REPEAT_MS_MIN } from "../limits.ts";
 import { currentEpoch } from "../log/lineage.ts";
 import type { LogStore } from "../ports/log-store.ts";
-import type { ControlMessage, Lineage, PeerTransport } from "../ports/peer-transport.ts";
+import type { Announcement, Lineage, PeerTransport } from "../ports/peer-transport.ts";
 import type { Standing } from "./standing.ts";
-
-/** `voters`: none if the teller did not say. */
-type News = Pick<Extract<ControlMessage, { readonly kind: "epoch_notice" }>, "lineage" | "voters">;
 
 export interface ClusterNewsOptions {
   readonly self: DatacenterId;
@@ -37,7 +34,7 @@ interface Told {
 export class ClusterNews {
   readonly #options: ClusterNewsOptions;
   readonly #toldAtMs = new Map<DatacenterId, InstantMs>();
-  #toldAllAtMs = createInstantMs(Number.NEGATIVE_INFINITY);
+  #announceFromMs = createInstantMs(Number.NEGATIVE_INFINITY);
   #told: Told | null = null;
   #later: { readonly datacenter: DatacenterId; readonly epoch: Epoch } | null = null;
 
@@ -65,7 +62,8 @@ export class ClusterNews {
     }
   }
 
-  take(from: DatacenterId, { lineage, voters }: News, now: InstantMs): void {
+  /** `voters` is empty if the sender did not name them. */
+  take(from: DatacenterId, { lineage, voters }: Announcement, now: InstantMs): void {
     const epoch = currentEpoch(lineage);
     const own = this.#options.log.lineage.epoch;
     if (epoch < own) {
@@ -92,11 +90,9 @@ export class ClusterNews {
     transport.send(to, { kind: "epoch_notice", lineage: standing.lineage, voters: standing.configuration.voters });
   }
 
-  /** To be called as often as one likes by whoever leads. */
-  tellEverybody(now: InstantMs): void {
-    if (now >= addMs(this.#toldAllAtMs, NEWS_INTERVAL_MS)) {
-      this.#tellAll(this.#options.standing.members, now);
-    }
+  /** Whether the leader's heartbeats may carry the announcement. */
+  mayAnnounce(now: InstantMs): boolean {
+    return now >= this.#announceFromMs && this.#options.standing.knowsItsEpoch;
   }
 
   /**
@@ -104,15 +100,8 @@ export class ClusterNews {
    * little later: learners of release 0.1 follow the new primary only if they have asked it before they are told.
    */
   tellVoters(voters: readonly DatacenterId[], now: InstantMs): void {
-    this.#tellAll(
-      voters.map((datacenter) => ({ datacenter })),
-      now,
-    );
-  }
-
-  #tellAll(members: readonly { readonly datacenter: DatacenterId }[], now: InstantMs): void {
-    this.#toldAllAtMs = now;
-    for (const { datacenter } of members) {
+    this.#announceFromMs = addMs(now, ANNOUNCEMENT_DELAY_MS);
+    for (const datacenter of voters) {
       if (datacenter !== this.#options.self) {
         this.tell(datacenter, now);
       }

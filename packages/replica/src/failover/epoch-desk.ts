@@ -23,7 +23,7 @@ import { highestEpochOf, isFrozen } from "../log/lineage.ts";
 import type { SerialLog } from "../log/serial-log.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { LogStore } from "../ports/log-store.ts";
-import type { ControlMessage, PeerTransport } from "../ports/peer-transport.ts";
+import type { ControlMessage, PeerHeartbeat, PeerTransport } from "../ports/peer-transport.ts";
 import type { RoleChange } from "../roles/roles.ts";
 import { BlankStart, type BlankStartOutcome } from "./blank-start.ts";
 import { type ClaimStep, EpochClaim, PROBE_EPOCH } from "./epoch-claim.ts";
@@ -177,12 +177,9 @@ export class EpochDesk {
     this.#tickBlankStart(view);
     this.#tickLease(view);
     this.#tickClaim(view);
-    if (view.isLeader) {
-      this.#options.news.tellEverybody(view.now);
-    }
   }
 
-  receive(from: DatacenterId, message: ControlMessage, view: DeskView): void {
+  receive(from: DatacenterId, message: Exclude<ControlMessage, PeerHeartbeat>, view: DeskView): void {
     const { now } = view;
     switch (message.kind) {
       case "lease_request":
@@ -206,8 +203,6 @@ export class EpochDesk {
         if (!this.isStartingBlank) {
           this.#options.news.take(from, message, now);
         }
-        return;
-      case "digest":
         return;
       default:
         assertNever(message);

@@ -4,20 +4,22 @@ import type { Operation, Outcome } from "@kvorum/kv";
 import type { Entry, LogBase, RaftMessage } from "@kvorum/raft";
 import type { StateRow } from "./state-store.ts";
 
+/**
+ * From the leader: when entries became durable in two datacenters (commitAtMs[i] is that of entry firstIndex + i), and that every
+ * commit acknowledged before asOfMs is at or below commitIndex.
+ */
+export interface CommitReport {
+  readonly firstIndex: LogIndex;
+  readonly commitAtMs: readonly InstantMs[];
+  readonly commitIndex: LogIndex;
+  readonly asOfMs: InstantMs;
+}
+
 /** Voters' traffic. A message of another epoch than the receiver's is not handed to raft. */
 export type RaftLaneMessage =
-  | { readonly kind: "raft"; readonly epoch: Epoch; readonly message: RaftMessage }
-  /**
-   * The leader tells the other voters when entries became durable in two datacenters (commitAtMs[i] is that of entry
-   * firstIndex + i), and that every commit acknowledged before asOfMs is at or below commitIndex. Also sent when idle.
-   */
-  | {
-      readonly kind: "commit_times";
-      readonly firstIndex: LogIndex;
-      readonly commitAtMs: readonly InstantMs[];
-      readonly commitIndex: LogIndex;
-      readonly asOfMs: InstantMs;
-    };
+  | { readonly kind: "raft"; readonly epoch: Epoch; readonly message: RaftMessage; readonly commits?: CommitReport }
+  /** Protocol version 1 sends the report as a separate message. */
+  | ({ readonly kind: "commit_times" } & CommitReport);
 
 /** Where each epoch of the log begins, ascending; the first is epoch 0 from index 1. The last one is the current epoch. */
 export type Lineage = readonly { readonly epoch: Epoch; readonly startIndex: LogIndex }[];
@@ -29,7 +31,22 @@ export interface DigestStatement {
   readonly digest: string;
 }
 
-/** Region lease, epoch claims and digests; they travel on the raft lane, also to and from learners. */
+/** The current epoch, where each epoch began, and the voters. */
+export interface Announcement {
+  readonly lineage: Lineage;
+  readonly voters: readonly DatacenterId[];
+}
+
+/** A voter's periodic status, sent to every member. */
+export interface PeerHeartbeat {
+  readonly kind: "heartbeat";
+  readonly digest: { readonly epoch: Epoch; readonly statement: DigestStatement } | null;
+  /** Only from the leader. */
+  readonly announcement: Announcement | null;
+  readonly isDiskFull: boolean;
+}
+
+/** Region lease, epoch claims and heartbeats; they travel on the raft lane, also to and from learners. */
 export type ControlMessage =
   /** The leader asks a datacenter of another region to let its epoch serve for `durationMs` from the receipt on. */
   | { readonly kind: "lease_request"; readonly epoch: Epoch; readonly requestId: number; readonly durationMs: number }
@@ -54,9 +71,9 @@ export type ControlMessage =
       readonly promised: Epoch;
       readonly lastIndex: LogIndex;
     }
-  /** News: which epoch it is, where each began, and who votes. Told to whoever speaks in an earlier epoch, and by the leader to everybody. */
-  | { readonly kind: "epoch_notice"; readonly lineage: Lineage; readonly voters: readonly DatacenterId[] }
-  | { readonly kind: "digest"; readonly epoch: Epoch; readonly statement: DigestStatement };
+  /** Sent to a peer that is in an earlier epoch, and to the voters of a new one. */
+  | ({ readonly kind: "epoch_notice" } & Announcement)
+  | PeerHeartbeat;
 
 /** The contents of a snapshot, in chunks that are pulled one by one. */
 export interface SnapshotManifest {
@@ -88,6 +105,8 @@ export type ShipLaneMessage =
       readonly subscription: number;
       readonly durableIndex: LogIndex;
       readonly bytes: number;
+      /** The learner asks for heartbeats at the idle rate. */
+      readonly isIdle: boolean;
       readonly askedAtMs: InstantMs;
     }
   | { readonly kind: "ship_stop"; readonly subscription: number }
@@ -156,6 +175,9 @@ export type ForwardLaneMessage =
       readonly clientRegion: Region;
     }
   | { readonly kind: "forward_response"; readonly requestId: number; readonly outcome: Outcome }
+  /** Asks whether a forwarded operation is still in flight. The only response is `forward_missing`. */
+  | { readonly kind: "forward_inquiry"; readonly requestId: number }
+  | { readonly kind: "forward_missing"; readonly requestId: number }
   /** Measures the link through the real data path. */
   | { readonly kind: "ping"; readonly pingId: number }
   | { readonly kind: "pong"; readonly pingId: number };

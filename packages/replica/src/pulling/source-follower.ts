@@ -2,10 +2,22 @@
 //
 // The trial is how a learner moves back to its relay, or on to a new leader, without a gap: it pulls from the better
 // source under a new subscription and leaves the old one only when the new one has answered and is not behind.
-import { addMs, createLogIndex, type DatacenterId, type Epoch, type InstantMs, type LogIndex } from "@kvorum/base";
+import {
+  addMs,
+  createInstantMs,
+  createLogIndex,
+  type DatacenterId,
+  type Epoch,
+  type InstantMs,
+  type LogIndex,
+} from "@kvorum/base";
 import type { OpenQuestions } from "../cluster/open-questions.ts";
 import {
+  IDLE_PROVEN_AGE_MS_MAX,
+  SHIP_CREDIT_BYTES,
+  SHIP_CREDIT_INTERVAL_MS,
   SHIP_FIRST_ANSWER_MS_MAX,
+  SHIP_HEARTBEAT_IDLE_INTERVAL_MS,
   SHIP_HEARTBEAT_INTERVAL_MS,
   SHIP_RELAY_AGE_MS_MAX,
   SHIP_SILENCE_MS_MAX,
@@ -55,6 +67,8 @@ interface Subscription {
   heardAtMs: InstantMs;
   /** When it last brought an entry that was missing; the start until then. */
   broughtAtMs: InstantMs;
+  /** The last credit asked for heartbeats at the idle rate. */
+  isIdle: boolean;
 }
 
 /** What the learner knows when it looks at its sources. */
@@ -70,6 +84,12 @@ export class SourceFollower {
   #active: Subscription | null = null;
   #trial: Subscription | null = null;
   #wakeAtMs: InstantMs;
+  #isIdle = false;
+  #voters: readonly DatacenterId[] = [];
+  /** Flushed, and not yet returned to the source's window. */
+  #creditBytes = 0;
+  #creditDueAtMs = Number.POSITIVE_INFINITY;
+  #creditedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: SourceFollowerOptions) {
     this.#options = options;
@@ -81,7 +101,15 @@ export class SourceFollower {
   }
 
   get wakeAtMs(): InstantMs {
-    return this.#wakeAtMs;
+    return createInstantMs(Math.min(this.#wakeAtMs, this.#creditDueAtMs));
+  }
+
+  /** Leaving the idle state is reported to the source at once. */
+  setIdle(isIdle: boolean): void {
+    if (this.#isIdle && !isIdle) {
+      this.#wakeAtMs = this.#options.now;
+    }
+    this.#isIdle = isIdle;
   }
 
   /** Lets go of every source: the learner has something else to do. */
@@ -104,6 +132,10 @@ export class SourceFollower {
       return false;
     }
     this.#active.heardAtMs = now;
+    if (this.#active.isIdle) {
+      // An idle learner ticks when a heartbeat wakes it. Its own timer matters only if the heartbeat is late.
+      this.#wakeAtMs = now;
+    }
     this.#options.line.answered(this.#active.source);
     const last = message.entries.at(-1);
     if (last !== undefined && last.index > this.#options.position().receivedIndex) {
@@ -119,6 +151,7 @@ export class SourceFollower {
       this.#trial = null;
     } else if (message.subscription === this.#active?.id) {
       this.#options.observer.event("ship_refused", { source: this.#active.source, reason: message.reason });
+      this.#wakeAtMs = this.#active.isIdle ? now : this.#wakeAtMs;
       this.#failed(this.#active, now);
       this.#active = null;
     }
@@ -134,11 +167,14 @@ export class SourceFollower {
     }
   }
 
-  giveCredit({ durableIndex, bytes, now }: { durableIndex: LogIndex; bytes: number; now: InstantMs }): void {
-    if (this.#active !== null) {
-      const { id: subscription, source } = this.#active;
-      this.#options.onAsked(now);
-      this.#options.transport.send(source, { kind: "ship_credit", subscription, durableIndex, bytes, askedAtMs: now });
+  /** Credit waits for the next heartbeat unless the window needs it, or the source is a voter, which derives RPO exposure from it. */
+  flushed(bytes: number, now: InstantMs): void {
+    this.#creditBytes += bytes;
+    if (this.#active !== null && this.#voters.includes(this.#active.source)) {
+      this.#creditDueAtMs = this.#creditedAtMs + SHIP_CREDIT_INTERVAL_MS;
+    }
+    if (this.#creditBytes >= SHIP_CREDIT_BYTES || now >= this.#creditDueAtMs) {
+      this.#sendCredit({ isIdle: false, now });
     }
   }
 
@@ -152,11 +188,15 @@ export class SourceFollower {
 
   tick(view: SourceView): void {
     const { now } = view;
+    if (now >= this.#creditDueAtMs) {
+      this.#sendCredit({ isIdle: false, now });
+    }
     if (now < this.#wakeAtMs) {
       return;
     }
     this.#wakeAtMs = addMs(now, SHIP_HEARTBEAT_INTERVAL_MS);
     const { byPreference: sources, voters } = this.#options.sources(view.leader);
+    this.#voters = voters;
     this.#leaveSilentSources(view, voters);
     this.#repeatUnansweredPulls(now);
     if (this.#active === null) {
@@ -166,9 +206,28 @@ export class SourceFollower {
     const better = this.#trial === null ? this.#options.line.better(sources, this.#active.source, now) : undefined;
     if (better === undefined) {
       // An empty credit tells the source that this learner lives, also when nothing was shipped for a while.
-      this.giveCredit({ durableIndex: this.#options.position().durableIndex, bytes: 0, now });
+      const isHealthy =
+        now - this.#active.heardAtMs <= SHIP_HEARTBEAT_INTERVAL_MS && now - view.asOfMs <= IDLE_PROVEN_AGE_MS_MAX;
+      const isIdle = this.#isIdle && isHealthy && this.#trial === null;
+      this.#sendCredit({ isIdle, now });
+      this.#wakeAtMs = addMs(this.#wakeAtMs, isIdle ? SHIP_HEARTBEAT_IDLE_INTERVAL_MS : 0);
     } else {
       this.#trial = this.#pull(better, now);
+    }
+  }
+
+  #sendCredit({ isIdle, now }: { readonly isIdle: boolean; readonly now: InstantMs }): void {
+    const { transport, position, onAsked } = this.#options;
+    const bytes = this.#creditBytes;
+    this.#creditBytes = 0;
+    this.#creditDueAtMs = Number.POSITIVE_INFINITY;
+    if (this.#active !== null) {
+      const { id: subscription, source } = this.#active;
+      const { durableIndex } = position();
+      this.#active.isIdle = isIdle;
+      this.#creditedAtMs = now;
+      onAsked(now);
+      transport.send(source, { kind: "ship_credit", subscription, durableIndex, bytes, isIdle, askedAtMs: now });
     }
   }
 
@@ -216,7 +275,7 @@ export class SourceFollower {
 
   #pull(source: DatacenterId, now: InstantMs): Subscription {
     const id = this.#options.questions.ask(source, "entries");
-    const subscription = { id, source, startedAtMs: now, heardAtMs: now, broughtAtMs: now };
+    const subscription = { id, source, startedAtMs: now, heardAtMs: now, broughtAtMs: now, isIdle: false };
     this.#sendPull(subscription, now);
     return subscription;
   }

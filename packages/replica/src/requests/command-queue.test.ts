@@ -37,9 +37,19 @@ const committed = (index: number, position: number) =>
     versionstamp: createVersionstamp({ epoch: createEpoch(0), index: createLogIndex(index), position }),
   }) as const;
 
+test("CommandQueue: a command above the cluster version is refused and never reaches the log", () => {
+  const outcomes: Outcome[] = [];
+  const queue = new CommandQueue({ current: 0 });
+  queue.add(commitRequest(outcomes), COMMIT);
+  const { payloads, append } = logFrom(7);
+  queue.propose(append);
+  expect(payloads).toEqual([]);
+  expect(outcomes).toMatchObject([{ code: "change_in_flight", message: expect.stringContaining("cluster version 1") }]);
+});
+
 test("CommandQueue: what waits together becomes one entry, and each commit gets the result at its position", () => {
   const outcomes: Outcome[] = [];
-  const queue = new CommandQueue();
+  const queue = new CommandQueue({ current: 1 });
   queue.add(commitRequest(outcomes), COMMIT);
   queue.add(commitRequest(outcomes), COMMIT);
   const { payloads, append } = logFrom(7);
@@ -58,7 +68,7 @@ test("CommandQueue: what waits together becomes one entry, and each commit gets 
 
 test("CommandQueue: another leader's entry at the index displaces the commits, unanswered (Raft §5.4)", () => {
   const outcomes: Outcome[] = [];
-  const queue = new CommandQueue();
+  const queue = new CommandQueue({ current: 1 });
   const request = commitRequest(outcomes);
   queue.add(request, COMMIT);
   queue.propose(logFrom(7).append);
@@ -68,7 +78,7 @@ test("CommandQueue: another leader's entry at the index displaces the commits, u
 });
 
 test("CommandQueue: no entry holds more commands than the limit", () => {
-  const queue = new CommandQueue();
+  const queue = new CommandQueue({ current: 1 });
   for (let i = 0; i < ENTRY_COMMANDS_MAX + 1; i++) {
     queue.add(commitRequest([]), COMMIT);
   }
@@ -79,7 +89,7 @@ test("CommandQueue: no entry holds more commands than the limit", () => {
 
 test("CommandQueue: without leadership everything that waits is given back; overloaded it is refused, retryably", () => {
   const outcomes: Outcome[] = [];
-  const queue = new CommandQueue();
+  const queue = new CommandQueue({ current: 1 });
   const request = commitRequest(outcomes);
   queue.add(request, COMMIT);
   expect(queue.propose(() => ({ ok: false, reason: "not_leader", leader: null }))).toEqual([request]);
@@ -90,7 +100,7 @@ test("CommandQueue: without leadership everything that waits is given back; over
 
 test("CommandQueue: a commit that is refused while it waits for a hand-over never gets into the log", () => {
   const outcomes: Outcome[] = [];
-  const queue = new CommandQueue();
+  const queue = new CommandQueue({ current: 1 });
   const refused = commitRequest(outcomes);
   queue.add(refused, COMMIT);
   queue.propose(() => ({ ok: false, reason: "change_in_flight", leader: null }));

@@ -3,6 +3,7 @@
 import { type DatacenterId, type LogIndex, mustExist, type Term } from "@kvorum/base";
 import { type CommandResult, encodeCommand, encodePayload, type Operation, type Outcome } from "@kvorum/kv";
 import type { Proposal } from "@kvorum/raft";
+import type { ClusterVersion } from "../cluster/cluster-version.ts";
 import {
   COMMANDS_QUEUED_BYTES_MAX,
   ENTRY_COMMANDS_MAX,
@@ -50,7 +51,11 @@ export interface Settled {
 /** An operation that the leader carries out through the log. */
 export type LoggedOperation = Extract<Operation, { readonly kind: "commit" | "queue" | "drop_database" }>;
 
+/** The cluster version from which every member can apply each command (cluster-version.ts). */
+const REQUIRED_VERSIONS: Readonly<Record<LoggedOperation["kind"], number>> = { commit: 1, queue: 1, drop_database: 1 };
+
 export class CommandQueue {
+  readonly #clusterVersion: Pick<ClusterVersion, "current">;
   #waiting: Waiting[] = [];
   #waitingBytes = 0;
   /**
@@ -59,6 +64,10 @@ export class CommandQueue {
    */
   readonly #proposed = new Map<LogIndex, Proposed>();
   #proposedBytes = 0;
+
+  constructor(clusterVersion: Pick<ClusterVersion, "current">) {
+    this.#clusterVersion = clusterVersion;
+  }
 
   /** Also of commands whose deadline has passed: they are applied all the same. */
   get proposedBytes(): number {
@@ -75,6 +84,15 @@ export class CommandQueue {
 
   /** Precondition: the operation is the request's, and valid. */
   add(request: Request, operation: LoggedOperation): void {
+    const required = REQUIRED_VERSIONS[operation.kind];
+    if (this.#clusterVersion.current < required) {
+      request.fail(
+        "change_in_flight",
+        `${nameOf(operation)} refused: it needs cluster version ${required}, found ${this.#clusterVersion.current}; ` +
+          "upgrade and start every datacenter, or remove those that are gone",
+      );
+      return;
+    }
     const command = commandOf(operation);
     if (
       this.#waitingBytes + command.length > COMMANDS_QUEUED_BYTES_MAX ||

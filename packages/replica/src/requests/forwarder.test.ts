@@ -1,7 +1,7 @@
 import { addMs, createInstantMs, parseClientId, parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import { expect, test } from "vitest";
-import { FORWARD_QUIET_MS_MAX, INQUIRY_PING_ID_MIN, LONG_POLL_FORWARD_MS, LONG_POLL_RESERVE_MS } from "../limits.ts";
+import { FORWARD_QUIET_MS_MAX, LONG_POLL_FORWARD_MS, LONG_POLL_RESERVE_MS } from "../limits.ts";
 import type { PeerMessage } from "../ports/peer-transport.ts";
 import { Forwarder } from "./forwarder.ts";
 import { Request } from "./request.ts";
@@ -71,10 +71,9 @@ test("Forwarder: a leader that is silent is asked for the request, and sent it a
   for (const passedMs of [FORWARD_QUIET_MS_MAX - 1, FORWARD_QUIET_MS_MAX, FORWARD_QUIET_MS_MAX + 1]) {
     expect(forwarder.takeMisled(leader, addMs(startMs, passedMs))).toEqual([]);
   }
-  const pingId = INQUIRY_PING_ID_MIN + FIRST_ID;
-  expect(sent.slice(1)).toEqual([{ to: leader, message: { kind: "ping", pingId } }]);
-  expect(forwarder.missing(pingId)).toBe(forwarded);
-  expect(forwarder.missing(pingId)).toBeUndefined();
+  expect(sent.slice(1)).toEqual([{ to: leader, message: { kind: "forward_inquiry", requestId: FIRST_ID } }]);
+  expect(forwarder.missing(FIRST_ID)).toBe(forwarded);
+  expect(forwarder.missing(FIRST_ID)).toBeUndefined();
 });
 
 test("Forwarder: what is repeatable is sent again when another leads, or when who was only guessed to lead is silent", () => {

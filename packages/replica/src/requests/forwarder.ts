@@ -6,12 +6,12 @@
 // would be sent again and again, and take longer still. A datacenter that was only guessed to lead is not worth the question:
 // the next one is tried. A long poll travels in slices.
 //
-// The question is a ping with a number of its own kind, on the way that the operation took, so that it does not overtake it. It is
+// The inquiry travels on the same stream as the operation, so that it does not overtake it. It is
 // answered when the operation is not there, or not any more; then its answer was sent before, and comes before. A node of an earlier version
-// answers every ping, and is sent everything again.
+// answers every inquiry, and is sent everything again.
 import type { DatacenterId, InstantMs } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
-import { FORWARD_QUIET_MS_MAX, INQUIRY_PING_ID_MIN, LONG_POLL_FORWARD_MS } from "../limits.ts";
+import { FORWARD_QUIET_MS_MAX, LONG_POLL_FORWARD_MS } from "../limits.ts";
 import type { PeerTransport } from "../ports/peer-transport.ts";
 import { isChange, isLongPoll, nameOf, type Request } from "./request.ts";
 import { isNews } from "./watch-desk.ts";
@@ -61,8 +61,7 @@ export class Forwarder {
   }
 
   /** The receiver has no such operation. Returns the request if it is to be sent again: it was lost, or its answer was. */
-  missing(pingId: number): Request | undefined {
-    const requestId = pingId - INQUIRY_PING_ID_MIN;
+  missing(requestId: number): Request | undefined {
     const request = this.#pending.get(requestId);
     this.#pending.delete(requestId);
     if (request === undefined || request.answered) {
@@ -92,7 +91,7 @@ export class Forwarder {
         this.#pending.delete(requestId);
       } else if (request.repeatable && isQuiet) {
         request.stage = { ...stage, askedAtMs: now };
-        this.#transport.send(stage.to, { kind: "ping", pingId: INQUIRY_PING_ID_MIN + requestId });
+        this.#transport.send(stage.to, { kind: "forward_inquiry", requestId });
       } else if (!request.repeatable && leaderMoved) {
         this.#pending.delete(requestId);
         request.fail(

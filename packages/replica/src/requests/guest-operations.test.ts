@@ -1,7 +1,6 @@
 import { parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import { expect, test } from "vitest";
-import { INQUIRY_PING_ID_MIN } from "../limits.ts";
 import type { PeerMessage } from "../ports/peer-transport.ts";
 import { GuestOperations } from "./guest-operations.ts";
 
@@ -14,15 +13,13 @@ test("guest operations: a gateway that asks is told of what is not here, and aft
   const guests = new GuestOperations({ send: (_to, message) => void sent.push(message), onMessage: () => undefined });
   const clientRegion = parseRegion("europe-west3");
   const { onOutcome } = guests.take(gateway, { kind: "forward_request", requestId: 7, operation, clientRegion });
-  const pingIds = [7, 8].map((requestId) => INQUIRY_PING_ID_MIN + requestId);
-  for (const pingId of pingIds) {
-    guests.inquired(gateway, pingId);
-  }
-  expect(sent).toEqual([{ kind: "pong", pingId: pingIds[1] }]);
+  guests.inquired(gateway, 7);
+  guests.inquired(gateway, 8);
+  expect(sent).toEqual([{ kind: "forward_missing", requestId: 8 }]);
   onOutcome(busy);
-  guests.inquired(gateway, INQUIRY_PING_ID_MIN + 7);
+  guests.inquired(gateway, 7);
   expect(sent.slice(1)).toEqual([
     { kind: "forward_response", requestId: 7, outcome: busy },
-    { kind: "pong", pingId: pingIds[0] },
+    { kind: "forward_missing", requestId: 7 },
   ]);
 });

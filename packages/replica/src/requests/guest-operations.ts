@@ -2,7 +2,6 @@
 // and asked after by it when that takes long (forwarder.ts).
 import type { DatacenterId } from "@kvorum/base";
 import type { Outcome } from "@kvorum/kv";
-import { INQUIRY_PING_ID_MIN } from "../limits.ts";
 import type { PeerMessage, PeerTransport } from "../ports/peer-transport.ts";
 import type { Request } from "./request.ts";
 
@@ -33,9 +32,9 @@ export class GuestOperations {
   }
 
   /** Asked after an operation: silence says that it is under way. */
-  inquired(from: DatacenterId, pingId: number): void {
-    if (this.#underWay.get(from)?.has(pingId - INQUIRY_PING_ID_MIN) !== true) {
-      this.#transport.send(from, { kind: "pong", pingId });
+  inquired(from: DatacenterId, requestId: number): void {
+    if (this.#underWay.get(from)?.has(requestId) !== true) {
+      this.#transport.send(from, { kind: "forward_missing", requestId });
     }
   }
 }

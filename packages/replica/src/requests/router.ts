@@ -15,6 +15,7 @@ import {
 } from "@kvorum/base";
 import type { AppliedEntry, Outcome } from "@kvorum/kv";
 import type { ConfirmedRead } from "@kvorum/raft";
+import type { ClusterVersion } from "../cluster/cluster-version.ts";
 import { REQUEST_SWEEP_INTERVAL_MS, REQUESTS_OPEN_BYTES_MAX } from "../limits.ts";
 import type { PeerTransport } from "../ports/peer-transport.ts";
 import { type AppliedCommands, CommandQueue, type Propose } from "./command-queue.ts";
@@ -38,6 +39,7 @@ export interface LeaderView {
 }
 
 export interface RouterOptions {
+  readonly clusterVersion: Pick<ClusterVersion, "current">;
   readonly transport: PeerTransport;
   readonly now: InstantMs;
   /** Requests without an answer; past it they are refused. */
@@ -46,7 +48,7 @@ export interface RouterOptions {
 
 export class Router {
   readonly #forwarder: Forwarder;
-  readonly #commands = new CommandQueue();
+  readonly #commands: CommandQueue;
   readonly #reads = new ReadQueue();
   readonly #watches = new WatchDesk();
   readonly #takes = new QueueDesk();
@@ -69,8 +71,9 @@ export class Router {
   #sweepAtMs: InstantMs;
   #sweptAtMs: InstantMs;
 
-  constructor({ transport, now, operationsOpenMax }: RouterOptions) {
+  constructor({ clusterVersion, transport, now, operationsOpenMax }: RouterOptions) {
     this.#openMax = operationsOpenMax;
+    this.#commands = new CommandQueue(clusterVersion);
     this.#forwarder = new Forwarder(transport, now);
     this.#sweepAtMs = now;
     this.#sweptAtMs = now;
@@ -256,8 +259,8 @@ export class Router {
   }
 
   /** Whoever was sent a forwarded operation does not have it. */
-  forwardMissing(pingId: number, view: LeaderView, now: InstantMs): void {
-    const request = this.#forwarder.missing(pingId);
+  forwardMissing(requestId: number, view: LeaderView, now: InstantMs): void {
+    const request = this.#forwarder.missing(requestId);
     if (request !== undefined) {
       this.#route(request, view, now);
     }

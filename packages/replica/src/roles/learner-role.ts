@@ -172,6 +172,10 @@ export class LearnerRole implements CommittedLog {
     this.#follower.tick({ now, leader: this.#leader, asOfMs: this.#options.provenAsOfMs(now) });
   }
 
+  setIdle(isIdle: boolean): void {
+    this.#follower.setIdle(isIdle && this.#durableIndex === this.#commitIndex);
+  }
+
   /** Starts the next disk write if none is on its way: what arrived meanwhile forms one group. */
   turn(): void {
     const { writes, onPersisted, onDiskFailure } = this.#options;
@@ -206,7 +210,7 @@ export class LearnerRole implements CommittedLog {
         this.#options.observer.durableLag(now - commitAtMs);
       }
     }
-    this.#follower.giveCredit({ durableIndex: this.#durableIndex, bytes, now });
+    this.#follower.flushed(bytes, now);
   }
 
   /** Everything that a learner holds is committed; said on disk, since as a voter it may once have held more. */

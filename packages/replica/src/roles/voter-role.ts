@@ -1,6 +1,5 @@
 // A voter of the primary region: drives raft over the ports. Persist before send, send before reply (ready.ts of raft).
 import {
-  addMs,
   createInstantMs,
   createLogIndex,
   type DatacenterId,
@@ -30,13 +29,13 @@ import {
   type ReadTicket,
 } from "@kvorum/raft";
 import type { RpoLedger } from "../cluster/rpo-ledger.ts";
-import { SILENT_ELECTION_TIMEOUTS } from "../limits.ts";
+import { COMMIT_TIMES_KEPT, SILENT_ELECTION_TIMEOUTS } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import type { CommittedLog } from "../log/committed-log.ts";
 import type { SerialLog } from "../log/serial-log.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { LogStore } from "../ports/log-store.ts";
-import type { PeerTransport, RaftLaneMessage } from "../ports/peer-transport.ts";
+import type { CommitReport, PeerTransport } from "../ports/peer-transport.ts";
 
 export interface VoterRoleOptions {
   readonly id: DatacenterId;
@@ -62,8 +61,6 @@ export interface VoterRoleOptions {
   readonly onDiskFailure: (error: unknown) => void;
 }
 
-type CommitTimesMessage = Extract<RaftLaneMessage, { kind: "commit_times" }>;
-
 /** What a turn of raft means for the rest of the replica. */
 export interface VoterTurn {
   readonly confirmed: readonly ConfirmedRead[];
@@ -86,7 +83,10 @@ export class VoterRole implements CommittedLog {
   #leaderHeardAtMs: InstantMs;
   /** The leader's last word on how far its commits were complete. */
   #complete = { commitIndex: createLogIndex(0), asOfMs: createInstantMs(Number.NaN) };
-  #toldAtMs = createInstantMs(Number.NEGATIVE_INFINITY);
+  /** The commit index when this voter last did not lead: it reports the commit times of later entries. */
+  #ledFromIndex: LogIndex;
+  /** Per follower, the last index whose commit time was sent. */
+  readonly #reportedIndexes = new Map<DatacenterId, LogIndex>();
 
   constructor(options: VoterRoleOptions) {
     this.#options = options;
@@ -104,6 +104,7 @@ export class VoterRole implements CommittedLog {
       now: options.now,
     });
     this.#committedBefore = this.status.commitIndex;
+    this.#ledFromIndex = this.#committedBefore;
     options.rpo.begin(options.log);
   }
 
@@ -203,8 +204,7 @@ export class VoterRole implements CommittedLog {
     return isSettled && isSilent && !this.isLeader && !isVoter(configuration, this.#options.id);
   }
 
-  /** The leader's statement of commit times (peer-transport.ts, commit_times). */
-  learnCommitTimes(message: CommitTimesMessage): void {
+  learnCommitTimes(message: CommitReport): void {
     message.commitAtMs.forEach((atMs, i) => {
       this.#options.commitTimes.record(createLogIndex(message.firstIndex + i), atMs);
     });
@@ -220,6 +220,10 @@ export class VoterRole implements CommittedLog {
     if (this.#raft.wakeAtMs <= now) {
       this.#raft.tick(now);
     }
+  }
+
+  setIdle(isIdle: boolean): void {
+    this.#raft.setIdle(isIdle);
   }
 
   propose(payload: Uint8Array, leaderTimeMs: WallMs, now: InstantMs): Proposal {
@@ -278,9 +282,10 @@ export class VoterRole implements CommittedLog {
     const confirmed: ConfirmedRead[] = [];
     const abandoned: number[] = [];
     let snapshotFrom: DatacenterId | null = null;
+    this.#recordCommits(now);
     while (this.#raft.hasReady()) {
       const ready = this.#raft.takeReady();
-      this.#send(ready.messages);
+      this.#send(ready.messages, now);
       if (ready.persist !== undefined) {
         this.#persist(ready.persist);
       }
@@ -288,14 +293,18 @@ export class VoterRole implements CommittedLog {
       abandoned.push(...ready.abandonedReads);
       snapshotFrom = ready.snapshotWanted?.from ?? snapshotFrom;
     }
-    this.#recordCommits(now);
     this.#options.rpo.tick(this);
     return { confirmed, abandoned, snapshotFrom };
   }
 
-  #send(messages: readonly RaftMessage[]): void {
+  #send(messages: readonly RaftMessage[], now: InstantMs): void {
+    const { transport, epoch } = this.#options;
     for (const message of messages) {
-      this.#options.transport.send(message.to, { kind: "raft", epoch: this.epoch, message });
+      const commits = this.#takeCommitReport(message, now);
+      transport.send(
+        message.to,
+        commits === null ? { kind: "raft", epoch, message } : { kind: "raft", epoch, message, commits },
+      );
     }
   }
 
@@ -320,17 +329,19 @@ export class VoterRole implements CommittedLog {
         this.#options.observer.entryStep("flushed", entry.index, now);
       }
       this.#raft.persisted(request.sequence, now);
-      this.#send(request.messagesAfter);
+      this.#send(request.messagesAfter, now);
     }
   }
 
-  /** The leader fixes the commit time of what has just become durable in two datacenters, and tells the other voters. */
+  /** The leader fixes the commit time of what has just become durable in two datacenters. */
   #recordCommits(now: InstantMs): void {
     const firstIndex = createLogIndex(this.#committedBefore + 1);
     const { commitIndex } = this;
     this.#committedBefore = commitIndex;
     if (!this.isLeader) {
       this.#appendedAtMs.clear();
+      this.#reportedIndexes.clear();
+      this.#ledFromIndex = commitIndex;
       return;
     }
     for (let index = firstIndex; index <= commitIndex; index = createLogIndex(index + 1)) {
@@ -342,27 +353,20 @@ export class VoterRole implements CommittedLog {
         this.#appendedAtMs.delete(index);
       }
     }
-    if (firstIndex <= commitIndex || now >= addMs(this.#toldAtMs, this.#options.timing.heartbeatIntervalMs)) {
-      this.#tellCommitTimes({ firstIndex, commitIndex, now });
-    }
   }
 
-  #tellCommitTimes({
-    firstIndex,
-    commitIndex,
-    now,
-  }: {
-    firstIndex: LogIndex;
-    commitIndex: LogIndex;
-    now: InstantMs;
-  }): void {
-    this.#toldAtMs = now;
-    const commitAtMs = Array.from({ length: commitIndex - firstIndex + 1 }, () => now);
-    const { voters, outgoing } = this.status.configuration;
-    for (const voter of new Set([...voters, ...outgoing])) {
-      if (voter !== this.#options.id) {
-        this.#options.transport.send(voter, { kind: "commit_times", firstIndex, commitAtMs, commitIndex, asOfMs: now });
-      }
+  /** Commit times travel with the leader's next message to each follower. */
+  #takeCommitReport({ kind, to }: RaftMessage, now: InstantMs): CommitReport | null {
+    if (!this.isLeader || (kind !== "append" && kind !== "heartbeat" && kind !== "timeout_now")) {
+      return null;
     }
+    const commitIndex = this.#committedBefore;
+    const reportedIndex = this.#reportedIndexes.get(to) ?? this.#ledFromIndex;
+    const firstIndex = createLogIndex(Math.max(reportedIndex, commitIndex - COMMIT_TIMES_KEPT) + 1);
+    this.#reportedIndexes.set(to, commitIndex);
+    const commitAtMs = Array.from({ length: commitIndex - firstIndex + 1 }, (_, i) =>
+      this.#options.commitTimes.at(createLogIndex(firstIndex + i)),
+    );
+    return { firstIndex, commitAtMs, commitIndex, asOfMs: now };
   }
 }

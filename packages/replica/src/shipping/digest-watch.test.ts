@@ -1,6 +1,6 @@
 import { addMs, createInstantMs, createLogIndex, type DatacenterId, parseDatacenterId } from "@kvorum/base";
 import { expect, test } from "vitest";
-import { DIGEST_GRACE_MS, DIGEST_INTERVAL_MS, DIGEST_STATEMENTS_AHEAD_MAX, DIGESTS_KEPT } from "../limits.ts";
+import { DIGEST_GRACE_MS, DIGEST_STATEMENTS_AHEAD_MAX, DIGESTS_KEPT } from "../limits.ts";
 import { DigestWatch } from "./digest-watch.ts";
 
 const NOW = createInstantMs(1000);
@@ -132,12 +132,4 @@ test("DigestWatch: a replaced state starts afresh, from its own digest", () => {
   expect(watch.newest).toEqual(wrong(20));
   watch.stated(VA, right(20), NOW);
   expect(watch.verdict(VOTERS, AFTER_GRACE).kind).toBe("diverged");
-});
-
-test("DigestWatch: the newest digest is stated once a heartbeat, and nothing before anything was applied", () => {
-  expect(new DigestWatch({ self: VA, applied: null }).takeDue(NOW)).toBeNull();
-  const watch = watchAt(VA, 3);
-  expect(watch.takeDue(NOW)).toEqual(right(3));
-  expect(watch.takeDue(addMs(NOW, DIGEST_INTERVAL_MS - 1))).toBeNull();
-  expect(watch.takeDue(addMs(NOW, DIGEST_INTERVAL_MS))).toEqual(right(3));
 });

@@ -7,7 +7,7 @@
 // The voters decide: a replica has diverged when more of them contradict it than agree with it. A sibling's word is only a
 // reason to ask them. Peers of another epoch must be kept away by the caller: on a branch, states differ rightly.
 import { addMs, createInstantMs, createLogIndex, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
-import { DIGEST_GRACE_MS, DIGEST_INTERVAL_MS, DIGEST_STATEMENTS_AHEAD_MAX, DIGESTS_KEPT } from "../limits.ts";
+import { DIGEST_GRACE_MS, DIGEST_STATEMENTS_AHEAD_MAX, DIGESTS_KEPT } from "../limits.ts";
 import type { DigestStatement } from "../ports/peer-transport.ts";
 
 /** A peer's digest at the first index at which it was seen to differ from this replica's; they may have parted before. */
@@ -62,7 +62,6 @@ export class DigestWatch {
   #isContradicted = false;
   /** When the newest contradiction came up; meaningless while there is none. */
   #contradictedAtMs: InstantMs = createInstantMs(0);
-  #statedAtMs: InstantMs | null = null;
 
   constructor({ self, applied }: DigestWatchOptions) {
     this.#self = self;
@@ -71,15 +70,6 @@ export class DigestWatch {
 
   /** The newest digest of this replica; null before anything was applied. */
   get newest(): DigestStatement | null {
-    return this.#newest;
-  }
-
-  /** The statement to send to the others if one is due: the newest, once in a while. */
-  takeDue(now: InstantMs): DigestStatement | null {
-    if (this.#newest === null || (this.#statedAtMs !== null && now < addMs(this.#statedAtMs, DIGEST_INTERVAL_MS))) {
-      return null;
-    }
-    this.#statedAtMs = now;
     return this.#newest;
   }
 

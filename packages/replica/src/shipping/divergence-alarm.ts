@@ -4,15 +4,12 @@ import { type DatacenterId, type InstantMs, mustExist } from "@kvorum/base";
 import type { Standing } from "../cluster/standing.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { Divergence } from "../operator/status.ts";
-import type { DigestStatement, PeerTransport } from "../ports/peer-transport.ts";
-import type { LearnerRole } from "../roles/learner-role.ts";
-import type { VoterRole } from "../roles/voter-role.ts";
+import type { DigestStatement } from "../ports/peer-transport.ts";
 import { DigestWatch } from "./digest-watch.ts";
 
 export interface DivergenceAlarmOptions {
   readonly self: DatacenterId;
   readonly standing: Standing;
-  readonly transport: PeerTransport;
   readonly observer: ReplicaObserver;
   /** The state at the start; null when nothing was applied. */
   readonly applied: DigestStatement | null;
@@ -60,18 +57,12 @@ export class DivergenceAlarm {
   }
 
   /**
-   * Voters tell everybody; everybody compares.
+   * Compares the digests received so far.
    * @returns whether the alarm was raised just now
    */
-  tick(role: VoterRole | LearnerRole, now: InstantMs): boolean {
-    const { self, standing, transport, observer } = this.#options;
+  tick(now: InstantMs): boolean {
+    const { standing, observer } = this.#options;
     const { voters } = standing.configuration;
-    const statement = role.kind === "voter" ? this.#watch.takeDue(now) : null;
-    if (statement !== null) {
-      for (const { datacenter } of standing.members.filter((member) => member.datacenter !== self)) {
-        transport.send(datacenter, { kind: "digest", epoch: role.epoch, statement });
-      }
-    }
     const verdict = this.#watch.verdict(voters, now);
     if (verdict.kind !== "diverged") {
       return false;

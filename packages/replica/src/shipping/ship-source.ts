@@ -2,7 +2,9 @@
 import { addMs, createLogIndex, type DatacenterId, type Epoch, type InstantMs, type LogIndex } from "@kvorum/base";
 import {
   SHIP_BATCH_BYTES_MAX,
+  SHIP_HEARTBEAT_IDLE_INTERVAL_MS,
   SHIP_HEARTBEAT_INTERVAL_MS,
+  SHIP_HEARTBEAT_SLACK_MS,
   SHIP_SUBSCRIPTION_IDLE_MS_MAX,
   SHIP_SUBSCRIPTIONS_MAX,
 } from "../limits.ts";
@@ -24,6 +26,10 @@ interface Subscription {
   windowBytes: number;
   heardAtMs: InstantMs;
   sentAtMs: InstantMs;
+  /** The asOfMs of the last message. */
+  sentAsOfMs: number;
+  /** The learner asked for heartbeats at the idle rate, and no entry was sent since. */
+  isIdle: boolean;
   readonly echo: AskedEcho;
   durableIndex: LogIndex;
 }
@@ -40,7 +46,7 @@ export type PullVerdict =
 
 /** The source as it is at this moment. */
 export interface SourceState {
-  readonly log: CommittedLog;
+  readonly log: CommittedLog & { readonly isLeader: boolean };
   /** First entry still present. */
   readonly firstIndex: LogIndex;
   readonly epoch: Epoch;
@@ -71,6 +77,25 @@ export class ShipSource {
     return this.#subscriptions.size > 0;
   }
 
+  /** Whether no learner needs heartbeats at the full rate. */
+  get isIdle(): boolean {
+    for (const { isIdle } of this.#subscriptions.values()) {
+      if (!isIdle) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** When the next heartbeat must be sent. */
+  get wakeAtMs(): number {
+    let atMs = Number.POSITIVE_INFINITY;
+    for (const subscription of this.#subscriptions.values()) {
+      atMs = Math.min(atMs, heartbeatDeadlineMs(subscription));
+    }
+    return atMs;
+  }
+
   /** How far the learners that are being served have it on disk. */
   get durableIndexes(): readonly LogIndex[] {
     return [...this.#subscriptions.values()].map((subscription) => subscription.durableIndex);
@@ -84,6 +109,7 @@ export class ShipSource {
       case "ship_credit": {
         const subscription = this.#subscriptions.get(learner);
         if (subscription?.id === message.subscription) {
+          subscription.isIdle = message.isIdle;
           subscription.windowBytes += message.bytes;
           subscription.durableIndex = message.durableIndex;
           hear(subscription, message.askedAtMs, state);
@@ -113,7 +139,7 @@ export class ShipSource {
       while (subscription.windowBytes > 0 && subscription.nextIndex <= log.shippableIndex) {
         this.#sendEntries(subscription, state);
       }
-      if (now >= addMs(subscription.sentAtMs, SHIP_HEARTBEAT_INTERVAL_MS)) {
+      if (isHeartbeatDue(subscription, state)) {
         this.#send(subscription, { entries: [], commitAtMs: [] }, state);
       }
     }
@@ -167,6 +193,7 @@ export class ShipSource {
       subscription.windowBytes -= entry.frame.length;
     }
     subscription.nextIndex = createLogIndex(subscription.nextIndex + entries.length);
+    subscription.isIdle = false;
     this.#send(subscription, { entries, commitAtMs }, state);
   }
 
@@ -176,6 +203,7 @@ export class ShipSource {
     { log, epoch, provenAsOfMs, digest, now }: SourceState,
   ): void {
     subscription.sentAtMs = now;
+    subscription.sentAsOfMs = log.asOfMs(now);
     this.#options.transport.send(subscription.learner, {
       kind: "ship_entries",
       subscription: subscription.id,
@@ -203,9 +231,23 @@ function createSubscription(learner: DatacenterId, pull: Pull, { now }: SourceSt
     windowBytes: pull.windowBytes,
     heardAtMs: now,
     sentAtMs: addMs(now, -SHIP_HEARTBEAT_INTERVAL_MS),
+    sentAsOfMs: Number.NaN,
+    isIdle: false,
     echo,
     durableIndex: createLogIndex(pull.fromIndex - 1),
   };
+}
+
+function heartbeatDeadlineMs({ sentAtMs, isIdle }: Subscription): number {
+  return sentAtMs + (isIdle ? SHIP_HEARTBEAT_IDLE_INTERVAL_MS + SHIP_HEARTBEAT_SLACK_MS : SHIP_HEARTBEAT_INTERVAL_MS);
+}
+
+/** The leader sets the idle rate. Other sources pass each heartbeat on at once, so that intervals do not add up along the path. */
+function isHeartbeatDue(subscription: Subscription, { log, now }: SourceState): boolean {
+  if (subscription.isIdle && log.isLeader) {
+    return now >= subscription.sentAtMs + SHIP_HEARTBEAT_IDLE_INTERVAL_MS - SHIP_HEARTBEAT_SLACK_MS;
+  }
+  return now >= heartbeatDeadlineMs(subscription) || (subscription.isIdle && log.asOfMs(now) > subscription.sentAsOfMs);
 }
 
 function hear(subscription: Subscription, askedAtMs: InstantMs, { now }: SourceState): void {

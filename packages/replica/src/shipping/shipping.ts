@@ -56,8 +56,12 @@ export class Shipping {
     });
   }
 
-  get hasLearners(): boolean {
-    return this.#entries.hasLearners;
+  get isIdle(): boolean {
+    return this.#entries.isIdle;
+  }
+
+  get wakeAtMs(): number {
+    return this.#entries.wakeAtMs;
   }
 
   /** Whether chunks are due in another turn. */

@@ -62,7 +62,12 @@ export class RouterHarness {
       send: (to: DatacenterId, message: PeerMessage) => void this.sent.push({ to, message }),
       onMessage: () => undefined,
     };
-    this.router = new Router({ transport, now: this.now, operationsOpenMax: OPERATIONS_OPEN_MAX });
+    this.router = new Router({
+      clusterVersion: { current: 1 },
+      transport,
+      now: this.now,
+      operationsOpenMax: OPERATIONS_OPEN_MAX,
+    });
     this.#server = new ReadServer({
       region: parseRegion("us-east4"),
       datacenter: here,

@@ -2,19 +2,16 @@
 //
 // Writes need room at the leader and at a majority of the voters. A full leader hands over if the others are such a majority.
 //
-// A full voter says so again and again, with a ping of a number of its own. A node of an earlier release only answers it.
+// A voter reports a full disk in its heartbeats (peer-heartbeats.ts).
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
-import { type Configuration, votersOf } from "@kvorum/raft";
-import { DISK_FULL_BELIEVED_MS, DISK_FULL_PING_ID, DISK_FULL_REPEAT_MS, HAND_OVER_MS_MAX } from "../limits.ts";
+import { votersOf } from "@kvorum/raft";
+import { DISK_FULL_BELIEVED_MS, HAND_OVER_MS_MAX } from "../limits.ts";
 import type { DiskRoom } from "../ports/disk-room.ts";
-import type { PeerTransport } from "../ports/peer-transport.ts";
 import { type HandOverOptions, nextInLine } from "../roles/hand-over.ts";
-import type { LearnerRole } from "../roles/learner-role.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
 
 export interface DiskDeskOptions extends HandOverOptions {
   readonly room: DiskRoom;
-  readonly transport: PeerTransport;
   readonly requestTurn: () => void;
 }
 
@@ -25,7 +22,6 @@ export class DiskDesk {
   /** Other voters that said they are full, and until when that is believed. */
   readonly #fullUntilMs = new Map<DatacenterId, InstantMs>();
   #wasFull = false;
-  #tellAtMs = Number.NEGATIVE_INFINITY;
   #handOverAtMs = Number.NEGATIVE_INFINITY;
   /** The commit index when a hand-over was last thought of. */
   #committedBefore = 0;
@@ -44,14 +40,10 @@ export class DiskDesk {
   }
 
   /** Once a turn. */
-  tick(role: VoterRole | LearnerRole, now: InstantMs): void {
+  tick(): void {
     if (this.isFull !== this.#wasFull) {
       this.#wasFull = this.isFull;
       this.#options.observer.event(this.isFull ? "disk_full_begun" : "disk_full_ended", {});
-    }
-    if (this.isFull && role.kind === "voter" && now >= this.#tellAtMs) {
-      this.#tellAtMs = addMs(now, DISK_FULL_REPEAT_MS);
-      this.#tellVoters(role.status.configuration);
     }
   }
 
@@ -105,13 +97,6 @@ export class DiskDesk {
       if (untilMs <= now) {
         this.#fullUntilMs.delete(voter);
       }
-    }
-  }
-
-  #tellVoters(configuration: Configuration): void {
-    const { self, transport } = this.#options;
-    for (const voter of votersOf(configuration).filter((each) => each !== self)) {
-      transport.send(voter, { kind: "ping", pingId: DISK_FULL_PING_ID });
     }
   }
 }

@@ -12,6 +12,7 @@ import { currentEpoch } from "../log/lineage.ts";
 import type { DiskRoom } from "../ports/disk-room.ts";
 import type { MessagePart, RaftLaneMessage, ShipLaneMessage, ShippedEntries } from "../ports/peer-transport.ts";
 import type { Roles } from "../roles/roles.ts";
+import type { VoterRole } from "../roles/voter-role.ts";
 import type { AgeProofs } from "../shipping/age-proofs.ts";
 import type { CatchUp } from "../shipping/catch-up.ts";
 import type { DivergenceAlarm } from "../shipping/divergence-alarm.ts";
@@ -81,12 +82,21 @@ export class RoleMail {
     } else if (message.epoch < role.epoch) {
       return;
     } else if (role.kind === "voter") {
-      if (message.message.kind !== "append" || this.#ration.takes(message.message)) {
-        role.step(message.message, now);
-      }
+      this.#stepVoter(role, message, now);
     } else if (this.#isMeantForVoter(from, message.message)) {
       roles.want({ kind: "vote" });
       this.hold(from, message, now);
+    }
+  }
+
+  #stepVoter(role: VoterRole, { message, commits }: Raft, now: InstantMs): void {
+    const leaderBefore = role.leader;
+    if (message.kind !== "append" || this.#ration.takes(message)) {
+      role.step(message, now);
+    }
+    // The message itself may begin or end its sender's leadership here.
+    if (commits !== undefined && (role.leader ?? leaderBefore) === message.from) {
+      role.learnCommitTimes(commits);
     }
   }
 

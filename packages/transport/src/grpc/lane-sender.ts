@@ -50,7 +50,7 @@ export class LaneSender {
     if (this.#openBytes > PEER_FRAME_BYTES) {
       this.#closeFrame();
     }
-    if (!this.#flushScheduled && !goesWithTheNext(message)) {
+    if (!this.#flushScheduled) {
       this.#flushScheduled = true;
       queueMicrotask(() => {
         this.#flushScheduled = false;
@@ -128,9 +128,4 @@ export class LaneSender {
       this.#frames.push(this.#writer.take());
     }
   }
-}
-
-/** A follower has no use for the time of a commit before raft tells it of the commit, within a few ms: a frame would wake it in vain. */
-function goesWithTheNext(message: PeerMessage): boolean {
-  return message.kind === "commit_times" && message.commitAtMs.length > 0;
 }

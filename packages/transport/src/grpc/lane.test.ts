@@ -1,6 +1,6 @@
 // A lane from its sender to its receiver, without sockets.
 import { Metadata } from "@grpc/grpc-js";
-import { createInstantMs, createLogIndex, parseRegion } from "@kvorum/base";
+import { createInstantMs, parseRegion } from "@kvorum/base";
 import { FRAME_PARTS_KEY, type PeerFrame } from "@kvorum/protocol";
 import type { PeerMessage } from "@kvorum/replica";
 import { expect, test } from "vitest";
@@ -96,18 +96,4 @@ test("lane: trace notes leave first and in a frame of their own, which an earlie
     [note(1), note(2)],
     [{ requestId: 1 }, { requestId: 2 }],
   ]);
-});
-
-test("lane: the time of a commit shares the frame of what follows it", async () => {
-  const [index, atMs] = [createLogIndex(1), createInstantMs(5)];
-  const told = {
-    kind: "commit_times",
-    firstIndex: index,
-    commitIndex: index,
-    commitAtMs: [atMs],
-    asOfMs: atMs,
-  } as const;
-  const idle = { ...told, commitAtMs: [] };
-  const frames = await framesOf([told, idle], TAKES_PARTS);
-  expect(frames.map(({ packed }) => decodePeerFrame("raft", packed, { from: A, to: B }))).toEqual([[told, idle]]);
 });

@@ -2,7 +2,7 @@
 // where theirs began on the wall clock. Lag and ages across hosts are then as exact as the wall clocks agree. No promise rests on them.
 import type { Metadata } from "@grpc/grpc-js";
 import { createInstantMs, type InstantMs, times } from "@kvorum/base";
-import type { PeerMessage } from "@kvorum/replica";
+import type { CommitReport, PeerMessage } from "@kvorum/replica";
 import { SAME_CLOCK_MS_MAX } from "../limits.ts";
 import { monotonicNowMs } from "../monotonic-clock.ts";
 
@@ -27,9 +27,14 @@ export function clockShiftMs(said: Metadata): number {
 
 /** None of its instants is later than `now`, however far the other wall clock is ahead. Echoes are of the own clock already. */
 export function byOwnClock(message: PeerMessage, shiftMs: number, now: InstantMs): PeerMessage {
-  if (message.kind !== "commit_times" && message.kind !== "ship_entries") {
-    return message;
-  }
   const shifted = (atMs: InstantMs): InstantMs => createInstantMs(Math.min(atMs + shiftMs, now));
-  return { ...message, commitAtMs: message.commitAtMs.map(shifted), asOfMs: shifted(message.asOfMs) };
+  const shift = <Times extends Pick<CommitReport, "commitAtMs" | "asOfMs">>(report: Times): Times => ({
+    ...report,
+    commitAtMs: report.commitAtMs.map(shifted),
+    asOfMs: shifted(report.asOfMs),
+  });
+  if (message.kind === "raft" && message.commits !== undefined) {
+    return { ...message, commits: shift(message.commits) };
+  }
+  return message.kind === "commit_times" || message.kind === "ship_entries" ? shift(message) : message;
 }

@@ -19,6 +19,7 @@ import { DIAL_TIMEOUT_ALIVE_MS, DIAL_TIMEOUT_MS, REDIAL_MS_MAX, REDIAL_MS_MIN } 
 import type { LaneReceiver } from "./lane-receiver.ts";
 import { LaneSender } from "./lane-sender.ts";
 import { sayClock } from "./peer-clock.ts";
+import { advertiseVersion } from "./peer-version.ts";
 
 type ReplicationClient = InstanceType<ProtocolServices["Replication"]>;
 type LaneCall = ClientDuplexStream<PeerFrameInput, PeerFrame>;
@@ -63,6 +64,11 @@ export class PeerConnection {
 
   constructor(options: PeerConnectionOptions) {
     this.#options = options;
+  }
+
+  /** Whether the peer has accepted a stream on the current connection. */
+  get isEstablished(): boolean {
+    return this.#state.status === "linked" && this.#state.link.answered;
   }
 
   /** Dials at the first message. While the peer is known to be gone (between two dials) messages are dropped. */
@@ -174,6 +180,7 @@ export class PeerConnection {
     metadata.set(DATACENTER_KEY, this.#options.local);
     metadata.set(FRAME_PARTS_KEY, "yes");
     sayClock(metadata);
+    advertiseVersion(metadata);
     return metadata;
   }
 

@@ -5,15 +5,23 @@ import { Metadata, type ServerDuplexStream } from "@grpc/grpc-js";
 import { peerName, type ServerTls } from "@kvorum/access";
 import { assert, type DatacenterId, type InstantMs, KvorumError } from "@kvorum/base";
 import { FRAME_PARTS_KEY, type PeerFrame, type PeerFrameInput } from "@kvorum/protocol";
-import type { MessageHandler, PeerLane, PeerMessage, PeerTransport } from "@kvorum/replica";
+import {
+  type MessageHandler,
+  type PeerLane,
+  type PeerMessage,
+  type PeerTransport,
+  PROTOCOL_VERSION,
+} from "@kvorum/replica";
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 import { CLOCK_LOOK_INTERVAL_MS, SAME_CLOCK_MS_MAX } from "../limits.ts";
 import { decodePeerFrame } from "../peer-codec/peer-frame.ts";
 import { rowOf } from "../peer-codec/peer-messages.ts";
+import { fromVersion1, toVersion1 } from "../peer-codec/version-1.ts";
 import { LaneReceiver } from "./lane-receiver.ts";
 import { LaneSender } from "./lane-sender.ts";
 import { byOwnClock, clockOriginMs, clockShiftMs, sayClock } from "./peer-clock.ts";
 import { PeerConnection } from "./peer-connection.ts";
+import { advertiseVersion, negotiateVersion } from "./peer-version.ts";
 
 export type AcceptedLane = ServerDuplexStream<PeerFrame, PeerFrameInput>;
 
@@ -48,6 +56,8 @@ interface Peer {
   readonly id: DatacenterId;
   readonly address: string;
   readonly dialed: PeerConnection;
+  /** The protocol version negotiated on the latest stream; undefined before the first. */
+  version: number | undefined;
   readonly accepted: Map<PeerLane, { readonly call: AcceptedLane; readonly sender: LaneSender }>;
 }
 
@@ -85,12 +95,19 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
       return;
     }
     this.#assertEnds(to, message);
-    const { lane, isAnswer } = rowOf(message);
-    if (isAnswer) {
-      peer.accepted.get(lane)?.sender.offer(message);
+    // Without a connection the version is not certain: the peer may be restarting with another release.
+    if (peer.version === PROTOCOL_VERSION && peer.dialed.isEstablished) {
+      sendOnLane(peer, message);
     } else {
-      peer.dialed.send(lane, message);
+      for (const translated of toVersion1(message)) {
+        sendOnLane(peer, translated);
+      }
     }
+  }
+
+  /** The protocol version last negotiated with a datacenter; undefined if it was never reached. */
+  findVersion(datacenter: DatacenterId): number | undefined {
+    return datacenter === this.#options.local ? PROTOCOL_VERSION : this.#peers.get(datacenter)?.version;
   }
 
   accept(caller: { readonly cluster: string; readonly datacenter: string }, lane: PeerLane, call: AcceptedLane): void {
@@ -122,6 +139,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     const said = new Metadata();
     said.set(FRAME_PARTS_KEY, "yes");
     sayClock(said);
+    advertiseVersion(said);
     call.sendMetadata(said);
     sender.attach(call, call.metadata);
     peer.dialed.hurry();
@@ -186,6 +204,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
         onUnreached: (reason) => onUnreached?.(datacenter, reason),
       }),
       accepted: new Map(),
+      version: undefined,
     };
     return peer;
   }
@@ -205,6 +224,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
   }
 
   #openReceiver(peer: Peer, lane: PeerLane, said: Metadata): LaneReceiver {
+    peer.version = negotiateVersion(said);
     const shiftMs = clockShiftMs(said);
     if (shiftMs !== 0) {
       this.#clockTimer ??= this.#watchClock();
@@ -237,7 +257,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
   /** A malformed frame is counted and lost, like one on a broken connection: the replicas repair such a loss anyway. */
   #decode(peer: Peer, lane: PeerLane, packed: Uint8Array): readonly PeerMessage[] {
     try {
-      return decodePeerFrame(lane, packed, { from: peer.id, to: this.#options.local });
+      return decodePeerFrame(lane, packed, { from: peer.id, to: this.#options.local }).map(fromVersion1);
     } catch (error) {
       if (error instanceof KvorumError && error.code !== "invariant_broken") {
         this.#droppedFrames += 1;
@@ -265,6 +285,15 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
       );
     }
     return peer;
+  }
+}
+
+function sendOnLane(peer: Peer, message: PeerMessage): void {
+  const { lane, isAnswer } = rowOf(message);
+  if (isAnswer) {
+    peer.accepted.get(lane)?.sender.offer(message);
+  } else {
+    peer.dialed.send(lane, message);
   }
 }
 

@@ -2,7 +2,7 @@
 import type { InstantMs } from "@kvorum/base";
 import type { AtomicWrite, KvEntry, Mutation, Operation, Outcome, QueueStep } from "@kvorum/kv";
 import type { Entry, RaftMessage } from "@kvorum/raft";
-import type { Lineage, StateRow } from "@kvorum/replica";
+import type { CommitReport, Lineage, StateRow } from "@kvorum/replica";
 
 /** Small fields of a message, or of a part of it, together. */
 export const FIELDS_BYTES = 24;
@@ -15,8 +15,17 @@ export function nothing(): number {
   return 0;
 }
 
-export function appendedBytes({ message }: { readonly message: RaftMessage }): number {
-  return message.kind === "append" ? framesBytes(message.entries) : 0;
+export function appendedBytes({
+  message,
+  commits,
+}: {
+  readonly message: RaftMessage;
+  readonly commits?: CommitReport;
+}): number {
+  return (
+    (message.kind === "append" ? framesBytes(message.entries) : 0) +
+    (commits === undefined ? 0 : instantsBytes(commits))
+  );
 }
 
 export function shippedBytes({

@@ -40,7 +40,12 @@ const message: fc.Arbitrary<ControlMessage> = fc.oneof(
     lineage,
     voters: fc.array(datacenter, { maxLength: 4 }),
   }),
-  fc.record({ kind: fc.constant("digest" as const), epoch, statement: fc.record({ index, digest }) }),
+  fc.record({
+    kind: fc.constant("heartbeat" as const),
+    digest: fc.option(fc.record({ epoch, statement: fc.record({ index, digest }) })),
+    announcement: fc.option(fc.record({ lineage, voters: fc.array(datacenter, { maxLength: 4 }) })),
+    isDiskFull: fc.boolean(),
+  }),
 );
 
 function encode(one: ControlMessage): Uint8Array {

@@ -1,8 +1,18 @@
-// Region lease, epoch claims and digests as bytes: u8 kind from 20 up, then the fields in the order written here. They share
+// Region lease, epoch claims and heartbeats as bytes: u8 kind from 20 up, then the fields in the order written here. They share
 // the raft lane with the messages of consensus, whose kinds are below 20: one byte says which codec reads the rest.
 import { type ByteReader, type ByteWriter, parseDatacenterId, times } from "@kvorum/base";
-import type { ControlMessage } from "@kvorum/replica";
-import { readDigest, readEpoch, readIndex, readLineage, type Writers, writeDigest, writeLineage } from "./fields.ts";
+import type { Announcement, ControlMessage, PeerHeartbeat } from "@kvorum/replica";
+import {
+  readBoolean,
+  readDigest,
+  readEpoch,
+  readIndex,
+  readLineage,
+  type Writers,
+  writeBoolean,
+  writeDigest,
+  writeLineage,
+} from "./fields.ts";
 
 /** The lowest kind of a control message. */
 export const CONTROL_KIND_FIRST = 20;
@@ -13,7 +23,10 @@ const EPOCH_CLAIM = 22;
 const EPOCH_PROMISE = 23;
 const EPOCH_REFUSED = 24;
 const EPOCH_NOTICE = 25;
+/** A heartbeat that has only a digest. */
 const DIGEST = 26;
+/** Since protocol version 2. */
+const HEARTBEAT = 27;
 
 export const controlWriters: Writers<ControlMessage> = {
   lease_request(writer, { epoch, requestId, durationMs }) {
@@ -37,18 +50,26 @@ export const controlWriters: Writers<ControlMessage> = {
     writer.varint(promised);
     writer.varint(lastIndex);
   },
-  epoch_notice(writer, { lineage, voters }) {
+  epoch_notice(writer, announcement) {
     writer.uint8(EPOCH_NOTICE);
-    writeLineage(writer, lineage);
-    writer.varint(voters.length);
-    for (const voter of voters) {
-      writer.string(voter);
-    }
+    writeAnnouncement(writer, announcement);
   },
-  digest(writer, { epoch, statement }) {
-    writer.uint8(DIGEST);
-    writer.varint(epoch);
-    writeDigest(writer, statement);
+  heartbeat(writer, { digest, announcement, isDiskFull }) {
+    if (digest !== null && announcement === null && !isDiskFull) {
+      writer.uint8(DIGEST);
+    } else {
+      writer.uint8(HEARTBEAT);
+      writeBoolean(writer, isDiskFull);
+      writeBoolean(writer, announcement !== null);
+      if (announcement !== null) {
+        writeAnnouncement(writer, announcement);
+      }
+      writeBoolean(writer, digest !== null);
+    }
+    if (digest !== null) {
+      writer.varint(digest.epoch);
+      writeDigest(writer, digest.statement);
+    }
   },
 };
 
@@ -78,9 +99,16 @@ export function readControlMessage(reader: ByteReader): ControlMessage {
         lastIndex: readIndex(reader),
       };
     case EPOCH_NOTICE:
-      return readNotice(reader);
+      return { kind: "epoch_notice", ...readAnnouncement(reader) };
     case DIGEST:
-      return { kind: "digest", epoch: readEpoch(reader), statement: readDigest(reader) };
+      return { kind: "heartbeat", isDiskFull: false, announcement: null, digest: readEpochDigest(reader) };
+    case HEARTBEAT:
+      return {
+        kind: "heartbeat",
+        isDiskFull: readBoolean(reader),
+        announcement: readBoolean(reader) ? readAnnouncement(reader) : null,
+        digest: readBoolean(reader) ? readEpochDigest(reader) : null,
+      };
     default:
       return reader.fail(`control message of unknown kind ${kind}`);
   }
@@ -106,8 +134,20 @@ function readDurationMs(reader: ByteReader): number {
   return Number.isFinite(durationMs) && durationMs >= 0 ? durationMs : reader.fail(`a duration of ${durationMs} ms`);
 }
 
-function readNotice(reader: ByteReader): ControlMessage {
+function readEpochDigest(reader: ByteReader): PeerHeartbeat["digest"] {
+  return { epoch: readEpoch(reader), statement: readDigest(reader) };
+}
+
+function writeAnnouncement(writer: ByteWriter, { lineage, voters }: Announcement): void {
+  writeLineage(writer, lineage);
+  writer.varint(voters.length);
+  for (const voter of voters) {
+    writer.string(voter);
+  }
+}
+
+function readAnnouncement(reader: ByteReader): Announcement {
   const lineage = readLineage(reader);
   const voters = times(reader.count(1), () => parseDatacenterId(reader.string()));
-  return { kind: "epoch_notice", lineage, voters };
+  return { lineage, voters };
 }

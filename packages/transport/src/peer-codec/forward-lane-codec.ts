@@ -10,6 +10,9 @@ const REQUEST = 1;
 const RESPONSE = 2;
 const PING = 3;
 const PONG = 4;
+// Since protocol version 2.
+const INQUIRY = 16;
+const MISSING = 17;
 
 export const forwardWriters: Writers<ForwardLaneMessage> = {
   forward_request(writer, { requestId, clientRegion, operation }) {
@@ -20,6 +23,12 @@ export const forwardWriters: Writers<ForwardLaneMessage> = {
   forward_response(writer, { requestId, outcome }, memory) {
     writeHead(writer, RESPONSE, requestId);
     writeOutcome(writer, outcome, memory);
+  },
+  forward_inquiry(writer, { requestId }) {
+    writeHead(writer, INQUIRY, requestId);
+  },
+  forward_missing(writer, { requestId }) {
+    writeHead(writer, MISSING, requestId);
   },
   ping(writer, ping) {
     if (isNote(ping)) {
@@ -44,6 +53,10 @@ export function readForwardMessage(reader: ByteReader, memory: PlaceMemory): For
     }
     case RESPONSE:
       return { kind: "forward_response", requestId: id, outcome: readOutcome(reader, memory) };
+    case INQUIRY:
+      return { kind: "forward_inquiry", requestId: id };
+    case MISSING:
+      return { kind: "forward_missing", requestId: id };
     case PING:
       return { kind: "ping", pingId: id };
     case PONG:

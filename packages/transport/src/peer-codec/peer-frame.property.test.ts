@@ -98,6 +98,12 @@ const raftMessage: fc.Arbitrary<RaftMessage> = fc
 const raftLane: fc.Arbitrary<RaftLaneMessage> = fc.oneof(
   fc.record({ kind: fc.constant("raft" as const), epoch, message: raftMessage }),
   fc.record({
+    kind: fc.constant("raft" as const),
+    epoch,
+    message: raftMessage,
+    commits: fc.record({ firstIndex: index, commitAtMs: instants, commitIndex: index, asOfMs: instant }),
+  }),
+  fc.record({
     kind: fc.constant("commit_times" as const),
     firstIndex: index,
     commitAtMs: instants,
@@ -127,6 +133,7 @@ const logShipping: fc.Arbitrary<ShipLaneMessage> = fc.oneof(
   }),
   fc.record({
     kind: fc.constant("ship_credit" as const),
+    isIdle: fc.boolean(),
     subscription,
     durableIndex: index,
     bytes: fc.nat(),
@@ -240,6 +247,7 @@ const forwardLane: fc.Arbitrary<ForwardLaneMessage> = fc.oneof(
     outcome,
   }),
   fc.record({ kind: fc.constantFrom("ping" as const, "pong" as const), pingId: fc.maxSafeNat() }),
+  fc.record({ kind: fc.constantFrom("forward_inquiry" as const, "forward_missing" as const), requestId: fc.nat() }),
 );
 
 const LANES: Readonly<Record<PeerLane, fc.Arbitrary<PeerMessage>>> = {

@@ -46,7 +46,7 @@ const TABLE: Table = {
   epoch_promise: { lane: "raft", isAnswer: false, write: control.epoch_promise, contentBytes: nothing },
   epoch_refused: { lane: "raft", isAnswer: false, write: control.epoch_refused, contentBytes: nothing },
   epoch_notice: { lane: "raft", isAnswer: false, write: control.epoch_notice, contentBytes: lineageBytes },
-  digest: { lane: "raft", isAnswer: false, write: control.digest, contentBytes: nothing },
+  heartbeat: { lane: "raft", isAnswer: false, write: control.heartbeat, contentBytes: nothing },
   ship_pull: { lane: "ship", isAnswer: false, write: ship.ship_pull, contentBytes: nothing },
   ship_credit: { lane: "ship", isAnswer: false, write: ship.ship_credit, contentBytes: nothing },
   ship_stop: { lane: "ship", isAnswer: false, write: ship.ship_stop, contentBytes: nothing },
@@ -60,6 +60,8 @@ const TABLE: Table = {
   snapshot_gone: { lane: "ship", isAnswer: true, write: snapshot.snapshot_gone, contentBytes: nothing },
   forward_request: { lane: "forward", isAnswer: false, write: forward.forward_request, contentBytes: operationBytes },
   forward_response: { lane: "forward", isAnswer: true, write: forward.forward_response, contentBytes: outcomeBytes },
+  forward_inquiry: { lane: "forward", isAnswer: false, write: forward.forward_inquiry, contentBytes: nothing },
+  forward_missing: { lane: "forward", isAnswer: true, write: forward.forward_missing, contentBytes: nothing },
   ping: { lane: "forward", isAnswer: false, write: forward.ping, contentBytes: nothing },
   pong: { lane: "forward", isAnswer: true, write: forward.pong, contentBytes: nothing },
 };

@@ -2,7 +2,7 @@
 // and the term.
 import type { ByteReader, ByteWriter, DatacenterId, Epoch, Term } from "@kvorum/base";
 import { decodeConfiguration, encodeConfiguration, type RaftMessage, type RaftStatus } from "@kvorum/raft";
-import type { RaftLaneMessage } from "@kvorum/replica";
+import type { CommitReport, RaftLaneMessage } from "@kvorum/replica";
 import {
   readBoolean,
   readEntries,
@@ -36,6 +36,8 @@ const TIMEOUT_NOW = 9;
 const RECOVERY_REQUEST = 10;
 const RECOVERY_RESPONSE = 11;
 const LEAVING_HEARTBEAT_RESPONSE = 12;
+/** Since protocol version 2: a commit report, then a Raft message. */
+const WITH_COMMITS = 13;
 
 const ROLES: readonly RaftStatus["role"][] = ["follower", "pre_candidate", "candidate", "leader"];
 
@@ -43,28 +45,40 @@ type MessageOf<Kind extends RaftMessage["kind"]> = Extract<RaftMessage, { readon
 type Head = Ends & { readonly term: Term };
 
 export const raftWriters: Writers<RaftLaneMessage> = {
-  raft(writer, { epoch, message }) {
+  raft(writer, { epoch, message, commits }) {
+    if (commits !== undefined) {
+      writeCommitReport(writer, WITH_COMMITS, commits);
+    }
     writeConsensusMessage(writer, message, epoch);
   },
-  commit_times(writer, { firstIndex, commitAtMs, commitIndex, asOfMs }) {
-    writer.uint8(COMMIT_TIMES);
-    writer.varint(firstIndex);
-    writeInstants(writer, commitAtMs);
-    writer.varint(commitIndex);
-    writer.float64(asOfMs);
+  commit_times(writer, commits) {
+    writeCommitReport(writer, COMMIT_TIMES, commits);
   },
 };
 
 /** @throws KvorumError data_corrupt — malformed */
 export function readRaftMessage(reader: ByteReader, ends: Ends): RaftLaneMessage {
-  const kind = reader.uint8();
-  if (kind !== COMMIT_TIMES) {
-    const epoch = readEpoch(reader);
-    const message = readConsensusMessage(reader, kind, { ...ends, term: readTerm(reader) });
-    return { kind: "raft", epoch, message };
+  const first = reader.uint8();
+  if (first === COMMIT_TIMES) {
+    return { kind: "commit_times", ...readCommitReport(reader) };
   }
+  const commits = first === WITH_COMMITS ? readCommitReport(reader) : null;
+  const kind = commits === null ? first : reader.uint8();
+  const epoch = readEpoch(reader);
+  const message = readConsensusMessage(reader, kind, { ...ends, term: readTerm(reader) });
+  return commits === null ? { kind: "raft", epoch, message } : { kind: "raft", epoch, message, commits };
+}
+
+function writeCommitReport(writer: ByteWriter, kind: number, report: CommitReport): void {
+  writer.uint8(kind);
+  writer.varint(report.firstIndex);
+  writeInstants(writer, report.commitAtMs);
+  writer.varint(report.commitIndex);
+  writer.float64(report.asOfMs);
+}
+
+function readCommitReport(reader: ByteReader): CommitReport {
   return {
-    kind: "commit_times",
     firstIndex: readIndex(reader),
     commitAtMs: readInstants(reader),
     commitIndex: readIndex(reader),

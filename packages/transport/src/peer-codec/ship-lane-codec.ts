@@ -28,6 +28,8 @@ const ENTRIES = 4;
 const REFUSED_OVERLOADED = 5;
 const REFUSED_NOT_A_SOURCE = 6;
 const DIVERGED = 7;
+/** Since protocol version 2. */
+const IDLE_CREDIT = 8;
 
 type LogShippingMessage = Exclude<ShipLaneMessage, SnapshotMessage>;
 type ShipPull = Extract<ShipLaneMessage, { readonly kind: "ship_pull" }>;
@@ -43,7 +45,7 @@ export const shipWriters: Writers<LogShippingMessage> = {
     writer.float64(message.askedAtMs);
   },
   ship_credit(writer, message) {
-    writeHead(writer, CREDIT, message);
+    writeHead(writer, message.isIdle ? IDLE_CREDIT : CREDIT, message);
     writer.varint(message.durableIndex);
     writer.varint(message.bytes);
     writer.float64(message.askedAtMs);
@@ -88,10 +90,12 @@ function readLogShippingMessage(reader: ByteReader, kind: number): LogShippingMe
   switch (kind) {
     case PULL:
       return readShipPull(reader, subscription);
+    case IDLE_CREDIT:
     case CREDIT: {
       const durableIndex = readIndex(reader);
       const bytes = reader.varint();
-      return { kind: "ship_credit", subscription, durableIndex, bytes, askedAtMs: readInstant(reader) };
+      const isIdle = kind === IDLE_CREDIT;
+      return { kind: "ship_credit", subscription, durableIndex, bytes, isIdle, askedAtMs: readInstant(reader) };
     }
     case STOP:
       return { kind: "ship_stop", subscription };

@@ -209,7 +209,7 @@ function ping(pingId: number): PeerMessage {
 
 function credit(bytes: number): PeerMessage {
   const askedAtMs = createInstantMs(bytes);
-  return { kind: "ship_credit", subscription: 1, durableIndex: createLogIndex(bytes), bytes, askedAtMs };
+  return { kind: "ship_credit", isIdle: false, subscription: 1, durableIndex: createLogIndex(bytes), bytes, askedAtMs };
 }
 
 function heartbeat(from: DatacenterId, to: DatacenterId, round: number): PeerMessage {

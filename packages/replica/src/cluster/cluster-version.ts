@@ -1,0 +1,38 @@
+// The cluster version: the lowest protocol version among the members. Every replica applies every command, so a leader proposes
+// a command only when all members understand it.
+import type { DatacenterId } from "@kvorum/base";
+import type { Configuration } from "@kvorum/raft";
+import type { ReplicaObserver } from "../observer.ts";
+
+/** Raise it with every change to peer messages or to the result of applying a command. */
+export const PROTOCOL_VERSION = 2;
+/** The version of releases that do not negotiate. */
+export const PROTOCOL_VERSION_MIN = 1;
+
+/** The version last negotiated with a datacenter; undefined if it has not been reached since this process started. */
+export type FindPeerVersion = (datacenter: DatacenterId) => number | undefined;
+
+export class ClusterVersion {
+  readonly #findVersion: FindPeerVersion;
+  readonly #observer: Pick<ReplicaObserver, "event">;
+  #current = PROTOCOL_VERSION_MIN;
+
+  constructor(findVersion: FindPeerVersion, observer: Pick<ReplicaObserver, "event">) {
+    this.#findVersion = findVersion;
+    this.#observer = observer;
+  }
+
+  get current(): number {
+    return this.#current;
+  }
+
+  /** For voters, whose heartbeats connect them to every member. One that was never reached counts as the oldest release. */
+  update({ voters, outgoing, learners }: Configuration): void {
+    const members = [...voters, ...outgoing, ...learners];
+    const version = Math.min(...members.map((member) => this.#findVersion(member) ?? PROTOCOL_VERSION_MIN));
+    if (version !== this.#current) {
+      this.#current = version;
+      this.#observer.event("cluster_version", { version });
+    }
+  }
+}

@@ -1,0 +1,132 @@
+// A cluster of the released 5b771b4, taken from git history, is upgraded one node at a time while clients use every node.
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { mustExist } from "@kvorum/base";
+import { connectAdmin } from "@kvorum/protocol";
+import { KvU64, openKv } from "@kvorum/sdk";
+import { expect, test, vi } from "vitest";
+import { NodeProcess } from "../support/node-process.ts";
+
+const RELEASE = "5b771b4";
+const ROOT = join(import.meta.dirname, "../..");
+const VOTERS = ["us-east4-a", "us-east4-b", "us-east4-c"];
+const REGIONS = [
+  { region: "us-east4", datacenters: VOTERS },
+  { region: "europe-west3", datacenters: ["europe-west3-a", "europe-west3-b"] },
+];
+const WAIT = { timeout: 90_000, interval: 200 };
+const COMMITS_PER_STAGE = 100;
+
+/** Returns the release's node program. It runs its own packages with this checkout's third-party libraries. */
+function checkOutRelease(folder: string): string {
+  const checkout = join(folder, RELEASE);
+  const archive = join(folder, "release.tar");
+  mkdirSync(join(checkout, "node_modules/@kvorum"), { recursive: true });
+  execFileSync("git", ["archive", "--output", archive, RELEASE, "packages", "proto", "package.json"], { cwd: ROOT });
+  execFileSync("tar", ["-xf", archive, "-C", checkout]);
+  symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
+  for (const name of readdirSync(join(checkout, "packages"))) {
+    symlinkSync(join(checkout, "packages", name), join(checkout, "node_modules/@kvorum", name));
+  }
+  return join(checkout, "packages/node/bin/kvorum-node.mjs");
+}
+
+async function createNodes(resources: AsyncDisposableStack): Promise<ReadonlyMap<string, NodeProcess>> {
+  const nodes = new Map<string, NodeProcess>();
+  const topology = { name: "mixed", primaryRegion: "us-east4", regions: REGIONS };
+  const peers: object[] = [];
+  for (const { region, datacenters } of REGIONS) {
+    for (const datacenter of datacenters) {
+      const node = resources.use(await NodeProcess.create());
+      peers.push({ datacenter, region, grpc: node.address, http: `http://127.0.0.1:${node.settings.httpPort}` });
+      Object.assign(node.settings, { datacenter, topology, peers });
+      nodes.set(datacenter, node);
+    }
+  }
+  return nodes;
+}
+
+async function statusOf(node: NodeProcess) {
+  const admin = connectAdmin(node.address);
+  try {
+    return await admin.getStatus();
+  } finally {
+    admin.close();
+  }
+}
+
+function hasRaisedClusterVersion(node: NodeProcess): boolean {
+  return readFileSync(String(node.settings.logFile), "utf8").includes("cluster_version");
+}
+
+/** Increments a counter and reads it back until aborted. */
+async function runClient(node: NodeProcess, load: { acknowledged: number }, signal: AbortSignal): Promise<void> {
+  using kv = await openKv(node.address, { timeoutMs: 60_000 });
+  while (!signal.aborted) {
+    await kv.atomic().sum(["counter"], 1n).commit();
+    const acknowledged = ++load.acknowledged;
+    expect((await kv.get<KvU64>(["counter"])).value?.value).toBeGreaterThanOrEqual(acknowledged);
+  }
+}
+
+test(`a rolling upgrade from ${RELEASE} under load applies every commit once, on every replica`, {
+  timeout: 600_000,
+}, async ({ skip }) => {
+  skip(spawnSync("git", ["cat-file", "-e", RELEASE], { cwd: ROOT }).status !== 0, `git history lacks ${RELEASE}`);
+  await using resources = new AsyncDisposableStack();
+  const folder = resources.adopt(mkdtempSync(join(tmpdir(), "kvorum-release-")), (path) =>
+    rmSync(path, { recursive: true }),
+  );
+  const released = checkOutRelease(folder);
+  const byId = await createNodes(resources);
+  const nodeOf = (id: string): NodeProcess => mustExist(byId.get(id), id);
+  const nodes = [...byId.values()];
+  for (const node of nodes) {
+    node.start({}, released);
+  }
+  await Promise.all(nodes.map((node) => node.untilServing()));
+
+  const load = { acknowledged: 0 };
+  const stop = resources.adopt(new AbortController(), (controller) => controller.abort());
+  const clients = Promise.all(nodes.map((node) => runClient(node, load, stop.signal)));
+  const untilReplicated = async (): Promise<void> => {
+    const target = load.acknowledged + COMMITS_PER_STAGE;
+    await Promise.race([clients, vi.waitUntil(() => load.acknowledged >= target, WAIT)]);
+    const index = Math.max(...(await Promise.all(nodes.map(statusOf))).map(({ appliedIndex }) => appliedIndex));
+    for (const node of nodes) {
+      await vi.waitUntil(async () => (await statusOf(node)).appliedIndex >= index, WAIT);
+    }
+  };
+  const restart = async (id: string, program?: string): Promise<void> => {
+    const node = nodeOf(id);
+    node.signal("SIGTERM");
+    await node.exit();
+    node.start({}, program);
+    await node.untilServing();
+    await untilReplicated();
+  };
+  await untilReplicated();
+
+  // An old leader with a new relay and new followers; the new relay has an old sibling.
+  const leader = mustExist((await statusOf(nodeOf("us-east4-a"))).leader ?? undefined, "a leader");
+  for (const id of ["europe-west3-a", ...VOTERS.filter((voter) => voter !== leader)]) {
+    await restart(id);
+  }
+  // A new leader with an old follower.
+  await restart(leader, released);
+  await restart(leader);
+  expect(nodes.some(hasRaisedClusterVersion)).toBe(false);
+  await restart("europe-west3-b");
+  await vi.waitUntil(() => VOTERS.map(nodeOf).every(hasRaisedClusterVersion), WAIT);
+
+  stop.abort();
+  await clients;
+  using kv = await openKv(nodeOf(leader).address);
+  expect((await kv.get(["counter"])).value).toEqual(new KvU64(BigInt(load.acknowledged)));
+  await vi.waitUntil(
+    async () => new Set((await Promise.all(nodes.map(statusOf))).map(({ stateDigest }) => stateDigest)).size === 1,
+    WAIT,
+  );
+});
