@@ -2,7 +2,7 @@
 // Each lane is a sequence, so that never more than one disk is lost at a time. When a fault happens depends on how long the
 // ones before took to mend; what it is, and whom it hits, is fixed by the seed.
 import { createPrng, mustExist, type Prng } from "@kvorum/base";
-import { type FaultAction, faultOf } from "@kvorum/cluster";
+import { describeFault, type FaultAction } from "@kvorum/cluster";
 import { datacentersOf, learnersOf, type Topology, votersOf } from "@kvorum/wan";
 import { CLOCK_STEP_MS_MAX } from "./limits.ts";
 
@@ -158,7 +158,7 @@ function drawLinkFault(kind: LinkFault["kind"], topology: Topology, random: Prng
 /** In one line. */
 export function sayFault(fault: ProcessFault | LinkFault): string {
   if ("action" in fault) {
-    return `${fault.kind} for ${fault.holdMs} ms: ${faultOf(fault.action).says}`;
+    return `${fault.kind} for ${fault.holdMs} ms: ${describeFault(fault.action)}`;
   }
   const targets = "targets" in fault ? fault.targets.join(", ") : fault.target;
   const hold = "holdMs" in fault ? ` for ${fault.holdMs} ms` : "";

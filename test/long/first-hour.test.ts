@@ -50,7 +50,7 @@ test("a dead primary region: get says where reads work and how to write again, h
       "to write again: kvorum failover --to west --force",
   ]);
   expect((await workplace.run("fault", "heal")).stdout).toBe(
-    "every link is as the topology has it\nstill down: east-a, east-b, east-c (kvorum fault restart NAME)\n",
+    "all links are healed\nstill down: east-a, east-b, east-c (kvorum fault restart NAME)\n",
   );
   const { stdout } = await workplace.run("failover", "--to", "west", "--force");
   expect(stdout).toMatch(

@@ -6,7 +6,8 @@ import type { Configuration } from "@kvorum/raft";
 import type { LostWrites } from "@kvorum/replica";
 import type { Kv, KvAudit, KvObserver } from "@kvorum/sdk";
 import type { LinkChange, Topology } from "@kvorum/wan";
-import type { FaultAction, FaultEffect } from "./faults/fault-action.ts";
+import type { FaultControls, FaultEffect } from "./faults/fault-controls.ts";
+import type { FaultAction } from "./faults/faults.ts";
 
 export interface Cluster extends AsyncDisposable {
   /** `live`: real sockets and wall time. `sim`: the same replicas in this process, on virtual time. */
@@ -23,10 +24,12 @@ export interface Cluster extends AsyncDisposable {
   /** @throws KvorumError unreachable, deadline_exceeded — no datacenter takes a client in */
   openClient(options: ClientOptions): Promise<ClusterKv>;
   /**
-   * Does something to the cluster; returns when it is done, not when its consequences are over.
+   * Injects one fault, without waiting for its consequences. To have faults tracked and healed, use a FaultRunner.
    * @throws KvorumError invalid_argument — no such place; expectation_failed, epoch_refused, … — it cannot be done now
    */
   inflict(action: FaultAction, run?: Partial<FaultRun>): Promise<FaultEffect>;
+  /** The primitives that this cluster offers to faults. */
+  faultControls(run?: Partial<FaultRun>): FaultControls;
   /** Makes another region the primary one. @throws KvorumError no_leader, expectation_failed, epoch_refused, … — it cannot be done now */
   failOver(wanted: WantedFailover, run?: Partial<Run>): Promise<Failover>;
   /** From now on every eventual read is answered from the oldest state allowed, up to `boundMs` old; null: no more. */

@@ -17,11 +17,30 @@ export {
 export { COMPOSE_CLUSTER, readComposeCluster } from "./containers/compose-cluster.ts";
 export { findComposeLeftover } from "./containers/compose-leftover.ts";
 export { ComposeSite, EMPTY_DATA } from "./containers/compose-site.ts";
-export { plugIn, unplug } from "./containers/plugs.ts";
+export { plugsOf } from "./containers/plugs.ts";
 export { certifyLater } from "./failover/certificate.ts";
-export type { CertificateSummary, FaultAction, FaultEffect, Place } from "./faults/fault-action.ts";
-export type { Places } from "./faults/fault-kind.ts";
-export { aimFault, type Fault, faultOf, faultSchema, type PlannedFault } from "./faults/faults.ts";
+export { hasRecovered, isHealthy, toleratesDiskLoss } from "./faults/cluster-health.ts";
+export type { CertificateSummary, FaultControls, FaultEffect, PrimaryLoss } from "./faults/fault-controls.ts";
+export type { FaultDraw } from "./faults/fault-kind.ts";
+export { FaultRunner, failureText, type InjectedFault } from "./faults/fault-runner.ts";
+export {
+  describeFault,
+  FAULT_NAMES,
+  type FaultAction,
+  type FaultName,
+  faultActionSchema,
+  faultKind,
+  isLasting,
+  labelFault,
+  labelPlannedFault,
+  type PlannedFault,
+  plannedFaultSchema,
+  RANDOM_FAULT_NAMES,
+  requireControls,
+  resolveFault,
+} from "./faults/faults.ts";
+export { drawLink, drawOne } from "./faults/random-targets.ts";
+export { datacentersIn, type Place, type Places } from "./faults/targets.ts";
 export { writeFileAtomic, writeJsonAtomic } from "./files/atomic-file.ts";
 export { assertBackup, assertText, FILE_BEGINNING_BYTES, isGzip } from "./files/file-kind.ts";
 export { KVORUM_FOLDER } from "./files/kvorum-folder.ts";
@@ -32,7 +51,7 @@ export { noSuchPlace, writeFailure } from "./files/write-failure.ts";
 export { findRunningClusters, mustFindCluster } from "./find-cluster.ts";
 export { admitDatacenter } from "./hosts/admit-datacenter.ts";
 export { HOST_SITE } from "./hosts/host-site.ts";
-export { FLUSH_MS_MAX, HOST_PAUSE_MS_DEFAULT, REGION_LEASE_MS_DEFAULT } from "./limits.ts";
+export { FLUSH_MS_MAX, HOST_PAUSE_MS_DEFAULT, REGION_LEASE_MS_DEFAULT, VOTERS_TO_LOSE_ONE_MIN } from "./limits.ts";
 export { runningNodes, withAdmin } from "./live/ask-nodes.ts";
 export { awaitReady } from "./live/await-ready.ts";
 export { catchUpNode } from "./live/catch-up-node.ts";
@@ -83,4 +102,8 @@ export { temporaryStartFolder } from "./processes/temporary-folder.ts";
 export { watchCluster } from "./processes/watch-cluster.ts";
 export { handOverLead } from "./steps/hand-over-lead.ts";
 export { type LookedAt, Lookout, type Sight, sightOf } from "./steps/lookout.ts";
+export { memberStatusFrom } from "./steps/member-status.ts";
+export { moveRegion } from "./steps/move-region.ts";
+export type { Operator } from "./steps/operator.ts";
+export { reach } from "./steps/reach.ts";
 export { findLeader } from "./steps/who-leads.ts";

@@ -64,3 +64,15 @@ export const FREEZE_ATTEMPTS_MAX = 3;
 
 assert(POLL_INTERVAL_MS * 10 <= NODE_START_TIMEOUT_MS, "a starting node is polled several times before it is given up");
 assert(HEALTH_TIMEOUT_MS < NODE_START_TIMEOUT_MS, "one health request fits into the time a node has to start");
+
+/** Bounds on a fault from outside, such as a playground link: far above any topology's names and size. */
+export const PLACE_CHARACTERS_MAX = 256;
+export const FAULT_TARGETS_MAX = 256;
+/** The largest wall-clock offset that a node accepts. */
+export const CLOCK_STEP_MS_MAX = 3_600_000;
+/** Fewer voters have no majority once one is lost. */
+export const VOTERS_TO_LOSE_ONE_MIN = 3;
+/** How often a simulated outage checks its precondition: often enough to catch a planned failover halfway. */
+export const OUTAGE_POLL_MS = 100;
+/** The simulated operator's reaction time before each attempt at a forced failover. */
+export const OUTAGE_RETRY_MS = 1_000;

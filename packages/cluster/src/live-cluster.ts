@@ -24,9 +24,8 @@ import {
 } from "./cluster.ts";
 import { forceFailover } from "./failover/forced-failover.ts";
 import { failOverAsPlanned } from "./failover/planned-failover.ts";
-import type { FaultAction, FaultEffect } from "./faults/fault-action.ts";
-import { faultOf } from "./faults/faults.ts";
-import type { Hands } from "./faults/hands.ts";
+import type { FaultControls, FaultEffect } from "./faults/fault-controls.ts";
+import { type FaultAction, injectFault } from "./faults/faults.ts";
 import { ADMIN_TIMEOUT_MS, HOST_PAUSE_MS_DEFAULT } from "./limits.ts";
 import { configureAdversary } from "./live/adversary-settings.ts";
 import { catchUpNode } from "./live/catch-up-node.ts";
@@ -97,7 +96,7 @@ export class LiveCluster implements Cluster {
   }
 
   inflict(action: FaultAction, run: Partial<FaultRun> = {}): Promise<FaultEffect> {
-    return faultOf(action).inflict(this.#handsFor({ ...PATIENTLY, ...run }));
+    return injectFault(action, this.faultControls(run), run);
   }
 
   failOver({ to, force = false, isPrimaryDown = false }: WantedFailover, run: Partial<Run> = {}): Promise<Failover> {
@@ -142,9 +141,19 @@ export class LiveCluster implements Cluster {
     };
   }
 
-  #handsFor(run: FaultRun): Hands {
+  faultControls(given: Partial<FaultRun> = {}): FaultControls {
+    const run = { ...PATIENTLY, ...given };
     const { signal } = run;
+    const { setWallOffset, setConnected } = this.#initial.site;
     return {
+      ...(setConnected && { setConnected: (place, isConnected) => setConnected(this.record, place, isConnected) }),
+      ...(setWallOffset && {
+        setWallOffset: async (datacenters, offsetMs) => {
+          await this.#each(datacenters, (_, record, node) => setWallOffset(record, node, offsetMs));
+          const running = await this.#only(datacenters, (state) => state !== "gone");
+          await this.faultControls(run).restart(running, { stopFirst: true });
+        },
+      }),
       datacenters: this.record.datacenters.map(({ datacenter }) => datacenter),
       changeLinks: (change) => this.#changeLinks(change),
       slowDisks: async (datacenters, flushMs) => {
@@ -169,7 +178,7 @@ export class LiveCluster implements Cluster {
         await this.#each(datacenters, (site, record, node) => site.wipe(record, node, signal));
         await this.#catchUp(datacenters);
       },
-      handOverLead: async (to) => {
+      transferLeadership: async (to) => {
         using connections = new ClusterConnections(this.record);
         await handOverLead(connections, to, run);
       },

@@ -114,12 +114,6 @@ export const CDF_POINTS = 100;
 export const CONDITION_POLL_MS = 50;
 /** A region has caught up when it has applied what was committed so long ago, in ms: under load nobody has everything. */
 export const CAUGHT_UP_WITHIN_MS = 1_000;
-/** What random faults draw from: a round trip that hurts and does not cut, in ms. */
-export const RANDOM_RTT_MS = { min: 50, max: 500 } as const;
-/** Of packets: from a bad line to one that barely works. */
-export const RANDOM_LOSS_PERCENT = { min: 1, max: 20 } as const;
-/** Of a flush: from a busy disk to one that is about to die, in ms. */
-export const RANDOM_FLUSH_MS = { min: 10, max: 200 } as const;
 
 /**
  * A strong write that probes availability may take so many round trips to the primary region, and so much longer, in ms, before it

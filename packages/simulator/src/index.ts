@@ -7,4 +7,3 @@ export { decodeRegression, encodeRegression, type Regression } from "./shrink/re
 export { judgeOf, type ShrunkRun, shrinkRun } from "./shrink/shrink-run.ts";
 export type { TraceEvent } from "./trace/trace.ts";
 export type { Violation } from "./trace/violation.ts";
-export type { Fault, FaultKind } from "./world/fault.ts";

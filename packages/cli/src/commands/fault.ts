@@ -1,4 +1,4 @@
-// kvorum fault: breaks links, processes and disks of a running cluster, and mends them.
+// kvorum fault: injects and heals network, process and disk faults.
 import { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { examplesText } from "../input/options.ts";
@@ -8,7 +8,7 @@ import { createProcessFaultCommands } from "./process-faults.ts";
 
 export function createFaultCommand(context: CliContext): Command {
   const fault = new Command("fault")
-    .description("break links and datacenters of a running cluster, and mend them")
+    .description("inject and heal network, process and disk faults")
     .addHelpText(
       "after",
       examplesText(

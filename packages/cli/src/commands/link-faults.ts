@@ -4,8 +4,8 @@ import { KvorumError } from "@kvorum/base";
 import {
   type ClusterRecord,
   datacentersAt,
+  describeFault,
   type FaultAction,
-  faultOf,
   LiveCluster,
   locateNodes,
   mustFindCluster,
@@ -30,7 +30,7 @@ interface LinkFaultOptions extends OutputOptions {
   readonly cluster?: string;
 }
 
-type LinkAction = Extract<FaultAction, { readonly a: unknown }>;
+type LinkAction = Extract<FaultAction, { readonly b: unknown }>;
 
 export function createLinkFaultCommands(context: CliContext): readonly Command[] {
   const inflict = (name: string, options: LinkFaultOptions, action: LinkAction): Promise<void> =>
@@ -47,7 +47,7 @@ export function createLinkFaultCommands(context: CliContext): readonly Command[]
       const { enabled, active } = await cluster.links();
       const document = { ok: true, fault: name, wanEnabled: enabled, active };
       const away = action.kind === "heal" ? await stillAway(record, options.cluster) : [];
-      return { document, text: [faultOf(action).says, ...away, ""].join("\n") };
+      return { document, text: [describeFault(action), ...away, ""].join("\n") };
     });
   const commands = [
     new Command("partition")
@@ -66,15 +66,17 @@ export function createLinkFaultCommands(context: CliContext): readonly Command[]
       .action((a: string, options: LinkFaultOptions) =>
         inflict("isolate", options, { kind: "partition", a, b: null, oneWay: false }),
       ),
-    betweenTwo("slow", "give the links between two places another round trip")
+    betweenTwo("slow", "set the round-trip time between two places")
       .addOption(
-        new Option("--rtt <duration>", "round trip").argParser(durationMsBetween(0, RTT_MS_MAX)).makeOptionMandatory(),
+        new Option("--rtt <duration>", "round-trip time")
+          .argParser(durationMsBetween(0, RTT_MS_MAX))
+          .makeOptionMandatory(),
       )
       .addHelpText("after", examplesText("kvorum fault slow us-east4 europe-west3 --rtt 400"))
       .action((a: string, b: string, options: LinkFaultOptions & { readonly rtt: number }) =>
         inflict("slow", options, { kind: "slow-link", a, b, rttMs: options.rtt }),
       ),
-    betweenTwo("loss", "lose packets between two places; a stream pays with retransmissions")
+    betweenTwo("loss", "drop packets between two places; retransmissions add latency")
       .addOption(
         new Option("--percent <number>", "share of packets lost")
           .argParser(numberBetween(0, 100))
@@ -84,7 +86,7 @@ export function createLinkFaultCommands(context: CliContext): readonly Command[]
       .action((a: string, b: string, options: LinkFaultOptions & { readonly percent: number }) =>
         inflict("loss", options, { kind: "loss", a, b, percent: options.percent }),
       ),
-    betweenTwo("bandwidth", "let the links between two places carry so much and no more")
+    betweenTwo("bandwidth", "limit the bandwidth between two places")
       .addOption(
         new Option("--bytes-per-second <number>", "in each direction")
           .argParser(numberBetween(BANDWIDTH_BYTES_PER_SECOND_MIN, Number.MAX_SAFE_INTEGER))
@@ -95,7 +97,7 @@ export function createLinkFaultCommands(context: CliContext): readonly Command[]
         inflict("bandwidth", options, { kind: "bandwidth", a, b, bytesPerSecond: options.bytesPerSecond }),
       ),
     new Command("heal")
-      .description("give the links and disks of one place, or all, their own figures back")
+      .description("remove injected network and disk faults")
       .argument("[a]", "region or datacenter (default: everything)")
       .addHelpText("after", examplesText("kvorum fault heal", "kvorum fault heal asia-southeast1"))
       .action((a: string | undefined, options: LinkFaultOptions) =>
@@ -112,7 +114,7 @@ function betweenTwo(name: string, description: string): Command {
     .argument("<b>", "region or datacenter");
 }
 
-/** Whom a healing of links does not bring back. */
+/** Nodes that are still down or paused: healing links does not start them. */
 async function stillAway(record: ClusterRecord, named: string | undefined): Promise<readonly string[]> {
   const located = await locateNodes(record);
   const processes = located.map(({ node: { datacenter }, state }) => ({ datacenter, process: state }));

@@ -1,5 +1,5 @@
-// kvorum fault disconnect | reconnect: a container is unplugged from its networks, for clusters in containers.
-import { mustFindCluster, plugIn, unplug } from "@kvorum/cluster";
+// kvorum fault disconnect | reconnect: a container is detached from its networks, for clusters in containers.
+import { ComposeSite, describeFault, LiveCluster, mustFindCluster, plugsOf } from "@kvorum/cluster";
 import { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
@@ -9,19 +9,13 @@ interface NetworkFaultOptions extends OutputOptions {
   readonly cluster?: string;
 }
 
-const NETWORK_FAULTS = [
-  {
-    kind: "disconnect",
-    description:
-      "unplug a region from the network between regions, or a datacenter from all of its networks (containers)",
-    done: "is unplugged",
-    inflict: unplug,
-  },
-  { kind: "reconnect", description: "plug it in again (containers)", done: "is plugged in", inflict: plugIn },
-] as const;
+const NETWORK_FAULTS = {
+  disconnect: "detach a region from the network between regions, or a datacenter from all networks (containers)",
+  reconnect: "attach it again (containers)",
+};
 
 export function createNetworkFaultCommands(context: CliContext): readonly Command[] {
-  return NETWORK_FAULTS.map(({ kind, description, done, inflict }) =>
+  return Object.entries(NETWORK_FAULTS).map(([kind, description]) =>
     new Command(kind)
       .description(description)
       .argument("<place>", "region or datacenter")
@@ -30,8 +24,12 @@ export function createNetworkFaultCommands(context: CliContext): readonly Comman
       .addHelpText("after", examplesText(`kvorum fault ${kind} asia-southeast1 --cluster compose`))
       .action((place: string, options: NetworkFaultOptions) =>
         runCommand(context, options, async () => {
-          const plugs = await inflict(mustFindCluster(context.folder, options.cluster), place);
-          return { document: { ok: true, fault: kind, place, plugs }, text: `${place} ${done}\n` };
+          const record = mustFindCluster(context.folder, options.cluster);
+          const action = { kind: "disconnect", a: place, isConnected: kind === "reconnect" } as const;
+          await using cluster = new LiveCluster(record);
+          await cluster.inflict(action);
+          const plugs = record.site instanceof ComposeSite ? plugsOf(record, record.site.project, place) : [];
+          return { document: { ok: true, fault: kind, place, plugs }, text: `${describeFault(action)}\n` };
         }),
       ),
   );

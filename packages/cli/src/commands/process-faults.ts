@@ -5,9 +5,9 @@ import { type DatacenterId, KvorumError } from "@kvorum/base";
 import {
   type ClusterRecord,
   datacentersAt,
+  describeFault,
   type FaultAction,
   FLUSH_MS_MAX,
-  faultOf,
   HOST_PAUSE_MS_DEFAULT,
   LiveCluster,
   type LocatedNode,
@@ -44,12 +44,12 @@ const PROCESS_FAULTS: readonly ProcessFault[] = [
   },
   {
     kind: "resume",
-    description: "let a paused datacenter go on (SIGCONT); on other hosts, wait until it does",
+    description: "resume a paused datacenter (SIGCONT); on other hosts, wait until it does",
     needsProcess: true,
   },
   {
     kind: "kill",
-    description: "end a datacenter's process at once (SIGKILL): what was not on its disk is gone",
+    description: "kill a datacenter's process (SIGKILL)",
     needsProcess: true,
   },
   {
@@ -60,7 +60,7 @@ const PROCESS_FAULTS: readonly ProcessFault[] = [
   },
   {
     kind: "wipe",
-    description: "end a datacenter's process, empty its disk and start it again: it catches up from the others",
+    description: "kill a datacenter's process, erase its data and restart it: it catches up from the others",
     needsProcess: false,
   },
 ];
@@ -108,18 +108,18 @@ async function inflict(
   const record = mustFindCluster(context.folder, options.cluster);
   const forMs = kind === "pause" ? pauseMsOf(record, options) : undefined;
   const before = await processesAt(record, name);
-  const struck = needsProcess ? before.filter(({ process }) => process !== "gone") : before;
-  if (struck.length === 0) {
+  const targets = needsProcess ? before.filter(({ process }) => process !== "gone") : before;
+  if (targets.length === 0) {
     throw new KvorumError("unreachable", `${name} has no process; start it again with: kvorum fault restart ${name}`);
   }
-  const action = actionOf(kind, struck);
+  const action = actionOf(kind, targets);
   await using cluster = new LiveCluster(record);
   await cluster.inflict(action, { signal, forMs });
   const datacenters = await processesAt(record, name);
   const [only] = datacenters;
   return {
     document: { ok: true, fault: kind, ...(datacenters.length === 1 ? only : { region: name }), datacenters, forMs },
-    text: `${faultOf(action).says}${forMs === undefined ? "" : ` for ${forMs} ms`}\n`,
+    text: `${describeFault(action)}${forMs === undefined ? "" : ` for ${forMs} ms`}\n`,
   };
 }
 
@@ -137,11 +137,11 @@ interface DatacenterProcess {
   readonly process: LocatedNode["state"];
 }
 
-/** Whoever wants back what is down does not want the rest to stop. */
-function actionOf(kind: ProcessFault["kind"], struck: readonly DatacenterProcess[]): FaultAction {
-  const datacenters = struck.map(({ datacenter }) => datacenter);
+/** If some nodes are down, a restart starts only those. */
+function actionOf(kind: ProcessFault["kind"], targets: readonly DatacenterProcess[]): FaultAction {
+  const datacenters = targets.map(({ datacenter }) => datacenter);
   return kind === "restart"
-    ? { kind, datacenters, stopFirst: struck.every(({ process }) => process !== "gone") }
+    ? { kind, datacenters, stopFirst: targets.every(({ process }) => process !== "gone") }
     : { kind, datacenters };
 }
 
@@ -162,7 +162,7 @@ function createSlowDiskCommand(context: CliContext): Command {
     .description("make every flush of a datacenter's log take longer, until it is healed")
     .argument("<datacenter>", "such as us-east4-a")
     .addOption(
-      new Option("--flush-ms <duration>", "how much longer; 0: as fast as it is")
+      new Option("--flush-ms <duration>", "added delay; 0 removes it")
         .argParser(durationMsBetween(0, FLUSH_MS_MAX))
         .makeOptionMandatory(),
     )
@@ -175,7 +175,7 @@ function createSlowDiskCommand(context: CliContext): Command {
         await using cluster = new LiveCluster(record);
         await cluster.inflict(action);
         const document = { ok: true, fault: "slow-disk", datacenter, slowDisks: await cluster.slowDisks() };
-        return { document, text: `${faultOf(action).says}\n` };
+        return { document, text: `${describeFault(action)}\n` };
       }),
     );
 }

@@ -2,7 +2,7 @@
 // middle has broken something by then, and measured nothing.
 
 import { KvorumError, type Region } from "@kvorum/base";
-import { type ClusterRecord, REGION_LEASE_MS_DEFAULT } from "@kvorum/cluster";
+import { type ClusterRecord, type FaultName, faultKind, REGION_LEASE_MS_DEFAULT } from "@kvorum/cluster";
 import { PAUSE_MS_MAX } from "@kvorum/protocol";
 import type { Scenario } from "@kvorum/scenario";
 import type { LoadedScenario } from "./load-scenario-file.ts";
@@ -13,8 +13,8 @@ interface RunningCluster {
   readonly primaryRegion: Region;
 }
 
-/** What only whoever started the processes can do. */
-const PROCESS_FAULTS: readonly string[] = ["kill", "restart", "pause", "wipe"];
+/** The controls that need access to the processes. */
+const PROCESS_CONTROLS: readonly string[] = ["kill", "restart", "pause", "wipe"];
 
 /** @throws KvorumError invalid_argument — this scenario cannot be run on this cluster, and why */
 export async function requireAbilities(
@@ -41,7 +41,7 @@ function problemOfPrimaryRegion(found: Region, wanted: Region): string | null {
 
 async function problemOfProcessFaults({ site }: ClusterRecord, { timeline }: Scenario): Promise<string | null> {
   const kinds = timeline.flatMap(kindsOf).filter((kind) => kind !== "pause" || site.kind !== "hosts");
-  const fault = kinds.find((kind) => PROCESS_FAULTS.includes(kind));
+  const fault = kinds.find((kind) => faultKind(kind).needs.some((need) => PROCESS_CONTROLS.includes(need)));
   const why = fault === undefined ? null : await site.whyOutOfReach();
   return why === null ? null : `it has the fault ${fault}, and ${why}`;
 }
@@ -56,7 +56,7 @@ function problemOfPauses({ site }: ClusterRecord, { timeline }: Scenario): strin
     : null;
 }
 
-function kindsOf(step: Scenario["timeline"][number]): readonly string[] {
+function kindsOf(step: Scenario["timeline"][number]): readonly FaultName[] {
   return step.kind === "random" ? step.kinds : [step.fault.kind];
 }
 

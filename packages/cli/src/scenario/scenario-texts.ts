@@ -1,10 +1,11 @@
 // Parts of a scenario as sentences for people.
+
+import { labelPlannedFault, type PlannedFault } from "@kvorum/cluster";
 import { describeCondition, formatExpectation, type Scenario, WORKLOAD_KINDS } from "@kvorum/scenario";
 import { counted } from "../output/counted.ts";
 
 type Workload = Scenario["workloads"][number];
 type TimelineStep = Scenario["timeline"][number];
-type PlannedFault = Extract<TimelineStep, { readonly fault: unknown }>["fault"];
 
 const SECOND_MS = 1_000;
 
@@ -40,47 +41,27 @@ export function stepText(step: TimelineStep): string {
       const { atMs, everyMs, times } = step;
       const howOften = times === null ? "until the load is over" : `${times} times`;
       const again = everyMs === null ? "" : `, ${howOften}, every ${durationText(everyMs)}`;
-      return `at ${durationText(atMs)}${again}: ${struckText(step)}`;
+      return `at ${durationText(atMs)}${again}: ${faultText(step)}`;
     }
     case "conditional": {
       const { when, afterMs, times } = step;
       const after = afterMs === 0 ? "" : `, ${durationText(afterMs)} later`;
       const again = times === 1 ? "" : `, ${times} times`;
-      return `when ${describeCondition(when)}${after}${again}: ${struckText(step)}`;
+      return `when ${describeCondition(when)}${after}${again}: ${faultText(step)}`;
     }
     case "random":
       return `${step.count} drawn from the seed between ${durationText(step.fromMs)} and ${durationText(step.untilMs)}: ${step.kinds.join(", ")}, for ${durationText(step.forMs)} each`;
   }
 }
 
-function struckText({ fault, forMs }: { readonly fault: PlannedFault; readonly forMs: number | null }): string {
-  return `${faultText(fault)}${forMs === null ? "" : `, for ${durationText(forMs)}`}`;
-}
-
-function faultText(fault: PlannedFault): string {
-  switch (fault.kind) {
-    case "partition":
-      return `partition ${fault.a} ${fault.oneWay ? "→" : "↔"} ${fault.b ?? "everyone else"}`;
-    case "slow-link":
-      return `slow-link ${fault.a} ↔ ${fault.b ?? "everyone else"}, round trip ${fault.rttMs} ms`;
-    case "loss":
-      return `loss ${fault.a} ↔ ${fault.b ?? "everyone else"}, ${fault.percent} % of packets`;
-    case "bandwidth":
-      return `bandwidth ${fault.a} ↔ ${fault.b ?? "everyone else"}, ${fault.bytesPerSecond} bytes a second`;
-    case "kill":
-    case "restart":
-    case "pause":
-    case "wipe":
-      return `${fault.kind} ${fault.target}`;
-    case "slow-disk":
-      return `slow-disk ${fault.target}, every flush ${fault.flushMs} ms longer`;
-    case "transfer-leadership":
-      return `transfer-leadership to ${fault.to ?? "another voter"}`;
-    case "failover":
-      return `failover to ${fault.to}${fault.force ? " by force" : ""}`;
-    case "heal":
-      return `heal ${fault.target ?? "everything"}`;
-  }
+function faultText({ fault, forMs }: { readonly fault: PlannedFault; readonly forMs: number | null }): string {
+  const { target, detail } = labelPlannedFault(fault);
+  const parts = [
+    `${fault.kind} ${"to" in fault ? "to " : ""}${target}`,
+    detail,
+    forMs === null ? "" : `for ${durationText(forMs)}`,
+  ];
+  return parts.filter((part) => part !== "").join(", ");
 }
 
 export function expectationTexts({ expectations }: Scenario): readonly string[] {

@@ -7,8 +7,16 @@ import type { ClusterRecord, DatacenterRecord } from "../live/cluster-record.ts"
 import { readClusterStatus } from "../live/cluster-status.ts";
 import { waitUntilServing } from "../live/serving.ts";
 import type { FoundNode, ProcessState, Site } from "../live/site.ts";
-import { type ComposeProject, canReachEngine, findContainers, mustFindContainerId } from "./compose-containers.ts";
+import {
+  type ComposeProject,
+  canReachEngine,
+  disconnect,
+  findContainers,
+  mustFindContainerId,
+  reconnect,
+} from "./compose-containers.ts";
 import { runDocker } from "./docker.ts";
+import { plugsOf } from "./plugs.ts";
 
 /** Empties the volume of a datacenter, in its image. */
 export const EMPTY_DATA = `const fs = require("node:fs"); for (const name of fs.readdirSync("/data")) fs.rmSync("/data/" + name, { recursive: true });`;
@@ -67,6 +75,12 @@ export class ComposeSite implements Site {
     await runDocker("start", id);
     await awaitServing(record, node, signal);
   }
+
+  readonly setConnected = async (record: ClusterRecord, place: string, isConnected: boolean): Promise<void> => {
+    for (const { datacenter, network } of plugsOf(record, this.project, place)) {
+      await (isConnected ? reconnect : disconnect)(this.project, datacenter, network);
+    }
+  };
 
   dataFolderOf(): null {
     return null;

@@ -48,7 +48,6 @@ export class EmulatedNetwork {
   readonly #regionOf: ReadonlyMap<string, Region>;
   readonly #shippingPaused = new Set<Region>();
   #drops: readonly (Links & { readonly share: number })[] = [];
-  #overlays: readonly (readonly LinkChange[])[] = [];
   /** The message that #peers is transmitting. */
   #sending: PeerMessage | null = null;
 
@@ -143,16 +142,6 @@ export class EmulatedNetwork {
     if (change.healAll === true) {
       this.#shippingPaused.clear();
     }
-  }
-
-  /** Applies changes on top of other overlays, in place of any `change`. @returns ends the fault */
-  overlay(changes: readonly LinkChange[]): () => void {
-    const set = (overlays: readonly (readonly LinkChange[])[]): void => {
-      this.#overlays = overlays;
-      this.#wan.configure({ healAll: true, changes: overlays.flat() });
-    };
-    set([...this.#overlays, changes]);
-    return () => set(this.#overlays.filter((other) => other !== changes));
   }
 
   /** Drops this share of messages in both directions. @returns ends the fault */

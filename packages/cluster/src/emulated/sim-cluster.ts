@@ -27,8 +27,8 @@ import {
   type SlowDisks,
   type WantedFailover,
 } from "../cluster.ts";
-import type { FaultAction, FaultEffect } from "../faults/fault-action.ts";
-import { faultOf } from "../faults/faults.ts";
+import type { FaultControls, FaultEffect } from "../faults/fault-controls.ts";
+import { type FaultAction, injectFault } from "../faults/faults.ts";
 import { describeCluster } from "../steps/describe-cluster.ts";
 import { moveRegion } from "../steps/move-region.ts";
 import { type Operator, PATIENTLY } from "../steps/operator.ts";
@@ -44,7 +44,7 @@ import { CLUSTER_SETTINGS, LEASED_REGIONS_MIN, REGION_LEASE_MS, SIM_EPOCH_MS, ST
 import { PollActivity } from "./poll-activity.ts";
 import { SimClient, type SimClientOptions } from "./sim-client.ts";
 import { type ConnectionContext, type Served, viewOf } from "./sim-connection.ts";
-import { handsOf } from "./sim-hands.ts";
+import { faultControlsOf } from "./sim-fault-controls.ts";
 import { createNode, createNodeMetrics, type NodeMetrics } from "./sim-node.ts";
 import { timeOf } from "./time-of.ts";
 import type { TrafficObserver } from "./traffic.ts";
@@ -253,7 +253,9 @@ export class SimCluster implements Cluster {
 
   readonly slowDisks = async (): Promise<SlowDisks> => slowDisksOf(this.datacenters);
 
-  readonly inflict = (action: FaultAction): Promise<FaultEffect> => faultOf(action).inflict(handsOf(this));
+  readonly inflict = (action: FaultAction): Promise<FaultEffect> => injectFault(action, this.faultControls());
+
+  readonly faultControls = (): FaultControls => faultControlsOf(this);
 
   readonly failOver = async ({ to, force = false, isPrimaryDown = false }: WantedFailover): Promise<Failover> => {
     const region = this.regionNamed(to);

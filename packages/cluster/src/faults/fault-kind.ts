@@ -1,39 +1,68 @@
-// What there is to know of one kind of fault. Each has a file of its own, and a row in faults.ts.
-import type { DatacenterId } from "@kvorum/base";
+// The definition of a fault kind. Each kind is one file in kinds/, exported from kinds/index.ts.
+import type { DatacenterId, Region } from "@kvorum/base";
 import type { z } from "zod";
-import type { FaultAction, FaultEffect, Place } from "./fault-action.ts";
-import type { Hands } from "./hands.ts";
+import type { FaultControls, FaultEffect } from "./fault-controls.ts";
+import type { LinkEnds, Places } from "./targets.ts";
 
-export type FaultName = FaultAction["kind"];
-export type ActionOf<Name extends FaultName> = Extract<FaultAction, { readonly kind: Name }>;
-
-/** What an action of this kind means. */
-export interface FaultKind<Name extends FaultName> {
-  /** Null: it is over as soon as it is done. */
-  undo(action: ActionOf<Name>): FaultAction | null;
-  /** How much, where that says something. */
-  detail(action: ActionOf<Name>): string;
-  /** What holds from now on, as a sentence without its full stop. */
-  says(action: ActionOf<Name>): string;
-  inflict(action: ActionOf<Name>, hands: Hands): Promise<void> | Promise<FaultEffect>;
+export interface FaultKind<Action, Step, Undo, Need extends keyof FaultControls> {
+  /** The controls that `inject` uses. */
+  readonly needs: readonly Need[];
+  /** Turns the form in a scenario file into an action. */
+  resolve?(step: Step, places: Places): Action;
+  /** The resulting state, as a sentence without a full stop. */
+  describe(action: Action): string;
+  /** Its magnitude, for reports. */
+  detail?(action: Action): string;
+  inject(
+    action: Action,
+    controls: Required<Pick<FaultControls, Need>>,
+    lifetime: FaultLifetime,
+  ): void | Promise<void> | Promise<FaultEffect>;
+  /** The inverse action; null if this action is itself the inverse. */
+  undo?(action: Action): Undo | null;
+  /** Has no inverse action: `inject` registers its cleanup with `onHeal`. With neither, a fault is over once injected. */
+  readonly hasCleanup?: true;
+  /** Random plans inject it only while the quorum tolerates losing the disks of `action.datacenters`. */
+  readonly losesDisk?: true;
+  /** A random instance, for the simulator and for `random` steps of scenarios. */
+  draw?(draw: FaultDraw): Action;
+  /** Makes the simulator draw it. */
+  readonly simulate?: {
+    readonly durationMs: readonly [min: number, max: number];
+    /** Of the seeds, if not the default. */
+    readonly enabledShare?: number;
+    /** If false when the fault is due, it is skipped. */
+    isPossible?(action: Action, controls: Required<Pick<FaultControls, Need>>): boolean;
+  };
 }
 
-/** One that a scenario file can name. */
-export interface PlannedKind<Name extends FaultName, Fields extends z.ZodObject> extends FaultKind<Name> {
-  /** As the file has it. */
-  readonly fields: Fields;
-  /** What it comes to when it strikes. @throws KvorumError — as the places do */
-  aim(fault: z.output<Fields>, places: Places): ActionOf<Name>;
+export interface FaultLifetime {
+  /** The planned duration, if there is one. */
+  readonly forMs: number | undefined;
+  onHeal(cleanup: () => void): void;
 }
 
-/**
- * Looks up whom a scenario means by a name at this moment.
- * Every method throws KvorumError invalid_argument, no_leader or unreachable when nobody is meant.
- */
-export interface Places {
-  at(name: string): Place;
-  /** Those with processes. */
-  datacentersAt(name: string): readonly DatacenterId[];
-  /** Who could take the lead there. */
-  heirAt(name: string): DatacenterId | null;
+/** Random choices. The planner decides how they are distributed. */
+export interface FaultDraw {
+  /** True in the simulator, which wants magnitudes beyond every timeout. */
+  readonly isExtreme: boolean;
+  datacenter(): DatacenterId;
+  region(): Region;
+  link(): LinkEnds;
+  /** An integer; `min` is at least 1. */
+  between(min: number, max: number): number;
+  /** Whether to take a variant that has this probability. */
+  chance(probability: number): boolean;
+}
+
+/** `action` is the schema of the kind's member of FaultAction. `step` is its form in scenario files, if it has one. */
+export function defineFault<
+  Action extends z.ZodObject,
+  Need extends keyof FaultControls,
+  Step extends z.ZodObject = never,
+  const Undo = never,
+>(
+  kind: { readonly action: Action; readonly step?: Step } & FaultKind<z.output<Action>, z.output<Step>, Undo, Need>,
+): typeof kind {
+  return kind;
 }

@@ -1,89 +1,126 @@
-// Every kind of fault, by its name, and what is asked of one whose kind is not known beforehand.
+// The union of all fault kinds, derived from their definitions, and what works on any of them.
+import { type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
+import type { Topology } from "@kvorum/wan";
 import { z } from "zod";
-import { bandwidth } from "./bandwidth.ts";
-import { failover } from "./failover.ts";
-import type { FaultAction, FaultEffect } from "./fault-action.ts";
-import type { ActionOf, FaultKind, FaultName, Places } from "./fault-kind.ts";
-import type { Hands } from "./hands.ts";
-import { heal } from "./heal.ts";
-import { kill } from "./kill.ts";
-import { loss } from "./loss.ts";
-import { partition } from "./partition.ts";
-import { pause } from "./pause.ts";
-import { restart } from "./restart.ts";
-import { resume } from "./resume.ts";
-import { slowDisk } from "./slow-disk.ts";
-import { slowLink } from "./slow-link.ts";
-import { transferLeadership } from "./transfer-leadership.ts";
-import { wipe } from "./wipe.ts";
+import type { FaultControls, FaultEffect } from "./fault-controls.ts";
+import type { FaultKind, FaultLifetime } from "./fault-kind.ts";
+import * as kinds from "./kinds/index.ts";
+import type { Places } from "./targets.ts";
 
-/** Those that a scenario file can name. */
-const PLANNED = {
-  partition,
-  "slow-link": slowLink,
-  loss,
-  bandwidth,
-  kill,
-  restart,
-  pause,
-  wipe,
-  "slow-disk": slowDisk,
-  "transfer-leadership": transferLeadership,
-  failover,
-  heal,
-} as const;
+type Definition = (typeof kinds)[keyof typeof kinds];
 
-const KINDS: { readonly [Name in FaultName]: FaultKind<Name> } = { ...PLANNED, resume };
+/** A fault or an operator action, with its targets resolved. */
+export type FaultAction = Readonly<z.output<Definition["action"]>>;
+/** A fault in a scenario file, where a target may be a role such as `leader`. */
+export type PlannedFault = z.output<NonNullable<Definition["step"]>>;
+export type FaultName = FaultAction["kind"];
+type AnyKind = FaultKind<FaultAction, PlannedFault, FaultAction, keyof FaultControls>;
 
-/** A fault of a scenario file, its places by the names that it gives them. */
-export const faultSchema = z.discriminatedUnion("kind", [
-  partition.fields,
-  slowLink.fields,
-  loss.fields,
-  bandwidth.fields,
-  kill.fields,
-  restart.fields,
-  pause.fields,
-  wipe.fields,
-  slowDisk.fields,
-  transferLeadership.fields,
-  failover.fields,
-  heal.fields,
-]);
+// Sorted, because bundlers differ in how they order a module's exports.
+const DEFINITIONS: readonly Definition[] = Object.values(kinds).sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1));
+const BY_NAME = new Map<FaultName, AnyKind>(DEFINITIONS.map((kind) => [nameOf(kind), kind]));
 
-export type PlannedFault = z.output<typeof faultSchema>;
-type PlannedName = keyof typeof PLANNED;
-type PlannedOf<Name extends PlannedName> = z.output<(typeof PLANNED)[Name]["fields"]>;
+export const FAULT_NAMES: readonly FaultName[] = [...BY_NAME.keys()];
+/** The kinds that a `random` step of a scenario can draw. */
+export const RANDOM_FAULT_NAMES: readonly FaultName[] = DEFINITIONS.filter(({ step, draw }) => step && draw).map(
+  nameOf,
+);
 
-/** From a fault as the file has it to what the cluster is asked for, with every place looked up at the moment at which it strikes. */
-export function aimFault(fault: PlannedFault, places: Places): FaultAction {
-  return aim(fault.kind, fault, places);
+export const faultActionSchema: z.ZodType<FaultAction> = unionOf(DEFINITIONS.map(({ action }) => action));
+export const plannedFaultSchema: z.ZodType<PlannedFault, z.input<NonNullable<Definition["step"]>>> = unionOf(
+  DEFINITIONS.flatMap(({ step }) => step ?? []),
+);
+
+/** Where the optional controls exist. */
+const AVAILABLE_ON: Partial<Record<keyof FaultControls, string>> = {
+  setWallOffset: "local processes or a virtual cluster (kvorum run --on sim)",
+  fillDisks: "a virtual cluster (kvorum run --on sim)",
+  setConnected: "containers (--cluster compose); elsewhere use partition",
+  virtual: "a virtual cluster (kvorum run --on sim)",
+  simulator: "the simulator (kvorum sim)",
+};
+
+/** Its methods take only faults of that kind. */
+export function faultKind(name: FaultName): AnyKind {
+  const kind = BY_NAME.get(name);
+  if (kind === undefined) {
+    throw new KvorumError("invalid_argument", `unknown fault ${name}; the kinds are ${FAULT_NAMES.join(", ")}`);
+  }
+  return kind;
 }
 
-const AIMED: { readonly [Name in PlannedName]: { aim(fault: PlannedOf<Name>, places: Places): FaultAction } } = PLANNED;
-
-function aim<Name extends PlannedName>(name: Name, fault: PlannedOf<Name>, places: Places): FaultAction {
-  return AIMED[name].aim(fault, places);
+/** @throws KvorumError invalid_argument — the cluster cannot inject this kind */
+export function requireControls(name: FaultName, controls: FaultControls): asserts controls is Required<FaultControls> {
+  const missing = faultKind(name).needs.find((need) => controls[need] === undefined);
+  if (missing !== undefined) {
+    throw new KvorumError(
+      "invalid_argument",
+      `this cluster cannot inject the fault ${name}: it requires ${AVAILABLE_ON[missing] ?? missing}`,
+    );
+  }
 }
 
-/** What an action means. */
-export interface Fault {
-  readonly undo: FaultAction | null;
-  readonly detail: string;
-  readonly says: string;
-  inflict(hands: Hands): Promise<FaultEffect>;
+/** Injects once and keeps no record; FaultRunner also heals. Aborting `signal` runs the kind's cleanup. */
+export async function injectFault(
+  action: FaultAction,
+  controls: FaultControls,
+  { signal, forMs }: { readonly signal?: AbortSignal; readonly forMs?: number | undefined } = {},
+): Promise<FaultEffect> {
+  requireControls(action.kind, controls);
+  const lifetime: FaultLifetime = { forMs, onHeal: (cleanup) => signal?.addEventListener("abort", () => cleanup()) };
+  return (await faultKind(action.kind).inject(action, controls, lifetime)) ?? { kind: "done" };
 }
 
-export function faultOf(action: FaultAction): Fault {
-  return describe(action.kind, action);
+/** Whether a fault of this kind stays active until it is healed. */
+export function isLasting(name: FaultName): boolean {
+  const { undo, hasCleanup = false } = faultKind(name);
+  return hasCleanup || undo !== undefined;
 }
 
-function describe<Name extends FaultName>(name: Name, action: ActionOf<Name>): Fault {
-  const kind = KINDS[name];
-  return {
-    undo: kind.undo(action),
-    detail: kind.detail(action),
-    says: kind.says(action),
-    inflict: async (hands) => (await kind.inflict(action, hands)) ?? { kind: "done" },
-  };
+/** @throws KvorumError — as `places` does */
+export function resolveFault(fault: PlannedFault, places: Places): FaultAction {
+  return mustExist(faultKind(fault.kind).resolve, `resolve of ${fault.kind}`)(fault, places);
+}
+
+/** The resulting state, as a sentence without a full stop. */
+export function describeFault(action: FaultAction): string {
+  return faultKind(action.kind).describe(action);
+}
+
+/** Target and magnitude for reports. With a topology, a whole region goes by its name. */
+export function labelFault(action: FaultAction, topology?: Topology): { target: string; detail: string } {
+  return { target: targetOf(action, topology), detail: faultKind(action.kind).detail?.(action) ?? "" };
+}
+
+/** The same before roles are resolved: their names stand in for datacenters. */
+export function labelPlannedFault(fault: PlannedFault): { target: string; detail: string } {
+  const at = (name: string): DatacenterId => name as DatacenterId;
+  return labelFault(resolveFault(fault, { at, candidateAt: at, datacentersAt: (name) => [at(name)] }));
+}
+
+function targetOf(action: FaultAction, topology: Topology | undefined): string {
+  if ("datacenters" in action) {
+    const sorted = action.datacenters.toSorted().join();
+    const whole = topology?.regions.find(
+      ({ datacenters }) => datacenters.length > 1 && datacenters.toSorted().join() === sorted,
+    );
+    return whole?.region ?? action.datacenters.join(", ");
+  }
+  if ("to" in action) {
+    return action.to ?? "another voter";
+  }
+  if ("b" in action && (action.kind !== "heal" || action.b !== null)) {
+    return `${action.a} ${"oneWay" in action && action.oneWay ? "→" : "↔"} ${action.b ?? "everyone else"}`;
+  }
+  return ("a" in action ? action.a : null) ?? "everything";
+}
+
+function nameOf({ action }: Definition): FaultName {
+  return action.shape.kind.value;
+}
+
+function unionOf<Schema extends z.ZodObject>([first, ...rest]: readonly Schema[]): z.ZodDiscriminatedUnion<
+  [Schema, ...Schema[]]
+> {
+  return z.discriminatedUnion("kind", [mustExist(first, "a fault kind"), ...rest]);
 }

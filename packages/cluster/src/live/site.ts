@@ -35,6 +35,10 @@ export interface Site {
   restart(record: ClusterRecord, node: DatacenterRecord, signal: AbortSignal): Promise<void>;
   /** Ends it, empties its disk and starts it again; returns when it serves. `signal` ends the waiting. */
   wipe(record: ClusterRecord, node: DatacenterRecord, signal: AbortSignal): Promise<void>;
+  /** Takes effect at the node's next start. */
+  readonly setWallOffset?: (record: ClusterRecord, node: DatacenterRecord, offsetMs: number) => Promise<void>;
+  /** @throws KvorumError invalid_argument — no such region or datacenter */
+  readonly setConnected?: (record: ClusterRecord, place: string, isConnected: boolean) => Promise<void>;
   /** Of a datacenter, on this machine; null: it is elsewhere. */
   dataFolderOf(record: ClusterRecord, datacenter: DatacenterId): string | null;
   /** The record as it is now: who takes part may have changed. */

@@ -4,7 +4,11 @@ import { type ClusterRecord, type DatacenterRecord, grpcAddressOf, httpUrlOf } f
 import { pathsOf } from "./datacenter-paths.ts";
 
 /** Writes the file that `kvorum-node --config` starts a datacenter from. The emulated WAN is off until it is told. */
-export async function writeNodeConfig(record: ClusterRecord, node: DatacenterRecord): Promise<void> {
+export async function writeNodeConfig(
+  record: ClusterRecord,
+  node: DatacenterRecord,
+  overrides: Readonly<Record<string, unknown>> = {},
+): Promise<void> {
   const paths = pathsOf(record, node.datacenter);
   const regionPort = record.regionPorts[node.region];
   await writeJsonAtomic(paths.config, {
@@ -29,5 +33,6 @@ export async function writeNodeConfig(record: ClusterRecord, node: DatacenterRec
     wanEnabled: false,
     logLevel: "info",
     logFile: paths.log,
+    ...overrides,
   });
 }

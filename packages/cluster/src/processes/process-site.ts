@@ -1,5 +1,6 @@
 // Datacenters that are processes of this machine, started by kvorum: signals, and a start from their configuration.
-import { mkdir, rm } from "node:fs/promises";
+import { mkdir, readdir, rm } from "node:fs/promises";
+import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { KvorumError } from "@kvorum/base";
 import { NODE_KILL_TIMEOUT_MS, NODE_STOP_TIMEOUT_MS, SIGNAL_POLL_MS } from "../limits.ts";
@@ -52,11 +53,13 @@ export const PROCESS_SITE: Site = {
       signalProcess(pid, "SIGKILL");
       await waitUntil(record, node, { state: "gone", timeoutMs: NODE_KILL_TIMEOUT_MS });
     }
-    await rm(data, { recursive: true, force: true });
     await mkdir(data, { recursive: true });
+    // The folder itself may be a mount point.
+    await Promise.all((await readdir(data)).map((name) => rm(join(data, name), { recursive: true, force: true })));
     await startNode(record, node, { signal });
     await catchUpNode(record, node.datacenter);
   },
+  setWallOffset: (record, node, wallOffsetMs) => writeNodeConfig(record, node, { wallOffsetMs }),
   dataFolderOf: (record, datacenter) => pathsOf(record, datacenter).data,
   // Of one that was taken away meanwhile nobody takes part any more: it stays as it was known.
   reread: (record) => (isClusterFolder(record.folder) ? readClusterRecord(record.folder) : record),

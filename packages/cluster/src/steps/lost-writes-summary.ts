@@ -1,7 +1,7 @@
 // What a failover comes to in the story of a run.
 import { versionstampToHex } from "@kvorum/keyspace";
 import type { Failover } from "../cluster.ts";
-import type { FaultEffect } from "../faults/fault-action.ts";
+import type { FaultEffect } from "../faults/fault-controls.ts";
 
 export function failedOver({ epoch, lost }: Pick<Failover, "epoch" | "lost">): FaultEffect {
   if (lost === null) {

@@ -1,6 +1,6 @@
 // Derives events from two consecutive scenes, so that faults injected with `kvorum fault` appear too.
 import type { FaultAction } from "@kvorum/cluster";
-import { faultOf } from "@kvorum/cluster/faults";
+import { describeFault } from "@kvorum/cluster/faults";
 import type { LinkChange } from "@kvorum/wan";
 import type { Scene, SceneDatacenter } from "../protocol/scene.ts";
 import type { Event } from "../protocol/update.ts";
@@ -48,7 +48,7 @@ function conditionsOf({ links, datacenters }: Scene): readonly Condition[] {
   return [
     ...links.map((change) => ({
       id: `link ${JSON.stringify(change)}`,
-      says: faultOf(actionOf(change)).says,
+      says: describeFault(actionOf(change)),
       places: change.to === null ? [change.from] : [change.from, change.to],
     })),
     ...datacenters.flatMap(conditionsAt),

@@ -1,6 +1,6 @@
 // Places as a scenario names them: a region, a datacenter, or whoever plays a role at the moment.
 import { type DatacenterId, KvorumError, mustExist, type Prng } from "@kvorum/base";
-import type { Place, Sight } from "@kvorum/cluster";
+import { datacentersIn, type Place, type Places, type Sight } from "@kvorum/cluster";
 import { clientRegionsOf, datacentersOf, regionOf, relayOrder, type Topology } from "@kvorum/wan";
 
 /** What places are looked up in. */
@@ -37,6 +37,24 @@ export function findPlace(name: string, context: PlaceContext): Place {
     default:
       return name.startsWith(RELAY) ? relayOf(name.slice(RELAY.length), context) : placeNamed(name, topology);
   }
+}
+
+/** Resolves the targets of a fault at the time of its injection. */
+export function placesIn(context: PlaceContext): Places {
+  const datacentersAt = (name: string): readonly DatacenterId[] => {
+    const place = findPlace(name, context);
+    const found = datacentersIn(context.topology, place);
+    if (found.length === 0) {
+      throw new KvorumError("invalid_argument", `${place} has clients only: this fault needs a datacenter`);
+    }
+    return found;
+  };
+  const candidateAt = (name: string): DatacenterId | null => {
+    const { leader, statuses } = context.sight;
+    const candidates = datacentersAt(name);
+    return candidates.find((id) => statuses.has(id) && id !== leader?.datacenter) ?? candidates[0] ?? null;
+  };
+  return { at: (name) => findPlace(name, context), datacentersAt, candidateAt };
 }
 
 const RELAY = "relay:";

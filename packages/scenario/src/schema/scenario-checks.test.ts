@@ -62,15 +62,15 @@ test.for([
   ],
   [
     "{ at: 1s, every: 3s, times: 4, fault: { kind: kill, target: leader } }",
-    "9:33: timeline[0].times: the load is over 10000 ms after its start, before the last of 4 strikes",
+    "9:33: timeline[0].times: the load is over 10000 ms after its start, before the last of 4 injections",
   ],
   [
     "{ at: 1s, times: 4, fault: { kind: kill, target: leader } }",
-    "9:22: timeline[0].times: a fault that strikes several times needs an every",
+    "9:22: timeline[0].times: a fault that is repeated needs an every",
   ],
   [
     "{ at: 1s, every: 10ms, fault: { kind: kill, target: leader } }",
-    "9:22: timeline[0].every: a fault strikes 100 times at most until the load is over",
+    "9:22: timeline[0].every: a fault is injected 100 times at most until the load is over",
   ],
   [
     "{ at: 1s, for: 1s, fault: { kind: wipe, target: leader } }",

@@ -1,7 +1,7 @@
 // Whether the regions and places that a scenario names exist in its topology: the one thing that the file alone cannot tell.
 import { KvorumError } from "@kvorum/base";
 import type { PlannedFault } from "@kvorum/cluster";
-import { type ConfigProblem, clientRegionsOf, nearestName, type Topology } from "@kvorum/wan";
+import { type ConfigProblem, clientRegionsOf, datacentersOf, nearestName, type Topology } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { WORKLOAD_KINDS, type Workload } from "../workload/workload-schema.ts";
 import { placeNamesOf } from "./find-place.ts";
@@ -35,6 +35,7 @@ export function findRegionProblems(scenario: Scenario, topology: Topology): read
   return [
     ...problemsOf(clientRegionsIn(scenario), { kind: "region", known: regions, topology }),
     ...problemsOf(serverRegionsIn(scenario), { kind: "region with datacenters", known: withDatacenters, topology }),
+    ...problemsOf(randomTargetsIn(scenario), { kind: "datacenter", known: datacentersOf(topology), topology }),
     ...problemsOf(faultPlacesIn(scenario, endsOf), { kind: "place", known: places, topology }),
     ...problemsOf(faultPlacesIn(scenario, targetsOf), {
       kind: "place with datacenters",
@@ -72,6 +73,14 @@ function clientRegionsIn({ workloads, probes, expectations }: Scenario): readonl
 
 function serverRegionsIn({ timeline }: Scenario): readonly Named[] {
   return timeline.flatMap((step, i) => under(["timeline", i], regionsOfStep(step)));
+}
+
+function randomTargetsIn({ timeline }: Scenario): readonly Named[] {
+  return timeline.flatMap((step, i) =>
+    Object.values((step.kind === "random" && step.targets) || {})
+      .flat()
+      .flatMap((name) => named(name, "timeline", i, "random", "targets")),
+  );
 }
 
 function faultPlacesIn({ timeline }: Scenario, placesOf: (fault: PlannedFault) => readonly Named[]): readonly Named[] {

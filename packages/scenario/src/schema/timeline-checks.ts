@@ -1,6 +1,6 @@
 // Whether every step of a timeline can happen: within the load, to somebody, and for as long as it says.
 
-import type { PlannedFault } from "@kvorum/cluster";
+import { isLasting } from "@kvorum/cluster";
 import { FAULT_REPEATS_MAX } from "../limits.ts";
 import { type CheckedScenario, type Complain, faultNamesOf, requireOneOf } from "./checked-scenario.ts";
 import type { ScenarioFields } from "./scenario-fields.ts";
@@ -32,13 +32,13 @@ function checkTimes({ atMs, everyMs, times }: StepOfKind<"timed">, totalMs: numb
   if (atMs >= totalMs) {
     complain(["at"], over);
   } else if (times !== null && atMs + (times - 1) * (everyMs ?? 0) >= totalMs) {
-    complain(["times"], `${over}, before the last of ${times} strikes`);
+    complain(["times"], `${over}, before the last of ${times} injections`);
   }
   if (times !== null && times > 1 && everyMs === null) {
-    complain(["times"], "a fault that strikes several times needs an every");
+    complain(["times"], "a fault that is repeated needs an every");
   }
   if (times === null && everyMs !== null && (totalMs - atMs) / everyMs > FAULT_REPEATS_MAX) {
-    complain(["every"], `a fault strikes ${FAULT_REPEATS_MAX} times at most until the load is over`);
+    complain(["every"], `a fault is injected ${FAULT_REPEATS_MAX} times at most until the load is over`);
   }
 }
 
@@ -66,29 +66,10 @@ function checkDraws({ fromMs, untilMs }: StepOfKind<"random">, totalMs: number, 
 }
 
 function checkFault({ fault, forMs }: StepOfKind<"timed" | "conditional">, complain: Complain): void {
-  if (forMs !== null && isOverAtOnce(fault)) {
+  if (forMs !== null && !isLasting(fault.kind)) {
     complain(["for"], `a ${fault.kind} leaves nothing to undo afterwards: for does nothing`);
   }
   if ("a" in fault && fault.a === fault.b) {
     complain(["fault", "b"], `links inside ${JSON.stringify(fault.a)} stay as they are: a and b are two places`);
-  }
-}
-
-function isOverAtOnce({ kind }: PlannedFault): boolean {
-  switch (kind) {
-    case "restart":
-    case "wipe":
-    case "transfer-leadership":
-    case "failover":
-    case "heal":
-      return true;
-    case "partition":
-    case "slow-link":
-    case "loss":
-    case "bandwidth":
-    case "kill":
-    case "pause":
-    case "slow-disk":
-      return false;
   }
 }

@@ -1,5 +1,5 @@
-// The timeline of a scenario: which fault strikes where, when, and for how long.
-import { faultSchema } from "@kvorum/cluster";
+// The timeline of a scenario: which fault is injected where, when, and for how long.
+import { plannedFaultSchema, RANDOM_FAULT_NAMES } from "@kvorum/cluster";
 import { z } from "zod";
 import { durationText, nameText, positiveDurationText } from "../common-schema.ts";
 import { FAULT_REPEATS_MAX, RANDOM_FAULTS_MAX } from "../limits.ts";
@@ -29,26 +29,24 @@ const whenSchema = z.union([
 
 const stepFields = {
   name: nameText.optional(),
-  for: positiveDurationText
-    .optional()
-    .describe("afterwards it is undone: links healed, processes started or let go on"),
+  for: positiveDurationText.optional().describe("the fault is healed after this time"),
 };
 
 const repeats = z.int().min(1).max(FAULT_REPEATS_MAX);
 
 const timedStep = z.strictObject({
   at: durationText.describe("since the start of the load"),
-  every: positiveDurationText.optional().describe("again and again, so long after it began to strike the last time"),
+  every: positiveDurationText.optional().describe("interval between repeated injections"),
   times: repeats.optional().describe("how often; default: once, with every until the load is over"),
-  fault: faultSchema,
+  fault: plannedFaultSchema,
   ...stepFields,
 });
 
 const conditionalStep = z.strictObject({
   when: whenSchema.describe("the first time that this holds after the step before"),
   after: durationText.prefault("0s").describe("so long after that"),
-  times: repeats.default(1).describe("how often: the condition is waited for anew after every strike"),
-  fault: faultSchema,
+  times: repeats.default(1).describe("how often: the condition is awaited again after every injection"),
+  fault: plannedFaultSchema,
   ...stepFields,
 });
 
@@ -58,11 +56,16 @@ const randomStep = z.strictObject({
       from: durationText.prefault("0s"),
       until: durationText,
       count: z.int().min(1).max(RANDOM_FAULTS_MAX),
-      kinds: z
-        .array(z.enum(["partition", "slow-link", "loss", "kill", "pause", "slow-disk", "transfer-leadership"]))
-        .min(1)
-        .readonly(),
-      for: positiveDurationText.prefault("2s").describe("each is undone after so long"),
+      kinds: z.array(z.enum(RANDOM_FAULT_NAMES)).min(1).readonly(),
+      for: positiveDurationText.prefault("2s").describe("each is healed after this time"),
+      chaos: z
+        .boolean()
+        .optional()
+        .describe("every kind in turn, on any link and more often on the leader; the quorum may be lost"),
+      targets: z
+        .partialRecord(z.enum(RANDOM_FAULT_NAMES), z.array(z.string()).min(1))
+        .optional()
+        .describe("limits a kind to these datacenters"),
     })
     .transform(({ from, until, for: duration, ...rest }) => ({
       ...rest,

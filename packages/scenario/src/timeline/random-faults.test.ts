@@ -10,16 +10,16 @@ const STEP = { kind: "random", fromMs: 1_000, untilMs: 9_000, count: 40, kinds: 
 
 function targets(
   kind: "kill" | "transfer-leadership",
-  { down = [], harmed = [], recovering = [] }: Partial<Record<"down" | "harmed" | "recovering", readonly string[]>>,
+  { down = [], affected = [], recovering = [] }: Partial<Record<"down" | "affected" | "recovering", readonly string[]>>,
 ): readonly string[] {
   const up = datacentersOf(topology).filter((id) => !down.includes(id));
   const statuses = new Map(up.map((id) => [id, { isRecovering: recovering.includes(id) } as ClusterNodeStatus]));
   const leader = mustExist(statuses.values().next().value, "somebody up");
   const sight: Sight = { atMs: 0, statuses, leader, voters, primaryRegion: topology.primaryRegion };
-  return targetsOf({ kind }, { sight, harmed: new Set(harmed.map(parseDatacenterId)), topology });
+  return targetsOf({ kind }, { sight, affected: new Set(affected.map(parseDatacenterId)), topology });
 }
 
-test("drawFaults: the seed fixes what strikes when, within its time", () => {
+test("drawFaults: the seed fixes what is injected when, within its time", () => {
   const drawn = drawFaults(STEP, createPrng(3));
   expect(drawn).toEqual(drawFaults(STEP, createPrng(3)));
   expect(drawn).not.toEqual(drawFaults(STEP, createPrng(4)));
@@ -28,16 +28,16 @@ test("drawFaults: the seed fixes what strikes when, within its time", () => {
   expect(new Set(drawn.map(({ kind }) => kind))).toEqual(new Set(["kill", "loss"]));
 });
 
-test("targetsOf: while a voter is down, harmed or without its state, only learners are struck", () => {
+test("targetsOf: while a voter is down, affected or without its state, only learners are targeted", () => {
   expect(targets("kill", {})).toEqual(datacentersOf(topology));
   const learners = datacentersOf(topology).filter((id) => !voters.includes(id));
   expect(targets("kill", { down: ["us-east4-c"] })).toEqual(learners);
-  expect(targets("kill", { harmed: ["us-east4-c"] })).toEqual(learners);
+  expect(targets("kill", { affected: ["us-east4-c"] })).toEqual(learners);
   expect(targets("kill", { recovering: ["us-east4-c"] })).toEqual(learners);
-  expect(targets("transfer-leadership", { harmed: ["us-east4-c"] })).toEqual([]);
+  expect(targets("transfer-leadership", { affected: ["us-east4-c"] })).toEqual([]);
 });
 
-test("targetsOf: who is harmed is not struck again", () => {
-  expect(targets("kill", { harmed: ["europe-west3-a"] })).not.toContain("europe-west3-a");
-  expect(targets("transfer-leadership", { harmed: ["europe-west3-a"] })).toEqual(voters);
+test("targetsOf: who is affected is not targeted again", () => {
+  expect(targets("kill", { affected: ["europe-west3-a"] })).not.toContain("europe-west3-a");
+  expect(targets("transfer-leadership", { affected: ["europe-west3-a"] })).toEqual(voters);
 });

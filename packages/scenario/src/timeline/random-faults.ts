@@ -1,8 +1,15 @@
-// Faults drawn from the seed: when, which, how bad; and at whom, so that the primary region can bear it.
+// The faults of a `random` step: time, kind and magnitude come from the seed, the target also from the state of the cluster.
 import { type DatacenterId, mustExist, type Prng } from "@kvorum/base";
-import type { PlannedFault, Sight } from "@kvorum/cluster";
+import {
+  drawLink,
+  drawOne,
+  type FaultAction,
+  faultKind,
+  hasRecovered,
+  type Sight,
+  VOTERS_TO_LOSE_ONE_MIN,
+} from "@kvorum/cluster";
 import { datacentersOf, type Topology } from "@kvorum/wan";
-import { RANDOM_FLUSH_MS, RANDOM_LOSS_PERCENT, RANDOM_RTT_MS } from "../limits.ts";
 import type { TimelineStep } from "../schema/timeline-schema.ts";
 
 type RandomStep = Extract<TimelineStep, { kind: "random" }>;
@@ -13,59 +20,88 @@ export interface DrawnFault {
   readonly kind: RandomStep["kinds"][number];
   /** 0..1: how bad, from the least to the worst of its kind. */
   readonly severity: number;
-  /** 0..1: which of those who can be struck when the time has come. */
+  /** 0..1: selects among the possible targets. */
   readonly pick: number;
 }
 
 /** In the order of time. */
-export function drawFaults({ fromMs, untilMs, count, kinds }: RandomStep, random: Prng): readonly DrawnFault[] {
+export function drawFaults({ fromMs, untilMs, count, kinds, chaos }: RandomStep, random: Prng): readonly DrawnFault[] {
   const times = random.stream("time");
   const choices = random.stream("choice");
   const instants = Array.from({ length: count }, () => fromMs + times.float() * (untilMs - fromMs));
+  const round = kinds
+    .map((kind, i) => ({ kind, key: random.stream(`order/${i}`).float() }))
+    .sort((a, b) => a.key - b.key);
   return instants
     .sort((a, b) => a - b)
-    .map((atMs) => ({
+    .map((atMs, i) => ({
       atMs,
-      kind: mustExist(kinds[choices.integer(0, kinds.length - 1)], "a kind"),
+      kind: chaos ? mustExist(round[i % round.length], "a kind").kind : drawOne(choices, kinds),
       severity: choices.float(),
       pick: choices.float(),
     }));
 }
 
-/**
- * Who can be struck without the primary region losing more than one voter: everybody who is well; only learners while a voter is not.
- * A transfer of leadership needs every voter.
- */
-export function targetsOf(
-  { kind }: Pick<DrawnFault, "kind">,
-  cluster: { readonly sight: Sight; readonly harmed: ReadonlySet<DatacenterId>; readonly topology: Topology },
-): readonly DatacenterId[] {
-  const { sight, harmed, topology } = cluster;
-  const isWell = (id: DatacenterId): boolean => sight.statuses.get(id)?.isRecovering === false && !harmed.has(id);
-  const canSpareVoter = sight.leader !== null && sight.voters.every(isWell);
-  if (kind === "transfer-leadership") {
-    return canSpareVoter ? sight.voters : [];
-  }
-  return datacentersOf(topology).filter((id) => isWell(id) && (canSpareVoter || !sight.voters.includes(id)));
+interface ClusterState {
+  readonly sight: Sight;
+  /** By active faults. */
+  readonly affected: ReadonlySet<DatacenterId>;
+  readonly topology: Topology;
 }
 
-/** The drawn fault, at this datacenter. */
-export function aimAt({ kind, severity }: DrawnFault, target: DatacenterId): PlannedFault {
-  const within = ({ min, max }: { readonly min: number; readonly max: number }): number =>
-    Math.round(min + severity * (max - min));
-  switch (kind) {
-    case "partition":
-      return { kind, a: target, oneWay: false };
-    case "slow-link":
-      return { kind, a: target, rttMs: within(RANDOM_RTT_MS) };
-    case "loss":
-      return { kind, a: target, percent: within(RANDOM_LOSS_PERCENT) };
-    case "kill":
-    case "pause":
-      return { kind, target };
-    case "slow-disk":
-      return { kind, target, flushMs: within(RANDOM_FLUSH_MS) };
-    case "transfer-leadership":
-      return { kind };
+/** The healthy datacenters; only learners while a voter is unhealthy, so that the quorum holds. */
+export function targetsOf(
+  { kind }: Pick<DrawnFault, "kind">,
+  { sight, affected, topology }: ClusterState,
+): readonly DatacenterId[] {
+  const { losesDisk } = faultKind(kind);
+  const isHealthy = (id: DatacenterId): boolean => {
+    const status = sight.statuses.get(id);
+    return status?.isRecovering === false && !affected.has(id) && (!losesDisk || hasRecovered(status));
+  };
+  const canSpareVoter =
+    sight.leader !== null &&
+    sight.voters.every(isHealthy) &&
+    (!losesDisk || sight.voters.length >= VOTERS_TO_LOSE_ONE_MIN);
+  if (kind === "transfer-leadership" || kind === "failover" || kind === "rolling-restart") {
+    return canSpareVoter ? sight.voters : [];
   }
+  return datacentersOf(topology).filter((id) => isHealthy(id) && (canSpareVoter || !sight.voters.includes(id)));
+}
+
+/** Only lost disks are guarded. The leader is listed several times, so it gets about 40 % of the faults. */
+function chaosTargetsOf(drawn: DrawnFault, state: ClusterState): readonly DatacenterId[] {
+  const { leader, statuses } = state.sight;
+  const targets = faultKind(drawn.kind).losesDisk
+    ? targetsOf(drawn, { ...state, affected: new Set() })
+    : [...statuses.keys()];
+  return targets.flatMap((id) =>
+    Array.from({ length: id === leader?.datacenter ? Math.ceil(targets.length / 2) : 1 }, () => id),
+  );
+}
+
+/** Null while there is no possible target. */
+export function actionOf(
+  drawn: DrawnFault,
+  { chaos = false, targets: limits }: RandomStep,
+  state: ClusterState,
+  random: Prng,
+): FaultAction | null {
+  const { kind, pick, severity } = drawn;
+  const targets = (chaos ? chaosTargetsOf : targetsOf)(drawn, state).filter(
+    (id) => limits?.[kind]?.includes(id) ?? true,
+  );
+  const target = targets[Math.floor(pick * targets.length)];
+  if (target === undefined) {
+    return null;
+  }
+  const draw = mustExist(faultKind(kind).draw, `draw of ${kind}`);
+  return draw({
+    isExtreme: false,
+    datacenter: () => target,
+    region: () => drawOne(random, state.topology.regions).region,
+    link: () => (chaos ? drawLink(random, state.topology, () => target) : { a: target, b: null }),
+    between: (min, max) => Math.round(min + severity * (max - min)),
+    chance: (probability) => chaos && random.float() < probability,
+  });
 }

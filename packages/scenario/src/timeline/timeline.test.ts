@@ -1,5 +1,5 @@
 import { createPrng, mustExist, parseDatacenterId } from "@kvorum/base";
-import type { Cluster, FaultAction, FaultEffect } from "@kvorum/cluster";
+import type { Cluster } from "@kvorum/cluster";
 import { createSimCluster } from "@kvorum/cluster/emulated";
 import { findPreset } from "@kvorum/wan";
 import { afterEach, expect, test } from "vitest";
@@ -9,7 +9,7 @@ import { Timeline } from "./timeline.ts";
 
 const DEPLOY = mustExist(findPreset("deploy"), "the preset");
 /** Of one test: a second of work, on a machine that has other things to do. */
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 const clusters: Cluster[] = [];
 
 afterEach(async () => {
@@ -19,8 +19,6 @@ afterEach(async () => {
 interface Ran {
   readonly cluster: Cluster;
   readonly timeline: Timeline;
-  /** What was asked of the cluster. */
-  readonly actions: readonly FaultAction[];
 }
 
 /** The steps on a fresh cluster, for so long of its time. */
@@ -30,16 +28,11 @@ async function run(
 ): Promise<Ran> {
   const cluster = await createSimCluster({ topology: DEPLOY, seed, regionLeaseMs: null });
   clusters.push(cluster);
-  const actions: FaultAction[] = [];
-  const inflict = (action: FaultAction): Promise<FaultEffect> => {
-    actions.push(action);
-    return cluster.inflict(action);
-  };
   const timeline: Timeline = new Timeline({
     steps: steps.map((step) => timelineStepSchema.parse(step)),
-    cluster: { ...cluster, inflict },
+    cluster,
     random: createPrng(seed, "timeline"),
-    onChange: () => onChange?.({ cluster, timeline, actions }),
+    onChange: () => onChange?.({ cluster, timeline }),
   });
   const originAtMs = cluster.clock.nowMs();
   timeline.begin(originAtMs);
@@ -48,7 +41,7 @@ async function run(
   await cluster.clock.sleepUntil(originAtMs + forMs, new AbortController().signal);
   over.abort();
   await running;
-  return { cluster, timeline, actions };
+  return { cluster, timeline };
 }
 
 async function isUp({ cluster }: Ran, datacenter: string): Promise<boolean> {
@@ -63,7 +56,7 @@ async function isUp({ cluster }: Ran, datacenter: string): Promise<boolean> {
 }
 
 test(
-  "timeline: a fault strikes at its time and is undone after its duration",
+  "timeline: a fault is injected at its time and is undone after its duration",
   async () => {
     const active: string[][] = [];
     const ran = await run([{ at: "1s", for: "2s", name: "cut", fault: { kind: "partition", a: "europe-west3" } }], {
@@ -83,11 +76,11 @@ test(
     expect(active).toContainEqual(["cut"]);
     expect(active.at(-1)).toEqual([]);
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 test(
-  "timeline: the leader is who leads when the fault strikes, and a later election is what leader-elected waits for",
+  "timeline: the leader is who leads when the fault is injected, and a later election is what leader-elected waits for",
   async () => {
     const ran = await run([
       { at: "500ms", fault: { kind: "kill", target: "leader" } },
@@ -102,7 +95,7 @@ test(
     expect(DEPLOY.regions[0]?.datacenters).not.toContain(second?.target);
     expect(await isUp(ran, second?.target ?? "")).toBe(true);
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 test(
@@ -119,7 +112,7 @@ test(
       expect(target).not.toBe(rows[i - 1]?.target);
     }
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 test(
@@ -132,7 +125,7 @@ test(
       { failure: "its condition did not come before the end: leader-elected" },
     ]);
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 test(
@@ -142,7 +135,7 @@ test(
     const ran = await run([{ at: "500ms", every: "1s", fault, for: "100ms" }], { forMs: 4_000 });
     expect(ran.timeline.faults.map(({ atMs }) => atMs)).toEqual([500, 1_500, 2_500, 3_500]);
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 test(
@@ -165,7 +158,7 @@ test(
       expect(await isUp(ran, datacenter)).toBe(true);
     }
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 test(
@@ -181,7 +174,7 @@ test(
     expect(loss).toMatchObject({ detail: "5 % of packets lost", failure: null, endedAtMs: 3_000 });
     expect(missed).toMatchObject({ failure: expect.stringContaining("behind in europe-west3 by 1000000 entries") });
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 test(
@@ -196,7 +189,7 @@ test(
       expect(await isUp(ran, datacenter)).toBe(false);
     }
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 test(
@@ -209,7 +202,7 @@ test(
     ]);
     expect(ran.timeline.active).toEqual(["pause asia-southeast1"]);
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 test(
@@ -233,28 +226,20 @@ test(
     expect(await ran.timeline.healAll()).toEqual([expect.stringContaining("nowhere")]);
     expect(await isUp(ran, "us-east4-a")).toBe(true);
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 test(
   "timeline: a link that is healed for one fault suffers the others again",
   async () => {
-    const { actions } = await run([
+    const { cluster } = await run([
       { at: "0s", fault: { kind: "slow-link", a: "us-east4", b: "europe-west3", rttMs: 300 } },
       { at: "1s", for: "1s", fault: { kind: "partition", a: "europe-west3" } },
       { at: "3s", fault: { kind: "heal", target: "asia-southeast1" } },
     ]);
-    const slow = { kind: "slow-link", a: "us-east4", b: "europe-west3", rttMs: 300 };
-    expect(actions).toEqual([
-      slow,
-      { kind: "partition", a: "europe-west3", b: null, oneWay: false },
-      { kind: "heal", a: "europe-west3", b: null },
-      slow,
-      { kind: "heal", a: "asia-southeast1", b: null },
-      slow,
-    ]);
+    expect((await cluster.links()).active.at(-1)).toMatchObject({ from: "us-east4", to: "europe-west3", rttMs: 300 });
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 test(
@@ -272,7 +257,7 @@ test(
       { atMs: 11_000, failure: null },
     ]);
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 test(
@@ -293,7 +278,7 @@ test(
       { toRegion: "us-east4", forced: true, certificate: { commits: expect.any(Number) } },
     ]);
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 test.each([1, 2, 3, 4, 5])(

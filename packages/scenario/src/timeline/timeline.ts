@@ -1,132 +1,154 @@
-// The timeline of a run: carries out every step at its time, when its condition has come, or when the seed says so.
+// The timeline of a scenario: decides when each step's fault goes to the FaultRunner, and records the rows of the report.
 //
-// Steps go on side by side; a conditional one waits for the step before to have struck, then for its condition. What a step does is
-// the desk's. After the load, and when somebody stops the run, the cluster is made whole again.
-import { mustExist, type Prng } from "@kvorum/base";
-import type { Cluster, FaultAction, FaultEffect, PlannedFault, Sight } from "@kvorum/cluster";
+// Steps run concurrently. A conditional step waits for the previous step's first injection, then for its condition.
+import type { Prng } from "@kvorum/base";
+import {
+  type Cluster,
+  type FaultAction,
+  type FaultEffect,
+  FaultRunner,
+  failureText,
+  type InjectedFault,
+  Lookout,
+  labelFault,
+  labelPlannedFault,
+  requireControls,
+  resolveFault,
+  type Sight,
+} from "@kvorum/cluster";
 import { CONDITION_POLL_MS } from "../limits.ts";
 import type { FailoverRow, FaultRow } from "../report/story-schema.ts";
+import { placesIn } from "../schema/find-place.ts";
 import type { Condition, TimelineStep } from "../schema/timeline-schema.ts";
 import { createCondition, describeCondition } from "./condition.ts";
-import { FaultDesk, type FaultOrder } from "./fault-desk.ts";
-import { aimAt, type DrawnFault, drawFaults, targetsOf } from "./random-faults.ts";
+import { actionOf, drawFaults } from "./random-faults.ts";
 
 export interface TimelineOptions {
   readonly steps: readonly TimelineStep[];
   readonly cluster: Cluster;
   /** A stream of the seed for the timeline alone. */
   readonly random: Prng;
-  /** Something struck or ended: `active` has changed. Default: nobody is told. */
+  /** Called when `active` may have changed. */
   readonly onChange?: (() => void) | undefined;
 }
 
 export class Timeline {
+  readonly failovers: FailoverRow[] = [];
   readonly #options: TimelineOptions;
-  readonly #desk: FaultDesk;
+  readonly #runner: FaultRunner;
+  readonly #lookout: Lookout;
+  readonly #rows: (Omit<FaultRow, keyof FaultState> & { readonly state: FaultState })[] = [];
   #originAtMs = 0;
 
+  /** @throws KvorumError invalid_argument — the cluster cannot inject one of the kinds */
   constructor(options: TimelineOptions) {
+    const { cluster, steps } = options;
+    for (const kind of steps.flatMap((step) => (step.kind === "random" ? step.kinds : [step.fault.kind]))) {
+      requireControls(kind, cluster.faultControls());
+    }
     this.#options = options;
-    this.#desk = new FaultDesk({ cluster: options.cluster, onChange: options.onChange ?? (() => {}) });
+    this.#runner = new FaultRunner(cluster);
+    this.#lookout = new Lookout(cluster);
   }
 
-  /** What was done, in the order of time. */
+  /** In order of time. */
   get faults(): readonly FaultRow[] {
-    return this.#desk.rows;
+    return this.#rows.map(({ state: { endedAtMs, failure }, ...row }) => ({
+      ...row,
+      endedAtMs: endedAtMs === null ? null : endedAtMs - this.#originAtMs,
+      failure,
+    }));
   }
 
-  get failovers(): readonly FailoverRow[] {
-    return this.#desk.failovers;
-  }
-
-  /** Faults in force, by their names, or by kind and target. */
+  /** Active faults, by name or by kind and target. */
   get active(): readonly string[] {
-    return this.#desk.inForce.map(({ name, kind, target }) => name ?? `${kind} ${target}`);
+    return this.faults
+      .filter(({ endedAtMs, failure }) => endedAtMs === null && failure === null)
+      .map(({ name, kind, target }) => name ?? `${kind} ${target}`);
   }
 
-  /** The load starts: moments count from here, by the cluster's clock. */
+  /** Times in rows count from this instant of the cluster's clock. */
   begin(originAtMs: number): void {
     this.#originAtMs = originAtMs;
-    this.#desk.begin(originAtMs);
   }
 
   /**
-   * Ends when every step has been carried out and undone, or soon after the signal: then some faults may be in force.
-   * Never rejects: what could not be done is said in its row, and the run goes on.
+   * Ends when every step has been carried out and undone, or soon after the signal: then some faults may be active.
+   * Never rejects: a failure is recorded in its row, and the run continues.
    */
   async run(signal: AbortSignal): Promise<void> {
     const running: Promise<void>[] = [];
     let before: Promise<Sight | null> = Promise.resolve(null);
     for (const [number, step] of this.#options.steps.entries()) {
-      const struck = Promise.withResolvers<Sight | null>();
+      const injected = Promise.withResolvers<Sight | null>();
       const random = this.#options.random.stream(`step/${number}`);
-      const turn: StepTurn = { signal, random, before, onStruck: struck.resolve };
-      running.push(this.#carryOut(step, turn).finally(() => struck.resolve(null)));
-      before = struck.promise;
+      const context: StepContext = { signal, random, before, onInjected: injected.resolve };
+      running.push(this.#runStep(step, context).finally(() => injected.resolve(null)));
+      before = injected.promise;
     }
     await Promise.all(running);
   }
 
   /**
-   * Does something beside the steps; it is a row, and healed in the end, like the rest.
+   * Injects a fault outside the steps. It is reported and healed like theirs.
    * @throws KvorumError whatever the cluster throws
    */
   async inflict(action: FaultAction): Promise<FaultEffect> {
-    return await this.#desk.carryOut(action);
+    return await (await this.#inject(action, { forMs: null })).effect;
   }
 
   /**
-   * Undoes everything that is in force and starts every process that a fault ended. To be called when `run` has ended; harmless when
+   * Undoes everything that is active and starts every process that a fault ended. To be called when `run` has ended; harmless when
    * repeated; never rejects.
    * @returns what could not be healed, in a sentence each
    */
   async healAll(): Promise<readonly string[]> {
-    return await this.#desk.healAll();
+    return await this.#runner.healAll();
   }
 
-  async #carryOut(step: TimelineStep, turn: StepTurn): Promise<void> {
+  async #runStep(step: TimelineStep, context: StepContext): Promise<void> {
     switch (step.kind) {
       case "timed":
-        return await this.#runTimed(step, turn);
+        return await this.#runTimed(step, context);
       case "conditional":
-        return await this.#runConditional(step, turn);
+        return await this.#runConditional(step, context);
       case "random":
-        return await this.#runRandom(step, turn);
+        return await this.#runRandom(step, context);
     }
   }
 
-  async #runTimed(step: TimedStep, turn: StepTurn): Promise<void> {
-    const { signal, random } = turn;
-    const strikes: Promise<Sight>[] = [];
+  async #runTimed(step: TimedStep, context: StepContext): Promise<void> {
+    const { signal } = context;
+    const injections: Promise<Sight>[] = [];
     for (let repeat = 0; step.times === null || repeat < step.times; repeat++) {
       await this.#clock.sleepUntil(this.#originAtMs + step.atMs + repeat * (step.everyMs ?? 0), signal);
       if (signal.aborted) {
         break;
       }
-      strikes.push(this.#strike(orderOf(step, random), step.forMs, turn));
+      injections.push(this.#runFault(step, context));
     }
-    await Promise.all(strikes);
+    await Promise.all(injections);
   }
 
-  /** Each strike is over before the condition is waited for again. */
-  async #runConditional(step: ConditionalStep, turn: StepTurn): Promise<void> {
-    const { signal, random } = turn;
-    let before = await turn.before;
+  /** Each injection is over before the condition is waited for again. */
+  async #runConditional(step: ConditionalStep, context: StepContext): Promise<void> {
+    const { signal } = context;
+    let before = await context.before;
     for (let repeat = 0; repeat < step.times; repeat++) {
       if (!(await this.#awaitCondition(step.when, { before, signal }))) {
         const text = `its condition did not come before the end: ${describeCondition(step.when)}`;
-        await this.#desk.recordMissed(orderOf(step, random), text);
+        this.#recordMissed(step, text);
         return;
       }
       await this.#clock.sleepUntil(this.#clock.nowMs() + step.afterMs, signal);
       if (signal.aborted) {
         return;
       }
-      before = await this.#strike(orderOf(step, random), step.forMs, turn);
+      before = await this.#runFault(step, context);
     }
   }
 
-  /** @param wait.before what was seen before the last strike. @returns whether it came before the signal */
+  /** @param wait.before what was seen before the last injection. @returns whether it came before the signal */
   async #awaitCondition(
     condition: Condition,
     { before, signal }: { readonly before: Sight | null; readonly signal: AbortSignal },
@@ -135,10 +157,10 @@ export class Timeline {
       condition,
       topology: this.#options.cluster.topology,
       before,
-      hasFaultEnded: (name) => this.#desk.hasEnded(name),
+      hasFaultEnded: (name) => this.#rows.some((row) => row.name === name && row.state.endedAtMs !== null),
     });
     while (!signal.aborted) {
-      if (holds(await this.#desk.lookout.look())) {
+      if (holds(await this.#lookout.look())) {
         return true;
       }
       await this.#clock.sleepUntil(this.#clock.nowMs() + CONDITION_POLL_MS, signal);
@@ -146,47 +168,86 @@ export class Timeline {
     return false;
   }
 
-  /** One after the other; a fault waits for somebody whom the cluster can spare, and is left out when nobody is until the end. */
-  async #runRandom(step: RandomStep, turn: StepTurn): Promise<void> {
-    const { signal, random } = turn;
+  /** Sequential. A fault waits for a possible target; the rest are skipped if there is none before the step ends. */
+  async #runRandom(step: RandomStep, context: StepContext): Promise<void> {
+    const { signal, random } = context;
+    const { topology } = this.#options.cluster;
     for (const drawn of drawFaults(step, random)) {
       await this.#clock.sleepUntil(this.#originAtMs + drawn.atMs, signal);
-      const fault = await this.#aim(drawn, { signal, untilMs: this.#originAtMs + step.untilMs });
-      if (fault === null) {
-        return;
+      while (!signal.aborted && this.#elapsedMs <= step.untilMs) {
+        const sight = await this.#lookout.look();
+        const affected = new Set(this.#runner.active.flatMap(({ datacenters }) => datacenters));
+        const action = actionOf(drawn, step, { sight, affected, topology }, random);
+        if (action !== null) {
+          await this.#hold(action, step, sight, context);
+          break;
+        }
+        await this.#clock.sleepUntil(this.#clock.nowMs() + CONDITION_POLL_MS, signal);
       }
-      await this.#strike({ fault, name: null, random }, step.forMs, turn);
     }
   }
 
-  async #aim(
-    drawn: DrawnFault,
-    { signal, untilMs }: { readonly signal: AbortSignal; readonly untilMs: number },
-  ): Promise<PlannedFault | null> {
-    const { topology } = this.#options.cluster;
-    while (!signal.aborted && this.#clock.nowMs() <= untilMs) {
-      const sight = await this.#desk.lookout.look();
-      const targets = targetsOf(drawn, { sight, harmed: this.#desk.harmed, topology });
-      if (targets.length > 0) {
-        return aimAt(drawn, mustExist(targets[Math.floor(drawn.pick * targets.length)], "a target"));
-      }
-      await this.#clock.sleepUntil(this.#clock.nowMs() + CONDITION_POLL_MS, signal);
+  /** @returns the cluster's state before the injection */
+  async #runFault(step: TimedStep | ConditionalStep, context: StepContext): Promise<Sight> {
+    const sight = await this.#lookout.look();
+    try {
+      const places = placesIn({ topology: this.#options.cluster.topology, sight, random: context.random });
+      await this.#hold(resolveFault(step.fault, places), step, sight, context);
+    } catch (error) {
+      this.#recordMissed(step, failureText(error));
+      context.onInjected(sight);
     }
-    return null;
+    return sight;
   }
 
-  /** From the strike to its end, if it has one before the signal. @returns what was seen before */
-  async #strike(order: FaultOrder, forMs: number | null, { signal, onStruck }: StepTurn): Promise<Sight> {
-    const struck = await this.#desk.inflict(order, forMs ?? undefined);
-    onStruck(struck.sight);
-    if (forMs === null || struck.failure !== null) {
-      return struck.sight;
+  /** Injects a fault and heals it after its duration, unless the run stops first. */
+  async #hold(
+    action: FaultAction,
+    step: TimelineStep,
+    sight: Sight,
+    { signal, onInjected }: StepContext,
+  ): Promise<void> {
+    const fault = await this.#inject(action, step);
+    onInjected(sight);
+    if (step.forMs !== null && fault.failure === null) {
+      await this.#clock.sleepUntil(this.#clock.nowMs() + step.forMs, signal);
+      if (!signal.aborted) {
+        await this.#runner.heal(fault);
+        this.#options.onChange?.();
+      }
     }
-    await this.#clock.sleepUntil(this.#clock.nowMs() + forMs, signal);
-    if (!signal.aborted) {
-      await this.#desk.end(struck);
+  }
+
+  async #inject(
+    action: FaultAction,
+    { name, forMs }: { name?: string | undefined; forMs: number | null },
+  ): Promise<InjectedFault> {
+    const atMs = this.#elapsedMs;
+    const fault = this.#runner.inject(action, forMs ?? undefined);
+    const label = labelFault(action, this.#options.cluster.topology);
+    this.#rows.push({ atMs, kind: action.kind, name: name ?? null, ...label, state: fault });
+    const effect = await fault.effect.catch(() => null);
+    if (action.kind === "failover" && effect?.kind === "failed-over") {
+      const { epoch, certificate } = effect;
+      this.failovers.push({ atMs, toRegion: action.to, forced: action.force, epoch, certificate });
     }
-    return struck.sight;
+    this.#options.onChange?.();
+    return fault;
+  }
+
+  #recordMissed({ fault, name }: TimedStep | ConditionalStep, failure: string): void {
+    const state = { endedAtMs: null, failure };
+    this.#rows.push({
+      atMs: this.#elapsedMs,
+      kind: fault.kind,
+      name: name ?? null,
+      ...labelPlannedFault(fault),
+      state,
+    });
+  }
+
+  get #elapsedMs(): number {
+    return this.#clock.nowMs() - this.#originAtMs;
   }
 
   get #clock(): Cluster["clock"] {
@@ -194,19 +255,15 @@ export class Timeline {
   }
 }
 
+type FaultState = Pick<InjectedFault, "endedAtMs" | "failure">;
 type TimedStep = Extract<TimelineStep, { kind: "timed" }>;
 type ConditionalStep = Extract<TimelineStep, { kind: "conditional" }>;
 type RandomStep = Extract<TimelineStep, { kind: "random" }>;
 
-interface StepTurn {
+interface StepContext {
   readonly signal: AbortSignal;
   readonly random: Prng;
-  /** When the step before has struck for the first time: what was seen before that. Null: there is none, or it did not. */
+  /** When the step before has injected for the first time: what was seen before that. Null: there is none, or it did not. */
   readonly before: Promise<Sight | null>;
-  /** This step strikes. */
-  readonly onStruck: (sight: Sight) => void;
-}
-
-function orderOf({ fault, name }: TimedStep | ConditionalStep, random: Prng): FaultOrder {
-  return { fault, name: name ?? null, random };
+  readonly onInjected: (sight: Sight) => void;
 }

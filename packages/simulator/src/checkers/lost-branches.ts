@@ -5,7 +5,7 @@ import type { LogBranch } from "@kvorum/checker";
 import { createVersionstamp, POSITION_MAX, versionstampToHex } from "@kvorum/keyspace";
 import type { Entry } from "@kvorum/raft";
 import { type BranchStore, type KeyAtFork, type LogStore, lostWrites, type VoterLog } from "@kvorum/replica";
-import type { ForcedFailover } from "../faults/primary-losses.ts";
+import type { ForcedFailover } from "../faults/forced-failovers.ts";
 import { findRecord, type Replay, replay } from "./replay.ts";
 
 export interface LostBranch {

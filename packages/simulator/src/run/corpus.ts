@@ -8,6 +8,7 @@ export const CORPUS_PROBES: readonly string[] = [
   "commit_retried",
   "commit_retried_unknown",
   "database_dropped",
+  "disk_full_begun",
   "epoch_promised",
   "fault_bit_rot",
   "fault_broken_connections",

@@ -2,9 +2,9 @@
 import { datacentersOf, votersOf, WanModel } from "@kvorum/wan";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { placesOf } from "../faults/timed-fault.ts";
 import { DATACENTERS_MAX, REGIONS_MAX } from "../limits.ts";
 import { decodeRegression, encodeRegression } from "../shrink/regression.ts";
-import { placesOf } from "../world/fault.ts";
 import { drawRunPlan } from "./run-plan.ts";
 
 const SAFETY_MS = 120_000;

@@ -7,9 +7,9 @@ import type { ClockSettings } from "@kvorum/cluster/emulated";
 import { OPERATIONS_OPEN_MAX, REGION_LEASE_DURATION_MS, type ReplicaSettings } from "@kvorum/replica";
 import { datacentersOf, type Topology } from "@kvorum/wan";
 import { drawFaults } from "../faults/fault-plan.ts";
+import type { TimedFault } from "../faults/timed-fault.ts";
 import { drawWorkloads } from "../workloads/workload-plan.ts";
 import type { LoadPlan } from "../workloads/workload-runner.ts";
-import type { Fault } from "../world/fault.ts";
 import { drawTopology } from "./random-topology.ts";
 
 export interface RunPlan extends LoadPlan {
@@ -21,7 +21,7 @@ export interface RunPlan extends LoadPlan {
   /** Eventual reads are held back by up to this much, in ms; absent: they are not. */
   readonly adversaryBoundMs?: number;
   /** By the instants at which they begin. */
-  readonly faults: readonly Fault[];
+  readonly faults: readonly TimedFault[];
 }
 
 export interface DrawOptions {

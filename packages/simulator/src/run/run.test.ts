@@ -80,11 +80,11 @@ test("run: who watches at a region that is lost for good after everything else w
   const workloads = [{ name: "watch", kind: "watch", clientRegion: region, ratePerSecond: 10, wakeUpWithin: "5s" }];
   const faults: RunPlan["faults"] = [
     // Until it is back nobody loses a region for good.
-    { kind: "wipe", datacenter: parseDatacenterId("us-east4-b"), atMs: 5_000, durationMs: SAFETY_MS },
+    { kind: "lose-disk", datacenters: [parseDatacenterId("us-east4-b")], atMs: 5_000, durationMs: SAFETY_MS },
     {
-      kind: "lose_region",
+      kind: "lose-region",
       region,
-      heir: parseRegion("europe-west3"),
+      to: parseRegion("europe-west3"),
       whileMoving: false,
       survivor: null,
       atMs: 6_000,

@@ -2,6 +2,7 @@
 // cluster must serve and agree; then the final checks.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
+import { isHealthy, toleratesDiskLoss } from "@kvorum/cluster";
 import type { EmulatedDatacenter } from "@kvorum/cluster/emulated";
 import type { StateStore } from "@kvorum/replica";
 import { isAbandoned } from "@kvorum/scenario/workloads";
@@ -13,8 +14,8 @@ import { LeaderChecker } from "../checkers/leader-checker.ts";
 import { lostBranch, type VoterStores } from "../checkers/lost-branches.ts";
 import { hasPendingWork } from "../checkers/pending-work.ts";
 import { replay } from "../checkers/replay.ts";
-import { FaultRunner } from "../faults/fault-runner.ts";
-import { isClusterWell, mayLoseDisk } from "../faults/quorum-guard.ts";
+import { FaultSchedule } from "../faults/fault-schedule.ts";
+import { findForcedFailovers } from "../faults/forced-failovers.ts";
 import { INSPECTION_INTERVAL_MS, LIVENESS_MS_MAX, RESTART_PAUSE_MS } from "../limits.ts";
 import type { TraceEvent } from "../trace/trace.ts";
 import type { Violation } from "../trace/violation.ts";
@@ -57,7 +58,7 @@ class Run {
   readonly #plan: RunPlan;
   readonly #world: World;
   readonly #workloads: WorkloadRunner;
-  readonly #faults: FaultRunner;
+  readonly #faults: FaultSchedule;
   readonly #violations: Violation[] = [];
   readonly #crashes: Violation[] = [];
   readonly #leaders: LeaderChecker;
@@ -79,7 +80,7 @@ class Run {
     this.#leaders = new LeaderChecker(this.#world.probes, onViolation);
     this.#log = new CommittedLog(onViolation);
     this.#digests = new DigestChecker(onViolation);
-    this.#faults = new FaultRunner({ world: this.#world, mayLoseDisk: (id) => this.#mayLoseDisk(id) });
+    this.#faults = new FaultSchedule(this.#world, (id) => this.#allowDiskLoss(id));
     this.#workloads = new WorkloadRunner(plan, this.#world);
   }
 
@@ -99,14 +100,13 @@ class Run {
       this.#spawn(datacenter.start());
     }
     const isDrained = this.#spawn(this.#workloads.runLoad());
-    this.#faults.schedule(this.#plan.faults);
+    const areFaultsDone = this.#spawn(this.#faults.run(this.#plan.faults));
     this.#inspectRegularly();
     await this.#world.time.runUntil(this.#plan.safetyMs, () => this.#isOver);
     this.#workloads.clients.heal();
-    this.#faults.healAll();
-    const { lastingLosses } = this.#faults;
+    this.#spawn(this.#faults.healAll());
     const isLive =
-      (await this.#until("drain", () => isDrained() && !lastingLosses.isPending)) &&
+      (await this.#until("drain", () => isDrained() && areFaultsDone())) &&
       (await this.#until("progress", this.#spawn(this.#workloads.proveProgress()))) &&
       (await this.#until("agreement", () => this.#agree() && this.#anyState?.read(hasPendingWork) === false)) &&
       (await this.#until("progress", this.#spawn(this.#finishWorkloads()))) &&
@@ -115,7 +115,7 @@ class Run {
       return this.#crashes.length > 0 ? "crashed" : "wrong";
     }
     this.#phase = isLive ? "judgement" : this.#phase;
-    if (!isLive && this.#faults.primaryLosses.hasHappened) {
+    if (!isLive && this.#faults.hasLostPrimary) {
       // What was lost is known only once the old primary has given it up.
       return "stuck";
     }
@@ -227,19 +227,17 @@ class Run {
     };
     const { history } = this.#workloads.clients;
     const compacted = this.#log.between.bind(this.#log);
-    const lost = this.#faults.primaryLosses
-      .failoversOf(newest.lineage, entries)
-      .map((failover) =>
-        lostBranch(failover, { prefix: entries.slice(0, failover.forkIndex), compacted, storesOf, history }),
-      );
+    const lost = findForcedFailovers(this.#faults.primaryLosses, newest.lineage, entries).map((failover) =>
+      lostBranch(failover, { prefix: entries.slice(0, failover.forkIndex), compacted, storesOf, history }),
+    );
     return { ...replay(entries, history), lost };
   }
 
-  #mayLoseDisk(id: DatacenterId): boolean {
+  #allowDiskLoss(id: DatacenterId): boolean {
     // While an old primary region has not come back its disks hold what no other disk has.
-    const isUnique = this.#faults.primaryLosses.hasHappened && !isClusterWell(this.#world);
+    const isUnique = this.#faults.hasLostPrimary && !isHealthy(this.#world.cluster);
     const stores = this.#world.cluster.datacenter(id).process?.stores;
-    if (isUnique || stores === undefined || !mayLoseDisk(this.#world, id)) {
+    if (isUnique || stores === undefined || !toleratesDiskLoss(this.#world.cluster, id)) {
       return false;
     }
     this.#branches.keep(id, stores.branches);
@@ -273,7 +271,7 @@ class Run {
       virtualMs: timeline.nowMs,
       events: timeline.eventsRun,
       operations: this.#workloads.clients.operations,
-      faults: this.#faults.begun,
+      faults: this.#faults.injected,
       probes: probes.hits,
       lastEvents: trace.last,
       history: this.#workloads.clients.events,

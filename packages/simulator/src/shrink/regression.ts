@@ -1,8 +1,9 @@
 // A failing run as a file: the plan that no seed draws any more, and how it failed when it was found.
-import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { KvorumError } from "@kvorum/base";
 import { OPERATIONS_OPEN_MAX } from "@kvorum/replica";
 import { createTopology } from "@kvorum/wan";
 import { z } from "zod";
+import { timedFaultSchema } from "../faults/timed-fault.ts";
 import { FAULTS_MAX, RUN_MINUTES_MAX } from "../limits.ts";
 import type { RunPlan } from "../run/run-plan.ts";
 import { upgradeWorkloads, workloadFields } from "../workloads/replay-workloads.ts";
@@ -15,42 +16,7 @@ export interface Regression {
   readonly plan: RunPlan;
 }
 
-const datacenter = z.string().transform(parseDatacenterId);
-const region = z.string().transform(parseRegion);
 const ms = z.number().min(0);
-const timed = { atMs: ms, durationMs: ms };
-const link = { from: z.string(), to: z.string().nullable() };
-
-const fault = z.discriminatedUnion("kind", [
-  z.strictObject({ ...timed, kind: z.literal("crash"), datacenter }),
-  z.strictObject({ ...timed, kind: z.literal("stop"), datacenter }),
-  z.strictObject({ ...timed, kind: z.literal("wipe"), datacenter }),
-  z.strictObject({ ...timed, kind: z.literal("pause"), datacenter }),
-  z.strictObject({ ...timed, kind: z.literal("disk_full"), datacenter }),
-  z.strictObject({ ...timed, kind: z.literal("bit_rot"), datacenter, share: z.number().min(0).max(1) }),
-  z.strictObject({ ...timed, kind: z.literal("transfer_leadership"), datacenter }),
-  z.strictObject({ ...timed, kind: z.literal("move_primary"), region }),
-  z.strictObject({ ...timed, kind: z.literal("change_voter"), datacenter }),
-  z.strictObject({ ...timed, kind: z.literal("lose_primary"), region, how: z.enum(["cut", "down"]) }),
-  z.strictObject({ ...timed, kind: z.literal("slow_disk"), datacenter, flushMs: ms }),
-  z.strictObject({ ...timed, kind: z.literal("clock_step"), datacenter, stepMs: z.number() }),
-  z.strictObject({ ...timed, ...link, kind: z.literal("partition"), bothWays: z.boolean() }),
-  z.strictObject({ ...timed, ...link, kind: z.literal("slow_link"), rttMs: ms }),
-  z.strictObject({ ...timed, ...link, kind: z.literal("packet_loss"), lossPercent: z.number().min(0).max(100) }),
-  z.strictObject({ ...timed, ...link, kind: z.literal("lost_messages"), share: z.number().min(0).max(1) }),
-  z.strictObject({ ...timed, ...link, kind: z.literal("broken_connections") }),
-  z.strictObject({ ...timed, ...link, kind: z.literal("stalled_connections") }),
-  z.strictObject({
-    ...timed,
-    kind: z.literal("lose_region"),
-    region,
-    heir: region,
-    whileMoving: z.boolean(),
-    survivor: datacenter.nullable(),
-  }),
-  z.strictObject({ ...timed, kind: z.literal("lose_datacenter"), datacenter }),
-]);
-
 const clock = z.strictObject({ monotonicOffsetMs: z.number(), wallOffsetMs: z.number(), driftShare: z.number() });
 
 const regressionSchema = z.strictObject({
@@ -76,7 +42,7 @@ const regressionSchema = z.strictObject({
       snapshotChunkBytes: z.int().min(1),
     }),
     ...workloadFields,
-    faults: z.array(fault).max(FAULTS_MAX),
+    faults: z.array(timedFaultSchema).max(FAULTS_MAX),
   }),
 });
 

@@ -1,8 +1,8 @@
 // Ways to make a run's plan smaller, each one step, the largest first.
 import type { DatacenterId } from "@kvorum/base";
 import { datacentersOf, type RegionPlacement, type Topology } from "@kvorum/wan";
+import { placesOf, type TimedFault } from "../faults/timed-fault.ts";
 import type { RunPlan } from "../run/run-plan.ts";
-import { type Fault, placesOf } from "../world/fault.ts";
 
 /** Of the safety phase, after one cut. */
 const SHARES_KEPT: readonly number[] = [0.5, 0.75, 0.9, 0.97];
@@ -65,7 +65,7 @@ function restrictedTo(topology: Topology, plan: RunPlan): RunPlan {
   const regions = topology.regions.map(({ region }) => region);
   const left = plan.topology.regions.map(({ region }) => region).filter((region) => !regions.includes(region));
   const places = new Set<string>([...regions, ...datacentersOf(topology)]);
-  const isPossible = (fault: Fault): boolean => placesOf(fault).every((place) => places.has(place));
+  const isPossible = (fault: TimedFault): boolean => placesOf(fault).every((place) => places.has(place));
   return {
     ...plan,
     topology: { ...topology, clientRegions: [...topology.clientRegions, ...left] },

@@ -1,0 +1,115 @@
+// The primitives that faults are built from. A cluster that lacks an optional one refuses the fault kinds that need it.
+import type { DatacenterId, Epoch, Region } from "@kvorum/base";
+import type { Configuration } from "@kvorum/raft";
+import type { ControlRequest, DesiredConfiguration, LogStore, Replica } from "@kvorum/replica";
+import type { LinkChange, WanChange } from "@kvorum/wan";
+
+type Datacenters = readonly DatacenterId[];
+
+export interface FaultControls {
+  readonly datacenters: Datacenters;
+  changeLinks(change: WanChange): Promise<void>;
+  /** Adds this delay to every flush; 0 removes it. */
+  slowDisks(datacenters: Datacenters, flushMs: number): Promise<void>;
+  /** Skips nodes that are already down. */
+  kill(datacenters: Datacenters): Promise<void>;
+  pause(datacenters: Datacenters): Promise<void>;
+  /** Skips nodes that are not paused. */
+  resume(datacenters: Datacenters): Promise<void>;
+  restart(datacenters: Datacenters, options: { readonly stopFirst: boolean }): Promise<void>;
+  wipe(datacenters: Datacenters): Promise<void>;
+  transferLeadership(to: DatacenterId | null): Promise<void>;
+  failOver(to: Region, force: boolean): Promise<FaultEffect>;
+  setWallOffset?(datacenters: Datacenters, offsetMs: number): Promise<void>;
+  /** Fills disks until this much is free; null frees the space again. */
+  fillDisks?(datacenters: Datacenters, freeBytes: number | null): Promise<void>;
+  /** Attaches the containers of a region or datacenter to their networks, or detaches them. */
+  setConnected?(place: string, isConnected: boolean): Promise<void>;
+  readonly virtual?: VirtualControls;
+  readonly simulator?: SimulatorControls;
+}
+
+/** The internals of the virtual cluster. Every call takes effect synchronously. */
+export interface VirtualControls {
+  readonly datacenters: readonly VirtualDatacenter[];
+  /** Of the nodes that are up. */
+  readonly replicas: readonly Replica[];
+  /** A returned function removes the fault. */
+  readonly network: {
+    dropMessages(link: Pick<LinkChange, "from" | "to">, share: number): () => void;
+    stallConnections(link: Pick<LinkChange, "from" | "to">): () => void;
+    breakConnections(link: Pick<LinkChange, "from" | "to">): void;
+  };
+  datacenter(id: DatacenterId): VirtualDatacenter;
+}
+
+interface VirtualDatacenter {
+  readonly id: DatacenterId;
+  readonly region: Region;
+  readonly isLost: boolean;
+  readonly isRotten: boolean;
+  readonly isDiskBroken: boolean;
+  readonly process: {
+    readonly replica: Replica | null;
+    readonly stores: { readonly log: LogStore };
+    readonly isPaused: boolean;
+    readonly isStopping: boolean;
+  } | null;
+  start(): Promise<void>;
+  stop(): Promise<void>;
+  kill(): Promise<void>;
+  /** Leaves the node down. */
+  wipe(): Promise<void>;
+  /** A lost node ignores `start`. */
+  setLost(isLost: boolean): void;
+  rotLog(share: number): void;
+  /** Every write fails. */
+  setDiskFull(isFull: boolean): void;
+}
+
+/** The simulator's operator, and what its checkers must know about faults that lose data. */
+export interface SimulatorControls {
+  /** Faults append to it. */
+  readonly primaryLosses: PrimaryLoss[];
+  sleep(durationMs: number): Promise<void>;
+  /** Counts a rare situation and adds it to the trace. */
+  probe(name: string, detail?: string): void;
+  /** Whether the quorum tolerates the loss of this disk now. If so, the checkers expect it. */
+  allowDiskLoss(id: DatacenterId): boolean;
+  ask(id: DatacenterId, request: ControlRequest): Promise<unknown>;
+  /** Runs a planned failover in the background until the returned function is called. */
+  startFailover(to: Region): () => void;
+  /** Isolates a region until the returned function is called. */
+  partition(region: Region): () => void;
+  changeConfiguration(change: (current: Configuration) => DesiredConfiguration): Promise<void>;
+}
+
+export interface PrimaryLoss {
+  readonly oldEpoch: Epoch;
+  readonly oldVoters: Datacenters;
+  /** The region is still unavailable. */
+  isActive: boolean;
+  /** A forced failover was requested, whatever its outcome. */
+  isClaimed: boolean;
+}
+
+/** What a forced failover lost, according to its certificate. */
+export interface CertificateSummary {
+  readonly entries: number;
+  /** Null: unknown, because no disk of the old voters could be read. */
+  readonly commits: number | null;
+  readonly bytes: number | null;
+  /** Null: nothing was lost, or unknown. */
+  readonly oldestAgeMs: number | null;
+  /** 20 hex digits each. */
+  readonly versionstamps: readonly string[];
+}
+
+export type FaultEffect =
+  | { readonly kind: "done" }
+  | {
+      readonly kind: "failed-over";
+      readonly epoch: number;
+      /** Null: planned, nothing was lost. */
+      readonly certificate: CertificateSummary | null;
+    };

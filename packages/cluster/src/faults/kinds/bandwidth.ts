@@ -1,0 +1,20 @@
+// Limits the bandwidth between two places.
+import { BANDWIDTH_BYTES_PER_SECOND_MIN } from "@kvorum/wan";
+import { z } from "zod";
+import { defineFault } from "../fault-kind.ts";
+import { linkEnds, linkTargets, linkText, resolveLink } from "../targets.ts";
+
+const kind = z.literal("bandwidth");
+const bytesPerSecond = z.number().min(BANDWIDTH_BYTES_PER_SECOND_MIN);
+
+export const bandwidth = defineFault({
+  action: z.strictObject({ kind, ...linkEnds, bytesPerSecond }),
+  step: z.strictObject({ kind, ...linkTargets, bytesPerSecond }),
+  resolve: (step, places) => resolveLink(step, places),
+  needs: ["changeLinks"],
+  describe: (action) => `the links between ${linkText(action)} carry ${action.bytesPerSecond} bytes a second`,
+  detail: ({ bytesPerSecond }) => `${bytesPerSecond} bytes per second`,
+  inject: ({ a, b, bytesPerSecond }, { changeLinks }) =>
+    changeLinks({ changes: [{ from: a, to: b, bothWays: true, bandwidthBytesPerSecond: bytesPerSecond }] }),
+  undo: ({ a, b }) => ({ kind: "heal", a, b }),
+});

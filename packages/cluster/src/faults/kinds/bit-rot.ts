@@ -1,0 +1,27 @@
+// Flips a bit in the log entry at `share` of the log. The process exits if it reads the entry. Healing replaces the disk.
+import { z } from "zod";
+import { defineFault } from "../fault-kind.ts";
+import { datacenters } from "../targets.ts";
+
+const kind = z.literal("bit-rot");
+
+export const bitRot = defineFault({
+  action: z.strictObject({ kind, datacenters, share: z.number().min(0).max(1) }),
+  needs: ["simulator", "virtual"],
+  describe: ({ datacenters }) => `a log entry is corrupt at ${datacenters.join(", ")}`,
+  inject: ({ datacenters, share }, { virtual }, { onHeal }) => {
+    for (const node of datacenters.map((id) => virtual.datacenter(id))) {
+      node.rotLog(share);
+      onHeal(() => node.isRotten && node.wipe().then(() => node.start()));
+    }
+  },
+  hasCleanup: true,
+  losesDisk: true,
+  // Biased toward recent entries, which are the likeliest to be read.
+  draw: (draw) => ({
+    kind: kind.value,
+    datacenters: [draw.datacenter()],
+    share: 1 - (draw.between(10, 110) - 10) / 100,
+  }),
+  simulate: { durationMs: [1_000, 20_000] },
+});

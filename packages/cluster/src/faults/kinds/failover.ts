@@ -1,0 +1,20 @@
+// Makes another region the primary one.
+import { parseRegion } from "@kvorum/base";
+import { z } from "zod";
+import { defineFault } from "../fault-kind.ts";
+import { region } from "../targets.ts";
+
+const kind = z.literal("failover");
+const force = z.boolean().default(false).describe("the primary region is gone: begin a new epoch without it");
+
+export const failover = defineFault({
+  action: z.strictObject({ kind, to: region, force }),
+  step: z.strictObject({ kind, to: z.string().describe("the region that becomes the primary one"), force }),
+  resolve: (step) => ({ ...step, to: parseRegion(step.to) }),
+  needs: ["failOver"],
+  describe: ({ to }) => `${to} is the primary region`,
+  detail: ({ force }) => (force ? "forced: the primary region is given up" : "planned"),
+  inject: ({ to, force }, { failOver }) => failOver(to, force),
+  draw: (draw) => ({ kind: kind.value, to: draw.region(), force: false }),
+  simulate: { durationMs: [3_000, 25_000] },
+});

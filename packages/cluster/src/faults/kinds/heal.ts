@@ -1,0 +1,22 @@
+// Removes link faults. Without a place it removes all of them, and slow disks too.
+import { z } from "zod";
+import { defineFault } from "../fault-kind.ts";
+import { linkText, place, target } from "../targets.ts";
+
+const kind = z.literal("heal");
+
+export const heal = defineFault({
+  action: z.strictObject({ kind, a: place.nullable(), b: place.nullable() }),
+  step: z.strictObject({ kind, target: target.optional().describe("default: everything") }),
+  resolve: ({ kind, target }, places) => ({ kind, a: target === undefined ? null : places.at(target), b: null }),
+  needs: ["datacenters", "changeLinks", "slowDisks"],
+  describe: ({ a, b }) => (a === null ? "all links are healed" : `the links between ${linkText({ a, b })} are healed`),
+  inject: async ({ a, b }, controls) => {
+    if (a === null) {
+      await controls.changeLinks({ healAll: true });
+      await controls.slowDisks(controls.datacenters, 0);
+    } else {
+      await controls.changeLinks({ changes: [{ from: a, to: b, bothWays: true, heal: true }] });
+    }
+  },
+});

@@ -1,0 +1,60 @@
+// Powers a region off permanently, once the cluster is healthy. If it had voters, the operator forces a failover to `to`.
+// `whileMoving`: during a planned failover, when both regions vote. `survivor` returns alone, the fault's duration after a leader exists.
+import { z } from "zod";
+import { areAllUp, isConfigurationCommitted, isHealthy } from "../cluster-health.ts";
+import { defineFault } from "../fault-kind.ts";
+import {
+  findAnyLeader,
+  forceFailover,
+  isEpochAgreed,
+  pollUntil,
+  recordPrimaryLoss,
+  setPower,
+  voterRegions,
+} from "../outage.ts";
+import { datacenter, region } from "../targets.ts";
+
+const kind = z.literal("lose-region");
+
+export const loseRegion = defineFault({
+  action: z.strictObject({ kind, region, to: region, whileMoving: z.boolean(), survivor: datacenter.nullable() }),
+  needs: ["simulator", "virtual"],
+  describe: ({ region }) => `${region} is lost permanently`,
+  inject: async ({ region: from, to, whileMoving, survivor }, controls, { forMs = 0 }) => {
+    const { virtual, simulator } = controls;
+    await pollUntil(controls, () => isHealthy(virtual));
+    if (whileMoving) {
+      const cancel = simulator.startFailover(to);
+      await pollUntil(controls, () => {
+        const status = findAnyLeader(virtual);
+        const isSettled = status !== undefined && isConfigurationCommitted(status) && areAllUp(virtual);
+        return isSettled && voterRegions(virtual, status).includes(to);
+      });
+      cancel();
+    }
+    const leader = findAnyLeader(virtual);
+    const regions = voterRegions(virtual, leader);
+    const hasVoters = regions.includes(from);
+    if (leader === undefined || from === to || (hasVoters && regions.some((other) => other !== from && other !== to))) {
+      return;
+    }
+    simulator.probe("lost_for_good", from);
+    const lost = virtual.datacenters.filter((node) => node.region === from).map(({ id }) => id);
+    setPower(virtual, lost, false);
+    if (regions.length > 1) {
+      simulator.probe("lost_while_moving");
+    }
+    if (hasVoters) {
+      // Not awaited: it never ends if the remaining voters keep a leader.
+      void forceFailover(controls, recordPrimaryLoss(controls, leader), { from, to, isPrimaryDown: true });
+    }
+    await pollUntil(controls, () => findAnyLeader(virtual) !== undefined);
+    await simulator.sleep(forMs);
+    // A sole voter without a region lease would serve again until it learns of the new epoch.
+    if (survivor !== null && (leader.lease !== null || leader.configuration.voters.some((id) => id !== survivor))) {
+      await pollUntil(controls, () => isEpochAgreed(virtual));
+      simulator.probe("lone_survivor", survivor);
+      setPower(virtual, [survivor], true);
+    }
+  },
+});

@@ -1,0 +1,25 @@
+// Delays every flush. A null delay removes the fault.
+import { z } from "zod";
+import { FLUSH_MS_MAX } from "../../limits.ts";
+import { defineFault } from "../fault-kind.ts";
+import { datacenters, resolveTarget, target } from "../targets.ts";
+
+const kind = z.literal("slow-disk");
+const flushMs = z.number().max(FLUSH_MS_MAX);
+
+export const slowDisk = defineFault({
+  action: z.strictObject({ kind, datacenters, flushMs: flushMs.min(0).nullable() }),
+  step: z.strictObject({ kind, target, flushMs: flushMs.gt(0) }).describe("delays every flush by flushMs"),
+  resolve: (step, places) => resolveTarget(step, places),
+  needs: ["slowDisks"],
+  describe: ({ datacenters, flushMs }) => `a flush at ${datacenters.join(", ")} takes ${flushMs ?? 0} ms longer`,
+  detail: ({ flushMs }) => `every flush ${flushMs ?? 0} ms longer`,
+  inject: ({ datacenters, flushMs }, { slowDisks }) => slowDisks(datacenters, flushMs ?? 0),
+  undo: (action) => (action.flushMs === null ? null : { ...action, flushMs: null }),
+  draw: (draw) => ({
+    kind: kind.value,
+    datacenters: [draw.datacenter()],
+    flushMs: draw.isExtreme ? draw.between(5, 2_000) : draw.between(10, 200),
+  }),
+  simulate: { durationMs: [200, 10_000] },
+});

@@ -1,0 +1,23 @@
+// Shuts processes down gracefully. One that is still draining when the fault is healed is killed first.
+import { z } from "zod";
+import { defineFault } from "../fault-kind.ts";
+import { datacenters, resolveTarget, subjectText, target } from "../targets.ts";
+
+const kind = z.literal("stop");
+
+export const stop = defineFault({
+  action: z.strictObject({ kind, datacenters }),
+  step: z.strictObject({ kind, target }).describe("shuts processes down gracefully; `for` restarts them"),
+  resolve: (step, places) => resolveTarget(step, places),
+  needs: ["virtual"],
+  describe: ({ datacenters }) => `${subjectText(datacenters)} shut down`,
+  inject: async ({ datacenters }, { virtual }, { onHeal }) => {
+    const nodes = datacenters.map((id) => virtual.datacenter(id));
+    onHeal(() => nodes.filter(({ process }) => process?.isStopping).map((node) => node.kill()));
+    await Promise.all(nodes.map((node) => node.stop()));
+  },
+  undo: ({ datacenters }) => ({ kind: "restart", datacenters, stopFirst: false }),
+  draw: (draw) => ({ kind: kind.value, datacenters: [draw.datacenter()] }),
+  // Rarer than other kinds: graceful shutdowns make a run calmer.
+  simulate: { durationMs: [20, 10_000], enabledShare: 0.2 },
+});

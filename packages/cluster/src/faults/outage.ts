@@ -1,0 +1,91 @@
+// Shared by the simulator's outages of datacenters and regions: powering nodes off, and the operator who forces a failover.
+import type { DatacenterId, Region } from "@kvorum/base";
+import type { ReplicaStatus } from "@kvorum/replica";
+import { OUTAGE_POLL_MS, OUTAGE_RETRY_MS } from "../limits.ts";
+import type { PrimaryLoss, SimulatorControls, VirtualControls } from "./fault-controls.ts";
+
+export interface Simulation {
+  readonly virtual: VirtualControls;
+  readonly simulator: SimulatorControls;
+}
+
+export async function pollUntil({ simulator }: Simulation, condition: () => boolean): Promise<void> {
+  do {
+    await simulator.sleep(OUTAGE_POLL_MS);
+  } while (!condition());
+}
+
+export function findAnyLeader({ replicas }: VirtualControls): ReplicaStatus | undefined {
+  return replicas.map(({ status }) => status).find(({ role }) => role === "leader");
+}
+
+export function voterRegions(virtual: VirtualControls, leader: ReplicaStatus | undefined): readonly Region[] {
+  return [...new Set(leader?.configuration.voters.map((id) => virtual.datacenter(id).region))];
+}
+
+/** Without power a node stays down, even when another fault is healed. */
+export function setPower(virtual: VirtualControls, ids: readonly DatacenterId[], isOn: boolean): void {
+  for (const node of ids.map((id) => virtual.datacenter(id))) {
+    node.setLost(!isOn);
+    void (isOn ? node.start() : node.kill()); // Neither rejects.
+  }
+}
+
+/** Nodes that the operator declared down must stay down until all others have left their epoch: those would renew their lease. */
+export function isEpochAgreed({ replicas, datacenters }: VirtualControls): boolean {
+  return (
+    replicas.length === datacenters.filter(({ isLost }) => !isLost).length &&
+    new Set(replicas.map(({ status }) => status.epoch)).size === 1
+  );
+}
+
+export function recordPrimaryLoss({ simulator }: Simulation, { epoch, configuration }: ReplicaStatus): PrimaryLoss {
+  const loss = { oldEpoch: epoch, oldVoters: configuration.voters, isActive: true, isClaimed: false };
+  simulator.primaryLosses.push(loss);
+  return loss;
+}
+
+/** Retries while the loss is active, and afterwards while a failed claim leaves a node frozen by its promise. Never rejects. */
+export async function forceFailover(
+  simulation: Simulation,
+  loss: PrimaryLoss,
+  { from, to, isPrimaryDown }: { readonly from: Region; readonly to: Region; readonly isPrimaryDown: boolean },
+): Promise<void> {
+  const { virtual, simulator } = simulation;
+  for (;;) {
+    await simulator.sleep(OUTAGE_RETRY_MS);
+    if (!loss.isActive && !isAnyFrozen(virtual)) {
+      return;
+    }
+    // If several regions had voters, the remaining ones may be a quorum.
+    const hasLeader = virtual.replicas.some(({ status }) => status.role === "leader" && status.region !== from);
+    const voters = newVoters(virtual, to);
+    const [claimant] = virtual.replicas
+      .map(({ status }) => status)
+      .filter(({ datacenter }) => voters.includes(datacenter) && !virtual.datacenter(datacenter).process?.isPaused)
+      .sort((a, b) => b.epoch - a.epoch || b.lastIndex - a.lastIndex);
+    if (claimant !== undefined && !(loss.isActive && hasLeader)) {
+      loss.isClaimed = true;
+      const [claim] = await Promise.allSettled([
+        simulator.ask(claimant.datacenter, { kind: "begin_epoch", voters, isPrimaryDown }),
+      ]);
+      if (claim.status === "fulfilled") {
+        return simulator.probe("forced_failover");
+      }
+    }
+  }
+}
+
+/** The intended region may itself be lost by now. */
+function newVoters({ datacenters }: VirtualControls, to: Region): readonly DatacenterId[] {
+  const remaining = datacenters.filter(({ isLost }) => !isLost).map(({ region }) => region);
+  const chosen = remaining.includes(to) ? to : remaining[0];
+  return datacenters.filter(({ region }) => region === chosen).map(({ id }) => id);
+}
+
+function isAnyFrozen({ datacenters }: VirtualControls): boolean {
+  return datacenters.some(({ process }) => {
+    const lineage = process?.replica == null ? undefined : process.stores.log.lineage;
+    return lineage?.promised != null && lineage.promised.epoch > lineage.epoch;
+  });
+}

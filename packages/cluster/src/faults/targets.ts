@@ -1,0 +1,65 @@
+// The targets of faults, datacenters or links: in an action, in a scenario file, and as text.
+import { type DatacenterId, parseDatacenterId, parseRegion } from "@kvorum/base";
+import type { Topology } from "@kvorum/wan";
+import { z } from "zod";
+import { FAULT_TARGETS_MAX, PLACE_CHARACTERS_MAX } from "../limits.ts";
+
+/** The name of a region or a datacenter. */
+export type Place = string;
+
+export interface LinkEnds {
+  readonly a: Place;
+  /** Null: everyone else. */
+  readonly b: Place | null;
+}
+
+/** Resolves names and roles. Every method throws KvorumError invalid_argument, no_leader or unreachable if nothing matches. */
+export interface Places {
+  at(name: string): Place;
+  datacentersAt(name: string): readonly DatacenterId[];
+  /** A datacenter there that could take over leadership. */
+  candidateAt(name: string): DatacenterId | null;
+}
+
+export const place = z.string().max(PLACE_CHARACTERS_MAX);
+export const region = place.transform(parseRegion);
+export const datacenter = place.transform(parseDatacenterId);
+export const datacenters = z.array(datacenter).max(FAULT_TARGETS_MAX).readonly();
+export const linkEnds = { a: place, b: place.nullable() };
+
+export const target = z
+  .string()
+  .describe(
+    "a region, a datacenter, or a role: leader, follower, relay:REGION, primary-region, random, random-learner, random-region",
+  );
+export const linkTargets = { a: target, b: target.optional().describe("default: everyone else") };
+
+export function resolveTarget<Step extends { target: string }>(
+  { target: name, ...rest }: Step,
+  places: Places,
+): Omit<Step, "target"> & { datacenters: readonly DatacenterId[] } {
+  return { ...rest, datacenters: places.datacentersAt(name) };
+}
+
+export function resolveLink<Step extends { a: string; b?: string | undefined }>(
+  { a, b, ...rest }: Step,
+  places: Places,
+): Omit<Step, "a" | "b"> & LinkEnds {
+  return { ...rest, a: places.at(a), b: b === undefined ? null : places.at(b) };
+}
+
+/** Empty for a region that has only clients. */
+export function datacentersIn(topology: Topology, name: Place | null): readonly DatacenterId[] {
+  return topology.regions.flatMap((placement) =>
+    placement.datacenters.filter((id) => placement.region === name || id === name),
+  );
+}
+
+export function linkText({ a, b }: LinkEnds): string {
+  return `${a} and ${b ?? "everyone else"}`;
+}
+
+/** "us-east4-a is", "us-east4-a, us-east4-b are". */
+export function subjectText(ids: readonly DatacenterId[]): string {
+  return `${ids.join(", ")} ${ids.length === 1 ? "is" : "are"}`;
+}

@@ -1,0 +1,169 @@
+// Passes a plan's faults to the FaultRunner on time, skips those that the quorum cannot tolerate, and traces the rest.
+import { type DatacenterId, KvorumError } from "@kvorum/base";
+import {
+  describeFault,
+  type FaultAction,
+  type FaultControls,
+  FaultRunner,
+  faultKind,
+  findLeader,
+  handOverLead,
+  isHealthy,
+  memberStatusFrom,
+  moveRegion,
+  type Operator,
+  type PrimaryLoss,
+  reach,
+  requireControls,
+} from "@kvorum/cluster";
+import { nextConfigurationMove } from "@kvorum/replica";
+import { RESTART_PAUSE_MS } from "../limits.ts";
+import type { World } from "../world/world.ts";
+import { probeNameOf, type TimedFault } from "./timed-fault.ts";
+
+export class FaultSchedule {
+  readonly primaryLosses: PrimaryLoss[] = [];
+  /** Faults that were not skipped. */
+  injected = 0;
+  readonly #world: World;
+  readonly #allowDiskLoss: (id: DatacenterId) => boolean;
+  readonly #runner: FaultRunner;
+  #isOver = false;
+
+  constructor(world: World, allowDiskLoss: (id: DatacenterId) => boolean) {
+    const { topology, clock } = world.cluster;
+    this.#world = world;
+    this.#allowDiskLoss = allowDiskLoss;
+    this.#runner = new FaultRunner({ topology, clock, faultControls: ({ signal }) => this.#controls(signal) });
+  }
+
+  /** If so, some disks may hold entries that no other disk has. */
+  get hasLostPrimary(): boolean {
+    return this.primaryLosses.some(({ isActive, isClaimed }) => isActive || isClaimed);
+  }
+
+  /** Resolves when every injection is complete; a permanent loss may wait until after `healAll`. */
+  async run(faults: readonly TimedFault[]): Promise<void> {
+    await Promise.all(faults.map((fault) => this.#inject(fault)));
+  }
+
+  /** No fault starts afterwards. */
+  async healAll(): Promise<void> {
+    this.#isOver = true;
+    const problems = await this.#runner.healAll();
+    this.#world.record("world", "healed", problems.join("; "));
+  }
+
+  async #inject({ atMs, durationMs, ...action }: TimedFault): Promise<void> {
+    const world = this.#world;
+    const name = probeNameOf(action.kind);
+    await this.#sleep(atMs - world.timeline.nowMs);
+    if (this.#isOver || !this.#isAllowed(action)) {
+      return;
+    }
+    this.injected += 1;
+    world.probes.hit(`fault_${name}`);
+    world.record("fault", action.kind, describeFault(action));
+    const fault = this.#runner.inject(action, durationMs);
+    // Never rejects, and may outlast the run.
+    void this.#sleep(durationMs).then(async () => {
+      if (fault.endedAtMs === null) {
+        world.record("fault", `${action.kind} ends`, describeFault(action));
+        await this.#runner.heal(fault);
+      }
+    });
+    try {
+      await fault.effect;
+      world.probes.hit(`${name}_done`);
+    } catch (error) {
+      // Operator actions may be refused or cancelled; anything else is a bug.
+      const isCancelled = error instanceof Error && error.name === "AbortError";
+      if (!isCancelled && KvorumError.from(error).code === "internal") {
+        throw error;
+      }
+    }
+  }
+
+  #isAllowed(action: FaultAction): boolean {
+    const { losesDisk, simulate } = faultKind(action.kind);
+    const controls = this.#controls();
+    requireControls(action.kind, controls);
+    const lostDisks = losesDisk && "datacenters" in action ? action.datacenters : [];
+    return simulate?.isPossible?.(action, controls) !== false && lostDisks.every(this.#allowDiskLoss);
+  }
+
+  /** The cluster's controls, with production's operator steps going through `#ask`. */
+  #controls(signal: AbortSignal = new AbortController().signal): FaultControls {
+    const { cluster } = this.#world;
+    const operator: Operator = { ...cluster.operator, ask: this.#ask };
+    const run = { signal, onProgress: () => {} };
+    const members = cluster.datacenters.map(({ id, region }) => ({ datacenter: id, region }));
+    return {
+      ...cluster.faultControls(),
+      // Another fault may keep the node from starting, so this does not wait.
+      restart: async (ids, options) =>
+        void cluster
+          .faultControls()
+          .restart(ids, options)
+          .catch(() => {}),
+      transferLeadership: (to) => handOverLead(operator, to, run),
+      failOver: (region) => moveRegion(operator, { region, members }, run).then(() => ({ kind: "done" })),
+      simulator: {
+        primaryLosses: this.primaryLosses,
+        allowDiskLoss: this.#allowDiskLoss,
+        ask: this.#ask,
+        sleep: (durationMs) => this.#sleep(durationMs),
+        probe: (name, detail) => this.#probe(name, detail),
+        partition: (a) => {
+          const fault = this.#runner.inject({ kind: "partition", a, b: null, oneWay: false });
+          return () => void this.#runner.heal(fault);
+        },
+        startFailover: (region) => {
+          // Outside the runner, since it must continue after `healAll`.
+          const cancelled = new AbortController();
+          void (async () => {
+            while (!cancelled.signal.aborted) {
+              await Promise.allSettled([
+                this.#controls(cancelled.signal).failOver(region, false),
+                this.#sleep(RESTART_PAUSE_MS),
+              ]);
+            }
+          })();
+          return () => cancelled.abort();
+        },
+        changeConfiguration: async (change) => {
+          const leader = findLeader(await operator.statuses());
+          if (leader === undefined) {
+            throw new KvorumError("no_leader", "cannot change the voters without a leader");
+          }
+          const desired = change(leader.configuration);
+          await reach(operator, (statuses) => nextConfigurationMove(desired, statuses.map(memberStatusFrom)), run);
+        },
+      },
+    };
+  }
+
+  readonly #ask: Operator["ask"] = async (id, request) => {
+    const { cluster } = this.#world;
+    if (request.kind === "change_configuration" && !isHealthy(cluster)) {
+      throw new KvorumError("unreachable", "voters change only while every node is healthy");
+    }
+    this.#world.record("operator", request.kind, id);
+    try {
+      return await cluster.operator.ask(id, request);
+    } catch (error) {
+      this.#probe(`${request.kind}_${KvorumError.from(error).code}`);
+      throw error;
+    }
+  };
+
+  #probe(name: string, detail?: string): void {
+    this.#world.probes.hit(name);
+    this.#world.record("operator", name, detail);
+  }
+
+  #sleep(durationMs: number): Promise<void> {
+    const { clock } = this.#world.cluster;
+    return clock.sleepUntil(clock.nowMs() + durationMs, new AbortController().signal);
+  }
+}
