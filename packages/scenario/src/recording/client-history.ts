@@ -122,10 +122,7 @@ export class ClientHistory {
     if (operation.kind === "commit") {
       return this.#invokeCommit(client, operation.write, call);
     }
-    // A read of no ranges is the SDK's own confirmation of a bookmark.
-    return operation.kind === "read" && operation.ranges.length > 0 && !operation.database
-      ? this.#invokeRead(client, operation)
-      : null;
+    return operation.kind === "read" && !operation.database ? this.#invokeRead(client, operation) : null;
   }
 
   #invokeCommit(client: Client, write: AtomicWrite, { method }: KvCall): Complete {
@@ -162,7 +159,8 @@ export class ClientHistory {
   #invokeRead(client: Client, { ranges, consistency }: Read): Complete {
     const invokedAtNs = this.#options.nowNs();
     const { level, ...bounds } = consistency;
-    const isInSession = level === "strong" || (level === "session" && !client.isConcurrent);
+    // A read of no ranges is the SDK's confirmation of an earlier epoch's bookmark, and is held to that bookmark only.
+    const isInSession = level === "strong" || (level === "session" && !client.isConcurrent && ranges.length > 0);
     const open = this.#recorder.invoke({
       ...client.identity,
       ...(isInSession ? { session: client.session } : {}),
