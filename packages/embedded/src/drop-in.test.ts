@@ -24,7 +24,8 @@ test.each([":memory:", "folder"])("store: %s opens, writes and delivers under fa
   vi.useFakeTimers({ now: new Date("2100-01-01") });
   onTestFinished(() => void vi.useRealTimers());
   using kv = await openKv(kind === "folder" ? join(folder, "faked") : kind);
-  await kv.enqueue("tea", { delay: 5 });
+  await kv.enqueue("tea", { delay: 3_600_000 });
+  vi.advanceTimersByTime(3_600_000);
   expect(await new Promise((resolve) => void kv.listenQueue(resolve))).toBe("tea");
 });
 

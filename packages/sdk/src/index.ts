@@ -34,6 +34,7 @@ export type { KvCall, KvMethod, KvObserver, SendOperation } from "./observers/ob
 export type { KvAudit } from "./observers/session-audit.ts";
 export { type OpenKvOptions, type OpenStore, openKv, openKvWith } from "./open-kv.ts";
 export { type OpenSubmitterOptions, openSubmitter } from "./open-submitter.ts";
+export { CommitSequence } from "./remote/commit-sequence.ts";
 export { redirectStores } from "./store-redirect.ts";
 export type { Submitter } from "./submitter.ts";
 export type { KvTarget, StoreTarget } from "./target.ts";

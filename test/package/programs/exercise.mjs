@@ -7,7 +7,7 @@ export async function exercise(kv) {
   while (value === null) {
     [{ value }] = (await watch.read()).value;
   }
-  await kv.enqueue("ok", { delay: 5 });
+  await kv.enqueue("ok");
   const message = await new Promise((resolve) => kv.listenQueue(resolve));
   const entries = await kv.getMany(Array(10).fill(key));
   kv.close();

@@ -69,10 +69,6 @@ export class LocalSubmitter implements Submitter {
     return pause(durationMs, signal, SYSTEM_CLOCK);
   }
 
-  wallNowMs(): number {
-    return realTime.wallNowMs();
-  }
-
   /** The replica has stopped by itself and answers nothing any more. */
   fail(error: unknown): void {
     const { code, message } = KvorumError.from(error);
