@@ -1,4 +1,4 @@
-// The primary region dies while a burst of writes is under way to Asia, which has heard the digest of an index that it has not reached.
+// The primary region dies when Asia has received the digest of an index that it has not reached.
 // Europe takes over, and other entries get those indexes. What was heard in the old epoch must not be held against Asia in the new one.
 import type { DatacenterId } from "@kvorum/base";
 import { expect, test } from "vitest";
@@ -12,18 +12,27 @@ test("divergence: what was true before a forced failover is held against nobody"
   await write(cluster, leader, "before");
   await cluster.untilCaughtUp();
 
-  // More than is shipped ahead of an answer; the region dies before the first answer is back.
-  const burst = Array.from({ length: 300 }, (_, i) => cluster.submit(leader, setOperation(`${i}`, "x".repeat(60_000))));
-  await cluster.clock.runUntil(() => burst.every(({ outcome }) => outcome !== undefined), {
-    withinMs: 5_000,
-    what: "a burst",
-  });
-  await cluster.clock.advance(150);
+  // Learners with a full disk take no entries, but still receive the voters' digests.
+  const learners = [...europe, ...asia];
+  const setFreeBytes = (bytes: number | null): void => {
+    for (const id of learners) {
+      cluster.sim.datacenter(id).setFreeBytes(bytes);
+    }
+  };
+  setFreeBytes(0);
+  await cluster.clock.advance(2_000);
+  for (let i = 0; i < 5; i++) {
+    await write(cluster, leader, "lost");
+  }
+  await cluster.clock.advance(3_000);
   const { appliedIndex } = cluster.statusOf(leader);
   for (const id of america) {
     cluster.crash(id);
   }
-  await cluster.control(europe[0], { kind: "begin_epoch", voters: europe, isPrimaryDown: false });
+  await cluster.clock.advance(1_000);
+  setFreeBytes(null);
+  const fork = await cluster.control(europe[0], { kind: "begin_epoch", voters: europe, isPrimaryDown: false });
+  expect(fork.index).toBeLessThan(appliedIndex);
   for (let i = 0; i <= appliedIndex; i++) {
     await write(cluster, europe[0], "after");
   }
@@ -34,7 +43,9 @@ test("divergence: what was true before a forced failover is held against nobody"
   await cluster.untilCaughtUp();
   expect(cluster.digests).toHaveLength(1);
 
-  const learners = [...europe, ...asia];
+  // America votes again, and no new digest of it reaches Asia.
+  const [from, to] = [cluster.statusOf(america[0]).region, cluster.statusOf(asia[0]).region];
+  cluster.sim.network.change({ changes: [{ from, to, bothWays: true, partitioned: true }] });
   await cluster.control(europe[0], { kind: "change_configuration", voters: america, learners });
   await cluster.clock.advance(5_000);
   expect(regions.flat().filter((id) => cluster.statusOf(id).diverged !== null)).toEqual([]);

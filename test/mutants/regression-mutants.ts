@@ -104,7 +104,7 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
     name: "request-ids-reused",
     pitfall: "a restarted replica takes the response to its predecessor's request for its own",
     edits: [
-      { file: "packages/replica/src/requests/forwarder.ts", find: "Math.floor(now * 1000) % 2 ** 31", replace: "1" },
+      { file: "packages/replica/src/requests/forwarder.ts", find: "Math.floor(now * 1000) % 2 ** 31", replace: "0" },
     ],
     killedBy: { test: "packages/replica/src/requests/forwarder.test.ts" },
   },

@@ -44,6 +44,7 @@ test("forced failover: what was not shipped is a branch in every datacenter that
   expect(AMERICA.map((id) => cluster.branchesOf(id).map(({ id: branch }) => branch))).toEqual(
     AMERICA.map(() => [`epoch-0-after-${begun.index}`]),
   );
+  expect(AMERICA.flatMap((id) => cluster.branchesOf(id).map(({ lastIndex }) => lastIndex))).toContain(begun.index + 1);
   await expectAgreement(cluster, ["shipped", "new"]);
   expect(textOf(await cluster.outcomeOf("us-east4-a", getOperation("lost", "strong")))).toBeNull();
 });
