@@ -6,8 +6,8 @@ export interface DiskRoom {
   readonly isFull: boolean;
   /** Not even that fits: only a small reserve is left. Implies `isFull`. */
   readonly isExhausted: boolean;
-  /** So many bytes are about to be appended and applied. They count as taken at once. */
-  expect(bytes: number): void;
+  /** The size of all entries that are proposed and not yet applied. The space that they need counts as used. */
+  expect(unappliedBytes: number): void;
   /**
    * Calls `onChange` when `isFull` changes. While somebody attends, a write to the log that finds no room waits for it.
    * @returns ends that: what waits fails with `lackOfRoom`

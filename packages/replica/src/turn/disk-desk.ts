@@ -7,11 +7,13 @@ import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import { votersOf } from "@kvorum/raft";
 import { DISK_FULL_BELIEVED_MS, HAND_OVER_MS_MAX } from "../limits.ts";
 import type { DiskRoom } from "../ports/disk-room.ts";
+import type { Router } from "../requests/router.ts";
 import { type HandOverOptions, nextInLine } from "../roles/hand-over.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
 
 export interface DiskDeskOptions extends HandOverOptions {
   readonly room: DiskRoom;
+  readonly router: Pick<Router, "proposedBytes">;
   readonly requestTurn: () => void;
 }
 
@@ -41,6 +43,7 @@ export class DiskDesk {
 
   /** Once a turn. */
   tick(): void {
+    this.#options.room.expect(this.#options.router.proposedBytes);
     if (this.isFull !== this.#wasFull) {
       this.#wasFull = this.isFull;
       this.#options.observer.event(this.isFull ? "disk_full_begun" : "disk_full_ended", {});

@@ -62,14 +62,14 @@ export class LeaderWork {
   }
 
   #append(role: VoterRole, payload: Uint8Array, wallNow: WallMs, now: InstantMs): ReturnType<Propose> {
-    const { disk, room } = this.#options;
+    const { disk, room, router } = this.#options;
     const full = disk.clearWay(role, now);
     if (full !== null) {
       return { ok: false, reason: "disk_full", full };
     }
     const proposal = role.propose(payload, wallNow, now);
     if (proposal.ok) {
-      room.expect(payload.length);
+      room.expect(router.proposedBytes + payload.length);
     }
     return proposal;
   }

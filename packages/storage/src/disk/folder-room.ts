@@ -24,7 +24,7 @@ export class FolderRoom implements DiskRoom {
   #cancelPoll: CancelTimer | undefined;
   /** Work that found no room. Each tries again and says whether it is over. */
   readonly #waiting = new Set<() => boolean>();
-  /** Of entries that were announced and are not written yet. */
+  /** Of entries that are proposed and not yet applied. Most of their space is taken only by the apply. */
   #expectedBytes = 0;
   /** Announced or written since the last look. */
   #unseenBytes = 0;
@@ -61,14 +61,14 @@ export class FolderRoom implements DiskRoom {
     this.#retryWaiting();
   }
 
-  expect(bytes: number): void {
-    this.#expectedBytes += bytes;
-    this.#count(bytes);
+  expect(unappliedBytes: number): void {
+    const addedBytes = Math.max(0, unappliedBytes - this.#expectedBytes);
+    this.#expectedBytes = unappliedBytes;
+    this.#count(addedBytes);
   }
 
   /** So many bytes went into the log. */
   wrote(bytes: number): void {
-    this.#expectedBytes = Math.max(0, this.#expectedBytes - bytes);
     this.#count(bytes);
   }
 
@@ -142,7 +142,6 @@ export class FolderRoom implements DiskRoom {
 
   #poll(): void {
     this.#schedulePoll();
-    this.#expectedBytes = 0; // a leader that was deposed never writes them
     this.#retryWaiting();
     this.#look();
   }
