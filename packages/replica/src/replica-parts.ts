@@ -3,11 +3,11 @@ import type { InstantMs } from "@kvorum/base";
 import { Applier } from "./apply/applier.ts";
 import { Compactor } from "./apply/compactor.ts";
 import { VisibleEntries } from "./apply/visible-entries.ts";
+import { Activity } from "./cluster/activity.ts";
 import { ClusterNews } from "./cluster/cluster-news.ts";
 import { ClusterVersion, PROTOCOL_VERSION } from "./cluster/cluster-version.ts";
 import { OpenQuestions } from "./cluster/open-questions.ts";
 import { Participation } from "./cluster/participation.ts";
-import { PeerHeartbeats } from "./cluster/peer-heartbeats.ts";
 import { RpoLedger } from "./cluster/rpo-ledger.ts";
 import type { Standing } from "./cluster/standing.ts";
 import { EpochDesk } from "./failover/epoch-desk.ts";
@@ -33,6 +33,7 @@ import { LeaderWork } from "./turn/leader-work.ts";
 import { LeadershipWatch } from "./turn/leadership-watch.ts";
 import { LinkProbe } from "./turn/link-probe.ts";
 import { OrderlyStop } from "./turn/orderly-stop.ts";
+import { PeerHeartbeats } from "./turn/peer-heartbeats.ts";
 import { RoleMail } from "./turn/role-mail.ts";
 
 /** What the parts ask of the loop. */
@@ -68,7 +69,7 @@ export interface ReplicaParts {
   readonly work: LeaderWork;
   readonly ending: OrderlyStop;
   readonly disk: DiskDesk;
-  readonly clusterVersion: ClusterVersion;
+  readonly activity: Activity;
   readonly heartbeats: PeerHeartbeats;
 }
 
@@ -89,6 +90,7 @@ export function createReplicaParts(options: ReplicaOptions, standing: Standing, 
     applier: new Applier(state),
     witness,
     adversary: new Adversary(),
+    activity: new Activity(),
     guests: new GuestOperations(transport),
     router: new Router({ ...settings, transport, clusterVersion, now }),
     observer,
@@ -131,7 +133,7 @@ export function createReplicaParts(options: ReplicaOptions, standing: Standing, 
     visible,
     readServer: new ReadServer({ ...shared, ...placement }),
     controls: new ControlDesk({ self, standing, epochs }),
-    heartbeats: new PeerHeartbeats(parts),
+    heartbeats: new PeerHeartbeats({ ...parts, roles }),
     probe: new LinkProbe(clock, transport),
     work: new LeaderWork(parts),
     mail: new RoleMail({ ...parts, roles, appliedIndex: () => shared.applier.appliedIndex }),

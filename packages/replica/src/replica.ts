@@ -18,7 +18,6 @@ import {
 } from "@kvorum/base";
 import { type ClientContext, createStateMachine, type Gateway, type Operation, type Outcome } from "@kvorum/kv";
 import { type CommitRecord, commitRecordsBetween } from "./apply/commit-records.ts";
-import { Activity } from "./cluster/activity.ts";
 import { freshnessAgeMs } from "./cluster/freshness.ts";
 import { Standing } from "./cluster/standing.ts";
 import type { DeskView } from "./failover/epoch-desk.ts";
@@ -29,7 +28,7 @@ import type { ControlRequest, ControlResult } from "./operator/control.ts";
 import { describeReplica, type ReplicaStatus } from "./operator/status.ts";
 import type { BranchStore } from "./ports/branch-store.ts";
 import type { Clock } from "./ports/clock.ts";
-import type { MessagePart, PeerHeartbeat, PeerMessage } from "./ports/peer-transport.ts";
+import type { MessagePart, PeerMessage } from "./ports/peer-transport.ts";
 import type { ReplicaOptions } from "./replica-options.ts";
 import { createReplicaParts, type ReplicaParts } from "./replica-parts.ts";
 import type { ReadContext } from "./requests/read-context.ts";
@@ -51,7 +50,6 @@ export class Replica implements Gateway {
   readonly #clock: Clock;
   readonly #parts: ReplicaParts;
   readonly #timer: WakeTimer;
-  readonly #activity = new Activity();
   #inbox: Received[] = [];
   #submitted: Request[] = [];
   #turnIsDue = false;
@@ -297,7 +295,7 @@ export class Replica implements Gateway {
         this.#parts.epochs.receive(from, message, this.#deskView(now));
         break;
       case "heartbeat":
-        this.#takeHeartbeat(from, message, now);
+        this.#parts.heartbeats.receive(from, message, this.#deskView(now));
         break;
       case "ship_entries":
       case "ship_refused":
@@ -333,33 +331,6 @@ export class Replica implements Gateway {
     }
   }
 
-  #takeHeartbeat(from: DatacenterId, { digest, announcement, isDiskFull }: PeerHeartbeat, now: InstantMs): void {
-    const { epochs, news, alarm, disk } = this.#parts;
-    if (announcement !== null) {
-      epochs.receive(from, { kind: "epoch_notice", ...announcement }, this.#deskView(now));
-    }
-    if (digest !== null) {
-      news.heard(from, digest.epoch, now);
-      if (digest.epoch === this.#role.epoch) {
-        alarm.stated(from, digest.statement, now);
-      }
-    }
-    if (isDiskFull) {
-      disk.heardFull(from, now);
-    }
-  }
-
-  #tickHeartbeats(now: InstantMs): void {
-    const role = this.#role;
-    this.#activity.observeLog(role.lastIndex, now);
-    const isIdle = this.#activity.isIdle(now) && this.#parts.shipping.isIdle;
-    role.setIdle(isIdle);
-    if (role.kind === "voter") {
-      this.#parts.clusterVersion.update(role.status.configuration);
-      this.#parts.heartbeats.tick(role, isIdle, now);
-    }
-  }
-
   #tickRole(now: InstantMs): void {
     if (this.#parts.participation.hasTime) {
       this.#role.tick(now);
@@ -374,7 +345,7 @@ export class Replica implements Gateway {
     const submitted = this.#submitted;
     this.#submitted = [];
     for (const request of submitted) {
-      this.#activity.observeOperation(request.operation, now);
+      this.#parts.activity.observeOperation(request.operation, now);
       this.#parts.router.accept(request, view, now);
     }
   }
@@ -435,7 +406,7 @@ export class Replica implements Gateway {
     });
     this.#parts.catchUp.tick(now);
     this.#parts.leaderless.tick(this.#role, now);
-    this.#tickHeartbeats(now);
+    this.#parts.heartbeats.tick(this.#role, now);
     if (this.#parts.alarm.tick(now)) {
       this.#serveNoMore();
     }
