@@ -46,7 +46,8 @@ export class ClusterSampler {
     const everyMs = mode === "live" ? SAMPLE_MS_LIVE : SAMPLE_MS_SIM;
     while (!signal.aborted) {
       const startedAtMs = clock.nowMs();
-      this.#note(await this.#lookout.look(), startedAtMs - originAtMs);
+      // Rounded, or a floating-point error puts a sample on a boundary into the interval before it.
+      this.#note(await this.#lookout.look(), Math.round(startedAtMs - originAtMs));
       await clock.sleepUntil(startedAtMs + everyMs, signal);
     }
   }
