@@ -12,7 +12,7 @@ export function installOpenKv(open: (path: string | undefined) => Promise<KvBack
   async function openKv(path?: string | null): Promise<Kv> {
     return createDenoKv(await open(parsePath(path)));
   }
-  const scope: typeof globalThis & { Deno?: object } = globalThis;
+  const scope = globalThis as { Deno?: object };
   scope.Deno ??= {};
   for (const [name, value] of Object.entries({ openKv, Kv, KvU64, AtomicOperation, KvListIterator })) {
     // Deno's own are getters without setters, so assignment fails.

@@ -41,7 +41,7 @@ Reflect.set(KvU64.prototype, Symbol.for("Deno.privateCustomInspect"), function (
 });
 
 /** Deno's own class where it exists, so that `instanceof Deno.KvU64` is true for values that were read. */
-const RuntimeKvU64: typeof KvU64 = Reflect.get(globalThis, "Deno")?.KvU64 ?? KvU64;
+const RuntimeKvU64: typeof KvU64 = Reflect.get(globalThis as object, "Deno")?.KvU64 ?? KvU64;
 interface RuntimeKvU64 extends KvU64 {}
 
 export { RuntimeKvU64 as KvU64 };

@@ -12,7 +12,7 @@ type Timers = Pick<typeof globalThis, "setTimeout" | "clearTimeout" | "setInterv
 
 /** Undefined where Deno's internal API lacks them. Of a Timeout's methods they have only ref() and unref(). */
 export function findDenoSystemTimers(): Timers | undefined {
-  const deno = Reflect.get(globalThis, "Deno");
+  const deno = Reflect.get(globalThis as object, "Deno");
   const core: DenoCore | undefined = deno?.[deno.internal]?.core;
   if (core?.createSystemTimer === undefined || core.createSystemInterval === undefined) {
     return undefined;

@@ -27,7 +27,7 @@ interface DenoCore {
   getCloneableDeserializers?(): Readonly<Record<string, (stored: object) => object>>;
 }
 
-const deno = Reflect.get(globalThis, "Deno");
+const deno = Reflect.get(globalThis as object, "Deno");
 const denoCore: DenoCore | undefined = deno?.[deno.internal]?.core;
 const DENO_DESCRIBE = Symbol.for("Deno.core.hostObject");
 /** Makes Deno's own client fail to read the contents, as it does for a Blob of another process. */
