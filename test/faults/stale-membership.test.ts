@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
 
-test("a wiped learner serves no eventual read from its empty state", async () => {
+test("membership: a wiped learner serves no eventual read from its empty state", async () => {
   const { cluster, remote } = await startCluster();
   cluster.wipe(remote);
   cluster.cutOff(remote);
@@ -12,7 +12,7 @@ test("a wiped learner serves no eventual read from its empty state", async () =>
   expect(await cluster.outcomeOf(remote, getOperation("key", "eventual", 500))).toMatchObject({ kind: "failed" });
 });
 
-test("a former primary region that is wiped does not start a new cluster", async () => {
+test("membership: a former primary region that is wiped does not start a new cluster", async () => {
   const { cluster, leader, america, europe, asia } = await startCluster();
   await cluster.control(leader, { kind: "change_configuration", voters: europe, learners: [...america, ...asia] });
   await cluster.clock.advance(5_000);
@@ -23,7 +23,7 @@ test("a former primary region that is wiped does not start a new cluster", async
   await expectConverged(cluster, america);
 });
 
-test("a voter that missed its removal learns of it, though the entry was compacted", async () => {
+test("membership: a voter that missed its removal learns of it, though the entry was compacted", async () => {
   const { cluster, leader, america, europe, asia } = await startCluster();
   const removed = america.filter((id) => id !== leader);
   const [away = ""] = removed;
@@ -35,7 +35,7 @@ test("a voter that missed its removal learns of it, though the entry was compact
   await expectConverged(cluster, removed);
 });
 
-test("an old primary region rejoins, though its log was compacted past the fork", async () => {
+test("failover: an old primary region rejoins, though its log was compacted past the fork", async () => {
   const { cluster, leader, remote, america, europe } = await startCluster();
   cluster.cutOff(cluster.topology.primaryRegion);
   await forceCompaction(cluster, leader);
@@ -45,7 +45,7 @@ test("an old primary region rejoins, though its log was compacted past the fork"
   expect(cluster.branchesOf(leader)[0]?.firstIndex).toBeGreaterThan(index + 1);
 });
 
-test("a second claim at one replica is refused while the first is in flight", async () => {
+test("failover: a second claim at one replica is refused while the first is in flight", async () => {
   const { cluster, remote, europe } = await startCluster();
   cluster.cutOff(cluster.topology.primaryRegion);
   const begin = { kind: "begin_epoch", voters: europe, isPrimaryDown: false } as const;

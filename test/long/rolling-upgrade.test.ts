@@ -71,7 +71,7 @@ async function runClient(node: NodeProcess, load: { acknowledged: number }, sign
   }
 }
 
-test(`a rolling upgrade from ${RELEASE} under load applies every commit once, on every replica`, {
+test(`rolling upgrade from ${RELEASE}: under load every commit is applied once, on every replica`, {
   timeout: 600_000,
 }, async ({ skip }) => {
   skip(spawnSync("git", ["cat-file", "-e", RELEASE], { cwd: ROOT }).status !== 0, `git history lacks ${RELEASE}`);

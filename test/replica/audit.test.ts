@@ -1,11 +1,9 @@
 // What an audit finds in a program that reads its own writes at eventual, on virtual time: exactly what it did wrong.
 import { bytesToHex, createInstantMs, createWallMs, mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
+import { createCluster, type EmulatedCluster, SILENT_OBSERVER } from "@kvorum/cluster/emulated";
 import { ReadAudit, type VerdictObserver } from "@kvorum/figures";
 import type { Kv } from "@kvorum/sdk";
 import { expect, test } from "vitest";
-import { createCluster } from "./create-cluster.ts";
-import type { EmulatedCluster } from "./emulated-cluster.ts";
-import { SILENT_OBSERVER } from "./silent-observer.ts";
 
 const EVENTUAL = { consistency: "eventual" } as const;
 const NONE_WAITS = { awaitingSinceMs: null, unjudged: 0 };
@@ -40,7 +38,7 @@ async function createAudited(prefixParts: number): Promise<AuditedCluster> {
 /** What was counted at each place of a program: [key prefix, reads, stale, read-your-writes, monotonic reads]. */
 function countsOf({ groups }: ReturnType<ReadAudit["take"]>): readonly unknown[] {
   return groups.map(({ group, reads, stale, readYourWrites, monotonicReads }) => {
-    expect(group.callSite).toMatch(/^packages\/cluster\/src\/emulated\/audit\.test\.ts:\d+$/);
+    expect(group.callSite).toMatch(/^test\/replica\/audit\.test\.ts:\d+$/);
     return [group.keyPrefix, reads, stale, readYourWrites, monotonicReads];
   });
 }

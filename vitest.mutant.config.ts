@@ -1,17 +1,15 @@
 // Runs the test file of the mutant that KVORUM_MUTANT names. Node loads the modules, through register.ts: Vite would cache a
 // transformed module by its file, and serve one mutant's source to the next.
-import { join } from "node:path";
 import { defineConfig } from "vitest/config";
-import { mustFindMutant } from "./mutants.ts";
+import { mustFindMutant } from "./test/mutants/mutants.ts";
 
 const { killedBy } = mustFindMutant(process.env.KVORUM_MUTANT ?? "");
 
 export default defineConfig({
-  root: join(import.meta.dirname, "..", ".."),
   test: {
     include: "test" in killedBy ? [killedBy.test] : [],
     experimental: { viteModuleRunner: false, nodeLoader: false },
-    execArgv: ["--import", import.meta.resolve("./register.ts")],
+    execArgv: ["--import", import.meta.resolve("./test/mutants/register.ts")],
     setupFiles: ["test/support/put-back.ts", "test/support/fixed-draws.ts"],
     // A timeout on a busy machine must not count as a kill.
     testTimeout: 0,
