@@ -9,6 +9,7 @@ export type {
   ProfiledRequest,
   ProfileSource,
   RouteSummary,
+  Traffic,
 } from "./profile.ts";
 export { RoundTripCounter } from "./round-trip-counter.ts";
 export { logPositionOf } from "./write-ledger.ts";

@@ -20,3 +20,6 @@ export const WRITTEN_KEYS_MAX = 10_000;
 
 /** Two sequential calls from one line are often a helper that is used twice; three indicate a loop. */
 export const LOOP_CALLS_MIN = 3;
+
+/** Distinct keys whose accesses are counted, about 150 bytes each. Hot keys appear long before the limit. */
+export const COUNTED_KEYS_MAX = 100_000;

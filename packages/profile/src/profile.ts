@@ -11,8 +11,25 @@ export interface Profile {
   readonly routes: readonly RouteSummary[];
   /** Over the whole run, the slowest first. */
   readonly findings: readonly FindingSummary[];
+  readonly traffic: Traffic;
   /** The most recent requests that made a KV call, oldest first. */
   readonly requests: readonly ProfiledRequest[];
+}
+
+/** `write` is a set, an enqueue or an atomic commit; `list` is one batch. */
+export type CallKind = "write" | "delete" | "strongRead" | "sessionRead" | "boundedRead" | "eventualRead" | "list";
+
+/** Statistics of all calls but watches, for `kvorum scenario new --from`. */
+export interface Traffic {
+  /** From the start of the first call to the end of the last. */
+  readonly activeMs: number;
+  readonly regions: readonly { readonly region: string; readonly calls: Partial<Record<CallKind, number>> }[];
+  /** `collisionProbability` measures skew: the probability that two accesses use the same key. */
+  readonly keys: { readonly distinct: number; readonly collisionProbability: number };
+  /** Of all values of one write. */
+  readonly writeBytes: { readonly min: number; readonly mean: number; readonly max: number };
+  /** Batches, how many of them were strong, and the entries of all. */
+  readonly lists: { readonly count: number; readonly strong: number; readonly entries: number };
 }
 
 export interface ProfileSource {

@@ -142,3 +142,22 @@ test("Profiler: routes and recent requests are bounded, and every request is sti
   expect([routes.length, requests.length]).toEqual([ROUTES_MAX + 1, RECENT_REQUESTS_MAX]);
   expect(routes.reduce((sum, route) => sum + route.requests, 0)).toBe(600);
 });
+
+test("Profiler: traffic has the mix, sizes and key skew of all calls", () => {
+  const profiler = create();
+  add(profiler, [
+    read(["a"], 0),
+    read(["a"], 100, { consistency: "eventual" }),
+    read(["b"], 200, { method: "list", entries: 7 }),
+    read(["b"], 5_000, { method: "watch" }),
+    write(["a"], 300, { valueBytes: 100 }),
+    write(["c"], 990, { valueBytes: 300 }),
+  ]);
+  expect(profiler.snapshot().traffic).toEqual({
+    activeMs: 1_000,
+    regions: [{ region: expect.any(String), calls: { strongRead: 1, eventualRead: 1, list: 1, write: 2 } }],
+    keys: { distinct: 2, collisionProbability: 0.5 },
+    writeBytes: { min: 100, mean: 200, max: 300 },
+    lists: { count: 1, strong: 1, entries: 7 },
+  });
+});

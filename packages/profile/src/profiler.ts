@@ -5,6 +5,7 @@ import { findingsOf } from "./findings.ts";
 import { FINDINGS_MAX, RECENT_CALLS_MAX, RECENT_REQUESTS_MAX, ROUTES_MAX } from "./limits.ts";
 import { findKey, KeyPatterns, patternText, routeOf } from "./patterns.ts";
 import type { FindingSummary, Profile, ProfiledCall, ProfiledRequest, ProfileSource, RouteSummary } from "./profile.ts";
+import { TrafficCounter } from "./traffic-counter.ts";
 import { type Staleness, WriteLedger } from "./write-ledger.ts";
 
 export interface ProfilerOptions extends Pick<Profile, "command" | "regions"> {
@@ -37,6 +38,7 @@ export class Profiler implements ProfileSource {
   readonly #options: ProfilerOptions;
   readonly #startedAtMs: number;
   readonly #patterns = new KeyPatterns();
+  readonly #traffic = new TrafficCounter();
   readonly #totalsByRoute = new Map<string, Map<string, RouteTotals>>();
   readonly #findings = new Map<string, FindingSummary>();
   readonly #recent: ProfiledRequest[] = [];
@@ -53,6 +55,9 @@ export class Profiler implements ProfileSource {
     const request = this.#analyze(finished);
     this.#countRoute(request);
     this.#countFindings(request);
+    for (const { event } of finished.calls) {
+      this.#traffic.add(finished.region, event);
+    }
     this.#recent.push(request);
     this.#recentCalls += request.calls.length;
     while (this.#recent.length > RECENT_REQUESTS_MAX || this.#recentCalls > RECENT_CALLS_MAX) {
@@ -84,6 +89,7 @@ export class Profiler implements ProfileSource {
       regions,
       routes,
       findings: [...this.#findings.values()].sort((a, b) => b.durationMs - a.durationMs),
+      traffic: this.#traffic.snapshot(),
       requests: [...this.#recent],
     };
   }
