@@ -1,11 +1,11 @@
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { mustFindCluster } from "./find-cluster.ts";
-import type { ClusterRecord } from "./live/cluster-record.ts";
+import { type ClusterRecord, grpcAddressOf, httpUrlOf } from "./live/cluster-record.ts";
 import { writePid } from "./processes/cluster-processes.ts";
 import { readClusterRecord } from "./processes/process-site.ts";
 import { clustersFolderOf, findClusters, removePointers, writePointer } from "./processes/started-clusters.ts";
@@ -85,4 +85,11 @@ test("stopCluster: ends a paused process, and does nothing the second time", asy
   expect((await stopCluster(cluster)).stopped).toEqual(["local-a"]);
   expect(child.signalCode ?? (await once(child, "exit"))[1]).toBe("SIGTERM");
   expect(await stopCluster(cluster)).toEqual({ stopped: [], killed: [] });
+});
+
+test.each(["::1", "[::1]"])("mustFindCluster: the IPv6 host %s of a cluster file has brackets in addresses", (host) => {
+  const datacenters = [{ datacenter: "a", region: "local", host, grpcPort: 7400, httpPort: 8400 }];
+  writeFileSync(join(folder, "ours.json"), JSON.stringify({ id: "ours", topology: "local", datacenters }));
+  const nodes = mustFindCluster(folder, "ours.json").datacenters;
+  expect(nodes.flatMap((node) => [grpcAddressOf(node), httpUrlOf(node)])).toEqual(["[::1]:7400", "http://[::1]:8400"]);
 });

@@ -87,6 +87,8 @@ export class ResponseWriter {
     if (!this.gone) {
       this.#response.statusCode = 200;
       this.#response.setHeader("content-type", contentType);
+      // By default nginx buffers a response until its buffer is full, which a watch may never do.
+      this.#response.setHeader("x-accel-buffering", "no");
     }
   }
 

@@ -155,6 +155,16 @@ test("watch: while an audit runs its polls carry the client's words, and what wa
   expect(words.every((each) => each?.remembered?.name === "shop")).toBe(true);
 });
 
+test("watch: tells nginx not to buffer the response", async () => {
+  const { kvConnect } = setUp();
+  await using client = await openRawClient(kvConnect, "http1");
+  const headers = headersOf(await exchange(client, "/"));
+  const response = await client.stream({ path: "/strong/watch", headers, body: watchOne });
+  expect(response).toHaveProperty(["headers", "x-accel-buffering"], "no");
+  response.destroy();
+  await kvConnect.drain();
+});
+
 test("versions: 1 has headers of its own, a missing one is refused, and so is a wrong database id", async () => {
   const { kvConnect } = setUp();
   await using client = await openRawClient(kvConnect, "http1");

@@ -102,6 +102,7 @@ function nodeStatus({ config, log, replica, reads, traffic, emulatedWan }: Admin
       regionLeaseMs: config.regionLeaseMs,
       links: { enabled: emulatedWan.enabled, active: emulatedWan.active },
       flushDelayMs: log.flushDelayMs,
+      isExposedByUpgrade: config.protection.isExposedByUpgrade,
     },
   };
 }

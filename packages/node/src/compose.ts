@@ -18,7 +18,13 @@ import {
   type ReplicaSettings,
   SNAPSHOT_CHUNK_BYTES,
 } from "@kvorum/replica";
-import { openLmdbStores, SlowLogStore, type Stores } from "@kvorum/storage";
+import {
+  openLmdbStores,
+  removeProtectionExemption,
+  SlowLogStore,
+  type Stores,
+  saveProtectionExemption,
+} from "@kvorum/storage";
 import {
   createEmulatedWan,
   createWallClock,
@@ -68,7 +74,7 @@ export async function startNode(
   await using opened = new AsyncDisposableStack();
   const { cluster, datacenter, dataDirectory } = config;
   const certificates = opened.use(openCertificates(config, logger));
-  const stores = opened.use(await openLmdbStores({ directory: dataDirectory, identity: { cluster, datacenter } }));
+  const stores = opened.use(await openStores(config));
   const clock = createWallClock({ offsetMs: config.wallOffsetMs });
   const log = new SlowLogStore(stores.log, clock);
   opened.defer(() => log.close());
@@ -119,6 +125,17 @@ export async function startNode(
   logger.info({ grpcPort: grpc.port, httpPort: http.port, dataDirectory }, "serving");
   const parts = opened.move();
   return { grpcPort: grpc.port, httpPort: http.port, stop: () => stopNode([replica, kvConnect], parts) };
+}
+
+async function openStores({ cluster, datacenter, dataDirectory, protection }: NodeConfig): Promise<Stores> {
+  if (protection.isExempt) {
+    await saveProtectionExemption(dataDirectory);
+  }
+  const stores = await openLmdbStores({ directory: dataDirectory, identity: { cluster, datacenter } });
+  if (!protection.isExempt) {
+    await removeProtectionExemption(dataDirectory);
+  }
+  return stores;
 }
 
 interface ReplicaParts {

@@ -8,6 +8,7 @@ import { type DatacenterId, decodeText, KvorumError, parseDatacenterId, parseReg
 import type { MemberAddress } from "@kvorum/protocol";
 import type { Configuration } from "@kvorum/raft";
 import { ADVERSARY_BOUND_MS_MAX, OPERATIONS_OPEN_MAX } from "@kvorum/replica";
+import { hasProtectionExemption } from "@kvorum/storage";
 import {
   createTopology,
   datacentersOf,
@@ -81,7 +82,11 @@ const settingsSchema = z.strictObject({
   dataDirectory: z.string().min(1),
   /** A topology as an object, the name of a preset, or the path of a YAML file, from the configuration file's folder. */
   topology: z.union([z.string(), z.looseObject({})]),
-  host: z.string().default("127.0.0.1"),
+  /** An IPv6 address may have brackets, as in a URL. */
+  host: z
+    .string()
+    .default("127.0.0.1")
+    .transform((host) => host.replace(/^\[(.*)\]$/, "$1")),
   grpcPort: port,
   httpPort: port,
   sharedHttpPort: port.optional(),
@@ -222,6 +227,7 @@ function createConfig(settings: Settings, origin: SettingsOrigin): NodeConfig {
     throw new KvorumError("invalid_config", `${origin.source}: peers has no address for ${missing.join(", ")}`);
   }
   const configuration = configurationOf(settings, topology, origin);
+  const hasExemption = hasProtectionExemption(settings.dataDirectory, { cluster: settings.cluster, datacenter });
   return {
     ...settings,
     datacenter,
@@ -231,7 +237,7 @@ function createConfig(settings: Settings, origin: SettingsOrigin): NodeConfig {
     sharedHttpPort: settings.sharedHttpPort,
     adversaryBoundMs: settings.adversaryBoundMs,
     accessToken: settings.accessToken,
-    protection: protectionFrom(settings, origin.folder),
+    protection: protectionFrom({ ...settings, hasExemption }, origin.folder),
     logFile: settings.logFile,
   };
 }

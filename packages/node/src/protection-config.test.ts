@@ -5,7 +5,7 @@ const TLS = { tlsCert: "a.crt", tlsKey: "a.key", tlsCa: "ca.crt" };
 const ROOT = { rootToken: "0123456789abcdef".repeat(2) };
 
 function protectionOf(host: string, settings: object = {}): ProtectionConfig {
-  return protectionFrom({ ...settings, ...protectionSchema.parse(settings), host }, "/etc/kvorum");
+  return protectionFrom({ hasExemption: false, ...settings, ...protectionSchema.parse(settings), host }, "/etc/kvorum");
 }
 
 test("protection: loopback needs none, anything else both TLS and tokens", () => {
@@ -33,4 +33,12 @@ test("protection: half of TLS, a weak root token and a second kind of token are 
   expect(() => protectionOf("::1", { rootToken: "" })).toThrow("32 or more");
   expect(() => protectionOf("::1", { ...ROOT, accessToken: "other" })).toThrow("leave it out");
   expect(protectionOf("::1", { rootToken: `${ROOT.rootToken}\r\n` })).toMatchObject(ROOT);
+});
+
+test("protection: an exempt data directory needs none, until it has had both", () => {
+  const exempt = { hasExemption: true };
+  expect(protectionOf("0.0.0.0", exempt)).toMatchObject({ isExempt: true, isExposedByUpgrade: true });
+  expect(protectionOf("::1", exempt)).toMatchObject({ isExempt: true, isExposedByUpgrade: false });
+  expect(protectionOf("::", { ...exempt, unprotected: "anybody-may-read-and-write" }).isExposedByUpgrade).toBe(false);
+  expect(protectionOf("::", { ...exempt, ...TLS, ...ROOT }).isExempt).toBe(false);
 });

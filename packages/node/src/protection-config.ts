@@ -12,8 +12,12 @@ export interface ProtectionConfig {
   readonly wantsClientCertificates: boolean;
   /** Opens everything, the same at all nodes; null: nobody is asked for a token of the cluster. */
   readonly rootToken: string | null;
-  /** It listens beyond loopback without TLS or without tokens, as it was told to. */
+  /** It listens beyond loopback without TLS or without tokens. */
   readonly isExposed: boolean;
+  /** Its data directory is from a release that required neither, and it has not had both since. */
+  readonly isExempt: boolean;
+  /** It is exposed without KVORUM_UNPROTECTED, and starts only because it is exempt. */
+  readonly isExposedByUpgrade: boolean;
 }
 
 const CONSENT = "anybody-may-read-and-write";
@@ -31,6 +35,8 @@ export const protectionSchema = z.object({
 });
 type Settings = z.output<typeof protectionSchema> & {
   readonly host: string;
+  /** Of the data directory. */
+  readonly hasExemption: boolean;
   readonly accessToken?: string | undefined;
 };
 
@@ -46,13 +52,16 @@ export function protectionFrom(settings: Settings, folder: string): ProtectionCo
     ...(rootToken === null ? ["a root token (KVORUM_ROOT_TOKEN_FILE)"] : []),
   ];
   const isExposed = missing.length > 0 && !isLoopback(settings.host);
-  if (isExposed && settings.unprotected === undefined) {
+  const isExempt = missing.length > 0 && settings.hasExemption;
+  const lacksConsent = isExposed && settings.unprotected === undefined;
+  if (lacksConsent && !isExempt) {
     refuse(
       `other machines can reach ${settings.host}, so this datacenter needs ${missing.join(" and ")}: kvorum cert makes the files. ` +
         `In a network that you trust, say KVORUM_UNPROTECTED=${CONSENT} instead`,
     );
   }
-  return { tlsFiles, rootToken, isExposed, wantsClientCertificates: settings.clientCertificates === "required" };
+  const wantsClientCertificates = settings.clientCertificates === "required";
+  return { tlsFiles, rootToken, wantsClientCertificates, isExposed, isExempt, isExposedByUpgrade: lacksConsent };
 }
 
 function tlsFilesFrom({ tlsCert, tlsKey, tlsCa, clientCertificates }: Settings, folder: string): TlsParts | null {

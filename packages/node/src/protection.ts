@@ -33,9 +33,21 @@ export function openCertificates(config: NodeConfig, logger: Logger): Certificat
 
 export function createProtection(parts: ProtectionParts): Protection {
   const { config, certificates, replica, state, logger, countRefusal } = parts;
-  const { rootToken, wantsClientCertificates, isExposed } = config.protection;
+  const { rootToken, wantsClientCertificates, isExposed, isExposedByUpgrade } = config.protection;
   if (isExposed) {
     logger.warn({ host: config.host }, "unprotected: whoever reaches this datacenter may read and write");
+  }
+  if (isExposedByUpgrade) {
+    logger.warn(
+      {
+        host: config.host,
+        reason:
+          "it starts without TLS and a root token only because its data directory is from a release that did not require them",
+        remedy:
+          "create both with kvorum cert, or in a trusted network set KVORUM_UNPROTECTED=anybody-may-read-and-write",
+      },
+      "unprotected_after_upgrade",
+    );
   }
   const tls = certificates === undefined ? null : { certificates, wantsClientCertificates };
   const logRefusal = createRefusalLog(logger);

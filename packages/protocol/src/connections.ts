@@ -129,6 +129,8 @@ export interface NodeRuntime {
   readonly regionLeaseMs: number;
   readonly links: { readonly enabled: boolean; readonly active: readonly LinkChange[] };
   readonly flushDelayMs: number;
+  /** It listens beyond loopback without TLS or tokens, which only its data directory of an earlier release permits. */
+  readonly isExposedByUpgrade: boolean;
 }
 
 /** How many messages went to another datacenter, by what they were for. */

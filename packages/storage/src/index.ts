@@ -1,4 +1,9 @@
 export type { DataIdentity } from "./folder/data-identity.ts";
+export {
+  hasProtectionExemption,
+  removeProtectionExemption,
+  saveProtectionExemption,
+} from "./folder/protection-exemption.ts";
 export { MEMORY_MARGIN_BYTES } from "./limits.ts";
 export type { StateOrigin } from "./lmdb/state-folders.ts";
 export {

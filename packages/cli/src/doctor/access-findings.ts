@@ -44,6 +44,7 @@ export function accessFindings(examination: Examination): readonly Finding[] {
       datacenters.flatMap(reachProblems),
       `both ports of ${counted(datacenters.length, "datacenter")}`,
     ),
+    ...findingsOf("protection", datacenters.flatMap(exposureProblems), null),
     ...tlsFindings(examination),
     ...findingsOf("token", datacenters.flatMap(tokenProblems), isLetIn ? "this caller may operate the cluster" : null),
   ];
@@ -66,6 +67,17 @@ function reachProblems({ datacenter, knocks, failure }: Examined): readonly Prob
       remedy: 'look at "grpcPort" and "tls" in the cluster file, then at its log',
     },
   ];
+}
+
+function exposureProblems({ datacenter: where, status }: Examined): readonly Problem[] {
+  if (status?.runtime?.isExposedByUpgrade !== true) {
+    return [];
+  }
+  const what =
+    "UNPROTECTED: listens beyond loopback without TLS or a root token, which only its data directory of an earlier release permits";
+  const remedy =
+    "create both with kvorum cert, or in a trusted network set KVORUM_UNPROTECTED=anybody-may-read-and-write";
+  return [{ verdict: "warning", where, what, remedy }];
 }
 
 function tlsFindings(examination: Examination): readonly Finding[] {

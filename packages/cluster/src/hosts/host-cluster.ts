@@ -1,4 +1,5 @@
 // A cluster on other hosts, described by a file: its topology, and where each datacenter is reached from here.
+import { isIPv6 } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
@@ -22,7 +23,8 @@ const fileSchema = z.strictObject({
     z.strictObject({
       datacenter: z.string().transform(parseDatacenterId),
       region: z.string().transform(parseRegion),
-      host: z.string(),
+      /** In an address with a port, IPv6 needs brackets. */
+      host: z.string().transform((host) => (isIPv6(host) ? `[${host}]` : host)),
       grpcPort: z.number().int(),
       httpPort: z.number().int(),
     }),

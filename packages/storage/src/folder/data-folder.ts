@@ -5,6 +5,7 @@
 //   log/files/      the log (log-file/); beside it holder/, the container that has the folder open (container-lock.ts)
 //   state.json …    the state and its checkpoint (state-folders.ts)
 //   ballast         room that is held back for a full disk (disk/ballast.ts)
+//   protection-exemption   only in a directory of release 32358b2 (protection-exemption.ts)
 //   branches/       the LMDB environment of quarantined branches, once there is one
 import { access, constants, mkdir } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,4 +1,5 @@
 // Whose data a folder holds, in identity.json: written before anything else is. Only its format ever changes.
+import { readFileSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type DatacenterId, isError, KvorumError } from "@kvorum/base";
@@ -31,6 +32,15 @@ export async function checkIdentity(directory: string, expected: DataIdentity): 
   }
   if (found === undefined) {
     await checkNew(directory);
+  }
+}
+
+/** Whether the directory is this datacenter's, and only releases with the log in LMDB have opened it. */
+export function hasFirstFormat(directory: string, identity: DataIdentity): boolean {
+  try {
+    return readFileSync(pathIn(directory), "utf8") === identityText(identity, FORMAT_VERSION_LMDB_LOG);
+  } catch {
+    return false; // opening the directory reports what is wrong with it
   }
 }
 

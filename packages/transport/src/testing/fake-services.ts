@@ -64,6 +64,7 @@ export const FAKE_STATUS: NodeStatus = {
     monotonicAtMs: 99.5,
     wallAtMs: 1_700_000_000_000,
     regionLeaseMs: 10_000,
+    isExposedByUpgrade: true,
     links: { enabled: true, active: [] },
     flushDelayMs: 20,
   },

@@ -9,6 +9,7 @@ export interface NodeRuntime {
   'regionLeaseMs'?: (number | string);
   'links'?: (_kvorum_v1_ConfigureWanResponse | null);
   'flushDelayMs'?: (number | string);
+  'isExposedByUpgrade'?: (boolean);
 }
 
 export interface NodeRuntime__Output {
@@ -18,4 +19,5 @@ export interface NodeRuntime__Output {
   'regionLeaseMs': (number);
   'links': (_kvorum_v1_ConfigureWanResponse__Output | null);
   'flushDelayMs': (number);
+  'isExposedByUpgrade': (boolean);
 }
