@@ -2,7 +2,7 @@
 // One cluster for all of it, and a second one from its backup.
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { type Kv, type KvKey, openKv } from "@kvorum/sdk";
@@ -313,3 +313,19 @@ async function fillForBackup(): Promise<{ readonly versionstamp: string }> {
   await using kv = await openDatabase();
   return await kv.set(["brief"], "soon gone", { expireIn: 4_000 });
 }
+
+test("an embedded store: import, backup through a pipe, restore and export keep its records; up refuses its folder", async () => {
+  const line = '{"key":["a"],"value":1}\n';
+  expect(await workplace.pipe(line, "import", "--embedded", "store")).toMatchObject({ exitCode: 0 });
+  const backup = workplace.start("backup", "-", "--embedded", "store");
+  writeFileSync(inFolder("store.backup"), Buffer.concat((await backup.stdout?.toArray()) ?? []));
+  await workplace.json("restore", "store.backup", "--embedded", "--data", "restored-store");
+  expect((await workplace.run("export", "--embedded", "restored-store")).stdout).toContain('{"key":["a"],"value":1,');
+  expect(await workplace.run("export", "--embedded", "none")).toMatchObject({ exitCode: 2 });
+  const before = readdirSync(inFolder("store"));
+  expect(await workplace.run("up", "--data", "store", "--detach")).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining("no cluster"),
+  });
+  expect(readdirSync(inFolder("store"))).toEqual(before);
+});

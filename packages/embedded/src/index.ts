@@ -8,7 +8,7 @@ export type {
 } from "@kvorum/cluster/emulated";
 export { type CreateClusterOptions, createCluster } from "@kvorum/cluster/emulated";
 export type { KvTarget, OpenKvOptions } from "@kvorum/sdk";
-export { openDenoPath } from "./open-deno-path.ts";
+export { openDenoPath, storeFolderOf } from "./open-deno-path.ts";
 export { openKv } from "./open-kv.ts";
 export {
   installRoutedOpenKv,
@@ -16,4 +16,4 @@ export {
   type RouteOpenKvOptions,
   routeOpenKv,
 } from "./routing/route-open-kv.ts";
-export { openFolderStore, openMemoryStore } from "./store/local-store.ts";
+export { openFolderReplica, openFolderStore, openMemoryStore, STORE_IDENTITY } from "./store/local-store.ts";

@@ -24,14 +24,17 @@ export async function openDenoPath(given: string | undefined): Promise<Kv> {
     return await openKv();
   }
   return await openKvWith(
-    (store) => (store.kind === "memory" ? openMemoryStore() : openFolderStore(folderOf(store.directory))),
+    (store) => (store.kind === "memory" ? openMemoryStore() : openFolderStore(storeFolderOf(store.directory))),
     path,
     {},
   );
 }
 
-/** Synchronous, so that concurrent opens in one process agree on the id. */
-function folderOf(path: string): string {
+/**
+ * The directory of the store at `path`. Where there is none yet, the file is created. Synchronous, so that concurrent opens in one
+ * process agree on the id.
+ */
+export function storeFolderOf(path: string): string {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats?.isDirectory()) {
     return path;

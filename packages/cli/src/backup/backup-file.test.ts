@@ -1,13 +1,13 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
+import { gunzipSync, gzipSync } from "node:zlib";
 import { createEpoch, createLogIndex, createTerm, createWallMs, parseDatacenterId } from "@kvorum/base";
 import type { StateChunk, StateRow } from "@kvorum/protocol";
 import { CHAIN_START, chainChecksum, checksumOfRows } from "@kvorum/replica";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Backup, verifyBackup } from "./read-backup.ts";
+import { Backup } from "./read-backup.ts";
 import { type WrittenBackup, writeBackup } from "./write-backup.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "kvorum-backup-"));
@@ -49,6 +49,11 @@ function write(name: string, from: AsyncIterable<StateChunk> = chunks()): Promis
   });
 }
 
+async function verifyBackup(file: string): Promise<void> {
+  await using backup = await Backup.open(file);
+  await backup.verify();
+}
+
 let whole: WrittenBackup;
 beforeAll(async () => {
   whole = await write("whole");
@@ -85,12 +90,13 @@ test("verifyBackup: a file that was cut, or has more to it, is refused", async (
   }
 });
 
-test("verifyBackup: an export, or a backup that was packed, is named", async () => {
+test("verifyBackup: an export, a folder and a truncated gzip stream are named", async () => {
   const file = join(folder, "other");
   writeFileSync(file, '{"kvorum":"records","version":1,"database":""}\n');
   await expect(verifyBackup(file)).rejects.toThrow(/other is no backup but an export \(kvorum import reads it\)$/);
-  writeFileSync(file, gzipSync(readFileSync(whole.file)));
-  await expect(verifyBackup(file)).rejects.toThrow(/other is no backup but packed with gzip/);
+  writeFileSync(file, gzipSync(readFileSync(whole.file)).subarray(0, -20));
+  await expect(verifyBackup(file)).rejects.toThrow(/its gzip stream is damaged/);
+  await expect(verifyBackup(folder)).rejects.toThrow(/is a folder/);
 });
 
 test("writeBackup: a state that was not sent to its end, or not as it was read, leaves no file", async () => {
@@ -111,4 +117,11 @@ test("writeBackup: a state that was not sent to its end, or not as it was read, 
 
 test("writeBackup: a folder that does not exist is the user's mistake", async () => {
   await expect(write("none/file")).rejects.toMatchObject({ code: "invalid_argument" });
+});
+
+test("writeBackup: .gz is compressed and read back, and only the owner can read a backup", async () => {
+  const { file, facts } = await write("whole.gz");
+  expect(gunzipSync(readFileSync(file))).toHaveLength(facts.bytes);
+  await verifyBackup(file);
+  expect([file, whole.file].map((path) => statSync(path).mode & 0o077)).toEqual([0, 0]);
 });

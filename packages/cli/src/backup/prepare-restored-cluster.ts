@@ -1,15 +1,17 @@
 // The folder of a cluster that is to begin with a backup: made whole, or not left behind.
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
-import { type ClusterRecord, createRecord, planCluster, writeClusterRecord } from "@kvorum/cluster";
+import { type ClusterRecord, createRecord, listForeignFiles, planCluster, writeClusterRecord } from "@kvorum/cluster";
+import { STORE_IDENTITY } from "@kvorum/embedded";
 import type { Topology } from "@kvorum/wan";
 import type { BackupHeader } from "./backup-format.ts";
-import { verifyBackup } from "./read-backup.ts";
-import { restoreCluster } from "./restore-cluster.ts";
+import { Backup } from "./read-backup.ts";
+import { restoreCluster, restoreDatacenter } from "./restore-cluster.ts";
 
 export interface PrepareOptions {
+  /** `-`: standard input. */
   readonly file: string;
   readonly startFolder: string;
   readonly dataFolder: string;
@@ -32,26 +34,48 @@ export interface PreparedCluster {
  * @throws KvorumError invalid_argument — the folder is not empty, or there is no such backup
  * @throws KvorumError data_corrupt — the backup is not, byte for byte, what was written; disk_full, disk_failed
  */
-export async function prepareRestoredCluster(options: PrepareOptions): Promise<PreparedCluster> {
-  const { startFolder, dataFolder, hosts, signal, onProgress } = options;
-  const file = resolve(startFolder, options.file);
-  const folder = resolve(startFolder, dataFolder);
-  if (existsSync(folder) && readdirSync(folder).length > 0) {
-    throw new KvorumError("invalid_argument", `a backup is restored into an empty folder; ${folder} is not`);
-  }
-  onProgress(null);
-  const backup = await verifyBackup(file);
-  const settings = { ...options, settings: {}, detached: true };
-  const record = hosts === undefined ? await createRecord(planCluster(settings), settings) : { ...hosts, folder };
-  try {
-    await restoreCluster({ file, record, signal, onProgress });
+export function prepareRestoredCluster(options: PrepareOptions): Promise<PreparedCluster> {
+  const { hosts, signal, onProgress } = options;
+  return restoreInto(options, async (backup, folder) => {
+    const settings = { ...options, settings: {}, detached: true };
+    const record = hosts === undefined ? await createRecord(planCluster(settings), settings) : { ...hosts, folder };
+    await restoreCluster({ backup, record, signal, onProgress });
     // Last: what has no record is no cluster yet.
     if (hosts === undefined) {
       await writeClusterRecord(record);
     }
-    return { record, backup };
+    return { record, backup: backup.header };
+  });
+}
+
+/** Makes an embedded store of a backup. @throws as prepareRestoredCluster */
+export function prepareRestoredStore(options: SourceAndTarget): Promise<BackupHeader> {
+  return restoreInto(options, async (backup, directory) => {
+    await restoreDatacenter({ directory, identity: STORE_IDENTITY }, { backup, isVoter: true, signal: options.signal });
+    return backup.header;
+  });
+}
+
+type SourceAndTarget = Pick<PrepareOptions, "file" | "startFolder" | "dataFolder" | "signal" | "onProgress">;
+
+async function restoreInto<T>(
+  { file, startFolder, dataFolder, signal, onProgress }: SourceAndTarget,
+  fill: (backup: Backup, folder: string) => Promise<T>,
+): Promise<T> {
+  const folder = resolve(startFolder, dataFolder);
+  if (listForeignFiles(folder).length > 0) {
+    throw new KvorumError("invalid_argument", `a backup is restored into an empty folder; ${folder} is not`);
+  }
+  onProgress(null);
+  await using backup = await Backup.open(file === "-" ? "/dev/stdin" : resolve(startFolder, file), signal);
+  await backup.verify();
+  const isNew = !existsSync(folder);
+  try {
+    return await fill(backup, folder);
   } catch (error) {
-    await rm(folder, { recursive: true, force: true });
+    // A folder that was there stays, with its hidden files: it may be a mount point.
+    const made = isNew ? [folder] : listForeignFiles(folder).map((name) => join(folder, name));
+    await Promise.all(made.map((path) => rm(path, { recursive: true, force: true })));
     throw error;
   }
 }

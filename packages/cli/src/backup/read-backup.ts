@@ -1,7 +1,11 @@
 // Reads the file of a backup and believes none of it: every row is checked before it is handed on.
-import { type FileHandle, open } from "node:fs/promises";
+import { createReadStream } from "node:fs";
+import { type FileHandle, open, stat } from "node:fs/promises";
+import { addAbortSignal, type Readable } from "node:stream";
+import { pipeline } from "node:stream/promises";
+import { createGunzip } from "node:zlib";
 import { KvorumError } from "@kvorum/base";
-import { assertBackup, FILE_BEGINNING_BYTES } from "@kvorum/cluster";
+import { assertBackup, FILE_BEGINNING_BYTES, isGzip, STDIN_PATHS, writeFailure } from "@kvorum/cluster";
 import { CHAIN_START, chainChecksum, checksumOfRows } from "@kvorum/replica";
 import { BACKUP_CHUNK_BYTES_MAX, BACKUP_HEADER_BYTES } from "../limits.ts";
 import {
@@ -12,18 +16,7 @@ import {
   decodeHeader,
   decodeRows,
 } from "./backup-format.ts";
-
-/**
- * Reads the whole file, and says what it is.
- * @throws KvorumError invalid_argument — there is no such file; data_corrupt — it is not, byte for byte, what was written
- */
-export async function verifyBackup(file: string): Promise<BackupHeader> {
-  await using backup = await Backup.open(file);
-  for await (const _chunk of backup.chunks()) {
-    // Reading checks.
-  }
-  return backup.header;
-}
+import { openSpool } from "./spool.ts";
 
 export class Backup implements AsyncDisposable {
   readonly header: BackupHeader;
@@ -36,14 +29,14 @@ export class Backup implements AsyncDisposable {
     this.header = header;
   }
 
-  /** @throws KvorumError as verifyBackup does, of the header and the size */
-  static async open(file: string): Promise<Backup> {
-    const handle = await open(file, "r").catch((cause) => {
-      throw new KvorumError("invalid_argument", `the backup ${file} cannot be opened`, { cause });
-    });
+  /**
+   * @param file may be a pipe, and compressed
+   * @throws KvorumError invalid_argument — there is no such file; data_corrupt — its header or size is not what was written
+   */
+  static async open(file: string, signal?: AbortSignal): Promise<Backup> {
+    const handle = await openSeekable(file, signal);
     try {
-      const { buffer } = await handle.read(new Uint8Array(FILE_BEGINNING_BYTES), 0, FILE_BEGINNING_BYTES, 0);
-      assertBackup(buffer, file);
+      assertBackup(await readBeginning(handle), file);
       const header = decodeHeader(await readAt(handle, 0, BACKUP_HEADER_BYTES));
       const { size } = await handle.stat();
       if (size !== header.bytes) {
@@ -53,6 +46,13 @@ export class Backup implements AsyncDisposable {
     } catch (error) {
       await handle.close();
       throw refusalOf(file, error);
+    }
+  }
+
+  /** Reads the whole file. @throws KvorumError data_corrupt — it is not, byte for byte, what was written */
+  async verify(): Promise<void> {
+    for await (const _chunk of this.chunks()) {
+      // Reading checks.
     }
   }
 
@@ -97,6 +97,58 @@ export class Backup implements AsyncDisposable {
     }
     return { rows, checksum, bytes };
   }
+}
+
+async function openSeekable(file: string, signal: AbortSignal | undefined): Promise<FileHandle> {
+  const handle = await openInput(file, signal);
+  if (!isGzip(await readBeginning(handle))) {
+    return handle;
+  }
+  const gunzip = createGunzip();
+  // An error of either stream reaches the reader of `gunzip`.
+  pipeline(handle.createReadStream({ start: 0 }), gunzip).catch(() => undefined);
+  return await copyToSpool(gunzip, signal).catch((error: unknown) => {
+    const isDamaged = error instanceof Error && "code" in error && String(error.code).startsWith("Z_");
+    throw isDamaged
+      ? refusalOf(file, new KvorumError("data_corrupt", `its gzip stream is damaged: ${error.message}`))
+      : error;
+  });
+}
+
+async function openInput(file: string, signal: AbortSignal | undefined): Promise<FileHandle> {
+  if (STDIN_PATHS.includes(file)) {
+    if (process.stdin.isTTY) {
+      throw new KvorumError("invalid_argument", "standard input is a terminal: pipe a backup into it, or name a file");
+    }
+    return await copyToSpool(process.stdin, signal);
+  }
+  const refuse = (cause: unknown): never => {
+    throw new KvorumError("invalid_argument", `the backup ${file} cannot be opened`, { cause });
+  };
+  const stats = await stat(file).catch(refuse);
+  if (stats.isDirectory()) {
+    throw new KvorumError("invalid_argument", `${file} is a folder: name the file of a backup`);
+  }
+  return stats.isFile() ? await open(file, "r").catch(refuse) : await copyToSpool(createReadStream(file), signal);
+}
+
+async function copyToSpool(source: Readable, signal: AbortSignal | undefined): Promise<FileHandle> {
+  const { handle, name } = await openSpool();
+  try {
+    for await (const bytes of signal === undefined ? source : addAbortSignal(signal, source)) {
+      await handle.writeFile(bytes).catch((error: unknown) => {
+        throw writeFailure(name, error);
+      });
+    }
+    return handle;
+  } catch (error) {
+    await handle.close();
+    throw error;
+  }
+}
+
+async function readBeginning(handle: FileHandle): Promise<Uint8Array> {
+  return (await handle.read(new Uint8Array(FILE_BEGINNING_BYTES), 0, FILE_BEGINNING_BYTES, 0)).buffer;
 }
 
 /** @throws KvorumError data_corrupt — the file ends before that */

@@ -9,12 +9,12 @@ import { createEpoch, createLogIndex, createTerm, type DatacenterId, type Epoch,
 import { type ClusterRecord, pathsOf } from "@kvorum/cluster";
 import { readClusterState, type StateWriter, writeClusterState } from "@kvorum/kv";
 import type { LogBase } from "@kvorum/raft";
-import { openLmdbStores, type Stores } from "@kvorum/storage";
+import { type LmdbStoresOptions, openLmdbStores } from "@kvorum/storage";
 import { votersOf } from "@kvorum/wan";
-import { Backup } from "./read-backup.ts";
+import type { Backup } from "./read-backup.ts";
 
 export interface RestoreOptions {
-  readonly file: string;
+  readonly backup: Backup;
   /** Of a cluster that was never started. */
   readonly record: ClusterRecord;
   readonly signal: AbortSignal;
@@ -22,23 +22,22 @@ export interface RestoreOptions {
 }
 
 /** @throws KvorumError data_corrupt — the backup is not what was written; data_mismatch, data_locked, disk_full, disk_failed */
-export async function restoreCluster({ file, record, signal, onProgress }: RestoreOptions): Promise<void> {
+export async function restoreCluster({ backup, record, signal, onProgress }: RestoreOptions): Promise<void> {
   const voters = votersOf(record.topology);
   for (const { datacenter } of record.datacenters) {
     onProgress(datacenter);
-    await using stores = await openLmdbStores({
-      directory: pathsOf(record, datacenter).data,
-      identity: { cluster: record.id, datacenter },
-    });
-    await restoreDatacenter(stores, { file, isVoter: voters.includes(datacenter), signal });
+    const target = { directory: pathsOf(record, datacenter).data, identity: { cluster: record.id, datacenter } };
+    await restoreDatacenter(target, { backup, isVoter: voters.includes(datacenter), signal });
   }
 }
 
-async function restoreDatacenter(
-  { log, state }: Stores,
-  { file, isVoter, signal }: { readonly file: string; readonly isVoter: boolean; readonly signal: AbortSignal },
+/** Fills one new data directory, of a node or an embedded store. @throws as restoreCluster */
+export async function restoreDatacenter(
+  target: LmdbStoresOptions,
+  { backup, isVoter, signal }: { readonly backup: Backup; readonly isVoter: boolean; readonly signal: AbortSignal },
 ): Promise<void> {
-  await using backup = await Backup.open(file);
+  await using stores = await openLmdbStores(target);
+  const { log, state } = stores;
   const { epoch, index, term, leaderTimeMs } = backup.header;
   const base: LogBase = { epoch, index, term, leaderTimeMs };
   const install = await state.beginInstall();

@@ -1,12 +1,15 @@
 // Writes what a node reads out of its state into the file of a backup. Under its own name the file is whole or not there.
-import { type FileHandle, open, rename, rm } from "node:fs/promises";
+import { write } from "node:fs";
+import { promisify } from "node:util";
 import { KvorumError } from "@kvorum/base";
-import { noSuchPlace, writeFailure } from "@kvorum/cluster";
+import { writeFailure } from "@kvorum/cluster";
 import { createVersionstamp, POSITION_MAX, versionstampToHex } from "@kvorum/keyspace";
 import type { StateChunk, StatePosition } from "@kvorum/protocol";
 import { CHAIN_START, chainChecksum, checksumOfRows } from "@kvorum/replica";
 import { BACKUP_HEADER_BYTES } from "../limits.ts";
+import { type OutputFile, openOutputFile, writeChunk } from "../output/output-file.ts";
 import { type BackupFacts, encodeChunk, encodeHeader } from "./backup-format.ts";
+import { openSpool, type Spool } from "./spool.ts";
 
 export interface BackupWriting {
   readonly chunks: AsyncIterable<StateChunk>;
@@ -32,23 +35,24 @@ export async function writeBackup({ chunks, nameFor, signal, onProgress }: Backu
   try {
     for await (const chunk of chunks) {
       signal.throwIfAborted();
-      draft ??= await Draft.begin(chunk, nameFor);
+      draft ??= Draft.begin(chunk, nameFor);
       await draft.add(chunk);
       onProgress(draft.rows, draft.rowsTotal);
     }
     if (draft === undefined) {
       throw new KvorumError("data_corrupt", "the node answered with no state");
     }
-    return await draft.finish();
-  } catch (error) {
-    await draft?.abandon();
-    throw error;
+    return await draft.finish(signal);
+  } finally {
+    await draft?.dispose();
   }
 }
 
 class Draft {
   readonly #file: string;
-  readonly #handle: FileHandle;
+  readonly #output: OutputFile;
+  /** Null: the output is seekable. */
+  #spool: Spool | null = null;
   readonly #position: StatePosition;
   #chunks = 0;
   #bytes = BACKUP_HEADER_BYTES;
@@ -56,21 +60,17 @@ class Draft {
   #isWhole = false;
   rows = 0;
 
-  private constructor(file: string, handle: FileHandle, position: StatePosition) {
+  private constructor(file: string, position: StatePosition) {
     this.#file = file;
-    this.#handle = handle;
+    this.#output = openOutputFile(file, "w", { isPrivate: true });
     this.#position = position;
   }
 
-  static async begin({ position }: StateChunk, nameFor: BackupWriting["nameFor"]): Promise<Draft> {
+  static begin({ position }: StateChunk, nameFor: BackupWriting["nameFor"]): Draft {
     if (position === null) {
       throw new KvorumError("data_corrupt", "the first chunk of a state says where it stands; this one does not");
     }
-    const file = nameFor(position);
-    const handle = await open(draftOf(file), "w").catch((error: unknown) => {
-      throw noSuchPlace(file, error);
-    });
-    return new Draft(file, handle, position);
+    return new Draft(nameFor(position), position);
   }
 
   get rowsTotal(): number {
@@ -83,33 +83,48 @@ class Draft {
       throw new KvorumError("data_corrupt", `chunk ${this.#chunks} of the state is not what the node sent`);
     }
     const bytes = encodeChunk({ rows, checksum });
-    await this.#handle.write(bytes, 0, bytes.length, this.#bytes).catch(this.#fail);
+    await this.#writeAt(this.#bytes, bytes);
     this.#bytes += bytes.length;
     this.#chunks += 1;
     this.rows += rows.length;
     this.#isWhole = isLast;
   }
 
-  async finish(): Promise<WrittenBackup> {
+  async finish(signal: AbortSignal): Promise<WrittenBackup> {
     if (!this.#isWhole) {
       throw new KvorumError("data_corrupt", `the state ended after ${this.#chunks} chunks, before its last one`);
     }
     const facts = this.#facts();
-    await this.#handle.write(encodeHeader(facts), 0, BACKUP_HEADER_BYTES, 0).catch(this.#fail);
-    await this.#handle.sync().catch(this.#fail);
-    await this.#handle.close();
-    await rename(draftOf(this.#file), this.#file);
+    await this.#writeAt(0, encodeHeader(facts));
+    for await (const bytes of this.#spool?.handle.createReadStream({ start: 0, autoClose: false }) ?? []) {
+      await writeChunk(this.#output, bytes, signal);
+      signal.throwIfAborted();
+    }
+    await this.#output.close();
     return { file: this.#file, facts };
   }
 
-  async abandon(): Promise<void> {
-    await this.#handle.close();
-    await rm(draftOf(this.#file), { force: true });
+  /** Keeps the file only if it was finished. */
+  async dispose(): Promise<void> {
+    await this.#output.abort();
+    await this.#spool?.handle.close();
   }
 
-  readonly #fail = (error: unknown): never => {
-    throw writeFailure(this.#file, error);
-  };
+  async #writeAt(offset: number, bytes: Uint8Array): Promise<void> {
+    let fd = this.#output.seekableFd;
+    if (fd === null) {
+      this.#spool ??= await openSpool();
+      fd = this.#spool.handle.fd;
+    }
+    try {
+      // On a disk that is nearly full, a write takes only a part and reports no error.
+      for (let done = 0; done < bytes.length; ) {
+        done += (await promisify(write)(fd, bytes, done, bytes.length - done, offset + done)).bytesWritten;
+      }
+    } catch (error) {
+      throw writeFailure(this.#spool?.name ?? this.#file, error);
+    }
+  }
 
   #facts(): BackupFacts {
     const { cluster, datacenter, epoch, index, term, leaderTimeMs } = this.#position;
@@ -129,8 +144,4 @@ class Draft {
       checksum: this.#chained,
     };
   }
-}
-
-function draftOf(file: string): string {
-  return `${file}.partial`;
 }

@@ -1,6 +1,6 @@
 // kvorum backup: the whole state of one replica in a file.
-import { existsSync, statSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { mkdirSync, statSync } from "node:fs";
+import { join, sep } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import {
   type ClusterRecord,
@@ -12,17 +12,18 @@ import {
   withAdmin,
 } from "@kvorum/cluster";
 import { createVersionstamp, versionstampToHex } from "@kvorum/keyspace";
-import type { StatePosition } from "@kvorum/protocol";
+import type { StateChunk, StatePosition } from "@kvorum/protocol";
 import { Command } from "commander";
 import { type WrittenBackup, writeBackup } from "../backup/write-backup.ts";
+import { embeddedOption, findStore, readStoreState, type StoreOptions } from "../data/embedded-store.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { createTransferProgress } from "../frame/transfer-progress.ts";
 import { clusterOption, examplesText, jsonOption } from "../input/options.ts";
+import { resolveOutputPath, STDOUT_PATH } from "../output/output-file.ts";
 
-interface BackupOptions extends OutputOptions {
-  readonly cluster?: string;
+interface BackupOptions extends OutputOptions, StoreOptions {
   readonly datacenter?: string;
 }
 
@@ -31,9 +32,13 @@ export function createBackupCommand(context: CliContext): Command {
     .description(
       "save the state of one replica at one moment: all databases, queues and expiries; writes go on meanwhile",
     )
-    .argument("<file or dir>", "a new file, or a folder for a file that is named after what is in it")
+    .argument(
+      "<file or dir>",
+      "a new file (.gz: compressed), - for standard output, or a folder for a file that is named after its contents",
+    )
     .option("--datacenter <datacenter>", "whose state (default: the leader's, which lacks no acknowledged commit)")
     .addOption(clusterOption())
+    .addOption(embeddedOption())
     .addOption(jsonOption())
     .addHelpText(
       "after",
@@ -45,10 +50,27 @@ export function createBackupCommand(context: CliContext): Command {
 async function runBackup(context: CliContext, target: string, options: BackupOptions): Promise<void> {
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
-    const record = mustFindCluster(context.folder, options.cluster);
-    const node = await chooseNode(record, options.datacenter);
-    return report(await takeBackup(context, { target, node, signal: interruption.signal }));
+    const path = resolveOutputPath(context.folder, target);
+    assertTarget(context, path, options);
+    const save = (chunks: AsyncIterable<StateChunk>): Promise<WrittenBackup> =>
+      takeBackup(context, { path, chunks, signal: interruption.signal });
+    const store = await findStore(context, options, { mayCreate: false });
+    if (store !== undefined) {
+      return report(context, await save(readStoreState(store)));
+    }
+    const node = await chooseNode(mustFindCluster(context.folder, options.cluster), options.datacenter);
+    return report(context, await withAdmin(node, (admin) => save(admin.readState())));
   });
+}
+
+/** @throws KvorumError invalid_argument — standard output is a terminal, or is needed for --json */
+function assertTarget({ stdout }: CliContext, path: string, { json }: BackupOptions): void {
+  if (path === STDOUT_PATH && json === true) {
+    throw new KvorumError("invalid_argument", "--json needs a file to back up to");
+  }
+  if (path === STDOUT_PATH && stdout.isTty) {
+    throw new KvorumError("invalid_argument", "a backup is binary: redirect standard output, or name a file");
+  }
 }
 
 /** @throws KvorumError unreachable — no datacenter answers */
@@ -71,45 +93,55 @@ async function chooseNode(record: ClusterRecord, named: string | undefined): Pro
 }
 
 interface Taking {
-  readonly target: string;
-  readonly node: DatacenterRecord;
+  readonly path: string;
+  readonly chunks: AsyncIterable<StateChunk>;
   readonly signal: AbortSignal;
 }
 
-async function takeBackup(context: CliContext, { target, node, signal }: Taking): Promise<WrittenBackup> {
-  const path = resolve(context.folder, target);
-  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+async function takeBackup(context: CliContext, { path, chunks, signal }: Taking): Promise<WrittenBackup> {
   const progress = createTransferProgress(context, "saved");
   try {
-    return await withAdmin(node, (admin) =>
-      writeBackup({
-        chunks: admin.readState(),
-        nameFor: (position) => mustBeNew(isFolder ? join(path, nameOf(position)) : path),
-        signal,
-        onProgress: (rows, rowsTotal) => progress.show(rows, rowsTotal === 0 ? null : Math.min(1, rows / rowsTotal)),
-      }),
-    );
+    return await writeBackup({
+      chunks,
+      nameFor: (position) => (path === STDOUT_PATH ? path : mustBeNew(fileIn(path, position))),
+      signal,
+      onProgress: (rows, rowsTotal) => progress.show(rows, rowsTotal === 0 ? null : Math.min(1, rows / rowsTotal)),
+    });
   } finally {
     progress.clear();
   }
+}
+
+/** A name that ends in a slash is a folder, made if it is missing. */
+function fileIn(path: string, position: StatePosition): string {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined && path.endsWith(sep)) {
+    mkdirSync(path, { recursive: true });
+  }
+  return stats?.isDirectory() === true || path.endsWith(sep) ? join(path, nameOf(position)) : path;
 }
 
 function nameOf({ cluster, epoch, index }: StatePosition): string {
   return `${cluster}-${versionstampToHex(createVersionstamp({ epoch, index, position: 0 })).slice(0, -4)}.backup`;
 }
 
-/** @throws KvorumError invalid_argument — there is something of that name */
+/** @throws KvorumError invalid_argument — there is a regular file of that name */
 function mustBeNew(file: string): string {
-  if (existsSync(file)) {
+  if (statSync(file, { throwIfNoEntry: false })?.isFile() === true) {
     throw new KvorumError("invalid_argument", `${file} exists already: a backup is written over nothing`);
   }
   return file;
 }
 
-function report({ file, facts }: WrittenBackup): CommandReport {
+function report(context: CliContext, { file, facts }: WrittenBackup): CommandReport | null {
   const { cluster, datacenter, versionstamp, epoch, index, rows, bytes } = facts;
+  const summary = `${rows} rows of ${datacenter} at versionstamp ${versionstamp}, ${bytes} bytes`;
+  if (file === STDOUT_PATH) {
+    context.stderr.write(context.errorPaint.faint(`${summary}\n`));
+    return null;
+  }
   return {
     document: { ok: true, file, cluster, datacenter, versionstamp, epoch, index, rows, bytes },
-    text: `${rows} rows of ${datacenter} at versionstamp ${versionstamp}, ${bytes} bytes in ${file}\n`,
+    text: `${summary} in ${file}\n`,
   };
 }

@@ -1,5 +1,4 @@
 // kvorum bench: what kvorum does on this machine, beside another store or the machine's floor in the same run.
-import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import type { BenchReport, GrowthBenchOptions } from "@kvorum/bench";
 import { Argument, Command } from "commander";
@@ -8,7 +7,7 @@ import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { examplesText, jsonOption } from "../input/options.ts";
 import { counted } from "../output/counted.ts";
-import { type OutputFile, openOutputFile } from "../output/output-file.ts";
+import { type OutputFile, openOutputFile, resolveOutputPath } from "../output/output-file.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 import { type Column, formatTable } from "../output/table.ts";
 
@@ -64,11 +63,13 @@ async function runBenchCommand(context: CliContext, part: Part, options: BenchCo
     if (part !== "growth" && (large || chart !== undefined)) {
       throw new KvorumError("invalid_argument", "--chart and --large are for `kvorum bench growth`");
     }
-    const chartFile = chart === undefined ? null : openOutputFile(resolve(context.folder, chart), "w");
+    const chartFile = chart === undefined ? null : openOutputFile(resolveOutputPath(context.folder, chart), "w");
     context.stderr.write(`this takes about ${counted(MINUTES[part][quick ? 1 : 0], "minute")}\n`);
     const progress = createProgressLine(context.stderr, context.errorPaint);
     const onProgress = (message: string): void => progress.show(message, null);
-    const report = await measure(part, { quick, large, interruption, onProgress }, chartFile);
+    const report = await measure(part, { quick, large, interruption, onProgress }, chartFile).finally(() =>
+      chartFile?.abort(),
+    );
     progress.clear();
     return describe(context, report);
   });

@@ -1,7 +1,5 @@
 // kvorum branch list | show | export | apply | certificate: what forced failovers left behind, and what can be done with it.
 
-import { writeFile } from "node:fs/promises";
-import { resolve } from "node:path";
 import { type ClusterRecord, mustFindCluster, mustFindDatacenter, withAdmin } from "@kvorum/cluster";
 import type { BranchApplyProgress } from "@kvorum/protocol";
 import { Command, Option } from "commander";
@@ -11,6 +9,7 @@ import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { clusterOption, examplesText, integerBetween, jsonOption } from "../input/options.ts";
 import { BRANCH_LIMIT_DEFAULT, BRANCH_LIMIT_MAX } from "../limits.ts";
+import { resolveOutputPath, STDOUT_PATH, writeOutputFile } from "../output/output-file.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 import { formatTable } from "../output/table.ts";
 import { createCertificateCommand } from "./branch-certificate.ts";
@@ -81,7 +80,7 @@ function createExportCommand(context: CliContext): Command {
         const record = mustFindCluster(context.folder, options.cluster);
         const branch = await mustFindBranch(record, id);
         if (options.out !== undefined) {
-          return exportToFile(readCommands(record, branch), resolve(context.folder, options.out));
+          return exportToFile(readCommands(record, branch), resolveOutputPath(context.folder, options.out));
         }
         const commands = await Array.fromAsync(readCommands(record, branch));
         return { document: { branch, commands }, text: commands.map(lineOf).join("") };
@@ -157,8 +156,11 @@ async function exportToFile(commands: AsyncIterable<CommandDocument>, file: stri
       yield lineOf(command);
     }
   };
-  await writeFile(file, lines());
-  return { document: { ok: true, file, commands: count }, text: `${count} commands in ${file}\n` };
+  await writeOutputFile(file, lines(), { isPrivate: true });
+  return {
+    document: { ok: true, file, commands: count },
+    text: file === STDOUT_PATH ? "" : `${count} commands in ${file}\n`,
+  };
 }
 
 function lineOf(command: CommandDocument): string {

@@ -1,15 +1,14 @@
 // kvorum export: the records of a database as lines of JSON.
-import { once } from "node:events";
-import { existsSync } from "node:fs";
-import { resolve } from "node:path";
+import { statSync } from "node:fs";
 import { KvorumError } from "@kvorum/base";
 import { parseKeyText } from "@kvorum/typed-json";
 import { Command } from "commander";
+import { embeddedOption, type StoreOptions, withStoreOrCluster } from "../data/embedded-store.ts";
 import { exportRecords } from "../data/export-records.ts";
 import { formatEnd, formatHeader, type RecordsHeader } from "../data/record-line.ts";
 import { type ExportPosition, resumeExport } from "../data/resume-export.ts";
 import type { CliContext } from "../frame/cli-context.ts";
-import { type ClientOptions, withSubmitter } from "../frame/client.ts";
+import type { ClientOptions } from "../frame/client.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { createTransferProgress } from "../frame/transfer-progress.ts";
@@ -26,39 +25,40 @@ import {
   regionOption,
   transferTimeoutOption,
 } from "../input/options.ts";
-import { openOutputFile } from "../output/output-file.ts";
+import {
+  isCompressedPath,
+  type OutputFile,
+  openOutputFile,
+  resolveOutputPath,
+  resumedPathOf,
+  STDOUT_PATH,
+  writeChunk,
+} from "../output/output-file.ts";
 
 type ExportOptions = ClientOptions &
+  StoreOptions &
   OutputOptions &
   ConsistencyOptions & { readonly prefix?: string; readonly resume?: boolean };
-
-/** Where lines go: a file, or standard output. */
-/** As an OutputFile. */
-interface Target {
-  readonly stream: NodeJS.WritableStream;
-  mustWork(): void;
-  close(): Promise<void>;
-}
-
-const STDOUT = "-";
 
 export function createExportCommand(context: CliContext): Command {
   const command = new Command("export")
     .description("write every record as a line of JSON, typed and without loss; any size, a batch in memory at a time")
-    .argument("[file]", "where to; - is standard output", STDOUT)
+    .argument("[file]", "where to; - is standard output, and a name that ends in .gz is compressed", STDOUT_PATH)
     .option("--prefix <key>", "only the keys under this one")
-    .option("--resume", "go on after the last whole line of the file")
+    .option("--resume", "continue an interrupted export of this file")
     .addOption(databaseOption())
     .addOption(regionOption());
   return addBatchConsistencyOptions(command)
     .addOption(transferTimeoutOption())
     .addOption(clusterOption())
+    .addOption(embeddedOption())
     .addOption(jsonOption())
     .addHelpText(
       "after",
       examplesText(
         "kvorum export all.ndjson",
-        `kvorum export --prefix '["user"]' --region asia-southeast1 --consistency eventual | gzip > users.ndjson.gz`,
+        `kvorum export --prefix '["user"]' --region asia-southeast1 --consistency eventual users.ndjson.gz`,
+        "kvorum export all.ndjson --embedded ./data",
         "kvorum export all.ndjson --resume",
       ),
     )
@@ -75,44 +75,48 @@ async function exportTo(
   file: string,
   options: ExportOptions & { readonly signal: AbortSignal },
 ): Promise<CommandReport | null> {
-  assertTarget(context, file, options);
+  const path = resolveOutputPath(context.folder, file);
+  assertTarget({ file, path }, options);
   const consistency = batchConsistencyFrom(options);
   const header: RecordsHeader = {
     database: options.database ?? "",
     prefix: options.prefix === undefined ? null : parseKeyText(options.prefix),
   };
-  return await withSubmitter(context, options, async (submitter) => {
-    const position = options.resume === true ? await resumeExport(resolve(context.folder, file), header) : null;
+  return await withStoreOrCluster(context, { ...options, mayCreate: false }, async (submitter) => {
+    const position = options.resume === true ? await resumeExport(resumedPathOf(path), header) : null;
+    const target = openOutputFile(path, position === null ? "w" : "a", { isPrivate: true });
     if (position?.isWhole === true) {
-      return report(context, file, { records: position.records, isWhole: true });
+      await target.close();
+      return report(context, { file, path }, { records: position.records, isWhole: true, isResumable: false });
     }
-    const target = openTarget(context, file, position);
     const read = { ...header, submitter, consistency, timeoutMs: options.timeout, after: position?.after ?? null };
     const batches = exportRecords(read);
     const done = await writeLines(context, { target, batches, header, position, signal: options.signal });
-    return report(context, file, done);
+    return report(context, { file, path }, done);
   });
 }
 
-/** @throws KvorumError invalid_argument — standard output cannot be resumed, nor take a document beside the records */
-function assertTarget(context: CliContext, file: string, { json, resume }: ExportOptions): void {
-  if (file === STDOUT && (json === true || resume === true)) {
-    throw new KvorumError("invalid_argument", `${json === true ? "--json" : "--resume"} needs a file to export to`);
-  }
-  if (resume === true && !existsSync(resolve(context.folder, file))) {
-    throw new KvorumError("invalid_argument", `nothing to resume: there is no ${file}`);
-  }
+interface TargetName {
+  /** As the user wrote it. */
+  readonly file: string;
+  readonly path: string;
 }
 
-/** @throws KvorumError invalid_argument — there can be no such file */
-function openTarget(context: CliContext, file: string, position: ExportPosition | null): Target {
-  return file === STDOUT
-    ? { stream: process.stdout, mustWork: () => {}, close: async () => {} }
-    : openOutputFile(resolve(context.folder, file), position === null ? "w" : "a");
+/** @throws KvorumError invalid_argument — only an uncompressed file can be resumed; standard output takes no document beside the records */
+function assertTarget({ file, path }: TargetName, { json, resume }: ExportOptions): void {
+  if (path === STDOUT_PATH && (json === true || resume === true)) {
+    throw new KvorumError("invalid_argument", `${json === true ? "--json" : "--resume"} needs a file to export to`);
+  }
+  if (resume === true && isCompressedPath(path)) {
+    throw new KvorumError("invalid_argument", `a compressed export cannot be resumed: export ${file} without --resume`);
+  }
+  if (resume === true && statSync(resumedPathOf(path), { throwIfNoEntry: false })?.isFile() !== true) {
+    throw new KvorumError("invalid_argument", `nothing to resume: there is no ${file}, or it is no regular file`);
+  }
 }
 
 interface Writing {
-  readonly target: Target;
+  readonly target: OutputFile;
   readonly batches: AsyncIterable<readonly string[]>;
   readonly header: RecordsHeader;
   readonly position: ExportPosition | null;
@@ -122,57 +126,50 @@ interface Writing {
 interface Exported {
   readonly records: number;
   readonly isWhole: boolean;
+  readonly isResumable: boolean;
 }
 
 /** Whole lines only, each batch once the one before it has left: a slow reader holds up the reading. */
 async function writeLines(context: CliContext, writing: Writing): Promise<Exported> {
   const { target, batches, header, position, signal } = writing;
   const progress = createTransferProgress(context, "exported");
+  const isResumable = target.seekableFd !== null;
   let records = position?.records ?? 0;
-  let isWhole = true;
   try {
-    await write(target, position === null ? formatHeader(header) : "", signal);
+    await writeChunk(target, position === null ? formatHeader(header) : "", signal);
     for await (const lines of batches) {
-      await write(target, lines.join(""), signal);
+      await writeChunk(target, lines.join(""), signal);
       records += lines.length;
       progress.show(records);
       if (signal.aborted) {
-        isWhole = false;
-        break;
+        return { records, isWhole: false, isResumable };
       }
     }
-    await write(target, isWhole ? formatEnd(records) : "", signal);
+    await writeChunk(target, formatEnd(records), signal);
+    await target.close();
+    return { records, isWhole: true, isResumable };
   } finally {
     progress.clear();
-    await target.close();
-  }
-  return { records, isWhole };
-}
-
-/** Waits for a slow reader, unless the user would not. */
-async function write({ stream, mustWork }: Target, text: string, signal: AbortSignal): Promise<void> {
-  mustWork();
-  if (text !== "" && !stream.write(text)) {
-    await once(stream, "drain", { signal }).catch((error) => {
-      if (!signal.aborted) {
-        throw error;
-      }
-    });
+    await target.abort({ keepPartial: isResumable && records > 0 });
   }
 }
 
 /** Standard output holds the records: what is to be said about them goes beside it. */
-function report(context: CliContext, file: string, { records, isWhole }: Exported): CommandReport | null {
+function report(
+  context: CliContext,
+  { file, path }: TargetName,
+  { records, isWhole, isResumable }: Exported,
+): CommandReport | null {
   const count = records === 1 ? "1 record" : `${records} records`;
   const text = isWhole
     ? `${count} exported\n`
-    : `interrupted after ${count}${file === STDOUT ? "" : `; go on with: kvorum export ${file} --resume`}\n`;
-  if (file === STDOUT) {
+    : `interrupted after ${count}${isResumable ? `; go on with: kvorum export ${file} --resume` : ""}\n`;
+  if (path === STDOUT_PATH) {
     context.stderr.write(context.errorPaint.faint(text));
   }
   return {
     document: { ok: isWhole, file, records },
-    text: file === STDOUT ? "" : text,
+    text: path === STDOUT_PATH ? "" : text,
     exitCode: isWhole ? 0 : 1,
   };
 }

@@ -6,10 +6,11 @@ import { KvorumError } from "@kvorum/base";
 import { STDIN_PATHS } from "@kvorum/cluster";
 import { Command } from "commander";
 import { assertDenoFile } from "../data/deno-source.ts";
+import { embeddedOption, type StoreOptions, withStoreOrCluster } from "../data/embedded-store.ts";
 import { denoInput, fileInput, type ImportInput, pipeInput } from "../data/import-input.ts";
 import { importRecords } from "../data/import-records.ts";
 import type { CliContext } from "../frame/cli-context.ts";
-import { type ClientOptions, withSubmitter } from "../frame/client.ts";
+import type { ClientOptions } from "../frame/client.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { createTransferProgress } from "../frame/transfer-progress.ts";
@@ -22,7 +23,9 @@ import {
   transferTimeoutOption,
 } from "../input/options.ts";
 
-type ImportOptions = ClientOptions & OutputOptions & { readonly resume?: boolean; readonly fromDeno?: string };
+type ImportOptions = ClientOptions &
+  StoreOptions &
+  OutputOptions & { readonly resume?: boolean; readonly fromDeno?: string };
 
 const STDIN = "-";
 
@@ -38,6 +41,7 @@ export function createImportCommand(context: CliContext): Command {
     .addOption(regionOption())
     .addOption(transferTimeoutOption())
     .addOption(clusterOption())
+    .addOption(embeddedOption())
     .addOption(jsonOption())
     .addHelpText(
       "after",
@@ -67,8 +71,8 @@ async function importFrom(
   if (fromDeno !== undefined && place.kind === "file") {
     await assertDenoFile(place.file);
   }
-  return await withSubmitter(context, options, async (submitter, record) => {
-    const target = { cluster: record.id, database: options.database ?? "" };
+  return await withStoreOrCluster(context, { ...options, mayCreate: true }, async (submitter, id) => {
+    const target = { cluster: id, database: options.database ?? "" };
     const write = { submitter, ...target, timeoutMs: options.timeout, signal };
     if (place.kind === "pipe") {
       return await run(context, pipeInput(place.name, place.open(), signal), write);
@@ -95,8 +99,14 @@ function placeOf(context: CliContext, file: string, { fromDeno, resume }: Import
   }
   const path = resolve(context.folder, fromDeno ?? file);
   const isStdin = fromDeno === undefined && (file === STDIN || STDIN_PATHS.includes(file));
-  if (!isStdin && (isFile(path, fromDeno ?? file) || fromDeno !== undefined)) {
+  if (!isStdin && isFile(path, fromDeno ?? file)) {
     return { kind: "file", file: path };
+  }
+  if (fromDeno !== undefined) {
+    throw new KvorumError(
+      "invalid_argument",
+      `--from-deno: SQLite cannot read a pipe; save ${fromDeno} to a file first`,
+    );
   }
   if (resume === true) {
     throw new KvorumError("invalid_argument", "--resume needs a file to import from, found a pipe");

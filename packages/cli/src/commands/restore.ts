@@ -1,5 +1,6 @@
 // kvorum restore: a new cluster, not started yet, that begins with a backup.
 
+import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { type ClusterRecord, loadTopology, mustFindCluster, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { Command, Option } from "commander";
@@ -15,18 +16,28 @@ export interface RestoreOptions extends OutputOptions {
   readonly topology: string;
   readonly seed: number;
   readonly cluster?: string;
+  readonly embedded?: boolean;
 }
 
 export function createRestoreCommand(context: CliContext): Command {
   return new Command("restore")
     .description("make a new cluster that begins with a backup; `kvorum up --data` starts it")
-    .argument("<file>", "as `kvorum backup` wrote it; refused if a single bit of it was changed")
+    .argument(
+      "<file>",
+      "as `kvorum backup` wrote it, compressed or not; - is standard input; refused if a single bit of it was changed",
+    )
     .addOption(new Option("--data <dir>", "an empty folder, for the data of all datacenters").makeOptionMandatory())
     .option("--topology <file or name>", "of the new cluster; need not be that of the old one", TOPOLOGY_DEFAULT)
     .addOption(
       new Option("--cluster <file>", "a JSON file of addresses: make a data folder for each of those hosts").conflicts(
         "topology",
       ),
+    )
+    .addOption(
+      new Option("--embedded", "make an embedded store in --data instead of a cluster").conflicts([
+        "topology",
+        "cluster",
+      ]),
     )
     .addOption(seedOption().default(1))
     .addOption(jsonOption())
@@ -43,9 +54,29 @@ export function createRestoreCommand(context: CliContext): Command {
 async function runRestore(context: CliContext, file: string, options: RestoreOptions): Promise<void> {
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
+    if (options.embedded === true) {
+      return await restoreStore(context, { file, dataFolder: options.data, signal: interruption.signal });
+    }
     const prepared = await restoreBackup(context, { ...options, file, interruption });
     return report(prepared, options);
   });
+}
+
+async function restoreStore(
+  { folder }: CliContext,
+  options: { readonly file: string; readonly dataFolder: string; readonly signal: AbortSignal },
+): Promise<CommandReport> {
+  const { prepareRestoredStore } = await import("../backup/prepare-restored-cluster.ts");
+  const { cluster, datacenter, versionstamp, rows, epoch, index } = await prepareRestoredStore({
+    ...options,
+    startFolder: folder,
+    onProgress: () => {},
+  });
+  const store = resolve(folder, options.dataFolder);
+  return {
+    document: { ok: true, store, backup: { cluster, datacenter, versionstamp, rows, epoch, index } },
+    text: `${rows} rows of ${datacenter} at versionstamp ${versionstamp}, in the embedded store ${store}\n`,
+  };
 }
 
 /** Checks the backup and prepares the folder, telling a person how far it is. @throws as prepareRestoredCluster */

@@ -91,6 +91,10 @@ const SYSTEM_REFUSALS: Readonly<Record<string, ErrorCode>> = {
   ENOSPC: "disk_full",
   EDQUOT: "disk_full",
   EACCES: "invalid_argument",
+  EISDIR: "invalid_argument",
+  ENOTDIR: "invalid_argument",
+  ELOOP: "invalid_argument",
+  ENAMETOOLONG: "invalid_argument",
   EROFS: "invalid_argument",
 };
 

@@ -1,8 +1,21 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import {
+  existsSync,
+  lstatSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { gunzipSync, gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
-import { openOutputFile } from "./output-file.ts";
+import { openOutputFile, resolveOutputPath, writeOutputFile } from "./output-file.ts";
 
 function createFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), "kvorum-output-file-"));
@@ -35,8 +48,72 @@ test.skipIf(!existsSync("/dev/full"))(
   "openOutputFile: a disk that is full is disk_full, and no end of the process",
   async () => {
     const file = openOutputFile("/dev/full", "w");
-    await new Promise((resolve) => file.stream.write("text", resolve));
+    file.stream.write("text");
+    await new Promise((resolve) => file.stream.on("close", resolve));
     expect(() => file.mustWork()).toThrow(expect.objectContaining({ code: "disk_full" }));
     await expect(file.close()).rejects.toMatchObject({ code: "disk_full" });
   },
 );
+
+test("writeOutputFile: a failure leaves the previous file and nothing else", async () => {
+  const folder = createFolder();
+  const path = join(folder, "out");
+  await writeOutputFile(path, "previous");
+  async function* failing(): AsyncGenerator<string> {
+    yield "half";
+    throw new Error("the source failed");
+  }
+  await expect(writeOutputFile(path, failing())).rejects.toThrow("the source failed");
+  expect([readdirSync(folder), readFileSync(path, "utf8")]).toEqual([["out"], "previous"]);
+});
+
+test("openOutputFile: a kept partial file is continued, and only then replaces the previous one", async () => {
+  const path = join(createFolder(), "out");
+  writeFileSync(path, "previous");
+  const first = openOutputFile(path, "w");
+  first.stream.write("a");
+  await first.abort({ keepPartial: true });
+  const second = openOutputFile(path, "a");
+  second.stream.write("b");
+  expect(readFileSync(path, "utf8")).toBe("previous");
+  await second.close();
+  expect(readFileSync(path, "utf8")).toBe("ab");
+});
+
+test("openOutputFile: of two writers of one file, the earlier fails and the later is complete", async () => {
+  const path = join(createFolder(), "out");
+  const [earlier, later] = [openOutputFile(path, "w"), openOutputFile(path, "w")];
+  earlier.stream.write("earlier");
+  later.stream.write("later");
+  await expect(earlier.close()).rejects.toMatchObject({ code: "disk_failed" });
+  await later.close();
+  expect(readFileSync(path, "utf8")).toBe("later");
+});
+
+test("writeOutputFile: .gz is compressed, data is private, and a link stays a link", async () => {
+  const folder = createFolder();
+  const [path, link] = [join(folder, "out.gz"), join(folder, "link.gz")];
+  await writeOutputFile(path, "first", { isPrivate: true });
+  symlinkSync(path, link);
+  await writeOutputFile(link, "second", { isPrivate: true });
+  expect(gunzipSync(readFileSync(path)).toString()).toBe("second");
+  expect(statSync(path).mode & 0o077).toBe(0);
+  expect(lstatSync(link).isSymbolicLink()).toBe(true);
+});
+
+test("openOutputFile: a backup, a database, and a name that ends in a slash are refused", () => {
+  const folder = createFolder();
+  const backup = '{"kvorum":"backup","version":1}';
+  for (const content of [backup, gzipSync(backup), "SQLite format 3\0"]) {
+    writeFileSync(join(folder, "out"), content);
+    expect(() => openOutputFile(join(folder, "out"), "w")).toThrow("was not overwritten");
+  }
+  expect(() => openOutputFile(resolveOutputPath(folder, "new/"), "w")).toThrow("names a folder");
+});
+
+test.skipIf(process.platform === "win32")("writeOutputFile: a named pipe is written, not replaced", async () => {
+  const path = join(createFolder(), "pipe");
+  execFileSync("mkfifo", [path]);
+  const [text] = await Promise.all([readFile(path, "utf8"), writeOutputFile(path, "text")]);
+  expect([text, statSync(path).isFIFO()]).toEqual(["text", true]);
+});

@@ -1,5 +1,5 @@
 // Running seeds, as `kvorum sim` does it: one, a range, or a shard of a range.
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { setImmediate } from "node:timers/promises";
@@ -22,6 +22,7 @@ import { Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
 import type { SeedRange } from "../input/options.ts";
 import { SHRINK_MS_MAX } from "../limits.ts";
+import { resolveOutputPath, writeOutputFile } from "../output/output-file.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 import { probesMissedBy } from "./corpus.ts";
 import { findCommit } from "./find-commit.ts";
@@ -104,7 +105,7 @@ async function runOne(context: CliContext, options: SimOptions): Promise<SimRepo
     return shrinkAndSave(context, result);
   }
   if (options.history !== undefined) {
-    writeFileSync(resolve(context.folder, options.history), encodeHistory(result));
+    await writeOutputFile(resolveOutputPath(context.folder, options.history), encodeHistory(result));
   }
   const replay =
     options.replay === undefined ? replayCommand(options, plan.seed) : `npx kvorum sim --replay ${options.replay}`;
@@ -120,7 +121,7 @@ async function shrinkAndSave(context: CliContext, failed: RunResult): Promise<Si
   mkdirSync(folder, { recursive: true });
   const name = `${regression.judge.replaceAll(" ", "-")}-${regression.plan.seed}.json`;
   const file = join(folder, name);
-  writeFileSync(file, encodeRegression(regression));
+  await writeOutputFile(file, encodeRegression(regression));
   const replay = `npx kvorum sim --replay ${relative(context.folder, file)}`;
   const report = reportSeed(summarizeSeed({ result, wallMs }, replay), { paint: context.paint, commit: findCommit() });
   const { faults, workloads, topology } = regression.plan;

@@ -1,20 +1,96 @@
-// Files that other processes read while this one writes them: whole before or whole after, never half. Only their owner
-// reads them, for some hold the cluster's access token.
+// Replaces a file in one step: the content goes to a temporary file beside it, which is flushed and then renamed. Readers, and a
+// crash, find the old file or the new one, complete.
 import { randomUUID } from "node:crypto";
-import { mkdir, rename, writeFile } from "node:fs/promises";
+import { close, fstatSync, fsync, openSync, rmSync, statSync, writeFile } from "node:fs";
+import { copyFile, mkdir, open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
+import { promisify } from "node:util";
 
-const OWNER_ONLY = 0o600;
+export const OWNER_ONLY_MODE = 0o600;
 
-/** Replaces `file` in one step, making its folder if it is missing. */
-export async function writeFileAtomic(file: string, text: string): Promise<void> {
-  await mkdir(dirname(file), { recursive: true });
-  const draft = `${file}.${process.pid}-${randomUUID().slice(0, 8)}.tmp`;
-  await writeFile(draft, text, { mode: OWNER_ONLY });
-  await rename(draft, file);
+export interface AtomicFileOptions {
+  readonly path: string;
+  /** In the directory of `path`. */
+  readonly temporaryPath: string;
+  /** Of a new temporary file, less the umask; null: append to the one that exists. */
+  readonly mode: number | null;
+}
+
+/** Its methods throw the errors of node:fs. */
+export class AtomicFile {
+  readonly fd: number;
+  readonly #options: AtomicFileOptions;
+  #closed: Promise<void> | undefined;
+
+  constructor(options: AtomicFileOptions) {
+    const { temporaryPath, mode } = options;
+    this.#options = options;
+    if (mode === null) {
+      this.fd = openSync(temporaryPath, "a");
+    } else {
+      // A leftover may have another mode, or be a link.
+      rmSync(temporaryPath, { force: true });
+      this.fd = openSync(temporaryPath, "wx", mode);
+    }
+  }
+
+  async commit(): Promise<void> {
+    const { path, temporaryPath } = this.#options;
+    await promisify(fsync)(this.fd);
+    if (!this.#ownsTemporaryPath()) {
+      throw new Error("another command is writing the same file");
+    }
+    await this.close();
+    await rename(temporaryPath, path).catch(async (error: NodeJS.ErrnoException) => {
+      if (error.code !== "EBUSY") {
+        throw error;
+      }
+      // A file that is mounted into a container cannot be replaced, only overwritten.
+      await copyFile(temporaryPath, path);
+      await rm(temporaryPath);
+    });
+    await syncDirectory(dirname(path));
+  }
+
+  /** Removes the temporary file, unless it was closed before. */
+  async discard(): Promise<void> {
+    if (this.#closed === undefined && this.#ownsTemporaryPath()) {
+      rmSync(this.#options.temporaryPath, { force: true });
+    }
+    await this.close();
+  }
+
+  /** Keeps the temporary file. */
+  close(): Promise<void> {
+    this.#closed ??= promisify(close)(this.fd);
+    return this.#closed;
+  }
+
+  #ownsTemporaryPath(): boolean {
+    return statSync(this.#options.temporaryPath, { throwIfNoEntry: false })?.ino === fstatSync(this.fd).ino;
+  }
+}
+
+/** Replaces `path`, making its directory if it is missing. Only the owner can read it: some such files hold access tokens. */
+export async function writeFileAtomic(path: string, text: string): Promise<void> {
+  await mkdir(dirname(path), { recursive: true });
+  const temporaryPath = `${path}.${process.pid}-${randomUUID().slice(0, 8)}.tmp`;
+  const file = new AtomicFile({ path, temporaryPath, mode: OWNER_ONLY_MODE });
+  try {
+    await promisify(writeFile)(file.fd, text);
+    await file.commit();
+  } finally {
+    await file.discard();
+  }
 }
 
 /** As writeFileAtomic, of a document as indented JSON. */
 export function writeJsonAtomic(file: string, document: unknown): Promise<void> {
   return writeFileAtomic(file, `${JSON.stringify(document, null, 2)}\n`);
+}
+
+/** Best effort: Windows and some network file systems cannot flush a directory, and the file itself is complete. */
+async function syncDirectory(directory: string): Promise<void> {
+  await using handle = await open(directory, "r").catch(() => null);
+  await handle?.sync().catch(() => undefined);
 }

@@ -5,9 +5,10 @@ type Kind = readonly [signature: string, what: string];
 
 const BACKUP: Kind = ['{"kvorum":"backup"', "a backup of a cluster (kvorum restore reads it)"];
 const EXPORT: Kind = ['{"kvorum":"records"', "an export (kvorum import reads it)"];
-const GZIP: Kind = ["\u001f\u008b", "packed with gzip (unpack it with gunzip)"];
+const SQLITE: Kind = ["SQLite format 3\0", "a SQLite database (kvorum import --from-deno reads one of Deno KV)"];
+const STORE: Kind = ["kvorum store ", "an embedded store (kvorum export --embedded reads it)"];
 const NEITHER: readonly Kind[] = [
-  ["SQLite format 3\0", "a SQLite database (kvorum import --from-deno reads one of Deno KV)"],
+  SQLITE,
   ["PK\u0003\u0004", "a ZIP archive, or a document of an office program"],
   ["(\u00b5/\u00fd", "packed with Zstandard (unpack it with unzstd)"],
   ["\u00fd7zXZ", "packed with xz (unpack it with unxz)"],
@@ -19,7 +20,7 @@ export const FILE_BEGINNING_BYTES = 24;
 
 /** @throws KvorumError invalid_argument — it is a file of another kind */
 export function assertText(beginning: Uint8Array, name: string): void {
-  refuse([BACKUP, ...NEITHER], beginning, `${name} is no text`);
+  refuse([BACKUP, ...NEITHER], beginning, `${name} is no text but`);
 }
 
 /**
@@ -27,14 +28,19 @@ export function assertText(beginning: Uint8Array, name: string): void {
  * @throws KvorumError invalid_argument — it is a file of another kind
  */
 export function assertBackup(beginning: Uint8Array, name: string): void {
-  refuse([EXPORT, GZIP, ...NEITHER], beginning, `${name} is no backup`);
+  refuse([EXPORT, ...NEITHER], beginning, `${name} is no backup but`);
+}
+
+/** @throws KvorumError invalid_argument — it holds data that no output may overwrite */
+export function assertReplaceable(beginning: Uint8Array, name: string): void {
+  refuse([BACKUP, SQLITE, STORE], beginning, `${name} was not overwritten: it is`);
 }
 
 function refuse(kinds: readonly Kind[], beginning: Uint8Array, problem: string): void {
   const letters = Buffer.from(beginning.subarray(0, FILE_BEGINNING_BYTES)).toString("latin1");
   const found = kinds.find(([signature]) => letters.startsWith(signature));
   if (found !== undefined) {
-    throw new KvorumError("invalid_argument", `${problem} but ${found[1]}`);
+    throw new KvorumError("invalid_argument", `${problem} ${found[1]}`);
   }
 }
 

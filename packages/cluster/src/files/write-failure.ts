@@ -8,6 +8,6 @@ export function noSuchPlace(path: string, cause: unknown): KvorumError {
 
 /** What went well until now has failed. */
 export function writeFailure(path: string, cause: unknown): KvorumError {
-  const isFull = cause instanceof Error && "code" in cause && cause.code === "ENOSPC";
+  const isFull = cause instanceof Error && "code" in cause && (cause.code === "ENOSPC" || cause.code === "EDQUOT");
   return new KvorumError(isFull ? "disk_full" : "disk_failed", `${path} could not be written to its end`, { cause });
 }

@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { join, resolve } from "node:path";
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import type { Topology } from "@kvorum/wan";
+import { listForeignFiles } from "../files/foreign-files.ts";
 import type { ClusterRecord, Membership } from "../live/cluster-record.ts";
 import type { NodeSettings } from "../live/node-settings.ts";
 import { isClusterAlive } from "./cluster-processes.ts";
@@ -16,6 +17,8 @@ const LOOPBACK = "127.0.0.1";
 const CAN_SHARE_PORTS = process.platform === "linux";
 /** 128 bits. */
 const ACCESS_TOKEN_BYTES = 16;
+
+const NAMES_SHOWN_MAX = 5;
 
 /** What the user decides about a cluster. */
 export interface ClusterSettings {
@@ -47,7 +50,7 @@ export interface ClusterPlan {
 /**
  * A new cluster, or the earlier one whose data is to be gone on with.
  * @throws KvorumError data_locked — the data folder's cluster runs already
- * @throws KvorumError data_mismatch — the data folder holds other datacenters than the topology
+ * @throws KvorumError data_mismatch — the data folder holds other datacenters than the topology, or files and no cluster
  */
 export function planCluster({ startFolder, topology, dataFolder }: ClusterSettings): ClusterPlan {
   const id = `${topology.name}-${randomBytes(4).toString("hex")}`;
@@ -58,6 +61,7 @@ export function planCluster({ startFolder, topology, dataFolder }: ClusterSettin
   }
   const folder = resolve(startFolder, dataFolder);
   if (!isClusterFolder(folder)) {
+    requireEmpty(folder);
     return { ...fresh, folder, keepsData: true };
   }
   const earlier = readClusterRecord(folder);
@@ -114,6 +118,20 @@ export async function createRecord(
 function portsAt(earlier: ClusterRecord | null, datacenter: DatacenterId): readonly [grpc: number, http: number] {
   const record = earlier?.datacenters.find((candidate) => candidate.datacenter === datacenter);
   return [record?.grpcPort ?? 0, record?.httpPort ?? 0];
+}
+
+function requireEmpty(folder: string): void {
+  const names = listForeignFiles(folder);
+  if (names.length === 0) {
+    return;
+  }
+  const shown = [...names.slice(0, NAMES_SHOWN_MAX), ...(names.length > NAMES_SHOWN_MAX ? ["…"] : [])].join(", ");
+  const remedy = names.includes("identity.json")
+    ? "it holds one node's data or an embedded store; to move a store into a cluster: kvorum export --embedded DIR, then kvorum import"
+    : "name a new or empty folder with --data";
+  throw new KvorumError("data_mismatch", `${folder} holds files (${shown}) and no cluster; it was left unchanged`, {
+    remedy,
+  });
 }
 
 function requireSameDatacenters(earlier: ClusterRecord, topology: Topology): void {

@@ -3,13 +3,13 @@ import { realpathSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { createPrng, KvorumError } from "@kvorum/base";
 import type { Submitter } from "@kvorum/sdk";
-import { createMemoryDisk, openLmdbStores, openMemoryStores, type Stores } from "@kvorum/storage";
+import { createMemoryDisk, type DataIdentity, openLmdbStores, openMemoryStores, type Stores } from "@kvorum/storage";
 import { FOLDER_SETTINGS, MEMORY_SETTINGS, TIMEOUT_MS_DEFAULT } from "../limits.ts";
 import { LOCAL_DATACENTER } from "./local-replica.ts";
 import { SharedReplica } from "./shared-replica.ts";
 
 /** Whose a folder is: it never becomes a datacenter of a cluster, nor the other way round. */
-const CLUSTER = "embedded";
+export const STORE_IDENTITY: DataIdentity = { cluster: "embedded", datacenter: LOCAL_DATACENTER };
 
 /** Folders that this process has open, or is opening, by their real path: whoever opens one again uses the same replica. */
 const open = new Map<string, Promise<SharedReplica>>();
@@ -34,12 +34,19 @@ export async function openMemoryStore(): Promise<Submitter> {
  * @throws KvorumError data_corrupt, disk_full, disk_failed
  */
 export async function openFolderStore(directory: string): Promise<Submitter> {
+  return (await openFolderReplica(directory)).submitter;
+}
+
+/** As openFolderStore, with the replica, which has applied its whole log and stays open until the submitter is closed. */
+export async function openFolderReplica(
+  directory: string,
+): Promise<{ readonly submitter: Submitter; readonly replica: SharedReplica }> {
   const path = await realPathOf(directory);
   for (;;) {
     const opening = open.get(path) ?? openFolder(path);
     const replica = await opening;
     if (open.get(path) === opening) {
-      return await whenItLeads(replica.join());
+      return { submitter: await whenItLeads(replica.join()), replica };
     }
     // Whoever had it open has closed it in this very moment.
   }
@@ -104,7 +111,7 @@ async function openStoresIn(directory: string): Promise<Stores> {
     return await openLmdbStores({
       isAlone: true,
       directory,
-      identity: { cluster: CLUSTER, datacenter: LOCAL_DATACENTER },
+      identity: STORE_IDENTITY,
     });
   } catch (thrown) {
     const error = KvorumError.from(thrown);

@@ -21,6 +21,8 @@ export interface SharedReplicaOptions {
 }
 
 export class SharedReplica {
+  /** For a backup. */
+  readonly state: Stores["state"];
   readonly #replica: Replica;
   readonly #gateway: Gateway;
   readonly #onEnd: () => void;
@@ -33,7 +35,7 @@ export class SharedReplica {
     try {
       const onFatal = (error: unknown): void => shared.#fail(KvorumError.from(error));
       const replica = await openLocalReplica({ stores, settings, clock: createLocalClock(), onFatal });
-      const shared = new SharedReplica(replica, onEnd);
+      const shared = new SharedReplica(replica, stores.state, onEnd);
       return shared;
     } catch (error) {
       await stores.close();
@@ -41,10 +43,15 @@ export class SharedReplica {
     }
   }
 
-  private constructor(replica: Replica, onEnd: () => void) {
+  private constructor(replica: Replica, state: Stores["state"], onEnd: () => void) {
+    this.state = state;
     this.#replica = replica;
     this.#gateway = createQueueingGateway(replica);
     this.#onEnd = onEnd;
+  }
+
+  get status(): Replica["status"] {
+    return this.#replica.status;
   }
 
   /** Precondition: it has not ended. */
