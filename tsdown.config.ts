@@ -12,7 +12,7 @@ function packageOf(source = ""): string {
   return /packages\/([^/]+)\//.exec(source)?.[1] ?? "shared";
 }
 
-export default defineConfig({
+const published = defineConfig({
   entry: {
     index: "packages/kvorum/src/index.ts",
     register: "packages/kvorum/src/register.ts",
@@ -64,3 +64,18 @@ export default defineConfig({
     },
   ],
 });
+
+/** The hook of `kvorum dev`, as one file without dependencies. */
+const devPreload = defineConfig({
+  name: "dev-preload",
+  entry: { "dev-preload": "packages/hook/src/dev/preload.ts" },
+  outDir: BUILT,
+  platform: "node",
+  format: "cjs",
+  target: "node22",
+  deps: { alwaysBundle: [/./], onlyBundle: false },
+  dts: false,
+  outputOptions: { codeSplitting: false },
+});
+
+export default [published, devPreload];

@@ -85,7 +85,11 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
     libraries: ["@opentelemetry/api"],
     kind: "runtime",
   },
-  hook: { packages: ["sdk"], libraries: [], kind: "runtime" },
+  hook: {
+    packages: ["base", "keyspace", "kv", "protocol", "runtime", "profile", "sdk"],
+    libraries: [],
+    kind: "runtime",
+  },
   "typed-json": { packages: ["base", "keyspace", "sdk"], libraries: [], kind: "runtime" },
   cluster: {
     packages: [
@@ -210,6 +214,9 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       "console",
       "bench",
       "simulator",
+      "hook",
+      "profile",
+      "drawing",
       "kvorum",
     ],
     libraries: ["@bomb.sh/tab", "@peculiar/x509", "cli-table3", "commander", "reflect-metadata", "zod"],
@@ -265,6 +272,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   ],
   cli: [
     "commands",
+    "dev",
     "shell",
     "scenario",
     "simulation",

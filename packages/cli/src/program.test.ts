@@ -29,6 +29,7 @@ const commands = leavesOf(createProgram(context));
 test("program: has the commands of the contract", () => {
   expect(commands.map(([name]) => name)).toEqual([
     "demo",
+    "dev",
     "up",
     "down",
     "status",

@@ -11,6 +11,7 @@ import { createConsoleCommands } from "./commands/console.ts";
 import { createDataCommands } from "./commands/data-commands.ts";
 import { createDatacenterCommand } from "./commands/datacenter.ts";
 import { createDemoCommand } from "./commands/demo.ts";
+import { createDevCommand } from "./commands/dev.ts";
 import { createDoctorCommand } from "./commands/doctor.ts";
 import { createDownCommand } from "./commands/down.ts";
 import { createExportCommand } from "./commands/export.ts";
@@ -46,6 +47,7 @@ export function createProgram(context: CliContext): Command {
       "after",
       examplesText(
         "kvorum demo",
+        "kvorum dev -- deno run -A main.ts",
         "kvorum up --detach",
         `kvorum set '["user",1]' '{"name":"Ada"}'`,
         `kvorum get '["user",1]' --region asia-southeast1 --consistency eventual`,
@@ -54,6 +56,7 @@ export function createProgram(context: CliContext): Command {
     );
   const commands = [
     createDemoCommand(context),
+    createDevCommand(context),
     createUpCommand(context),
     createDownCommand(context),
     createStatusCommand(context),

@@ -6,7 +6,7 @@ import { INTERRUPT_REPEAT_MS } from "../limits.ts";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 /** As a shell reports a process that SIGINT ended. */
-const EXIT_INTERRUPTED = 130;
+export const EXIT_INTERRUPTED = 130;
 
 /** What tests replace. */
 export interface InterruptionEnvironment {

@@ -1,0 +1,57 @@
+// kvorum dev: runs an unmodified application in every region of a cluster, and profiles its requests.
+import { TOPOLOGY_DEFAULT } from "@kvorum/cluster";
+import { Command, Option } from "commander";
+import type { DevOptions } from "../dev/run-dev.ts";
+import type { CliContext, ExitCode } from "../frame/cli-context.ts";
+import { Interruption } from "../frame/interruption.ts";
+import { runCommand } from "../frame/run-command.ts";
+import { collect, examplesText, integerBetween, jsonOption } from "../input/options.ts";
+import { PORT_MAX } from "../limits.ts";
+
+export function createDevCommand(context: CliContext): Command {
+  return new Command("dev")
+    .description("run your application in every region, and see which lines make it slow")
+    .usage("[options] -- <command...>")
+    .argument("<command...>", "the command that starts the application")
+    .option("--region <region>", "run a copy here; repeatable (default: every region with a datacenter)", collect)
+    .addOption(
+      new Option("--cluster <dir>", "use a running cluster instead of starting one").conflicts(["topology", "data"]),
+    )
+    .option("--topology <file or name>", "a preset (deploy, local, three-continents) or a YAML file", TOPOLOGY_DEFAULT)
+    .option("--data <dir>", "where the cluster keeps its data between runs", ".kvorum/dev")
+    .option(
+      "--port <number>",
+      "the port of the first copy; the others follow (default: free ports from 8000)",
+      integerBetween(1, PORT_MAX),
+    )
+    .option("--out <dir>", "at exit, write profile.json and profile.html here")
+    .option(
+      "--max-round-trips <number>",
+      "exit with 1 if a request makes more sequential round trips to the primary region",
+      integerBetween(0, Number.MAX_SAFE_INTEGER),
+    )
+    .option("--open", "open the console in the browser")
+    .addOption(new Option("--no-console", "do not serve the console").conflicts("open"))
+    .addOption(jsonOption())
+    .addHelpText(
+      "after",
+      examplesText(
+        "kvorum dev -- deno run -A main.ts",
+        "kvorum dev --open -- node server.js",
+        "kvorum dev --region asia-southeast1 --max-round-trips 3 --out profile -- deno test -A",
+      ),
+    )
+    .action(async (command: readonly string[], options: DevOptions) => {
+      using interruption = new Interruption();
+      let exitCode = 0;
+      await runCommand(context, { ...options, interruption }, async () => {
+        // Loaded on demand, so that other commands start sooner.
+        const { runDev } = await import("../dev/run-dev.ts");
+        exitCode = await runDev({ context, command, options, interruption });
+        return null;
+      });
+      if (exitCode !== 0) {
+        context.setExitCode(exitCode as ExitCode); // the application's own code may be any
+      }
+    });
+}

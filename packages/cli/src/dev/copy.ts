@@ -1,0 +1,81 @@
+// One copy of the application: its processes, and what its hook has reported.
+import { createInterface } from "node:readline";
+import type { HookMessage } from "@kvorum/hook/dev-protocol";
+import type { Invocation } from "./deno-serve.ts";
+import { READY_SILENCE_MS } from "./limits.ts";
+import { ProcessTree } from "./process-tree.ts";
+
+export interface CopyOptions {
+  readonly region: string;
+  readonly invocation: Invocation;
+  readonly folder: string;
+  readonly port: number;
+  /** NODE_OPTIONS that load the hook. */
+  readonly nodeOptions: string;
+  /** The only copy gets the terminal, except for a standard output that is reserved for JSON. */
+  readonly output: "terminal" | "stderr" | ((stream: "stdout" | "stderr", line: string) => void);
+}
+
+/** They would lead some handles to another database. */
+const UNSET_VARIABLES = ["KVORUM_KV_PATH", "DENO_KV_DEFAULT_PATH", "DENO_KV_PATH_PREFIX", "DENO_SERVE_ADDRESS"];
+
+export class Copy {
+  readonly region: string;
+  readonly tree: ProcessTree;
+  /** Of its first server. */
+  url: string | null = null;
+  hasOpenedDatabase = false;
+  readonly #ready = Promise.withResolvers<void>();
+  readonly #silence = setTimeout(this.#ready.resolve, READY_SILENCE_MS).unref();
+
+  /** @throws KvorumError invalid_argument — the program cannot be started */
+  static async start(options: CopyOptions): Promise<Copy> {
+    const { region, invocation, folder, output } = options;
+    const tree = await ProcessTree.start(invocation.words, {
+      cwd: folder,
+      env: environmentOf(options),
+      stdio: typeof output === "function" ? ["ignore", "pipe", "pipe"] : [0, output === "terminal" ? 1 : 2, 2],
+    });
+    for (const name of ["stdout", "stderr"] as const) {
+      const input = tree.child[name];
+      if (input !== null && typeof output === "function") {
+        createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY }).on("line", (line) => output(name, line));
+      }
+    }
+    return new Copy(region, tree);
+  }
+
+  private constructor(region: string, tree: ProcessTree) {
+    this.region = region;
+    this.tree = tree;
+  }
+
+  /** It listens, has exited, or has been silent for a while. */
+  get ready(): Promise<unknown> {
+    return Promise.race([this.#ready.promise, this.tree.exitCode]);
+  }
+
+  observe(message: HookMessage): void {
+    this.hasOpenedDatabase ||= message.kind === "open";
+    if (message.kind === "listening") {
+      this.url ??= message.url;
+      this.#ready.resolve();
+    } else if (message.kind === "open" || ("requestId" in message && message.requestId === null)) {
+      // Calls outside a handler may be the start-up, such as seeding before the server listens.
+      this.#silence.refresh();
+    }
+  }
+}
+
+function environmentOf({ region, port, nodeOptions, invocation: { serve } }: CopyOptions): NodeJS.ProcessEnv {
+  return {
+    ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !UNSET_VARIABLES.includes(name))),
+    NODE_OPTIONS: [nodeOptions, process.env.NODE_OPTIONS].filter(Boolean).join(" "),
+    DENO_REGION: region,
+    PORT: `${port}`,
+    // Wherever the hook is missing, Deno's own openKv then refuses a local database.
+    DENO_KV_REQUIRES_DISTRIBUTED_DATABASE: "error",
+    ...(serve && { DENO_AUTO_SERVE: "1" }),
+    ...(serve?.host && { DENO_SERVE_ADDRESS: `tcp:${serve.host}:${port}` }),
+  };
+}

@@ -1,0 +1,35 @@
+// Writes the hook, with the configuration of one copy, to a file that the copy's processes preload.
+import { execFile } from "node:child_process";
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { KVORUM_FOLDER } from "@kvorum/cluster";
+import type { HookConfig } from "@kvorum/hook/dev-protocol";
+
+const BUNDLE = "dev-preload.cjs";
+const NODE_MAJOR_MIN = 22;
+
+/** The published package includes the bundle. A clone builds it from its current sources, into `temporaryFolder`. */
+export async function readPreloadBundle(temporaryFolder: string): Promise<string> {
+  if (!import.meta.url.endsWith(".ts")) {
+    return await readFile(join(import.meta.dirname, BUNDLE), "utf8");
+  }
+  const tsdown = join(KVORUM_FOLDER, "node_modules", "tsdown", "dist", "run.mjs");
+  const words = [tsdown, "--filter", "dev-preload", "--out-dir", temporaryFolder, "--no-clean"];
+  await promisify(execFile)(process.execPath, words, { cwd: KVORUM_FOLDER });
+  return await readFile(join(temporaryFolder, BUNDLE), "utf8");
+}
+
+/** @returns the value of NODE_OPTIONS that loads it */
+export async function writePreload(bundle: string, config: HookConfig): Promise<string> {
+  const source = `if (parseInt(process.versions.node) < ${NODE_MAJOR_MIN} && !process.versions.deno) {
+  console.error("kvorum dev: needs Node ${NODE_MAJOR_MIN}; a process on Node " + process.versions.node + " is not connected to the cluster");
+} else (function () {
+${bundle}
+exports.installDevHook(${JSON.stringify(config)});
+})();
+`;
+  await writeFile(config.preloadPath, source, { mode: 0o600 });
+  // NODE_OPTIONS has the same quoting as JSON for spaces, quotes and backslashes.
+  return `--require ${JSON.stringify(config.preloadPath)}`;
+}

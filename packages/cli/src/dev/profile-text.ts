@@ -1,0 +1,67 @@
+// The request profile as the terminal shows it.
+import type { Finding, Profile, ProfiledRequest, RouteSummary } from "@kvorum/profile";
+import { counted } from "../output/counted.ts";
+import type { Paint } from "../output/paint.ts";
+import { formatTable } from "../output/table.ts";
+
+export function formatRequest(request: ProfiledRequest, paint: Paint): string {
+  const { name, status, failed, durationMs, roundTrips, primaryRegion, calls, findings } = request;
+  const staleReads = calls.filter(({ stale }) => stale).length;
+  const errors = new Set(
+    calls.map(({ outcome }) => outcome).filter((code) => code !== "ok" && code !== "check_failed"),
+  );
+  const trips = counted(roundTrips, roundTrips > 1 ? "sequential round trip" : "round trip");
+  const parts = [
+    paint.strong(name),
+    failed ? paint.bad("error") : status,
+    formatDuration(durationMs),
+    roundTrips === 0 ? "served by the nearest replica" : `${trips} to ${primaryRegion}`,
+    staleReads > 0 && paint.warning(counted(staleReads, "stale read")),
+    ...[...errors].map(paint.bad),
+  ];
+  return `${parts.filter(Boolean).join("  ")}\n${findings.map((finding) => formatFinding(finding, paint)).join("")}`;
+}
+
+/** The table of routes by region, then each route's findings. */
+export function formatSummary({ routes, findings }: Profile, paint: Paint): string {
+  const left = ["route", "region"].map((title) => ({ title, align: "left" }) as const);
+  const right = ["requests", "p50", "p99", "round trips", "stale reads"].map(
+    (title) => ({ title, align: "right" }) as const,
+  );
+  const rows = routes.map(({ route, region, requests, durationMs, roundTripsMax, staleReads }, i) => [
+    route === routes[i - 1]?.route ? "" : route,
+    region,
+    `${requests}`,
+    formatDuration(durationMs.p50),
+    formatDuration(durationMs.p99),
+    `${roundTripsMax}`,
+    `${staleReads}`,
+  ]);
+  const sections = [...Map.groupBy(findings, ({ route }) => route)].map(
+    ([route, ofRoute]) =>
+      `\n${paint.strong(route)}\n${ofRoute.map((finding) => formatFinding(finding, paint)).join("")}`,
+  );
+  return routes.length === 0 ? "" : `\n${formatTable([...left, ...right], rows, paint)}${sections.join("")}`;
+}
+
+/** Why the run fails --max-round-trips, one line per reason. Start-up code counts only in a run without handlers, such as unit tests. */
+export function roundTripViolations(routes: readonly RouteSummary[], limit: number): readonly string[] {
+  if (routes.length === 0) {
+    return ["--max-round-trips checked nothing: the application made no KV call"];
+  }
+  const handlers = routes.filter(({ kind }) => kind !== "background");
+  return (handlers.length > 0 ? handlers : routes)
+    .filter(({ roundTripsMax }) => roundTripsMax > limit)
+    .map(({ route, region, roundTripsMax }) => {
+      return `${route} made ${counted(roundTripsMax, "sequential round trip")} from ${region}; --max-round-trips is ${limit}`;
+    });
+}
+
+function formatFinding({ summary, durationMs, frames, advice }: Finding, paint: Paint): string {
+  const parts = [paint.warning(summary), formatDuration(durationMs), frames.join(" < "), paint.faint(advice)];
+  return `    ${parts.filter(Boolean).join("  ")}\n`;
+}
+
+function formatDuration(durationMs: number): string {
+  return `${Math.round(durationMs).toLocaleString("en-US")} ms`;
+}

@@ -1,0 +1,199 @@
+// `kvorum dev` from start to end: check the arguments, start the cluster and the copies, wait, stop them, report.
+import { mkdir, writeFile } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import {
+  type ClusterRecord,
+  loadTopology,
+  mustFindCluster,
+  nameOfCluster,
+  requireOutputFolder,
+  watchCluster,
+  writeFailure,
+} from "@kvorum/cluster";
+import { renderProfilePage } from "@kvorum/drawing/profile-page";
+import type { Profile } from "@kvorum/profile";
+import { Profiler } from "@kvorum/profile/profiler";
+import { clientRegionsOf, type Topology } from "@kvorum/wan";
+import { isPageWanted, openAddress } from "../console/console-address.ts";
+import { showCluster } from "../console/show-cluster.ts";
+import type { CliContext } from "../frame/cli-context.ts";
+import { EXIT_INTERRUPTED, type Interruption } from "../frame/interruption.ts";
+import { type OutputOptions, writeReport } from "../frame/run-command.ts";
+import { mustBeRegion } from "../input/region-argument.ts";
+import { choosePorts } from "./choose-ports.ts";
+import type { Copy } from "./copy.ts";
+import { withoutDenoServe } from "./deno-serve.ts";
+import { FIRST_PORT_DEFAULT } from "./limits.ts";
+import { startOwnCluster } from "./own-cluster.ts";
+import { formatSummary, roundTripViolations } from "./profile-text.ts";
+import { Supervisor } from "./supervisor.ts";
+import { Terminal } from "./terminal.ts";
+
+export interface DevOptions extends OutputOptions {
+  readonly region?: readonly string[];
+  readonly cluster?: string;
+  readonly topology: string;
+  readonly data: string;
+  readonly port?: number;
+  readonly out?: string;
+  readonly maxRoundTrips?: number;
+  readonly console: boolean;
+  readonly open?: boolean;
+}
+
+export interface DevRun {
+  readonly context: CliContext;
+  readonly command: readonly string[];
+  readonly options: DevOptions;
+  readonly interruption: Interruption;
+}
+
+interface Running extends DevRun {
+  readonly record: ClusterRecord;
+  readonly copies: readonly Copy[];
+  readonly terminal: Terminal;
+  readonly consoleUrl: string | null;
+}
+
+const NOT_CONNECTED =
+  "has not opened a database through kvorum. If it uses one, that is not the cluster: the hook needs Deno 2.9 or Node 22, " +
+  "an inherited NODE_OPTIONS, and `deno serve` given directly or as a task";
+
+/** @returns the exit code */
+export async function runDev(run: DevRun): Promise<number> {
+  const { context, command, options, interruption } = run;
+  const { folder } = context;
+  const { json = false, out, open = false } = options;
+  const named = options.cluster === undefined ? undefined : mustFindCluster(folder, options.cluster);
+  const topology = named?.topology ?? loadTopology(folder, options.topology);
+  const regions = selectRegions(topology, options.region);
+  if (out !== undefined) {
+    requireOutputFolder(resolve(folder, out));
+  }
+  const invocation = withoutDenoServe(command, folder);
+  const isExact = options.port !== undefined;
+  const first = options.port ?? invocation.serve?.port ?? FIRST_PORT_DEFAULT;
+  const ports = await choosePorts(regions.length, { first, isExact });
+  const terminal = new Terminal(context, { json, regions });
+
+  await using opened = new AsyncDisposableStack();
+  const killers: (() => void)[] = [];
+  interruption.setLastResort(() => killers.map((kill) => kill()));
+  const startCluster = async (): Promise<ClusterRecord> => {
+    const { signal } = interruption;
+    const onKillable = (kill: () => void): unknown => killers.push(kill);
+    const own = opened.use(await startOwnCluster(context, { topology, dataFolder: options.data, signal, onKillable }));
+    if (own.isNew) {
+      terminal.note(
+        `the cluster in ${options.data} starts empty. To copy existing data: kvorum import --from-deno FILE`,
+      );
+    }
+    return own.record;
+  };
+  const record = named ?? (await startCluster());
+  const profiler = new Profiler({ command, regions, nowMs: Date.now });
+  profiler.subscribe((request) => terminal.request(request));
+  const hasConsole = options.console && (open || isPageWanted());
+  const consoleUrl = hasConsole ? opened.use(await showCluster(context, record, null, profiler)).url : null;
+  const supervisor = opened.use(
+    new Supervisor({
+      ...{ folder, invocation, record, regions, ports, json, profiler, terminal },
+      ownsCluster: named === undefined,
+      overridesPort: isExact || regions.length > 1,
+    }),
+  );
+  killers.push(() => supervisor.kill());
+  await supervisor.start();
+  const exitCode = await supervise({ ...run, record, copies: supervisor.copies, terminal, consoleUrl });
+  await opened.disposeAsync();
+  if (!supervisor.copies.some((copy) => copy.hasOpenedDatabase)) {
+    terminal.note(`the application ${NOT_CONNECTED}`);
+  }
+  const hasPassed = await reportProfile(run, terminal, profiler.snapshot());
+  return exitCode || (hasPassed ? 0 : 1);
+}
+
+function selectRegions(topology: Topology, names: readonly string[] | undefined): readonly string[] {
+  return names === undefined
+    ? topology.regions.map(({ region }) => region)
+    : [...new Set(names)].map((name) => mustBeRegion(name, clientRegionsOf(topology)));
+}
+
+/** Resolves with the exit code when all copies have exited, one has failed to start, the cluster is gone, or on Ctrl-C. */
+async function supervise(running: Running): Promise<number> {
+  const { record, copies, terminal, options, interruption } = running;
+  const { promise: ended, resolve: end } = Promise.withResolvers<number>();
+  const watching = new AbortController();
+  const exitCodes: number[] = [];
+  for (const copy of copies) {
+    void copy.tree.exitCode.then((code) => {
+      exitCodes.push(code);
+      if (copies.length > 1 && code !== 0 && !watching.signal.aborted) {
+        terminal.note(`the copy in ${copy.region} exited with code ${code}`);
+      }
+      if (exitCodes.length === copies.length || (code !== 0 && copy.url === null)) {
+        end(copies.length === 1 ? code : Number(exitCodes.some((other) => other !== 0)));
+      }
+    });
+  }
+  // Ctrl-C is the normal end of a server, but a test suite that it cuts short has not passed.
+  const onInterrupt = (): void => end(copies.some(({ url }) => url === null) ? EXIT_INTERRUPTED : 0);
+  interruption.signal.aborted ? onInterrupt() : interruption.signal.addEventListener("abort", onInterrupt);
+  if (record.site.kind === "processes") {
+    void watchCluster(record, watching.signal, {
+      onChange: (datacenter, state) => terminal.note(`${datacenter} is ${state}`),
+    }).then((reason) => {
+      if (reason === "stopped") {
+        terminal.note("the cluster was stopped");
+        end(1);
+      }
+    });
+  }
+  await Promise.race([ended, Promise.all(copies.map(({ ready }) => ready))]);
+  const isAlive = exitCodes.length < copies.length;
+  if (!interruption.signal.aborted && exitCodes.every((code) => code === 0) && (isAlive || options.json)) {
+    await announce(running, isAlive);
+  }
+  return await ended.finally(() => watching.abort());
+}
+
+async function announce(
+  { context, options, record, copies, terminal, consoleUrl }: Running,
+  isAlive: boolean,
+): Promise<void> {
+  const regions = copies.map(({ region, url }) => ({ region, url }));
+  const lines = [
+    ...regions.map(({ region, url }) => terminal.labelled(region, url ?? "no HTTP server so far")),
+    ...(consoleUrl === null ? [] : [terminal.labelled("console", consoleUrl)]),
+  ];
+  const document = { cluster: nameOfCluster(record), regions, console: consoleUrl };
+  writeReport(context, options, { document, text: `\n${lines.join("\n")}\n\n` });
+  if (isAlive && copies.every(({ url, hasOpenedDatabase }) => url === null && !hasOpenedDatabase)) {
+    terminal.note(`the application ${NOT_CONNECTED}`);
+  }
+  if (isAlive && options.open && consoleUrl !== null) {
+    await openAddress(consoleUrl);
+  }
+}
+
+/** @returns whether --max-round-trips passed */
+async function reportProfile({ context, options }: DevRun, terminal: Terminal, profile: Profile): Promise<boolean> {
+  const { out, maxRoundTrips } = options;
+  terminal.out.write(formatSummary(profile, terminal.paint));
+  if (out !== undefined) {
+    const folder = resolve(context.folder, out);
+    try {
+      await mkdir(folder, { recursive: true });
+      await writeFile(join(folder, "profile.json"), `${JSON.stringify(profile)}\n`);
+      await writeFile(join(folder, "profile.html"), renderProfilePage(profile));
+    } catch (cause) {
+      throw writeFailure(folder, cause);
+    }
+    terminal.out.write(`\nwrote ${join(out, "profile.json")} and ${join(out, "profile.html")}\n`);
+  }
+  const violations = maxRoundTrips === undefined ? [] : roundTripViolations(profile.routes, maxRoundTrips);
+  for (const violation of violations) {
+    context.stderr.write(`${context.errorPaint.bad(`kvorum: ${violation}`)}\n`);
+  }
+  return violations.length === 0;
+}

@@ -1,0 +1,106 @@
+// Runs the copies of an application against a cluster, and feeds their requests to the profiler.
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { addressesOf, type ClusterRecord, LiveCluster } from "@kvorum/cluster";
+import type { HookConfig, HookMessage } from "@kvorum/hook/dev-protocol";
+import type { Profiler } from "@kvorum/profile/profiler";
+import { completeAccess } from "@kvorum/protocol/client";
+import { openSubmitter, PRELOAD_SUFFIX } from "@kvorum/sdk";
+import { BroadcastRelay } from "./broadcast-relay.ts";
+import { Copy, type CopyOptions } from "./copy.ts";
+import { Databases, MEMORY_PREFIX } from "./databases.ts";
+import type { Invocation } from "./deno-serve.ts";
+import { HookServer } from "./hook-server.ts";
+import { LeaderClient } from "./leader-client.ts";
+import { CLUSTER_TIMEOUT_MS } from "./limits.ts";
+import { readPreloadBundle, writePreload } from "./preload-files.ts";
+import type { Terminal } from "./terminal.ts";
+
+export interface SupervisorOptions {
+  readonly folder: string;
+  readonly invocation: Invocation;
+  readonly record: ClusterRecord;
+  readonly ownsCluster: boolean;
+  readonly regions: readonly string[];
+  /** One per region. */
+  readonly ports: readonly number[];
+  readonly overridesPort: boolean;
+  readonly json: boolean;
+  readonly profiler: Profiler;
+  readonly terminal: Terminal;
+}
+
+/** Disposing of it stops the copies and completes the profile. */
+export class Supervisor implements AsyncDisposable {
+  readonly copies: Copy[] = [];
+  readonly #options: SupervisorOptions;
+  readonly #opened = new AsyncDisposableStack();
+
+  constructor(options: SupervisorOptions) {
+    this.#options = options;
+  }
+
+  /** @throws KvorumError unreachable — the cluster; invalid_argument — the command cannot be started */
+  async start(): Promise<void> {
+    const { folder, invocation, record, regions, ports, overridesPort } = this.#options;
+    const temporaryFolder = mkdtempSync(join(tmpdir(), "kvorum-dev-"));
+    this.#opened.defer(() => rmSync(temporaryFolder, { recursive: true, force: true }));
+    const bundle = await readPreloadBundle(temporaryFolder);
+    // With certificates as PEM, so that the application need not read files.
+    const cluster = {
+      addresses: addressesOf(record.datacenters),
+      access: completeAccess(record.access ?? {}, process.env),
+    };
+    const server = await this.#openServer(cluster);
+    const supervisorPort = await server.listen();
+    const cronRegion = regions.find((region) => region === record.topology.primaryRegion) ?? regions[0];
+    this.#opened.defer(async () => {
+      await Promise.all(this.copies.map(({ tree }) => tree.stop()));
+    });
+    for (const [i, region] of regions.entries()) {
+      const port = ports[i] ?? 0;
+      const nodeOptions = await writePreload(bundle, {
+        ...{ ...cluster, region, supervisorPort, port, overridesPort },
+        token: server.createToken(region),
+        preloadPath: join(temporaryFolder, `${region}${PRELOAD_SUFFIX}`),
+        runsCron: region === cronRegion,
+      });
+      this.copies.push(
+        await Copy.start({ region, invocation, folder, port, nodeOptions, output: this.#outputOf(region) }),
+      );
+    }
+  }
+
+  kill(): void {
+    for (const { tree } of this.copies) {
+      tree.kill();
+    }
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#opened.disposeAsync();
+  }
+
+  async #openServer({ addresses, access }: Pick<HookConfig, "addresses" | "access">): Promise<HookServer> {
+    const { folder, record, ownsCluster, profiler, terminal } = this.#options;
+    const submitter = await openSubmitter(addresses, { ...access, timeoutMs: CLUSTER_TIMEOUT_MS });
+    this.#opened.defer(() => submitter.close());
+    const leader = new LeaderClient(submitter, record.topology.primaryRegion);
+    const databases = new Databases(folder, (text) => terminal.note(text));
+    // In its own cluster also those of earlier runs that were killed.
+    this.#opened.defer(() => leader.dropDatabases(ownsCluster ? MEMORY_PREFIX : databases.memoryPrefix));
+    const relay = new BroadcastRelay(this.#opened.use(new LiveCluster(record)));
+    const onMessage = (region: string, message: HookMessage): void =>
+      this.copies.find((copy) => copy.region === region)?.observe(message);
+    return this.#opened.use(new HookServer({ profiler, leader, databases, relay, onMessage }));
+  }
+
+  #outputOf(region: string): CopyOptions["output"] {
+    const { regions, json, terminal } = this.#options;
+    if (regions.length === 1) {
+      return json ? "stderr" : "terminal";
+    }
+    return (stream, line) => terminal.applicationLine(region, stream, line);
+  }
+}

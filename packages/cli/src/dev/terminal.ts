@@ -1,0 +1,61 @@
+// What `kvorum dev` prints while the application runs. With --json all of it goes to standard error.
+import type { ProfiledRequest } from "@kvorum/profile";
+import type { CliContext } from "../frame/cli-context.ts";
+import { counted } from "../output/counted.ts";
+import type { Paint } from "../output/paint.ts";
+import type { TextSink } from "../output/sink.ts";
+import { REQUEST_LINES_PER_SECOND_MAX } from "./limits.ts";
+import { formatRequest } from "./profile-text.ts";
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: terminal escape sequences begin with one
+const ESCAPE_SEQUENCE = /\x1b(?:\[[0-9;?]*[A-Za-z]|c)/g;
+
+export class Terminal {
+  readonly out: TextSink;
+  readonly paint: Paint;
+  readonly #context: CliContext;
+  readonly #labelWidth: number;
+  #requestsThisSecond = 0;
+
+  constructor(context: CliContext, { json, regions }: { readonly json: boolean; readonly regions: readonly string[] }) {
+    this.#context = context;
+    this.out = json ? context.stderr : context.stdout;
+    this.paint = json ? context.errorPaint : context.paint;
+    this.#labelWidth = Math.max("console".length, ...regions.map(({ length }) => length));
+  }
+
+  labelled(label: string, text: string): string {
+    return `${label.padEnd(this.#labelWidth)}  ${text}`;
+  }
+
+  note(text: string): void {
+    this.#context.stderr.write(`${this.#context.errorPaint.warning(`kvorum: ${text}`)}\n`);
+  }
+
+  applicationLine(region: string, stream: "stdout" | "stderr", line: string): void {
+    const sink = stream === "stdout" ? this.out : this.#context.stderr;
+    // Only colours pass: a watcher that clears the screen would erase the other copies' output.
+    const text = line.replace(ESCAPE_SEQUENCE, (sequence) => (sink.isTty && sequence.endsWith("m") ? sequence : ""));
+    sink.write(`${this.labelled(region, `| ${text}`)}\n`);
+  }
+
+  request(request: ProfiledRequest): void {
+    if (request.kind === "background" && request.findings.length === 0) {
+      return;
+    }
+    if (this.#requestsThisSecond++ === 0) {
+      setTimeout(() => this.#endSecond(), 1_000).unref();
+    }
+    if (this.#requestsThisSecond <= REQUEST_LINES_PER_SECOND_MAX) {
+      this.out.write(this.labelled(request.region, formatRequest(request, this.paint)));
+    }
+  }
+
+  #endSecond(): void {
+    const omitted = this.#requestsThisSecond - REQUEST_LINES_PER_SECOND_MAX;
+    this.#requestsThisSecond = 0;
+    if (omitted > 0) {
+      this.out.write(`${this.paint.faint(`… and ${counted(omitted, "more request")}`)}\n`);
+    }
+  }
+}

@@ -1,0 +1,17 @@
+// Limits of the hook that `kvorum dev` loads into an application.
+
+/** For discovering the cluster. Generous, because all copies start at once. */
+export const CONNECT_TIMEOUT_MS = 20_000;
+
+/** Of one KV call, retries included. Outlasts an election or a planned failover. */
+export const CALL_TIMEOUT_MS = 10_000;
+
+/** Unsent messages beyond which profile events and broadcasts are dropped. */
+export const BACKLOG_BYTES_MAX: number = 16 * 1024 * 1024;
+
+/** Call sites in a Server-Timing header, and the length of each description. Proxies limit headers to a few kB. */
+export const TIMING_SITES_MAX = 8;
+export const TIMING_TEXT_LENGTH_MAX = 120;
+
+/** A larger difference between the monotonic and the wall clock means that the machine was suspended. */
+export const CLOCK_DRIFT_MS_MAX = 50;

@@ -1,0 +1,83 @@
+// The hook's connection to `kvorum dev`. It opens on first use, because launchers such as npm load the preload too, and it
+// keeps the process alive only while a reply is pending.
+import { connect, type Socket } from "node:net";
+import { createInterface } from "node:readline";
+import { KvorumError } from "@kvorum/base";
+import { realTime } from "@kvorum/runtime";
+import { isPermitted } from "./deno-api.ts";
+import { BACKLOG_BYTES_MAX } from "./limits.ts";
+import type { BroadcastMessage, HookConfig, HookMessage, Store, SupervisorMessage } from "./protocol.ts";
+
+const HOST = "127.0.0.1";
+
+export class SupervisorLink {
+  onBroadcast: (message: BroadcastMessage) => void = () => {};
+  readonly #config: HookConfig;
+  readonly #pendingOpens: ((database: string) => void)[] = [];
+  #socket: Socket | undefined;
+
+  constructor(config: HookConfig) {
+    this.#config = config;
+  }
+
+  get isOpen(): boolean {
+    return this.#socket !== undefined;
+  }
+
+  /** @throws KvorumError invalid_argument — Deno denies the connection */
+  async resolveDatabase(store: Store, database: string): Promise<string> {
+    const socket = this.open();
+    if (socket === undefined) {
+      throw new KvorumError(
+        "invalid_argument",
+        `kvorum dev cannot reach its cluster: add --allow-net=${HOST} to the deno command`,
+      );
+    }
+    const { promise, resolve } = Promise.withResolvers<string>();
+    this.#pendingOpens.push(resolve);
+    socket.ref().write(lineOf({ kind: "open", store, database }));
+    return await promise;
+  }
+
+  /** Written at once: the program may exit, or its test isolate end, without another tick. */
+  send(message: HookMessage): void {
+    const socket = this.open();
+    if (socket !== undefined && socket.writableLength < BACKLOG_BYTES_MAX) {
+      socket.write(lineOf(message));
+    }
+  }
+
+  /** Undefined when Deno denies the connection. */
+  open(): Socket | undefined {
+    if (this.#socket === undefined && isPermitted({ name: "net", host: `${HOST}:${this.#config.supervisorPort}` })) {
+      this.#socket = this.#connect();
+    }
+    return this.#socket;
+  }
+
+  #connect(): Socket {
+    const socket = connect({ host: HOST, port: this.#config.supervisorPort, noDelay: true }).unref();
+    socket.write(lineOf({ kind: "hello", token: this.#config.token }));
+    createInterface({ input: socket })
+      .on("line", (line) => this.#receive(JSON.parse(line)))
+      .on("error", () => {}); // "close" follows
+    // The supervisor is gone, perhaps killed, and cannot stop this process any more.
+    socket.on("close", () => realTime.setImmediate(() => process.exit(1)));
+    return socket;
+  }
+
+  #receive(message: SupervisorMessage): void {
+    if (message.kind === "broadcast") {
+      this.onBroadcast(message);
+      return;
+    }
+    this.#pendingOpens.shift()?.(message.database);
+    if (this.#pendingOpens.length === 0) {
+      this.#socket?.unref();
+    }
+  }
+}
+
+function lineOf(message: HookMessage): string {
+  return `${JSON.stringify(message)}\n`;
+}
