@@ -2,7 +2,7 @@
 import { createInterface } from "node:readline";
 import type { HookMessage } from "@kvorum/hook/dev-protocol";
 import type { Invocation } from "./deno-serve.ts";
-import { READY_SILENCE_MS } from "./limits.ts";
+import { READY_SILENCE_MS, START_SILENCE_MS } from "./limits.ts";
 import { ProcessTree } from "./process-tree.ts";
 
 export interface CopyOptions {
@@ -25,8 +25,9 @@ export class Copy {
   /** Of its first server. */
   url: string | null = null;
   hasOpenedDatabase = false;
-  readonly #ready = Promise.withResolvers<void>();
-  readonly #silence = setTimeout(this.#ready.resolve, READY_SILENCE_MS).unref();
+  readonly #listening = Promise.withResolvers<string>();
+  readonly #silent = Promise.withResolvers<void>();
+  #silenceTimer = setTimeout(this.#silent.resolve, START_SILENCE_MS).unref();
 
   /** @throws KvorumError invalid_argument — the program cannot be started */
   static async start(options: CopyOptions): Promise<Copy> {
@@ -50,19 +51,24 @@ export class Copy {
     this.tree = tree;
   }
 
+  get listening(): Promise<string> {
+    return this.#listening.promise;
+  }
+
   /** It listens, has exited, or has been silent for a while. */
   get ready(): Promise<unknown> {
-    return Promise.race([this.#ready.promise, this.tree.exitCode]);
+    return Promise.race([this.listening, this.#silent.promise, this.tree.exitCode]);
   }
 
   observe(message: HookMessage): void {
     this.hasOpenedDatabase ||= message.kind === "open";
     if (message.kind === "listening") {
       this.url ??= message.url;
-      this.#ready.resolve();
+      this.#listening.resolve(message.url);
     } else if (message.kind === "open" || ("requestId" in message && message.requestId === null)) {
       // Calls outside a handler may be the start-up, such as seeding before the server listens.
-      this.#silence.refresh();
+      clearTimeout(this.#silenceTimer);
+      this.#silenceTimer = setTimeout(this.#silent.resolve, READY_SILENCE_MS).unref();
     }
   }
 }

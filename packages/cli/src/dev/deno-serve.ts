@@ -59,7 +59,8 @@ function rewriteServe(words: readonly string[]): Invocation {
   }
   // `deno serve` may listen without a flag, and the hook must reach the cluster.
   const { host, port } = address;
-  const net = flags.some((flag) => NET_PERMISSION.test(flag)) ? [] : [`--allow-net=127.0.0.1,${host ?? "0.0.0.0"}`];
+  const hosts = new Set(["127.0.0.1", host ?? "0.0.0.0"]);
+  const net = flags.some((flag) => NET_PERMISSION.test(flag)) ? [] : [`--allow-net=${[...hosts].join(",")}`];
   return {
     words: [...words.slice(0, serveAt), "run", ...net, ...flags, ...rest],
     serve: { host, port: Number(port) || undefined },

@@ -3,8 +3,11 @@
 /** Deno's default port. The copies take the free ports from here on. */
 export const FIRST_PORT_DEFAULT = 8000;
 
-/** A copy that has no server and has been silent for this long counts as ready: it may be a queue worker. */
+/** A copy without a server counts as ready this long after its last start-up call: it may be a queue worker. */
 export const READY_SILENCE_MS = 10_000;
+
+/** The same for a copy that has reported nothing yet: it may be downloading or type-checking its modules. */
+export const START_SILENCE_MS = 60_000;
 
 /** From SIGINT to SIGKILL. */
 export const STOP_TIMEOUT_MS = 3_000;

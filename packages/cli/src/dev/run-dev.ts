@@ -55,9 +55,8 @@ interface Running extends DevRun {
   readonly consoleUrl: string | null;
 }
 
-const NOT_CONNECTED =
-  "has not opened a database through kvorum. If it uses one, that is not the cluster: the hook needs Deno 2.9 or Node 22, " +
-  "an inherited NODE_OPTIONS, and `deno serve` given directly or as a task";
+const NOT_CONNECTED = `the application has not opened a database through kvorum.
+  If it should have: the hook needs Deno 2.9 or Node 22, an inherited NODE_OPTIONS, and \`deno serve\` as the command or its task`;
 
 /** @returns the exit code */
 export async function runDev(run: DevRun): Promise<number> {
@@ -107,7 +106,7 @@ export async function runDev(run: DevRun): Promise<number> {
   const exitCode = await supervise({ ...run, record, copies: supervisor.copies, terminal, consoleUrl });
   await opened.disposeAsync();
   if (!supervisor.copies.some((copy) => copy.hasOpenedDatabase)) {
-    terminal.note(`the application ${NOT_CONNECTED}`);
+    terminal.note(NOT_CONNECTED);
   }
   const hasPassed = await reportProfile(run, terminal, profiler.snapshot());
   return exitCode || (hasPassed ? 0 : 1);
@@ -168,8 +167,11 @@ async function announce(
   ];
   const document = { cluster: nameOfCluster(record), regions, console: consoleUrl };
   writeReport(context, options, { document, text: `\n${lines.join("\n")}\n\n` });
+  for (const { region, listening } of copies.filter(({ url }) => url === null)) {
+    void listening.then((url) => terminal.out.write(`${terminal.labelled(region, url)}\n`));
+  }
   if (isAlive && copies.every(({ url, hasOpenedDatabase }) => url === null && !hasOpenedDatabase)) {
-    terminal.note(`the application ${NOT_CONNECTED}`);
+    terminal.note(NOT_CONNECTED);
   }
   if (isAlive && options.open && consoleUrl !== null) {
     await openAddress(consoleUrl);

@@ -32,6 +32,7 @@ export function installDevHook(config: HookConfig): void {
   redirectStores((target, database) => openStore(storeOfTarget(target), database));
   patchNodeHttp(parts);
   if (deno === undefined) {
+    process.setSourceMapsEnabled(true);
     patchDenoKvPackage(openPath);
     return;
   }
