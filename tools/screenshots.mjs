@@ -8,6 +8,7 @@ import { chromium } from "playwright-core";
 import { fragmentOf } from "../packages/console/src/playground/link.ts";
 import { servePlayground } from "../packages/console/src/server/index.ts";
 import { findBrowser } from "./find-browser.mjs";
+import { screenshotDev } from "./screenshot-dev.mjs";
 
 const folder = join(dirname(dirname(fileURLToPath(import.meta.url))), "docs", "images");
 const key = "greeting";
@@ -45,6 +46,7 @@ mkdirSync(folder, { recursive: true });
 const server = await servePlayground({ port: null, onMessage: console.error });
 const browser = await chromium.launch({ executablePath });
 try {
+  await screenshotDev(browser, join(folder, "dev-requests.png"));
   for (const colorScheme of ["light", "dark"]) {
     const page = await browser.newPage({ viewport: { width: 1_280, height: 1_060 }, colorScheme });
     const moment = { topology: "deploy", seed: 1, acts: staleRead, atMs: 3_060 };

@@ -1,5 +1,5 @@
 // A project of somebody who has installed kvorum: an empty folder outside the clone, npm, and a Node of one's choice.
-import { spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -33,11 +33,15 @@ export class InstalledProject implements Disposable {
     return project;
   }
 
-  /** Runs one command there, with `node` first on the PATH. */
-  async run(words: readonly string[], node: string = process.execPath): Promise<Finished> {
+  /** Starts one command there, with `node` first on the PATH. */
+  start(words: readonly string[], node: string = process.execPath): ChildProcessWithoutNullStreams {
     const [program = "", ...rest] = words;
     const env = { ...environmentOfOthers(), PATH: [dirname(node), PATH_OF_OTHERS].join(delimiter) };
-    const child = spawn(program, rest, { cwd: this.folder, env });
+    return spawn(program, rest, { cwd: this.folder, env });
+  }
+
+  async run(words: readonly string[], node?: string): Promise<Finished> {
+    const child = this.start(words, node);
     let output = "";
     for (const stream of [child.stdout, child.stderr]) {
       stream.setEncoding("utf8").on("data", (text: string) => {

@@ -1,9 +1,10 @@
 // The published package as its users have it: packed, installed into an empty project, on both Node versions.
 import { once } from "node:events";
-import { readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { DevSession } from "../support/dev-session.ts";
 import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
 import { InstalledProject } from "./installed-project.ts";
 
@@ -125,4 +126,26 @@ test(
     expect(sorted(await files(cloned.folder))).toEqual(sorted(await files(project.folder)));
   },
   INSTALL_TIMEOUT_MS,
+);
+
+test(
+  "package: on Node 22 kvorum dev serves the notes example in three regions and names the slow line",
+  async () => {
+    for (const file of ["main.ts", "routes.ts", "db.ts"]) {
+      cpSync(join(REPOSITORY_FOLDER, "examples", "notes", file), join(project.folder, "notes", file));
+    }
+    const deno = join(REPOSITORY_FOLDER, "node_modules", ".bin", "deno");
+    const words = ["node_modules/.bin/kvorum", "dev", "--json", "--", deno, "run", "-A", "notes/main.ts"];
+    const dev = new DevSession(project.start(words, nodeOf("22")));
+    onTestFinished(async () => void (await dev.stop()));
+    const { regions, console: consoleUrl } = await dev.ready();
+    expect(regions).toHaveLength(3);
+    for (const { region, url } of regions) {
+      expect(await (await fetch(`${url}/notes`)).text()).toContain(`in ${region}`);
+    }
+    await dev.logged(/asia-southeast1 +GET \/notes .*\n +\d+ × get .* notes\/db.ts:\d+ < notes\/routes.ts:\d+/);
+    expect((await fetch(consoleUrl)).status).toBe(200);
+    expect(await dev.stop()).toBe(0);
+  },
+  DEMO_TIMEOUT_MS,
 );

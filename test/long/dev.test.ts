@@ -1,0 +1,190 @@
+// `kvorum dev` with real Deno and Node programs, on the smallest cluster that has a remote region.
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+import type { Profile } from "@kvorum/profile";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { TOPOLOGY } from "../security/topology.ts";
+import { DevSession } from "../support/dev-session.ts";
+import { type CommandResult, isListening, Workplace } from "../support/kvorum.ts";
+import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
+
+const DENO = join(dirname(createRequire(import.meta.url).resolve("deno/package.json")), "deno");
+const SQLITE = "SQLite format 3\0";
+const FILES = {
+  "topology.json": JSON.stringify(TOPOLOGY),
+  "old.db": SQLITE,
+  "deno.json": JSON.stringify({ unstable: ["kv"], tasks: { start: "deno serve --watch --host 127.0.0.1 served.ts" } }),
+  "served.ts": `const kv = await Deno.openKv(":memory:");
+    const channel = new BroadcastChannel("news");
+    channel.onmessage = ({ data }) => console.log("received", data.get("from"));
+    export default { async fetch() {
+      channel.postMessage(new Map([["from", "v1"]]));
+      await kv.atomic().sum(["visits"], 1n).commit();
+      return new Response("v1 " + (await kv.get(["visits"])).value);
+    } };`,
+  "suite_test.ts": `for (const name of ["one", "two"]) Deno.test({ name, sanitizeOps: true, sanitizeResources: true }, async () => {
+      using kv = await Deno.openKv(":memory:");
+      if ((await kv.get(["key"])).value !== null) throw new Error("the database is not new");
+      await kv.set(["key"], 1);
+    });`,
+  "script.ts": `await (await Deno.openKv("old.db")).set(["key"], "from the script");
+    new Worker(import.meta.resolve("./worker.ts"), { type: "module" }).onmessage = ({ data }) => {
+      console.log(Deno.env.get("DENO_REGION"), data);
+      Deno.exit(7);
+    };`,
+  "worker.ts": `postMessage((await (await Deno.openKv("./old.db")).get(["key"])).value);`,
+  "my server (1).mjs": `import { createServer } from "node:http";
+    import { KvU64, openKv } from "@deno/kv";
+    import * as kvorum from "kvorum";
+    const [kv, same] = [await openKv("node.db"), await kvorum.openKv("node.db")];
+    createServer((request, response) => request.resume().on("end", async () => {
+      await kv.set(["count"], new KvU64(5n));
+      response.end(typeof Deno + " " + (await same.get(["count"])).value.value);
+    })).listen(3000, "127.0.0.1");`,
+};
+
+function createProject(): Workplace {
+  const workplace = new Workplace();
+  for (const [name, text] of Object.entries(FILES)) {
+    writeFileSync(join(workplace.folder, name), text);
+  }
+  mkdirSync(join(workplace.folder, "node_modules"));
+  symlinkSync(join(REPOSITORY_FOLDER, "node_modules", "@deno"), join(workplace.folder, "node_modules", "@deno"));
+  symlinkSync(REPOSITORY_FOLDER, join(workplace.folder, "node_modules", "kvorum"));
+  return workplace;
+}
+
+let shared: Workplace;
+
+beforeAll(async () => {
+  vi.stubEnv("NO_COLOR", "1");
+  shared = createProject();
+  await shared.json("up", "--detach", "--topology", "topology.json", "--data", "cluster");
+});
+
+afterAll(() => shared[Symbol.asyncDispose]());
+
+const serve = (...command: string[]): DevSession =>
+  new DevSession(shared.start("dev", "--cluster", "cluster", "--json", "--no-console", "--", ...command));
+const runInEurope = (...words: string[]): Promise<CommandResult> =>
+  shared.run("dev", "--cluster", "cluster", "--region", "europe-west3", "--no-console", ...words);
+const textOf = async (url = "", init?: RequestInit): Promise<string> => (await fetch(url, init)).text();
+
+test("dev: names the slow and the stale line of the notes example, survives a partition, and keeps the data", async () => {
+  await using project = createProject();
+  cpSync(join(REPOSITORY_FOLDER, "examples", "notes"), project.folder, { recursive: true });
+  const lineOf = (text: string): number =>
+    readFileSync(join(project.folder, "db.ts"), "utf8")
+      .split("\n")
+      .findIndex((line) => line.includes(text)) + 1;
+  const start = (...options: string[]): DevSession =>
+    new DevSession(
+      project.start(
+        "dev",
+        "--topology",
+        "topology.json",
+        "--json",
+        ...options,
+        "--",
+        DENO,
+        "run",
+        "--check",
+        "-A",
+        "main.ts",
+      ),
+    );
+  const dev = start("--out", "out", "--max-round-trips", "10");
+  const { urls, regions, console: consoleUrl } = await dev.ready();
+  const europe = urls[1];
+  expect(regions.map(({ region }) => region)).toEqual(["us-east4", "europe-west3"]);
+
+  const page = await fetch(`${europe}/notes`);
+  expect(await page.text()).toContain("in europe-west3");
+  expect(page.headers.get("server-timing")).toContain("11 sequential round trips");
+  await dev.logged(/europe-west3 +GET \/notes {2}200 .* 11 sequential round trips to us-east4\n.*\n/);
+  expect(dev.log).toMatch(
+    new RegExp(`10 × get \\["note", \\*\\] strong .* db.ts:${lineOf("const { value } =")} < routes.ts:`),
+  );
+  await dev.logged(/queue db.ts:\d+ .* 1 round trip/);
+
+  await project.json("fault", "isolate", "europe-west3");
+  expect(await textOf(`${europe}/notes/3`)).toContain("Sample note 3");
+  await project.json("fault", "heal");
+  await project.json("adversary", "on");
+  await project.json("audit", "start");
+  expect((await fetch(`${europe}/notes`, { method: "POST", body: "text=kept" })).status).toBe(404);
+  await dev.logged(
+    new RegExp(`missed the write at db.ts:${lineOf(".commit()")} .* db.ts:${lineOf('"eventual"')} < routes.ts:`),
+  );
+  expect(await project.run("audit", "report", "--fail-on", "stale")).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining(`db.ts:${lineOf('"eventual"')}`),
+  });
+
+  const { origin, hash } = new URL(consoleUrl);
+  const headers = { authorization: `Bearer ${hash.slice(1)}`, "content-type": "application/json" };
+  expect(await textOf(`${origin}/api/getProfile`, { method: "POST", headers, body: "{}" })).toContain("GET /notes/:id");
+
+  const { datacenters } = JSON.parse(readFileSync(join(project.folder, ".kvorum", "dev", "cluster.json"), "utf8"));
+  expect(await dev.stop()).toBe(1);
+  expect(dev.log).toContain("GET /notes made 11 sequential round trips from europe-west3; --max-round-trips is 10");
+  for (const address of [...urls.map((url) => new URL(url).host), `127.0.0.1:${datacenters[0].grpcPort}`]) {
+    expect(await isListening(address)).toBe(false);
+  }
+  const profile: Profile = JSON.parse(readFileSync(join(project.folder, "out", "profile.json"), "utf8"));
+  expect(profile.findings.map(({ kind }) => kind).sort()).toEqual(["missed_own_write", "sequential_reads"]);
+  expect(readFileSync(join(project.folder, "out", "profile.html"), "utf8")).toContain("GET /notes");
+
+  const again = start("--region", "us-east4");
+  expect(await textOf(`${(await again.ready()).urls[0]}/notes`)).toContain("kept");
+  expect(await again.stop()).toBe(0);
+});
+
+test("dev: a task with deno serve --watch shares :memory: and broadcasts, and is hooked again after a change", async () => {
+  const dev = serve(DENO, "task", "start");
+  const { urls } = await dev.ready();
+  expect([await textOf(urls[0]), await textOf(urls[1])]).toEqual(["v1 1", "v1 2"]);
+  await dev.logged(/europe-west3 +\| received v1/);
+  writeFileSync(join(shared.folder, "served.ts"), FILES["served.ts"].replaceAll("v1", "v2"));
+  await dev.logged(/(?:europe-west3 .*Listening[\s\S]*){2}/);
+  expect(await textOf(urls[1])).toBe("v2 1");
+  expect(await dev.stop()).toBe(0);
+  expect((await shared.run("database", "list")).stdout).not.toContain("memory");
+});
+
+test("dev: a Node server gets the cluster from @deno/kv and kvorum, and exits when kvorum dev is killed", async () => {
+  const dev = serve(process.execPath, "my server (1).mjs");
+  const { urls } = await dev.ready();
+  const response = await fetch(`${urls[1]}/count?secret`, { method: "POST", body: "body" });
+  expect(await response.text()).toBe("undefined 5");
+  expect(response.headers.get("server-timing")).toContain("1 x set my server (1).mjs:6");
+  await dev.logged(/europe-west3 +POST \/count {2}200 .* 2 sequential round trips/);
+  await dev.stop("SIGKILL");
+  await expect.poll(() => isListening(new URL(urls[1] ?? "").host), { timeout: 30_000 }).toBe(false);
+});
+
+test("dev: a test suite passes with Deno's sanitizers, and the limit applies to each test", async () => {
+  const { exitCode, stdout } = await runInEurope("--max-round-trips", "2", "--", DENO, "test", "-A", "--no-check");
+  expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: expect.stringContaining("2 passed") });
+});
+
+test("dev: one region passes the exit code on, hooks workers, and leaves a SQLite file alone", async () => {
+  const { exitCode, stdout, stderr } = await runInEurope("--", DENO, "run", "-A", "script.ts");
+  expect({ exitCode, stdout }).toEqual({
+    exitCode: 7,
+    stdout: expect.stringContaining("europe-west3 from the script"),
+  });
+  expect(stderr).toContain("kvorum import --from-deno old.db --database old.db");
+  expect(readFileSync(join(shared.folder, "old.db"), "utf8")).toBe(SQLITE);
+});
+
+test.each([
+  [["--", DENO, "run", "script.ts"], 1, "add --allow-net=127.0.0.1"],
+  [["--", "env", "-u", "NODE_OPTIONS", DENO, "run", "-A", "script.ts"], 1, "has not opened a database through kvorum"],
+  [["--max-round-trips", "3", "--", process.execPath, "-e", "0"], 1, "--max-round-trips checked nothing"],
+  [["--", "no-such-program"], 2, "command not found"],
+  [["--region", "mars", "--", "true"], 2, 'no region "mars"'],
+])("dev: %j fails and says why", async (words, exitCode, message) => {
+  expect(await runInEurope(...words)).toMatchObject({ exitCode, stderr: expect.stringContaining(message) });
+});
