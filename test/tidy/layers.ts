@@ -127,6 +127,11 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
     libraries: [],
     kind: "runtime",
   },
+  explore: {
+    packages: ["base", "keyspace", "kv", "runtime", "storage", "sdk", "embedded"],
+    libraries: [],
+    kind: "runtime",
+  },
   drawing: {
     packages: ["wan", "profile"],
     libraries: ["d3-geo", "htm", "preact", "preact-render-to-string"],
@@ -188,6 +193,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       "cluster",
       "sdk",
       "scenario",
+      "runtime",
     ],
     libraries: ["zod"],
     kind: "runtime",
@@ -217,6 +223,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       "hook",
       "profile",
       "drawing",
+      "explore",
       "kvorum",
     ],
     libraries: ["@bomb.sh/tab", "@peculiar/x509", "cli-table3", "commander", "reflect-metadata", "zod"],
@@ -228,7 +235,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
     kind: "runtime",
   },
   kvorum: {
-    packages: ["base", "wan", "sdk", "embedded", "scenario", "testcontainers", "hook"],
+    packages: ["base", "wan", "sdk", "embedded", "scenario", "testcontainers", "hook", "explore"],
     libraries: [],
     kind: "runtime",
   },
@@ -274,6 +281,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "commands",
     "dev",
     "shell",
+    "races",
     "scenario",
     "simulation",
     "audit",
@@ -292,6 +300,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   ],
   cluster: ["emulated", "processes", "containers", "hosts", "failover", "live", "steps", "faults", "files"],
   console: ["page", "playground", "server", "data", "controller", "protocol"],
+  explore: ["races", "search", "report", "run", "model"],
   simulator: ["shrink", "run", "checkers", "workloads", "faults", "world", "trace"],
 };
 

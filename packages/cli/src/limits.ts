@@ -117,3 +117,10 @@ export const CLOCK_SKEW_MS_MAX = 500;
 
 /** Messages that `kvorum queue` lists unless told otherwise: one screen. */
 export const QUEUE_LISTED_DEFAULT = 20;
+
+/** How often the process of `kvorum races` reports progress. */
+export const RACES_PROGRESS_INTERVAL_MS = 100;
+/** One run takes milliseconds, or 2 s if it is stuck. A process that is silent for this long is in a synchronous loop. */
+export const RACES_SILENCE_MS_MAX = 30_000;
+/** Characters of that process's stderr that are kept, to explain a crash. */
+export const RACES_STDERR_CHARS_MAX = 2_000;

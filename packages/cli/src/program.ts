@@ -22,6 +22,7 @@ import { createImportCommand } from "./commands/import.ts";
 import { createQueueCommand } from "./commands/inspect-queue.ts";
 import { createLeaderCommand } from "./commands/leader.ts";
 import { createLinksCommand } from "./commands/links.ts";
+import { createRacesCommand } from "./commands/races.ts";
 import { createReportCommand } from "./commands/report.ts";
 import { createRestoreCommand } from "./commands/restore.ts";
 import { createRunCommand } from "./commands/run.ts";
@@ -78,6 +79,7 @@ export function createProgram(context: CliContext): Command {
     createBranchCommand(context),
     createCertCommand(context),
     createTokenCommand(context),
+    createRacesCommand(context),
     createRunCommand(context),
     createScenarioCommand(context),
     createReportCommand(context),

@@ -1,4 +1,4 @@
-// kvorum/testing: a whole emulated cluster inside a test.
+// kvorum/testing: an emulated cluster inside a test, and the search for races.
 
 export {
   type ClientOptions,
@@ -12,3 +12,16 @@ export {
   type RouteOpenKvOptions,
   routeOpenKv,
 } from "@kvorum/embedded";
+export {
+  type ExploreOptions,
+  type ExploreResult,
+  explore,
+  type Fault,
+  type Finding,
+  type FindRacesOptions,
+  findRaces,
+  formatRaceReport,
+  type RaceReport,
+  type RaceSpec,
+  type World,
+} from "@kvorum/explore";

@@ -1,2 +1,3 @@
 export { environment } from "./environment.ts";
+export { minimalList } from "./minimal-list.ts";
 export { realTime } from "./real-time.ts";

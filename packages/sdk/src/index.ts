@@ -28,6 +28,7 @@ export type {
   KvWatchOptions,
   KvWriteOptions,
 } from "./kv-types.ts";
+export { QUEUE_KEEP_MS } from "./limits.ts";
 export { KvListIterator } from "./list-iterator.ts";
 export { PRELOAD_SUFFIX } from "./observers/call-site.ts";
 export type { KvCall, KvMethod, KvObserver, SendOperation } from "./observers/observer.ts";

@@ -4,7 +4,8 @@ import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import type { EmulatedCluster } from "@kvorum/cluster/emulated";
 import { DenoKv, installOpenKv, type Route, RoutedBackend, Router } from "@kvorum/hook";
-import { installVirtualTime } from "./install-virtual-time.ts";
+import { createClusterClock } from "./cluster-clock.ts";
+import { replaceClocks } from "./replace-clocks.ts";
 import { replaceProperties } from "./replace-properties.ts";
 
 export interface RouteOpenKvOptions {
@@ -54,22 +55,31 @@ export function routeOpenKv(
     routes.set(name, route);
     return route;
   };
+  cluster.closing.addEventListener("abort", () => routing.abort(), { signal: ended });
+  interceptOpenKv(routing)(routeTo(region));
+  if (virtualTime) {
+    const clock = createClusterClock(cluster, ended);
+    replaceClocks(() => clock, ended);
+  }
+  return { inRegion: (name, work) => router.run(routeTo(name), work), [Symbol.dispose]: () => routing.abort() };
+}
+
+/**
+ * Takes over Deno.openKv() until `routing` is aborted, which the next call does.
+ * @returns a function that sets where the handles' calls go
+ */
+export function interceptOpenKv(routing: AbortController): (route: Route) => void {
   current?.abort();
   current = routing;
-  cluster.closing.addEventListener("abort", () => routing.abort(), { signal: ended });
   installRoutedOpenKv();
-  router.setDefault(routeTo(region));
   if (NativeKv !== undefined && NativeKv !== DenoKv) {
     replaceProperties(
       NativeKv.prototype,
       Object.fromEntries(NATIVE_METHODS.map((name) => [name, refuseNativeHandle])),
-      ended,
+      routing.signal,
     );
   }
-  if (virtualTime) {
-    installVirtualTime(cluster, ended);
-  }
-  return { inRegion: (name, work) => router.run(routeTo(name), work), [Symbol.dispose]: () => routing.abort() };
+  return (route) => router.setDefault(route);
 }
 
 function databaseOf(path: string | undefined): string {

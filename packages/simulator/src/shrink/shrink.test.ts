@@ -1,12 +1,12 @@
 // The shrinker on toy failures, whose smallest stories are known.
 
 import { mustExist } from "@kvorum/base";
+import { minimalList } from "@kvorum/runtime";
 import { datacentersOf, findPreset } from "@kvorum/wan";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { SHRINK_RUNS_MAX } from "../limits.ts";
 import { drawRunPlan, type RunPlan } from "../run/run-plan.ts";
-import { minimalList } from "./minimal-list.ts";
 import { shrink } from "./shrink.ts";
 
 const PLAN = drawRunPlan({ seed: 3, safetyMs: 600_000, topology: mustExist(findPreset("deploy"), "deploy") });

@@ -1,8 +1,9 @@
 // Makes the story of a failing run as short as it gets, by running ever smaller plans that must fail in the same way. Large
 // pieces go first: each makes all later runs faster.
+
+import { minimalList } from "@kvorum/runtime";
 import { SHRINK_RUNS_MAX } from "../limits.ts";
 import type { RunPlan } from "../run/run-plan.ts";
-import { minimalList } from "./minimal-list.ts";
 import { endingEarlier, simplified, withoutPlaces } from "./smaller-plans.ts";
 
 export interface ShrinkOptions {

@@ -1,0 +1,39 @@
+// Runs a races file, under Deno or Node.
+import process from "node:process";
+import { KvorumError } from "@kvorum/base";
+import { findRacesInFile, formatRaceReport, type RaceProgress } from "@kvorum/explore";
+import { RACES_PROGRESS_INTERVAL_MS } from "../limits.ts";
+import { MESSAGE_PREFIX, type RacesMessage, type RacesRequest } from "./messages.ts";
+
+const nowMs = performance.now.bind(performance);
+let reportedAtMs = Number.NEGATIVE_INFINITY;
+
+// The application would log the same lines in thousands of runs, and may leave promises unhandled when it loses a race.
+for (const method of ["log", "info", "debug", "warn", "error"] as const) {
+  console[method] = () => undefined;
+}
+process.on("unhandledRejection", () => undefined);
+process.stdout.on("error", () => process.exit(1));
+void check().then((message) => send(message, () => process.exit(0)));
+
+async function check(): Promise<RacesMessage> {
+  try {
+    const { file, ...options }: RacesRequest = JSON.parse(process.argv.at(-1) ?? "");
+    const report = await findRacesInFile(file, { ...options, onProgress });
+    return { kind: "report", report, text: formatRaceReport(report) };
+  } catch (error) {
+    const { code, message, remedy } = KvorumError.from(error);
+    return { kind: "error", code, message, remedy };
+  }
+}
+
+function onProgress(progress: RaceProgress): void {
+  if (nowMs() - reportedAtMs >= RACES_PROGRESS_INTERVAL_MS) {
+    reportedAtMs = nowMs();
+    send({ kind: "progress", progress });
+  }
+}
+
+function send(message: RacesMessage, onSent?: () => void): void {
+  process.stdout.write(`\n${MESSAGE_PREFIX}${JSON.stringify(message)}\n`, onSent);
+}

@@ -1,0 +1,125 @@
+// Starts the process that runs a races file, shows its progress and prints its report.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { statSync } from "node:fs";
+import { resolve } from "node:path";
+import { createInterface } from "node:readline";
+import { fileURLToPath } from "node:url";
+import { KvorumError } from "@kvorum/base";
+import type { RaceProgress } from "@kvorum/explore";
+import type { CliContext } from "../frame/cli-context.ts";
+import { Interruption } from "../frame/interruption.ts";
+import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { RACES_SILENCE_MS_MAX, RACES_STDERR_CHARS_MAX } from "../limits.ts";
+import { createProgressLine } from "../output/progress-line.ts";
+import { chooseRuntimes, commandOf, type Runtime } from "./choose-runtimes.ts";
+import { MESSAGE_PREFIX, type RacesMessage, type RacesRequest } from "./messages.ts";
+
+export interface RacesOptions extends OutputOptions {
+  readonly runs?: number;
+  readonly seed?: number;
+  readonly accept?: readonly string[];
+  readonly runtime?: Runtime;
+}
+
+interface Job {
+  readonly request: RacesRequest;
+  readonly folder: string;
+  readonly signal: AbortSignal;
+  readonly onProgress: (progress: RaceProgress) => void;
+}
+
+type Result = Exclude<RacesMessage, { kind: "progress" }>;
+
+const PROGRAM = fileURLToPath(new URL("./races-process.ts", import.meta.url));
+
+export async function reportRaces(context: CliContext, path: string, options: RacesOptions): Promise<void> {
+  using interruption = new Interruption();
+  const line = context.stderr.isTty ? createProgressLine(context.stderr, context.errorPaint) : undefined;
+  await runCommand(context, { ...options, interruption }, async () => {
+    const file = resolve(context.folder, path);
+    if (!statSync(file, { throwIfNoEntry: false })?.isFile()) {
+      throw new KvorumError("invalid_argument", `races: there is no file ${path}`, {
+        remedy: "write one that exports `actions`: kvorum races --help shows an example",
+      });
+    }
+    const { runs, seed, accept = [], runtime } = options;
+    try {
+      return await tryRuntimes(runtime === undefined ? chooseRuntimes(file) : [runtime], {
+        request: { file, runs, seed, accept },
+        folder: context.folder,
+        signal: interruption.signal,
+        onProgress: ({ names, pairsDone, pairs }) => line?.show(names.join(" + "), pairsDone / pairs),
+      });
+    } finally {
+      line?.clear();
+    }
+  });
+}
+
+async function tryRuntimes(runtimes: readonly Runtime[], job: Job): Promise<CommandReport> {
+  const problems: string[] = [];
+  for (const runtime of runtimes) {
+    const result = await runUnder(runtime, job);
+    if (result.kind === "report") {
+      return { document: { ...result.report, runtime }, text: result.text, exitCode: result.report.ok ? 0 : 1 };
+    }
+    if (result.code !== "invalid_config") {
+      throw new KvorumError(result.code, result.message, { remedy: result.remedy });
+    }
+    problems.push(`  ${runtime}: ${result.message}`);
+  }
+  throw new KvorumError("invalid_config", `races: cannot load ${job.request.file}\n${problems.join("\n")}`, {
+    remedy: "correct the file, or install the runtime that it needs",
+  });
+}
+
+async function runUnder(runtime: Runtime, { request, folder, signal, onProgress }: Job): Promise<Result> {
+  const [executable, ...words] = commandOf(runtime, request.file);
+  const child = spawn(executable, [...words, PROGRAM, JSON.stringify(request)], {
+    cwd: folder,
+    // With that variable, openKv() would open the cluster that it names.
+    env: { ...process.env, KVORUM_KV_PATH: undefined, NO_COLOR: "1", DENO_NO_UPDATE_CHECK: "1" },
+    stdio: ["ignore", "pipe", "pipe"],
+    signal,
+    killSignal: "SIGKILL",
+  });
+  let result: Result | undefined;
+  let running: string | undefined;
+  let stderr = "";
+  let watchdog: NodeJS.Timeout | undefined;
+  const onSilence = (): void => {
+    const message = `${running} did not yield for ${RACES_SILENCE_MS_MAX / 1_000} s`;
+    result ??= { kind: "error", code: "invalid_argument", message, remedy: "look for a loop that awaits no I/O" };
+    child.kill("SIGKILL");
+  };
+  child.stderr.setEncoding("utf8").on("data", (text: string) => {
+    stderr = (stderr + text).slice(-RACES_STDERR_CHARS_MAX);
+  });
+  createInterface(child.stdout).on("line", (text) => {
+    const message: RacesMessage | null = text.startsWith(MESSAGE_PREFIX)
+      ? JSON.parse(text.slice(MESSAGE_PREFIX.length))
+      : null;
+    if (message?.kind === "progress") {
+      running = message.progress.names.join(" + ");
+      watchdog = watchdog?.refresh() ?? setTimeout(onSilence, RACES_SILENCE_MS_MAX);
+      onProgress(message.progress);
+    } else if (message !== null) {
+      result = message;
+    }
+  });
+  try {
+    const [exitCode, signalName] = await once(child, "close");
+    signal.throwIfAborted();
+    const message = `the process ended with ${signalName ?? `exit code ${exitCode}`} in ${running ?? "an import"}\n${stderr}`;
+    const code = running === undefined ? "invalid_config" : "invalid_argument";
+    return result ?? { kind: "error", code, message: message.trim(), remedy: "an action must not end the process" };
+  } catch (error) {
+    if (Reflect.get(Object(error), "code") !== "ENOENT") {
+      throw error;
+    }
+    return { kind: "error", code: "invalid_config", message: "not installed, or not on the PATH", remedy: "" };
+  } finally {
+    clearTimeout(watchdog);
+  }
+}

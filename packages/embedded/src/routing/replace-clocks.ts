@@ -1,0 +1,63 @@
+// Puts the global clocks and timers on virtual time.
+import { promisify } from "node:util";
+import type { ApplicationTimers } from "./application-timers.ts";
+import { replaceProperties } from "./replace-properties.ts";
+
+export interface ApplicationClock {
+  readonly timers: ApplicationTimers;
+  /** For Date. */
+  wallNowMs(): number;
+  /** For performance.now(). */
+  nowMs(): number;
+}
+
+/** @param findClock the clock of the calling code; undefined: the one that it had before */
+export function replaceClocks(findClock: () => ApplicationClock | undefined, ended: AbortSignal): void {
+  const real = { setTimeout, setInterval, clearTimeout, Date };
+  const [realNow, realTimeout] = [performance.now.bind(performance), AbortSignal.timeout.bind(AbortSignal)];
+  const starter =
+    (kind: "timeout" | "interval") =>
+    (callback: (...values: unknown[]) => void, delayMs = 0, ...values: unknown[]) =>
+      findClock()?.timers.start(kind, () => callback(...values), Number(delayMs)) ??
+      Reflect.apply(kind === "timeout" ? real.setTimeout : real.setInterval, globalThis, [
+        callback,
+        delayMs,
+        ...values,
+      ]);
+  const startTimeout = Object.assign(starter("timeout"), {
+    [promisify.custom]: (delayMs: number, value: unknown) =>
+      new Promise((resolve) => startTimeout(resolve, delayMs, value)),
+  });
+  const clear = (timer?: NodeJS.Timeout | number): void =>
+    Number(timer) < 0
+      ? void findClock()?.timers.clear(Number(timer))
+      : Reflect.apply(real.clearTimeout, globalThis, [timer]);
+  const timeout = (delayMs: number): AbortSignal => {
+    const controller = new AbortController();
+    const abort = (): void => controller.abort(new DOMException("The operation timed out.", "TimeoutError"));
+    return findClock()?.timers.start("timeout", abort, delayMs) ? controller.signal : realTimeout(delayMs);
+  };
+  replaceProperties(
+    globalThis,
+    {
+      Date: dateOn(() => findClock()?.wallNowMs() ?? real.Date.now()),
+      setTimeout: startTimeout,
+      setInterval: starter("interval"),
+      clearTimeout: clear,
+      clearInterval: clear,
+    },
+    ended,
+  );
+  replaceProperties(performance, { now: () => findClock()?.nowMs() ?? realNow() }, ended);
+  replaceProperties(AbortSignal, { timeout }, ended);
+}
+
+/** A proxy and not a subclass, so that dates created before and after are instances of the same class. */
+function dateOn(now: () => number): DateConstructor {
+  return new Proxy(Date, {
+    apply: (RealDate) => new RealDate(now()).toString(),
+    construct: (RealDate, values, subclass) =>
+      Reflect.construct(RealDate, values.length === 0 ? [now()] : values, subclass),
+    get: (RealDate, name) => (name === "now" ? now : Reflect.get(RealDate, name)),
+  });
+}

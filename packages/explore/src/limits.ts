@@ -1,0 +1,50 @@
+// Bounds and defaults of the search.
+
+/** About a second of CPU time. */
+export const RUNS_DEFAULT = 1_000;
+/** Per pair of actions: ten actions are 55 pairs. */
+export const PAIR_RUNS_DEFAULT = 200;
+/** Enumeration gets the first runs to itself, because most races need one deviation. After that it alternates with random runs. */
+export const ENUMERATION_FIRST_RUNS = 100;
+/** Schedules that wait to be run, about 100 bytes each. */
+export const FRONTIER_SCHEDULES_MAX = 20_000;
+/** Runs spent on shrinking one failure. */
+export const SHRINK_RUNS_MAX = 300;
+/** Non-serial outcomes of one pair that are shrunk and diagnosed. Further ones are almost always the same causes again. */
+export const PAIR_ANOMALIES_MAX = 12;
+
+/** After this many steps a run becomes fair: calls are answered in order, with the newest state. */
+export const CHOICE_STEPS_MAX = 1_000;
+/** An actor that repeats a call this often while nothing is written is polling, and the run becomes fair as well. */
+export const REPEATS_MAX = 100;
+/** Virtual time per step once polling makes no progress, so that deadlines pass and locks expire. */
+export const POLL_STEP_MS = 100;
+/** A run with more steps is an endless loop. */
+export const STEPS_MAX = 10_000;
+/** The same for calls outside together(), which may load a large fixture. */
+export const IMMEDIATE_CALLS_MAX = 200_000;
+/** Real time without progress after which a run is stuck: well below the 5 s at which test runners give up. */
+export const STUCK_AFTER_MS_DEFAULT = 2_000;
+/** The same while a known deadlock is shrunk. */
+export const STUCK_AGAIN_AFTER_MS = 20;
+/** Loading a module may include downloading its dependencies. */
+export const LOAD_TIMEOUT_MS = 300_000;
+/** Repetitions of a run that discovered real asynchronous work. One is enough unless that work is conditional. */
+export const RUN_ATTEMPTS_MAX = 5;
+
+/** Where virtual time starts: fixed, so that a replay sees the same dates. */
+export const START_WALL_MS = Date.UTC(2026, 0, 1, 12);
+/** How long a call may stay in flight while timers fire. Longer timeouts and leases do not expire during one call. */
+export const CALL_DELAY_MS_MAX = 1_000;
+/** How long a late expiry is postponed. */
+export const EXPIRY_DELAY_MS = 60_000;
+/** How long together() waits for delayed messages after its actors have finished: the default backoff schedule takes 96 s. */
+export const QUEUE_DRAIN_MS = 120_000;
+/** Commits that a failover may lose. */
+export const LOST_COMMITS_MAX = 3;
+
+/** Rows of a printed schedule, and characters of a value in it. */
+export const TRACE_ROWS_MAX = 60;
+export const TRACE_VALUE_CHARS_MAX = 48;
+/** Steps that the diagnosis looks at: its rules take cubic time. */
+export const DIAGNOSIS_STEPS_MAX = 400;

@@ -1,0 +1,117 @@
+// The production state machine with a snapshot at every log position. Snapshots share structure, so keeping them is cheap.
+import { createEpoch, createLogIndex, createTerm, createWallMs, type Epoch, mustExist } from "@kvorum/base";
+import {
+  type Bookmark,
+  type Command,
+  type CommandResult,
+  createStateMachine,
+  encodeCommand,
+  encodePayload,
+  type StateMachine,
+  type StateReader,
+  type StateTable,
+  type StateWriter,
+  type WrittenKey,
+} from "@kvorum/kv";
+import { OrderedTree } from "@kvorum/storage/ordered-tree";
+import { keyId } from "./footprint.ts";
+
+type Tables = Record<StateTable, OrderedTree>;
+
+export interface Snapshot extends StateReader, Bookmark {
+  readonly tables: Readonly<Tables>;
+  readonly atMs: number;
+  /** What the entry at this position changed. */
+  readonly written: readonly (WrittenKey & { readonly id: string })[];
+  /** Null at the start of an epoch. */
+  readonly applied: { readonly command: Command; readonly result: CommandResult } | null;
+}
+
+const { empty } = OrderedTree;
+const EMPTY: Tables = { records: empty, databases: empty, queue: empty, timers: empty, dedup: empty, meta: empty };
+const ORIGIN: Snapshot = {
+  ...accessTo(EMPTY),
+  tables: EMPTY,
+  epoch: createEpoch(0),
+  index: createLogIndex(0),
+  atMs: 0,
+  written: [],
+  applied: null,
+};
+
+export class Log {
+  /** Invariant: snapshots[i].index === i. */
+  readonly snapshots: Snapshot[];
+  #machine: StateMachine;
+
+  /** @param prefix the snapshots of a log to continue */
+  constructor(prefix: readonly Snapshot[] = [ORIGIN]) {
+    this.snapshots = [...prefix];
+    this.#machine = createStateMachine(this.newest);
+  }
+
+  get newest(): Snapshot {
+    return this.at(this.snapshots.length - 1);
+  }
+
+  get sweepDueAtMs(): number {
+    return this.#machine.sweepDueAtMs ?? Number.POSITIVE_INFINITY;
+  }
+
+  at(index: number): Snapshot {
+    return mustExist(this.snapshots[index], "a snapshot of the log");
+  }
+
+  /** Whether a failover has discarded that position. */
+  isLost({ epoch, index }: Bookmark): boolean {
+    return epoch < this.newest.epoch && this.snapshots[index]?.epoch !== epoch;
+  }
+
+  append(command: Command, nowMs: number): CommandResult {
+    return mustExist(this.#apply(command, this.newest.epoch, nowMs), "the result of a command");
+  }
+
+  /** Discards everything after `forkIndex` and starts a new epoch. */
+  failOver(forkIndex: number, nowMs: number): void {
+    const epoch = createEpoch(this.newest.epoch + 1);
+    this.snapshots.length = forkIndex + 1;
+    this.#machine = createStateMachine(this.newest);
+    this.#apply(null, epoch, nowMs);
+  }
+
+  #apply(command: Command | null, epoch: Epoch, atMs: number): CommandResult | undefined {
+    const tables = { ...this.newest.tables };
+    const access = accessTo(tables);
+    const index = createLogIndex(this.snapshots.length);
+    const staged = this.#machine.stage(access, [
+      {
+        epoch,
+        index,
+        term: createTerm(epoch + 1),
+        leaderTimeMs: createWallMs(atMs),
+        kind: command === null ? "noop" : "commands",
+        payload: command === null ? new Uint8Array() : encodePayload([encodeCommand(command)]),
+      },
+    ]);
+    staged.commit();
+    const entry = mustExist(staged.entries[0], "an applied entry");
+    const result = entry.commands[0]?.result;
+    const written = entry.writtenKeys.map(({ database, key }) => ({ database, key, id: keyId(database, key) }));
+    const applied = command && result ? { command, result } : null;
+    this.snapshots.push({ get: access.get, range: access.range, tables, epoch, index, atMs, written, applied });
+    return result;
+  }
+}
+
+function accessTo(tables: Tables): StateWriter {
+  return {
+    get: (table, key) => tables[table].get(key),
+    range: (table, bounds) => tables[table].range(bounds),
+    put: (table, key, value) => {
+      tables[table] = tables[table].with(key, value);
+    },
+    remove: (table, key) => {
+      tables[table] = tables[table].without(key);
+    },
+  };
+}

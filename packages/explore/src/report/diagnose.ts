@@ -1,0 +1,283 @@
+// Names the anomaly in a shrunk schedule, and its usual fix. The first rule that matches wins.
+import { isSingleKeyRange } from "@kvorum/keyspace";
+import type { Mutation } from "@kvorum/kv";
+import { DIAGNOSIS_STEPS_MAX } from "../limits.ts";
+import { conflicts, covers, keyId } from "../model/footprint.ts";
+import type { Deviation } from "../model/store.ts";
+import { type Step, siteOf } from "../run/trace.ts";
+import { formatKey } from "./format-trace.ts";
+
+export type Cause =
+  | "lost-update"
+  | "resurrection"
+  | "double-delete"
+  | "double-create"
+  | "unchecked-read"
+  | "phantom"
+  | "failed-check"
+  | "split-write"
+  | "read-after-write"
+  | "torn-read"
+  | "stale-read"
+  | "skipped-state"
+  | "late-expiry"
+  | "redelivery"
+  | "message-order"
+  | "resend"
+  | "unknown-outcome"
+  | "crash"
+  | "failover"
+  | "order";
+
+export interface Diagnosis {
+  readonly cause: Cause;
+  /** The step to change. */
+  readonly step: Step | undefined;
+  readonly key: Uint8Array | undefined;
+  readonly explanation: string;
+  readonly fix: string;
+}
+
+type Rule = (steps: readonly Step[]) => Diagnosis | undefined;
+
+const CHECK_AND_RETRY = "Commit with atomic().check(entry), and retry when it fails.";
+const REQUEST_ID = "Write a request id in the same commit, and look for it before retrying.";
+const ONE_COMMIT = "Put writes that belong together into one atomic().";
+
+const BY_DEVIATION: Readonly<Record<Deviation["kind"], readonly [Cause, string, string]>> = {
+  resend: ["resend", "commit was resent after a lost response, so it got the result of the second attempt", REQUEST_ID],
+  "lost-response": ["unknown-outcome", "commit threw although it reached the store", `${REQUEST_ID} ${ONE_COMMIT}`],
+  "lost-request": ["unknown-outcome", "commit threw and was not applied", ONE_COMMIT],
+  crash: ["crash", "process crashed before this commit", `${ONE_COMMIT} Enqueue work that must follow.`],
+  "crash-after": ["crash", "process crashed after this commit", `${ONE_COMMIT} Enqueue work that must follow.`],
+  failover: [
+    "failover",
+    "call was followed by a forced failover that lost acknowledged writes",
+    "Check what was read in the commit that depends on it, and handle bookmark_lost.",
+  ],
+  late: [
+    "late-expiry",
+    "call found a record that had expired",
+    "Store the deadline in the value, and compare it on read.",
+  ],
+  skip: ["skipped-state", "watch skipped a state", "Derive results from the newest state, or list a log of changes."],
+  stale: ["stale-read", "read returned an older state, as its consistency level allows", "Use a strong read here."],
+};
+
+const RULES: readonly Rule[] = [
+  injectedDeviation,
+  redelivery,
+  uncheckedRead,
+  abandonedCommit,
+  readAfterWrite,
+  splitWrite,
+  tornRead,
+  messageOrder,
+];
+
+export function diagnose(allSteps: readonly Step[]): Diagnosis {
+  const steps = allSteps.slice(0, DIAGNOSIS_STEPS_MAX);
+  for (const rule of RULES) {
+    const diagnosis = rule(steps);
+    if (diagnosis !== undefined) {
+      return diagnosis;
+    }
+  }
+  return {
+    cause: "order",
+    step: steps.findLast((step) => siteOf(step) !== ""),
+    key: undefined,
+    explanation: "The result depends on the order of these steps.",
+    fix: "Await calls that must be ordered, or accept either order.",
+  };
+}
+
+/** A failed check after which its actor committed nothing. */
+export function abandonedCommit(steps: readonly Step[]): Diagnosis | undefined {
+  const step = steps.findLast(
+    ({ outcome, task }, i) =>
+      outcome?.kind === "check_failed" &&
+      !steps.slice(i + 1).some((later) => later.task.actor === task.actor && retries(later, steps[i])),
+  );
+  if (step?.outcome?.kind !== "check_failed" || step.task.action.kind !== "call") {
+    return undefined;
+  }
+  const { operation } = step.task.action;
+  const key = operation.kind === "commit" ? operation.write.checks[step.outcome.failedChecks[0] ?? 0]?.key : undefined;
+  const explanation = `${step.task.actor}'s check${key ? ` of ${formatKey(key)}` : ""} failed, and it did not retry.`;
+  return { cause: "failed-check", step, key, explanation, fix: "When `ok` is false, read again and retry." };
+}
+
+function retries({ task }: Step, failed: Step | undefined): boolean {
+  return failed !== undefined && conflicts(task.footprint, failed.task.footprint);
+}
+
+function injectedDeviation(steps: readonly Step[]): Diagnosis | undefined {
+  for (const [kind, [cause, text, fix]] of Object.entries(BY_DEVIATION)) {
+    const step = steps.find(({ deviations }) => deviations.some((deviation) => deviation.kind === kind));
+    if (step !== undefined) {
+      return { cause, step, key: firstKeyOf(step), explanation: `${step.task.actor}'s ${text}.`, fix };
+    }
+  }
+  return undefined;
+}
+
+function redelivery(steps: readonly Step[]): Diagnosis | undefined {
+  const start = steps.find(({ task: { action } }) => action.kind === "start" && action.isRedelivery);
+  const step = steps.find((other) => other.task.actor === start?.task.actor && mutationsOf(other).length > 0) ?? start;
+  const explanation = "A queue message was delivered twice, and the handler is not idempotent.";
+  const fix = "Record the message's id in the handler's commit, with a check that it is absent.";
+  return step && { cause: "redelivery", step, key: firstKeyOf(step), explanation, fix };
+}
+
+/** A reads a key, B writes it, and A commits without checking it. */
+function uncheckedRead(steps: readonly Step[]): Diagnosis | undefined {
+  const found: Diagnosis[] = [];
+  for (const [at, commit] of steps.entries()) {
+    const { actor, footprint, sinceStep } = commit.task;
+    for (const [writeAt, write] of commit.outcome?.kind === "committed" ? steps.slice(0, at).entries() : []) {
+      // A write of the same actor counts only if the two were in flight together.
+      for (const { id, mutation } of write.task.actor !== actor || writeAt >= sinceStep ? mutationsOf(write) : []) {
+        const readAt = steps.findLastIndex(
+          ({ task }, i) => i < sinceStep && task.actor === actor && covers(task.footprint.reads, id),
+        );
+        const read = steps[readAt];
+        if (read?.outcome?.kind === "read" && readAt < writeAt && !covers(footprint.reads, id)) {
+          found.push(describeUnchecked({ read, write, commit, id, mutation }));
+        }
+      }
+    }
+  }
+  return found.find(({ cause }) => cause !== "unchecked-read" && cause !== "phantom") ?? found[0];
+}
+
+interface Unchecked {
+  readonly read: Step;
+  readonly write: Step;
+  readonly commit: Step;
+  readonly id: string;
+  readonly mutation: Mutation;
+}
+
+function describeUnchecked({ read, write, commit, id, mutation }: Unchecked): Diagnosis {
+  const [actor, key] = [commit.task.actor, formatKey(mutation.key)];
+  const other = write.task.actor === actor ? "a parallel call" : write.task.actor;
+  const own = mutationsOf(commit).find((candidate) => candidate.id === id)?.mutation.kind;
+  const entries = read.outcome?.kind === "read" ? read.outcome.ranges.flat() : [];
+  const wasPresent = entries.some((entry) => keyId("", entry.key) === keyId("", mutation.key));
+  const result = (cause: Cause, explanation: string, fix = CHECK_AND_RETRY): Diagnosis => ({
+    cause,
+    step: commit,
+    key: mutation.key,
+    explanation,
+    fix,
+  });
+  if (own === "set" && mutation.kind === "delete") {
+    return result("resurrection", `${actor} wrote ${key} back after ${other} had deleted it.`);
+  }
+  if (own === "delete" && mutation.kind === "delete") {
+    return result("double-delete", `${actor} and ${other} both found ${key}, and both deleted it.`);
+  }
+  if (own === "set" && !wasPresent) {
+    return result("double-create", `${actor} and ${other} both found ${key} absent, and both created it.`);
+  }
+  if (own === "set") {
+    return result("lost-update", `${actor} overwrote the write of ${other} to ${key}, which it had not read.`);
+  }
+  const { action } = read.task;
+  const isList =
+    action.kind === "call" && action.operation.kind === "read" && !action.operation.ranges.every(isSingleKeyRange);
+  if (isList && !wasPresent) {
+    const fix = "A list cannot be checked: keep a counter or version key that every writer checks and updates.";
+    return result("phantom", `${actor} acted on a list to which ${other} had since added ${key}.`, fix);
+  }
+  return result("unchecked-read", `${actor} acted on its read of ${key}, which ${other} had since changed.`);
+}
+
+function readAfterWrite(steps: readonly Step[]): Diagnosis | undefined {
+  const { last, between } =
+    findInterleaved(steps, (first, other, second) =>
+      mutationsOf(first).some(
+        ({ id }) => writes(other, id) && isRead(second) && covers(second.task.footprint.reads, id),
+      ),
+    ) ?? {};
+  const key = last && firstKeyOf(last);
+  const explanation = `${last?.task.actor} read back a key that it had written, and also saw the write of ${between?.task.actor}.`;
+  const fix = "Read first, then commit the new value with check(entry), and retry when it fails.";
+  return last && { cause: "read-after-write", step: last, key, explanation, fix };
+}
+
+function splitWrite(steps: readonly Step[]): Diagnosis | undefined {
+  const { last, between } =
+    findInterleaved(
+      steps,
+      (first, other, second) =>
+        mutationsOf(first).length > 0 &&
+        mutationsOf(second).length > 0 &&
+        conflicts(other.task.footprint, second.task.footprint),
+    ) ?? {};
+  const explanation = `${between?.task.actor} ran between two commits of ${last?.task.actor}.`;
+  return last && { cause: "split-write", step: last, key: firstKeyOf(last), explanation, fix: ONE_COMMIT };
+}
+
+function tornRead(steps: readonly Step[]): Diagnosis | undefined {
+  const { last, between } =
+    findInterleaved(
+      steps,
+      (first, other, second) =>
+        isRead(first) && isRead(second) && mutationsOf(other).some(({ id }) => covers(second.task.footprint.reads, id)),
+    ) ?? {};
+  const explanation = `${last?.task.actor} combined reads from before and after a commit of ${between?.task.actor}.`;
+  const fix = "Read keys that belong together with one getMany(), or tolerate the mismatch.";
+  return last && { cause: "torn-read", step: last, key: firstKeyOf(last), explanation, fix };
+}
+
+function messageOrder(steps: readonly Step[]): Diagnosis | undefined {
+  const starts = steps.filter(({ task: { action } }) => action.kind === "start" && action.message !== undefined);
+  const explanation = "Queue handlers run concurrently, and not in the order of their messages.";
+  const fix = "Give messages a sequence number, and check it in the handler's commit.";
+  return starts.length > 1 ? { cause: "message-order", step: starts[1], key: undefined, explanation, fix } : undefined;
+}
+
+/** Two steps of one actor with a step of another between them. */
+function findInterleaved(
+  steps: readonly Step[],
+  matches: (first: Step, between: Step, last: Step) => boolean,
+): { readonly between: Step; readonly last: Step } | undefined {
+  for (const [at, last] of steps.entries()) {
+    for (const [betweenAt, between] of steps.slice(0, at).entries()) {
+      const isMatch = (first: Step): boolean => first.task.actor === last.task.actor && matches(first, between, last);
+      if (between.task.actor !== last.task.actor && steps.slice(0, betweenAt).some(isMatch)) {
+        return { between, last };
+      }
+    }
+  }
+  return undefined;
+}
+
+/** Of a successful commit. */
+function mutationsOf({ task: { action, footprint }, outcome }: Step): readonly { id: string; mutation: Mutation }[] {
+  return action.kind === "call" && action.operation.kind === "commit" && outcome?.kind === "committed"
+    ? action.operation.write.mutations.map((mutation, i) => ({ id: footprint.writes[i] ?? "", mutation }))
+    : [];
+}
+
+function writes(step: Step, id: string): boolean {
+  return step.outcome?.kind === "committed" && step.task.footprint.writes.includes(id);
+}
+
+function isRead({ outcome }: Step): boolean {
+  return outcome?.kind === "read";
+}
+
+function firstKeyOf({ task: { action } }: Step): Uint8Array | undefined {
+  const operation = action.kind === "call" ? action.operation : undefined;
+  if (operation?.kind === "commit") {
+    return operation.write.mutations[0]?.key;
+  }
+  return operation?.kind === "read"
+    ? operation.ranges[0]?.start
+    : operation?.kind === "watch"
+      ? operation.keys[0]
+      : undefined;
+}

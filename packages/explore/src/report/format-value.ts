@@ -1,0 +1,64 @@
+// Keys and values as one line of text. Equal values give equal text, whatever the order of their properties.
+import { bytesToHex, isError } from "@kvorum/base";
+import { decodeKey, decodeLeadingParts, decodeValue, type EncodedValue, isWholeKey, KvU64 } from "@kvorum/keyspace";
+import { v8Serializer } from "@kvorum/sdk";
+
+/** Maps the text of a primitive, a date, a byte array or a property name. */
+export type MapLeaf = (text: string) => string;
+
+export function formatValue(value: unknown, leaf: MapLeaf = (text) => text, parents: readonly unknown[] = []): string {
+  if (typeof value !== "object" || value === null) {
+    return leaf(formatPrimitive(value));
+  }
+  if (parents.includes(value)) {
+    return "<cycle>";
+  }
+  const format = (inner: unknown): string => formatValue(inner, leaf, [...parents, value]);
+  if (value instanceof Date) {
+    return leaf(JSON.stringify(value));
+  }
+  if (value instanceof ArrayBuffer || value instanceof Uint8Array) {
+    return leaf(`0x${bytesToHex(new Uint8Array(value))}`);
+  }
+  if (value instanceof KvU64) {
+    return format(value.value);
+  }
+  if (isError(value)) {
+    return `${value.name}(${format(value.message)})`;
+  }
+  if (Array.isArray(value)) {
+    return `[${value.map(format).join(", ")}]`;
+  }
+  if (value instanceof Set || value instanceof Map) {
+    return `${value instanceof Set ? "Set" : "Map"}(${[...value].map(format).sort().join(", ")})`;
+  }
+  if (value instanceof URL || value instanceof RegExp) {
+    return format(String(value));
+  }
+  // The provenance of an SDK entry says who served it, which is not part of a result.
+  const fields = Object.entries(value).filter(([name]) => name !== "provenance" || !("versionstamp" in value));
+  return `{${fields
+    .map(([name, inner]) => `${leaf(JSON.stringify(name)).replace(/^"(\w+)"$/, "$1")}: ${format(inner)}`)
+    .sort()
+    .join(", ")}}`;
+}
+
+/** The parts of a key, or of the prefix that a range starts at. */
+export function partsOfKey(key: Uint8Array): readonly unknown[] {
+  if (isWholeKey(key)) {
+    return decodeKey(key);
+  }
+  const prefix = key.subarray(0, -1);
+  return isWholeKey(prefix) ? decodeKey(prefix) : decodeLeadingParts(key, 2);
+}
+
+export function decodeStored(value: EncodedValue): unknown {
+  return decodeValue(value, v8Serializer);
+}
+
+function formatPrimitive(value: unknown): string {
+  if (typeof value === "string") {
+    return JSON.stringify(value);
+  }
+  return typeof value === "bigint" ? `${value}n` : typeof value === "function" ? "<function>" : String(value);
+}

@@ -1,0 +1,124 @@
+// Waits until the application has reacted to a step, including its real asynchronous work.
+//
+// Known work (crypto.subtle, world.step) is tracked, and completes in the order in which it began. Other work, such as a file read or
+// scrypt, looks like an actor that is blocked on another one. It is recognised when the actor continues without any step having
+// caused that. The position is remembered, the run is repeated, and from then on the scheduler waits there.
+import { realTime } from "@kvorum/runtime";
+import { STUCK_AGAIN_AFTER_MS } from "../limits.ts";
+import type { Actor } from "./actor.ts";
+
+/** What the runs of one search have learned about real waits. */
+export interface RealWaits {
+  readonly stuckAfterMs: number;
+  /** By actor position. False: waiting there timed out once. */
+  readonly positions: Map<string, boolean>;
+  hasDeadlocked: boolean;
+}
+
+interface TrackedWork {
+  isDone: boolean;
+  readonly deliver: () => void;
+}
+
+export class EventLoop {
+  /** The run depended on real timing, and must be repeated. */
+  hasLearned = false;
+  readonly #waits: RealWaits;
+  readonly #tracked: TrackedWork[] = [];
+  /** True while the promise reactions to a step are running. */
+  #isReacting = true;
+  #wake: (() => void) | undefined;
+  readonly #endReaction = (): void => {
+    this.#isReacting = false;
+  };
+
+  constructor(waits: RealWaits) {
+    this.#waits = waits;
+  }
+
+  /** Call when an actor does something that the scheduler can see. */
+  onProgress(actor: Actor, event: string): void {
+    const isUncaused = !this.#isReacting && actor.pending === 0 && actor.role !== "module" && actor.role !== "atomic";
+    if (isUncaused && !this.#waits.positions.has(actor.position)) {
+      this.#waits.positions.set(actor.position, true);
+      this.hasLearned = true;
+    }
+    if (isUncaused) {
+      this.#beginReaction();
+    }
+    actor.record(event);
+    this.#wake?.();
+  }
+
+  track<T>(work: Promise<T>): Promise<T> {
+    return new Promise((resolve) => {
+      const entry: TrackedWork = { isDone: false, deliver: () => resolve(work) };
+      const onDone = (): void => {
+        entry.isDone = true;
+        this.#wake?.();
+      };
+      work.then(onDone, onDone);
+      this.#tracked.push(entry);
+    });
+  }
+
+  /** Resolves when every actor waits for the scheduler or for another actor; with false if tracked work timed out. */
+  async settle(actors: readonly Actor[]): Promise<boolean> {
+    const { positions, stuckAfterMs } = this.#waits;
+    for (;;) {
+      this.#beginReaction();
+      await new Promise((resolve) => realTime.setImmediate(resolve));
+      const work = this.#tracked.shift();
+      if (work !== undefined) {
+        if (!(await this.#waitUntil(() => work.isDone, stuckAfterMs))) {
+          return false;
+        }
+        work.deliver();
+        continue;
+      }
+      const busy = positions.size === 0 ? undefined : actors.find((actor) => this.#isInRealWait(actor));
+      if (busy === undefined) {
+        return true;
+      }
+      const { position } = busy;
+      if (!(await this.#waitUntil(() => busy.position !== position, stuckAfterMs))) {
+        positions.set(position, false);
+        this.hasLearned = true;
+      }
+    }
+  }
+
+  /** For when no task is left: whether an actor continues all the same. */
+  async waitForProgress(): Promise<boolean> {
+    const { hasDeadlocked, positions, stuckAfterMs } = this.#waits;
+    let wakeUps = 0;
+    const timeoutMs = hasDeadlocked && positions.size === 0 ? STUCK_AGAIN_AFTER_MS : stuckAfterMs;
+    const hasProgressed = await this.#waitUntil(() => wakeUps++ > 0, timeoutMs);
+    this.#waits.hasDeadlocked ||= !hasProgressed;
+    return hasProgressed;
+  }
+
+  #isInRealWait(actor: Actor): boolean {
+    return actor.status === "running" && actor.pending === 0 && this.#waits.positions.get(actor.position) === true;
+  }
+
+  /** A tick that a microtask requests runs once the microtask queue is empty, and before any I/O callback. */
+  #beginReaction(): void {
+    this.#isReacting = true;
+    void Promise.resolve().then(() => realTime.nextTick?.(this.#endReaction));
+  }
+
+  async #waitUntil(isDone: () => boolean, timeoutMs: number): Promise<boolean> {
+    if (isDone()) {
+      return true;
+    }
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    // After a pause of the process, completed I/O is delivered before the timeout counts.
+    const timer = realTime.setTimeout(() => realTime.setImmediate(() => resolve(false)), timeoutMs);
+    this.#wake = () => isDone() && resolve(true);
+    const result = await promise;
+    realTime.clearTimeout(timer);
+    this.#wake = undefined;
+    return result;
+  }
+}

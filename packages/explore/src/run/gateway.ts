@@ -1,0 +1,186 @@
+// Turns the SDK's operations into tasks of the scheduler, and injects faults when they are performed.
+import { partsOfVersionstamp } from "@kvorum/keyspace";
+import type { Delivery, Operation, Outcome } from "@kvorum/kv";
+import type { KvCall } from "@kvorum/sdk";
+import { footprintOf } from "../model/footprint.ts";
+import { type Decide, type Deviation, failure, type Store } from "../model/store.ts";
+import type { Actor } from "./actor.ts";
+import { NO_DEVIATION, type Scheduler } from "./scheduler.ts";
+import type { Step } from "./trace.ts";
+
+export const FAULTS = ["resend", "unknown", "crash", "failover"] as const;
+export type Fault = (typeof FAULTS)[number];
+
+export interface Request {
+  readonly actor: Actor;
+  readonly operation: Operation;
+  readonly call: KvCall | undefined;
+  readonly signal: AbortSignal | undefined;
+  readonly answer: (outcome: Outcome) => void;
+}
+
+export const CLOSED = failure("closed", "the handle was closed");
+const UNKNOWN = failure("outcome_unknown", "the commit was sent, and no response arrived (injected by explore)");
+
+const COMMIT_FAULTS: Readonly<Record<Fault, readonly Deviation[]>> = {
+  resend: [{ kind: "resend" }],
+  unknown: [{ kind: "lost-request" }, { kind: "lost-response" }],
+  crash: [{ kind: "crash" }, { kind: "crash-after" }],
+  failover: [],
+};
+
+export class Gateway {
+  /** At most one per run. */
+  injected: { readonly fault: Fault; readonly actor: string } | null = null;
+  /** Deliveries whose handlers the SDK is about to start, in order. */
+  readonly deliveries: { readonly delivery: Delivery; readonly isRedelivery: boolean }[] = [];
+  readonly #store: Store;
+  readonly #scheduler: Scheduler;
+  readonly #faults: readonly Fault[];
+  /** Watches and queue listeners that wait. */
+  readonly #polls = new Set<Request>();
+  /** The clock of each commit's actor, by log index. */
+  readonly #writerAheadMs: number[] = [];
+  #messages = 0;
+  #hasRedelivered = false;
+
+  constructor(store: Store, scheduler: Scheduler, faults: readonly Fault[]) {
+    this.#store = store;
+    this.#scheduler = scheduler;
+    this.#faults = faults;
+  }
+
+  get polls(): ReadonlySet<Request> {
+    return this.#polls;
+  }
+
+  /** When a waiting listener gets its next message. */
+  get messageDueAtMs(): number {
+    return Math.min(
+      ...[...this.#polls].map(({ operation }) =>
+        operation.kind === "queue" ? this.#store.messageDueAtMs(operation.database) : Number.POSITIVE_INFINITY,
+      ),
+    );
+  }
+
+  /** When an expiry may wake a watch. */
+  get expiryDueAtMs(): number {
+    const isWatched = [...this.#polls].some(({ operation }) => operation.kind === "watch");
+    return isWatched ? this.#store.expiryDueAtMs : Number.POSITIVE_INFINITY;
+  }
+
+  submit(request: Request, isImmediate: boolean): void {
+    const { operation } = request;
+    if (operation.kind === "queue" && operation.step.kind === "take") {
+      this.#polls.add(request);
+    } else if (operation.kind === "watch" && !(isImmediate && this.#store.hasChanged(operation))) {
+      this.#polls.add(request);
+      this.#schedule(request, () => this.#polls.has(request) && this.#store.hasChanged(operation));
+    } else if (isImmediate || operation.kind === "queue") {
+      this.#answer(request, this.#store.execute(operation, NO_DEVIATION));
+    } else {
+      this.#schedule(request, undefined);
+    }
+  }
+
+  /**
+   * Ends cancelled polls, and hands due messages to listeners. That needs no choice: the start of each handler is a task.
+   * @returns whether it answered anything
+   */
+  servePolls(): boolean {
+    let hasAnswered = false;
+    for (const request of this.#polls) {
+      const { operation, signal } = request;
+      const isDue = operation.kind === "queue" && this.#store.messageDueAtMs(operation.database) <= this.#store.nowMs;
+      if (signal?.aborted || isDue) {
+        this.#polls.delete(request);
+        this.#scheduler.remove(({ action }) => action.kind === "call" && action.operation === operation);
+        request.answer(signal?.aborted ? CLOSED : this.#take(operation));
+        hasAnswered = true;
+      }
+    }
+    return hasAnswered;
+  }
+
+  #take(operation: Operation): Outcome {
+    const outcome = this.#store.execute(operation, NO_DEVIATION);
+    if (outcome.kind !== "queue") {
+      return outcome;
+    }
+    let free = operation.kind === "queue" && operation.step.kind === "take" ? operation.step.messagesMax : 0;
+    free -= outcome.deliveries.length;
+    const handedOut = outcome.deliveries.flatMap((delivery) => {
+      const isTwice =
+        !this.#hasRedelivered && free > 0 && this.#scheduler.offer(`message${++this.#messages}:redeliver`);
+      this.#hasRedelivered ||= isTwice;
+      const first = { delivery, isRedelivery: false };
+      return isTwice ? [first, { delivery: { ...delivery }, isRedelivery: true }] : [first];
+    });
+    this.deliveries.push(...handedOut);
+    return { kind: "queue", deliveries: handedOut.map(({ delivery }) => delivery) };
+  }
+
+  /** Advances an actor's clock past the commit with that versionstamp. */
+  observe(actor: Actor, { versionstamp }: Pick<Delivery, "versionstamp">): void {
+    actor.observe(this.#writerAheadMs[partsOfVersionstamp(versionstamp).index] ?? 0);
+  }
+
+  #schedule(request: Request, isEnabled: (() => boolean) | undefined): void {
+    const { actor, operation, call } = request;
+    this.#scheduler.add({
+      id: actor.nextTaskId(),
+      actor: actor.id,
+      owner: actor,
+      action: { kind: "call", operation, call },
+      footprint: footprintOf(operation),
+      sinceStep: this.#scheduler.steps.length,
+      sinceMs: isEnabled === undefined ? this.#store.nowMs : Number.POSITIVE_INFINITY,
+      isEnabled,
+      perform: (step) => this.#perform(request, step),
+    });
+  }
+
+  #perform(request: Request, step: Step): void {
+    const { actor, operation } = request;
+    const decide = this.#scheduler.decider(step);
+    const fault = operation.kind === "commit" ? this.#chooseCommitFault(actor, decide) : undefined;
+    this.#polls.delete(request);
+    if (fault !== "crash" && fault !== "lost-request") {
+      step.outcome = this.#store.execute(operation, decide);
+    }
+    if (fault === "resend") {
+      step.outcome = this.#store.execute(operation, NO_DEVIATION);
+    }
+    if (fault === "crash" || fault === "crash-after") {
+      actor.status = "crashed";
+      this.#scheduler.remove(({ owner }) => owner === actor);
+      actor.onCrash?.();
+      return;
+    }
+    this.#answer(request, step.outcome === undefined || fault === "lost-response" ? UNKNOWN : step.outcome);
+    if (this.injected === null && this.#faults.includes("failover")) {
+      this.#store.offerFailover(decide);
+      this.injected = step.deviations.at(-1)?.kind === "failover" ? { fault: "failover", actor: actor.id } : null;
+    }
+  }
+
+  #chooseCommitFault(actor: Actor, decide: Decide): Deviation["kind"] | undefined {
+    const faults = this.#faults.filter(
+      (fault) => this.injected === null && (fault !== "crash" || actor.onCrash !== undefined),
+    );
+    const chosen = decide(faults.flatMap((fault) => COMMIT_FAULTS[fault]));
+    const fault = chosen && faults.find((candidate) => COMMIT_FAULTS[candidate].includes(chosen));
+    this.injected ??= fault === undefined ? null : { fault, actor: actor.id };
+    return chosen?.kind;
+  }
+
+  #answer({ actor, answer }: Request, outcome: Outcome): void {
+    if (outcome.kind === "committed") {
+      this.#writerAheadMs[partsOfVersionstamp(outcome.versionstamp).index] = actor.aheadMs++;
+    }
+    for (const entry of outcome.kind === "read" ? outcome.ranges.flat() : []) {
+      this.observe(actor, entry);
+    }
+    answer(outcome);
+  }
+}

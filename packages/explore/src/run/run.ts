@@ -1,0 +1,386 @@
+// One execution of the function under test: its actors, its virtual timers, and the loop that performs one task at a time.
+import { AsyncLocalStorage } from "node:async_hooks";
+import { KvorumError } from "@kvorum/base";
+import type { Operation, Outcome } from "@kvorum/kv";
+import type { KvCall } from "@kvorum/sdk";
+import { IMMEDIATE_CALLS_MAX, QUEUE_DRAIN_MS, START_WALL_MS, STEPS_MAX } from "../limits.ts";
+import { EXTERNAL_FOOTPRINT, NO_FOOTPRINT } from "../model/footprint.ts";
+import { Log, type Snapshot } from "../model/log.ts";
+import { Store } from "../model/store.ts";
+import { Actor, type Role } from "./actor.ts";
+import { EventLoop, type RealWaits } from "./event-loop.ts";
+import { CLOSED, type Fault, Gateway } from "./gateway.ts";
+import { type Mode, type PendingTask, Scheduler } from "./scheduler.ts";
+import type { Action, Chooser, Failure, Trace } from "./trace.ts";
+
+export interface RunOptions {
+  readonly chooser: Chooser;
+  readonly faults: readonly Fault[];
+  readonly waits: RealWaits;
+  /** The log to start from. Default: an empty one. */
+  readonly prefix?: readonly Snapshot[] | undefined;
+  /** Capturing stacks doubles the cost of a run. */
+  readonly hasCallSites?: boolean | undefined;
+  /** Shifts the clock and the random values, to find out which results depend on them. */
+  readonly isPerturbed?: boolean | undefined;
+}
+
+export interface Context {
+  readonly run: Run;
+  readonly actor: Actor;
+}
+
+interface Timer {
+  readonly id: string;
+  readonly actor: Actor;
+  readonly atMs: number;
+  readonly callback: () => void;
+}
+
+/** An active together(). */
+interface Group {
+  readonly close: () => void;
+  /** When its named actors had all finished. */
+  finishedAtMs: number | null;
+}
+
+const DAY_MS = 86_400_000;
+
+/** Undefined in code that no run has started. */
+export const context = new AsyncLocalStorage<Context | undefined>();
+
+/** Rejects the delivery of a message whose handler has crashed. */
+class InjectedCrash extends Error {}
+
+export class Run {
+  readonly options: RunOptions;
+  readonly store: Store;
+  readonly gateway: Gateway;
+  readonly eventLoop: EventLoop;
+  readonly #scheduler: Scheduler;
+  readonly #actors: Actor[] = [];
+  readonly #main: Actor;
+  readonly #module: Actor;
+  /** By due time, then by creation. */
+  #timers: Timer[] = [];
+  readonly #invariants = new Map<string, () => unknown>();
+  readonly #abortCallbacks = new Map<() => void, AbortSignal>();
+  #group: Group | null = null;
+  /** Undefined while it runs. */
+  #failure: Failure | null | undefined;
+  /** The first exception of an actor: the likely cause if another one then waits forever. */
+  #actorFailure: Failure | undefined;
+  #immediateCalls = 0;
+
+  constructor(options: RunOptions) {
+    this.options = options;
+    this.store = new Store(new Log(options.prefix), START_WALL_MS + (options.isPerturbed ? DAY_MS : 0));
+    this.#scheduler = new Scheduler(this.store, options.chooser);
+    this.gateway = new Gateway(this.store, this.#scheduler, options.faults);
+    this.eventLoop = new EventLoop(options.waits);
+    this.#main = this.#addActor("main", "main");
+    this.#module = this.#addActor("module", "module");
+  }
+
+  /** Of every together() so far. */
+  get actorIds(): readonly string[] {
+    return this.#actors.filter(({ role }) => role === "actor").map(({ id }) => id);
+  }
+
+  get isOver(): boolean {
+    return this.#failure !== undefined;
+  }
+
+  /** Calls that are pending at the end are never answered, so the run's actors stop and are garbage collected. */
+  async execute(body: () => unknown): Promise<Trace> {
+    this.#enter(this.#main, body).then(
+      () => this.#end(this.#group === null ? null : { kind: "error", error: notAwaited() }),
+      (error) => this.#end({ kind: "error", error }),
+    );
+    while (await this.#settle()) {
+      await this.#advance();
+    }
+    const { steps, choices, isFair } = this.#scheduler;
+    return { steps, choices, failure: this.#failure ?? null, isTruncated: isFair };
+  }
+
+  /** Ends the listeners and watches that modules started outside any run, so that they can move on to the next one. */
+  async releaseModules(): Promise<void> {
+    const polls = [...this.gateway.polls].filter(({ actor }) => actor === this.#module);
+    for (const { answer } of polls) {
+      answer(CLOSED);
+    }
+    if (polls.length > 0) {
+      this.#notifyAborted();
+      await this.eventLoop.settle([]);
+    }
+  }
+
+  /** Unlike an event listener, this does not keep a derived signal alive after the run. */
+  onAbort(signal: AbortSignal, callback: () => void): void {
+    this.#abortCallbacks.set(callback, signal);
+  }
+
+  submit(operation: Operation, call: KvCall | undefined, signal: AbortSignal | undefined): Promise<Outcome> {
+    return new Promise((answer) => {
+      const actor = this.#caller("call");
+      if (actor === undefined) {
+        return;
+      }
+      const isMain = actor === this.#main || actor === this.#module;
+      const isImmediate = actor.role === "atomic" || (isMain && this.#group === null);
+      if (isImmediate && ++this.#immediateCalls > IMMEDIATE_CALLS_MAX) {
+        const message = `an endless loop outside together(): more than ${IMMEDIATE_CALLS_MAX} calls`;
+        this.#end({ kind: "endless", message });
+        return;
+      }
+      this.gateway.submit({ actor, operation, call, signal, answer }, isImmediate);
+    });
+  }
+
+  /** Resolves when the actors, and the work that they caused, have finished. A crashed actor's result is undefined. */
+  async together(actors: readonly (readonly [string, () => unknown])[], mode: Mode): Promise<unknown[]> {
+    if (this.#group !== null || this.#caller("together") !== this.#main) {
+      throw new KvorumError("invalid_argument", "together() was called while another one was running", {
+        remedy: "await each together(); inside an actor, use Promise.all",
+      });
+    }
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#group = { close: resolve, finishedAtMs: null };
+    this.#scheduler.mode = mode;
+    this.store.replicatedIndex = this.store.log.newest.index;
+    const results = Promise.allSettled(
+      actors.map(([name, work]) => {
+        const actor = this.#addActor(name, "actor");
+        actor.observe(this.#main.aheadMs);
+        return this.#start(actor, { kind: "start" }, work);
+      }),
+    );
+    await promise;
+    return (await results).map((result) => {
+      if (result.status === "rejected" && !(result.reason instanceof InjectedCrash)) {
+        throw result.reason;
+      }
+      return result.status === "fulfilled" ? result.value : undefined;
+    });
+  }
+
+  /** Runs a queue handler as an actor of its own. */
+  handleMessage(handle: () => unknown): Promise<unknown> {
+    const { delivery, isRedelivery } = this.gateway.deliveries.shift() ?? {};
+    const actor = this.#addActor("handler", "handler");
+    if (delivery !== undefined) {
+      this.gateway.observe(actor, delivery);
+    }
+    return this.#start(actor, { kind: "start", message: delivery?.payload, isRedelivery }, handle);
+  }
+
+  /** Runs `work` as one step, while all other actors wait. */
+  external<T>(name: string, work: () => T): Promise<Awaited<T>> {
+    return new Promise((resolve) => {
+      const actor = this.#caller("external");
+      if (actor?.role === "atomic") {
+        resolve(this.#enter(actor, work));
+      } else if (actor !== undefined) {
+        const perform = AsyncLocalStorage.bind(() => resolve(this.#atomically(work)));
+        this.#addTask(actor, { kind: "external", name }, perform);
+      }
+    });
+  }
+
+  addInvariant(name: string, predicate: () => unknown): void {
+    this.#invariants.set(name, predicate);
+  }
+
+  /** @returns a function that cancels the timer */
+  setTimer(delayMs: number, callback: () => void): () => void {
+    const actor = this.#caller("timer");
+    if (actor === undefined) {
+      return () => undefined;
+    }
+    const timer = { id: actor.nextTaskId(), actor, atMs: this.store.nowMs + delayMs, callback };
+    this.#timers.splice(this.#timers.findLastIndex(({ atMs }) => atMs <= timer.atMs) + 1, 0, timer);
+    return () => {
+      this.#timers = this.#timers.filter((other) => other !== timer);
+    };
+  }
+
+  async #settle(): Promise<boolean> {
+    if (!this.isOver && !(await this.eventLoop.settle(this.#actors))) {
+      const message = `a world.step(), an invariant or a crypto.subtle call took more than ${this.options.waits.stuckAfterMs} ms`;
+      this.#end({ kind: "stuck", message });
+    }
+    return !this.isOver;
+  }
+
+  async #advance(): Promise<void> {
+    if (this.gateway.servePolls() || this.#notifyAborted()) {
+      return;
+    }
+    const scheduler = this.#scheduler;
+    const enabled = scheduler.pending.filter(({ isEnabled }) => isEnabled?.() ?? true);
+    const live = this.#actors.filter(({ role, isLive }) => isLive && (role === "actor" || role === "handler"));
+    const group = this.#group;
+    if (group !== null && !live.some(({ role }) => role === "actor")) {
+      group.finishedAtMs ??= this.store.nowMs;
+      const isDrained = this.gateway.messageDueAtMs > group.finishedAtMs + QUEUE_DRAIN_MS;
+      if (isDrained && live.length === 0 && enabled.length === 0) {
+        this.#closeGroup(group);
+        return;
+      }
+    }
+    const timer = this.#nextTimer();
+    if (scheduler.steps.length >= STEPS_MAX) {
+      const names = [...new Set(scheduler.steps.slice(-20).map(({ task }) => task.actor))].join(", ");
+      const message = `an endless loop: ${names} still ran after ${STEPS_MAX} steps, with fair scheduling and fresh reads`;
+      this.#end(this.#actorFailure ?? { kind: "endless", message });
+    } else if (enabled.length > 0 || timer !== undefined) {
+      const before = this.store.log.newest;
+      scheduler.step(enabled, timer);
+      const after = this.store.log.newest;
+      if (after !== before && (after.written.length > 0 || this.store.log.snapshots.at(-2) !== before)) {
+        scheduler.onWrite(this.#actors);
+        this.#checkInvariants();
+      }
+    } else if (!(await this.eventLoop.waitForProgress())) {
+      this.#end(this.#actorFailure ?? { kind: "stuck", message: this.#describeStuck(live) });
+    }
+  }
+
+  #notifyAborted(): boolean {
+    const aborted = [...this.#abortCallbacks].filter(([, signal]) => signal.aborted);
+    for (const [callback] of aborted) {
+      this.#abortCallbacks.delete(callback);
+      callback();
+    }
+    return aborted.length > 0;
+  }
+
+  #closeGroup(group: Group): void {
+    this.#group = null;
+    this.#scheduler.mode = "default";
+    this.store.replicatedIndex = Number.POSITIVE_INFINITY;
+    this.#main.observe(Math.max(...this.#actors.map(({ aheadMs }) => aheadMs)));
+    group.close();
+  }
+
+  #nextTimer(): PendingTask | undefined {
+    const timer = this.#timers.find(({ actor }) => actor.status !== "crashed");
+    const storeAtMs = Math.min(this.gateway.messageDueAtMs, this.gateway.expiryDueAtMs);
+    const due = timer !== undefined && timer.atMs <= storeAtMs ? timer : undefined;
+    const atMs = Math.max(this.store.nowMs, due?.atMs ?? storeAtMs);
+    if (!Number.isFinite(atMs)) {
+      return undefined;
+    }
+    const owner = due?.actor ?? this.#module;
+    return {
+      id: due?.id ?? `time${atMs - START_WALL_MS - (this.options.isPerturbed ? DAY_MS : 0)}`,
+      actor: owner.id,
+      owner,
+      action: { kind: "time", atMs },
+      footprint: NO_FOOTPRINT,
+      sinceStep: 0,
+      sinceMs: atMs,
+      perform: (step) => {
+        this.store.nowMs = Math.max(this.store.nowMs, atMs);
+        this.#timers = this.#timers.filter((other) => other !== due);
+        try {
+          due === undefined ? this.store.sweep(this.#scheduler.decider(step)) : due.callback();
+        } catch (error) {
+          this.#end({ kind: "error", error });
+        }
+      },
+    };
+  }
+
+  #checkInvariants(): void {
+    for (const [name, predicate] of this.#invariants) {
+      this.#atomically(predicate).then(
+        (result) => result === false && this.#end({ kind: "invariant", message: `always "${name}" is false` }),
+        (error) => this.#end({ kind: "error", error }),
+      );
+    }
+  }
+
+  #atomically<T>(work: () => T): Promise<Awaited<T>> {
+    return this.eventLoop.track(this.#enter(new Actor("atomic", "atomic", 0), work));
+  }
+
+  #start(actor: Actor, action: Action, work: () => unknown): Promise<unknown> {
+    actor.status = "waiting";
+    return new Promise((resolve, reject) => {
+      actor.onCrash = () => reject(new InjectedCrash());
+      const perform = AsyncLocalStorage.bind(() => {
+        actor.status = "running";
+        this.#enter(actor, work).then(resolve, (error) => {
+          this.#actorFailure ??= actor.role === "actor" ? { kind: "error", error } : undefined;
+          reject(error);
+        });
+      });
+      this.#addTask(actor, action, perform);
+    });
+  }
+
+  #addTask(owner: Actor, action: Action, perform: () => void): void {
+    this.#scheduler.add({
+      id: owner.nextTaskId(),
+      actor: owner.id,
+      owner,
+      action,
+      footprint: action.kind === "external" ? EXTERNAL_FOOTPRINT : NO_FOOTPRINT,
+      sinceStep: this.#scheduler.steps.length,
+      sinceMs: this.store.nowMs,
+      perform,
+    });
+  }
+
+  async #enter<T>(actor: Actor, work: () => T): Promise<Awaited<T>> {
+    try {
+      return await context.run({ run: this, actor }, work);
+    } finally {
+      this.eventLoop.onProgress(actor, "finish");
+      actor.status = actor.status === "crashed" ? "crashed" : "finished";
+    }
+  }
+
+  /** Undefined if the caller must not continue: it has crashed, or its run is over. */
+  #caller(event: string): Actor | undefined {
+    const { run, actor } = context.getStore() ?? { run: this, actor: this.#module };
+    if (run !== this || this.isOver || actor.status === "crashed") {
+      return undefined;
+    }
+    this.eventLoop.onProgress(actor, event);
+    return actor;
+  }
+
+  /** Ids appear in replay tokens, so they have no punctuation. */
+  #addActor(name: string, role: Role): Actor {
+    const base = name.replace(/[^\p{L}\p{N}_-]/gu, "_");
+    const namesakes = this.#actors.filter(({ id }) => id === base || id.startsWith(`${base}#`)).length;
+    const rank = role === "actor" ? this.#actors.filter((actor) => actor.role === role && actor.isLive).length : 0;
+    const actor = new Actor(namesakes === 0 ? base : `${base}#${namesakes + 1}`, role, rank);
+    this.#actors.push(actor);
+    return actor;
+  }
+
+  #describeStuck(live: readonly Actor[]): string {
+    const reasons = (live.length > 0 ? live : [this.#main]).map((actor) => {
+      const watch = [...this.gateway.polls].find((poll) => poll.actor === actor);
+      const site = watch?.call?.frames()[0];
+      return watch === undefined
+        ? `${actor.id} waits for a promise that did not settle within ${this.options.waits.stuckAfterMs} ms`
+        : `${actor.id} waits in ${watch.call?.method ?? "watch"}()${site === undefined ? "" : ` at ${site}`}`;
+    });
+    return `stuck: ${reasons.join("; ")}`;
+  }
+
+  #end(failure: Failure | null): void {
+    if (!this.isOver) {
+      this.#failure = failure;
+    }
+  }
+}
+
+function notAwaited(): KvorumError {
+  return new KvorumError("invalid_argument", "the function returned while together() was running: await it");
+}

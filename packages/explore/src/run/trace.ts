@@ -1,0 +1,86 @@
+// What a run records, and the port through which a search makes its choices.
+import type { Operation, Outcome } from "@kvorum/kv";
+import type { KvCall } from "@kvorum/sdk";
+import type { Footprint } from "../model/footprint.ts";
+import type { Deviation } from "../model/store.ts";
+
+export type Action =
+  | { readonly kind: "call"; readonly operation: Operation; readonly call: KvCall | undefined }
+  /** An actor begins. A queue handler has its serialized message. */
+  | { readonly kind: "start"; readonly message?: Uint8Array | undefined; readonly isRedelivery?: boolean | undefined }
+  | { readonly kind: "external"; readonly name: string }
+  /** Virtual time advances to a timer, a delayed message or an expiry. */
+  | { readonly kind: "time"; readonly atMs: number };
+
+/** Something that can happen next. */
+export interface Task {
+  /** Such as `ada.2`, the actor's second call: the same in every run in which the actor gets that far. */
+  readonly id: string;
+  readonly actor: string;
+  readonly action: Action;
+  readonly footprint: Footprint;
+  /** How many steps the run had taken when this became pending. */
+  readonly sinceStep: number;
+}
+
+export interface Step {
+  readonly task: Task;
+  /** Of a call. */
+  outcome?: Outcome | undefined;
+  readonly deviations: Deviation[];
+  /** The actor has made the same call before, and nothing was written since. */
+  readonly isRepeat: boolean;
+}
+
+export interface Option {
+  /** Unique in a run, such as `ada.1>bob.0` (after ada's first call, start bob) or `ada.2:stale1`. */
+  readonly id: string;
+  /** False for the choice of the next actor when the last one has finished or is blocked. */
+  readonly isDeviation: boolean;
+  /** Absent when the choice is between answers. */
+  readonly task?: Task;
+}
+
+/** Returns the index of an option. The first is the default. */
+export type Chooser = (options: readonly Option[]) => number;
+
+export interface Choice {
+  readonly options: readonly Option[];
+  readonly chosen: number;
+  /** Index of the step that it decided. */
+  readonly step: number;
+}
+
+export type Failure =
+  | { readonly kind: "error"; readonly error: unknown }
+  | { readonly kind: "invariant" | "stuck" | "endless"; readonly message: string };
+
+export interface Trace {
+  readonly steps: readonly Step[];
+  readonly choices: readonly Choice[];
+  readonly failure: Failure | null;
+  /** The run became fair, so its later choices were not offered. */
+  readonly isTruncated: boolean;
+}
+
+/** The options that a run took instead of the default. They are enough to repeat it. */
+export type Schedule = readonly string[];
+
+export function scheduleOf({ choices }: Trace): Schedule {
+  return choices.flatMap(({ options, chosen }) => (chosen === 0 ? [] : (options[chosen]?.id ?? [])));
+}
+
+/** Takes the schedule's options where they are offered, and the default elsewhere. */
+export function follow(schedule: Schedule): Chooser {
+  const ids = new Set(schedule);
+  return (options) =>
+    Math.max(
+      0,
+      options.findIndex(({ id }) => ids.has(id)),
+    );
+}
+
+/** The application's `file:line`, in a run that captured call sites; otherwise "". */
+export function siteOf({ task: { action } }: Step): string {
+  return (action.kind === "call" ? action.call?.frames()[0] : undefined) ?? "";
+}
