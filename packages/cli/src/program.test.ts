@@ -88,6 +88,7 @@ test("program: has the commands of the contract", () => {
     "token add",
     "token list",
     "token revoke",
+    "races",
     "run",
     "scenario list",
     "scenario describe",

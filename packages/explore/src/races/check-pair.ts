@@ -15,6 +15,8 @@ export interface ActionsRun extends Trace {
   readonly outcome: Outcome | undefined;
   /** The actor of each action. */
   readonly actors: readonly string[];
+  /** Earlier steps belong to setup. */
+  readonly firstActionStep: number;
 }
 
 export type RunActions = (
@@ -146,7 +148,7 @@ function describe(run: ActionsRun, kind: FindingKind, serial: readonly Reference
     site: step === undefined ? "" : siteOf(step),
     explanation: run.failure === null ? diagnosis.explanation : `In this order, ${describeFailure(run.failure)}.`,
     fix: run.failure === null ? fix : "Take locks in one order, and bound every wait and retry loop.",
-    schedule: rowsOf(run.steps),
+    schedule: rowsOf(run.steps.slice(run.firstActionStep)),
     observed: run.failure === null ? excerpt(closest?.observed, closest?.serial) : [],
     serial: run.failure === null ? excerpt(closest?.serial, closest?.observed) : [],
     id: [kind === "conflict" ? kind : cause, action, ...(typeof prefix === "string" ? [prefix] : [])].join(":"),

@@ -129,7 +129,8 @@ async function runActions<Fixture>(
       cause,
     });
   }
-  return { ...trace, outcome, actors };
+  const firstActionStep = trace.steps.findIndex(({ task }) => actors?.includes(task.actor));
+  return { ...trace, outcome, actors, firstActionStep };
 }
 
 async function resultOf(action: () => unknown): Promise<ActionResult> {

@@ -182,7 +182,7 @@ function describeUnchecked({ read, write, commit, id, mutation }: Unchecked): Di
     return result("double-create", `${actor} and ${other} both found ${key} absent, and both created it.`);
   }
   if (own === "set") {
-    return result("lost-update", `${actor} overwrote the write of ${other} to ${key}, which it had not read.`);
+    return result("lost-update", `${actor} overwrote ${key} without having read what ${other} wrote there.`);
   }
   const { action } = read.task;
   const isList =

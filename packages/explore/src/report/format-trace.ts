@@ -18,6 +18,9 @@ export interface TraceRow {
 /** Up to this many steps are all shown. In a longer schedule, consecutive unrelated reads share a row. */
 const SHORT_TRACE_STEPS = 16;
 const COMMIT_LINES_MAX = 6;
+const TABLE_COLUMNS_MAX = 90;
+const OVERLAPPING_COLUMN_CHARS = 17;
+const GAP = "   ";
 
 export function rowsOf(steps: readonly Step[]): readonly TraceRow[] {
   const shown = steps.length > TRACE_ROWS_MAX * 20 ? steps.slice(0, TRACE_ROWS_MAX * 20) : steps;
@@ -57,21 +60,22 @@ export function rowsOf(steps: readonly Step[]): readonly TraceRow[] {
 
 export function formatRows(rows: readonly TraceRow[]): string {
   const actors = [...new Set(rows.map(({ actor }) => actor))];
-  const cells = [
-    actors,
-    ...rows.flatMap(({ actor, lines, site }) =>
-      lines.map((line, i) => [...actors.map((column) => (column === actor ? line : "")), i === 0 ? site : ""]),
+  const natural = actors.map((name) =>
+    Math.max(
+      name.length,
+      ...rows.flatMap(({ actor, lines }) => (actor === name ? lines.map(({ length }) => length) : [])),
     ),
-  ];
-  const widths = actors.map((_, column) => Math.max(...cells.map((row) => row[column]?.length ?? 0)));
-  return cells
-    .map((row) =>
-      row
-        .map((cell, i) => cell.padEnd(widths[i] ?? 0))
-        .join("   ")
-        .trimEnd(),
-    )
-    .join("\n");
+  );
+  // A row has text in one column only, so columns may overlap.
+  const isWide = natural.reduce((sum, width) => sum + width + GAP.length, 0) > TABLE_COLUMNS_MAX;
+  const header = actors.map((name, i) => name.padEnd(isWide ? OVERLAPPING_COLUMN_CHARS : (natural[i] ?? 0)) + GAP);
+  const cells = rows.flatMap(({ actor, lines, site }) => {
+    const indent = " ".repeat(header.slice(0, actors.indexOf(actor)).join("").length);
+    return lines.map((line, i) => ({ text: indent + line, site: i === 0 ? site : "" }));
+  });
+  const width = Math.max(...cells.map(({ text }) => text.length));
+  const lines = [header.join(""), ...cells.map(({ text, site }) => text.padEnd(width) + GAP + site)];
+  return lines.map((line) => line.trimEnd()).join("\n");
 }
 
 export function formatKey(key: Uint8Array): string {

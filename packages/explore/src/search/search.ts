@@ -126,10 +126,10 @@ function nondeterministic(finding: string, cause?: unknown): KvorumError {
 
 export function describeCoverage({ runs, sampledRuns, completeDeviations }: Coverage): string {
   if (completeDeviations === null) {
-    return `all ${runs - sampledRuns} schedules (exhaustive)`;
+    return `${plural(runs - sampledRuns, "schedule")} (exhaustive)`;
   }
   const complete =
-    completeDeviations < 0 ? "" : `, including all with up to ${plural(completeDeviations, "deviation")}`;
+    completeDeviations < 1 ? "" : `, including all with up to ${plural(completeDeviations, "deviation")}`;
   return `${plural(runs, "schedule")}${complete}; ${sampledRuns} sampled (not exhaustive)`;
 }
 

@@ -1,0 +1,45 @@
+import { explore, findRaces, formatRaceReport, type RaceSpec } from "kvorum/testing";
+import { expect, test } from "vitest";
+import { APPLICATION_SPECIMENS } from "../races/application-specimens.ts";
+import { ASSERTED_SPECIMENS } from "../races/asserted-specimens.ts";
+import { PAIR_SPECIMENS } from "../races/pair-specimens.ts";
+import { readUnrelated } from "../races/specimen.ts";
+
+const RUNS = 200;
+const PADS = [async () => undefined, readUnrelated];
+
+test.each(Object.entries(ASSERTED_SPECIMENS))(
+  "explore: finds %s within 200 runs, also behind unrelated reads, and passes its twin",
+  async (_, { test: body, cause, faults }) => {
+    for (const pad of PADS) {
+      const search = (isFixed: boolean, replay?: string) =>
+        explore((world) => body(world, { isFixed, pad }), { runs: RUNS, faults, replay });
+      const error = await search(false).catch((thrown) => thrown);
+      expect(error, error.message).toMatchObject({ code: "expectation_failed", details: { cause } });
+      await expect(search(false, error.details.replay)).rejects.toMatchObject({ details: { cause } });
+      await search(true);
+    }
+  },
+);
+
+test.each(Object.entries({ ...PAIR_SPECIMENS, ...APPLICATION_SPECIMENS }))(
+  "findRaces: finds %s within 200 runs, also behind unrelated reads, and passes its twin",
+  async (_, { create, finding }) => {
+    for (const pad of PADS) {
+      const padded = ({ setup, actions }: RaceSpec): RaceSpec => ({
+        setup,
+        actions: Object.fromEntries(
+          Object.entries(actions).map(([name, action]) => [name, (kv, data) => pad(kv).then(() => action(kv, data))]),
+        ),
+      });
+      const report = await findRaces(padded(create(false)), { runs: RUNS });
+      expect(
+        report.findings.map(({ kind, cause }) => `${kind} ${cause}`),
+        formatRaceReport(report),
+      ).toContain(finding);
+      expect(report.ok).toBe(!finding.startsWith("race"));
+      const twin = await findRaces(padded(create(true)), { runs: RUNS });
+      expect(formatRaceReport(twin)).toMatch(/^No races in/);
+    }
+  },
+);
