@@ -7,8 +7,10 @@ import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 import { monotonicNowMs } from "../monotonic-clock.ts";
 import { peerOf } from "./server-connections.ts";
 
-/** TCP's handshake, and the settings of HTTP/2 that a gRPC client waits for. */
-const CONNECTING_ROUND_TRIPS = 2;
+/** TCP's handshake: the SDK sends its first call without waiting for the server's HTTP/2 settings. */
+const CLIENT_ROUND_TRIPS = 1;
+/** TCP's handshake, and the HTTP/2 settings that grpc-js waits for. */
+const PEER_ROUND_TRIPS = 2;
 /** A peer sends the first frame of a lane when it has heard that the lane was accepted. */
 const ACCEPTING_ROUND_TRIPS = 1;
 
@@ -37,7 +39,8 @@ export class Handshakes {
     const [datacenter] = said.get(DATACENTER_KEY);
     const from = datacenter ?? said.get(CLIENT_REGION_KEY)[0];
     const rttMs = from === undefined ? 0 : this.#emulatedWan.networkRttMs(from.toString());
-    const connectedAtMs = (this.#beganAtMs.get(caller) ?? nowMs) + CONNECTING_ROUND_TRIPS * rttMs;
+    const roundTrips = datacenter === undefined ? CLIENT_ROUND_TRIPS : PEER_ROUND_TRIPS;
+    const connectedAtMs = (this.#beganAtMs.get(caller) ?? nowMs) + roundTrips * rttMs;
     const acceptingMs = datacenter === undefined ? 0 : ACCEPTING_ROUND_TRIPS * rttMs;
     return Math.max(0, connectedAtMs - nowMs) + acceptingMs;
   }
