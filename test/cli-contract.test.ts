@@ -3,11 +3,11 @@
 import { existsSync } from "node:fs";
 import { openKv } from "@kvorum/sdk";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { waitUntil } from "./chaos/wait-until.ts";
 import { mustFindLeader } from "./support/failover.ts";
 import { isAlive, isListening, type UpDocument, Workplace } from "./support/kvorum.ts";
 import { STATUS_WAIT_MS_MAX } from "./support/live-status.ts";
 import { ask, runHere } from "./support/run-here.ts";
+import { waitUntil } from "./support/wait-until.ts";
 
 interface GetDocument {
   readonly key: unknown;

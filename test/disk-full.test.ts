@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { type Kv, openKv } from "kvorum";
 import { expect, type TestContext, test, vi } from "vitest";
-import { SmallDisk } from "./chaos/small-disk.ts";
 import { NodeProcess } from "./support/node-process.ts";
+import { SmallDisk } from "./support/small-disk.ts";
 
 const DISK_BYTES = 24 * 1024 * 1024;
 const WRITES_MAX = 5_000;

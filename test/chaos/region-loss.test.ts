@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { type BranchListDocument, type FailoverDocument, Writer } from "../support/failover.ts";
 import { type UpDocument, Workplace } from "../support/kvorum.ts";
 import { statusWhen } from "../support/live-status.ts";
-import { waitUntil } from "./wait-until.ts";
+import { waitUntil } from "../support/wait-until.ts";
 
 const HOME = "us-east4";
 const REFUGE = "europe-west3";

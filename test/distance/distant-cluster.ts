@@ -1,17 +1,14 @@
 // A cluster of real processes at the distances of a topology. Every connection leads through a relay; either the relays delay its bytes,
 // or the product's own emulated WAN delays its messages. Both take turns in one cluster, so that nothing else differs.
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { type DatacenterId, mustExist, type Region } from "@kvorum/base";
-import { type DatacenterRecord, findFreePorts } from "@kvorum/cluster";
+import { type DatacenterRecord, withAdmin } from "@kvorum/cluster";
 import type { NodeStatus, NodeTraces } from "@kvorum/protocol";
 import { type Kv, openKv } from "@kvorum/sdk";
 import { createLatencyMatrix, datacentersOf, regionOf, type Topology } from "@kvorum/wan";
 import { createSystemTimers } from "../../packages/transport/src/emulated-wan/alarm.ts";
 import { DelayQueue } from "../../packages/transport/src/emulated-wan/delay-queue.ts";
-import { DatacenterProcess } from "../chaos/datacenter-process.ts";
-import { waitUntil } from "../chaos/wait-until.ts";
+import { NodeProcess } from "../support/node-process.ts";
+import { waitUntil } from "../support/wait-until.ts";
 import { type Cable, NO_CABLE, Relay } from "./relay.ts";
 
 /** Of an operation of a large burst, and until all datacenters are equal: five processes on two busy cores write it five times. */
@@ -22,12 +19,11 @@ export type Distance = "relayed" | "emulated";
 
 export class DistantCluster implements AsyncDisposable {
   readonly #topology: Topology;
-  readonly #folder = mkdtempSync(join(tmpdir(), "kvorum-distance-"));
   readonly #queue = new DelayQueue(createSystemTimers());
   readonly #relays: { readonly relay: Relay; readonly cable: Cable }[] = [];
   #distance: Distance = "relayed";
   #places: readonly DatacenterRecord[] = [];
-  #processes: readonly DatacenterProcess[] = [];
+  #processes: readonly NodeProcess[] = [];
 
   private constructor(topology: Topology) {
     this.#topology = topology;
@@ -55,9 +51,7 @@ export class DistantCluster implements AsyncDisposable {
 
   /** Of these entries, at every datacenter. */
   async traceEntries(indexes: readonly number[]): Promise<readonly NodeTraces[]> {
-    return await Promise.all(
-      this.#processes.map((process) => process.withAdmin((admin) => admin.traceEntries(indexes))),
-    );
+    return await Promise.all(this.#places.map((place) => withAdmin(place, (admin) => admin.traceEntries(indexes))));
   }
 
   /** From now on everything is delayed by these. */
@@ -67,7 +61,7 @@ export class DistantCluster implements AsyncDisposable {
     for (const { relay, cable } of this.#relays) {
       relay.cable = enabled ? NO_CABLE : cable;
     }
-    await Promise.all(this.#processes.map((process) => process.withAdmin((admin) => admin.configureWan({ enabled }))));
+    await Promise.all(this.#places.map((place) => withAdmin(place, (admin) => admin.configureWan({ enabled }))));
   }
 
   /** Breaks every connection that leads through a relay, of datacenters and clients. */
@@ -84,7 +78,9 @@ export class DistantCluster implements AsyncDisposable {
       what: "all datacenters are equal",
       timeoutMs: TIMEOUT_MS,
       look: async () => {
-        statuses = await Promise.all(this.#processes.map((process) => process.status()));
+        statuses = await Promise.all(
+          this.#places.map((place) => withAdmin(place, (admin) => admin.getStatus()).catch(() => undefined)),
+        );
         const answers = statuses.filter((status) => status !== undefined);
         const states = new Set(answers.map(({ appliedIndex, stateDigest }) => `${appliedIndex} ${stateDigest}`));
         const lastIndex = Math.max(...answers.map((status) => status.lastIndex));
@@ -97,30 +93,27 @@ export class DistantCluster implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(this.#processes.map((process) => process.kill()));
+    await Promise.all(this.#processes.map((process) => process[Symbol.asyncDispose]()));
     await Promise.all(this.#relays.map(({ relay }) => relay[Symbol.asyncDispose]()));
     this.#queue.clear();
-    rmSync(this.#folder, { recursive: true, force: true });
   }
 
   async #start(): Promise<void> {
     const topology = this.#topology;
     const datacenters = datacentersOf(topology);
-    const ports = await findFreePorts(new Array<number>(2 * datacenters.length).fill(0), "127.0.0.1");
-    this.#places = datacenters.map((datacenter, i) => ({
-      datacenter,
-      region: regionOf(topology, datacenter),
-      host: "127.0.0.1",
-      grpcPort: mustExist(ports[2 * i], "a port"),
-      httpPort: mustExist(ports[2 * i + 1], "a port"),
-    }));
-    this.#processes = await Promise.all(this.#places.map((place) => this.#createProcess(place)));
-    await Promise.all(this.#processes.map((process) => process.start()));
+    this.#processes = await Promise.all(datacenters.map(() => NodeProcess.create()));
+    this.#places = datacenters.map((datacenter, i) => {
+      const { grpcPort, httpPort } = mustExist(this.#processes[i], "a process").settings;
+      const ports = { grpcPort: Number(grpcPort), httpPort: Number(httpPort) };
+      return { datacenter, region: regionOf(topology, datacenter), host: "127.0.0.1", ...ports };
+    });
+    await Promise.all(
+      this.#places.map((place, i) => this.#startNode(place, mustExist(this.#processes[i], "a process"))),
+    );
     await this.untilEqual();
   }
 
-  async #createProcess(node: DatacenterRecord): Promise<DatacenterProcess> {
-    const { datacenter, grpcPort, httpPort } = node;
+  async #startNode({ datacenter }: DatacenterRecord, process: NodeProcess): Promise<void> {
     const peers = await Promise.all(
       this.#places.map(async (place) => ({
         datacenter: place.datacenter,
@@ -129,10 +122,8 @@ export class DistantCluster implements AsyncDisposable {
         http: `http://127.0.0.1:${place.httpPort}`,
       })),
     );
-    const folder = join(this.#folder, datacenter);
-    mkdirSync(folder);
-    const settings = { cluster: "distance", topology: this.#topology, peers, grpcPort, httpPort, wanEnabled: false };
-    return new DatacenterProcess({ node, folder, settings, disk: null });
+    process.start({ datacenter, topology: this.#topology, peers, wanEnabled: false });
+    await process.untilServing();
   }
 
   /** Where a datacenter is reached from another, or from the clients of a region. */

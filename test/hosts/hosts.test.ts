@@ -7,11 +7,11 @@ import { connectAdmin, type NodeStatus, type OperatorConnection } from "@kvorum/
 import { type Kv, openKv } from "@kvorum/sdk";
 import { datacentersOf, findPreset } from "@kvorum/wan";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { waitUntil } from "../chaos/wait-until.ts";
 import type { Distance } from "../distance/distant-cluster.ts";
 import { type Difference, differencesOf, Measurements } from "../distance/measurements.ts";
 import { askHttps } from "../security/https.ts";
 import { ProtectedCluster } from "../support/protected-cluster.ts";
+import { waitUntil } from "../support/wait-until.ts";
 import { HostNetwork, PORTS } from "./host-network.ts";
 
 const TOPOLOGY = mustExist(findPreset("deploy"), "the topology");

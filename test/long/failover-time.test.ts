@@ -1,14 +1,15 @@
 // One datacenter of the primary region dies under load, again and again: nothing that was acknowledged is missing, and writes
 // go on within five seconds.
+
+import { mustExist } from "@kvorum/base";
+import { addressesOf, type ClusterNode, LiveCluster } from "@kvorum/cluster";
 import { versionstampToHex } from "@kvorum/keyspace";
-import type { Kv } from "@kvorum/sdk";
+import { type Kv, openKv } from "@kvorum/sdk";
 import { createTopology } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import { ChaosCluster } from "../chaos/chaos-cluster.ts";
-import { Connection } from "../chaos/connection.ts";
-import type { DatacenterProcess } from "../chaos/datacenter-process.ts";
-import { untilWhole } from "../chaos/fault-runner.ts";
-import { waitUntil } from "../chaos/wait-until.ts";
+import { statusWhen } from "../support/live-status.ts";
+import { startCluster } from "../support/temporary-cluster.ts";
+import { waitUntil } from "../support/wait-until.ts";
 
 /** Three regions, so that the region lease is on; one datacenter each is enough in those that only learn. */
 const TOPOLOGY = createTopology(
@@ -32,52 +33,65 @@ const WRITE_TIMEOUT_MS = 20_000;
 const WARM_UP_WRITES = 40;
 
 test("the leader's datacenter killed under load ten times in a row: RPO 0, and writes go on within 5 s each time", async () => {
-  await using cluster = await ChaosCluster.start({
-    topology: TOPOLOGY,
-    seed: 1,
-    smallDisks: [],
-    logKeptBytes: undefined,
-  });
-  using connection = await Connection.open(cluster.addresses, cluster.topology.primaryRegion);
-  const load = new Load(connection.kv);
+  await using started = await startCluster({ topology: TOPOLOGY, seed: 1, settings: {} });
+  await using cluster = new LiveCluster(started.record);
+  const addresses = addressesOf(started.record.datacenters);
+  using kv = await openKv(addresses, { region: TOPOLOGY.primaryRegion, timeoutMs: WRITE_TIMEOUT_MS });
+  const load = new Load(kv);
   const outagesMs: number[] = [];
   for (let round = 0; round < ROUNDS; round++) {
     await load.untilAcknowledged(WARM_UP_WRITES);
-    const leader = await cluster.leader();
-    outagesMs.push(await outageOf(leader, load));
-    await cluster.operated.inflict({ kind: "restart", datacenters: [leader.datacenter], stopFirst: false });
-    await untilWhole(cluster, cluster.voters);
+    const leader = await leaderOfHealthy(cluster);
+    outagesMs.push(await outageOf(cluster, leader, load));
+    await cluster.inflict({ kind: "restart", datacenters: [leader.datacenter], stopFirst: false });
   }
   await load.stop();
-  expect(await missingFrom(await cluster.leader(), load), `RPO after outages of ${sayMs(outagesMs)}`).toEqual([]);
+  expect(await missingFrom(await leaderOfHealthy(cluster), load), `RPO after outages of ${sayMs(outagesMs)}`).toEqual(
+    [],
+  );
   expect(Math.max(...outagesMs), `RTO: outages of ${sayMs(outagesMs)}`).toBeLessThan(RTO_MS_MAX);
   process.stderr.write(`failover time: outages of ${sayMs(outagesMs)} over ${load.acknowledged.length} writes\n`);
 });
 
+/** Waits until every node has applied what was committed at the call. */
+async function leaderOfHealthy(cluster: LiveCluster): Promise<ClusterNode> {
+  const { datacenters } = await cluster.status();
+  const commitIndex = Math.max(...datacenters.map(({ node }) => node?.commitIndex ?? 0));
+  const { leader } = await statusWhen(
+    cluster.record,
+    (status) =>
+      status.leader !== null &&
+      status.datacenters.every(({ node }) => node?.isRecovering === false && node.appliedIndex >= commitIndex),
+  );
+  return mustExist(
+    cluster.nodes.find(({ datacenter }) => datacenter === leader),
+    "the leader",
+  );
+}
+
 /** From the kill until a write is acknowledged that was begun after it. */
-async function outageOf(leader: DatacenterProcess, load: Load): Promise<number> {
+async function outageOf(cluster: LiveCluster, leader: ClusterNode, load: Load): Promise<number> {
+  const killingAtMs = performance.now();
+  await cluster.inflict({ kind: "kill", datacenters: [leader.datacenter] });
   const killedAtMs = performance.now();
-  await leader.kill();
   const first = await waitUntil({
     what: "a write is acknowledged that was begun after the kill",
     timeoutMs: WRITE_TIMEOUT_MS,
     look: () => load.acknowledged.find(({ begunAtMs }) => begunAtMs > killedAtMs),
   });
-  return first.acknowledgedAtMs - killedAtMs;
+  return first.acknowledgedAtMs - killingAtMs;
 }
 
 /** Acknowledged writes that the log of this datacenter does not have. */
-async function missingFrom(leader: DatacenterProcess, load: Load): Promise<readonly string[]> {
+async function missingFrom(leader: ClusterNode, load: Load): Promise<readonly string[]> {
   const missing = new Set(load.acknowledged.map(({ versionstamp }) => versionstamp));
-  await leader.withAdmin(async (admin) => {
-    for await (const { commits } of admin.readCommits({ fromIndex: 1 })) {
-      for (const { versionstamp, clientId } of commits) {
-        if (clientId === load.clientId) {
-          missing.delete(versionstampToHex(versionstamp));
-        }
+  for await (const { commits } of leader.readCommits({ fromIndex: 1 })) {
+    for (const { versionstamp, clientId } of commits) {
+      if (clientId === load.clientId) {
+        missing.delete(versionstampToHex(versionstamp));
       }
     }
-  });
+  }
   return [...missing];
 }
 

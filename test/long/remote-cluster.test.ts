@@ -4,9 +4,9 @@ import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { mustExist } from "@kvorum/base";
 import { type ClusterStatus, findFreePorts, LiveCluster, mustFindCluster, withAdmin } from "@kvorum/cluster";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { waitUntil } from "../chaos/wait-until.ts";
 import { type CommandResult, documentOf, firstLine } from "../support/kvorum.ts";
 import { ProtectedCluster } from "../support/protected-cluster.ts";
+import { waitUntil } from "../support/wait-until.ts";
 
 const EAST = ["east-a", "east-b", "east-c"];
 const TOPOLOGY = {

@@ -3,10 +3,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { openKv } from "@kvorum/sdk";
-import { waitUntil } from "../chaos/wait-until.ts";
 import type { UpDocument, Workplace } from "./kvorum.ts";
 import { STATUS_WAIT_MS_MAX } from "./live-status.ts";
 import { ask } from "./run-here.ts";
+import { waitUntil } from "./wait-until.ts";
 
 export interface StatusDocument {
   readonly leader: string | null;

@@ -1,6 +1,6 @@
 // Looks at a cluster on this machine until it is as wanted.
 import { type ClusterRecord, type ClusterStatus, readClusterStatus } from "@kvorum/cluster";
-import { waitUntil } from "../chaos/wait-until.ts";
+import { waitUntil } from "./wait-until.ts";
 
 /** Of a busy machine on which processes start, elect and catch up. */
 export const STATUS_WAIT_MS_MAX = 60_000;

@@ -5,10 +5,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { findFreePorts } from "@kvorum/cluster";
-import { POLL_INTERVAL_MS } from "../chaos/limits.ts";
+import { findFreePorts, NODE_PROGRAM } from "@kvorum/cluster";
+import { POLL_INTERVAL_MS } from "./wait-until.ts";
 
-const NODE_BIN = join(import.meta.dirname, "..", "..", "packages", "node", "bin", "kvorum-node.mjs");
 const REGION = "us-east4";
 
 export interface Exit {
@@ -49,7 +48,7 @@ export class NodeProcess implements AsyncDisposable {
   }
 
   /** Starts the process; settings override the ones it was made with. */
-  start(settings: Record<string, unknown> = {}, program: string = NODE_BIN): void {
+  start(settings: Record<string, unknown> = {}, program: string = NODE_PROGRAM): void {
     const file = join(this.folder, "config.json");
     writeFileSync(file, JSON.stringify({ ...this.settings, ...settings }));
     this.#stderr = "";

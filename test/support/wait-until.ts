@@ -1,6 +1,7 @@
 // Waiting for what another process does: asked again and again until it holds, or until it is late.
 import { setTimeout as delay } from "node:timers/promises";
-import { POLL_INTERVAL_MS } from "./limits.ts";
+
+export const POLL_INTERVAL_MS = 50;
 
 /**
  * Resolves with the first answer that is not undefined.

@@ -2,7 +2,6 @@
 import { spawnSync } from "node:child_process";
 import { closeSync, cpSync, mkdirSync, openSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { SMALL_DISK_BYTES } from "./limits.ts";
 
 const FILLER_CHUNK = new Uint8Array(64 * 1024);
 /** Fills what chunks do not fit into any more. */
@@ -18,7 +17,7 @@ export class SmallDisk implements Disposable {
   }
 
   /** Null where nothing can be mounted: not root, or no tmpfs. */
-  static mount(folder: string, sizeBytes: number = SMALL_DISK_BYTES): SmallDisk | null {
+  static mount(folder: string, sizeBytes: number): SmallDisk | null {
     mkdirSync(folder, { recursive: true });
     const { status } = spawnSync("mount", ["-t", "tmpfs", "-o", `size=${sizeBytes}`, "tmpfs", folder]);
     return status === 0 ? new SmallDisk(folder) : null;

@@ -1,0 +1,29 @@
+// A cluster of local processes, started by the launcher of `kvorum up`.
+import {
+  type ClusterRecord,
+  launchCluster,
+  type NodeSettings,
+  TemporaryCluster,
+  temporaryStartFolder,
+} from "@kvorum/cluster";
+import type { Topology } from "@kvorum/wan";
+
+export async function startCluster(options: {
+  readonly topology: Topology;
+  readonly seed: number;
+  readonly settings: NodeSettings;
+  /** Called before any node starts. */
+  readonly onRecord?: (record: ClusterRecord) => void;
+}): Promise<TemporaryCluster> {
+  const { record } = await launchCluster({
+    startFolder: temporaryStartFolder(),
+    detached: false,
+    wan: true,
+    adversaryBoundMs: null,
+    signal: new AbortController().signal,
+    onProgress: () => undefined,
+    onRecord: () => undefined,
+    ...options,
+  });
+  return new TemporaryCluster(record);
+}
