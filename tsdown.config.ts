@@ -4,6 +4,8 @@ import { defineConfig } from "tsdown";
 
 const BUILT = join(import.meta.dirname, "packages", "kvorum", "dist");
 
+const NODE20 = join(import.meta.dirname, "packages", "runtime", "src", "node20.ts");
+
 /** What a source names by its place: `new URL("./worker.ts", import.meta.url)`. */
 const FILE_URL = /new URL\("(\.[^"]+)", import\.meta\.url\)/g;
 const PROGRAM = /\.(?:ts|mjs)$/;
@@ -25,13 +27,16 @@ const published = defineConfig({
   outDir: BUILT,
   platform: "node",
   // The oldest Node that the package runs on: `using` becomes plain JavaScript, and what it needs at run time a library's.
-  target: "node22",
+  target: "node20",
   inputOptions: {
     transform: {
-      define: { "globalThis.kvorumNodeMajorMin": "22" },
+      define: { "globalThis.kvorumNodeMajorMin": "20" },
       inject: {
         DisposableStack: ["@whatwg-node/disposablestack", "DisposableStack"],
         AsyncDisposableStack: ["@whatwg-node/disposablestack", "AsyncDisposableStack"],
+        "Promise.withResolvers": [NODE20, "withResolvers"],
+        "Map.groupBy": [NODE20, "groupBy"],
+        "Array.fromAsync": [NODE20, "fromAsync"],
         // Jest's jsdom environment hides these globals.
         ReadableStream: ["node:stream/web", "ReadableStream"],
         TextDecoder: ["node:util", "TextDecoder"],

@@ -6,17 +6,18 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
 const root = dirname(import.meta.dirname);
+/** Started by their files: the launchers in .bin need a shell on Windows, which would split paths with spaces. */
+const programs = { vitest: "vitest/vitest.mjs", turbo: "turbo/bin/turbo" };
 /** No count is a failure, not an empty success. */
 const uncounted = { passed: 0, failed: [{ name: "vitest", reason: "it ended before it could count" }], skipped: [] };
 
 /** Starts vitest, or a program that does, and sets the exit code. Several runs may go on side by side. */
 export function runTests([program, ...words], environment) {
   const summaryFile = join(tmpdir(), `kvorum-tests-${randomUUID()}.json`);
-  const { status, error } = spawnSync(join(root, "node_modules", ".bin", program), words, {
+  const { status, error } = spawnSync(process.execPath, [join(root, "node_modules", programs[program]), ...words], {
     cwd: root,
     stdio: "inherit",
     env: { ...process.env, ...environment, KVORUM_TEST_SUMMARY_FILE: summaryFile },
-    shell: process.platform === "win32",
   });
   const summary = existsSync(summaryFile) ? JSON.parse(readFileSync(summaryFile, "utf8")) : uncounted;
   rmSync(summaryFile, { force: true });

@@ -3,12 +3,14 @@
 // It runs on the machine's own Node (20 or newer), before anything is installed, so it is plain JavaScript and imports
 // only Node's own modules. With nothing to do it says nothing. It is not an installer: npm does the work.
 import { spawn } from "node:child_process";
-import { existsSync, readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync, rmSync, statSync } from "node:fs";
 import { constants } from "node:os";
 import { basename, delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const nodeMajorMin = 20;
+// What the sources run on.
+const sourceNodeMajorMin = 24;
 // npm writes its two lock files in one go; a difference below this is that, not a change of the dependencies.
 const lockFileSlackMs = 5_000;
 // How often it is said how far npm is: on a terminal the line is redrawn.
@@ -17,6 +19,8 @@ const forwardedSignals = ["SIGINT", "SIGTERM", "SIGHUP"];
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const modules = join(root, "node_modules");
+const ownNode = join(modules, "node", "bin", process.platform === "win32" ? "node.exe" : "node");
+const nodeMajor = Number(process.versions.node.split(".")[0]);
 
 requireNode();
 const need = installNeeded();
@@ -29,8 +33,7 @@ if (command !== undefined) {
 }
 
 function requireNode() {
-  const major = Number(process.versions.node.split(".")[0]);
-  if (major < nodeMajorMin) {
+  if (nodeMajor < nodeMajorMin) {
     fail(`kvorum needs Node ${nodeMajorMin} or newer to set itself up, this is ${process.version}: https://nodejs.org`);
   }
 }
@@ -58,13 +61,30 @@ async function install(what) {
   }
   // Of all install scripts only that of Node is needed, which fetches it. The build of the published package is for those who install
   // it: a clone runs its sources.
-  isInstalled &&= await npm(["rebuild", "node"]);
+  const hasOwnNode = isInstalled && (await npm(["rebuild", "node"], "ignore")) && existsSync(ownNode);
   clearInterval(progress);
   clearLine();
   if (!isInstalled) {
     fail("npm could not install the dependencies (see its message above); the registry must be reachable");
   }
+  if (!hasOwnNode) {
+    useSystemNode();
+  }
   process.stderr.write(`Set up in ${Math.round((Date.now() - startedAtMs) / 1000)} s.\n`);
+}
+
+/** The package `node` is optional: its binary may be missing for a platform, or from a mirror. */
+function useSystemNode() {
+  for (const name of ["node", "node.cmd", "node.ps1"]) {
+    rmSync(join(modules, ".bin", name), { force: true });
+  }
+  if (nodeMajor < sourceNodeMajorMin) {
+    // So that the next run tries again.
+    rmSync(join(modules, ".package-lock.json"), { force: true });
+    fail(
+      `npm has no Node ${sourceNodeMajorMin} for this machine, and this is ${process.version}: install it from https://nodejs.org`,
+    );
+  }
 }
 
 function tellProgress(startedAtMs) {
@@ -86,14 +106,26 @@ function countPackages() {
   return folders.filter((folder) => existsSync(join(folder, "package.json"))).length;
 }
 
+/** Avoids the shell, which would split paths with spaces and interpret the user's arguments. Only npm.cmd needs one. */
+function resolveCommand(command, words) {
+  const node = existsSync(ownNode) ? ownNode : process.execPath;
+  const npmScript = process.env.npm_execpath ?? "";
+  if (command === "node" || command === "kvorum") {
+    const program = command === "kvorum" ? [join(root, "packages", "cli", "bin", "kvorum.mjs")] : [];
+    return { file: node, list: [...program, ...words], shell: false };
+  }
+  if (command === "npm" && /npm-cli\.(c?js|mjs)$/.test(npmScript)) {
+    return { file: process.execPath, list: [npmScript, ...words], shell: false };
+  }
+  return { file: command, list: words, shell: command === "npm" && process.platform === "win32" };
+}
+
 /** Whether npm succeeded. Inside an npm script the npm that runs it is used, else the one on PATH. */
-function npm(npmArguments) {
-  const script = process.env.npm_execpath;
-  const isScript = script !== undefined && /npm-cli\.(c?js|mjs)$/.test(script);
+function npm(npmArguments, output = 2) {
   const words = [...npmArguments, "--no-audit", "--no-fund", "--loglevel=error", "--no-progress"];
-  const [file, list] = isScript ? [process.execPath, [script, ...words]] : ["npm", words];
+  const { file, list, shell } = resolveCommand("npm", words);
   // stdout belongs to the command that runs afterwards: what npm prints goes to stderr.
-  const child = spawn(file, list, { cwd: root, stdio: ["ignore", 2, 2], shell: process.platform === "win32" });
+  const child = spawn(file, list, { cwd: root, stdio: ["ignore", output, output], shell });
   const end = (signal) => {
     child.kill(signal);
     clearLine();
@@ -112,12 +144,13 @@ function npm(npmArguments) {
   });
 }
 
-function run(file, list) {
+function run(command, words) {
+  const { file, list, shell } = resolveCommand(command, words);
   const path = `${join(modules, ".bin")}${delimiter}${process.env.PATH ?? ""}`;
   const child = spawn(file, list, {
     stdio: "inherit",
     env: { ...process.env, PATH: path },
-    shell: process.platform === "win32",
+    shell,
   });
   for (const signal of forwardedSignals) {
     process.on(signal, () => child.kill(signal));

@@ -1,4 +1,4 @@
-// The published package as its users have it: packed, installed into an empty project, on both Node versions.
+// The published package as its users have it: packed, installed into an empty project, on each supported Node version.
 import { once } from "node:events";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
@@ -8,7 +8,7 @@ import { DevSession } from "../support/dev-session.ts";
 import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
 import { InstalledProject } from "./installed-project.ts";
 
-const NODES = ["22", "24"] as const;
+const NODES = ["20", "22", "24", "26"] as const;
 const INSTALL_TIMEOUT_MS = 600_000;
 const DEMO_TIMEOUT_MS = 300_000;
 
@@ -49,7 +49,12 @@ test.each(NODES)("package: on Node %s plain JavaScript has a store and a cluster
   expect(await project.run(["node", "emulated.mjs"], nodeOf(major))).toEqual({ exitCode: 0, output: "null 12\n" });
 });
 
-test.each(NODES)(
+test("package: on Node 20 a scenario that is a program is refused, with the reason", async () => {
+  const { exitCode, output } = await project.run(["npx", "kvorum", "scenario", "check", "play.ts"], nodeOf("20"));
+  expect({ exitCode, output }).toEqual({ exitCode: 2, output: expect.stringContaining("needs Node 22 or newer") });
+});
+
+test.each(NODES.slice(1))(
   "package: on Node %s the command loads scenarios that are programs, its own and the project's",
   async (major) => {
     const words = ["npx", "kvorum", "scenario", "check", "cart-merge", "play.ts"];

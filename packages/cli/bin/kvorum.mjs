@@ -10,14 +10,16 @@ import { fileURLToPath } from "node:url";
 
 // What the sources need. The build writes here what the published package needs.
 const nodeMajorMin = globalThis.kvorumNodeMajorMin ?? 24;
+// The first that can require() an ES module.
+const node20MinorMin = 19;
 const exitUnreachable = 3;
 const exitInternal = 4;
 const forwardedSignals = ["SIGINT", "SIGTERM", "SIGHUP"];
 
-if (majorOf(process.versions.node) >= nodeMajorMin) {
+if (isSupported(process.versions.node)) {
   // Compiling takes longer than most commands. The result is kept in the folder for temporary files, where Node checks each file
   // against what it was made from.
-  module.enableCompileCache();
+  module.enableCompileCache?.();
   const { main } = await import("../src/main.ts");
   let hasSeenEnough = false;
   process.stdout.on("error", (error) => {
@@ -41,7 +43,7 @@ function startAgain() {
   const node = findNode();
   if (node === undefined) {
     process.stderr.write(
-      `kvorum needs Node ${nodeMajorMin} or newer, this is ${process.version}: install one from https://nodejs.org, ` +
+      `kvorum needs Node ${nodeMajorMin === 20 ? `20.${node20MinorMin}` : nodeMajorMin} or newer, this is ${process.version}: install one from https://nodejs.org, ` +
         "or run `node tools/setup.mjs` in a clone of the repository\n",
     );
     process.exit(exitUnreachable);
@@ -55,11 +57,15 @@ function startAgain() {
   });
 }
 
-/** The nearest node_modules/.bin/node at or above this file that is new enough. */
+/** The nearest Node from npm, at or above this file, that is new enough. */
 function findNode() {
   for (let folder = dirname(fileURLToPath(import.meta.url)); dirname(folder) !== folder; folder = dirname(folder)) {
-    const candidate = join(folder, "node_modules", ".bin", "node");
-    if (existsSync(candidate) && majorOf(versionOf(candidate)) >= nodeMajorMin) {
+    const candidate = join(
+      folder,
+      "node_modules",
+      ...(process.platform === "win32" ? ["node", "bin", "node.exe"] : [".bin", "node"]),
+    );
+    if (existsSync(candidate) && isSupported(versionOf(candidate))) {
       return candidate;
     }
   }
@@ -71,6 +77,7 @@ function versionOf(node) {
   return stdout?.trim().replace(/^v/, "") ?? "0";
 }
 
-function majorOf(version) {
-  return Number(version.split(".")[0]);
+function isSupported(version) {
+  const [major, minor] = version.split(".").map(Number);
+  return major >= nodeMajorMin && (major >= 22 || (major === 20 && minor >= node20MinorMin));
 }

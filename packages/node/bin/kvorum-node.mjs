@@ -17,9 +17,9 @@ for (const name of ["crypto", "dns", "fs/promises", "http", "http2", "https", "p
 // All that is loaded stays, which V8 takes for a reason to enlarge its young generation by 30 MB. It may when there is work to do.
 setFlagsFromString("--semi-space-growth-factor=1");
 // Compiled code is kept between runs: the second start takes half the time.
-nodeModule.enableCompileCache();
+nodeModule.enableCompileCache?.();
 const { main } = await import("../src/main.ts");
 // At once: at its end it would hold up whoever stops the process.
-nodeModule.flushCompileCache();
+nodeModule.flushCompileCache?.();
 setFlagsFromString("--semi-space-growth-factor=2");
 await main(process.argv.slice(2));

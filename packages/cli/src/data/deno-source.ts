@@ -44,7 +44,12 @@ const LOG_SUFFIX = "-wal";
  */
 async function openDatabase(file: string): Promise<DatabaseSync> {
   // For those who import from Deno: the other commands start sooner.
-  const { DatabaseSync } = await import("node:sqlite");
+  const { DatabaseSync } = await import("node:sqlite").catch((cause: unknown) => {
+    throw new KvorumError("invalid_config", `--from-deno needs node:sqlite, which Node ${process.version} lacks`, {
+      cause,
+      remedy: "run the command with Node 22 or newer",
+    });
+  });
   const url = pathToFileURL(file);
   const hasLog = existsSync(`${file}${LOG_SUFFIX}`);
   if (!hasLog) {

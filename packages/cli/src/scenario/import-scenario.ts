@@ -2,7 +2,7 @@
 // that a file needs no installation beside it. TypeScript is a module whatever the nearest package.json says, and has its types
 // stripped in node_modules too, where the scenarios lie that an installed kvorum comes with.
 import { readFileSync } from "node:fs";
-import { registerHooks, stripTypeScriptTypes } from "node:module";
+import module from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
 const KVORUM_MODULE = /^kvorum(?:\/|$)/;
@@ -11,7 +11,10 @@ const KVORUM_SOURCES = new URL("../../../", import.meta.url).href;
 
 /** @throws whatever the module throws, or Node when there is none or it cannot be parsed */
 export async function importScenario(file: string): Promise<unknown> {
-  const hooks = registerHooks({
+  if (module.registerHooks === undefined) {
+    throw new Error(`a scenario that is a program needs Node 22 or newer, found ${process.version}; YAML works here`);
+  }
+  const hooks = module.registerHooks({
     resolve: (specifier, context, next) =>
       next(specifier, KVORUM_MODULE.test(specifier) ? { ...context, parentURL: import.meta.url } : context),
     load: (url, context, next) =>
@@ -31,7 +34,7 @@ function stripTypes(source: string): string {
   const { emitWarning } = process;
   process.emitWarning = () => undefined;
   try {
-    return stripTypeScriptTypes(source);
+    return module.stripTypeScriptTypes(source);
   } finally {
     process.emitWarning = emitWarning;
   }

@@ -21,7 +21,10 @@ async function openVoid() {
   return { server, port: typeof address === "object" ? (address?.port ?? 0) : 0 };
 }
 
-test("new address: a client looks the name up again when nothing answers at the old address", async () => {
+test("new address: a client looks the name up again when nothing answers at the old address", async ({ skip }) => {
+  const probe = createServer().listen(0, "127.0.0.2");
+  await once(probe, "listening").catch(() => skip("127.0.0.2 is not a loopback address here, as on macOS"));
+  probe.close();
   const { server: old, port } = await openVoid();
   let address = "127.0.0.1";
   const resolve: LookupFunction = (_name, _options, callback) =>

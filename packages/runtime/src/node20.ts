@@ -1,0 +1,33 @@
+// What kvorum uses of JavaScript that Node 20 lacks. The build replaces the built-ins by these (tsdown.config.ts), so an
+// application's globals stay as they are.
+
+export function withResolvers<T>(): PromiseWithResolvers<T> {
+  let resolvers: Omit<PromiseWithResolvers<T>, "promise"> | undefined;
+  const promise = new Promise<T>((resolve, reject) => {
+    resolvers = { resolve, reject };
+  });
+  return { promise, ...(resolvers as Omit<PromiseWithResolvers<T>, "promise">) };
+}
+
+export function groupBy<Key, Item>(items: Iterable<Item>, keyOf: (item: Item, index: number) => Key): Map<Key, Item[]> {
+  const groups = new Map<Key, Item[]>();
+  let index = 0;
+  for (const item of items) {
+    const key = keyOf(item, index++);
+    const group = groups.get(key) ?? [];
+    group.push(item);
+    groups.set(key, group);
+  }
+  return groups;
+}
+
+export async function fromAsync<Item>(
+  items: AsyncIterable<Item> | Iterable<Item>,
+  map?: (item: Item, index: number) => unknown,
+): Promise<unknown[]> {
+  const all: unknown[] = [];
+  for await (const item of items) {
+    all.push(map === undefined ? item : await map(item, all.length));
+  }
+  return all;
+}
