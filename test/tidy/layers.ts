@@ -54,6 +54,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
   },
   node: {
     packages: [
+      "runtime",
       "base",
       "keyspace",
       "raft",
@@ -139,6 +140,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
   },
   scenario: {
     packages: [
+      "runtime",
       "base",
       "keyspace",
       "kv",
@@ -200,6 +202,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
   },
   cli: {
     packages: [
+      "runtime",
       "base",
       "keyspace",
       "raft",
@@ -230,7 +233,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
     kind: "runtime",
   },
   testcontainers: {
-    packages: ["base", "wan", "protocol", "sdk", "cluster"],
+    packages: ["runtime", "base", "wan", "protocol", "sdk", "cluster"],
     libraries: ["testcontainers"],
     kind: "runtime",
   },

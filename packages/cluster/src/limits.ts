@@ -16,6 +16,9 @@ export const NODE_STOP_TIMEOUT_MS = 10_000;
 export const CLUSTER_STOP_PATIENCE_MS = 800;
 /** After SIGKILL only the kernel is left to wait for. */
 export const NODE_KILL_TIMEOUT_MS = 5_000;
+
+/** Windows refuses to remove a mapped file until shortly after its process has ended. Node waits 100 ms more for each retry. */
+export const REMOVE_RETRIES_MAX = 5;
 /** How often a process is looked at that was sent a signal: a fault strikes when its timeline says so, give or take this. */
 export const SIGNAL_POLL_MS = 5;
 /** How often `up` looks at the processes it watches over: a death is reported within half a second. */

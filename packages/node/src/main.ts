@@ -1,6 +1,7 @@
 // Entry of the datacenter process: settings, start, signals, exit code.
 import { once } from "node:events";
 import { ERROR_CODES, KvorumError } from "@kvorum/base";
+import { CONTROL_DIRECTORY_VARIABLE, obeyControlFiles } from "@kvorum/runtime/platform";
 import type { Logger } from "pino";
 import { startNode } from "./compose.ts";
 import { type NodeConfig, readConfig, USAGE } from "./config.ts";
@@ -46,15 +47,20 @@ async function run(config: NodeConfig): Promise<void> {
       stopFor("the command that started it has ended");
     }
   });
+  const onSignal = (signal: string): void => {
+    if (stoppingSinceMs === null) {
+      stopFor(signal);
+    } else if (performance.now() - stoppingSinceMs >= SIGNAL_REPEAT_MS) {
+      logger.warn({ signal }, "leaving at once; everything acknowledged is on disk");
+      process.exit(ERROR_CODES.internal.exitCode);
+    }
+  };
   for (const signal of STOP_SIGNALS) {
-    process.on(signal, () => {
-      if (stoppingSinceMs === null) {
-        stopFor(signal);
-      } else if (performance.now() - stoppingSinceMs >= SIGNAL_REPEAT_MS) {
-        logger.warn({ signal }, "leaving at once; everything acknowledged is on disk");
-        process.exit(ERROR_CODES.internal.exitCode);
-      }
-    });
+    process.on(signal, onSignal);
+  }
+  const controlDirectory = process.env[CONTROL_DIRECTORY_VARIABLE];
+  if (controlDirectory !== undefined) {
+    obeyControlFiles(controlDirectory, () => onSignal("SIGTERM"));
   }
 }
 

@@ -1,3 +1,4 @@
 export { environment } from "./environment.ts";
 export { minimalList } from "./minimal-list.ts";
 export { realTime } from "./real-time.ts";
+export { findCoarseTimerTickMs } from "./timer-resolution.ts";

@@ -1,4 +1,5 @@
 export type { DataIdentity } from "./folder/data-identity.ts";
+export { findLockHolder } from "./folder/kernel-lock.ts";
 export {
   hasProtectionExemption,
   removeProtectionExemption,

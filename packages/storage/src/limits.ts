@@ -27,14 +27,18 @@ export const SMALL_GROUP_BYTES: number = LOG_ROOM_BYTES / 8;
 export const QUICK_FLUSH_MS_MAX = 1;
 /** How long transactions of the state wait for others to share their commit, in ms: what a killed process applies again. */
 export const JOINED_MS_MAX = 50;
+/** Stores that keep a transaction open at once. On macOS a process can hold ten LMDB locks (kern.sysv.semume), in all its threads. */
+export const JOINED_STORES_MAX = 4;
 /** Bytes of rows after which they are committed at once: a few thousand small ones, each of which may hold a page in memory. */
 export const JOINED_BYTES_MAX: number = 256 * 1024;
 /** Rows that a snapshot fetches from a table at a time: few enough that rows past the wanted bytes cost little. */
 export const SNAPSHOT_FETCH_ROWS = 64;
 /** Bytes. A failed write with less free space than this is reported as a full disk: LMDB itself says EIO to a short write. */
 export const DISK_FULL_FREE_BYTES_MAX = 1 << 20;
-/** Tries to take over a lock file while others do the same, before giving up. */
+/** Attempts to take the lock of a data directory while other processes do the same. */
 export const LOCK_ATTEMPTS_MAX = 8;
+/** Random pause between them: many times what one attempt takes. */
+export const LOCK_BACKOFF_MS_MAX = 50;
 /** Children or records per node of the memory store's tree: small copies per write, a depth of 4 at 10^6 records. */
 export const TREE_NODE_ITEMS_MAX = 32;
 

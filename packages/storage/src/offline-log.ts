@@ -23,7 +23,7 @@ export type { StoredLog as OfflineLog };
 export async function openLogOffline(directory: string): Promise<StoredLog> {
   const logDirectory = join(directory, "log");
   try {
-    await assertNotLocked(join(directory, "lock"));
+    await assertNotLocked(directory);
     assertHasLog(logDirectory);
     return readLog(logDirectory);
   } catch (error) {

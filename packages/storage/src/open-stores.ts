@@ -1,10 +1,10 @@
 // Opens the stores of one datacenter in its data folder, and closes them together.
 import { KvorumError } from "@kvorum/base";
-import type { LogStore, StateStore } from "@kvorum/replica";
+import type { LogStore } from "@kvorum/replica";
+import { syncDirectory } from "@kvorum/runtime/platform";
 import { diskErrorFrom } from "./disk/disk-error.ts";
 import { FolderRoom } from "./disk/folder-room.ts";
 import { volumeOf } from "./disk/folder-volume.ts";
-import { syncDirectory } from "./disk/synced-file.ts";
 import { type DataFolder, openDataFolder } from "./folder/data-folder.ts";
 import type { DataIdentity } from "./folder/data-identity.ts";
 import { LmdbBranchStore } from "./lmdb/branch-store.ts";
@@ -29,6 +29,8 @@ export interface LmdbStores extends Stores {
    * transaction, was taken back to its checkpoint, or emptied: what it lacks has to be applied again from the log.
    */
   readonly stateOrigin: StateOrigin;
+  /** For an `exit` listener, which cannot wait for `close`: makes the end count as clean. Never throws. */
+  closeAtExit(): void;
 }
 
 /**
@@ -63,7 +65,7 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
 
 interface OpenStores {
   readonly log: LogStore;
-  readonly state: StateStore;
+  readonly state: LmdbStateStore;
   readonly branches: LmdbBranchStore;
 }
 
@@ -73,7 +75,15 @@ function joinStores(folder: DataFolder, stores: OpenStores): LmdbStores {
     closing ??= closeAll(folder, stores);
     return closing;
   };
-  return { ...stores, stateOrigin: folder.state.origin, close, [Symbol.asyncDispose]: close };
+  const closeAtExit = (): void => {
+    try {
+      stores.state.flushSync();
+      folder.markClean();
+    } catch {
+      // The next start then recovers as after a kill.
+    }
+  };
+  return { ...stores, stateOrigin: folder.state.origin, closeAtExit, close, [Symbol.asyncDispose]: close };
 }
 
 /** The folder counts as cleanly closed only once the state is flushed. */

@@ -1,4 +1,5 @@
 // kvorum up: a cluster of local processes, until Ctrl-C, or until `kvorum down` with --detach.
+
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { KvorumError } from "@kvorum/base";
@@ -21,6 +22,7 @@ import {
   TOPOLOGY_DEFAULT,
   watchCluster,
 } from "@kvorum/cluster";
+import { formatExport } from "@kvorum/runtime/platform";
 import { Command, Option } from "commander";
 import { otherClusterText } from "../advice/other-cluster.ts";
 import { isPageWanted, openAddress } from "../console/console-address.ts";
@@ -268,7 +270,10 @@ function formatKvConnect(record: ClusterRecord, urls: KvConnectUrls, paint: Pain
     paint,
   );
   const near = urls[topology.primaryRegion]?.url ?? "";
-  const lines = [`export DENO_KV_ACCESS_TOKEN=${accessToken}`, `export DENO_KV_DEFAULT_PATH=${near}`];
+  const lines = [
+    formatExport({ name: "DENO_KV_ACCESS_TOKEN", value: accessToken ?? "" }),
+    formatExport({ name: "DENO_KV_DEFAULT_PATH", value: near }),
+  ];
   return `${table}\n${paint.faint("a Deno program opens it with Deno.openKv() after:")}\n${lines.join("\n")}\n`;
 }
 

@@ -5,6 +5,7 @@ import { freemem, totalmem } from "node:os";
 import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { findFreePorts, findLeftovers, NODE_PROGRAM, temporaryStartFolder } from "@kvorum/cluster";
+import { findCoarseTimerTickMs } from "@kvorum/runtime";
 import type { CliContext } from "../frame/cli-context.ts";
 import { FSYNC_SLOW_MS, MEMORY_NEEDED_BYTES } from "../limits.ts";
 
@@ -29,6 +30,7 @@ export const DOCTOR_CHECKS: readonly Check[] = [
   checkLoopback,
   checkDisk,
   checkMemory,
+  checkTimers,
   checkLeftovers,
   checkDocker,
 ];
@@ -40,13 +42,28 @@ async function checkNode(): Promise<Finding> {
 
 /** In a process of its own: a native module that does not fit the machine may end the process that loads it. */
 async function checkStorageEngine(): Promise<Finding> {
-  const { status, stderr } = spawnSync(process.execPath, [NODE_PROGRAM, "--help"], { encoding: "utf8" });
+  const program = 'require("node:module").createRequire(process.argv[1])("lmdb")';
+  const { status, stderr } = spawnSync(process.execPath, ["--input-type=commonjs", "-e", program, NODE_PROGRAM], {
+    encoding: "utf8",
+  });
   return {
     name: "LMDB",
     verdict: status === 0 ? "good" : "bad",
     detail: status === 0 ? "the native module loads" : `the native module does not load: ${errorLine(stderr)}`,
     remedy: status === 0 ? null : "remove node_modules and install again",
   };
+}
+
+async function checkTimers(): Promise<Finding> {
+  const tickMs = findCoarseTimerTickMs();
+  return tickMs === null
+    ? { name: "timers", verdict: "good", detail: "precise to a millisecond", remedy: null }
+    : {
+        name: "timers",
+        verdict: "warning",
+        detail: `their resolution is ${tickMs.toFixed(1)} ms: emulated links compensate with CPU time, clients may start late`,
+        remedy: "for exact latencies run scenarios on virtual time (kvorum run --on sim)",
+      };
 }
 
 async function checkLoopback(): Promise<Finding> {

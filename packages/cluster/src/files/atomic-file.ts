@@ -2,9 +2,10 @@
 // crash, find the old file or the new one, complete.
 import { randomUUID } from "node:crypto";
 import { close, fstatSync, fsync, openSync, rmSync, statSync, writeFile } from "node:fs";
-import { copyFile, mkdir, open, rename, rm } from "node:fs/promises";
+import { copyFile, mkdir, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
+import { syncDirectory } from "@kvorum/runtime/platform";
 
 export const OWNER_ONLY_MODE = 0o600;
 
@@ -49,7 +50,8 @@ export class AtomicFile {
       await copyFile(temporaryPath, path);
       await rm(temporaryPath);
     });
-    await syncDirectory(dirname(path));
+    // Best effort: the file is complete, and a directory may be writable without being readable.
+    await syncDirectory(dirname(path)).catch(() => undefined);
   }
 
   /** Removes the temporary file, unless it was closed before. */
@@ -87,10 +89,4 @@ export async function writeFileAtomic(path: string, text: string): Promise<void>
 /** As writeFileAtomic, of a document as indented JSON. */
 export function writeJsonAtomic(file: string, document: unknown): Promise<void> {
   return writeFileAtomic(file, `${JSON.stringify(document, null, 2)}\n`);
-}
-
-/** Best effort: Windows and some network file systems cannot flush a directory, and the file itself is complete. */
-async function syncDirectory(directory: string): Promise<void> {
-  await using handle = await open(directory, "r").catch(() => null);
-  await handle?.sync().catch(() => undefined);
 }

@@ -1,13 +1,22 @@
 // The processes of a local cluster: which of them exist now, and whether somebody is ending them.
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { DatacenterId } from "@kvorum/base";
+import {
+  type ControlSignal,
+  findProcessInfo,
+  hasProcessTable,
+  isPausedByFile,
+  signalByFile,
+  signalProcess,
+} from "@kvorum/runtime/platform";
+import { findLockHolder } from "@kvorum/storage";
 import { writeFileAtomic } from "../files/atomic-file.ts";
+import { NODE_START_TIMEOUT_MS } from "../limits.ts";
 import type { ClusterRecord } from "../live/cluster-record.ts";
-import { type FoundNode, GONE } from "../live/site.ts";
-import { pathsOf } from "./datacenter-paths.ts";
-import { processState } from "./process-table.ts";
+import { type FoundNode, GONE, type ProcessState } from "../live/site.ts";
+import { type DatacenterPaths, pathsOf } from "./datacenter-paths.ts";
 
 const STOPPING_FILE = "stopping";
 
@@ -22,7 +31,40 @@ export function findProcess(record: ClusterRecord, datacenter: DatacenterId): Fo
     return GONE;
   }
   const pid = Number(readFileSync(paths.pid, "utf8"));
-  return { pid, state: processState(pid, paths.config) };
+  return { pid, state: stateOf(pid, paths) };
+}
+
+/** Does nothing if the process is gone. */
+export function signalNode(record: ClusterRecord, datacenter: DatacenterId, signal: ControlSignal | "SIGKILL"): void {
+  const { pid, state } = findProcess(record, datacenter);
+  if (pid === null || state === "gone") {
+    return;
+  }
+  if (signal === "SIGKILL" || hasProcessTable()) {
+    signalProcess(pid, signal);
+  } else {
+    signalByFile(pathsOf(record, datacenter).control, signal);
+  }
+}
+
+/** A pid alone proves nothing, since it may have been reused. */
+function stateOf(pid: number, paths: DatacenterPaths): ProcessState {
+  const found = findProcessInfo(pid);
+  if (found === undefined) {
+    return "gone";
+  }
+  if (found.commandLine === null) {
+    // A node takes the lock of its data directory only once it has loaded.
+    const isStarting = Date.now() - statSync(paths.pid).mtimeMs < NODE_START_TIMEOUT_MS;
+    const isOurs = isStarting || findLockHolder(paths.data) === pid;
+    const liveState = isPausedByFile(paths.control) ? "paused" : "running";
+    return isOurs ? liveState : "gone";
+  }
+  // A process that is ending has no command line any more.
+  if (found.state !== "ending" && !found.commandLine.includes(paths.config)) {
+    return "gone";
+  }
+  return found.state === "stopped" ? "paused" : "running";
 }
 
 /** Whether any process of a cluster exists, paused ones included. */

@@ -11,6 +11,8 @@ export interface DatacenterPaths {
   /** What the process prints itself: nothing, unless it fails to start. */
   readonly stderr: string;
   readonly pid: string;
+  /** Requests to stop or pause, on systems without /proc. */
+  readonly control: string;
 }
 
 export function pathsOf(record: Pick<ClusterRecord, "folder">, datacenter: DatacenterId): DatacenterPaths {
@@ -22,5 +24,6 @@ export function pathsOf(record: Pick<ClusterRecord, "folder">, datacenter: Datac
     log: join(folder, "node.log"),
     stderr: join(folder, "stderr.log"),
     pid: join(folder, "pid"),
+    control: join(folder, "control"),
   };
 }

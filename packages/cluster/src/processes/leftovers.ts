@@ -1,9 +1,9 @@
 // Clusters that nobody looks after any more: the command that stayed with them is gone or, for one that was detached, all their
 // processes are.
 
+import { findProcessInfo } from "@kvorum/runtime/platform";
 import type { ClusterRecord } from "../live/cluster-record.ts";
 import { isClusterAlive } from "./cluster-processes.ts";
-import { processState } from "./process-table.ts";
 import { clustersIn, findClusters } from "./started-clusters.ts";
 
 /**
@@ -28,5 +28,7 @@ function isLeftover(record: ClusterRecord): boolean {
 
 /** Whether the command lives that started the cluster and stays with it. */
 export function isLauncherAlive({ launcherPid }: ClusterRecord): boolean {
-  return launcherPid !== null && processState(launcherPid, "kvorum") !== "gone";
+  const found = launcherPid === null ? undefined : findProcessInfo(launcherPid);
+  // Where the command line is unknown, a reused pid only delays the cleanup.
+  return found !== undefined && (found.commandLine?.includes("kvorum") ?? true);
 }

@@ -8,6 +8,7 @@ import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { isErrorCode, KvorumError } from "@kvorum/base";
+import { CONTROL_DIRECTORY_VARIABLE, clearControlFiles, hasProcessTable } from "@kvorum/runtime/platform";
 import type { ClusterRecord, DatacenterRecord } from "../live/cluster-record.ts";
 import { waitUntilServing } from "../live/serving.ts";
 import { writePid } from "./cluster-processes.ts";
@@ -36,11 +37,16 @@ export async function startNode(
   { signal, environment = nodeEnvironments().first }: StartOptions,
 ): Promise<void> {
   const paths = pathsOf(record, node.datacenter);
+  const usesControlFiles = !hasProcessTable();
+  if (usesControlFiles) {
+    clearControlFiles(paths.control);
+  }
   const stderr = openSync(paths.stderr, "w");
   const child = spawn(process.execPath, [NODE_PROGRAM, "--config", paths.config], {
     cwd: paths.folder,
     detached: true,
-    env: environment,
+    windowsHide: true,
+    env: usesControlFiles ? { ...environment, [CONTROL_DIRECTORY_VARIABLE]: paths.control } : environment,
     stdio: ["ignore", stderr, stderr, ...(record.launcherPid === process.pid ? (["ipc"] as const) : [])],
   });
   closeSync(stderr);

@@ -3,17 +3,16 @@ import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { KvorumError } from "@kvorum/base";
-import { NODE_KILL_TIMEOUT_MS, NODE_STOP_TIMEOUT_MS, SIGNAL_POLL_MS } from "../limits.ts";
+import { NODE_KILL_TIMEOUT_MS, NODE_STOP_TIMEOUT_MS, REMOVE_RETRIES_MAX, SIGNAL_POLL_MS } from "../limits.ts";
 import { catchUpNode } from "../live/catch-up-node.ts";
 import type { ClusterRecord, DatacenterRecord } from "../live/cluster-record.ts";
 import { readClusterStatus } from "../live/cluster-status.ts";
 import { withConfiguration } from "../live/membership.ts";
 import type { ProcessState, Site } from "../live/site.ts";
-import { findProcess } from "./cluster-processes.ts";
+import { findProcess, signalNode } from "./cluster-processes.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 import { writeNodeConfig } from "./node-config.ts";
 import { startNode } from "./node-process.ts";
-import { signalProcess } from "./process-table.ts";
 import { isClusterFolder, readRecordDocument, writeClusterRecord } from "./record-file.ts";
 
 export const PROCESS_SITE: Site = {
@@ -23,24 +22,21 @@ export const PROCESS_SITE: Site = {
   find: async (record) => record.datacenters.map(({ datacenter }) => findProcess(record, datacenter)),
   whyOutOfReach: async () => null,
   pause: async (record, node) => {
-    signalProcess(mustFindPid(record, node), "SIGSTOP");
+    mustSignal(record, node, "SIGSTOP");
     await waitUntil(record, node, { state: "paused", timeoutMs: NODE_KILL_TIMEOUT_MS });
   },
   resume: async (record, node) => {
-    signalProcess(mustFindPid(record, node), "SIGCONT");
+    mustSignal(record, node, "SIGCONT");
     await catchUpNode(record, node.datacenter);
   },
   kill: async (record, node) => {
-    signalProcess(mustFindPid(record, node), "SIGKILL");
+    mustSignal(record, node, "SIGKILL");
     await waitUntil(record, node, { state: "gone", timeoutMs: NODE_KILL_TIMEOUT_MS });
   },
   restart: async (record, node, signal) => {
-    const { pid, state } = findProcess(record, node.datacenter);
-    if (pid !== null && state !== "gone") {
-      signalProcess(pid, "SIGTERM");
-      signalProcess(pid, "SIGCONT");
-      await waitUntil(record, node, { state: "gone", timeoutMs: NODE_STOP_TIMEOUT_MS });
-    }
+    signalNode(record, node.datacenter, "SIGTERM");
+    signalNode(record, node.datacenter, "SIGCONT");
+    await waitUntil(record, node, { state: "gone", timeoutMs: NODE_STOP_TIMEOUT_MS });
     await startNode(record, node, { signal });
     await catchUpNode(record, node.datacenter);
   },
@@ -48,14 +44,15 @@ export const PROCESS_SITE: Site = {
     const { data } = pathsOf(record, node.datacenter);
     // What its log would have told it, its settings must: who votes may not be as the topology once had it.
     await saveMembership(withConfiguration(record, (await readClusterStatus(record)).configuration));
-    const { pid, state } = findProcess(record, node.datacenter);
-    if (pid !== null && state !== "gone") {
-      signalProcess(pid, "SIGKILL");
-      await waitUntil(record, node, { state: "gone", timeoutMs: NODE_KILL_TIMEOUT_MS });
-    }
+    signalNode(record, node.datacenter, "SIGKILL");
+    await waitUntil(record, node, { state: "gone", timeoutMs: NODE_KILL_TIMEOUT_MS });
     await mkdir(data, { recursive: true });
     // The folder itself may be a mount point.
-    await Promise.all((await readdir(data)).map((name) => rm(join(data, name), { recursive: true, force: true })));
+    await Promise.all(
+      (await readdir(data)).map((name) =>
+        rm(join(data, name), { recursive: true, force: true, maxRetries: REMOVE_RETRIES_MAX }),
+      ),
+    );
     await startNode(record, node, { signal });
     await catchUpNode(record, node.datacenter);
   },
@@ -77,15 +74,18 @@ async function saveMembership(record: ClusterRecord): Promise<void> {
   await Promise.all(record.datacenters.map((node) => writeNodeConfig(record, node)));
 }
 
-function mustFindPid(record: ClusterRecord, { datacenter }: DatacenterRecord): number {
-  const { pid, state } = findProcess(record, datacenter);
-  if (pid === null || state === "gone") {
+function mustSignal(
+  record: ClusterRecord,
+  { datacenter }: DatacenterRecord,
+  signal: Parameters<typeof signalNode>[2],
+): void {
+  if (findProcess(record, datacenter).state === "gone") {
     throw new KvorumError(
       "unreachable",
       `${datacenter} has no process; start it again with: kvorum fault restart ${datacenter}`,
     );
   }
-  return pid;
+  signalNode(record, datacenter, signal);
 }
 
 /** A signal has its effect a moment later. */

@@ -2,10 +2,16 @@
 import { rm } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
-import { CLUSTER_STOP_PATIENCE_MS, NODE_KILL_TIMEOUT_MS, NODE_STOP_TIMEOUT_MS, POLL_INTERVAL_MS } from "../limits.ts";
+import type { ControlSignal } from "@kvorum/runtime/platform";
+import {
+  CLUSTER_STOP_PATIENCE_MS,
+  NODE_KILL_TIMEOUT_MS,
+  NODE_STOP_TIMEOUT_MS,
+  POLL_INTERVAL_MS,
+  REMOVE_RETRIES_MAX,
+} from "../limits.ts";
 import type { ClusterRecord, DatacenterRecord } from "../live/cluster-record.ts";
-import { findProcess, isClusterAlive, markStopping } from "./cluster-processes.ts";
-import { signalProcess } from "./process-table.ts";
+import { findProcess, isClusterAlive, markStopping, signalNode } from "./cluster-processes.ts";
 
 export interface StoppedCluster {
   readonly stopped: readonly DatacenterId[];
@@ -58,7 +64,7 @@ export async function removeCluster(
 ): Promise<StoppedCluster> {
   const result = await stopCluster(record);
   if (!keep && !record.keepsData) {
-    await rm(record.folder, { recursive: true, force: true });
+    await rm(record.folder, { recursive: true, force: true, maxRetries: REMOVE_RETRIES_MAX });
   }
   return result;
 }
@@ -75,12 +81,9 @@ export function livingDatacenters(record: ClusterRecord): readonly DatacenterId[
     .filter((datacenter) => findProcess(record, datacenter).state !== "gone");
 }
 
-function signalAll(record: ClusterRecord, signal: NodeJS.Signals): void {
-  for (const datacenter of livingDatacenters(record)) {
-    const { pid } = findProcess(record, datacenter);
-    if (pid !== null) {
-      signalProcess(pid, signal);
-    }
+function signalAll(record: ClusterRecord, signal: ControlSignal | "SIGKILL"): void {
+  for (const { datacenter } of record.datacenters) {
+    signalNode(record, datacenter, signal);
   }
 }
 

@@ -3,7 +3,13 @@ import { realpathSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { createPrng, KvorumError } from "@kvorum/base";
 import type { Submitter } from "@kvorum/sdk";
-import { createMemoryDisk, type DataIdentity, openLmdbStores, openMemoryStores, type Stores } from "@kvorum/storage";
+import {
+  createMemoryDisk,
+  type DataIdentity,
+  type LmdbStores,
+  openLmdbStores,
+  openMemoryStores,
+} from "@kvorum/storage";
 import { FOLDER_SETTINGS, MEMORY_SETTINGS, TIMEOUT_MS_DEFAULT } from "../limits.ts";
 import { LOCAL_DATACENTER } from "./local-replica.ts";
 import { SharedReplica } from "./shared-replica.ts";
@@ -20,11 +26,13 @@ const open = new Map<string, Promise<SharedReplica>>();
  */
 const closing = new Map<string, Promise<void>>();
 
+const unclosed = new Set<LmdbStores>();
+
 /** A store that nobody else sees; everything is gone when it is closed. */
 export async function openMemoryStore(): Promise<Submitter> {
   const stores = openMemoryStores(createMemoryDisk({ random: createPrng(0) }));
   const replica = await SharedReplica.open({ stores, settings: MEMORY_SETTINGS, onEnd: () => void stores.close() });
-  return await whenItLeads(replica.join());
+  return await joinWhenRecovered(replica);
 }
 
 /**
@@ -46,7 +54,7 @@ export async function openFolderReplica(
     const opening = open.get(path) ?? openFolder(path);
     const replica = await opening;
     if (open.get(path) === opening) {
-      return { submitter: await whenItLeads(replica.join()), replica };
+      return { submitter: await joinWhenRecovered(replica), replica };
     }
     // Whoever had it open has closed it in this very moment.
   }
@@ -63,6 +71,7 @@ async function openReplicaIn(path: string): Promise<SharedReplica> {
   await closing.get(path);
   const stores = await openStoresIn(path);
   const onEnd = (): void => {
+    unclosed.delete(stores);
     open.delete(path);
     const closed = stores
       .close()
@@ -71,22 +80,40 @@ async function openReplicaIn(path: string): Promise<SharedReplica> {
       .finally(() => closing.delete(path));
     closing.set(path, closed);
   };
-  return await SharedReplica.open({ stores, settings: FOLDER_SETTINGS, onEnd });
+  const replica = await SharedReplica.open({ stores, settings: FOLDER_SETTINGS, onEnd });
+  if (!process.listeners("exit").includes(closeAllAtExit)) {
+    process.on("exit", closeAllAtExit);
+  }
+  unclosed.add(stores);
+  return replica;
 }
 
-/** A read that asks for nothing is answered once the replica leads: before, an eventual read would be refused. */
-async function whenItLeads(submitter: Submitter): Promise<Submitter> {
-  const outcome = await submitter.submit({
-    kind: "read",
-    ranges: [],
-    consistency: { level: "strong" },
-    timeoutMs: TIMEOUT_MS_DEFAULT,
-  });
-  if (outcome.kind === "failed") {
-    submitter.close();
-    throw new KvorumError(outcome.code, outcome.message);
+/** As with Deno KV, a program need not call close(). Without this, the next start after a reboot would replay the log. */
+function closeAllAtExit(): void {
+  for (const stores of unclosed) {
+    stores.closeAtExit();
   }
-  return submitter;
+}
+
+/** An empty strong read succeeds once the replica leads and has applied its log. That may take any time, as long as it advances. */
+async function joinWhenRecovered(replica: SharedReplica): Promise<Submitter> {
+  const submitter = replica.join();
+  for (;;) {
+    const { appliedIndex } = replica.status;
+    const outcome = await submitter.submit({
+      kind: "read",
+      ranges: [],
+      consistency: { level: "strong" },
+      timeoutMs: TIMEOUT_MS_DEFAULT,
+    });
+    if (outcome.kind !== "failed") {
+      return submitter;
+    }
+    if (outcome.code !== "deadline_exceeded" || replica.status.appliedIndex === appliedIndex) {
+      submitter.close();
+      throw new KvorumError(outcome.code, outcome.message);
+    }
+  }
 }
 
 async function realPathOf(directory: string): Promise<string> {
@@ -106,7 +133,7 @@ function holderFrom({ pid }: KvorumError["details"]): string {
   return pid === process.pid ? "this process, from another thread or another copy of this library" : `process ${pid}`;
 }
 
-async function openStoresIn(directory: string): Promise<Stores> {
+async function openStoresIn(directory: string): Promise<LmdbStores> {
   try {
     return await openLmdbStores({
       isAlone: true,

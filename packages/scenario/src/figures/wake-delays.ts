@@ -3,6 +3,7 @@
 import type { ClusterClock } from "@kvorum/cluster";
 import { formatMs } from "@kvorum/drawing";
 import { DurationHistogram } from "@kvorum/figures";
+import { findCoarseTimerTickMs } from "@kvorum/runtime";
 import { BUSY_WAKE_DELAY_MS, BUSY_WAKES_PERCENT, WAKE_INTERVAL_MS } from "../limits.ts";
 
 export class WakeDelays {
@@ -16,8 +17,12 @@ export class WakeDelays {
   /** Why times that were measured meanwhile are not the cluster's own; null: the machine had time for it. */
   get reason(): string | null {
     const delayMs = this.#delays.percentileMs(100 - BUSY_WAKES_PERCENT);
-    return delayMs < BUSY_WAKE_DELAY_MS
-      ? null
+    if (delayMs < BUSY_WAKE_DELAY_MS) {
+      return null;
+    }
+    const tickMs = findCoarseTimerTickMs();
+    return tickMs !== null
+      ? `this machine's timers have a resolution of ${formatMs(tickMs)}`
       : `this machine was busy (${BUSY_WAKES_PERCENT} % of its timers were ${formatMs(delayMs)} late or more)`;
   }
 

@@ -1,9 +1,10 @@
 // Whose a data folder is and who holds it, with the stores opened as a node opens them.
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { stripVTControlCharacters } from "node:util";
 import { mustExist, parseDatacenterId } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { ownProcessMark, type ProcessMark } from "../disk/process-mark.ts";
@@ -116,6 +117,21 @@ test("data folder: other files may stand beside the data", async () => {
   await mkdir(join(folder.path, "lost+found"));
   await writeFile(join(folder.path, "notes.txt"), "mine");
   await writeSomething(folder.path);
+});
+
+test("data folder: without a start time, a live pid in the mark does not hold the lock; the kernel decides", async () => {
+  await using folder = await createTemporaryFolder();
+  const mark: ProcessMark = { ...ownProcessMark(), startTicks: null, hasKernelLock: true };
+  await leaveLock(folder.path, mark);
+  await using _stores = await openLmdbStores({ directory: folder.path, identity: IDENTITY });
+  await leaveLock(folder.path, mark);
+  const second = openLmdbStores({ directory: folder.path, identity: IDENTITY });
+  await expect(second).rejects.toMatchObject({ code: "data_locked", details: { pid: process.pid } });
+  // Closing a file drops every POSIX lock of the process on it: the refused attempt must not have done that.
+  const program = `import { findLockHolder } from ${JSON.stringify(new URL("./kernel-lock.ts", import.meta.url))};
+    console.log(findLockHolder(process.argv[1]));`;
+  const seen = spawnSync(process.execPath, ["--input-type=module", "-e", program, folder.path], { encoding: "utf8" });
+  expect(stripVTControlCharacters(seen.stdout)).toBe(`${process.pid}\n`);
 });
 
 test("data folder: a process number that was given again does not hold a lock", async () => {

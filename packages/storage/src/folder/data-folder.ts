@@ -2,21 +2,19 @@
 //
 //   identity.json   the cluster and datacenter that the folder belongs to, written once, before anything else
 //   lock            the process that has it open (folder-lock.ts)
-//   log/files/      the log (log-file/); beside it holder/, the container that has the folder open (container-lock.ts)
+//   log/files/      the log (log-file/); beside it holder/, the lock (kernel-lock.ts)
 //   state.json …    the state and its checkpoint (state-folders.ts)
 //   ballast         room that is held back for a full disk (disk/ballast.ts)
 //   protection-exemption   only in a directory of release 32358b2 (protection-exemption.ts)
 //   branches/       the LMDB environment of quarantined branches, once there is one
 import { access, constants, mkdir } from "node:fs/promises";
 import { join } from "node:path";
+import { isThisBoot, syncDirectory } from "@kvorum/runtime/platform";
 import { Ballast } from "../disk/ballast.ts";
 import { diskErrorFrom } from "../disk/disk-error.ts";
 import { diskSpaceOf } from "../disk/disk-space.ts";
-import { isOfThisBoot } from "../disk/process-mark.ts";
-import { syncDirectory } from "../disk/synced-file.ts";
 import { BALLAST_STEP_BYTES } from "../limits.ts";
 import { type FolderEnd, StateFolders } from "../lmdb/state-folders.ts";
-import { holdAmongContainers } from "./container-lock.ts";
 import { checkIdentity, type DataIdentity, readIdentity, writeIdentity } from "./data-identity.ts";
 import { acquireFolderLock, type FolderLock } from "./folder-lock.ts";
 
@@ -26,6 +24,8 @@ export interface DataFolder {
   readonly branchDirectory: string;
   /** Resolves when releases that do not know today's form of the log would not open it. */
   readonly refuseEarlierReleases: () => Promise<void>;
+  /** For a process that exits with the state flushed: the folder counts as cleanly closed. */
+  markClean(): void;
   /** Gives the folder up after the state was flushed: it counts as cleanly closed. */
   release(): Promise<void>;
   /** Gives the folder up as it was found, when its stores could not be opened or flushed. */
@@ -48,11 +48,11 @@ export async function openDataFolder(directory: string, identity: DataIdentity):
     if (diskSpaceOf(directory).freeBytes < BALLAST_STEP_BYTES / 2) {
       new Ballast(directory).release(BALLAST_STEP_BYTES);
     }
-    const lock = await acquireFolderLock(join(directory, "lock"));
+    const lock = await acquireFolderLock(directory);
     try {
       return await prepareFolder(directory, identity, lock);
     } catch (error) {
-      await lock.putBack();
+      await lock.putBack().finally(lock.release);
       throw error;
     }
   } catch (error) {
@@ -61,32 +61,28 @@ export async function openDataFolder(directory: string, identity: DataIdentity):
 }
 
 async function prepareFolder(directory: string, identity: DataIdentity, lock: FolderLock): Promise<DataFolder> {
+  // Again, under the lock: another process may have created the folder meanwhile.
+  await checkIdentity(directory, identity);
   if ((await readIdentity(directory)) === undefined) {
     await writeIdentity(directory, identity);
   }
-  const logDirectory = join(directory, "log");
-  const letGo = await holdAmongContainers(join(logDirectory, "holder"));
-  try {
-    const state = await StateFolders.open(directory, lastEndOf(lock));
-    await syncDirectory(directory);
-    return {
-      logDirectory,
-      state,
-      branchDirectory: join(directory, "branches"),
-      refuseEarlierReleases: () => writeIdentity(directory, identity),
-      release: () => letGo().then(lock.release),
-      putBack: () => letGo().then(lock.putBack),
-      distrust: () => letGo().then(lock.distrust),
-    };
-  } catch (error) {
-    await letGo();
-    throw error;
-  }
+  const state = await StateFolders.open(directory, lastEndOf(lock));
+  await syncDirectory(directory);
+  return {
+    logDirectory: join(directory, "log"),
+    state,
+    branchDirectory: join(directory, "branches"),
+    refuseEarlierReleases: () => writeIdentity(directory, identity),
+    markClean: lock.markClean,
+    release: () => Promise.resolve().then(lock.markClean).finally(lock.release),
+    putBack: () => lock.putBack().finally(lock.release),
+    distrust: () => lock.distrust().finally(lock.release),
+  };
 }
 
 function lastEndOf({ abandonedBy }: FolderLock): FolderEnd {
   if (abandonedBy === undefined) {
     return "closed";
   }
-  return isOfThisBoot(abandonedBy) ? "killed" : "unknown";
+  return isThisBoot(abandonedBy.bootId) ? "killed" : "unknown";
 }

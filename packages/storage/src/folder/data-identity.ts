@@ -1,4 +1,4 @@
-// Whose data a folder holds, in identity.json: written before anything else is. Only its format ever changes.
+// Whose data a folder holds, in identity.json: written before any data. Only its format ever changes.
 import { readFileSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -46,8 +46,16 @@ export function hasFirstFormat(directory: string, identity: DataIdentity): boole
 
 /** Other files beside ours are nobody's harm. */
 async function checkNew(directory: string): Promise<void> {
-  const names = (await readdir(directory)).filter((name) => FOREIGN_NAMES.test(name)).sort();
-  if (names.length > 0) {
+  // The lock is taken before the identity is written.
+  const hasOnlyLock = await readdir(join(directory, "log")).then(
+    (names) => names.every((name) => name === "holder"),
+    () => false,
+  );
+  const names = (await readdir(directory))
+    .filter((name) => FOREIGN_NAMES.test(name) && !(name === "log" && hasOnlyLock))
+    .sort();
+  // Another process may have created the folder since the caller looked.
+  if (names.length > 0 && (await readIdentity(directory)) === undefined) {
     const what = names.includes("data.mdb")
       ? "an LMDB database of another program"
       : "something else where kvorum's data goes";

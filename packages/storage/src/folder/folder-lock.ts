@@ -1,101 +1,80 @@
-// One process per data folder: a file that holds the mark of its process. A file whose process is gone is taken over.
-// Containers that share a folder do not see each other's processes: container-lock.ts is between them.
-import { randomUUID } from "node:crypto";
-import { link, readFile, rename, rm, writeFile } from "node:fs/promises";
+// One process per data directory. The kernel lock (kernel-lock.ts) excludes others. The file `lock` records which process has the
+// directory open, and in which boot: if it is still there at the next start, the last end was not clean.
+import { rmSync } from "node:fs";
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { isError, KvorumError } from "@kvorum/base";
 import { isRunning, NO_PROCESS, ownProcessMark, type ProcessMark } from "../disk/process-mark.ts";
-import { LOCK_ATTEMPTS_MAX } from "../limits.ts";
+import { findLockHolder, tryKernelLock } from "./kernel-lock.ts";
 
 export interface FolderLock {
-  /** The holder that went away without releasing; undefined after a clean end or for a new folder. */
+  /** The last holder, if its end was not clean. */
   readonly abandonedBy: ProcessMark | undefined;
-  /** Removes the lock: the folder was closed cleanly. */
-  release(): Promise<void>;
-  /** Gives the lock back as it was found: the folder could not be opened, and what was unclean stays unclean. */
+  /** Records a clean end. Precondition: the state is flushed and will not change. */
+  markClean(): void;
+  /** Restores the record as it was found, so that an unclean end stays one. */
   putBack(): Promise<void>;
-  /** Leaves a mark of no known boot: what this process had not flushed is lost, and the next one must not trust it. */
+  /** Records an unknown boot, so that the next holder does not trust unflushed data. */
   distrust(): Promise<void>;
+  release(): Promise<void>;
 }
 
-/**
- * Takes the lock file at `path`, or takes it over from a process that no longer runs.
- * @throws KvorumError data_locked — its process runs, or others keep winning the race for it
- */
-export async function acquireFolderLock(path: string): Promise<FolderLock> {
-  const claim = `${path}.${randomUUID()}`;
-  await writeFile(claim, JSON.stringify(ownProcessMark()), { flag: "wx" });
+/** @throws KvorumError data_locked */
+export async function acquireFolderLock(directory: string): Promise<FolderLock> {
+  const path = join(directory, "lock");
+  const seen = await readMark(path);
+  if (seen !== undefined && isCertainlyHeld(seen)) {
+    throw lockedBy(path, seen);
+  }
+  const release = await tryKernelLock(directory);
+  // Read again: the previous holder may have ended, or a contender may have won, in the meantime.
+  const abandonedBy = await readMark(path);
+  if (release === null) {
+    throw lockedBy(path, abandonedBy);
+  }
+  const write = (mark: ProcessMark): Promise<void> => writeFile(path, JSON.stringify(mark));
+  const markClean = (): void => rmSync(path, { force: true });
   try {
-    const abandonedBy = await winLock(path, claim);
-    return {
-      abandonedBy,
-      release: () => rm(path, { force: true }),
-      putBack: () =>
-        abandonedBy === undefined ? rm(path, { force: true }) : writeFile(path, JSON.stringify(abandonedBy)),
-      distrust: () => writeFile(path, JSON.stringify({ ...ownProcessMark(), bootId: null })),
-    };
-  } finally {
-    await rm(claim, { force: true });
+    await write({ ...ownProcessMark(), hasKernelLock: true });
+  } catch (error) {
+    await release();
+    throw error;
+  }
+  return {
+    abandonedBy,
+    markClean,
+    putBack: async () => (abandonedBy === undefined ? markClean() : await write(abandonedBy)),
+    distrust: () => write({ pid: NO_PROCESS, startTicks: null, bootId: null }),
+    release,
+  };
+}
+
+/** Takes nothing. @throws KvorumError data_locked */
+export async function assertNotLocked(directory: string): Promise<void> {
+  const path = join(directory, "lock");
+  const mark = await readMark(path);
+  if (mark !== undefined && isRunning(mark) && (isCertainlyHeld(mark) || findLockHolder(directory) !== undefined)) {
+    throw lockedBy(path, mark);
   }
 }
 
-/**
- * Says whether the lock file at `path` is free, and takes nothing.
- * @throws KvorumError data_locked — its process runs
- */
-export async function assertNotLocked(path: string): Promise<void> {
-  const holder = await readHolder(path);
-  if (holder !== undefined && isRunning(holder)) {
-    throw lockedBy(path, holder);
-  }
+/** Without a start time the pid may have been reused, and the kernel lock decides. A process of 32358b2 holds none. */
+function isCertainlyHeld(mark: ProcessMark): boolean {
+  return isRunning(mark) && (mark.startTicks !== null || mark.hasKernelLock !== true);
 }
 
-/** Links the claim into place: the file system lets exactly one of several processes do that. */
-async function winLock(path: string, claim: string): Promise<ProcessMark | undefined> {
-  let abandonedBy: ProcessMark | undefined;
-  for (let attempt = 0; attempt < LOCK_ATTEMPTS_MAX; attempt++) {
-    if (await succeeds(link(claim, path), "EEXIST")) {
-      return abandonedBy;
-    }
-    abandonedBy = (await removeAbandoned(path)) ?? abandonedBy;
-  }
-  throw new KvorumError("data_locked", `${path} changed hands ${LOCK_ATTEMPTS_MAX} times while it was taken`);
-}
-
-/** Moves an abandoned lock out of the way: exactly one process can, and it checks what it moved. */
-async function removeAbandoned(path: string): Promise<ProcessMark | undefined> {
-  const holder = await readHolder(path);
-  if (holder === undefined) {
-    return undefined; // released just now
-  }
-  if (isRunning(holder)) {
-    throw lockedBy(path, holder);
-  }
-  const aside = `${path}.${randomUUID()}`;
-  if (!(await succeeds(rename(path, aside), "ENOENT"))) {
-    return undefined; // another process was faster
-  }
-  const moved = await readHolder(aside);
-  if (moved !== undefined && isRunning(moved)) {
-    await link(aside, path); // a lock that another process took meanwhile: back with it
-    await rm(aside);
-    throw lockedBy(path, moved);
-  }
-  await rm(aside);
-  return holder;
-}
-
-async function readHolder(path: string): Promise<ProcessMark | undefined> {
+async function readMark(path: string): Promise<ProcessMark | undefined> {
   try {
     return parseMark(await readFile(path, "utf8"));
   } catch (error) {
-    if (codeOf(error) === "ENOENT") {
+    if (isError(error) && "code" in error && error.code === "ENOENT") {
       return undefined;
     }
     throw error;
   }
 }
 
-/** Text that is no mark was cut short by a crash of the machine: whoever wrote it is gone. */
+/** Anything else was torn by a crash. */
 function parseMark(text: string): ProcessMark {
   const gone: ProcessMark = { pid: NO_PROCESS, startTicks: null, bootId: null };
   try {
@@ -119,25 +98,10 @@ function isMark(fields: unknown): fields is ProcessMark {
   );
 }
 
-function lockedBy(path: string, holder: ProcessMark): KvorumError {
-  return new KvorumError("data_locked", `${path} is held by the running process ${holder.pid}`, {
-    details: { pid: holder.pid },
-  });
-}
-
-/** False when the operation failed with `code`, the one way in which it is expected to. */
-async function succeeds(operation: Promise<void>, code: string): Promise<boolean> {
-  try {
-    await operation;
-    return true;
-  } catch (error) {
-    if (codeOf(error) === code) {
-      return false;
-    }
-    throw error;
-  }
-}
-
-function codeOf(error: unknown): unknown {
-  return isError(error) && "code" in error ? error.code : undefined;
+function lockedBy(path: string, mark: ProcessMark | undefined): KvorumError {
+  return mark !== undefined && isRunning(mark)
+    ? new KvorumError("data_locked", `${path} is held by the running process ${mark.pid}`, {
+        details: { pid: mark.pid },
+      })
+    : new KvorumError("data_locked", `${path} is held by a process of another container`);
 }

@@ -6,7 +6,7 @@
 import { isMainThread } from "node:worker_threads";
 import { mustExist } from "@kvorum/base";
 import type { Database } from "lmdb";
-import { JOINED_BYTES_MAX } from "../limits.ts";
+import { JOINED_BYTES_MAX, JOINED_STORES_MAX } from "../limits.ts";
 import type { BinaryDatabase } from "./environment.ts";
 import { loadLmdb } from "./load-lmdb.ts";
 import type { SparePages } from "./spare-pages.ts";
@@ -28,6 +28,11 @@ process.prependListener("exit", () => {
     commits.abort();
   }
 });
+
+/** Not in a worker, which can be terminated without notice: lmdb-js would wait for its transaction for ever. */
+function mayStayOpen(): boolean {
+  return isMainThread && OPEN.size <= JOINED_STORES_MAX;
+}
 
 export class JoinedCommits {
   readonly #environment: BinaryDatabase;
@@ -53,8 +58,7 @@ export class JoinedCommits {
     try {
       return this.#attempt(work);
     } finally {
-      // A worker can be ended without notice, and lmdb-js would wait for its transaction for ever.
-      if ((this.#sizeBytes >= JOINED_BYTES_MAX && !this.#isHeld) || !isMainThread) {
+      if ((this.#sizeBytes >= JOINED_BYTES_MAX && !this.#isHeld) || !mayStayOpen()) {
         this.commit();
       }
     }
@@ -108,7 +112,7 @@ export class JoinedCommits {
       this.#resume();
       this.#takeChanges();
       this.#finish(undefined);
-    } else if (!isMainThread) {
+    } else if (!mayStayOpen()) {
       this.#finish(loadLmdb().ABORT);
     }
   }

@@ -9,8 +9,8 @@
 import { constants, copyFile, mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { assert, isError, KvorumError } from "@kvorum/base";
-import { readBootId } from "../disk/process-mark.ts";
-import { replaceFile, syncDirectory, syncFile } from "../disk/synced-file.ts";
+import { isThisBoot, readBootId, syncDirectory } from "@kvorum/runtime/platform";
+import { replaceFile, syncFile } from "../disk/synced-file.ts";
 
 const POINTER_FILE = "state.json";
 const DATA_FILE = "data.mdb";
@@ -123,7 +123,7 @@ function originOf(found: StatePointer | undefined, lastEnd: FolderEnd): StateOri
   if (found === undefined) {
     return "created";
   }
-  if (lastEnd === "closed" || (lastEnd === "killed" && found.bootId === readBootId())) {
+  if (lastEnd === "closed" || (lastEnd === "killed" && isThisBoot(found.bootId))) {
     return "kept";
   }
   return found.checkpoint === null ? "lost" : "restored";
@@ -137,7 +137,7 @@ async function preparePointer(
 ): Promise<StatePointer> {
   const bootId = readBootId();
   if (found !== undefined && origin === "kept") {
-    return { ...found, bootId };
+    return isThisBoot(found.bootId) ? found : { ...found, bootId };
   }
   if (found !== undefined) {
     // The state that is not trusted goes first: a full disk has no room for two. Without a boot it stays distrusted after a crash here.

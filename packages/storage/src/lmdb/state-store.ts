@@ -4,6 +4,8 @@
 // Reads share LMDB's read transaction of this event loop turn, which only a commit of this store renews: `read` and
 // `transact` are synchronous and never nest, so everything inside one `read` is one snapshot.
 
+import { closeSync, fdatasyncSync, openSync } from "node:fs";
+import { join } from "node:path";
 import { assert, type KvorumError } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
 import { isLackOfRoom, lackOfRoom, type StateInstall, type StateSnapshot, type StateStore } from "@kvorum/replica";
@@ -139,6 +141,17 @@ export class LmdbStateStore implements StateStore {
     this.#install = install;
     await install.begin();
     return install;
+  }
+
+  /** Flushes what is committed, for a process that is exiting. @throws if the store has failed or the flush does */
+  flushSync(): void {
+    this.#status.assertUsable();
+    const file = openSync(join(this.#environment.directory, "data.mdb"), "r+");
+    try {
+      fdatasyncSync(file);
+    } finally {
+      closeSync(file);
+    }
   }
 
   close(): Promise<void> {

@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { syncDirectory } from "../disk/synced-file.ts";
+import { syncDirectory } from "@kvorum/runtime/platform";
 import { type Flush, flushOnThread } from "./flush.ts";
 
 export interface LogFile {

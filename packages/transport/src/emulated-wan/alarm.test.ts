@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { monotonicNowMs } from "../monotonic-clock.ts";
 import { createVirtualTimers } from "../testing/virtual-timers.ts";
 import { createAlarm, createSystemTimers, EARLY_MS_MAX } from "./alarm.ts";
@@ -56,6 +56,19 @@ test("set: the instant set last counts, and an instant past rings in the next tu
   timers.runUntil(startMs + 100);
   expect(rangAtMs).toEqual([startMs + IDLE.turnMs]);
 });
+
+test.each([0.3, 10, 44.9, 110.3])(
+  "set: with timers that tick every 15.6 ms, an alarm in %f ms is still exact",
+  (delayMs) => {
+    const timers = { ...createVirtualTimers({ ...IDLE, timerLateMs: 15.6 }), coarseTickMs: 15.6, nap: vi.fn() };
+    const rangAtMs: number[] = [];
+    const atMs = timers.now() + delayMs;
+    createAlarm({ timers, ring: () => rangAtMs.push(timers.now()) }).set(atMs);
+    timers.runUntil(atMs + 20);
+    expect(rangAtMs).toEqual([expect.closeTo(atMs, 0.9)]);
+    expect(timers.nap).not.toHaveBeenCalled();
+  },
+);
 
 test("clear: nothing rings any more", () => {
   const timers = createVirtualTimers(IDLE);

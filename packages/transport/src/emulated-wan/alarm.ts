@@ -5,9 +5,12 @@
 // core, though, and the seven processes of a cluster share two: in a turn that finds nothing else to do the thread naps,
 // 0.15 ms at most (Atomics.wait sleeps with the precision of the kernel). A busy loop never naps.
 //
+// Where timers tick coarsely, as on Windows, the loop spins for the whole last tick: exact, at the cost of CPU time.
+//
 // Measured on two shared vCPUs, messages every 3 ms: late by 0.02-0.04 ms at the median (setTimeout alone: 0.3 ms); over 44 ms
 // links it costs about 5 % of a core at 330 messages a second, over 0.5 ms links 4 % (turning without naps: 15 %).
 import type { InstantMs } from "@kvorum/base";
+import { findCoarseTimerTickMs } from "@kvorum/runtime";
 import { monotonicNowMs } from "../monotonic-clock.ts";
 
 export interface Alarm {
@@ -18,6 +21,8 @@ export interface Alarm {
 
 /** How the alarm waits; tests bring their own. */
 export interface AlarmTimers {
+  /** If set, timers and naps end only on ticks of this length. */
+  readonly coarseTickMs?: number | null;
   now(): InstantMs;
   /** Calls back after whole milliseconds, or somewhat later. */
   afterMs(delayMs: number, callback: () => void): () => void;
@@ -45,6 +50,7 @@ const IDLE_TURN_MS_MAX = 0.05;
 export function createSystemTimers(): AlarmTimers {
   const neverNotified = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   return {
+    coarseTickMs: findCoarseTimerTickMs(),
     now: monotonicNowMs,
     afterMs: (delayMs, callback) => {
       const timer = setTimeout(callback, delayMs);
@@ -62,6 +68,7 @@ export function createSystemTimers(): AlarmTimers {
 
 export function createAlarm({ timers, ring }: { readonly timers: AlarmTimers; readonly ring: () => void }): Alarm {
   let atMs = Number.POSITIVE_INFINITY;
+  const { coarseTickMs = null } = timers;
   let cancelWait = (): void => {};
 
   const check = (turnBeganAtMs: number | null): void => {
@@ -74,14 +81,14 @@ export function createAlarm({ timers, ring }: { readonly timers: AlarmTimers; re
   };
   const wait = (turnBeganAtMs: number | null): void => {
     const nowMs = timers.now();
-    const timerMs = Math.floor(atMs - nowMs - TIMER_LEAD_MS);
+    const timerMs = Math.floor(atMs - nowMs - TIMER_LEAD_MS - (coarseTickMs ?? 0));
     if (timerMs >= 1) {
       cancelWait = timers.afterMs(timerMs, () => check(null));
       return;
     }
     const isLoopIdle = turnBeganAtMs !== null && nowMs - turnBeganAtMs <= IDLE_TURN_MS_MAX;
     const napMs = Math.min(NAP_MS_MAX, atMs - nowMs - NAP_LATE_MS);
-    if (isLoopIdle && napMs > 0) {
+    if (isLoopIdle && napMs > 0 && coarseTickMs === null) {
       timers.nap(napMs);
     }
     const nextTurnBeginsAtMs = timers.now();

@@ -1,0 +1,13 @@
+export { isThisBoot, readBootId, readKernelBootId } from "./boot-id.ts";
+export {
+  CONTROL_DIRECTORY_VARIABLE,
+  type ControlSignal,
+  clearControlFiles,
+  isPausedByFile,
+  obeyControlFiles,
+  signalByFile,
+} from "./control-files.ts";
+export { findProcessInfo, hasProcessTable, type ProcessInfo, signalProcess } from "./process-table.ts";
+export { formatExport } from "./shell-syntax.ts";
+export { syncDirectory } from "./sync-directory.ts";
+export { currentUserName } from "./user-name.ts";

@@ -1,0 +1,64 @@
+// What the operating system tells about another process. Without /proc that is only whether its pid is in use.
+import { readProc } from "./read-proc.ts";
+
+export interface ProcessInfo {
+  /** `ending`: a zombie whose other threads still hold its files. */
+  readonly state: "running" | "stopped" | "ending";
+  /** In clock ticks since boot; tells a process from a later one with the same pid. Null without a process table. */
+  readonly startTicks: string | null;
+  /** Null without a process table. */
+  readonly commandLine: string | null;
+}
+
+/** Positions after the command name in /proc/PID/stat: fields 3, 20 and 22 of proc(5). */
+const STATE_FIELD = 0;
+const THREADS_FIELD = 17;
+const START_TIME_FIELD = 19;
+
+export function hasProcessTable(): boolean {
+  return readProc("self/stat") !== null;
+}
+
+/** Undefined if no such process runs. */
+export function findProcessInfo(pid: number): ProcessInfo | undefined {
+  if (!(pid > 0)) {
+    return undefined;
+  }
+  const stat = readProc(`${pid}/stat`);
+  if (stat === null) {
+    // Also where /proc hides the processes of other users.
+    return isInUse(pid) ? { state: "running", startTicks: null, commandLine: null } : undefined;
+  }
+  // The command name is in parentheses, and may contain any character.
+  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  const isZombie = fields[STATE_FIELD] === "Z" || fields[STATE_FIELD] === "X";
+  if (isZombie && Number(fields[THREADS_FIELD]) <= 1) {
+    return undefined;
+  }
+  const liveState = fields[STATE_FIELD] === "T" ? "stopped" : "running";
+  return {
+    state: isZombie ? "ending" : liveState,
+    startTicks: fields[START_TIME_FIELD] ?? null,
+    commandLine: (readProc(`${pid}/cmdline`) ?? "").replaceAll("\0", " "),
+  };
+}
+
+/** A process that has just ended is no error. On Windows every signal kills. */
+export function signalProcess(pid: number, signal: NodeJS.Signals): void {
+  try {
+    process.kill(pid, signal);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ESRCH") {
+      throw error;
+    }
+  }
+}
+
+function isInUse(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+    return true;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "EPERM";
+  }
+}

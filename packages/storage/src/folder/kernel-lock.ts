@@ -1,0 +1,76 @@
+// A lock that the kernel releases when its process ends, on every platform and across containers that share a directory.
+//
+// Node has no flock. LMDB keeps a table of its readers under such locks, so the holder is the only reader of an empty environment.
+import { existsSync } from "node:fs";
+import { mkdir, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { KvorumError } from "@kvorum/base";
+import { realTime } from "@kvorum/runtime";
+import { LOCK_ATTEMPTS_MAX, LOCK_BACKOFF_MS_MAX } from "../limits.ts";
+import { type BinaryDatabase, closeEnvironment, openEnvironment } from "../lmdb/environment.ts";
+
+const ANY_KEY = Uint8Array.of(1);
+/** A reader in LMDB's list: pid, thread and transaction. */
+const READER_PATTERN = /^\s*(\d+) \S+ \S+$/gm;
+
+/** @returns a function that releases the lock; null if another process or thread holds it */
+export async function tryKernelLock(dataDirectory: string): Promise<(() => Promise<void>) | null> {
+  const directory = lockDirectoryIn(dataDirectory);
+  await mkdir(directory, { recursive: true });
+  for (let attempt = 0; attempt < LOCK_ATTEMPTS_MAX; attempt++) {
+    const environment = await openAnew(directory);
+    // Checked first, because a process of another container with the holder's pid cannot become a reader beside it.
+    const wasFree = readersOf(environment).length === 0;
+    if (wasFree) {
+      environment.get(ANY_KEY);
+      if (readersOf(environment).length === 1) {
+        return () => closeEnvironment(environment);
+      }
+    }
+    await closeEnvironment(environment);
+    if (!wasFree) {
+      break;
+    }
+    // Several became readers at once, and all of them withdraw.
+    await new Promise((resolve) => realTime.setTimeout(resolve, Math.random() * LOCK_BACKOFF_MS_MAX));
+  }
+  return null;
+}
+
+/** The pid of the process that has this data directory open, as its own container numbers it. */
+export function findLockHolder(dataDirectory: string): number | undefined {
+  const directory = lockDirectoryIn(dataDirectory);
+  if (!existsSync(join(directory, "data.mdb"))) {
+    return undefined;
+  }
+  const environment = openEnvironment({ directory, noSync: true });
+  try {
+    return readersOf(environment)[0];
+  } finally {
+    void environment.close(); // synchronous, since no transaction was begun
+  }
+}
+
+function lockDirectoryIn(dataDirectory: string): string {
+  return join(dataDirectory, "log", "holder");
+}
+
+/** A power failure may leave a torn file. It has no holder then, and no data. */
+async function openAnew(directory: string): Promise<BinaryDatabase> {
+  try {
+    return openEnvironment({ directory, noSync: true });
+  } catch (error) {
+    if (KvorumError.from(error).code !== "data_corrupt") {
+      throw error;
+    }
+    await rm(directory, { recursive: true });
+    await mkdir(directory);
+    return openEnvironment({ directory, noSync: true });
+  }
+}
+
+function readersOf(environment: BinaryDatabase): readonly number[] {
+  // Removes the entries of processes that have ended.
+  environment.readerCheck();
+  return [...environment.readerList().matchAll(READER_PATTERN)].map(([, pid]) => Number(pid));
+}
