@@ -128,4 +128,16 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     ],
     killedBy: { test: "test/faults/fenced-leader-yields.test.ts" },
   },
+  {
+    name: "rejoin-crashes-on-full-disk",
+    pitfall: "a replica that must empty its state to rejoin crashes when its disk is full",
+    edits: [
+      {
+        file: "packages/replica/src/roles/prepare-stores.ts",
+        find: "await state.room.untilDemandFits();",
+        replace: "throw error;",
+      },
+    ],
+    killedBy: { test: "test/faults/rejoin-on-a-full-disk.test.ts" },
+  },
 ];

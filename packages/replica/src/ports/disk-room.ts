@@ -8,6 +8,8 @@ export interface DiskRoom {
   readonly isExhausted: boolean;
   /** The size of all entries that are proposed and not yet applied. The space that they need counts as used. */
   expect(unappliedBytes: number): void;
+  /** After a `lackOfRoom` error: resolves when that work would fit. @throws KvorumError disk_full — nobody attends */
+  untilDemandFits(): Promise<void>;
   /**
    * Calls `onChange` when `isFull` changes. While somebody attends, a write to the log that finds no room waits for it.
    * @returns ends that: what waits fails with `lackOfRoom`
@@ -30,5 +32,6 @@ export const ENDLESS_ROOM: DiskRoom = {
   isFull: false,
   isExhausted: false,
   expect: () => undefined,
+  untilDemandFits: () => Promise.resolve(),
   attend: () => () => undefined,
 };

@@ -4,6 +4,7 @@ import { createEpoch, createLogIndex, createTerm, createWallMs, KvorumError } fr
 import { createStateMachine } from "@kvorum/kv";
 import type { LogBase } from "@kvorum/raft";
 import { hardStateAt } from "../log/hard-state.ts";
+import { isLackOfRoom } from "../ports/disk-room.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { StateStore } from "../ports/state-store.ts";
 
@@ -27,7 +28,8 @@ export async function prepareStores({
   readonly state: StateStore;
 }): Promise<void> {
   if (log.lineage.resetting) {
-    await giveUp({ log, state });
+    const stopAttending = state.room?.attend(() => undefined);
+    await giveUp({ log, state }).finally(stopAttending);
   }
   const base = baseOf(state);
   if (base.index > log.lastIndex || (base.index >= log.base.index && log.termAt(base.index) !== base.term)) {
@@ -43,11 +45,25 @@ export async function prepareStores({
 
 /** Empties state and log, for a lineage that they are no part of. The branch is safe by now. */
 export async function giveUp({ log, state }: { readonly log: LogStore; readonly state: StateStore }): Promise<void> {
-  const empty = await state.beginInstall();
-  await empty.finish();
+  await emptyState(state);
   const { epoch, promised } = log.lineage;
   const hardState = hardStateAt(log.hardState, LOG_BEGINNING.index);
   await log.reset(LOG_BEGINNING, { hardState, lineage: { epoch, promised, resetting: false } });
+}
+
+/** Waits on a full disk: the reset is recorded already, so the replica cannot continue with the old state. */
+async function emptyState(state: StateStore): Promise<void> {
+  for (;;) {
+    try {
+      const empty = await state.beginInstall();
+      return await empty.finish();
+    } catch (error) {
+      if (!isLackOfRoom(error) || state.room === undefined) {
+        throw error;
+      }
+      await state.room.untilDemandFits();
+    }
+  }
 }
 
 /** The last entry that a state has applied, as what a log may start after. */

@@ -107,6 +107,10 @@ export class FolderRoom implements DiskRoom {
     return this.#until(bytes, () => this.fits(bytes));
   }
 
+  untilDemandFits(): Promise<void> {
+    return this.untilFits(this.#demandedBytes);
+  }
+
   #until(bytes: number, attempt: () => boolean): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const retry = (): boolean => {
