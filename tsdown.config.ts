@@ -6,6 +6,12 @@ const BUILT = join(import.meta.dirname, "packages", "kvorum", "dist");
 
 const NODE20 = join(import.meta.dirname, "packages", "runtime", "src", "node20.ts");
 
+const NODE20_REPLACEMENTS: Record<string, [string, string]> = {
+  "Promise.withResolvers": [NODE20, "withResolvers"],
+  "Map.groupBy": [NODE20, "groupBy"],
+  "Array.fromAsync": [NODE20, "fromAsync"],
+};
+
 /** What a source names by its place: `new URL("./worker.ts", import.meta.url)`. */
 const FILE_URL = /new URL\("(\.[^"]+)", import\.meta\.url\)/g;
 const PROGRAM = /\.(?:ts|mjs)$/;
@@ -34,9 +40,7 @@ const published = defineConfig({
       inject: {
         DisposableStack: ["@whatwg-node/disposablestack", "DisposableStack"],
         AsyncDisposableStack: ["@whatwg-node/disposablestack", "AsyncDisposableStack"],
-        "Promise.withResolvers": [NODE20, "withResolvers"],
-        "Map.groupBy": [NODE20, "groupBy"],
-        "Array.fromAsync": [NODE20, "fromAsync"],
+        ...NODE20_REPLACEMENTS,
         // Jest's jsdom environment hides these globals.
         ReadableStream: ["node:stream/web", "ReadableStream"],
         TextDecoder: ["node:util", "TextDecoder"],
@@ -77,7 +81,8 @@ const devPreload = defineConfig({
   outDir: BUILT,
   platform: "node",
   format: "cjs",
-  target: "node22",
+  target: "node20",
+  inputOptions: { transform: { inject: NODE20_REPLACEMENTS } },
   deps: { alwaysBundle: [/./], onlyBundle: false },
   dts: false,
   outputOptions: { codeSplitting: false },
