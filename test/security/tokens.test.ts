@@ -183,3 +183,23 @@ test("tokens: a name is given once, they outlive a restart, and no secret is in 
     "salary",
   ]);
 });
+
+test("tokens: a node that missed a revocation does not get the token's write past the leader", async () => {
+  const token = await addToken("stale", "--database", "shop");
+  const client = dial(loadServices().Kv, cluster.addressOf("frankfurt"), showing(token));
+  onTestFinished(() => client.close());
+  const write = (): Promise<unknown> => new Promise((resolve) => client.atomicWrite({ database: "shop" }, resolve));
+  expect(await write()).toBeNull();
+  // Frankfurt applies an entry once it is on its disk.
+  const admin = connectAdmin(cluster.addressOf("frankfurt"), cluster.access);
+  using tokens = connectTokens(cluster.addressOf("virginia"), cluster.access);
+  onTestFinished(async () => {
+    await admin.configureDisk({ flushDelayMs: 0 });
+    admin.close();
+  });
+  await admin.configureDisk({ flushDelayMs: 5_000 });
+  await tokens.revoke("stale");
+  await expect
+    .poll(write, { timeout: 30_000 })
+    .toMatchObject({ details: expect.stringContaining("the token stale was revoked") });
+});

@@ -1,10 +1,11 @@
 // The certificate of a datacenter, its key and the authorities that it trusts, from files that may be replaced while it runs. Files that
-// do not fit together, as in the middle of a replacement, change nothing.
+// do not fit together, as in the middle of a replacement, or that fail a mutual handshake, change nothing.
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createSecureContext } from "node:tls";
 import { decodeText, KvorumError } from "@kvorum/base";
 import { CERTIFICATE_LOOK_INTERVAL_MS } from "./limits.ts";
+import { performMutualHandshake } from "./mutual-handshake.ts";
 import { hasPeerName } from "./peer-name.ts";
 
 /** Paths, or what the files hold: PEM. `cert` may go on with intermediates, `ca` may be several. */
@@ -37,40 +38,59 @@ export const NO_CERTIFICATE =
 
 const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
+interface CheckedParts {
+  readonly parts: TlsParts;
+  readonly expiresAt: Date;
+}
+
 export class Certificates implements Disposable {
   readonly #options: CertificatesOptions;
   readonly #listeners: OnReplaced[] = [];
   readonly #timer: NodeJS.Timeout;
-  #current: TlsParts;
-  #toldUnfit = "";
+  #current: CheckedParts;
+  #rejection: string | null = null;
+  #isReloading = false;
 
   /** @throws KvorumError invalid_config — a file cannot be read, or peers would refuse the certificate; says why */
-  constructor(options: CertificatesOptions) {
+  static async open(options: CertificatesOptions): Promise<Certificates> {
+    return new Certificates(options, await checkParts(readParts(options.files), options));
+  }
+
+  private constructor(options: CertificatesOptions, current: CheckedParts) {
     this.#options = options;
-    this.#current = readParts(options.files);
-    checkParts(this.#current, options);
-    this.#timer = setInterval(() => this.look(), CERTIFICATE_LOOK_INTERVAL_MS).unref();
+    this.#current = current;
+    this.#timer = setInterval(() => void this.reload(), CERTIFICATE_LOOK_INTERVAL_MS).unref();
   }
 
   get current(): TlsParts {
-    return this.#current;
+    return this.#current.parts;
   }
 
+  /** The earliest expiry in the chain, the CA included. */
   get expiresAt(): Date {
-    return new X509Certificate(this.#current.cert).validToDate;
+    return this.#current.expiresAt;
+  }
+
+  /** Why the files on disk are not in use, so that a restart would fail; null: they are. */
+  get rejection(): string | null {
+    return this.#rejection;
   }
 
   onReplaced(listener: OnReplaced): void {
     this.#listeners.push(listener);
   }
 
-  /** Reads the files again. */
-  look(): void {
-    const next = this.#findReplacement();
+  /** Reads the files again, and uses them if they have changed and pass the checks. */
+  async reload(): Promise<void> {
+    if (this.#isReloading) {
+      return;
+    }
+    this.#isReloading = true;
+    const next = await this.#findReplacement();
+    this.#isReloading = false;
     if (next !== null) {
-      const isTrustChanged = next.ca !== this.#current.ca;
+      const isTrustChanged = next.parts.ca !== this.current.ca;
       this.#current = next;
-      this.#toldUnfit = "";
       for (const listener of this.#listeners) {
         listener({ isTrustChanged });
       }
@@ -81,24 +101,33 @@ export class Certificates implements Disposable {
     clearInterval(this.#timer);
   }
 
-  #findReplacement(): TlsParts | null {
-    const { cert, key, ca } = this.#current;
+  async #findReplacement(): Promise<CheckedParts | null> {
+    const { cert, key, ca } = this.current;
     try {
       const found = readParts(this.#options.files);
-      if (found.cert === cert && found.key === key && found.ca === ca) {
-        return null;
-      }
-      checkParts(found, this.#options);
-      return found;
+      const isSame = found.cert === cert && found.key === key && found.ca === ca;
+      const next = isSame ? null : await checkParts(found, this.#options);
+      this.#rejection = null;
+      return next;
     } catch (error) {
       const { message } = KvorumError.from(error);
-      if (message !== this.#toldUnfit) {
-        this.#toldUnfit = message;
+      if (message !== this.#rejection) {
+        this.#rejection = message;
         this.#options.onUnfit(message);
       }
       return null;
     }
   }
+}
+
+/**
+ * Checks the files as a node does at its start.
+ * @param name what the certificate must name; null: not checked
+ * @returns when the chain expires
+ * @throws KvorumError invalid_config
+ */
+export async function checkTlsFiles(files: TlsParts, name: string | null): Promise<Date> {
+  return (await checkParts(readParts(files), { files, name })).expiresAt;
 }
 
 /** @throws KvorumError invalid_config — it cannot be read, or is no PEM */
@@ -114,7 +143,10 @@ function readParts({ cert, key, ca }: TlsParts): TlsParts {
   return { cert: readPemFile(cert), key: readPemFile(key), ca: readPemFile(ca) };
 }
 
-function checkParts(parts: TlsParts, { files, name }: CertificatesOptions): void {
+async function checkParts(
+  parts: TlsParts,
+  { files, name }: { readonly files: TlsParts; readonly name: string | null },
+): Promise<CheckedParts> {
   const chain = certificatesIn(parts.cert, files.cert);
   const authorities = certificatesIn(parts.ca, files.ca);
   const [own] = chain;
@@ -122,7 +154,7 @@ function checkParts(parts: TlsParts, { files, name }: CertificatesOptions): void
   if (!own.checkPrivateKey(key)) {
     refuse(`${files.key} is not the key of ${files.cert}`);
   }
-  if (!hasPeerName(own.subjectAltName, name)) {
+  if (name !== null && !hasPeerName(own.subjectAltName, name)) {
     refuse(`${files.cert} must name URI:${name}, found ${own.subjectAltName ?? "no names"}`);
   }
   const now = new Date();
@@ -135,6 +167,13 @@ function checkParts(parts: TlsParts, { files, name }: CertificatesOptions): void
     refuse(`${files.cert} is signed by none of the authorities in ${files.ca}`);
   }
   attempt(`${files.cert} cannot be used`, () => createSecureContext(parts));
+  const expiresAtMs = await performMutualHandshake(parts).catch((error: unknown) =>
+    refuse(
+      `peers that trust ${files.ca} would reject ${files.cert} (${KvorumError.from(error).message}). ` +
+        "It needs the usages serverAuth and clientAuth, and a valid chain up to a self-signed root in the CA file",
+    ),
+  );
+  return { parts, expiresAt: new Date(expiresAtMs) };
 }
 
 function certificatesIn(pem: string, path: string): readonly [X509Certificate, ...X509Certificate[]] {

@@ -1,3 +1,4 @@
+import { createEpoch, createLogIndex } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { parseGrant } from "./grant.ts";
 import { TokenGuard } from "./guard.ts";
@@ -9,7 +10,16 @@ const READ = { rights: ["read"], database: "shop-1" } as const;
 const token = createToken("shop");
 
 function createDatacenter() {
-  const kept = new Map([["shop", { grant: parseGrant(SHOP), hash: hashOfToken(token) }]]);
+  const kept = new Map([
+    [
+      "shop",
+      {
+        grant: parseGrant(SHOP),
+        hash: hashOfToken(token),
+        id: { name: "shop", epoch: createEpoch(0), index: createLogIndex(1) },
+      },
+    ],
+  ]);
   const world = { kept, nowMs: 5_000, isCatchingUp: false };
   const guard = new TokenGuard({
     rootToken: createToken("root"),

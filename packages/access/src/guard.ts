@@ -1,4 +1,5 @@
 // Judges the token that a caller shows. Nothing that it says contains a token, or tells a name that exists from one that does not.
+import type { TokenId } from "@kvorum/kv";
 import { findLack, type Grant, type Need, ROOT_GRANT } from "./grant.ts";
 import { TOKEN_BELIEVED_MS } from "./limits.ts";
 import { findTokenName, hashOfToken, isTokenOf } from "./token.ts";
@@ -10,7 +11,13 @@ export interface Refusal {
   readonly message: string;
 }
 
-export type Verdict = { readonly ok: true; readonly grant: Grant } | Refusal;
+interface Identified {
+  readonly grant: Grant;
+  /** Absent for the root token, which cannot be revoked. */
+  readonly id?: TokenId;
+}
+
+export type Verdict = ({ readonly ok: true } & Identified) | Refusal;
 
 export interface Guard {
   judge(token: string | undefined, need: Need): Verdict;
@@ -34,7 +41,7 @@ export class TokenGuard implements Guard {
   readonly #options: TokenGuardOptions;
   readonly #rootHash: Uint8Array;
   /** Valid ones only, so strangers cannot fill it. A Map compares two texts only where their seeded hashes are equal. */
-  #believed = new Map<string, Grant>();
+  #believed = new Map<string, Identified>();
   #believedSinceMs = 0;
 
   constructor(options: TokenGuardOptions) {
@@ -47,12 +54,13 @@ export class TokenGuard implements Guard {
       return this.#refuse("unauthenticated", "this cluster wants a token, and none was shown");
     }
     const nowMs = this.#options.wallNowMs();
-    const grant = this.#grantOf(token, nowMs);
-    if (grant === undefined) {
+    const identified = this.#identify(token, nowMs);
+    if (identified === undefined) {
       return this.#options.isCatchingUp()
         ? this.#refuse("unreachable", "this datacenter is catching up and does not know the token yet")
         : this.#refuse("unauthenticated", "the token is none of this cluster, or it was revoked");
     }
+    const { grant } = identified;
     if (grant.expiresAtMs !== null && nowMs >= grant.expiresAtMs) {
       return this.#refuse(
         "unauthenticated",
@@ -60,29 +68,29 @@ export class TokenGuard implements Guard {
       );
     }
     const lack = findLack(grant, need);
-    return lack === null ? { ok: true, grant } : this.#refuse("permission_denied", lack);
+    return lack === null ? { ok: true, ...identified } : this.#refuse("permission_denied", lack);
   }
 
-  #grantOf(token: string, nowMs: number): Grant | undefined {
+  #identify(token: string, nowMs: number): Identified | undefined {
     // Either way: the clock may have been set back.
     if (Math.abs(nowMs - this.#believedSinceMs) >= TOKEN_BELIEVED_MS) {
       this.#believed = new Map();
       this.#believedSinceMs = nowMs;
     }
-    const grant = this.#believed.get(token) ?? this.#lookUp(token);
-    if (grant !== undefined) {
-      this.#believed.set(token, grant);
+    const identified = this.#believed.get(token) ?? this.#lookUp(token);
+    if (identified !== undefined) {
+      this.#believed.set(token, identified);
     }
-    return grant;
+    return identified;
   }
 
-  #lookUp(token: string): Grant | undefined {
+  #lookUp(token: string): Identified | undefined {
     if (isTokenOf(token, this.#rootHash)) {
-      return ROOT_GRANT;
+      return { grant: ROOT_GRANT };
     }
     const name = findTokenName(token);
     const kept = name === undefined ? undefined : this.#options.tokens.find(name);
-    return kept !== undefined && isTokenOf(token, kept.hash) ? kept.grant : undefined;
+    return kept !== undefined && isTokenOf(token, kept.hash) ? { grant: kept.grant, id: kept.id } : undefined;
   }
 
   #refuse(code: Refusal["code"], message: string): Refusal {

@@ -7,12 +7,15 @@ import { TOKEN_DATABASE } from "./token-table.ts";
 
 export function guardedGateway(gateway: Gateway, guard: Guard): Gateway {
   return {
-    submit(operation, context, onOutcome): void {
-      const need = needOf(operation);
+    submit(asked, context, onOutcome): void {
+      const need = needOf(asked);
       const verdict = guard.judge(context.token, need);
       if (!verdict.ok) {
         onOutcome(outcomeOf(verdict));
-      } else if (operation.kind === "watch" || operation.kind === "queue" || operation.kind === "list_databases") {
+        return;
+      }
+      const operation = verdict.id === undefined ? asked : { ...asked, tokenId: verdict.id };
+      if (operation.kind === "watch" || operation.kind === "queue" || operation.kind === "list_databases") {
         // A watch or a take may have waited for longer than its token has lasted.
         gateway.submit(operation, context, (outcome) => onOutcome(shown(outcome, guard.judge(context.token, need))));
       } else {

@@ -1,8 +1,16 @@
-export { Certificates, NO_CERTIFICATE, readPemFile, type ServerTls, type TlsParts } from "./certificates.ts";
+export {
+  Certificates,
+  checkTlsFiles,
+  NO_CERTIFICATE,
+  readPemFile,
+  type ServerTls,
+  type TlsParts,
+} from "./certificates.ts";
 export { EVERY_DATABASE, type Grant, type Need, parseGrant, RIGHTS, type Right, validateTokenName } from "./grant.ts";
 export { type Guard, NO_GUARD, type Refusal, TokenGuard, type Verdict } from "./guard.ts";
 export { guardedGateway } from "./guarded-gateway.ts";
 export { ROOT_TOKEN_LENGTH_MIN, TOKEN_BELIEVED_MS } from "./limits.ts";
+export { expiryOfChain } from "./mutual-handshake.ts";
 export { hasPeerName, peerName } from "./peer-name.ts";
 export { createToken, findBearer, hashOfToken } from "./token.ts";
 export { type KeptToken, TOKEN_DATABASE, TokenTable } from "./token-table.ts";

@@ -3,8 +3,17 @@
 //
 // Key: [name]. Value: JSON of version (1), grant, and the token's SHA-256 in hex.
 import { bytesToHex, hexToBytes, KvorumError, type Region } from "@kvorum/base";
-import { AFTER_EVERY_PART, encodeKey, singleKeyRange } from "@kvorum/keyspace";
-import { type AtomicWrite, type Gateway, type Outcome, type ReadRange, readRanges, type StateReader } from "@kvorum/kv";
+import { AFTER_EVERY_PART, encodeKey, partsOfVersionstamp, singleKeyRange } from "@kvorum/keyspace";
+import {
+  type AtomicWrite,
+  type Gateway,
+  type Outcome,
+  type ReadRange,
+  readAppliedState,
+  readRanges,
+  type StateReader,
+  type TokenId,
+} from "@kvorum/kv";
 import { type Grant, validateTokenName } from "./grant.ts";
 import { TOKEN_COMMIT_TIMEOUT_MS, TOKENS_MAX } from "./limits.ts";
 import { TOKEN_HASH_BYTES } from "./token.ts";
@@ -14,6 +23,10 @@ export const TOKEN_DATABASE = "@tokens";
 export interface KeptToken {
   readonly grant: Grant;
   readonly hash: Uint8Array;
+}
+
+export interface StoredToken extends KeptToken {
+  readonly id: TokenId;
 }
 
 export interface TokenTableOptions {
@@ -32,8 +45,18 @@ export class TokenTable {
     this.#options = options;
   }
 
-  find(name: string): KeptToken | undefined {
+  find(name: string): StoredToken | undefined {
     return this.#read(singleKeyRange(encodeKey([name])))[0];
+  }
+
+  /** False while this replica has not yet applied the token's addition: its absence proves nothing then. */
+  isRevoked({ name, epoch, index }: TokenId): boolean {
+    const current = this.find(name)?.id;
+    if (current?.epoch === epoch && current.index === index) {
+      return false;
+    }
+    const applied = this.#options.state.read(readAppliedState).position;
+    return applied.epoch > epoch || (applied.epoch === epoch && applied.index >= index);
   }
 
   /** By name. */
@@ -42,7 +65,7 @@ export class TokenTable {
   }
 
   /** @throws KvorumError invalid_argument — the name is taken, or there are too many; and what a commit fails with */
-  async add({ grant, hash }: KeptToken): Promise<void> {
+  async add({ grant, hash }: KeptToken, caller?: TokenId): Promise<void> {
     if (hash.length !== TOKEN_HASH_BYTES) {
       throw new KvorumError("invalid_argument", `a token's hash has ${TOKEN_HASH_BYTES} bytes, found ${hash.length}`);
     }
@@ -51,10 +74,13 @@ export class TokenTable {
     }
     const key = encodeKey([grant.name]);
     const data = new TextEncoder().encode(JSON.stringify({ version: RECORD_VERSION, grant, hash: bytesToHex(hash) }));
-    const outcome = await this.#commit({
-      checks: [{ key, versionstamp: null }],
-      mutations: [{ kind: "set", key, value: { encoding: "bytes", data } }],
-    });
+    const outcome = await this.#commit(
+      {
+        checks: [{ key, versionstamp: null }],
+        mutations: [{ kind: "set", key, value: { encoding: "bytes", data } }],
+      },
+      caller,
+    );
     if (outcome.kind === "check_failed") {
       throw new KvorumError(
         "invalid_argument",
@@ -64,27 +90,34 @@ export class TokenTable {
   }
 
   /** Harmless when there is none. @throws KvorumError — what a commit fails with */
-  async revoke(name: string): Promise<void> {
+  async revoke(name: string, caller?: TokenId): Promise<void> {
     validateTokenName(name);
-    await this.#commit({ checks: [], mutations: [{ kind: "delete", key: encodeKey([name]) }] });
+    await this.#commit({ checks: [], mutations: [{ kind: "delete", key: encodeKey([name]) }] }, caller);
   }
 
-  #read({ start, end }: Pick<ReadRange, "start" | "end">): readonly KeptToken[] {
+  #read({ start, end }: Pick<ReadRange, "start" | "end">): readonly StoredToken[] {
     // Tokens that are added at the same moment may pass the bound by a few.
     const range = { start, end, limit: 2 * TOKENS_MAX, reverse: false };
     const [entries = []] = this.#options.state.read((reader) => readRanges(reader, [range], TOKEN_DATABASE));
-    return entries.flatMap(({ value }) => {
+    return entries.flatMap(({ value, versionstamp }) => {
+      const { epoch, index } = partsOfVersionstamp(versionstamp);
       const { version, grant, hash } = JSON.parse(new TextDecoder().decode(value.data));
       // One of a later release may have limits that this one would overlook.
-      return version === RECORD_VERSION ? [{ grant, hash: hexToBytes(hash) }] : [];
+      return version === RECORD_VERSION
+        ? [{ grant, hash: hexToBytes(hash), id: { name: grant.name, epoch, index } }]
+        : [];
     });
   }
 
-  async #commit(change: Pick<AtomicWrite, "checks" | "mutations">): Promise<Outcome> {
+  async #commit(change: Pick<AtomicWrite, "checks" | "mutations">, tokenId: TokenId | undefined): Promise<Outcome> {
     const { gateway, region } = this.#options;
     const write = { ...change, commitId: null, database: TOKEN_DATABASE };
     const outcome = await new Promise<Outcome>((resolve) =>
-      gateway.submit({ kind: "commit", write, timeoutMs: TOKEN_COMMIT_TIMEOUT_MS }, { clientRegion: region }, resolve),
+      gateway.submit(
+        { kind: "commit", write, timeoutMs: TOKEN_COMMIT_TIMEOUT_MS, ...(tokenId && { tokenId }) },
+        { clientRegion: region },
+        resolve,
+      ),
     );
     if (outcome.kind === "failed") {
       throw new KvorumError(outcome.code, `change the tokens: ${outcome.message}`);

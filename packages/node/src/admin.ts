@@ -1,5 +1,6 @@
 // What the Admin service of a node answers, put together from its replica, its figures, its emulated WAN and its directory.
 
+import type { Certificates } from "@kvorum/access";
 import { createLogIndex, type DatacenterId, KvorumError } from "@kvorum/base";
 import { type Figures, medianOf, type PeerTraffic, type ReadAudit } from "@kvorum/figures";
 import type { StaleReadLedger } from "@kvorum/figures/stale-read-ledger";
@@ -10,6 +11,7 @@ import { type AdminHandlers, type EmulatedWan, type GrpcPeerTransport, monotonic
 import { applyBranch } from "./branch-application.ts";
 import { readBranchCommands } from "./branch-commands.ts";
 import type { NodeConfig } from "./config.ts";
+import type { ConnectionLimits } from "./connection-limits.ts";
 import type { Directory } from "./directory.ts";
 import { readEpochTail } from "./epoch-tail.ts";
 import { createLoopPause } from "./loop-pause.ts";
@@ -28,6 +30,8 @@ export interface AdminOptions {
   readonly emulatedWan: EmulatedWan;
   readonly transport: Pick<GrpcPeerTransport, "addPeer" | "removePeer">;
   readonly directory: Directory;
+  readonly certificates: Pick<Certificates, "rejection"> | undefined;
+  readonly connectionLimits: ConnectionLimits;
   readonly onWanConfigured: (change: object) => void;
   readonly log: SlowLogStore;
   readonly onDiskConfigured: (flushDelayMs: number) => void;
@@ -85,7 +89,8 @@ export function createAdmin(options: AdminOptions): AdminHandlers {
   };
 }
 
-function nodeStatus({ config, log, replica, reads, traffic, emulatedWan }: AdminOptions): NodeStatus {
+function nodeStatus(options: AdminOptions): NodeStatus {
+  const { config, log, replica, reads, traffic, emulatedWan, certificates, connectionLimits } = options;
   const { openOperations: _openOperations, ...status } = replica.status;
   return {
     ...status,
@@ -103,6 +108,8 @@ function nodeStatus({ config, log, replica, reads, traffic, emulatedWan }: Admin
       links: { enabled: emulatedWan.enabled, active: emulatedWan.active },
       flushDelayMs: log.flushDelayMs,
       isExposedByUpgrade: config.protection.isExposedByUpgrade,
+      tlsRejection: certificates?.rejection ?? "",
+      isAtConnectionLimit: connectionLimits.grpc.isReached || connectionLimits.http.isReached,
     },
   };
 }

@@ -40,6 +40,7 @@ import type { Logger } from "pino";
 import { Registry } from "prom-client";
 import { createAdmin } from "./admin.ts";
 import type { NodeConfig } from "./config.ts";
+import { type ConnectionLimits, createConnectionLimits } from "./connection-limits.ts";
 import { Directory } from "./directory.ts";
 import { startHttp } from "./http.ts";
 import type { HttpServer } from "./http-server.ts";
@@ -73,7 +74,7 @@ export async function startNode(
 ): Promise<RunningNode> {
   await using opened = new AsyncDisposableStack();
   const { cluster, datacenter, dataDirectory } = config;
-  const certificates = opened.use(openCertificates(config, logger));
+  const certificates = opened.use(await openCertificates(config, logger));
   const stores = opened.use(await openStores(config));
   const clock = createWallClock({ offsetMs: config.wallOffsetMs });
   const log = new SlowLogStore(stores.log, clock);
@@ -98,11 +99,13 @@ export async function startNode(
     }
   });
   const traffic = new PeerTraffic();
-  const replica = await openReplica({
+  const guarded = { config, certificates, state: stores.state, transport: traffic.counting(tracing.transport), logger };
+  const protection = createProtection({ ...guarded, replica: () => replica, countRefusal: registerRefusals(registry) });
+  const replica: Replica = await openReplica({
     config,
     clock,
     stores: { ...stores, log },
-    transport: traffic.counting(tracing.transport),
+    transport: protection.transport,
     findPeerVersion: (datacenter) => transport.findVersion(datacenter),
     observer,
     reads,
@@ -111,16 +114,19 @@ export async function startNode(
   opened.defer(() => replica.stop());
   replica.configureAdversary(config.adversaryBoundMs ?? null);
   const observed = { config, directory, replica, log, state: stores.state, figures, audit, reads, traffic };
-  const countRefusal = registerRefusals(registry);
-  const protection = createProtection({ config, certificates, replica, state: stores.state, logger, countRefusal });
+  const access = {
+    protection,
+    certificates,
+    connectionLimits: createConnectionLimits(config.connectionsMax, registry),
+  };
   const operations = new OperationWatch({ metrics: new OperationMetrics(registry), logger, nowMs: monotonicNowMs });
   const gateway = tracing.around(operations.watching(guardedGateway(replica, protection.guard)));
-  const grpc = await openGrpc({ ...observed, gateway, operations, protection, emulatedWan, transport, logger });
+  const grpc = await openGrpc({ ...observed, ...access, gateway, operations, emulatedWan, transport, logger });
   opened.defer(() => grpc.stop(DRAIN_MS_MAX));
   const kvConnect = openKvConnect({ config, directory, gateway, protection, audit, emulatedWan, logger });
   registerMetrics(registry, { status: () => replica.status, totals: figures.totals, reads, traffic });
   registerQueueLength(registry, stores.state);
-  const http = await openHttp({ config, replica, registry, kvConnect, protection });
+  const http = await openHttp({ config, replica, registry, kvConnect, ...access });
   opened.defer(() => http.close());
   logger.info({ grpcPort: grpc.port, httpPort: http.port, dataDirectory }, "serving");
   const parts = opened.move();
@@ -258,6 +264,8 @@ function openTransport({ config, emulatedWan, certificates, logger }: TransportP
 }
 
 interface GrpcParts {
+  readonly certificates: Certificates | undefined;
+  readonly connectionLimits: ConnectionLimits;
   readonly operations: OperationWatch;
   readonly gateway: Gateway;
   readonly protection: Protection;
@@ -283,6 +291,7 @@ function openGrpc({ logger, gateway, operations, protection, ...parts }: GrpcPar
     port: config.grpcPort,
     identity: { cluster, datacenter, region: regionOf(topology, datacenter) },
     protection,
+    connectionLimit: parts.connectionLimits.grpc,
     onTurnedAway: (operation, outcome) => operations.answered(operation, outcome, 0),
     services: {
       gateway,
@@ -341,6 +350,7 @@ function openKvConnect({
 }
 
 interface HttpParts {
+  readonly connectionLimits: ConnectionLimits;
   readonly config: NodeConfig;
   readonly replica: Replica;
   readonly registry: Registry;
@@ -348,12 +358,20 @@ interface HttpParts {
   readonly protection: Protection;
 }
 
-function openHttp({ config, replica, registry, kvConnect, protection }: HttpParts): Promise<HttpServer> {
+function openHttp({
+  config,
+  replica,
+  registry,
+  kvConnect,
+  protection,
+  connectionLimits,
+}: HttpParts): Promise<HttpServer> {
   const readiness = createReadiness();
   return startHttp({
     host: config.host,
     port: config.httpPort,
     sharedPort: config.sharedHttpPort ?? null,
+    connectionLimit: connectionLimits.http,
     metrics: registry,
     health: () => ({ ready: true, datacenter: config.datacenter, role: replica.status.role }),
     isReady: () => !kvConnect.isDraining && readiness(replica.status),

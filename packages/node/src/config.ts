@@ -21,6 +21,7 @@ import {
 } from "@kvorum/wan";
 import { z } from "zod";
 import {
+  CONNECTIONS_MAX_MIN,
   LOG_KEPT_BYTES_DEFAULT,
   LOG_KEPT_BYTES_MIN,
   REGION_LEASE_MS_DEFAULT,
@@ -57,6 +58,8 @@ export interface NodeConfig {
   readonly regionLeaseMs: number;
   /** Client operations that this node holds unanswered; past it they are refused with resource_exhausted. */
   readonly operationsOpenMax: number;
+  /** On each port. Absent: the default, which depends on the limit of open files. */
+  readonly connectionsMax: number | undefined;
   /** Log that is kept for learners that are away; past it they take a snapshot. */
   readonly logKeptBytes: number;
   /** What KV Connect clients must show, the same at all nodes. Absent: any token is accepted. */
@@ -102,6 +105,7 @@ const settingsSchema = z.strictObject({
   reads: z.enum(READ_CONFIRMATIONS).default("read_index"),
   regionLeaseMs: z.coerce.number().int().min(0).max(REGION_LEASE_MS_MAX).default(REGION_LEASE_MS_DEFAULT),
   operationsOpenMax: z.coerce.number().int().min(1).max(OPERATIONS_OPEN_MAX).default(OPERATIONS_OPEN_MAX),
+  connectionsMax: z.coerce.number().int().min(CONNECTIONS_MAX_MIN).optional(),
   logKeptBytes: z.coerce.number().int().min(LOG_KEPT_BYTES_MIN).default(LOG_KEPT_BYTES_DEFAULT),
   accessToken: z
     .string()
@@ -130,6 +134,7 @@ const OVERRIDES = {
   reads: "reads",
   "region-lease-ms": "regionLeaseMs",
   "operations-open-max": "operationsOpenMax",
+  "connections-max": "connectionsMax",
   "log-kept-bytes": "logKeptBytes",
   "access-token": "accessToken",
   "tls-cert": "tlsCert",
@@ -149,7 +154,7 @@ export const USAGE = `usage: kvorum-node [--config FILE] [--cluster ID] [--datac
                    [--adversary-bound-ms N] [--reads read_index|lease] [--region-lease-ms N] [--log-kept-bytes N] [--access-token TOKEN]
                    [--tls-cert FILE --tls-key FILE --tls-ca FILE] [--client-certificates optional|required]
                    [--root-token-file FILE | --root-token TOKEN] [--unprotected anybody-may-read-and-write]
-                   [--wall-offset-ms N] [--log-level LEVEL] [--log-file FILE]
+                   [--connections-max N] [--wall-offset-ms N] [--log-level LEVEL] [--log-file FILE]
 
 Runs one datacenter of a kvorum cluster. Every flag also exists as a variable: --grpc-port is KVORUM_GRPC_PORT.`;
 
@@ -235,6 +240,7 @@ function createConfig(settings: Settings, origin: SettingsOrigin): NodeConfig {
     peers,
     configuration,
     sharedHttpPort: settings.sharedHttpPort,
+    connectionsMax: settings.connectionsMax,
     adversaryBoundMs: settings.adversaryBoundMs,
     accessToken: settings.accessToken,
     protection: protectionFrom({ ...settings, hasExemption }, origin.folder),

@@ -15,6 +15,7 @@ import { createServer as createTlsServer } from "node:tls";
 import type { ServerTls } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
 import type { HttpRequest, HttpResponse } from "@kvorum/kv-connect";
+import type { ConnectionLimit } from "@kvorum/transport";
 import {
   FIRST_BYTES_MS_MAX,
   HTTP_CLOSE_MS_MAX,
@@ -34,6 +35,8 @@ export interface HttpServerOptions {
   readonly sharedPort: number | null;
   /** Absent or null: clear text. */
   readonly tls?: ServerTls | null;
+  /** Of both ports together. Absent: no limit. */
+  readonly connectionLimit?: ConnectionLimit | undefined;
   readonly onRequest: (request: HttpRequest, response: HttpResponse) => void;
 }
 
@@ -51,9 +54,13 @@ const HTTP2_PREFACE = "PRI ";
 
 /** @throws KvorumError port_busy — another process listens there */
 export async function startHttpServer(options: HttpServerOptions): Promise<HttpServer> {
-  const { host, port, sharedPort, tls = null, onRequest } = options;
+  const { host, port, sharedPort, tls = null, connectionLimit, onRequest } = options;
   const connections = new Connections(onRequest);
-  const accept = tls === null ? (socket: Socket): void => connections.accept(socket, sniff) : secured(connections, tls);
+  const serve = tls === null ? (socket: Socket): void => connections.accept(socket, sniff) : secured(connections, tls);
+  const accept = (socket: Socket): void => {
+    connectionLimit?.add(socket);
+    serve(socket);
+  };
   await using listeners = new AsyncDisposableStack();
   const own = listeners.use(await listen(accept, { host, port }));
   if (sharedPort !== null) {

@@ -5,7 +5,7 @@ import { TLSSocket } from "node:tls";
 import { findBearer, NO_CERTIFICATE, type Refusal } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
 import { HTTP_STATUS, type HttpRequest, type HttpResponse, type KvConnect } from "@kvorum/kv-connect";
-import type { Protection } from "@kvorum/transport";
+import { type ConnectionLimit, type Protection, remoteKeyOf } from "@kvorum/transport";
 import { collectDefaultMetrics, type Registry } from "prom-client";
 import { type HttpServer, startHttpServer } from "./http-server.ts";
 
@@ -14,6 +14,7 @@ export interface HttpOptions {
   readonly port: number;
   /** As of startHttpServer. */
   readonly sharedPort: number | null;
+  readonly connectionLimit?: ConnectionLimit;
   readonly metrics: Registry;
   /** Whether the node serves, and what it is, for /healthz. */
   readonly health: () => { readonly ready: boolean; readonly datacenter: string; readonly role: string };
@@ -40,7 +41,7 @@ const PATHS =
 
 /** @throws KvorumError port_busy — another process listens there */
 export function startHttp(options: HttpOptions): Promise<HttpServer> {
-  const { host, port, sharedPort, protection, kvConnect } = options;
+  const { host, port, sharedPort, protection, kvConnect, connectionLimit } = options;
   const scrape = createScrape(options);
   const onRequest = (request: HttpRequest, response: HttpResponse): void => {
     const path = request.method === "POST" ? null : request.url?.split("?")[0];
@@ -50,12 +51,18 @@ export function startHttp(options: HttpOptions): Promise<HttpServer> {
       protection.onRefused(UNCERTIFIED);
       void send(response, refusalPage(UNCERTIFIED));
     } else if (path === null) {
+      const connection = request.socket === undefined ? "" : remoteKeyOf(request.socket);
+      response.once("close", () => {
+        if ("headersSent" in response && response.headersSent === true && response.statusCode === 200) {
+          connectionLimit?.keep(connection, "client");
+        }
+      });
       kvConnect.handle(request, response);
     } else {
       void send(response, path === "/metrics" ? scrape(request) : { status: 404, type: TEXT, body: PATHS });
     }
   };
-  return startHttpServer({ host, port, sharedPort, tls: protection.tls, onRequest });
+  return startHttpServer({ host, port, sharedPort, tls: protection.tls, connectionLimit, onRequest });
 }
 
 function healthPage({ health, isReady }: HttpOptions, path: "/healthz" | "/readyz"): Page {

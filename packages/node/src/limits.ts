@@ -92,3 +92,10 @@ export const CAUGHT_UP_LAG_ENTRIES_MAX = 1_000;
 
 /** Concurrent queue inspections. Each holds an LMDB read transaction and adds one batch to every event loop iteration. */
 export const QUEUE_SCANS_MAX = 4;
+
+/** Connections on each port by default. An idle one takes tens of KiB, so this many fit in a small node's memory. */
+export const CONNECTIONS_MAX_DEFAULT = 10_000;
+/** The lowest limit that leaves places for the peers of a usual topology. */
+export const CONNECTIONS_MAX_MIN = 100;
+/** File descriptors that connections must leave for the log, the state and outgoing connections. */
+export const FILE_DESCRIPTORS_RESERVED = 256;

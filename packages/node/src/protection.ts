@@ -1,38 +1,42 @@
 // The certificates, tokens and guard of a node, and what they write into its log: names and reasons, never a secret.
 import { Certificates, NO_GUARD, peerName, type Refusal, TokenGuard, TokenTable } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
-import type { Replica, StateStore } from "@kvorum/replica";
+import type { PeerTransport, Replica, StateStore } from "@kvorum/replica";
 import type { Protection, TokenHandlers } from "@kvorum/transport";
+import { regionOf } from "@kvorum/wan";
 import type { Logger } from "pino";
 import type { NodeConfig } from "./config.ts";
+import { guardForwards } from "./forward-guard.ts";
 import { REFUSAL_LOG_INTERVAL_MS } from "./limits.ts";
 import { isCatchingUp } from "./readiness.ts";
 
 export interface ProtectionParts {
   readonly config: NodeConfig;
   readonly certificates: Certificates | undefined;
-  readonly replica: Replica;
+  /** The replica is opened later, with the guarded transport. Nothing asks for it before a port is open. */
+  readonly replica: () => Replica;
   readonly state: StateStore;
+  readonly transport: PeerTransport;
   readonly logger: Logger;
   readonly countRefusal: (refusal: Refusal) => void;
 }
 
 /** @throws KvorumError invalid_config — the files cannot be used */
-export function openCertificates(config: NodeConfig, logger: Logger): Certificates | undefined {
+export async function openCertificates(config: NodeConfig, logger: Logger): Promise<Certificates | undefined> {
   const files = config.protection.tlsFiles;
   if (files === null) {
     return undefined;
   }
   const onUnfit = (reason: string): void => logger.warn({ reason }, "certificate_kept");
-  const certificates = new Certificates({ files, name: peerName(config), onUnfit });
+  const certificates = await Certificates.open({ files, name: peerName(config), onUnfit });
   certificates.onReplaced((change) =>
     logger.info({ ...change, expiresAt: certificates.expiresAt }, "certificate_replaced"),
   );
   return certificates;
 }
 
-export function createProtection(parts: ProtectionParts): Protection {
-  const { config, certificates, replica, state, logger, countRefusal } = parts;
+export function createProtection(parts: ProtectionParts): Protection & { readonly transport: PeerTransport } {
+  const { config, certificates, replica, state, transport, logger, countRefusal } = parts;
   const { rootToken, wantsClientCertificates, isExposed, isExposedByUpgrade } = config.protection;
   if (isExposed) {
     logger.warn({ host: config.host }, "unprotected: whoever reaches this datacenter may read and write");
@@ -56,23 +60,38 @@ export function createProtection(parts: ProtectionParts): Protection {
     logRefusal(refusal);
   };
   if (rootToken === null) {
-    return { tls, onRefused, guard: NO_GUARD, tokens: { add: refuseTokens, revoke: refuseTokens, list: refuseTokens } };
+    return {
+      tls,
+      onRefused,
+      transport,
+      guard: NO_GUARD,
+      tokens: { add: refuseTokens, revoke: refuseTokens, list: refuseTokens },
+    };
   }
-  const tokens = new TokenTable({ state, gateway: replica, region: replica.status.region });
+  const tokens = new TokenTable({
+    state,
+    gateway: { submit: (...call) => replica().submit(...call) },
+    region: regionOf(config.topology, config.datacenter),
+  });
   const guard = new TokenGuard({
     rootToken,
     tokens,
-    isCatchingUp: () => isCatchingUp(replica.status),
+    isCatchingUp: () => {
+      const { status } = replica();
+      // With a full disk it applies nothing, and misses the tokens that are added meanwhile.
+      return isCatchingUp(status) || (status.isDiskFull && status.role !== "leader");
+    },
     wallNowMs: Date.now,
     onRefused,
   });
-  return { tls, onRefused, guard, tokens: logged(tokens, logger) };
+  const guarded = guardForwards(transport, { tokens, nowMs: () => performance.now(), onRefused });
+  return { tls, onRefused, guard, transport: guarded, tokens: logged(tokens, logger) };
 }
 
 function logged(tokens: TokenTable, logger: Logger): TokenHandlers {
   return {
-    add: (token) => tokens.add(token).then(() => logger.info({ grant: token.grant }, "token_added")),
-    revoke: (name) => tokens.revoke(name).then(() => logger.info({ grant: { name } }, "token_revoked")),
+    add: (token, caller) => tokens.add(token, caller).then(() => logger.info({ grant: token.grant }, "token_added")),
+    revoke: (name, caller) => tokens.revoke(name, caller).then(() => logger.info({ grant: { name } }, "token_revoked")),
     list: () => tokens.list(),
   };
 }

@@ -131,6 +131,10 @@ export interface NodeRuntime {
   readonly flushDelayMs: number;
   /** It listens beyond loopback without TLS or tokens, which only its data directory of an earlier release permits. */
   readonly isExposedByUpgrade: boolean;
+  /** Why the TLS files on disk are not in use; empty: they are. */
+  readonly tlsRejection: string;
+  /** A port closed a connection for its limit within the last minute. */
+  readonly isAtConnectionLimit: boolean;
 }
 
 /** How many messages went to another datacenter, by what they were for. */

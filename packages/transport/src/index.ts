@@ -1,3 +1,4 @@
+export { ConnectionLimit, remoteKeyOf } from "./connection-limit.ts";
 export {
   type ClientLink,
   type ClientMessage,

@@ -51,6 +51,11 @@ export const CLOSE_MS_MAX = 1_000;
 /** Weight on an emulated link of a unary message that carries no keys or values. */
 export const SMALL_MESSAGE_BYTES = 64;
 
+/** Of a port's connection limit. The rest is for peers, and for new connections until their first request. */
+export const CLIENT_CONNECTIONS_SHARE = 0.9;
+/** How long a port counts as at its limit after it closed a connection, in ms: long enough for an operator to ask. */
+export const CONNECTION_LIMIT_MEMORY_MS = 60_000;
+
 /** How often a server pings its connections and looks after those that have not answered, in ms. */
 export const CONNECTION_LOOK_INTERVAL_MS = 5_000;
 /** A connection without traffic is probed by the kernel after this, in ms, then ten times a second apart: lost after 15 s in all. */

@@ -5,6 +5,7 @@ import { clusterWordsOf } from "../advice/situation.ts";
 import { DOCTOR_CHECKS, type Finding } from "../doctor/checks.ts";
 import { clusterFindings } from "../doctor/cluster-findings.ts";
 import { examineCluster } from "../doctor/examine-cluster.ts";
+import { tlsFileFindings } from "../doctor/tls-file-findings.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { examplesText, jsonOption } from "../input/options.ts";
@@ -38,7 +39,7 @@ async function checkMachine(context: CliContext): Promise<readonly Finding[]> {
   for (const check of DOCTOR_CHECKS) {
     findings.push(await check(context));
   }
-  return findings;
+  return [...findings, ...(await tlsFileFindings(context.folder, process.env))];
 }
 
 async function checkCluster({ folder }: CliContext, named: string): Promise<readonly Finding[]> {

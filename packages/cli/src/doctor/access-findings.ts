@@ -45,6 +45,7 @@ export function accessFindings(examination: Examination): readonly Finding[] {
       `both ports of ${counted(datacenters.length, "datacenter")}`,
     ),
     ...findingsOf("protection", datacenters.flatMap(exposureProblems), null),
+    ...findingsOf("connections", datacenters.flatMap(connectionProblems), null),
     ...tlsFindings(examination),
     ...findingsOf("token", datacenters.flatMap(tokenProblems), isLetIn ? "this caller may operate the cluster" : null),
   ];
@@ -82,12 +83,29 @@ function exposureProblems({ datacenter: where, status }: Examined): readonly Pro
 
 function tlsFindings(examination: Examination): readonly Finding[] {
   const { datacenters, atMs } = examination;
-  const problems = datacenters.flatMap((node) => node.knocks.flatMap((knock) => tlsProblems(knock, node, examination)));
+  const problems = datacenters.flatMap((node) => [
+    ...node.knocks.flatMap((knock) => tlsProblems(knock, node, examination)),
+    ...rejectedFileProblems(node),
+  ]);
   const ends = datacenters.flatMap(({ knocks }) =>
     knocks.flatMap((knock) => (knock.kind === "trusted" ? [knock.expiresAtMs] : [])),
   );
   const days = Math.floor((Math.min(...ends) - atMs) / DAY_MS);
   return findingsOf("TLS", problems, ends.length === 0 ? null : `trusted, the names fit, valid for ${days} days more`);
+}
+
+function rejectedFileProblems({ datacenter: where, status }: Examined): readonly Problem[] {
+  const rejection = status?.runtime?.tlsRejection ?? "";
+  const what = `it rejected the files on disk, and would not start again: ${rejection}`;
+  return rejection === ""
+    ? []
+    : [{ verdict: "bad", where, what, remedy: "correct the files; it uses the previous ones until then" }];
+}
+
+function connectionProblems({ datacenter: where, status }: Examined): readonly Problem[] {
+  const what = "a port is at its connection limit, and connections are being closed";
+  const remedy = "find the client that leaks connections, or raise KVORUM_CONNECTIONS_MAX and the limit of open files";
+  return status?.runtime?.isAtConnectionLimit === true ? [{ verdict: "bad", where, what, remedy }] : [];
 }
 
 function tlsProblems(

@@ -1,7 +1,8 @@
 // What a port does when it is connected to, step by step: gRPC would say only that it failed.
 import { once } from "node:events";
 import { connect, isIP } from "node:net";
-import { connect as connectTls, type DetailedPeerCertificate } from "node:tls";
+import { connect as connectTls } from "node:tls";
+import { expiryOfChain } from "@kvorum/access";
 import type { DatacenterRecord } from "@kvorum/cluster";
 import { DOCTOR_TIMEOUT_MS } from "../limits.ts";
 
@@ -34,7 +35,7 @@ export async function knock(node: DatacenterRecord, port: number): Promise<Knock
     );
     await once(secure, "secureConnect", { signal });
     const shown = secure.getPeerCertificate(true);
-    return { address, kind: "trusted", names: shown.subjectaltname ?? "", expiresAtMs: endOfChain(shown) };
+    return { address, kind: "trusted", names: shown.subjectaltname ?? "", expiresAtMs: expiryOfChain(shown) };
   } catch (error) {
     if (signal.aborted) {
       return { address, kind: "closed", code: "ETIMEDOUT" };
@@ -42,12 +43,4 @@ export async function knock(node: DatacenterRecord, port: number): Promise<Knock
     const code = String(error instanceof Error && "code" in error ? error.code : error);
     return { address, kind: isOpen ? "untrusted" : "closed", code };
   }
-}
-
-function endOfChain(shown: DetailedPeerCertificate): number {
-  const chain = new Set([shown]);
-  for (const certificate of chain) {
-    chain.add(certificate.issuerCertificate ?? certificate);
-  }
-  return Math.min(...[...chain].map((certificate) => Date.parse(certificate.valid_to)));
 }

@@ -26,7 +26,14 @@ export type Consistency =
 export type Operation = Asked & {
   /** The span that it is a part of. It travels beside the packed operation, and never into the log. */
   readonly trace?: TraceContext;
+  /** Set by the node that authorized it, so that the leader can do so again. Absent: the root token, or none. Never in the log. */
+  readonly tokenId?: TokenId;
 };
+
+/** Identifies a token without its secret: its name, and the log position at which it was added. */
+export interface TokenId extends Bookmark {
+  readonly name: string;
+}
 
 type Asked =
   | {

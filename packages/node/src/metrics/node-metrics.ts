@@ -19,7 +19,7 @@ export function registerCertificate(registry: Registry, certificates: Certificat
   if (certificates !== undefined) {
     new Gauge({
       name: "kvorum_certificate_expiration_timestamp_seconds",
-      help: "When the certificate in use expires, since 1970.",
+      help: "When the first certificate of the chain in use expires, since 1970.",
       registers: [registry],
       collect() {
         this.set(certificates.expiresAt.getTime() / MS_PER_SECOND);

@@ -12,6 +12,7 @@ import {
 } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
 import { errorToStatus } from "@kvorum/protocol";
+import type { ConnectionLimit } from "../connection-limit.ts";
 import { peerFrom, tokenFrom } from "./caller.ts";
 
 export interface GateOptions {
@@ -41,7 +42,7 @@ interface Knock {
   readonly certificate: () => PeerCertificate | undefined;
 }
 
-export function createGate(options: GateOptions): ServerInterceptor {
+export function createGate(options: GateOptions, connectionLimit?: ConnectionLimit): ServerInterceptor {
   return ({ path }, call) =>
     new ServerInterceptingCall(call, {
       start: (next) =>
@@ -52,6 +53,10 @@ export function createGate(options: GateOptions): ServerInterceptor {
               options,
             );
             if (refusal === null) {
+              const who = callerOf(path);
+              if (who !== "anybody") {
+                connectionLimit?.keep(call.getPeer(), who === "peer" ? "peer" : "client");
+              }
               accept(said);
             } else {
               call.sendStatus(errorToStatus(new KvorumError(refusal.code, refusal.message)));
@@ -61,8 +66,12 @@ export function createGate(options: GateOptions): ServerInterceptor {
     });
 }
 
+function callerOf(path: string): (typeof CALLERS)[number][1] {
+  return CALLERS.find(([start]) => path.startsWith(start))?.[1] ?? ["operate"];
+}
+
 function refusalOf({ path, said, certificate }: Knock, { guard, tls, onRefused }: GateOptions): Refusal | null {
-  const who = CALLERS.find(([start]) => path.startsWith(start))?.[1] ?? ["operate"];
+  const who = callerOf(path);
   if (who === "anybody") {
     return null;
   }

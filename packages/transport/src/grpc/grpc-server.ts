@@ -8,6 +8,7 @@ import { KvorumError, mustExist } from "@kvorum/base";
 import { errorToStatus, loadServices, MESSAGE_BYTES_MAX } from "@kvorum/protocol";
 import type { PeerLane } from "@kvorum/replica";
 import { HealthImplementation, service as healthService } from "grpc-health-check";
+import type { ConnectionLimit } from "../connection-limit.ts";
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 import { CLOSE_MS_MAX } from "../limits.ts";
 import { type OnTurnedAway, OperationIntake } from "../operation-intake.ts";
@@ -38,6 +39,8 @@ export interface GrpcServerOptions {
   readonly emulatedWan: Pick<EmulatedWan, "openClientLink" | "networkRttMs">;
   /** Absent: clear text, for anybody. */
   readonly protection?: Protection;
+  /** Absent: no limit. */
+  readonly connectionLimit?: ConnectionLimit;
   readonly onTurnedAway?: OnTurnedAway;
 }
 
@@ -66,19 +69,23 @@ const SERVICE_NAMES = ["", "kvorum.v1.Kv", "kvorum.v1.Replication", "kvorum.v1.A
 export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcServer> {
   setLogVerbosity(logVerbosity.NONE); // what grpc-js would print on stderr, it also reports as errors
   const handshakes = new Handshakes(options.emulatedWan);
-  const { protection } = options;
-  const gates = protection === undefined ? [] : [createGate(protection)];
+  const { protection, connectionLimit } = options;
+  const gates = protection === undefined ? [] : [createGate(protection, connectionLimit)];
   const server = new Server({ ...SERVER_OPTIONS, interceptors: [...gates, handshakes.interceptor] });
   const intake = new OperationIntake(options.services.gateway, options.onTurnedAway);
   const sessions = new Set<Session>();
   const connections = new ClientConnections();
   const health = addServices(server, options, { intake, sessions, connections });
   const port = await bind(server, options);
-  onConnection(server, (session) => {
-    widenWindows(session);
-    handshakes.follow(session);
-    connections.follow(session);
-  });
+  onConnection(
+    server,
+    (session) => {
+      widenWindows(session);
+      handshakes.follow(session);
+      connections.follow(session);
+    },
+    connectionLimit,
+  );
   protection?.tls?.certificates.onReplaced(({ isTrustChanged }) => {
     if (isTrustChanged) {
       connections.endAll();
@@ -116,7 +123,7 @@ function addServices(
   server.addService(Kv.service, createKvService({ identity, services, emulatedWan, ...kept }));
   server.addService(Admin.service, createAdminService(services.admin, protection?.guard ?? NO_GUARD));
   if (protection !== undefined) {
-    server.addService(Tokens.service, createTokenService(protection.tokens));
+    server.addService(Tokens.service, createTokenService(protection.tokens, protection.guard));
   }
   server.addService(Replication.service, {
     Append: (call: AcceptedLane) => acceptPeer(peerInbox, "raft", call),

@@ -11,6 +11,7 @@ import {
   type PeerMessage,
   type PeerTransport,
   PROTOCOL_VERSION,
+  PROTOCOL_VERSION_MIN,
 } from "@kvorum/replica";
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 import { CLOCK_LOOK_INTERVAL_MS, SAME_CLOCK_MS_MAX } from "../limits.ts";
@@ -96,7 +97,12 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     }
     this.#assertEnds(to, message);
     // Without a connection the version is not certain: the peer may be restarting with another release.
-    if (peer.version === PROTOCOL_VERSION && peer.dialed.isEstablished) {
+    // A token's id is omitted only for a peer known to be older, or a revoked token would pass at every reconnect.
+    const needsTokenId =
+      message.kind === "forward_request" &&
+      message.operation.tokenId !== undefined &&
+      peer.version !== PROTOCOL_VERSION_MIN;
+    if (needsTokenId || (peer.version === PROTOCOL_VERSION && peer.dialed.isEstablished)) {
       sendOnLane(peer, message);
     } else {
       for (const translated of toVersion1(message)) {

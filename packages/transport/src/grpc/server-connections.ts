@@ -5,16 +5,22 @@ import type { Socket } from "node:net";
 import type { Server } from "@grpc/grpc-js";
 import { assert } from "@kvorum/base";
 import { CONNECTION_WINDOW_BYTES, STREAM_WINDOW_BYTES } from "@kvorum/protocol";
+import { type ConnectionLimit, remoteKeyOf } from "../connection-limit.ts";
 import { TCP_KEEPALIVE_IDLE_MS } from "../limits.ts";
 
 /** Precondition: the server was bound, in this turn of the event loop, so that nobody is connected yet. */
-export function onConnection(server: Server, begin: (session: ServerHttp2Session) => void): void {
+export function onConnection(
+  server: Server,
+  begin: (session: ServerHttp2Session) => void,
+  limit?: ConnectionLimit,
+): void {
   const http2Servers: ReadonlyMap<Http2Server, unknown> | undefined = Reflect.get(server, "http2Servers");
   assert(http2Servers instanceof Map && http2Servers.size > 0, "grpc-js keeps its HTTP/2 servers by themselves");
   for (const http2Server of http2Servers.keys()) {
     // First of all: once HTTP/2 has the socket nobody else may touch it.
     http2Server.prependListener("connection", (socket: Socket) => {
       socket.setKeepAlive(true, TCP_KEEPALIVE_IDLE_MS);
+      limit?.add(socket);
     });
     http2Server.on("session", begin);
   }
@@ -22,7 +28,7 @@ export function onConnection(server: Server, begin: (session: ServerHttp2Session
 
 /** The other end, as a call on the connection names it. */
 export function peerOf({ socket }: ServerHttp2Session): string {
-  return `${socket.remoteAddress}:${socket.remotePort}`;
+  return remoteKeyOf(socket);
 }
 
 export function widenWindows(session: ServerHttp2Session): void {

@@ -1,18 +1,30 @@
 // The Tokens service: wire messages in, the node's table of tokens, wire messages out.
-import type { TokenTable } from "@kvorum/access";
+import type { Metadata } from "@grpc/grpc-js";
+import type { Guard, TokenTable } from "@kvorum/access";
+import { KvorumError } from "@kvorum/base";
+import type { TokenId } from "@kvorum/kv";
 import { grantFromMessage, grantToMessage, type TokenServiceHandlers } from "@kvorum/protocol";
+import { tokenFrom } from "./caller.ts";
 import { unary } from "./unary.ts";
 
 export type TokenHandlers = Pick<TokenTable, "add" | "revoke" | "list">;
 
-export function createTokenService(tokens: TokenHandlers): TokenServiceHandlers {
+export function createTokenService(tokens: TokenHandlers, guard: Guard): TokenServiceHandlers {
+  // The leader checks it again, so that a revoked token cannot add its own successor through a node that lags.
+  const callerOf = (metadata: Metadata): TokenId | undefined => {
+    const verdict = guard.judge(tokenFrom(metadata), { rights: ["operate"] });
+    if (!verdict.ok) {
+      throw new KvorumError(verdict.code, verdict.message);
+    }
+    return verdict.id;
+  };
   return {
-    AddToken: unary(async ({ grant, hash }) => {
-      await tokens.add({ grant: grantFromMessage(grant), hash });
+    AddToken: unary(async ({ grant, hash }, { metadata }) => {
+      await tokens.add({ grant: grantFromMessage(grant), hash }, callerOf(metadata));
       return {};
     }),
-    RevokeToken: unary(async ({ name }) => {
-      await tokens.revoke(name);
+    RevokeToken: unary(async ({ name }, { metadata }) => {
+      await tokens.revoke(name, callerOf(metadata));
       return {};
     }),
     ListTokens: unary(() => ({ grants: tokens.list().map(grantToMessage) })),

@@ -1,6 +1,6 @@
 // The messages of the forward lane as bytes: u8 kind, varint id, then the fields in the order written here. Operations
 // and outcomes are in the packed form of the session stream.
-import { type ByteReader, type ByteWriter, parseRegion } from "@kvorum/base";
+import { type ByteReader, type ByteWriter, createEpoch, createLogIndex, parseRegion } from "@kvorum/base";
 import { type PlaceMemory, readOperation, readOutcome, writeOperation, writeOutcome } from "@kvorum/protocol";
 import type { ForwardLaneMessage } from "@kvorum/replica";
 import type { Writers } from "./fields.ts";
@@ -13,10 +13,17 @@ const PONG = 4;
 // Since protocol version 2.
 const INQUIRY = 16;
 const MISSING = 17;
+const REQUEST_WITH_TOKEN = 18;
 
 export const forwardWriters: Writers<ForwardLaneMessage> = {
   forward_request(writer, { requestId, clientRegion, operation }) {
-    writeHead(writer, REQUEST, requestId);
+    const { tokenId } = operation;
+    writeHead(writer, tokenId === undefined ? REQUEST : REQUEST_WITH_TOKEN, requestId);
+    if (tokenId !== undefined) {
+      writer.string(tokenId.name);
+      writer.varint(tokenId.epoch);
+      writer.varint(tokenId.index);
+    }
     writer.string(clientRegion);
     writeOperation(writer, operation);
   },
@@ -50,6 +57,15 @@ export function readForwardMessage(reader: ByteReader, memory: PlaceMemory): For
     case REQUEST: {
       const clientRegion = parseRegion(reader.string());
       return { kind: "forward_request", requestId: id, operation: readOperation(reader), clientRegion };
+    }
+    case REQUEST_WITH_TOKEN: {
+      const tokenId = {
+        name: reader.string(),
+        epoch: createEpoch(reader.varint()),
+        index: createLogIndex(reader.varint()),
+      };
+      const clientRegion = parseRegion(reader.string());
+      return { kind: "forward_request", requestId: id, operation: { ...readOperation(reader), tokenId }, clientRegion };
     }
     case RESPONSE:
       return { kind: "forward_response", requestId: id, outcome: readOutcome(reader, memory) };

@@ -17,6 +17,10 @@ export function toVersion1(message: PeerMessage): readonly PeerMessage[] {
       return splitHeartbeat(message);
     case "ship_credit":
       return [{ ...message, isIdle: false }];
+    case "forward_request": {
+      const { tokenId: _tokenId, ...operation } = message.operation;
+      return [{ ...message, operation }];
+    }
     case "forward_inquiry":
       return [{ kind: "ping", pingId: INQUIRY_PING_ID_MIN + message.requestId }];
     case "forward_missing":

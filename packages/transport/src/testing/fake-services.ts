@@ -65,6 +65,8 @@ export const FAKE_STATUS: NodeStatus = {
     wallAtMs: 1_700_000_000_000,
     regionLeaseMs: 10_000,
     isExposedByUpgrade: true,
+    tlsRejection: "expired",
+    isAtConnectionLimit: true,
     links: { enabled: true, active: [] },
     flushDelayMs: 20,
   },

@@ -10,6 +10,8 @@ export interface NodeRuntime {
   'links'?: (_kvorum_v1_ConfigureWanResponse | null);
   'flushDelayMs'?: (number | string);
   'isExposedByUpgrade'?: (boolean);
+  'tlsRejection'?: (string);
+  'isAtConnectionLimit'?: (boolean);
 }
 
 export interface NodeRuntime__Output {
@@ -20,4 +22,6 @@ export interface NodeRuntime__Output {
   'links': (_kvorum_v1_ConfigureWanResponse__Output | null);
   'flushDelayMs': (number);
   'isExposedByUpgrade': (boolean);
+  'tlsRejection': (string);
+  'isAtConnectionLimit': (boolean);
 }

@@ -1,0 +1,68 @@
+// Bounds the connections of one port, so that they cannot use up the process's memory or file descriptors.
+//
+// Refusing new connections would let idle sockets lock out peers and operators. So a new connection is always accepted, and at the
+// limit the oldest one without a place is closed. A connection gets a place with its first authorized request, while there is one.
+import type { Socket } from "node:net";
+import { CLIENT_CONNECTIONS_SHARE, CONNECTION_LIMIT_MEMORY_MS } from "./limits.ts";
+
+type Endpoint = Pick<Socket, "remoteAddress" | "remotePort">;
+
+export class ConnectionLimit {
+  readonly #max: number;
+  /** By remote address and port, oldest first. */
+  readonly #evictable = new Map<string, Socket>();
+  readonly #kept = new Map<string, Socket>();
+  #evictions = 0;
+  #evictedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(max: number) {
+    this.#max = max;
+  }
+
+  get size(): number {
+    return this.#evictable.size + this.#kept.size;
+  }
+
+  get evictions(): number {
+    return this.#evictions;
+  }
+
+  /** Whether a connection was closed for the limit recently. */
+  get isReached(): boolean {
+    return performance.now() - this.#evictedAtMs < CONNECTION_LIMIT_MEMORY_MS;
+  }
+
+  add(socket: Socket): void {
+    const [oldest] = this.size >= this.#max ? this.#evictable : [];
+    if (oldest !== undefined) {
+      this.#evictable.delete(oldest[0]);
+      oldest[1].destroy();
+      this.#evictions += 1;
+      this.#evictedAtMs = performance.now();
+    }
+    const key = remoteKeyOf(socket);
+    this.#evictable.set(key, socket);
+    socket.once("close", () => {
+      for (const sockets of [this.#evictable, this.#kept]) {
+        if (sockets.get(key) === socket) {
+          sockets.delete(key);
+        }
+      }
+    });
+  }
+
+  /** Clients get a share of the places, and peers all but one: a new connection must find one to replace. */
+  keep(key: string, caller: "client" | "peer"): void {
+    const socket = this.#evictable.get(key);
+    const places = caller === "peer" ? this.#max - 1 : Math.floor(this.#max * CLIENT_CONNECTIONS_SHARE);
+    if (socket !== undefined && this.#kept.size < places) {
+      this.#evictable.delete(key);
+      this.#kept.set(key, socket);
+    }
+  }
+}
+
+/** As grpc-js names the peer of a call. */
+export function remoteKeyOf({ remoteAddress, remotePort }: Endpoint): string {
+  return `${remoteAddress}:${remotePort}`;
+}
