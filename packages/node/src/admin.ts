@@ -110,6 +110,8 @@ function nodeStatus(options: AdminOptions): NodeStatus {
       isExposedByUpgrade: config.protection.isExposedByUpgrade,
       tlsRejection: certificates?.rejection ?? "",
       isAtConnectionLimit: connectionLimits.grpc.isReached || connectionLimits.http.isReached,
+      promisedEpoch: log.lineage.promised?.epoch ?? 0,
+      promisedTo: log.lineage.promised?.claimant ?? "",
     },
   };
 }

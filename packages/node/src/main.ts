@@ -1,6 +1,7 @@
 // Entry of the datacenter process: settings, start, signals, exit code.
 import { once } from "node:events";
 import { ERROR_CODES, KvorumError } from "@kvorum/base";
+import { reserveLookupThreads } from "@kvorum/protocol";
 import { CONTROL_DIRECTORY_VARIABLE, obeyControlFiles } from "@kvorum/runtime/platform";
 import type { Logger } from "pino";
 import { startNode } from "./compose.ts";
@@ -27,6 +28,7 @@ export async function main(args: readonly string[]): Promise<void> {
 }
 
 async function run(config: NodeConfig): Promise<void> {
+  reserveLookupThreads(config.peers.map(({ grpc }) => grpc.replace(/:\d+$/, "")));
   const logger = createLogger(config);
   const fatal = (error: unknown): void => {
     logger.fatal({ err: error }, "stopping: nothing more can be acknowledged");

@@ -135,6 +135,9 @@ export interface NodeRuntime {
   readonly tlsRejection: string;
   /** A port closed a connection for its limit within the last minute. */
   readonly isAtConnectionLimit: boolean;
+  /** The latest epoch that it promised in a forced failover, and the claimant; 0 and empty: none. */
+  readonly promisedEpoch: number;
+  readonly promisedTo: string;
 }
 
 /** How many messages went to another datacenter, by what they were for. */

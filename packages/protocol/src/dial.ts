@@ -12,6 +12,7 @@ import {
 import { hasPeerName } from "@kvorum/access";
 import { type ClientAccess, secureContextOf } from "./client/client-access.ts";
 import { CHANNEL_OPTIONS } from "./grpc-call.ts";
+import { grpcTargetOf } from "./grpc-resolver.ts";
 import { AUTHORIZATION_KEY } from "./metadata-keys.ts";
 
 export interface DialOptions extends ClientAccess {
@@ -41,14 +42,14 @@ export function dial<Client>(
     interceptors: accessToken === undefined ? [] : [showing(accessToken)],
   };
   if (tls === undefined) {
-    return new service(address, credentials.createInsecure(), options);
+    return new service(grpcTargetOf(address), credentials.createInsecure(), options);
   }
   const host = address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
   const secure = credentials.createFromSecureContext(secureContextOf(tls), {
     checkServerIdentity: (_, shown) =>
       peerName === undefined ? checkServerIdentity(host, shown) : checkPeer(peerName, shown),
   });
-  return new service(address, secure, isIP(host) === 0 ? options : { ...options, ...NAMELESS });
+  return new service(grpcTargetOf(address), secure, isIP(host) === 0 ? options : { ...options, ...NAMELESS });
 }
 
 function checkPeer(name: string, { subjectaltname }: PeerCertificate): Error | undefined {

@@ -21,6 +21,7 @@ export type {
 } from "./audit-types.ts";
 export { branchApplyProgressToMessage, branchCommandToMessage, branchToMessage } from "./branch-messages.ts";
 export { type ClientAccess, type ClientTls, completeAccess } from "./client/client-access.ts";
+export { reserveLookupThreads, socketLookup } from "./client/host-lookup.ts";
 export { connectKv } from "./client/kv-connection.ts";
 export { clusterViewToMessage } from "./cluster-messages.ts";
 export type {

@@ -76,6 +76,11 @@ export const CONNECTION_WINDOW_BYTES = 2 * STREAM_WINDOW_BYTES;
 
 /** A name is looked up again this soon when its address does not answer: a node may have come back under another one. */
 export const LOOKUP_INTERVAL_MS = 500;
+/** How long a lookup may take before the name's last addresses are used, in ms: more than DNS across an ocean, less than a dial. */
+export const LOOKUP_FALLBACK_MS = 400;
+/** Threads of libuv's pool: its default, which file I/O keeps, and a bound that is enough for 62 names. */
+export const THREAD_POOL_SIZE_DEFAULT = 4;
+export const THREAD_POOL_SIZE_MAX = 128;
 
 /** A timer that rings later than this, in ms, rang in a process that was computing. */
 export const TIMER_LATE_MS_MAX = 250;

@@ -3,6 +3,7 @@ import { type ErrorCode, KvorumError, type Region } from "@kvorum/base";
 import type { DatacenterStatus } from "@kvorum/cluster";
 import { isLeaderAlone, type Obstacle, obstacleTo, regionsCutOff } from "./obstacle.ts";
 import type { Situation } from "./situation.ts";
+import { describeUnfinishedFailover, finishFailoverAdvice } from "./unfinished-failover.ts";
 import { Ways } from "./ways.ts";
 
 /** Who asks, and for what. */
@@ -56,6 +57,8 @@ export function awayAdvice(
 
 function describeObstacle(obstacle: Obstacle, region: Region, { status }: Situation): string {
   switch (obstacle.kind) {
+    case "unfinished_failover":
+      return describeUnfinishedFailover(obstacle);
     case "voters_away": {
       const names = obstacle.away.map(({ datacenter }) => datacenter).join(", ");
       const isPaused = obstacle.away.every(({ process }) => process === "paused");
@@ -86,6 +89,8 @@ function copyAdvice(region: Region, situation: Situation): readonly string[] {
 function wayOut(obstacle: Obstacle, situation: Situation): readonly string[] {
   const heal = `to mend the links: ${commandFor(situation, "fault heal")}`;
   switch (obstacle.kind) {
+    case "unfinished_failover":
+      return [finishFailoverAdvice(obstacle, situation)];
     case "voters_away": {
       const { startCommand, status } = situation;
       if (startCommand !== null && status.datacenters.every(({ process }) => process === "gone")) {
@@ -143,6 +148,9 @@ function codeOf({ kind }: Obstacle): ErrorCode {
 
 function detailsOf(obstacle: Obstacle, region: Region): Readonly<Record<string, unknown>> {
   const { kind } = obstacle;
+  if (kind === "unfinished_failover") {
+    return { obstacle: kind, region, toRegion: obstacle.toRegion, frozen: obstacle.frozen };
+  }
   return kind === "voters_away"
     ? { obstacle: kind, region, down: obstacle.away.map(({ datacenter }) => datacenter) }
     : { obstacle: kind, region, leader: obstacle.leader };

@@ -2,9 +2,11 @@
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { DatacenterStatus } from "@kvorum/cluster";
 import type { Situation } from "./situation.ts";
+import { findUnfinishedFailover, type UnfinishedFailover } from "./unfinished-failover.ts";
 import { Ways } from "./ways.ts";
 
 export type Obstacle =
+  | ({ readonly kind: "unfinished_failover" } & UnfinishedFailover)
   /** Too few voters are there to elect a leader. */
   | {
       readonly kind: "voters_away";
@@ -25,6 +27,11 @@ export interface Asked {
 
 export function obstacleTo({ region, isForecast }: Asked, situation: Situation): Obstacle | null {
   const { leader, datacenters, configuration, primaryRegion } = situation.status;
+  // A forecast must not fail a command for a failover that is about to end.
+  const unfinished = isForecast ? null : findUnfinishedFailover(datacenters.flatMap(({ node }) => node ?? []));
+  if (unfinished !== null) {
+    return { kind: "unfinished_failover", ...unfinished };
+  }
   const isAway = ({ process, node }: DatacenterStatus): boolean =>
     process !== "running" || (node === null && !isForecast);
   const away = datacenters.filter(({ datacenter }) => configuration.voters.includes(datacenter)).filter(isAway);

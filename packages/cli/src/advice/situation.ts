@@ -23,7 +23,7 @@ export interface Situation {
   readonly clusterWords: string;
 }
 
-const REGIONS_FOR_PROMISES = 3;
+export const REGIONS_FOR_PROMISES = 3;
 
 /** @param named what --cluster gave */
 export async function lookAt(known: ClusterRecord, named: string | undefined): Promise<Situation> {

@@ -1,3 +1,4 @@
+import { createEpoch, createLogIndex } from "@kvorum/base";
 import { nodeStatus } from "@kvorum/cluster/testing/node-status";
 import type { NodeStatus } from "@kvorum/protocol";
 import { expect, test } from "vitest";
@@ -17,11 +18,13 @@ function complaints(said: Partial<NodeStatus>, found: Partial<Examined> = {}): s
   const configuration = { voters: [datacenter], outgoing: [], learners: [] };
   const status = nodeStatus({ role: "leader", version: VERSION, freshnessAgeMs: 0, configuration, ...said });
   return clusterFindings(
-    { id: "ours", atMs: 0, datacenters: [{ datacenter, knocks: [TRUSTED], status, ...found }] },
+    { id: "ours", regions: 3, atMs: 0, datacenters: [{ datacenter, knocks: [TRUSTED], status, ...found }] },
     "",
   )
     .filter(({ remedy }) => remedy !== null)
-    .map(({ verdict, name, detail }) => `${verdict} ${name}: ${detail}`)
+    .map(
+      ({ verdict, name, detail, remedy }) => `${verdict} ${name}: ${detail}${name === "failover" ? `; ${remedy}` : ""}`,
+    )
     .join("\n");
 }
 
@@ -46,4 +49,34 @@ test("clusterFindings: certificates are judged by their names and their end", ()
 test("clusterFindings: a clock is wrong only by more than the error of reading it", () => {
   expect(complaints({}, { clock: { monotonicMs: 0, wallMs: -900, errorMs: 600 } })).toBe("");
   expect(complaints({}, { clock: { monotonicMs: 0, wallMs: -900, errorMs: 6 } })).toMatch(/0.9 s behind/);
+});
+
+const RUNTIME: NonNullable<NodeStatus["runtime"]> = {
+  cluster: "ours",
+  monotonicAtMs: 0,
+  wallAtMs: 0,
+  regionLeaseMs: 10_000,
+  links: { enabled: false, active: [] },
+  flushDelayMs: 0,
+  isExposedByUpgrade: false,
+  tlsRejection: "",
+  isAtConnectionLimit: false,
+  promisedEpoch: 0,
+  promisedTo: "",
+};
+
+test("clusterFindings: rejected TLS files and a port at its connection limit fail", () => {
+  expect(complaints({ runtime: RUNTIME })).toBe("");
+  expect(complaints({ runtime: { ...RUNTIME, tlsRejection: "no root" } })).toMatch(/^bad TLS: .*no root$/);
+  expect(complaints({ runtime: { ...RUNTIME, isAtConnectionLimit: true } })).toMatch(/^bad connections/);
+});
+
+test("clusterFindings: a promised epoch that has not begun fails, with the command that finishes the failover", () => {
+  const runtime = { ...RUNTIME, promisedEpoch: 1, promisedTo: datacenter };
+  const lastIndex = createLogIndex(5);
+  expect(complaints({ runtime, lastIndex })).toMatch(/^bad failover: .*unfinished.*kvorum failover --to \S+ --force$/);
+  expect(complaints({ runtime: { ...runtime, regionLeaseMs: 0 }, lastIndex })).toMatch(
+    /stop the old primary.*--primary-down$/,
+  );
+  expect(complaints({ runtime, lastIndex, epoch: createEpoch(1) })).toBe("");
 });

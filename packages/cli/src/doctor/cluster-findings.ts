@@ -1,6 +1,12 @@
 // What the doctor makes of a cluster's answers, one function per question. Pure.
 import { findLeader } from "@kvorum/cluster";
 import type { NodeStatus } from "@kvorum/protocol";
+import { REGIONS_FOR_PROMISES } from "../advice/situation.ts";
+import {
+  describeUnfinishedFailover,
+  findUnfinishedFailover,
+  finishFailoverAdvice,
+} from "../advice/unfinished-failover.ts";
 import { CLOCK_SKEW_MS_MAX, DOCTOR_AGE_MS_MAX } from "../limits.ts";
 import { VERSION } from "../version.ts";
 import { accessFindings } from "./access-findings.ts";
@@ -15,7 +21,7 @@ interface Answers extends Examination {
   readonly clusterWords: string;
 }
 
-const QUESTIONS = [members, versions, leader, lag, peerLinks, clocks, disks, faults];
+const QUESTIONS = [members, versions, failover, leader, lag, peerLinks, clocks, disks, faults];
 
 /** In the order in which they are shown. Of a cluster that lets nobody in, only why. */
 export function clusterFindings(examination: Examination, clusterWords: string): readonly Finding[] {
@@ -79,6 +85,17 @@ function versions({ statuses }: Answers): readonly Finding[] {
       }),
     );
   return findingsOf("versions", problems, VERSION);
+}
+
+function failover({ statuses, regions, clusterWords }: Answers): readonly Finding[] {
+  const unfinished = findUnfinishedFailover(statuses);
+  if (unfinished === null) {
+    return [];
+  }
+  const needsWordOfLoss =
+    regions < REGIONS_FOR_PROMISES || statuses.some(({ runtime }) => runtime?.regionLeaseMs === 0);
+  const remedy = finishFailoverAdvice(unfinished, { needsWordOfLoss, clusterWords });
+  return [{ name: "failover", verdict: "bad", detail: describeUnfinishedFailover(unfinished), remedy }];
 }
 
 function leader({ statuses, clusterWords }: Answers): readonly Finding[] {

@@ -13,6 +13,8 @@ import { type Knock, knock } from "./knock.ts";
 
 export interface Examination {
   readonly id: string;
+  /** How many the topology has. */
+  readonly regions: number;
   /** By the wall clock. */
   readonly atMs: number;
   readonly datacenters: readonly Examined[];
@@ -29,8 +31,13 @@ export interface Examined {
   readonly failure?: KvorumError;
 }
 
-export async function examineCluster({ id, datacenters }: ClusterRecord): Promise<Examination> {
-  return { id, atMs: Date.now(), datacenters: await Promise.all(datacenters.map(examine)) };
+export async function examineCluster({ id, topology, datacenters }: ClusterRecord): Promise<Examination> {
+  return {
+    id,
+    regions: topology.regions.length,
+    atMs: Date.now(),
+    datacenters: await Promise.all(datacenters.map(examine)),
+  };
 }
 
 async function examine(node: DatacenterRecord): Promise<Examined> {

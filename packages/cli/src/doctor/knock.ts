@@ -4,6 +4,7 @@ import { connect, isIP } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { expiryOfChain } from "@kvorum/access";
 import type { DatacenterRecord } from "@kvorum/cluster";
+import { socketLookup } from "@kvorum/protocol";
 import { DOCTOR_TIMEOUT_MS } from "../limits.ts";
 
 /** `code` is Node's or OpenSSL's. */
@@ -23,7 +24,7 @@ export async function knock(node: DatacenterRecord, port: number): Promise<Knock
   using opened = new DisposableStack();
   let isOpen = false;
   try {
-    const socket = opened.adopt(connect({ host, port }), (open) => open.destroy());
+    const socket = opened.adopt(connect({ host, port, lookup: socketLookup }), (open) => open.destroy());
     await once(socket, "connect", { signal });
     isOpen = true;
     if (tls === undefined) {

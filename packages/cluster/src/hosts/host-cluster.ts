@@ -3,7 +3,7 @@ import { isIPv6 } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
-import { type ClientAccess, completeAccess } from "@kvorum/protocol";
+import { type ClientAccess, completeAccess, reserveLookupThreads } from "@kvorum/protocol";
 import { z } from "zod";
 import { loadTopology } from "../files/load-topology.ts";
 import { readTextFile } from "../files/text-file.ts";
@@ -34,6 +34,7 @@ const fileSchema = z.strictObject({
 /** @throws KvorumError invalid_config — the file is not of that form; docs/several-hosts.md shows one */
 export function readHostCluster(path: string): ClusterRecord {
   const { tls, tokenFile, ...file } = parse(path);
+  reserveLookupThreads(file.datacenters.map(({ host }) => host));
   const access = accessFrom({ tls, tokenFile }, dirname(resolve(path)));
   return {
     ...file,

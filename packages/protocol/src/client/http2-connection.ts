@@ -13,6 +13,7 @@ import { connect as connectTls, type SecureContext } from "node:tls";
 import { KvorumError } from "@kvorum/base";
 import { CONNECTION_WINDOW_BYTES, STREAM_WINDOW_BYTES } from "../limits.ts";
 import { type CallFailure, explainConnectionFailure, STATUS } from "./call-error.ts";
+import { socketLookup } from "./host-lookup.ts";
 import { frameMessage, MessageDecoder } from "./message-framing.ts";
 
 export interface CallEvents {
@@ -175,9 +176,17 @@ function openSocket(address: string, secureContext: SecureContext | null): Socke
   const host = address.slice(0, colonAt).replace(/^\[|\]$/g, "");
   const port = Number(address.slice(colonAt + 1));
   if (secureContext === null) {
-    return connectTcp({ host, port, noDelay: true });
+    return connectTcp({ host, port, lookup: socketLookup, noDelay: true });
   }
   // SNI must not carry an IP address. The certificate is checked against `host` either way.
   const sni = isIP(host) === 0 ? { servername: host } : {};
-  return connectTls({ host, port, secureContext, ALPNProtocols: ["h2"], rejectUnauthorized: true, ...sni });
+  return connectTls({
+    host,
+    port,
+    lookup: socketLookup,
+    secureContext,
+    ALPNProtocols: ["h2"],
+    rejectUnauthorized: true,
+    ...sni,
+  });
 }

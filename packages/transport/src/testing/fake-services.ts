@@ -67,6 +67,8 @@ export const FAKE_STATUS: NodeStatus = {
     isExposedByUpgrade: true,
     tlsRejection: "expired",
     isAtConnectionLimit: true,
+    promisedEpoch: 2,
+    promisedTo: "dc-b",
     links: { enabled: true, active: [] },
     flushDelayMs: 20,
   },

@@ -12,6 +12,8 @@ export interface NodeRuntime {
   'isExposedByUpgrade'?: (boolean);
   'tlsRejection'?: (string);
   'isAtConnectionLimit'?: (boolean);
+  'promisedEpoch'?: (number);
+  'promisedTo'?: (string);
 }
 
 export interface NodeRuntime__Output {
@@ -24,4 +26,6 @@ export interface NodeRuntime__Output {
   'isExposedByUpgrade': (boolean);
   'tlsRejection': (string);
   'isAtConnectionLimit': (boolean);
+  'promisedEpoch': (number);
+  'promisedTo': (string);
 }

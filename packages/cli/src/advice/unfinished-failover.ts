@@ -1,0 +1,40 @@
+// A forced failover that got promises and never began its epoch. A promise is permanent, so the nodes that gave one take no part in
+// the old epoch, however healthy they are. Only another forced failover releases them.
+import type { DatacenterId, Region } from "@kvorum/base";
+import type { ClusterNodeStatus } from "@kvorum/cluster";
+
+export interface UnfinishedFailover {
+  readonly epoch: number;
+  /** Of the claimant; if that does not answer, of a node that promised. */
+  readonly toRegion: Region;
+  readonly frozen: readonly DatacenterId[];
+}
+
+/** It cannot tell an interrupted failover from one that is still running. */
+export function findUnfinishedFailover(nodes: readonly ClusterNodeStatus[]): UnfinishedFailover | null {
+  const epochOf = ({ runtime }: ClusterNodeStatus): number => runtime?.promisedEpoch ?? 0;
+  const begun = Math.max(...nodes.map(({ epoch }) => epoch));
+  // A wiped node adopts the highest epoch that it hears of as a promise, until it has caught up.
+  const frozen = nodes.filter((node) => epochOf(node) > begun && node.lastIndex > 0);
+  const [latest] = frozen.toSorted((a, b) => epochOf(b) - epochOf(a));
+  if (latest === undefined) {
+    return null;
+  }
+  const { region } = nodes.find(({ datacenter }) => datacenter === latest.runtime?.promisedTo) ?? latest;
+  return { epoch: epochOf(latest), toRegion: region, frozen: frozen.map(({ datacenter }) => datacenter) };
+}
+
+export function describeUnfinishedFailover({ epoch, frozen }: UnfinishedFailover): string {
+  return `a forced failover is unfinished: ${frozen.join(", ")} promised epoch ${epoch}, which has not begun, and left the current one`;
+}
+
+/** @param needsWordOfLoss there is no region lease, so the operator must make sure that the old primary region is down */
+export function finishFailoverAdvice(
+  { toRegion }: UnfinishedFailover,
+  { needsWordOfLoss, clusterWords }: { readonly needsWordOfLoss: boolean; readonly clusterWords: string },
+): string {
+  const command = `kvorum failover --to ${toRegion} --force`;
+  return needsWordOfLoss
+    ? `unless it is still running, stop the old primary region and finish it: ${command} --primary-down${clusterWords}`
+    : `unless it is still running, finish it: ${command}${clusterWords}`;
+}
