@@ -124,3 +124,9 @@ export const RACES_PROGRESS_INTERVAL_MS = 100;
 export const RACES_SILENCE_MS_MAX = 30_000;
 /** Characters of that process's stderr that are kept, to explain a crash. */
 export const RACES_STDERR_CHARS_MAX = 2_000;
+
+/**
+ * A restore skips up to this share of the log indexes that are left, at first 2^42. Two restores of a million entries each then overlap with
+ * a probability below one in a million, and a chain of a thousand restores leaves 10^11 indexes.
+ */
+export const RESTORE_SKIP_SHARE = 1 / 64;

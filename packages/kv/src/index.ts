@@ -69,7 +69,13 @@ export type { KvEntry, ReadRange } from "./operations/read.ts";
 export { includesSequence, type SequenceRange, SequenceRanges } from "./operations/sequence-ranges.ts";
 export { findTraceContext, isSampled, type TraceContext, traceparentOf } from "./operations/trace-context.ts";
 export { bookmarkOf, isWatchNews, seenIn, type WatchOperation, watchAfter } from "./operations/watch-polls.ts";
-export { type ClusterState, readAppliedState, readClusterState, writeClusterState } from "./state/applied-state.ts";
+export {
+  type ClusterState,
+  readAppliedState,
+  readClusterState,
+  writeAppliedState,
+  writeClusterState,
+} from "./state/applied-state.ts";
 export { countMessages, type PendingMessage, type QueueContents, scanQueue } from "./state/inspect-queue.ts";
 export { listDatabases } from "./state/list-databases.ts";
 export { type RangesReader, rangesReader, readRanges } from "./state/read-ranges.ts";

@@ -5,7 +5,7 @@ import { createLogIndex, type DatacenterId, KvorumError } from "@kvorum/base";
 import { type Figures, medianOf, type PeerTraffic, type ReadAudit } from "@kvorum/figures";
 import type { StaleReadLedger } from "@kvorum/figures/stale-read-ledger";
 import type { LinkMeasurement, LogPosition, MemberAddress, NodeFigures, NodeStatus } from "@kvorum/protocol";
-import type { Replica, StateStore } from "@kvorum/replica";
+import { epochsOf, historyIdOf, type Replica, type StateStore } from "@kvorum/replica";
 import type { SlowLogStore } from "@kvorum/storage";
 import { type AdminHandlers, type EmulatedWan, type GrpcPeerTransport, monotonicNowMs } from "@kvorum/transport";
 import { applyBranch } from "./branch-application.ts";
@@ -94,6 +94,7 @@ function nodeStatus(options: AdminOptions): NodeStatus {
   const { openOperations: _openOperations, ...status } = replica.status;
   return {
     ...status,
+    lineage: epochsOf(status.lineage),
     readsAwaitingVerdict: reads.awaiting,
     sentMessages: traffic.totals,
     wanEnabled: emulatedWan.enabled,
@@ -110,6 +111,7 @@ function nodeStatus(options: AdminOptions): NodeStatus {
       isExposedByUpgrade: config.protection.isExposedByUpgrade,
       tlsRejection: certificates?.rejection ?? "",
       isAtConnectionLimit: connectionLimits.grpc.isReached || connectionLimits.http.isReached,
+      historyId: historyIdOf(status.lineage),
       promisedEpoch: log.lineage.promised?.epoch ?? 0,
       promisedTo: log.lineage.promised?.claimant ?? "",
     },

@@ -42,6 +42,7 @@ import { createAdmin } from "./admin.ts";
 import type { NodeConfig } from "./config.ts";
 import { type ConnectionLimits, createConnectionLimits } from "./connection-limits.ts";
 import { Directory } from "./directory.ts";
+import { readHistoryId } from "./history-id.ts";
 import { startHttp } from "./http.ts";
 import type { HttpServer } from "./http-server.ts";
 import { DRAIN_MS_MAX, LEASE_READ_DRIFT_SHARE_MAX, RAFT_TIMING } from "./limits.ts";
@@ -81,7 +82,7 @@ export async function startNode(
   opened.defer(() => log.close());
   const emulatedWan = openWan(config);
   opened.defer(() => emulatedWan.close());
-  const transport = openTransport({ config, emulatedWan, certificates, logger });
+  const transport = openTransport({ config, emulatedWan, certificates, state: stores.state, logger });
   opened.defer(() => transport.close());
   const directory = new Directory(config.peers);
   const identity = { cluster, datacenter, region: regionOf(config.topology, datacenter) };
@@ -244,13 +245,14 @@ function openWan(config: NodeConfig): EmulatedWan {
 }
 
 interface TransportParts {
+  readonly state: Stores["state"];
   readonly config: NodeConfig;
   readonly emulatedWan: EmulatedWan;
   readonly certificates: Certificates | undefined;
   readonly logger: Logger;
 }
 
-function openTransport({ config, emulatedWan, certificates, logger }: TransportParts): GrpcPeerTransport {
+function openTransport({ config, emulatedWan, certificates, state, logger }: TransportParts): GrpcPeerTransport {
   const others = config.peers.filter((peer) => peer.datacenter !== config.datacenter);
   return new GrpcPeerTransport({
     cluster: config.cluster,
@@ -259,6 +261,7 @@ function openTransport({ config, emulatedWan, certificates, logger }: TransportP
     emulatedWan,
     nowMs: monotonicNowMs,
     certificates,
+    historyId: () => readHistoryId(state),
     onUnreached: (peer, reason) => logger.warn({ peer, reason }, "peer_unreached"),
   });
 }

@@ -138,6 +138,8 @@ export interface NodeRuntime {
   /** The latest epoch that it promised in a forced failover, and the claimant; 0 and empty: none. */
   readonly promisedEpoch: number;
   readonly promisedTo: string;
+  /** Differs after every restore from backup; 0: never restored. */
+  readonly historyId: number;
 }
 
 /** How many messages went to another datacenter, by what they were for. */

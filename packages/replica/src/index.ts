@@ -11,6 +11,7 @@ export {
   REGION_LEASE_DURATION_MS,
   SNAPSHOT_CHUNK_BYTES,
 } from "./limits.ts";
+export { epochsOf, historyIdOf } from "./log/lineage.ts";
 export type { EntryStep, EntryWrites, ReadWitness, ReplicaObserver, ServedRead } from "./observer.ts";
 export type { ControlRequest, ControlResult } from "./operator/control.ts";
 export type { KeyAtFork } from "./operator/lost-commits.ts";

@@ -240,3 +240,6 @@ export const DISK_FULL_BELIEVED_MS = 1_000;
 export const APPEND_RATION_BYTES = 96 * 1024;
 /** A checkpoint that found no room is tried again after this, in ms: finding that out costs one look at the disk. */
 export const CHECKPOINT_RETRY_MS = 1_000;
+
+/** No replica of the same history lags by more entries than this: 50 days at 1,000 a second. A restore skips about 2^41. */
+export const REPLICATION_LAG_ENTRIES_MAX = 2 ** 32;

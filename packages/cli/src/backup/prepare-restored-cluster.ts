@@ -8,7 +8,7 @@ import { STORE_IDENTITY } from "@kvorum/embedded";
 import type { Topology } from "@kvorum/wan";
 import type { BackupHeader } from "./backup-format.ts";
 import { Backup } from "./read-backup.ts";
-import { restoreCluster, restoreDatacenter } from "./restore-cluster.ts";
+import { drawStartIndex, restoreCluster, restoreDatacenter } from "./restore-cluster.ts";
 
 export interface PrepareOptions {
   /** `-`: standard input. */
@@ -51,7 +51,10 @@ export function prepareRestoredCluster(options: PrepareOptions): Promise<Prepare
 /** Makes an embedded store of a backup. @throws as prepareRestoredCluster */
 export function prepareRestoredStore(options: SourceAndTarget): Promise<BackupHeader> {
   return restoreInto(options, async (backup, directory) => {
-    await restoreDatacenter({ directory, identity: STORE_IDENTITY }, { backup, isVoter: true, signal: options.signal });
+    await restoreDatacenter(
+      { directory, identity: STORE_IDENTITY },
+      { backup, startIndex: drawStartIndex(backup), isVoter: true, signal: options.signal },
+    );
     return backup.header;
   });
 }

@@ -63,6 +63,7 @@ const RUNTIME: NonNullable<NodeStatus["runtime"]> = {
   isAtConnectionLimit: false,
   promisedEpoch: 0,
   promisedTo: "",
+  historyId: 0,
 };
 
 test("clusterFindings: rejected TLS files and a port at its connection limit fail", () => {

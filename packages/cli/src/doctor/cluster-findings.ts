@@ -21,7 +21,7 @@ interface Answers extends Examination {
   readonly clusterWords: string;
 }
 
-const QUESTIONS = [members, versions, failover, leader, lag, peerLinks, clocks, disks, faults];
+const QUESTIONS = [members, versions, history, failover, leader, lag, peerLinks, clocks, disks, faults];
 
 /** In the order in which they are shown. Of a cluster that lets nobody in, only why. */
 export function clusterFindings(examination: Examination, clusterWords: string): readonly Finding[] {
@@ -85,6 +85,23 @@ function versions({ statuses }: Answers): readonly Finding[] {
       }),
     );
   return findingsOf("versions", problems, VERSION);
+}
+
+function history({ statuses }: Answers): readonly Finding[] {
+  const histories = Map.groupBy(
+    statuses.filter(({ appliedIndex }) => appliedIndex > 0),
+    ({ runtime }) => runtime?.historyId ?? 0,
+  );
+  if (histories.size <= 1) {
+    return [];
+  }
+  const groups = [...histories].map(
+    ([id, nodes]) =>
+      `${nodes.map(({ datacenter }) => datacenter).join(", ")}: ${id === 0 ? "not restored" : `restore ${id}`}`,
+  );
+  const detail = `nodes have data of different restores, and reject each other (${groups.join("; ")})`;
+  const remedy = "give every node its data directory from one run of kvorum restore, or an empty one";
+  return [{ name: "history", verdict: "bad", detail, remedy }];
 }
 
 function failover({ statuses, regions, clusterWords }: Answers): readonly Finding[] {

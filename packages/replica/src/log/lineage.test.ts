@@ -2,7 +2,16 @@ import { createEpoch, createLogIndex } from "@kvorum/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Lineage } from "../ports/peer-transport.ts";
-import { checkBookmark, currentEpoch, epochAt, extendLineage, forkIndexOf, placeOnLineage } from "./lineage.ts";
+import {
+  checkBookmark,
+  currentEpoch,
+  epochAt,
+  epochsOf,
+  extendLineage,
+  forkIndexOf,
+  historyIdOf,
+  placeOnLineage,
+} from "./lineage.ts";
 
 const lineageOf = (...steps: readonly (readonly [epoch: number, startIndex: number])[]): Lineage =>
   steps.map(([epoch, startIndex]) => ({ epoch: createEpoch(epoch), startIndex: createLogIndex(startIndex) }));
@@ -99,3 +108,34 @@ function grow(steps: readonly (readonly [epochs: number, entries: number])[], of
   }
   return lineage;
 }
+
+test("checkBookmark: after a restore, only bookmarks from before the backup and of this history are valid", () => {
+  const start = 2 ** 40;
+  const restored = lineageOf([0, 1], [1, 11], [1, start]);
+  const kindOf = (epoch: number, index: number): string =>
+    checkBookmark(restored, at(epoch, index), createLogIndex(start + 5)).kind;
+  expect([kindOf(0, 10), kindOf(1, start), kindOf(1, start + 6), kindOf(2, start + 6)]).toEqual([
+    "ok",
+    "ok",
+    "ahead",
+    "ahead",
+  ]);
+  // The original cluster, before and after its own failovers; then other restores of the same backup.
+  const others = [
+    kindOf(0, 11),
+    kindOf(1, 12),
+    kindOf(2, 13),
+    kindOf(1, start / 2),
+    kindOf(1, start * 2),
+    kindOf(2, start * 2),
+  ];
+  expect(new Set(others)).toEqual(new Set(["lost"]));
+  expect(checkBookmark(lineageOf([0, 1]), at(1, start), createLogIndex(20)).kind).toBe("lost");
+  expect(checkBookmark(lineageOf([0, 1]), at(1, start), createLogIndex(0)).kind).toBe("ahead");
+});
+
+test("historyIdOf: a restore changes it, a forced failover does not", () => {
+  const restored = lineageOf([0, 1], [1, 11], [1, 500], [2, 600]);
+  expect([historyIdOf(LINEAGE), historyIdOf(restored)]).toEqual([0, 500]);
+  expect(epochsOf(restored)).toEqual(lineageOf([0, 1], [1, 11], [2, 600]));
+});

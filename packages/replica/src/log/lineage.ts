@@ -3,8 +3,12 @@
 //
 // An epoch is begun once, by one claimant (epoch-claim.ts), so its number stands for everything before it too: two logs
 // that hold the same epoch at the same index agree up to there. Index alone says nothing.
+//
+// A restore cannot know which epochs were begun after its backup, or by other restores of it. So it also skips a random number of
+// indexes, which makes its versionstamps unique. Its epoch has two steps: the first covers the skipped indexes, the second its entries.
 import { assert, createLogIndex, type Epoch, type LogIndex } from "@kvorum/base";
 import type { Bookmark } from "@kvorum/kv";
+import { REPLICATION_LAG_ENTRIES_MAX } from "../limits.ts";
 import type { LineageRecord } from "../ports/log-store.ts";
 import type { Lineage } from "../ports/peer-transport.ts";
 
@@ -77,6 +81,10 @@ export function forkIndexOf(
  */
 export function checkBookmark(lineage: Lineage, bookmark: Bookmark, lastIndex: LogIndex): BookmarkPlace {
   const place = placeOnLineage(lineage, bookmark);
+  if (place.kind !== "branch" && isOfOtherHistory(lineage, bookmark, lastIndex)) {
+    const message = `the bookmark is at index ${bookmark.index} of epoch ${bookmark.epoch}, in a history that a restore from backup separated from this one`;
+    return { kind: "lost", message };
+  }
   switch (place.kind) {
     case "later":
       return { kind: "ahead" };
@@ -85,6 +93,27 @@ export function checkBookmark(lineage: Lineage, bookmark: Bookmark, lastIndex: L
     case "branch":
       return { kind: "lost", message: lostMessage(lineage, bookmark, place.forkIndex) };
   }
+}
+
+/** Identifies the history: the first index of its latest restore; 0 if it was never restored. */
+export function historyIdOf(lineage: Lineage): number {
+  return lineage.findLast((_, step) => isSkipped(lineage, step - 1))?.startIndex ?? 0;
+}
+
+/** One step for each epoch, as operators and checkers expect. */
+export function epochsOf(lineage: Lineage): Lineage {
+  return lineage.filter((_, step) => !isSkipped(lineage, step - 1));
+}
+
+function isSkipped(lineage: Lineage, step: number): boolean {
+  return step >= 0 && lineage[step]?.epoch === lineage[step + 1]?.epoch;
+}
+
+/** It is among the indexes that a restore skipped, or further from this log's end than a replica ever lags. */
+function isOfOtherHistory(lineage: Lineage, { epoch, index }: Bookmark, lastIndex: LogIndex): boolean {
+  const isAhead = index > lastIndex || epoch > currentEpoch(lineage);
+  const isFar = lastIndex > 0 && Math.abs(index - lastIndex) > REPLICATION_LAG_ENTRIES_MAX;
+  return (isAhead && isFar) || isSkipped(lineage, stepAt(lineage, index));
 }
 
 function lostMessage(lineage: Lineage, { epoch, index }: Bookmark, forkIndex: LogIndex): string {

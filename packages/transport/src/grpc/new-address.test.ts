@@ -53,6 +53,7 @@ test("new address: a peer that shows itself is dialed again soon, where the dial
     local: DATACENTER,
     address: `127.0.0.1:${port}`,
     nowMs: () => createInstantMs(0),
+    historyId: () => 0,
     access: () => ({}),
     onUnreached: () => {},
     onDrop: () => expect.unreachable(),

@@ -19,6 +19,7 @@ import { DIAL_TIMEOUT_ALIVE_MS, DIAL_TIMEOUT_MS, REDIAL_MS_MAX, REDIAL_MS_MIN } 
 import type { LaneReceiver } from "./lane-receiver.ts";
 import { LaneSender } from "./lane-sender.ts";
 import { sayClock } from "./peer-clock.ts";
+import { advertiseHistory, type HistoryId } from "./peer-history.ts";
 import { advertiseVersion } from "./peer-version.ts";
 
 type ReplicationClient = InstanceType<ProtocolServices["Replication"]>;
@@ -29,6 +30,7 @@ export interface PeerConnectionOptions {
   readonly local: DatacenterId;
   /** host:port of the peer */
   readonly address: string;
+  readonly historyId: () => HistoryId;
   /** Asked at every dial: certificates are replaced. */
   readonly access: () => DialOptions;
   /** The peer has not accepted a stream, for another reason than the time before. */
@@ -181,6 +183,7 @@ export class PeerConnection {
     metadata.set(FRAME_PARTS_KEY, "yes");
     sayClock(metadata);
     advertiseVersion(metadata);
+    advertiseHistory(metadata, this.#options.historyId());
     return metadata;
   }
 

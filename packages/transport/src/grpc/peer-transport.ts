@@ -22,6 +22,7 @@ import { LaneReceiver } from "./lane-receiver.ts";
 import { LaneSender } from "./lane-sender.ts";
 import { byOwnClock, clockOriginMs, clockShiftMs, sayClock } from "./peer-clock.ts";
 import { PeerConnection } from "./peer-connection.ts";
+import { assertSameHistory, type HistoryId } from "./peer-history.ts";
 import { advertiseVersion, negotiateVersion } from "./peer-version.ts";
 
 export type AcceptedLane = ServerDuplexStream<PeerFrame, PeerFrameInput>;
@@ -49,6 +50,8 @@ export interface GrpcPeerTransportOptions {
   readonly nowMs: () => InstantMs;
   /** Absent: clear text. */
   readonly certificates?: ServerTls["certificates"] | undefined;
+  /** Asked for every stream. Absent: a history that was never restored. */
+  readonly historyId?: () => HistoryId;
   readonly onUnreached?: (peer: DatacenterId, reason: string) => void;
 }
 
@@ -118,6 +121,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
 
   accept(caller: { readonly cluster: string; readonly datacenter: string }, lane: PeerLane, call: AcceptedLane): void {
     const peer = this.#mustBePeer(caller);
+    assertSameHistory(call.metadata, this.#historyId());
     const before = peer.accepted.get(lane);
     const sender = new LaneSender({ nowMs: this.#options.nowMs, onDrop: this.#onDrop });
     const receiver = this.#openReceiver(peer, lane, call.metadata);
@@ -192,6 +196,10 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     }
   }
 
+  #historyId(): HistoryId {
+    return this.#options.historyId === undefined ? 0 : this.#options.historyId();
+  }
+
   #createPeer({ datacenter, address }: PeerAddress): Peer {
     const { cluster, local, nowMs, certificates, onUnreached } = this.#options;
     assert(datacenter !== local, `${local} is not its own peer`);
@@ -203,6 +211,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
         cluster,
         local,
         address,
+        historyId: () => this.#historyId(),
         nowMs,
         onDrop: this.#onDrop,
         openReceiver,

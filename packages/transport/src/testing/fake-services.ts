@@ -67,6 +67,7 @@ export const FAKE_STATUS: NodeStatus = {
     isExposedByUpgrade: true,
     tlsRejection: "expired",
     isAtConnectionLimit: true,
+    historyId: 2 ** 41,
     promisedEpoch: 2,
     promisedTo: "dc-b",
     links: { enabled: true, active: [] },

@@ -1,6 +1,7 @@
 // Original file: kvorum/v1/admin.proto
 
 import type { ConfigureWanResponse as _kvorum_v1_ConfigureWanResponse, ConfigureWanResponse__Output as _kvorum_v1_ConfigureWanResponse__Output } from '../../kvorum/v1/ConfigureWanResponse.ts';
+import type { Long } from '@grpc/proto-loader';
 
 export interface NodeRuntime {
   'cluster'?: (string);
@@ -14,6 +15,7 @@ export interface NodeRuntime {
   'isAtConnectionLimit'?: (boolean);
   'promisedEpoch'?: (number);
   'promisedTo'?: (string);
+  'historyId'?: (number | string | Long);
 }
 
 export interface NodeRuntime__Output {
@@ -28,4 +30,5 @@ export interface NodeRuntime__Output {
   'isAtConnectionLimit': (boolean);
   'promisedEpoch': (number);
   'promisedTo': (string);
+  'historyId': (number);
 }
