@@ -14,6 +14,12 @@ export function formatNumber(value: number): string {
   return value.toFixed(size >= 1 ? 1 : 2);
 }
 
+/** A size in decimal units: 512 B, 4.1 kB, 400 kB, 12.0 MB. */
+export function formatBytes(bytes: number): string {
+  const [unit, size] = bytes >= 1e9 ? ["GB", 1e9] : bytes >= 1e6 ? ["MB", 1e6] : ["kB", 1e3];
+  return bytes < 1e3 ? `${Math.round(bytes)} B` : `${formatNumber(bytes / size)} ${unit}`;
+}
+
 /** A share in percent: 0%, 0.4%, 12.3%. */
 export function formatPercent(part: number, whole: number): string {
   return `${whole === 0 ? 0 : formatNumber((100 * part) / whole)}%`;

@@ -78,7 +78,7 @@ export class Figures implements VerdictObserver {
   }
 
   /** The window since the last reset; with `reset` a new one starts. */
-  take({ reset }: { readonly reset: boolean }): Omit<NodeFigures, "datacenter" | "region"> {
+  take({ reset }: { readonly reset: boolean }): Omit<NodeFigures, "datacenter" | "region" | "inboundLinks"> {
     const window = this.#window;
     if (reset) {
       this.#window = createWindow(this.#now());

@@ -61,7 +61,7 @@ export function createAdmin(options: AdminOptions): AdminHandlers {
     measureLinks: (request) => measureLinks(options, request),
     takeFigures: (request): NodeFigures => {
       const { datacenter, region } = replica.status;
-      return { datacenter, region, ...figures.take(request) };
+      return { datacenter, region, ...figures.take(request), inboundLinks: emulatedWan.inboundCounters() };
     },
     traceEntries: (indexes) => {
       const { datacenter, region } = replica.status;

@@ -80,6 +80,7 @@ export function figuresToMessage(figures: NodeFigures): FiguresInput {
     quorum: { hdr: figures.quorum },
     staleReads: figures.staleReads.map(staleReadsToMessage),
     events: figures.events.map(eventToMessage),
+    inboundLinks: [...figures.inboundLinks],
   };
 }
 
@@ -95,6 +96,7 @@ export function figuresFromMessage(message: Figures__Output): NodeFigures {
     quorum: histogramFromMessage(message.quorum),
     staleReads: message.staleReads.map(staleReadsFromMessage),
     events: message.events.map(eventFromMessage),
+    inboundLinks: message.inboundLinks.map((link) => ({ ...link, from: parseDatacenterId(link.from) })),
   };
 }
 

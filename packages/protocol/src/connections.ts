@@ -4,7 +4,7 @@ import type { ClientId, DatacenterId, Region } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { Configuration } from "@kvorum/raft";
-import type { LinkChange, WanChange } from "@kvorum/wan";
+import type { LinkChange, LinkCounters, WanChange } from "@kvorum/wan";
 import type { AuditCalls } from "./audit-types.ts";
 
 export interface DatacenterAddress {
@@ -208,6 +208,8 @@ export interface NodeFigures {
   readonly eventsDropped: number;
   /** The last reset, by the clock of the events. */
   readonly windowStartedAtMs: number;
+  /** Since the process started; never reset. */
+  readonly inboundLinks: readonly LinkCounters[];
 }
 
 /** What a replica told as it happened (replica-events.ts of replica), at an instant of a clock that a machine's processes share. */

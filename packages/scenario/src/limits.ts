@@ -63,6 +63,11 @@ export const LINK_STAGGER_MS = 100;
 export const LINK_TOLERANCE_MS = 1;
 export const LINK_TOLERANCE_FRACTION = 0.02;
 
+/** A link is full from this utilization on. A queue with a steady state drains now and then, which keeps it below. */
+export const SATURATED_UTILIZATION_PERCENT = 98;
+/** Lag must rise by this much from the first third of a phase to the last: more than jitter and heartbeat timing explain. */
+export const SATURATED_GROWTH_MS_MIN = 100;
+
 /** Between two looks at how late this machine wakes a sleeper, in ms: twenty a second cost it nothing. */
 export const WAKE_INTERVAL_MS = 50;
 /**

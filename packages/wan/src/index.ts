@@ -32,5 +32,5 @@ export {
 } from "./topology.ts";
 export { withDatacenter, withoutDatacenter } from "./topology-change.ts";
 export { type TopologyInput, topologySchema } from "./topology-schema.ts";
-export { WanModel, type WanModelOptions } from "./wan-model.ts";
+export { type LinkCounters, WanModel, type WanModelOptions } from "./wan-model.ts";
 export { parseYamlFile, type YamlFile } from "./yaml-file.ts";

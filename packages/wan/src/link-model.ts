@@ -75,6 +75,11 @@ export class LinkModel {
   #losses: Prng;
   /** Until when the link is busy sending what came before. */
   #busyUntilMs = Number.NEGATIVE_INFINITY;
+  /** Of all messages accepted so far, including those still queued. */
+  #acceptedBytes = 0;
+  #acceptedMs = 0;
+  /** The last finite bandwidth at which a message was accepted. */
+  #queuedBytesPerSecond = 0;
   #jitterIntervalIndex = Number.NEGATIVE_INFINITY;
   /** A draw of the standard normal distribution, and the spike, that hold in this interval. */
   #bodyNormal = 0;
@@ -88,6 +93,13 @@ export class LinkModel {
 
   get conditions(): LinkConditions {
     return this.#conditions;
+  }
+
+  /** What the link has sent so far, and for how long it was sending. */
+  counters(nowMs: number): { readonly bytes: number; readonly busyMs: number } {
+    const queuedMs = Math.max(0, this.#busyUntilMs - nowMs);
+    const queuedBytes = Math.round((queuedMs * this.#queuedBytesPerSecond) / 1e3);
+    return { bytes: Math.max(0, this.#acceptedBytes - queuedBytes), busyMs: Math.max(0, this.#acceptedMs - queuedMs) };
   }
 
   /** New conditions for everything sent from now on; what is under way arrives as it was going to. */
@@ -118,6 +130,11 @@ export class LinkModel {
     }
     const leftAtMs = startsAtMs + (message.sizeBytes / this.#conditions.bandwidthBytesPerSecond) * 1e3;
     this.#busyUntilMs = leftAtMs;
+    this.#acceptedBytes += message.sizeBytes;
+    this.#acceptedMs += leftAtMs - startsAtMs;
+    if (Number.isFinite(this.#conditions.bandwidthBytesPerSecond)) {
+      this.#queuedBytesPerSecond = this.#conditions.bandwidthBytesPerSecond;
+    }
     const retransmissionMs = this.#drawRetransmissionMs(message.sizeBytes);
     if (retransmissionMs === null) {
       return { kind: "dropped", reason: "loss" };

@@ -1,6 +1,6 @@
 // The WAN of a topology: every directed link between datacenters, and between clients and datacenters, with the changes
 // in force. Pure: the emulated WAN of the transport and the simulator's network both ask it when a message arrives.
-import { createPrng, KvorumError, type Prng } from "@kvorum/base";
+import { createPrng, type DatacenterId, KvorumError, type Prng } from "@kvorum/base";
 import { ActiveChanges } from "./active-changes.ts";
 import { createLatencyMatrix, type LinkFigures } from "./latency-matrix.ts";
 import type { LinkChange, WanChange } from "./link-change.ts";
@@ -25,6 +25,14 @@ export interface WanModelOptions {
   /** Fixes the draws of every link. A link's draws do not depend on the traffic of the others. */
   readonly seed: number;
   readonly enabled: boolean;
+}
+
+/** Totals of a directed link. */
+export interface LinkCounters {
+  readonly from: DatacenterId;
+  readonly bytes: number;
+  /** Time spent sending; its increase per ms is the link's utilization. */
+  readonly busyMs: number;
 }
 
 interface ModelledLink {
@@ -91,6 +99,13 @@ export class WanModel {
   networkRttMs({ from, to }: LinkEnds): number {
     const links = [this.#links.get(from)?.get(to), this.#links.get(to)?.get(from)];
     return links.reduce((sumMs, link) => sumMs + (link?.model.conditions.oneWayMs ?? 0), 0);
+  }
+
+  /** The counters of the links from every other datacenter to this one. */
+  inboundCounters(to: DatacenterId, nowMs: number): readonly LinkCounters[] {
+    return datacentersOf(this.#topology)
+      .filter((from) => from !== to)
+      .map((from) => ({ from, ...this.link({ from, to }).counters(nowMs) }));
   }
 
   /**

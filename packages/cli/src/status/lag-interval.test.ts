@@ -10,7 +10,7 @@ class Node {
 
   take(reset = false): NodeFigures {
     const place = { datacenter: parseDatacenterId("asia-southeast1-a"), region: parseRegion("asia-southeast1") };
-    return { ...place, ...this.figures.take({ reset }) };
+    return { ...place, ...this.figures.take({ reset }), inboundLinks: [] };
   }
 }
 

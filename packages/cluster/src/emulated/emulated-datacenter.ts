@@ -11,7 +11,7 @@ import {
   type Region,
 } from "@kvorum/base";
 import type { VerdictObserver } from "@kvorum/figures";
-import type { SentMessages } from "@kvorum/protocol";
+import type { NodeFigures, SentMessages } from "@kvorum/protocol";
 import type {
   Branch,
   CommitRecord,
@@ -148,6 +148,10 @@ export class EmulatedDatacenter {
   /** What forced failovers left behind and it keeps; none while no process runs. */
   get branches(): readonly Branch[] {
     return this.#process?.stores.branches.list() ?? [];
+  }
+
+  get inboundLinks(): NodeFigures["inboundLinks"] {
+    return this.#options.network.inboundCounters(this.id);
   }
 
   /** The round trip that the links to and from another datacenter are to have now, in ms. */

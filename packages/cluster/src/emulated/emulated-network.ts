@@ -4,7 +4,15 @@ import { createInstantMs, createPrng, type DatacenterId, type Prng, type Region 
 import { flowKindOf } from "@kvorum/figures";
 import type { Clock, PeerMessage, PeerTransport } from "@kvorum/replica";
 import { MemoryNetwork, messageBytes } from "@kvorum/transport";
-import { type LinkChange, type LinkFlow, type LinkMessage, type Topology, type WanChange, WanModel } from "@kvorum/wan";
+import {
+  type LinkChange,
+  type LinkCounters,
+  type LinkFlow,
+  type LinkMessage,
+  type Topology,
+  type WanChange,
+  WanModel,
+} from "@kvorum/wan";
 import type { ClusterListener } from "./cluster-listener.ts";
 import { CLIENT_MESSAGE_BYTES } from "./limits.ts";
 import type { TrafficObserver } from "./traffic.ts";
@@ -123,6 +131,10 @@ export class EmulatedNetwork {
   /** @throws KvorumError invalid_argument — an unknown place */
   configuredRttMs(from: string, to: string): number {
     return this.#wan.configuredRttMs({ from, to });
+  }
+
+  inboundCounters(to: DatacenterId): readonly LinkCounters[] {
+    return this.#wan.inboundCounters(to, this.#options.clock.now());
   }
 
   /** In either direction. */

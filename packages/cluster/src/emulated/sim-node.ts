@@ -57,7 +57,7 @@ export function createNode(
     status: async () => ({ ...mustAnswer(), uptimeMs: observed.uptimeMs }),
     takeFigures: async (options) => {
       mustAnswer();
-      return { datacenter, region, ...metrics().figures.take(options) };
+      return { datacenter, region, ...metrics().figures.take(options), inboundLinks: observed.inboundLinks };
     },
     traceEntries: async (indexes) => {
       mustAnswer();

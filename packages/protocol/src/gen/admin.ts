@@ -38,6 +38,7 @@ import type { InspectQueueRequest as _kvorum_v1_InspectQueueRequest, InspectQueu
 import type { InspectQueueResponse as _kvorum_v1_InspectQueueResponse, InspectQueueResponse__Output as _kvorum_v1_InspectQueueResponse__Output } from './kvorum/v1/InspectQueueResponse.ts';
 import type { LineageStep as _kvorum_v1_LineageStep, LineageStep__Output as _kvorum_v1_LineageStep__Output } from './kvorum/v1/LineageStep.ts';
 import type { LinkChange as _kvorum_v1_LinkChange, LinkChange__Output as _kvorum_v1_LinkChange__Output } from './kvorum/v1/LinkChange.ts';
+import type { LinkCounters as _kvorum_v1_LinkCounters, LinkCounters__Output as _kvorum_v1_LinkCounters__Output } from './kvorum/v1/LinkCounters.ts';
 import type { LinkMeasurement as _kvorum_v1_LinkMeasurement, LinkMeasurement__Output as _kvorum_v1_LinkMeasurement__Output } from './kvorum/v1/LinkMeasurement.ts';
 import type { ListBranchesRequest as _kvorum_v1_ListBranchesRequest, ListBranchesRequest__Output as _kvorum_v1_ListBranchesRequest__Output } from './kvorum/v1/ListBranchesRequest.ts';
 import type { ListBranchesResponse as _kvorum_v1_ListBranchesResponse, ListBranchesResponse__Output as _kvorum_v1_ListBranchesResponse__Output } from './kvorum/v1/ListBranchesResponse.ts';
@@ -117,6 +118,7 @@ export interface ProtoGrpcType {
       InspectQueueResponse: MessageTypeDefinition<_kvorum_v1_InspectQueueResponse, _kvorum_v1_InspectQueueResponse__Output>
       LineageStep: MessageTypeDefinition<_kvorum_v1_LineageStep, _kvorum_v1_LineageStep__Output>
       LinkChange: MessageTypeDefinition<_kvorum_v1_LinkChange, _kvorum_v1_LinkChange__Output>
+      LinkCounters: MessageTypeDefinition<_kvorum_v1_LinkCounters, _kvorum_v1_LinkCounters__Output>
       LinkMeasurement: MessageTypeDefinition<_kvorum_v1_LinkMeasurement, _kvorum_v1_LinkMeasurement__Output>
       ListBranchesRequest: MessageTypeDefinition<_kvorum_v1_ListBranchesRequest, _kvorum_v1_ListBranchesRequest__Output>
       ListBranchesResponse: MessageTypeDefinition<_kvorum_v1_ListBranchesResponse, _kvorum_v1_ListBranchesResponse__Output>

@@ -2,7 +2,14 @@
 import { ERROR_CODES } from "@kvorum/base";
 import { z } from "zod";
 import { durationText, nameText } from "../common-schema.ts";
-import { EXPOSURE_FIGURES, OUTAGE_FIGURES, REGION_COUNTS, REGION_FIGURES, RUN_FIGURES } from "../report/figures.ts";
+import {
+  EXPOSURE_FIGURES,
+  LINK_FIGURES,
+  OUTAGE_FIGURES,
+  REGION_COUNTS,
+  REGION_FIGURES,
+  RUN_FIGURES,
+} from "../report/figures.ts";
 
 function namesOf<Figure extends string>(table: Readonly<Record<Figure, unknown>>): readonly Figure[] {
   return Object.keys(table) as Figure[];
@@ -74,6 +81,18 @@ const exposureExpectation = z
   })
   .readonly();
 
+const linkExpectation = z
+  .strictObject({
+    figure: z
+      .enum(namesOf(LINK_FIGURES))
+      .describe("traffic between datacenters; of several links the sum of bytes, or the highest utilization"),
+    from: z.string().describe("a datacenter, or a region with datacenters"),
+    to: z.string().describe("a datacenter, or a region with datacenters"),
+    phase: regionFields.phase,
+    ...boundFields,
+  })
+  .readonly();
+
 const errorExpectation = z
   .strictObject({
     figure: z.literal("operations.errors").describe("operations that failed with one code"),
@@ -114,6 +133,7 @@ export const expectationSchema = z
     countExpectation,
     visibilityExpectation,
     exposureExpectation,
+    linkExpectation,
     errorExpectation,
     workloadExpectation,
     outageExpectation,

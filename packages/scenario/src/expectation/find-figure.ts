@@ -3,20 +3,31 @@ import {
   distributionOf,
   EXPOSURE_FIGURES,
   isMeasured,
+  LINK_FIGURES,
   largest,
   OUTAGE_FIGURES,
   REGION_COUNTS,
   RUN_FIGURES,
 } from "../report/figures.ts";
 import type { RegionFigures } from "../report/region-schema.ts";
-import type { Report } from "../report/report.ts";
+import type { LinkRow, LinkTraffic, Report } from "../report/report.ts";
 import type { ExposurePoint } from "../report/series-schema.ts";
 import type { Expectation } from "./expectation-schema.ts";
 
 /** The parts of a report that figures are taken from. */
 export type JudgedReport = Pick<
   Report,
-  "regions" | "phases" | "durability" | "outages" | "failovers" | "workloads" | "series" | "quorumMs"
+  | "regions"
+  | "phases"
+  | "durability"
+  | "outages"
+  | "failovers"
+  | "workloads"
+  | "series"
+  | "quorumMs"
+  | "links"
+  | "saturation"
+  | "topology"
 >;
 
 type ExpectationAbout<Figure> = Extract<Expectation, { readonly figure: Figure }>;
@@ -32,6 +43,10 @@ export function findFigure(expectation: Expectation, report: JudgedReport): numb
   }
   if (isAbout(EXPOSURE_FIGURES, expectation)) {
     return largest(exposureIn(report, expectation).map(EXPOSURE_FIGURES[expectation.figure]));
+  }
+  if (isAbout(LINK_FIGURES, expectation)) {
+    const links = linksIn(report, expectation);
+    return links.length === 0 ? null : LINK_FIGURES[expectation.figure](links);
   }
   if (isAbout(OUTAGE_FIGURES, expectation)) {
     const { figure, fault } = expectation;
@@ -87,6 +102,20 @@ function visibleShare({ region, after }: ExpectationAbout<"visibleShare">, repor
   }
   const share = row.cdf.timeToVisibleMs?.findLast(([atMs]) => atMs <= after)?.[1] ?? 0;
   return (share * seen) / probes;
+}
+
+function linksIn(
+  { links, phases, topology }: JudgedReport,
+  { from, to, phase }: ExpectationAbout<keyof typeof LINK_FIGURES>,
+): readonly (LinkRow | LinkTraffic)[] {
+  const isIn = (end: string, place: string): boolean =>
+    end === place ||
+    topology.regions.some(
+      ({ region, datacenters }) => region === place && datacenters.some(({ datacenter }) => datacenter === end),
+    );
+  const all: readonly (LinkRow | LinkTraffic)[] =
+    phase === undefined ? links : (phases.find(({ name }) => name === phase)?.links ?? []);
+  return all.filter((link) => link.bytes !== undefined && isIn(link.from, from) && isIn(link.to, to));
 }
 
 function exposureIn(

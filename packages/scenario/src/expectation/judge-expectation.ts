@@ -133,6 +133,7 @@ function unitTextOf(expectation: Expectation): string {
 function nameOf(expectation: Expectation): string {
   const parts = [
     "region" in expectation ? expectation.region : undefined,
+    "from" in expectation ? `${expectation.from} → ${expectation.to}` : undefined,
     "phase" in expectation && expectation.phase !== undefined ? `in ${expectation.phase}` : undefined,
     expectation.figure === "workload" ? `${expectation.workload} ${expectation.count}` : expectation.figure,
     "code" in expectation ? expectation.code : undefined,

@@ -17,6 +17,8 @@ export interface ClusterSamplerOptions {
 }
 
 export class ClusterSampler {
+  /** The leader's commit index at each sample. */
+  readonly commits: { readonly atMs: number; readonly index: number }[] = [];
   readonly #options: ClusterSamplerOptions;
   readonly #lookout: Lookout;
   readonly #replicas = new Map<DatacenterId, WorstPoints<ReplicaPoint>>();
@@ -53,6 +55,9 @@ export class ClusterSampler {
   }
 
   #note(sight: Sight, atMs: number): void {
+    if (sight.leader !== null) {
+      this.commits.push({ atMs, index: sight.leader.commitIndex });
+    }
     for (const [datacenter, series] of this.#replicas) {
       series.note(replicaPoint(sight, datacenter, atMs));
     }

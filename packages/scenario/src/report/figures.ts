@@ -2,7 +2,7 @@
 // comparison of runs and expectations read it here. Almost every name is the place in report.json; docs/measurements.md defines each.
 import type { Distribution } from "@kvorum/figures";
 import type { RegionFigures, RegionRow } from "./region-schema.ts";
-import type { Report } from "./report.ts";
+import type { LinkRow, LinkTraffic, Report } from "./report.ts";
 import type { ExposurePoint } from "./series-schema.ts";
 import type { Outage } from "./story-schema.ts";
 
@@ -156,6 +156,13 @@ export const EXPOSURE_FIGURES = {
   "rpoExposure.ageMs": ({ ageMs }) => ageMs,
 } satisfies Readonly<Record<string, (point: ExposurePoint) => number | null>>;
 
+/** Of the links from one place to another: their sum, or the busiest. */
+export const LINK_FIGURES = {
+  "link.bytes": (links) => links.reduce((sum, { bytes = 0 }) => sum + bytes, 0),
+  "link.bytesPerSecond": (links) => links.reduce((sum, { bytesPerSecond = 0 }) => sum + bytesPerSecond, 0),
+  "link.utilizationPercent": (links) => largest(links.map(({ utilizationPercent = 0 }) => utilizationPercent)),
+} satisfies Readonly<Record<string, (links: readonly (LinkRow | LinkTraffic)[]) => number | null>>;
+
 /** How long nobody could write: of several outages the worst. One that never ended is as long as any bound can be. */
 export const OUTAGE_FIGURES = {
   "outages.count": (outages) => outages.length,
@@ -178,7 +185,11 @@ export const RUN_FIGURES = {
     largest(failovers.map(({ certificate }) => certificate?.oldestAgeMs ?? null)),
   "quorumMs.p50": ({ quorumMs }) => (isMeasured(quorumMs) ? quorumMs.p50 : null),
   "quorumMs.p99": ({ quorumMs }) => (isMeasured(quorumMs) ? quorumMs.p99 : null),
-} satisfies Readonly<Record<string, (run: Pick<Report, "durability" | "failovers" | "quorumMs">) => number | null>>;
+  "saturation.count": ({ saturation = [] }) => saturation.length,
+  "saturation.lagGrowthMsPerSecond": ({ saturation = [] }) => saturation[0]?.lagGrowthMsPerSecond ?? 0,
+} satisfies Readonly<
+  Record<string, (run: Pick<Report, "durability" | "failovers" | "quorumMs" | "saturation">) => number | null>
+>;
 
 /** Of what is known; null when nothing is. */
 export function largest(values: readonly (number | null)[]): number | null {

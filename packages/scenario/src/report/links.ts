@@ -3,6 +3,7 @@
 import { type ClusterClock, type ClusterNode, liveClock } from "@kvorum/cluster";
 import type { LinkMeasurement } from "@kvorum/protocol";
 import {
+  BUSY_WAKE_DELAY_MS,
   LINK_ATTEMPTS_MAX,
   LINK_RETRY_PAUSE_MS,
   LINK_SAMPLES,
@@ -67,6 +68,23 @@ export async function measureLinks(
   return [...rows.entries()].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, row]) => row);
 }
 
+/** Measures once more from every datacenter with a link that is off. One that does not respond keeps its rows. */
+export async function remeasureLinks(
+  nodes: readonly (Measurer & Pick<ClusterNode, "datacenter">)[],
+  options: { readonly links: readonly LinkRow[]; readonly clock: ClusterClock; readonly signal: AbortSignal },
+): Promise<readonly LinkRow[]> {
+  const rows = new Map(options.links.map((link) => [keyOf(link), link]));
+  const off = options.signal.aborted ? [] : options.links.filter((link) => !isLinkTrue(link));
+  const suspects = nodes
+    .filter(({ datacenter }) => off.some(({ from }) => from === datacenter))
+    .map((node): Measurer => ({ measureLinks: (request) => node.measureLinks(request).catch(() => []) }));
+  const measured = (await measureStaggered(suspects, options)).flatMap(({ links }) => links);
+  for (const link of measured.filter((one) => one.measuredRttMs !== null && rows.has(keyOf(one)))) {
+    settleRow(rows, link);
+  }
+  return [...rows.values()];
+}
+
 async function measureStaggered(
   nodes: readonly Measurer[],
   { clock, signal }: { readonly clock: ClusterClock; readonly signal: AbortSignal },
@@ -81,10 +99,14 @@ async function measureStaggered(
   );
 }
 
-/** The check that marks a run whose links are not what they claim. @param busy why they may only seem so; null: they do not */
-export function linksCheck(links: readonly LinkRow[], busy: string | null): Check {
+/** Fails when a link is wrongly emulated; inconclusive when scheduling noise explains every link that is off. */
+export function linksCheck(
+  links: readonly LinkRow[],
+  { mode, busy }: { readonly mode: "live" | "sim"; readonly busy: string | null },
+): Check {
   const off = links.filter((link) => !isLinkTrue(link));
-  const [worst] = off.toSorted((a, b) => distanceMsOf(b) - distanceMsOf(a));
+  const wrong = mode === "sim" ? off : off.filter((link) => !isSchedulingNoise(link, busy !== null));
+  const [worst] = (wrong.length > 0 ? wrong : off).toSorted((a, b) => distanceMsOf(b) - distanceMsOf(a));
   const check = {
     name:
       links.length > 0 && links.every(isLinkReal)
@@ -97,13 +119,21 @@ export function linksCheck(links: readonly LinkRow[], busy: string | null): Chec
         : `${off.length} of ${links.length} are off, such as ${worst.from} to ${worst.to}: ` +
           `configured ${worst.configuredRttMs} ms, measured ${worst.measuredRttMs ?? "nothing"} ms`,
   };
-  const isOnlyLate = worst !== undefined && off.every(isLate);
-  return busy !== null && isOnlyLate ? leaveUnjudged(check, busy) : check;
+  return off.length > 0 && wrong.length === 0
+    ? leaveUnjudged(check, busy ?? "scheduling noise on this machine delayed the round trips of some links")
+    : check;
 }
 
-/** No machine makes a round trip shorter, or loses it. */
-function isLate({ configuredRttMs, measuredRttMs }: LinkRow): boolean {
-  return measuredRttMs !== null && measuredRttMs > configuredRttMs;
+/**
+ * Noise only adds delay, and a different one to each round trip; a wrong delay shifts all of them alike. So the fastest round trip
+ * may exceed the tolerance by no more than the median exceeds the fastest, plus one late wake-up on a busy machine.
+ */
+function isSchedulingNoise({ configuredRttMs, measuredRttMs, fastestRttMs }: LinkRow, isBusy: boolean): boolean {
+  if (measuredRttMs === null || fastestRttMs === undefined || measuredRttMs < configuredRttMs) {
+    return false;
+  }
+  const noiseMs = measuredRttMs - fastestRttMs + (isBusy ? BUSY_WAKE_DELAY_MS : 0);
+  return fastestRttMs - configuredRttMs <= linkToleranceMs(configuredRttMs) + noiseMs;
 }
 
 /** A link that carries nothing is further off than any other. */
@@ -113,7 +143,7 @@ function distanceMsOf({ configuredRttMs, measuredRttMs }: LinkRow): number {
 
 /** Keeps a row that was true before; else takes the new measurement. */
 function settleRow(rows: Map<string, LinkRow>, link: LinkMeasurement): LinkRow {
-  const key = `${link.from} ${link.to}`;
+  const key = keyOf(link);
   const before = rows.get(key);
   if (before !== undefined && isLinkTrue(before)) {
     return before;
@@ -122,8 +152,17 @@ function settleRow(rows: Map<string, LinkRow>, link: LinkMeasurement): LinkRow {
     from: link.from,
     to: link.to,
     configuredRttMs: link.configuredRttMs,
-    measuredRttMs: link.measuredRttMs === null ? null : Math.round(link.measuredRttMs * 1_000) / 1_000,
+    measuredRttMs: link.measuredRttMs === null ? null : roundToMicroseconds(link.measuredRttMs),
   };
-  rows.set(key, row);
+  const fastestRttMs = roundToMicroseconds(Math.min(before?.fastestRttMs ?? Infinity, ...link.roundTripsMs));
+  rows.set(key, isLinkTrue(row) || fastestRttMs === Infinity ? row : { ...row, fastestRttMs });
   return row;
+}
+
+function keyOf({ from, to }: Pick<LinkRow, "from" | "to">): string {
+  return `${from} ${to}`;
+}
+
+function roundToMicroseconds(durationMs: number): number {
+  return Math.round(durationMs * 1_000) / 1_000;
 }

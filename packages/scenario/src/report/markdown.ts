@@ -2,7 +2,15 @@
 import { percentilesCell, staleCell } from "./cells.ts";
 import { columnsFor, distributionOf } from "./figures.ts";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "./report.ts";
-import { durabilityLine, failoverLine, outageLine, regionSentence, staleGroupLine, verdictOf } from "./summary.ts";
+import {
+  durabilityLine,
+  failoverLine,
+  outageLine,
+  regionSentence,
+  saturationWarning,
+  staleGroupLine,
+  verdictOf,
+} from "./summary.ts";
 
 /** Ends with a line break. */
 export function renderMarkdown(report: Report): string {
@@ -10,6 +18,7 @@ export function renderMarkdown(report: Report): string {
     report.checks.filter((check) => outcomeOf(check) === outcome).map(checkLine);
   const sections = [
     `## ${isReportOk(report) ? "✅" : "❌"} ${escapeText(report.title)}: ${verdictOf(report)}`,
+    escapeText(saturationWarning(report)),
     escapeText(report.description),
     report.aborted ? "The run was stopped early; its figures cover what was done until then." : "",
     figuresTable(report),

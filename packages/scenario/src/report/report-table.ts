@@ -7,10 +7,12 @@ import { NO_FRAME } from "./no-frame.ts";
 import type { RegionFigures } from "./region-schema.ts";
 import { outcomeOf, type Report } from "./report.ts";
 import {
+  busiestLinkLine,
   durabilityLine,
   failoverLine,
   outageLine,
   regionSentence,
+  saturationWarning,
   staleGroupLine,
   troublesOf,
   verdictOf,
@@ -42,7 +44,9 @@ type Paint = (style: "bold" | "dim" | "green" | "red" | "yellow", text: string) 
 export function formatReportTable(report: Report, options: ReportTableOptions): string {
   const paint = paintFor(options);
   const columns = Math.max(WRAP_COLUMNS_MIN, options.width);
+  const warning = saturationWarning(report);
   const sections = [
+    warning === "" ? [] : wrap(warning, columns).map((line) => paint("red", line)),
     [
       ...figuresTables(report.regions, paint),
       paint("dim", "p50 / p99 in ms; stale reads as a share of the eventual reads"),
@@ -142,12 +146,14 @@ function storyLines(
 ): readonly string[] {
   const stale = details ? report.staleGroups.filter((group) => group.stale > 0) : [];
   const more = stale.length - STALE_GROUPS_MAX;
+  const link = busiestLinkLine(report);
   const lines = [
     ...report.outages.map((outage) => ["outage", outageLine(outage)]),
     ...report.failovers.map((failover) => ["failover", failoverLine(failover)]),
     ...stale.slice(0, STALE_GROUPS_MAX).map((group) => ["stale", staleGroupLine(group)]),
     ...(more > 0 ? [["stale", `and ${more} more groups of keys: see report.html`]] : []),
     ...(details ? report.workloads.map((workload) => ["workload", workloadLine(workload)]) : []),
+    ...(link === "" ? [] : [["links", link]]),
     ["writes", durabilityLine(report)],
   ];
   return lines.flatMap(([label = "", text = ""]) => {

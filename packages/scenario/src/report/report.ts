@@ -13,6 +13,23 @@ import {
   workloadRowSchema,
 } from "./story-schema.ts";
 
+const trafficFields = {
+  bytes: countOf,
+  bytesPerSecond: countOf,
+  /** Share of the time that the link spent sending. */
+  utilizationPercent: z.number().min(0).max(100),
+};
+
+const linkTrafficSchema = z.strictObject({ from: z.string(), to: z.string(), ...trafficFields });
+export type LinkTraffic = Readonly<z.output<typeof linkTrafficSchema>>;
+
+/** A full link whose receiver falls ever further behind. Its traffic is that of the second half of the phase. */
+const saturationSchema = linkTrafficSchema
+  .omit({ bytes: true })
+  .extend({ phase: z.string(), lagGrowthMsPerSecond: z.number() })
+  .readonly();
+export type Saturation = z.output<typeof saturationSchema>;
+
 const linkSchema = z
   .strictObject({
     from: z.string(),
@@ -20,6 +37,10 @@ const linkSchema = z
     configuredRttMs: ms,
     /** Median; null: nothing came back. */
     measuredRttMs: ms.nullable(),
+    /** Of a link whose median is off: its fastest round trip in any attempt. */
+    fastestRttMs: ms.optional(),
+    /** Of the recorded phases. Absent from the reports of earlier releases. */
+    ...z.object(trafficFields).partial().shape,
   })
   .readonly();
 export type LinkRow = z.output<typeof linkSchema>;
@@ -97,6 +118,7 @@ const phaseSchema = z
     recorded: z.boolean(),
     /** Empty when it was not recorded. Verdicts on reads count in the phase in which they were reached. */
     regions: z.array(regionFiguresSchema).readonly(),
+    links: z.array(linkTrafficSchema.readonly()).readonly().optional(),
   })
   .readonly();
 export type PhaseRow = z.output<typeof phaseSchema>;
@@ -122,6 +144,8 @@ export const reportSchema = z
     command: z.string(),
     topology: topologySchema,
     links: z.array(linkSchema).readonly(),
+    /** Empty: every recorded phase reached a steady state. Absent from the reports of earlier releases. */
+    saturation: z.array(saturationSchema).readonly().optional(),
     regions: z.array(regionSchema).readonly(),
     phases: z.array(phaseSchema).readonly(),
     /** Append to durable in two datacenters, at the leaders. */

@@ -1,10 +1,10 @@
 // The findings as sentences that a person understands at once: what the table and the page say in words.
 
-import { formatCount, formatMoment, formatMs, formatPercent } from "@kvorum/drawing";
+import { formatBytes, formatCount, formatMoment, formatMs, formatNumber, formatPercent } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
 import { isMeasured } from "./figures.ts";
 import type { RegionFigures } from "./region-schema.ts";
-import { outcomeOf, type Report } from "./report.ts";
+import { outcomeOf, type Report, type Saturation } from "./report.ts";
 import type { FailoverRow, Outage, StaleGroup, WorkloadRow } from "./story-schema.ts";
 
 /** One line: whether the run did what its scenario expects. */
@@ -18,6 +18,32 @@ export function verdictOf({ checks }: Report): string {
   }
   const judged = failed === 0 ? `${checks.length - notJudged.length} of ${total} hold` : `${failed} of ${total} failed`;
   return `${judged}, ${notJudged.length} not judged: ${first.notJudged}.`;
+}
+
+/** Stands before every result: without a steady state, lag depends on the length of the run. Empty when there is one. */
+export function saturationWarning({ saturation = [], phases }: Report): string {
+  const [worst, ...others] = saturation;
+  if (worst === undefined) {
+    return "";
+  }
+  const when = phases.filter(({ recorded }) => recorded).length > 1 ? ` in phase ${worst.phase}` : "";
+  const links = new Set(others.map(({ from, to }) => `${from} → ${to}`));
+  links.delete(`${worst.from} → ${worst.to}`);
+  const more = links.size === 0 ? "" : ` Also full: ${[...links].join(", ")}.`;
+  return `No steady state${when}: ${saturationText(worst)}.${more} A longer run would report more lag.`;
+}
+
+export function saturationText({ from, to, lagGrowthMsPerSecond, bytesPerSecond }: Saturation): string {
+  return `lag grows by ${formatNumber(lagGrowthMsPerSecond)} ms per second, and the link ${from} → ${to} is full at ${formatBytes(bytesPerSecond)}/s`;
+}
+
+/** The link with the highest utilization; empty when no traffic was counted. */
+export function busiestLinkLine({ links }: Report): string {
+  const [link] = links.toSorted((a, b) => (b.utilizationPercent ?? 0) - (a.utilizationPercent ?? 0));
+  const { utilizationPercent, bytes = 0, bytesPerSecond = 0 } = link ?? {};
+  return link === undefined || utilizationPercent === undefined
+    ? ""
+    : `busiest ${link.from} → ${link.to}: ${formatPercent(utilizationPercent, 100)} utilized, ${formatBytes(bytesPerSecond)}/s, ${formatBytes(bytes)} in all`;
 }
 
 /** What a client of this region lives with, compared with the primary region; empty when nobody measured anything there. */

@@ -6,6 +6,8 @@ import { createLatencyMatrix, type Topology } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { type JudgedFigures, judgeExpectation } from "../expectation/judge-expectation.ts";
 import { datacentersDurableMinOf, quorumOf } from "../figures/cluster-figures.ts";
+import { findSaturation } from "../figures/find-saturation.ts";
+import { trafficOf } from "../figures/link-sampler.ts";
 import { createPrediction } from "../figures/predict-visibility.ts";
 import { regionFigures, regionRow, type SessionBreaches } from "../figures/region-rows.ts";
 import { visibilityOf } from "../figures/visibility.ts";
@@ -44,8 +46,6 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     ...(findings.busy === null ? {} : { busy: findings.busy }),
     versions: { kvorum: subject.version, node: versions.node },
     command: subject.command,
-    topology: topologyOf(cluster.topology, findings),
-    links: findings.links,
     ...figured,
     consistency: findings.consistency,
     checks: [
@@ -58,6 +58,9 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
 /** Everything that expectations are about. */
 type Figured = Pick<
   Report,
+  | "topology"
+  | "links"
+  | "saturation"
   | "regions"
   | "phases"
   | "quorumMs"
@@ -87,6 +90,13 @@ function figuresOf({ scenario, cluster }: ReportSubject, findings: Findings): Fi
     return regionRow({ recorder: region, figures: all }, { breaches, visibility: visibilityOf(region, predict) });
   });
   return {
+    topology: topologyOf(cluster.topology, findings),
+    links: linkRows(findings),
+    saturation: findSaturation({
+      phases: findings.plan.phases,
+      intervals: findings.linkIntervals,
+      samples,
+    }),
     regions,
     phases: phaseRows(findings),
     quorumMs: quorumOf(all).distribution(),
@@ -116,6 +126,12 @@ function windowsOf({ windows, plan }: Findings, isMeant: (phase: string) => bool
   return windows.filter(({ phase }) => recorded.has(phase) && isMeant(phase)).flatMap(({ figures }) => figures);
 }
 
+function linkRows({ links, linkIntervals, plan }: Findings): Report["links"] {
+  const recorded = new Set(plan.phases.filter((phase) => phase.recorded).map(({ name }) => name));
+  const traffic = trafficOf(linkIntervals.filter(({ phase }) => recorded.has(phase)));
+  return links.map((link) => ({ ...link, ...traffic.find(({ from, to }) => from === link.from && to === link.to) }));
+}
+
 function breachesIn({ stories }: Findings, region: string): SessionBreaches {
   const found = stories.breaches.find((breaches) => breaches.region === region);
   return { readYourWrites: found?.readYourWrites ?? 0, monotonicReads: found?.monotonicReads ?? 0 };
@@ -133,6 +149,7 @@ function phaseRows(findings: Findings): readonly PhaseRow[] {
           .ofPhase(name)
           .map((region) => regionFigures({ recorder: region, figures: windowsOf(findings, (phase) => phase === name) }))
       : [],
+    links: recorded ? trafficOf(findings.linkIntervals.filter(({ phase }) => phase === name)) : [],
   }));
 }
 
@@ -188,7 +205,7 @@ function runChecks(findings: Findings, { durability, faults }: Figured): readonl
       detail: `${acknowledged} acknowledged, ${lost} lost, ${lost - lostUncertified} of them certified${unread}`,
     },
     consistencyCheckOf(findings.consistency),
-    linksCheck(findings.links, findings.busy),
+    linksCheck(findings.links, findings),
     {
       name: "replicas: healed and caught up in the end, every eventual read judged",
       ok: unrest.length === 0,

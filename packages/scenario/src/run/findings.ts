@@ -2,6 +2,7 @@
 
 import type { ClusterNodeStatus } from "@kvorum/cluster";
 import type { ClusterSampler } from "../figures/cluster-sampler.ts";
+import type { LinkInterval } from "../figures/link-sampler.ts";
 import type { AvailabilitySample } from "../probe/availability-probe.ts";
 import type { AcknowledgedWrites, MissingWrites } from "../recording/acknowledged-writes.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
@@ -24,6 +25,7 @@ export interface Findings {
   /** Before the load. */
   readonly statuses: readonly ClusterNodeStatus[];
   readonly links: readonly LinkRow[];
+  readonly linkIntervals: readonly LinkInterval[];
   readonly recorder: RunRecorder;
   readonly windows: readonly FigureWindow[];
   /** What kept the cluster from coming to rest, and what could not be healed. */
@@ -36,7 +38,7 @@ export interface Findings {
   readonly availability: readonly AvailabilitySample[] | null;
   readonly faults: readonly FaultRow[];
   readonly failovers: readonly FailoverRow[];
-  readonly samples: Pick<ClusterSampler, "replicas" | "exposure">;
+  readonly samples: Pick<ClusterSampler, "replicas" | "exposure" | "commits">;
   readonly stories: Stories;
   readonly notes: StageNotes;
 }

@@ -4,12 +4,13 @@ import { createPrng, KvorumError } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
 import type { Cluster, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
 import { ClusterSampler } from "../figures/cluster-sampler.ts";
+import { LinkSampler } from "../figures/link-sampler.ts";
 import { WakeDelays } from "../figures/wake-delays.ts";
 import { AUDIT_EXAMPLES_MAX, IN_FLIGHT_MAX } from "../limits.ts";
 import { isAbandoned } from "../recording/abandoned-branches.ts";
 import { ClusterMonitor } from "../recording/cluster-monitor.ts";
 import { RunRecorder } from "../recording/run-recorder.ts";
-import { measureLinks } from "../report/links.ts";
+import { measureLinks, remeasureLinks } from "../report/links.ts";
 import type { Report } from "../report/report.ts";
 import { planRun, type RunPlan } from "../schema/run-plan.ts";
 import { checkScenarioRegions } from "../schema/scenario-regions.ts";
@@ -71,6 +72,7 @@ class Run {
   readonly #participants: Participants;
   readonly #timeline: Timeline;
   readonly #sampler: ClusterSampler;
+  readonly #linkSampler: LinkSampler;
   readonly #windows: FigureWindows;
   readonly #notes = new StageNotes();
   readonly #ticker: ProgressTicker;
@@ -104,6 +106,7 @@ class Run {
       random: createPrng(this.#seed, "timeline"),
     });
     this.#sampler = new ClusterSampler({ cluster: this.#cluster, plan: this.#plan });
+    this.#linkSampler = new LinkSampler(this.#cluster);
     this.#ticker = this.#createTicker();
     this.#wakeDelays = new WakeDelays(this.#cluster.clock);
   }
@@ -136,7 +139,7 @@ class Run {
     const { nodes, clock } = this.#cluster;
     this.#ticker.enter("links");
     const statuses = await Promise.all(nodes.map(statusOf));
-    const links = await measureLinks(nodes, { clock, signal: this.#signal });
+    const linksBefore = await measureLinks(nodes, { clock, signal: this.#signal });
     this.#ticker.enter("clients");
     const start = (await this.#findLog()).status;
     const unrest = await this.#exercise(start);
@@ -145,6 +148,8 @@ class Run {
     const log = this.#monitor.finalLog(node, end);
     const hasAdversary =
       this.#options.scenario.adversaryMs !== null || statuses.some(({ adversaryBoundMs }) => adversaryBoundMs !== null);
+    // Warm code and another moment: what delayed the first measurements may have passed.
+    const links = await remeasureLinks(nodes, { clock, signal: this.#signal, links: linksBefore });
     const { writes, drivers, availability } = this.#participants;
     return {
       startedAt,
@@ -155,6 +160,7 @@ class Run {
       plan: this.#plan,
       statuses,
       links,
+      linkIntervals: this.#linkSampler.intervals,
       recorder: this.#recorder,
       windows: this.#windows.all,
       unrest,
@@ -196,7 +202,7 @@ class Run {
     const { scenario, play } = this.#options;
     const { clock } = this.#cluster;
     await this.#cluster.setAdversary(scenario.adversaryMs);
-    await this.#windows.reset();
+    await Promise.all([this.#windows.reset(), this.#linkSampler.sample(null)]);
     const originAtMs = clock.nowMs();
     this.#recorder.begin(originAtMs);
     this.#timeline.begin(originAtMs);
@@ -208,6 +214,7 @@ class Run {
     this.#ticker.enter("load");
     const parts = [
       this.#passPhases(originAtMs),
+      this.#sampleLinks(originAtMs),
       ...this.#workloads(originAtMs),
       ...this.#probes(originAtMs),
       ...(play === undefined ? [] : [play(createStage({ ...this.#stageParts(), originAtMs }))]),
@@ -270,6 +277,21 @@ class Run {
       }
       if (position < this.#plan.phases.length - 1) {
         await this.#windows.close(phase.name);
+      }
+    }
+  }
+
+  async #sampleLinks(originAtMs: number): Promise<void> {
+    for (const { name, fromMs, durationMs } of this.#plan.phases) {
+      for (const [half, endMs] of [
+        ["first", durationMs / 2],
+        ["second", durationMs],
+      ] as const) {
+        if (this.#signal.aborted) {
+          return;
+        }
+        await this.#cluster.clock.sleepUntil(originAtMs + fromMs + endMs, this.#signal);
+        await this.#linkSampler.sample({ phase: name, half });
       }
     }
   }

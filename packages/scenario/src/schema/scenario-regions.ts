@@ -36,6 +36,11 @@ export function findRegionProblems(scenario: Scenario, topology: Topology): read
     ...problemsOf(clientRegionsIn(scenario), { kind: "region", known: regions, topology }),
     ...problemsOf(serverRegionsIn(scenario), { kind: "region with datacenters", known: withDatacenters, topology }),
     ...problemsOf(randomTargetsIn(scenario), { kind: "datacenter", known: datacentersOf(topology), topology }),
+    ...problemsOf(linkEndsIn(scenario), {
+      kind: "datacenter or region with datacenters",
+      known: [...withDatacenters, ...datacentersOf(topology)],
+      topology,
+    }),
     ...problemsOf(faultPlacesIn(scenario, endsOf), { kind: "place", known: places, topology }),
     ...problemsOf(faultPlacesIn(scenario, targetsOf), {
       kind: "place with datacenters",
@@ -73,6 +78,14 @@ function clientRegionsIn({ workloads, probes, expectations }: Scenario): readonl
 
 function serverRegionsIn({ timeline }: Scenario): readonly Named[] {
   return timeline.flatMap((step, i) => under(["timeline", i], regionsOfStep(step)));
+}
+
+function linkEndsIn({ expectations }: Scenario): readonly Named[] {
+  return expectations.flatMap((expectation, i) =>
+    "from" in expectation
+      ? under(["expectations", i], [...named(expectation.from, "from"), ...named(expectation.to, "to")])
+      : [],
+  );
 }
 
 function randomTargetsIn({ timeline }: Scenario): readonly Named[] {

@@ -83,7 +83,11 @@ function lyingNode(node: ClusterNode, lies: Lies): ClusterNode {
       measured += 1;
       const links = await node.measureLinks(options);
       const errorMs = measured <= linkErrorTimes ? linkErrorMs : 0;
-      return links.map((link) => ({ ...link, measuredRttMs: (link.measuredRttMs ?? 0) + errorMs }));
+      return links.map((link) => ({
+        ...link,
+        measuredRttMs: (link.measuredRttMs ?? 0) + errorMs,
+        roundTripsMs: link.roundTripsMs.map((ms) => ms + errorMs),
+      }));
     },
     readCommits: async function* (range) {
       for await (const batch of node.readCommits(range)) {

@@ -4,6 +4,7 @@ import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import {
   datacentersOf,
   type LinkChange,
+  type LinkCounters,
   type LinkEnds,
   type Topology,
   type WanChange,
@@ -73,6 +74,7 @@ export interface EmulatedWan {
   configuredRttMs(from: string, to: string): number;
   /** The same from a place to here, without what datacenters take to answer; 0 for a place that the topology does not know. */
   networkRttMs(from: string): number;
+  inboundCounters(): readonly LinkCounters[];
   /**
    * Gives a datacenter that joins its links. Repeating it changes nothing.
    * @throws KvorumError invalid_argument, invalid_config — as withDatacenter of @kvorum/wan does
@@ -141,6 +143,7 @@ export function createEmulatedWan(options: EmulatedWanOptions): EmulatedWan {
     configure: (change) => model.configure(change),
     configuredRttMs: (from, to) => model.configuredRttMs({ from, to }),
     networkRttMs: (from) => model.networkRttMs({ from, to: local }),
+    inboundCounters: () => model.inboundCounters(local, timers.now()),
     addDatacenter: (member) => changeTopology(withDatacenter(model.topology, member)),
     removeDatacenter: (datacenter) => changeTopology(withoutDatacenter(model.topology, datacenter)),
     close: () => queue.clear(),

@@ -235,6 +235,7 @@ function createFakeAdmin(): AdminHandlers {
       events: [{ atMs: 12.5, name: "leadership_won", details: { term: 3 } }],
       eventsDropped: 1,
       windowStartedAtMs: 10,
+      inboundLinks: [{ from: DATACENTER, bytes: 4_000, busyMs: 2.5 }],
     }),
     traceEntries: (indexes) => ({
       datacenter: DATACENTER,

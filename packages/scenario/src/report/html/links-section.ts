@@ -1,5 +1,5 @@
-// Links measured against configured: every directed pair of datacenters, as a matrix.
-import { type Markup, markup, ScrollArea } from "@kvorum/drawing";
+// The busiest links, and round trips measured against configured for every directed pair of datacenters.
+import { formatBytes, formatPercent, type Markup, markup, ScrollArea } from "@kvorum/drawing";
 import { isLinkTrue } from "../links.ts";
 import type { LinkRow, Report } from "../report.ts";
 import { figure } from "./figure.ts";
@@ -7,12 +7,15 @@ import { figure } from "./figure.ts";
 /** Datacenters whose matrix fits on a sheet of paper. */
 const PLACES_ON_PAPER_MAX = 8;
 
+const BUSIEST_LINKS_MAX = 8;
+
 export function linksSection(report: Report): Markup | null {
   if (report.links.length === 0) {
     return null;
   }
   const places = [...new Set(report.links.flatMap(({ from, to }) => [from, to]))];
-  return markup`<p class="note">Round trips in ms through the real data path, from the datacenter on the left to the one above: the median before the load began, and below it what is configured. Tolerance: max(1 ms, 2 %).</p>
+  return markup`${trafficTable(report.links)}
+<p class="note">Round trips in ms through the real data path, from the datacenter on the left to the one above: the median before the load began, and below it what is configured. Tolerance: max(1 ms, 2 %).</p>
 ${ScrollArea({
   name: "Links between datacenters",
   children: markup`<table class="matrix ${places.length > PLACES_ON_PAPER_MAX ? "wide" : ""}">
@@ -22,6 +25,29 @@ ${ScrollArea({
   )}</tbody>
 </table>`,
 })}`;
+}
+
+function trafficTable(links: readonly LinkRow[]): Markup | null {
+  const rows = links
+    .flatMap(({ from, to, bytes = 0, bytesPerSecond = 0, utilizationPercent }, i) =>
+      utilizationPercent === undefined
+        ? []
+        : { from, to, bytes, bytesPerSecond, utilizationPercent, path: `links[${i}]` },
+    )
+    .toSorted((a, b) => b.utilizationPercent - a.utilizationPercent)
+    .slice(0, BUSIEST_LINKS_MAX)
+    .map(
+      ({ from, to, bytes, bytesPerSecond, utilizationPercent, path }) => markup`<tr><th scope="row">${from} → ${to}</th>
+<td>${figure({ path: `${path}.utilizationPercent`, value: utilizationPercent, text: formatPercent(utilizationPercent, 100) })}</td>
+<td>${figure({ path: `${path}.bytesPerSecond`, value: bytesPerSecond, text: `${formatBytes(bytesPerSecond)}/s` })}</td>
+<td>${figure({ path: `${path}.bytes`, value: bytes, text: formatBytes(bytes) })}</td></tr>`,
+    );
+  return rows.length === 0
+    ? null
+    : ScrollArea({
+        name: "Busiest links",
+        children: markup`<table><thead><tr><th>busiest links</th><th>utilization</th><th>rate</th><th>sent</th></tr></thead><tbody>${rows}</tbody></table>`,
+      });
 }
 
 function linkCell(links: readonly LinkRow[], from: string, to: string): Markup {

@@ -71,7 +71,10 @@ const SECTIONS: readonly PageSection[] = [
     word: "links",
     title: "Links",
     render: linksSection,
-    fold: { about: "round trips, measured against configured", isOpen: ({ links }) => !links.every(isLinkTrue) },
+    fold: {
+      about: "traffic, and round trips measured against configured",
+      isOpen: ({ links, saturation = [] }) => saturation.length > 0 || !links.every(isLinkTrue),
+    },
   },
   {
     id: "map",

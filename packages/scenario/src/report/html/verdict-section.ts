@@ -1,7 +1,7 @@
 // The top of the page: what the run was, whether it did what was expected of it, and each expectation with what was found.
 import { formatMs, type Markup, markup } from "@kvorum/drawing";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "../report.ts";
-import { verdictOf } from "../summary.ts";
+import { saturationWarning, verdictOf } from "../summary.ts";
 import { figure } from "./figure.ts";
 
 /** As each is shown and read aloud, in this order. */
@@ -16,9 +16,11 @@ const OUTCOMES: Readonly<
 /** Title, verdict, story, and in a line what kind of run it was. */
 export function headerSection(report: Report): Markup {
   const ok = isReportOk(report);
+  const warning = saturationWarning(report);
   return markup`<header>
 <p class="eyebrow">kvorum scenario report</p>
 <h1>${report.title}</h1>
+${warning === "" ? null : markup`<p class="warning">${warning}</p>`}
 <p class="verdict ${ok ? "good" : "bad"}"><span aria-hidden="true">${ok ? "✓" : "✗"}</span> ${verdictOf(report)}</p>
 ${report.aborted ? markup`<p class="note">The run was stopped early; its figures cover what was done until then.</p>` : null}
 <p class="lede">${report.description}</p>

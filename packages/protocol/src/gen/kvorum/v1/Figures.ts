@@ -3,6 +3,7 @@
 import type { Histogram as _kvorum_v1_Histogram, Histogram__Output as _kvorum_v1_Histogram__Output } from '../../kvorum/v1/Histogram.ts';
 import type { StaleReadFigures as _kvorum_v1_StaleReadFigures, StaleReadFigures__Output as _kvorum_v1_StaleReadFigures__Output } from '../../kvorum/v1/StaleReadFigures.ts';
 import type { NodeEvent as _kvorum_v1_NodeEvent, NodeEvent__Output as _kvorum_v1_NodeEvent__Output } from '../../kvorum/v1/NodeEvent.ts';
+import type { LinkCounters as _kvorum_v1_LinkCounters, LinkCounters__Output as _kvorum_v1_LinkCounters__Output } from '../../kvorum/v1/LinkCounters.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Figures {
@@ -20,6 +21,7 @@ export interface Figures {
   'events'?: (_kvorum_v1_NodeEvent)[];
   'eventsDropped'?: (number | string | Long);
   'windowStartedAtMs'?: (number | string);
+  'inboundLinks'?: (_kvorum_v1_LinkCounters)[];
 }
 
 export interface Figures__Output {
@@ -37,4 +39,5 @@ export interface Figures__Output {
   'events': (_kvorum_v1_NodeEvent__Output)[];
   'eventsDropped': (number);
   'windowStartedAtMs': (number);
+  'inboundLinks': (_kvorum_v1_LinkCounters__Output)[];
 }
