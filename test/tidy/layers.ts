@@ -267,6 +267,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   storage: ["folder", "memory", "log-file", "lmdb", "disk"],
   transport: ["grpc", "emulated-wan", "memory", "peer-codec", "virtual-time"],
   scenario: [
+    "sweep",
     "fidelity",
     "run",
     "story",
@@ -285,6 +286,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "dev",
     "shell",
     "races",
+    "sweep",
     "scenario",
     "simulation",
     "audit",

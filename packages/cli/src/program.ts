@@ -30,6 +30,7 @@ import { createScenarioCommand } from "./commands/scenario.ts";
 import { createShellCommand } from "./commands/shell.ts";
 import { createSimCommand } from "./commands/sim.ts";
 import { createStatusCommand } from "./commands/status.ts";
+import { createSweepCommand } from "./commands/sweep.ts";
 import { createTokenCommand } from "./commands/token.ts";
 import { createUpCommand } from "./commands/up.ts";
 import type { CliContext } from "./frame/cli-context.ts";
@@ -81,6 +82,7 @@ export function createProgram(context: CliContext): Command {
     createTokenCommand(context),
     createRacesCommand(context),
     createRunCommand(context),
+    createSweepCommand(context),
     createScenarioCommand(context),
     createReportCommand(context),
     createFidelityCommand(context),

@@ -1,6 +1,8 @@
 export { CdfChart, type CdfChartOptions, type CdfSeries } from "./chart/cdf-chart.ts";
+export { CurveChart, type CurveSeries } from "./chart/curve-chart.ts";
 export type { FaultBand } from "./chart/fault-lanes.ts";
 export { GrowthChart, type GrowthChartOptions } from "./chart/growth-chart.ts";
+export { HeatMap } from "./chart/heat-map.ts";
 export { hasValues, TimeChart, type TimeChartOptions, type TimeSeries } from "./chart/time-chart.ts";
 export type { Box, Point } from "./geometry.ts";
 export { Land } from "./map/land.ts";

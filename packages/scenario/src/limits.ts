@@ -182,3 +182,16 @@ assert(OPERATION_TIMEOUT_MS <= QUIESCE_TIMEOUT_MS, "a quiesce outlasts the slowe
 export const DISTURBANCE_MS = 200;
 /** Samples that only one of two runs has make a difference from here on: by chance all six are in one of them once in 32 times. */
 export const COMPARED_SAMPLES_MIN = 6;
+
+/** Points of a sweep: a grid of 20 by 20, which takes about an hour on two cores. */
+export const SWEEP_POINTS_MAX = 400;
+/** Points of a range without a step: enough to show the shape of a curve. */
+export const SWEEP_RANGE_POINTS = 8;
+/** A range whose ends differ by this factor is spaced and drawn logarithmically. */
+export const SWEEP_LOGARITHMIC_RATIO = 20;
+/** Values that a search tries across its range before it bisects. */
+export const FIND_SCAN_POINTS = 6;
+/** A search ends when its interval is this share of its upper end: seeds differ by about as much. */
+export const FIND_PRECISION = 0.03;
+/** Ends a search whose boundary is at zero, where no relative precision is reached. */
+export const FIND_BISECTIONS_MAX = 10;

@@ -4,8 +4,11 @@
 const LETTERS_PER_MISTAKE = 3;
 
 /** The known name that takes fewest changes of one letter; undefined: none is near enough to be meant. */
-export function nearestName(written: string, known: readonly string[]): string | undefined {
-  const mistakesMax = Math.max(1, Math.floor(written.length / LETTERS_PER_MISTAKE));
+export function nearestName(
+  written: string,
+  known: readonly string[],
+  mistakesMax: number = Math.max(1, Math.floor(written.length / LETTERS_PER_MISTAKE)),
+): string | undefined {
   const near = known
     .map((name) => ({ name, distance: editDistance(written.toLowerCase(), name.toLowerCase()) }))
     .filter(({ distance }) => distance <= mistakesMax)

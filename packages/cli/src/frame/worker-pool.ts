@@ -6,10 +6,13 @@ import { once } from "node:events";
 import { parentPort, Worker } from "node:worker_threads";
 import { type ErrorCode, KvorumError } from "@kvorum/base";
 
-export interface WorkerPoolOptions<Task, Result> {
+interface WorkerPoolOptions {
   /** A module that calls `serveTasks`. */
   readonly module: URL;
   readonly workersMax: number;
+}
+
+interface Batch<Task, Result> {
   /** Started in this order. */
   readonly tasks: readonly Task[];
   readonly signal: AbortSignal;
@@ -23,22 +26,62 @@ type Reply<Result> =
   | { readonly kind: "done"; readonly result: Result }
   | { readonly kind: "failed"; readonly code: ErrorCode; readonly message: string };
 
-/**
- * Runs every task. An abort or an error abandons the remaining ones, including those in flight.
- * @throws KvorumError — the first error that a task threw
- */
-export async function runInWorkers<Task, Result>(options: WorkerPoolOptions<Task, Result>): Promise<void> {
-  const queue = options.tasks.values();
-  const failure = new AbortController();
-  const workers = Array.from({ length: Math.min(options.tasks.length, options.workersMax) }, () => {
-    const signal = AbortSignal.any([options.signal, failure.signal]);
-    return drain(queue, { ...options, signal }).catch((error: unknown) => failure.abort(error));
-  });
-  await Promise.all(workers);
-  failure.signal.throwIfAborted();
+/** Workers start on demand, and stay warm for the next batch. */
+export class WorkerPool<Task, Result> implements AsyncDisposable {
+  readonly #options: WorkerPoolOptions;
+  readonly #idle: Worker[] = [];
+
+  constructor(options: WorkerPoolOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Runs every task. An abort or an error abandons the remaining ones, including those in flight.
+   * @throws KvorumError — the first error that a task threw
+   */
+  async run(batch: Batch<Task, Result>): Promise<void> {
+    const queue = batch.tasks.values();
+    const failure = new AbortController();
+    const workers = Array.from({ length: Math.min(batch.tasks.length, this.#options.workersMax) }, () => {
+      const signal = AbortSignal.any([batch.signal, failure.signal]);
+      return this.#drain(queue, { ...batch, signal }).catch((error: unknown) => failure.abort(error));
+    });
+    await Promise.all(workers);
+    failure.signal.throwIfAborted();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.#idle.splice(0).map((worker) => worker.terminate()));
+  }
+
+  async #drain(queue: Iterable<Task>, { signal, describe, onResult }: Batch<Task, Result>): Promise<void> {
+    const worker = this.#idle.pop() ?? (await this.#start());
+    try {
+      for (const task of queue) {
+        worker.postMessage(task);
+        const reply: Reply<Result> = (await once(worker, "message", { signal }))[0];
+        if (reply.kind === "failed") {
+          throw new KvorumError(reply.code, `${describe(task)}: ${reply.message}`);
+        }
+        await onResult(task, reply.result);
+      }
+      this.#idle.push(worker);
+    } catch (error) {
+      await worker.terminate();
+      if (!signal.aborted) {
+        throw error;
+      }
+    }
+  }
+
+  async #start(): Promise<Worker> {
+    const worker = new Worker(this.#options.module);
+    await once(worker, "message");
+    return worker;
+  }
 }
 
-/** The worker's side of `runInWorkers`. */
+/** The worker's side of a `WorkerPool`. */
 export function serveTasks<Task, Result>(run: (task: Task) => Promise<Result>): void {
   const reply = (message: Reply<Result>): void => parentPort?.postMessage(message);
   parentPort?.on("message", async (task: Task) => {
@@ -50,26 +93,4 @@ export function serveTasks<Task, Result>(run: (task: Task) => Promise<Result>): 
     }
   });
   parentPort?.postMessage("ready");
-}
-
-async function drain<Task, Result>(queue: Iterable<Task>, options: WorkerPoolOptions<Task, Result>): Promise<void> {
-  const { module, signal, describe, onResult } = options;
-  const worker = new Worker(module);
-  await once(worker, "message");
-  try {
-    for (const task of queue) {
-      worker.postMessage(task);
-      const reply: Reply<Result> = (await once(worker, "message", { signal }))[0];
-      if (reply.kind === "failed") {
-        throw new KvorumError(reply.code, `${describe(task)}: ${reply.message}`);
-      }
-      await onResult(task, reply.result);
-    }
-  } catch (error) {
-    if (!signal.aborted) {
-      throw error;
-    }
-  } finally {
-    await worker.terminate();
-  }
 }

@@ -4,6 +4,7 @@ import { basename, dirname, extname, relative } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { loadTopology, readTextFile } from "@kvorum/cluster";
 import { findRegionProblems, loadScenario, type PlayedScenario, type Scenario } from "@kvorum/scenario";
+import { applySettings, type Settings } from "@kvorum/scenario/sweep";
 import {
   type ConfigProblem,
   checkTopology,
@@ -16,7 +17,11 @@ import { libraryNames, MODULE_SUFFIXES } from "./find-scenario.ts";
 import { importScenario } from "./import-scenario.ts";
 
 export interface LoadedScenario {
+  /** Absolute path. */
+  readonly file: string;
   readonly scenario: Scenario;
+  /** The scenario as it was written, before defaults and validation. */
+  readonly input: unknown;
   /** What a scenario that is a program does beside its workloads; null: it has none, or it is in YAML. */
   readonly play: PlayedScenario["play"] | null;
   /** Every region and place that the scenario names exists in it. */
@@ -35,6 +40,13 @@ export async function loadScenarioFile(file: string): Promise<LoadedScenario> {
   return MODULE_SUFFIXES.includes(extname(file)) ? await loadModule(file) : loadYaml(file);
 }
 
+/** @throws KvorumError invalid_argument — an unknown path, or a value that makes the scenario invalid */
+export function withSettings(loaded: LoadedScenario, settings: Settings): LoadedScenario {
+  const { file, input, topology, play } = loaded;
+  const source = { input, topology, isPlayed: play !== null };
+  return { ...loaded, ...applySettings(source, settings, (name) => loadTopology(dirname(file), name)) };
+}
+
 /** A file as messages name it: relative where it lies below the folder of the command. */
 export function shownPath(file: string): string {
   const path = relative(process.cwd(), file);
@@ -45,12 +57,13 @@ function loadYaml(file: string): LoadedScenario {
   const name = shownPath(file);
   const text = readTextFile(file, name);
   const scenario = loadScenario(text, name);
+  const yaml = parseYamlFile(text, name);
   const fail = (problems: readonly ConfigProblem[]): never => {
-    throw parseYamlFile(text, name).errorOf(problems);
+    throw yaml.errorOf(problems);
   };
   const topology = topologyOfYaml(file, scenario, fail);
   const problems = findRegionProblems(scenario, topology);
-  return problems.length > 0 ? fail(problems) : { scenario, play: null, topology, text };
+  return problems.length > 0 ? fail(problems) : { file, scenario, input: yaml.value, play: null, topology, text };
 }
 
 function topologyOfYaml(
@@ -81,7 +94,7 @@ function topologyNamed(file: string, name: string, fail: (message: string) => ne
 }
 
 async function loadModule(file: string): Promise<LoadedScenario> {
-  const { scenario, play } = playedFrom(await importModule(file), file);
+  const { scenario, input, play } = playedFrom(await importModule(file), file);
   const topology =
     typeof scenario.topology === "string"
       ? topologyNamed(file, scenario.topology, (message) => {
@@ -92,7 +105,7 @@ async function loadModule(file: string): Promise<LoadedScenario> {
   if (problem !== undefined) {
     throw new KvorumError("invalid_config", `${shownPath(file)}: ${problem.path.join(".")}: ${problem.message}`);
   }
-  return { scenario, play, topology, text: readTextFile(file, shownPath(file)) };
+  return { file, scenario, input, play, topology, text: readTextFile(file, shownPath(file)) };
 }
 
 async function importModule(file: string): Promise<unknown> {

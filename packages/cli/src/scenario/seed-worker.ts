@@ -1,25 +1,28 @@
-// A worker of `kvorum run --seeds`.
+// A worker of `kvorum run --seeds` and `kvorum sweep`.
 import { createSimCluster } from "@kvorum/cluster/emulated";
 import { type Report, runScenario } from "@kvorum/scenario";
+import type { Settings } from "@kvorum/scenario/sweep";
 import { serveTasks } from "../frame/worker-pool.ts";
 import { VERSION } from "../version.ts";
-import { type LoadedScenario, loadScenarioFile } from "./load-scenario-file.ts";
+import { type LoadedScenario, loadScenarioFile, withSettings } from "./load-scenario-file.ts";
 
 export interface SeedTask {
   /** Absolute path of the scenario file. */
   readonly file: string;
   readonly seed: number;
+  /** Of a point of a sweep. */
+  readonly settings?: Settings;
 }
 
 const loaded = new Map<string, LoadedScenario>();
 
-serveTasks(async ({ file, seed }: SeedTask) => {
+serveTasks(async ({ file, seed, settings }: SeedTask) => {
   const scenario = loaded.get(file) ?? (await loadScenarioFile(file));
   loaded.set(file, scenario);
-  return runSeed(scenario, file, seed);
+  return runSeed(settings === undefined ? scenario : withSettings(scenario, settings), seed);
 });
 
-async function runSeed({ scenario, play, topology }: LoadedScenario, file: string, seed: number): Promise<Report> {
+async function runSeed({ file, scenario, play, topology }: LoadedScenario, seed: number): Promise<Report> {
   const { regionLeaseMs, operationsOpenMax } = scenario;
   await using cluster = await createSimCluster({ topology, seed, regionLeaseMs, operationsOpenMax });
   return await runScenario({

@@ -9,7 +9,7 @@ import { type Report, type SeedSummary, summarizeSeeds, writeReport } from "@kvo
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { runInWorkers } from "../frame/worker-pool.ts";
+import { WorkerPool } from "../frame/worker-pool.ts";
 import type { SeedRange } from "../input/options.ts";
 import { counted } from "../output/counted.ts";
 import { createProgressLine } from "../output/progress-line.ts";
@@ -35,16 +35,20 @@ export async function runSeedsCommand(context: CliContext, options: SeedsOptions
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
     requireOutputFolder(resolve(context.folder, options.out ?? "reports"));
-    options.files.forEach(refusePipe);
+    for (const file of options.files) {
+      refusePipe(file, "--seeds");
+    }
     const { first, last } = options.seeds;
     const seeds = Array.from({ length: last - first + 1 }, (_, i) => first + i);
     const tasks = options.files.flatMap((file) => seeds.map((seed): SeedTask => ({ file, seed })));
     const progress = createProgressLine(context.stderr, context.errorPaint);
     const startedAtMs = performance.now();
     const found = new FoundScenarios(context, { ...options, seeds: seeds.length });
-    await runInWorkers<SeedTask, Report>({
+    await using pool = new WorkerPool<SeedTask, Report>({
       module: new URL("./seed-worker.ts", import.meta.url),
       workersMax: availableParallelism(),
+    });
+    await pool.run({
       tasks,
       signal: interruption.signal,
       describe: ({ file, seed }) => `${file}, seed ${seed}`,
@@ -64,10 +68,10 @@ export async function runSeedsCommand(context: CliContext, options: SeedsOptions
 }
 
 /** Every worker reads the scenario, and what comes through a pipe can be read once. */
-function refusePipe(file: string): void {
+export function refusePipe(file: string, what: string): void {
   const found = statSync(file, { throwIfNoEntry: false });
   if (found !== undefined && !found.isFile() && !found.isDirectory()) {
-    throw new KvorumError("invalid_argument", `--seeds needs a scenario in a file, found the pipe ${file}`);
+    throw new KvorumError("invalid_argument", `${what} needs a scenario in a file, found the pipe ${file}`);
   }
 }
 

@@ -1,6 +1,6 @@
 // Runs a range of seeds in parallel. Apart from its wall time the result does not depend on the number of workers.
 import type { CliContext } from "../frame/cli-context.ts";
-import { runInWorkers } from "../frame/worker-pool.ts";
+import { WorkerPool } from "../frame/worker-pool.ts";
 import type { SeedRange } from "../input/options.ts";
 import { SIM_PROGRESS_LINES } from "../limits.ts";
 import { createProgressLine } from "../output/progress-line.ts";
@@ -27,24 +27,28 @@ export async function runCorpus(context: CliContext, { seeds, jobs, taskOf, sign
   const status = (): string =>
     `seeds ${seeds.first}..${seeds.last}: ${corpus.runs} of ${total} done, ${corpus.failed.length} failed`;
   progress.show(status(), 0);
-  await runInWorkers<SeedTask, SeedSummary>({
+  await using pool = new WorkerPool<SeedTask, SeedSummary>({
     module: new URL("./sim-worker.ts", import.meta.url),
     workersMax: jobs,
-    tasks: [...pending].map(taskOf),
-    signal,
-    describe: ({ seed }) => `seed ${seed}`,
-    onResult: ({ seed }, summary) => {
-      pending.delete(seed);
-      corpus = addCorpus(corpus, corpusFromSeed(summary));
-      if (summary.failure !== null) {
-        progress.clear();
-        stderr.write(`${errorPaint.bad("✗")} ${summary.failure.split("\n", 1)[0]}\n`);
-      }
-      if (corpus.runs % seedsPerUpdate === 0) {
-        progress.show(status(), corpus.runs / total);
-      }
-    },
-  }).finally(() => progress.clear());
+  });
+  await pool
+    .run({
+      tasks: [...pending].map(taskOf),
+      signal,
+      describe: ({ seed }) => `seed ${seed}`,
+      onResult: ({ seed }, summary) => {
+        pending.delete(seed);
+        corpus = addCorpus(corpus, corpusFromSeed(summary));
+        if (summary.failure !== null) {
+          progress.clear();
+          stderr.write(`${errorPaint.bad("✗")} ${summary.failure.split("\n", 1)[0]}\n`);
+        }
+        if (corpus.runs % seedsPerUpdate === 0) {
+          progress.show(status(), corpus.runs / total);
+        }
+      },
+    })
+    .finally(() => progress.clear());
   const [next] = pending;
   if (next !== undefined) {
     stderr.write(`${status()}; resume with --seeds ${next}..${seeds.last}\n`);

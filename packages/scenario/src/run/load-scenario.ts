@@ -23,6 +23,8 @@ export function loadScenario(text: string, fileName = "scenario.yaml"): Scenario
 /** A scenario in TypeScript: what YAML says, and what it cannot. */
 export interface PlayedScenario {
   readonly scenario: Scenario;
+  /** As it was written: what a sweep varies. */
+  readonly input: ScenarioInput;
   readonly play: (stage: Stage) => Promise<void>;
 }
 
@@ -41,5 +43,5 @@ export function defineScenario(input: ScenarioInput, play: PlayedScenario["play"
     const problems = schemaProblems(parsed.error.issues, input).map(({ message }) => message);
     throw new KvorumError("invalid_config", `scenario ${input.name}: ${problems.join("\n")}`);
   }
-  return { scenario: parsed.data, play };
+  return { scenario: parsed.data, input, play };
 }

@@ -1,0 +1,45 @@
+// kvorum sweep: a scenario over many values of its settings.
+import { Command, Option } from "commander";
+import type { CliContext } from "../frame/cli-context.ts";
+import { collect, examplesText, jsonOption, seedsOption } from "../input/options.ts";
+import type { SweepOptions } from "../sweep/sweep-command.ts";
+
+const PATHS_TEXT = `
+A path leads through the scenario file or its topology:
+  workloads.0.ratePerSecond    workloads.*.valueSizeBytes    duration    topology.profile.lossPercent
+  topology.links.us-east4:asia-southeast1.bandwidthBytesPerSecond`;
+
+export function createSweepCommand(context: CliContext): Command {
+  return new Command("sweep")
+    .description("run a scenario over many values of its settings: curves, breaking points, primary placement")
+    .argument("<scenario>", "a file in YAML or TypeScript, or the name of one in scenarios/")
+    .option("--vary <path=values>", "a list a,b,c, a range LOW..HIGH or LOW..HIGH:STEP; twice for a grid", collect)
+    .addOption(
+      new Option("--find <path=low..high>", "search for the value at which the scenario fails or saturates").conflicts([
+        "vary",
+        "placement",
+      ]),
+    )
+    .option("--placement [regions]", "rank primary regions a,b,c (default: those with datacenters or clients)")
+    .addOption(seedsOption("the seeds of each point, A..B (default: three on sim, one on live)"))
+    .addOption(
+      new Option("--on <clock>", "sim: virtual time, on all cores; live: processes, one run at a time")
+        .choices(["sim", "live"])
+        .default("sim"),
+    )
+    .option("--out <dir>", "folder of sweep.html, sweep.csv and sweep.json (default: reports/NAME-sweep)")
+    .addOption(jsonOption())
+    .addHelpText("after", PATHS_TEXT)
+    .addHelpText(
+      "after",
+      examplesText(
+        "kvorum sweep thin-link --vary workloads.0.ratePerSecond=25,50,90,110",
+        "kvorum sweep thin-link --find workloads.0.ratePerSecond=25..150",
+        "kvorum sweep replication-lag --placement",
+      ),
+    )
+    .action(async (name: string, options: SweepOptions) => {
+      const { runSweepCommand } = await import("../sweep/sweep-command.ts");
+      await runSweepCommand(context, name, options);
+    });
+}

@@ -1,0 +1,89 @@
+// From the options of kvorum sweep to its points. Every path and value is validated here, before anything runs.
+import { KvorumError } from "@kvorum/base";
+import {
+  mustFindSetting,
+  PRIMARY_REGION_PATH,
+  parseRange,
+  parseValues,
+  type SettingRange,
+  type Settings,
+  SWEEP_POINTS_MAX,
+  type Sweep,
+  spreadOver,
+} from "@kvorum/scenario/sweep";
+import { type LoadedScenario, withSettings } from "../scenario/load-scenario-file.ts";
+
+export interface SweepQuestion {
+  readonly vary?: readonly string[];
+  readonly find?: string;
+  /** True: the default candidates. */
+  readonly placement?: string | true;
+}
+
+export type SweepPlan =
+  | { readonly kind: "grid"; readonly settings: Sweep["settings"]; readonly points: readonly Settings[] }
+  | { readonly kind: "find"; readonly path: string; readonly range: SettingRange };
+
+/** @throws KvorumError invalid_argument */
+export function planSweep(loaded: LoadedScenario, { vary = [], find, placement }: SweepQuestion): SweepPlan {
+  if (find !== undefined) {
+    const { path, text, isInteger } = parseAssignment(loaded, find);
+    const range = parseRange(text, { isInteger });
+    for (const value of spreadOver(range, 3)) {
+      withSettings(loaded, { [path]: value });
+    }
+    return { kind: "find", path, range };
+  }
+  const candidates = placement === true ? candidatesOf(loaded).join(",") : placement;
+  const settings = [...(candidates === undefined ? [] : [`${PRIMARY_REGION_PATH}=${candidates}`]), ...vary].map(
+    (assignment) => {
+      const { path, text, isInteger } = parseAssignment(loaded, assignment);
+      return { path, values: parseValues(text, { isInteger }) };
+    },
+  );
+  requireGrid(settings);
+  const points = settings.reduce<readonly Settings[]>(
+    (before, { path, values }) => before.flatMap((point) => values.map((value) => ({ ...point, [path]: value }))),
+    [{}],
+  );
+  for (const point of points) {
+    withSettings(loaded, point);
+  }
+  return { kind: "grid", settings, points };
+}
+
+function requireGrid(settings: Sweep["settings"]): void {
+  const refuse = (message: string): never => {
+    throw new KvorumError("invalid_argument", message);
+  };
+  const [first, second] = settings;
+  const count = settings.reduce((product, { values }) => product * values.length, 1);
+  if (first === undefined) {
+    refuse("a sweep needs --vary PATH=a,b,c, --find PATH=LOW..HIGH or --placement");
+  } else if (settings.length > 2) {
+    refuse(`a sweep varies one or two settings, found ${settings.length}`);
+  } else if (first.path === second?.path) {
+    refuse(`${first.path} is varied twice`);
+  } else if (count > SWEEP_POINTS_MAX) {
+    refuse(`a sweep has at most ${SWEEP_POINTS_MAX} points, found ${count}`);
+  }
+}
+
+function parseAssignment(
+  { input, topology, play }: LoadedScenario,
+  assignment: string,
+): { readonly path: string; readonly text: string; readonly isInteger: boolean } {
+  const [, path, text] = /^([^=]+)=(.*)$/s.exec(assignment) ?? [];
+  if (path === undefined || text === undefined) {
+    const example = "workloads.0.ratePerSecond=25..100";
+    throw new KvorumError("invalid_argument", `expected PATH=VALUES such as ${example}, found "${assignment}"`);
+  }
+  return { path, text, isInteger: mustFindSetting({ input, topology, isPlayed: play !== null }, path).isInteger };
+}
+
+function candidatesOf({ scenario, topology }: LoadedScenario): readonly string[] {
+  return [
+    ...topology.regions.map(({ region }) => region),
+    ...scenario.workloads.map(({ clientRegion }) => clientRegion),
+  ];
+}

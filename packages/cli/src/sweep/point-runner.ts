@@ -1,0 +1,86 @@
+// Runs points of a sweep under every seed, in workers on virtual time or one after the other on processes, and keeps the finished ones.
+import { availableParallelism } from "node:os";
+import type { Report } from "@kvorum/scenario";
+import { type Settings, type SweepPoint, settingsText, summarizePoint } from "@kvorum/scenario/sweep";
+import type { CliContext } from "../frame/cli-context.ts";
+import type { Interruption } from "../frame/interruption.ts";
+import { WorkerPool } from "../frame/worker-pool.ts";
+import { createProgressLine, type ProgressLine } from "../output/progress-line.ts";
+import { type LoadedScenario, withSettings } from "../scenario/load-scenario-file.ts";
+import { runLive } from "../scenario/run-on-clock.ts";
+import type { SeedTask } from "../scenario/seed-worker.ts";
+
+interface PointRunnerOptions {
+  readonly loaded: LoadedScenario;
+  readonly on: "live" | "sim";
+  readonly seeds: readonly number[];
+  readonly command: string;
+  readonly interruption: Interruption;
+}
+
+type PointTask = Required<SeedTask>;
+
+export class PointRunner implements AsyncDisposable {
+  /** In the order of completion. */
+  readonly finished: SweepPoint[] = [];
+  readonly #context: CliContext;
+  readonly #options: PointRunnerOptions;
+  readonly #progress: ProgressLine;
+  readonly #pool = new WorkerPool<PointTask, Report>({
+    module: new URL("../scenario/seed-worker.ts", import.meta.url),
+    workersMax: availableParallelism(),
+  });
+
+  constructor(context: CliContext, options: PointRunnerOptions) {
+    this.#context = context;
+    this.#options = options;
+    this.#progress = createProgressLine(context.stderr, context.errorPaint);
+  }
+
+  /** @returns the points in the order given; null when interrupted */
+  async run(points: readonly Settings[]): Promise<readonly SweepPoint[] | null> {
+    const { loaded, seeds, on, interruption } = this.#options;
+    const tasks = points.flatMap((settings) => seeds.map((seed) => ({ file: loaded.file, seed, settings })));
+    const pending = new Map<Settings, readonly Report[]>();
+    let runs = 0;
+    let message = `running ${points.length === 1 ? settingsText(points[0] ?? {}) : `${points.length} points`}`;
+    this.#progress.show(message, 0);
+    const onResult = ({ settings }: PointTask, report: Report): void => {
+      const reports = [...(pending.get(settings) ?? []), report];
+      pending.set(settings, reports);
+      if (reports.length === seeds.length) {
+        pending.delete(settings);
+        this.finished.push(summarizePoint(settings, reports));
+        message = `finished point ${this.finished.length}: ${settingsText(settings)}`;
+      }
+      this.#progress.show(message, ++runs / tasks.length);
+    };
+    if (on === "sim") {
+      const describe = ({ settings, seed }: PointTask): string => `${settingsText(settings)}, seed ${seed}`;
+      await this.#pool.run({ tasks, signal: interruption.signal, describe, onResult });
+    } else {
+      await this.#runLive(tasks, onResult);
+    }
+    return runs < tasks.length
+      ? null
+      : points.flatMap((settings) => this.finished.filter(({ values }) => values === settings));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#progress.clear();
+    await this.#pool[Symbol.asyncDispose]();
+  }
+
+  /** One at a time: clusters side by side would measure each other. */
+  async #runLive(tasks: readonly PointTask[], onResult: (task: PointTask, report: Report) => void): Promise<void> {
+    const { loaded, command, interruption } = this.#options;
+    for (const task of tasks) {
+      const run = { loaded: withSettings(loaded, task.settings), seed: task.seed, command, interruption };
+      const report = await runLive(this.#context, run, undefined);
+      if (interruption.signal.aborted) {
+        return;
+      }
+      onResult(task, report);
+    }
+  }
+}

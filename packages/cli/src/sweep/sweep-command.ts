@@ -1,0 +1,163 @@
+// kvorum sweep: runs the planned points, then prints the table and writes the page, the CSV and the JSON.
+import { mkdir, writeFile } from "node:fs/promises";
+import { join, relative, resolve } from "node:path";
+import { requireOutputFolder, writeFailure } from "@kvorum/cluster";
+import {
+  type Boundary,
+  findBoundary,
+  findingsOf,
+  magnitudeOf,
+  orderPoints,
+  renderSweepCsv,
+  renderSweepPage,
+  type Sweep,
+  sweepColumns,
+} from "@kvorum/scenario/sweep";
+import type { CliContext } from "../frame/cli-context.ts";
+import { Interruption } from "../frame/interruption.ts";
+import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import type { SeedRange } from "../input/options.ts";
+import { counted } from "../output/counted.ts";
+import { formatTable } from "../output/table.ts";
+import { findScenario } from "../scenario/find-scenario.ts";
+import { loadScenarioFile } from "../scenario/load-scenario-file.ts";
+import { refusePipe } from "../scenario/seeds-command.ts";
+import { planSweep, type SweepPlan, type SweepQuestion } from "./plan-sweep.ts";
+import { PointRunner } from "./point-runner.ts";
+
+export interface SweepOptions extends SweepQuestion, OutputOptions {
+  readonly on: "live" | "sim";
+  readonly seeds?: SeedRange;
+  readonly out?: string;
+}
+
+/** The fewest seeds that give both a majority and a usable confidence interval. A live run takes too long to repeat by default. */
+const DEFAULT_SEEDS = { sim: 3, live: 1 };
+
+/** Failed expectations are a result, not an error: the exit code is 1 only when the sweep was interrupted. */
+export async function runSweepCommand(context: CliContext, name: string, options: SweepOptions): Promise<void> {
+  using interruption = new Interruption();
+  await runCommand(context, { ...options, interruption }, async () => {
+    const file = findScenario(context.folder, name);
+    refusePipe(file, "a sweep");
+    const loaded = await loadScenarioFile(file);
+    const { scenario } = loaded;
+    const plan = planSweep(loaded, options);
+    const out = resolve(context.folder, options.out ?? `reports/${scenario.name}-sweep`);
+    requireOutputFolder(out);
+    const { on, seeds: { first, last } = { first: scenario.seed, last: scenario.seed + DEFAULT_SEEDS[on] - 1 } } =
+      options;
+    const seeds = Array.from({ length: last - first + 1 }, (_, i) => first + i);
+    const command = commandOf(name, options);
+    const startedAtMs = performance.now();
+    const runner = new PointRunner(context, { loaded, on, seeds, command, interruption });
+    const conclude = async (outcome: Outcome): Promise<Sweep> => {
+      await runner[Symbol.asyncDispose]();
+      const settings = settingsOf(plan, runner);
+      const sweep: Sweep = {
+        schemaVersion: 1,
+        scenario: scenario.name,
+        title: scenario.title ?? scenario.name,
+        ...{ mode: on, command, settings, seeds, ...outcome },
+        wallMs: Math.round(performance.now() - startedAtMs),
+        points: orderPoints(settings, runner.finished),
+      };
+      await writeSweep(sweep, out);
+      return sweep;
+    };
+    const outcome = await execute(plan, runner).catch(async (error: unknown) => {
+      if (interruption.signal.aborted) {
+        return STOPPED;
+      }
+      await conclude(STOPPED); // a run that fails does not lose the finished points either
+      throw error;
+    });
+    return describe(context, await conclude(outcome), out);
+  });
+}
+
+interface Outcome {
+  readonly complete: boolean;
+  readonly boundary: Boundary | null;
+}
+
+const STOPPED: Outcome = { complete: false, boundary: null };
+
+async function execute(plan: SweepPlan, runner: PointRunner): Promise<Outcome> {
+  if (plan.kind === "grid") {
+    return { complete: (await runner.run(plan.points)) !== null, boundary: null };
+  }
+  const boundary = await findBoundary(plan.range, async (values) => {
+    const points = await runner.run(values.map((value) => ({ [plan.path]: value })));
+    // A saturated point meets a bound on lag only because the run is short.
+    return points?.map(({ ok, saturated }) => ok && !saturated) ?? null;
+  });
+  return { complete: boundary !== null, boundary };
+}
+
+function settingsOf(plan: SweepPlan, { finished }: PointRunner): Sweep["settings"] {
+  if (plan.kind === "grid") {
+    return plan.settings;
+  }
+  const values = finished.flatMap((point) => point.values[plan.path] ?? []);
+  return [{ path: plan.path, values: values.toSorted((a, b) => (magnitudeOf(a) ?? 0) - (magnitudeOf(b) ?? 0)) }];
+}
+
+/** A sweep without a finished point leaves the files of an earlier one alone. */
+async function writeSweep(sweep: Sweep, folder: string): Promise<void> {
+  if (sweep.points.length === 0) {
+    return;
+  }
+  try {
+    await mkdir(folder, { recursive: true });
+    await writeFile(join(folder, "sweep.json"), `${JSON.stringify(sweep)}\n`);
+    await writeFile(join(folder, "sweep.csv"), renderSweepCsv(sweep));
+    await writeFile(join(folder, "sweep.html"), renderSweepPage(sweep));
+  } catch (cause) {
+    throw writeFailure(folder, cause);
+  }
+}
+
+function describe({ folder, paint }: CliContext, sweep: Sweep, out: string): CommandReport {
+  const { points, seeds, wallMs } = sweep;
+  if (points.length === 0) {
+    return { document: sweep, text: "The sweep stopped before any point had finished.\n", exitCode: 1 };
+  }
+  const columns = sweepColumns(sweep);
+  const table = formatTable(
+    columns.map(({ heading, align }) => ({ title: heading, align })),
+    [
+      columns.map(({ unit }) => paint.faint(unit)),
+      ...points.map((point, row) =>
+        columns.map(({ cell }) => (point.saturated ? paint.bad(cell(point, row)) : cell(point, row))),
+      ),
+    ],
+    paint,
+  );
+  const method = seeds.length === 1 ? "1 seed" : `means of ${seeds.length} seeds, ± the 95% confidence interval`;
+  const lines = [
+    `${table}${paint.faint(`${counted(points.length, "point")} in ${(wallMs / 1_000).toFixed(1)} s; ${method}`)}`,
+    findingsOf(sweep).join("\n"),
+    ["html", "csv"]
+      .map((kind) => `${paint.faint(kind.padEnd(6))}${relative(folder, join(out, `sweep.${kind}`))}`)
+      .join("\n"),
+  ];
+  return {
+    document: sweep,
+    text: `${lines.filter((line) => line !== "").join("\n\n")}\n`,
+    exitCode: sweep.complete ? 0 : 1,
+  };
+}
+
+function commandOf(name: string, { vary = [], find, placement, seeds, on }: SweepOptions): string {
+  const words = [
+    name,
+    ...vary.flatMap((assignment) => ["--vary", assignment]),
+    ...(find === undefined ? [] : ["--find", find]),
+    ...(placement === undefined ? [] : ["--placement", ...(placement === true ? [] : [placement])]),
+    ...(seeds === undefined ? [] : ["--seeds", `${seeds.first}..${seeds.last}`]),
+    ...(on === "live" ? ["--on", on] : []),
+  ];
+  const quoted = words.map((word) => (/^[\w.,:=/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`));
+  return `npx kvorum sweep ${quoted.join(" ")}`;
+}

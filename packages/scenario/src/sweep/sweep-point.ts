@@ -1,0 +1,98 @@
+// The runs of one combination of settings under several seeds, reduced to means with confidence intervals.
+import { mustExist } from "@kvorum/base";
+import type { RegionRow } from "../report/region-schema.ts";
+import { isReportOk, type LinkRow, type Report, type Saturation } from "../report/report.ts";
+import type { Settings } from "./setting-values.ts";
+import { metricsOf, type RunMetric } from "./sweep-metrics.ts";
+
+/** The mean over the seeds, and its 95% confidence interval; null with one seed. */
+export interface PointMetric extends Omit<RunMetric, "value"> {
+  readonly mean: number;
+  readonly low: number | null;
+  readonly high: number | null;
+}
+
+export interface SweepPoint {
+  readonly values: Settings;
+  /** At least half of the seeds had no steady state. */
+  readonly saturated: boolean;
+  /** More than half of the seeds passed every check. */
+  readonly ok: boolean;
+  readonly seeds: readonly number[];
+  /** Every check that failed under any seed; the detail is that of the first. */
+  readonly failures: readonly { readonly name: string; readonly detail: string; readonly seeds: readonly number[] }[];
+  /** Why a run on processes measured more than the cluster; null: none did. */
+  readonly busy: string | null;
+  readonly metrics: readonly PointMetric[];
+  /** The seed with the median lag. The remaining fields are from its report. */
+  readonly seed: number;
+  readonly saturation: readonly Saturation[];
+  readonly regions: readonly RegionRow[];
+  readonly links: readonly LinkRow[];
+}
+
+/** Student's t for a two-sided 95%, from one degree of freedom on. */
+const T_95 = [12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262];
+
+/** Precondition: at least one report. */
+export function summarizePoint(values: Settings, unordered: readonly Report[]): SweepPoint {
+  const reports = unordered.toSorted((a, b) => a.seed - b.seed);
+  const isSaturated = ({ saturation = [] }: Report): boolean => saturation.length > 0;
+  const saturated = reports.filter(isSaturated).length * 2 >= reports.length;
+  const typical = reports
+    .filter((report) => isSaturated(report) === saturated)
+    .toSorted((a, b) => lagMsOf(a) - lagMsOf(b));
+  const { seed, saturation = [], regions, links } = mustExist(typical[Math.floor((typical.length - 1) / 2)], "a run");
+  const failed = reports.flatMap((report) =>
+    report.checks.filter(({ ok }) => !ok).map((check) => ({ ...check, seed: report.seed })),
+  );
+  return {
+    values,
+    saturated,
+    ok: reports.filter(isReportOk).length * 2 > reports.length,
+    seeds: reports.map((report) => report.seed),
+    failures: [...Map.groupBy(failed, ({ name }) => name)].map(([name, checks]) => ({
+      name,
+      detail: checks[0]?.detail ?? "",
+      seeds: checks.map((check) => check.seed),
+    })),
+    busy: reports.find(({ busy }) => busy !== undefined)?.busy ?? null,
+    metrics: [...Map.groupBy(reports.flatMap(metricsOf), ({ region, name }) => `${region} ${name}`).values()].map(
+      estimate,
+    ),
+    seed,
+    saturation,
+    regions,
+    links,
+  };
+}
+
+export function findMetric({ metrics }: SweepPoint, name: string, region = ""): PointMetric | undefined {
+  return metrics.find((metric) => metric.name === name && metric.region === region);
+}
+
+function lagMsOf({ regions }: Report): number {
+  return Math.max(0, ...regions.map(({ replicationLagMs }) => replicationLagMs?.p50 ?? 0));
+}
+
+/** The interval is clipped to the values that the metric can have. */
+function estimate(samples: readonly RunMetric[]): PointMetric {
+  const { region, name } = mustExist(samples[0], "a sample");
+  const round = (value: number): number => Math.round(value * 1_000) / 1_000;
+  const mean = samples.reduce((sum, { value }) => sum + value, 0) / samples.length;
+  const freedom = samples.length - 1;
+  if (freedom === 0) {
+    return { region, name, mean: round(mean), low: null, high: null };
+  }
+  const variance = samples.reduce((sum, { value }) => sum + (value - mean) ** 2, 0) / freedom;
+  // Past the table, the approximation is within 1%.
+  const margin = (T_95[freedom - 1] ?? 1.96 + 2.6 / freedom) * Math.sqrt(variance / samples.length);
+  const highest = /percent$/i.test(name) ? 100 : Number.POSITIVE_INFINITY;
+  return {
+    region,
+    name,
+    mean: round(mean),
+    low: round(Math.max(0, mean - margin)),
+    high: round(Math.min(highest, mean + margin)),
+  };
+}

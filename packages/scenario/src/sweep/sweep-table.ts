@@ -1,0 +1,86 @@
+// A sweep with one row per point: a few columns for people, and all metrics as CSV.
+import { formatNumber } from "@kvorum/drawing";
+import { isPlacement, outcomeText, type Sweep } from "./sweep.ts";
+import { CLUSTER_METRICS, type ClusterMetric } from "./sweep-metrics.ts";
+import { findMetric, type PointMetric, type SweepPoint } from "./sweep-point.ts";
+
+export interface SweepColumn {
+  readonly heading: string;
+  readonly unit: string;
+  readonly align: "left" | "right";
+  readonly cell: (point: SweepPoint, row: number) => string;
+}
+
+/** The metrics of the whole cluster that are above zero at some point. */
+export function shownMetrics({ points }: Sweep): readonly ClusterMetric[] {
+  return CLUSTER_METRICS.filter(({ name }) => points.some((point) => (findMetric(point, name)?.mean ?? 0) > 0));
+}
+
+export function sweepColumns(sweep: Sweep): readonly SweepColumn[] {
+  const placement = isPlacement(sweep);
+  const omitted = placement
+    ? ["replicationLagMs.p99", "link.utilizationPercent"]
+    : ["weightedLatencyMs.p99", "atRisk.entries"];
+  const lastSteps = new Set(sweep.settings.map(({ path }) => path.split(".").at(-1)));
+  const settings = sweep.settings.map(
+    ({ path }, i): SweepColumn => ({
+      heading: lastSteps.size === sweep.settings.length ? ([...lastSteps][i] ?? path) : path,
+      unit: "",
+      align: "left",
+      cell: ({ values }, row) => `${placement ? `${row + 1}. ` : ""}${values[path]}`,
+    }),
+  );
+  const metrics = shownMetrics(sweep)
+    .filter(({ name }) => !omitted.includes(name))
+    .map(
+      ({ name, heading, unit }): SweepColumn => ({
+        heading,
+        unit,
+        align: "right",
+        cell: (point) => estimateText(findMetric(point, name)),
+      }),
+    );
+  // Expectations are written for one primary region, and say little about another.
+  const outcome = placement ? ({ saturated }: SweepPoint): string => (saturated ? "saturated" : "steady") : outcomeText;
+  return [...settings, ...metrics, { heading: "result", unit: "", align: "left", cell: outcome }];
+}
+
+/** The mean, and the margin of its confidence interval where that exceeds 1%. */
+export function estimateText(metric: PointMetric | undefined): string {
+  if (metric === undefined) {
+    return "–";
+  }
+  const { mean, low, high } = metric;
+  const margin = Math.max((high ?? mean) - mean, mean - (low ?? mean));
+  const marginText = mean >= 100 ? margin.toFixed(0) : formatNumber(margin);
+  return margin > mean / 100 ? `${formatNumber(mean)} ±${marginText}` : formatNumber(mean);
+}
+
+/** RFC 4180. Each metric has three columns: the mean, and the ends of its confidence interval. */
+export function renderSweepCsv({ settings, points }: Sweep): string {
+  const labelOf = ({ region, name }: PointMetric): string => (region === "" ? name : `${region}.${name}`);
+  const labels = [...new Set(points.flatMap(({ metrics }) => metrics.map(labelOf)))];
+  const head = [
+    ...settings.map(({ path }) => path),
+    ...["saturated", "ok", "seeds", "lagGrowthMsPerSecond"],
+    ...labels.flatMap((label) => [label, `${label}.low`, `${label}.high`]),
+  ];
+  const rows = points.map(({ values, saturated, ok, seeds, saturation, metrics }) => [
+    ...settings.map(({ path }) => values[path]),
+    ...[saturated, ok, seeds.length, saturation[0]?.lagGrowthMsPerSecond ?? 0],
+    ...labels.flatMap((label) => {
+      const metric = metrics.find((one) => labelOf(one) === label);
+      return [metric?.mean, metric?.low, metric?.high];
+    }),
+  ]);
+  return [head, ...rows].map((cells) => `${cells.map(csvCell).join(",")}\r\n`).join("");
+}
+
+/** An apostrophe keeps a spreadsheet from evaluating a text as a formula. */
+function csvCell(value: string | number | boolean | null | undefined): string {
+  if (typeof value !== "string") {
+    return String(value ?? "");
+  }
+  const text = /^[=+\-@\t\r]/.test(value) ? `'${value}` : value;
+  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}

@@ -1,0 +1,120 @@
+// The result of a sweep, as sweep.json has it, and its findings as sentences.
+import { formatMs } from "@kvorum/drawing";
+import { placeOf } from "@kvorum/wan";
+import { saturationText } from "../report/summary.ts";
+import { PRIMARY_REGION_PATH, settingsText } from "./apply-settings.ts";
+import type { Boundary } from "./find-boundary.ts";
+import { magnitudeOf, type SettingValue } from "./setting-values.ts";
+import { findMetric, type SweepPoint } from "./sweep-point.ts";
+
+export interface Sweep {
+  readonly schemaVersion: 1;
+  readonly scenario: string;
+  readonly title: string;
+  readonly mode: "live" | "sim";
+  /** Repeats the sweep. */
+  readonly command: string;
+  /** One or two; `values` are in the order of the axis. */
+  readonly settings: readonly { readonly path: string; readonly values: readonly SettingValue[] }[];
+  readonly seeds: readonly number[];
+  /** False: it was interrupted, and `points` has those that were finished. */
+  readonly complete: boolean;
+  readonly wallMs: number;
+  /** In the order of the settings; of a placement sweep, the best first. */
+  readonly points: readonly SweepPoint[];
+  /** Of a search that came to its end. */
+  readonly boundary: Boundary | null;
+}
+
+const RANKED_BY = "weightedLatencyMs.p50";
+
+export function isPlacement({ settings }: Pick<Sweep, "settings">): boolean {
+  return settings.length === 1 && settings[0]?.path === PRIMARY_REGION_PATH;
+}
+
+/** A saturated candidate ranks below every other: its latency is low only because replication does not hold up writes. */
+export function orderPoints(settings: Sweep["settings"], points: readonly SweepPoint[]): readonly SweepPoint[] {
+  if (isPlacement({ settings })) {
+    const latencyMs = (point: SweepPoint): number => findMetric(point, RANKED_BY)?.mean ?? Number.MAX_VALUE;
+    return points.toSorted((a, b) => Number(a.saturated) - Number(b.saturated) || latencyMs(a) - latencyMs(b));
+  }
+  const position = ({ values }: SweepPoint): number =>
+    settings.reduce((before, axis) => before * axis.values.length + axis.values.indexOf(values[axis.path] ?? ""), 0);
+  return points.toSorted((a, b) => position(a) - position(b));
+}
+
+/** What the sweep found, the answer first. */
+export function findingsOf(sweep: Sweep): readonly string[] {
+  const { points, boundary, complete } = sweep;
+  const busy = points.find((point) => point.busy !== null)?.busy ?? null;
+  return [
+    ...(complete ? [] : ["The sweep stopped early; only finished points are shown."]),
+    ...(boundary === null ? [] : boundaryLines(sweep, boundary)),
+    ...(isPlacement(sweep) ? placementLines(points) : []),
+    ...(boundary === null ? saturationLines(points) : []),
+    ...(boundary === null && !isPlacement(sweep) ? failureLines(points) : []),
+    ...(busy === null ? [] : [`Timings may be inflated: ${busy}.`]),
+  ];
+}
+
+/** A word or two for a table. */
+export function outcomeText({ saturated, ok, failures }: SweepPoint): string {
+  return saturated ? "saturated" : !ok ? "fails" : failures.length > 0 ? "some seeds fail" : "ok";
+}
+
+function boundaryLines({ settings, points }: Sweep, boundary: Boundary): readonly string[] {
+  const { path = "", values = [] } = settings[0] ?? {};
+  const reasonsAt = (value: SettingValue | undefined): readonly string[] =>
+    points.filter((point) => point.values[path] === value).flatMap(reasonsOf);
+  if (boundary.outcome !== "found") {
+    const where = `at all ${values.length} values tried from ${values[0]} to ${values.at(-1)}`;
+    return boundary.outcome === "always_passes"
+      ? [`No breaking point: the scenario passes ${where}. Widen the range, or add expectations.`]
+      : [`No breaking point: the scenario fails ${where}.`, ...reasonsAt(values[0])];
+  }
+  const { value, passes, monotonic, otherChanges } = boundary;
+  const direction = (magnitudeOf(value) ?? 0) > (magnitudeOf(passes) ?? 0) ? "rises" : "falls";
+  const others = otherChanges.map(([low, high]) => `between ${low} and ${high}`).join(", and ");
+  return [
+    `The scenario begins to fail when ${path} ${direction} to ${value}; it passes at ${passes}.`,
+    ...(monotonic ? [] : [`The result is not monotonic: the outcome also changes ${others}.`]),
+    ...reasonsAt(value),
+  ];
+}
+
+function placementLines([best, second]: readonly SweepPoint[]): readonly string[] {
+  const describe = (point: SweepPoint | undefined): string | null => {
+    const latencyMs = point && findMetric(point, RANKED_BY)?.mean;
+    const region = String(point?.values[PRIMARY_REGION_PATH]);
+    const place = placeOf(region) === region ? region : `${region} (${placeOf(region)})`;
+    return latencyMs === undefined ? null : `${place} at ${formatMs(latencyMs)}`;
+  };
+  const [winner, next] = [describe(best), describe(second)];
+  return winner === null
+    ? []
+    : [`Best primary region by traffic-weighted latency: ${winner}.${next === null ? "" : ` Next: ${next}.`}`];
+}
+
+function saturationLines(points: readonly SweepPoint[]): readonly string[] {
+  const [first, ...others] = points.filter(({ saturated }) => saturated);
+  const more = others.length === 0 ? "" : ` ${others.length + 1} of ${points.length} points are saturated.`;
+  return first?.saturation[0] === undefined
+    ? []
+    : [`No steady state at ${settingsText(first.values)}: ${saturationText(first.saturation[0])}.${more}`];
+}
+
+/** Each check that fails, at the first point where it does. */
+function failureLines(points: readonly SweepPoint[]): readonly string[] {
+  const all = points.flatMap((point) => point.failures.map((failure) => ({ point, failure })));
+  return all
+    .filter(({ failure }, i) => all.findIndex((other) => other.failure.name === failure.name) === i)
+    .map(({ point, failure }) => failureText(point, failure));
+}
+
+function reasonsOf(point: SweepPoint): readonly string[] {
+  return [...saturationLines([point]), ...point.failures.map((failure) => failureText(point, failure))];
+}
+
+function failureText(point: SweepPoint, { name, detail, seeds }: SweepPoint["failures"][number]): string {
+  return `Fails at ${settingsText(point.values)} under ${seeds.length} of ${point.seeds.length} seeds: ${name}: ${detail}.`;
+}
