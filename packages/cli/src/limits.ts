@@ -130,3 +130,6 @@ export const RACES_STDERR_CHARS_MAX = 2_000;
  * a probability below one in a million, and a chain of a thousand restores leaves 10^11 indexes.
  */
 export const RESTORE_SKIP_SHARE = 1 / 64;
+
+/** A profile.json lists up to 20,000 calls of about 1 kB each when indented. */
+export const PROFILE_BYTES_MAX = 64 * 1024 * 1024;

@@ -27,3 +27,4 @@ export { type FailedSeed, type SeedRange, type SeedSummary, summarizeSeeds } fro
 export { type PlaceTrace, spaceTimeOf, tracesOf } from "./story/space-time.ts";
 export { describeCondition } from "./timeline/condition.ts";
 export { WORKLOAD_KINDS } from "./workload/workload-schema.ts";
+export { trafficSchema, workloadsFromTraffic } from "./workload/workloads-from-traffic.ts";

@@ -63,10 +63,15 @@ export const LINK_STAGGER_MS = 100;
 export const LINK_TOLERANCE_MS = 1;
 export const LINK_TOLERANCE_FRACTION = 0.02;
 
-/** A link is full from this utilization on. A queue with a steady state drains now and then, which keeps it below. */
-export const SATURATED_UTILIZATION_PERCENT = 98;
-/** Lag must rise by this much from the first third of a phase to the last: more than jitter and heartbeat timing explain. */
-export const SATURATED_GROWTH_MS_MIN = 100;
+/**
+ * A link is saturated by either rule: its utilization, and the rise in lag from the first third of a phase to the last. A queue with a
+ * steady state drains now and then, which keeps it below the first. On a busy machine, stalled senders leave gaps even on an
+ * overloaded link; the second rule allows for them, and asks for more than a steady queue fluctuates.
+ */
+export const SATURATION_RULES = [
+  { utilizationPercentMin: 98, riseMsMin: 100 },
+  { utilizationPercentMin: 90, riseMsMin: 750 },
+] as const;
 
 /** Between two looks at how late this machine wakes a sleeper, in ms: twenty a second cost it nothing. */
 export const WAKE_INTERVAL_MS = 50;

@@ -3,6 +3,7 @@ import { Argument, Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { examplesText, jsonOption } from "../input/options.ts";
+import type { NewScenarioOptions } from "../scenario/scenario-commands.ts";
 
 /** Files in scenario/templates/. */
 export const SCENARIO_TEMPLATES = ["bank", "failover", "lag", "leader-crash", "queue", "read-your-writes"];
@@ -63,8 +64,21 @@ function createNewCommand(context: CliContext): Command {
     .description("begin a scenario of your own: NAME.yaml in scenarios/, or here")
     .argument("<name>", "lower-case letters, digits and hyphens")
     .addOption(new Option("--template <name>", "what it begins as").choices(SCENARIO_TEMPLATES).default("lag"))
-    .addHelpText("after", examplesText("kvorum scenario new my-failover --template failover"))
-    .action((name: string, options: OutputOptions & { readonly template: string }) =>
+    .addOption(
+      new Option("--from <profile>", "model the traffic in a profile.json of kvorum dev --out").conflicts("template"),
+    )
+    .option(
+      "--topology <name>",
+      "with --from: a preset or a file (default: the preset with the profile's primary region)",
+    )
+    .addHelpText(
+      "after",
+      examplesText(
+        "kvorum scenario new my-failover --template failover",
+        "kvorum scenario new my-app --from profile.json",
+      ),
+    )
+    .action((name: string, options: OutputOptions & NewScenarioOptions) =>
       runCommand(context, options, async () => (await load()).createScenario(context, { ...options, name })),
     );
 }

@@ -8,6 +8,7 @@ import type { CommandReport } from "../frame/run-command.ts";
 import { formatTable } from "../output/table.ts";
 import { findScenario, LIBRARY_FOLDER, libraryFiles } from "./find-scenario.ts";
 import { loadScenarioFile, shownPath } from "./load-scenario-file.ts";
+import { scenarioFromProfile } from "./scenario-from-profile.ts";
 import { durationMsOf, durationText } from "./scenario-texts.ts";
 
 /** What kvorum comes with. @throws KvorumError invalid_config — one of them does not load */
@@ -47,6 +48,13 @@ export async function checkScenarios({ folder, paint }: CliContext, names: reado
   return { document: { ok: true, files }, text: good.join("") };
 }
 
+export interface NewScenarioOptions {
+  readonly template: string;
+  /** A profile.json; replaces the template. */
+  readonly from?: string;
+  readonly topology?: string;
+}
+
 const TEMPLATES = new URL("./templates/", import.meta.url);
 const NAME = /^[a-z][a-z0-9-]{0,62}$/;
 
@@ -56,22 +64,27 @@ const NAME = /^[a-z][a-z0-9-]{0,62}$/;
  */
 export async function createScenario(
   { folder }: CliContext,
-  { name, template }: { readonly name: string; readonly template: string },
+  { name, template, from, topology }: NewScenarioOptions & { readonly name: string },
 ): Promise<CommandReport> {
   if (!NAME.test(name)) {
     const rule = "lower-case letters, digits and hyphens, letter first";
     throw new KvorumError("invalid_argument", `the name of a scenario has ${rule}, found ${JSON.stringify(name)}`);
   }
+  if (topology !== undefined && from === undefined) {
+    throw new KvorumError("invalid_argument", "--topology needs --from: a template has its own topology");
+  }
   const place = existsSync(join(folder, "scenarios")) ? join(folder, "scenarios") : folder;
   const file = join(place, `${name}.yaml`);
-  const text = readFileSync(new URL(`${template}.yaml`, TEMPLATES), "utf8")
-    .replace("SCHEMA", schemaSeenFrom(place))
-    .replace("name: NAME", `name: ${name}`);
-  await writeNew(file, text);
+  const text =
+    from === undefined
+      ? readFileSync(new URL(`${template}.yaml`, TEMPLATES), "utf8").replace("name: NAME", `name: ${name}`)
+      : scenarioFromProfile({ folder, file, name, from, topology });
+  await writeNew(file, text.replace("SCHEMA", schemaSeenFrom(place)));
+  const origin = from === undefined ? `the template ${template}` : `the traffic in ${from}`;
   const shown = shownPath(file);
   return {
-    document: { ok: true, name, template, file },
-    text: `${shown} is a scenario from the template ${template}: check it with kvorum scenario check ${shown}, run it with kvorum run ${shown}\n`,
+    document: { ok: true, name, ...(from === undefined ? { template } : { from }), file },
+    text: `${shown} is a scenario from ${origin}: check it with kvorum scenario check ${shown}, run it with kvorum run ${shown}\n`,
   };
 }
 

@@ -188,3 +188,29 @@ test("scenario new: into scenarios/ where there is one, over nothing that is the
   const bad = await refusalOf(createScenario(context(), { name: "../Mine", template: "lag" }));
   expect(bad.code).toBe("invalid_argument");
 });
+
+test("scenario new: --from models a profile's traffic without its data, and refuses other files", async () => {
+  const traffic = {
+    activeMs: 10_000,
+    regions: [{ region: "asia-northeast1", calls: { write: 200, strongRead: 600 } }],
+    keys: { distinct: 50, collisionProbability: 0.1 },
+    writeBytes: { min: 300, mean: 300, max: 300 },
+    lists: { count: 0, strong: 0, entries: 0 },
+  };
+  const requests = [{ primaryRegion: "us-west1", name: "GET /secret" }];
+  const create = (profile: unknown) => {
+    write("profile.json", JSON.stringify(profile));
+    return createScenario(context(), { name: "app", template: "lag", from: "profile.json" });
+  };
+  expect((await refusalOf(create({ version: 1, requests }))).message).toContain("traffic is missing");
+  expect((await refusalOf(create({ version: 1, requests, traffic: { ...traffic, regions: [] } }))).message).toContain(
+    "no KV calls",
+  );
+  await create({ version: 1, requests, traffic });
+  const { scenario, topology, text } = await loadScenarioFile(join(folder, "app.yaml"));
+  expect(topology.name).toBe("three-continents");
+  expect(scenario.workloads).toMatchObject([
+    { ratePerSecond: 80, mix: { write: 25, strongRead: 75 }, valueSizeBytes: 300 },
+  ]);
+  expect(text).not.toContain("secret");
+});

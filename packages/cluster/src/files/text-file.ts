@@ -13,24 +13,24 @@ export const STDIN_PATHS: readonly string[] = ["/dev/stdin", "/dev/fd/0"];
  * The text, its lines ended by \n.
  * @param path absolute
  * @param name of the file in errors
- * @throws KvorumError invalid_argument — there is nothing to read, or more than TEXT_FILE_BYTES_MAX, or a file of another kind
+ * @throws KvorumError invalid_argument — there is nothing to read, or more than `bytesMax`, or a file of another kind
  * @throws KvorumError invalid_config — no text, or in an encoding that its bytes do not tell; with the line
  */
-export function readTextFile(path: string, name: string): string {
-  const bytes = readBytes(path, name);
+export function readTextFile(path: string, name: string, bytesMax: number = TEXT_FILE_BYTES_MAX): string {
+  const bytes = readBytes(path, name, bytesMax);
   assertText(bytes, name);
-  return decodeText(isGzip(bytes) ? unpack(bytes, name) : bytes, name);
+  return decodeText(isGzip(bytes) ? unpack(bytes, name, bytesMax) : bytes, name);
 }
 
 const PIECE_BYTES = 64 * 1024;
 
 /** Piece by piece: of a pipe nobody knows beforehand how much will come. */
-function readBytes(path: string, name: string): Uint8Array {
+function readBytes(path: string, name: string, bytesMax: number): Uint8Array {
   let descriptor: number | undefined;
   try {
     descriptor = open(path);
     const pieces: Uint8Array[] = [];
-    for (let bytes = 0; bytes <= TEXT_FILE_BYTES_MAX; ) {
+    for (let bytes = 0; bytes <= bytesMax; ) {
       const piece = Buffer.allocUnsafe(PIECE_BYTES);
       const found = readSync(descriptor, piece);
       if (found === 0) {
@@ -63,9 +63,9 @@ function open(path: string): number {
   }
 }
 
-function unpack(bytes: Uint8Array, name: string): Uint8Array {
+function unpack(bytes: Uint8Array, name: string, bytesMax: number): Uint8Array {
   try {
-    return gunzipSync(bytes, { maxOutputLength: TEXT_FILE_BYTES_MAX });
+    return gunzipSync(bytes, { maxOutputLength: bytesMax });
   } catch (cause) {
     const isTooLong = codeOf(cause) === "ERR_BUFFER_TOO_LARGE";
     throw isTooLong
@@ -75,7 +75,7 @@ function unpack(bytes: Uint8Array, name: string): Uint8Array {
 }
 
 function tooLong(name: string): KvorumError {
-  return new KvorumError("invalid_argument", `${name} has more than the ${TEXT_FILE_BYTES_MAX} bytes that it may have`);
+  return new KvorumError("invalid_argument", `${name} has more than the ${bytesMax} bytes that it may have`);
 }
 
 function reasonOf(name: string, cause: unknown): string {

@@ -1,7 +1,7 @@
 // Finds phases without a steady state: a link is full through the second half of the phase, and the replica behind it falls further
 // and further behind. Neither sign suffices alone: a link is also full while a replica catches up, and lag also grows in a partition.
-import { SATURATED_GROWTH_MS_MIN, SATURATED_UTILIZATION_PERCENT } from "../limits.ts";
-import type { LinkTraffic, Saturation } from "../report/report.ts";
+import { SATURATION_RULES } from "../limits.ts";
+import type { Saturation } from "../report/report.ts";
 import type { PlacedPhase } from "../schema/run-plan.ts";
 import type { ClusterSampler } from "./cluster-sampler.ts";
 import { type LinkInterval, trafficOf } from "./link-sampler.ts";
@@ -23,19 +23,18 @@ export function findSaturation(run: {
     .filter(({ recorded }) => recorded)
     .flatMap((phase) => {
       const late = run.intervals.filter((interval) => interval.phase === phase.name && interval.half === "second");
-      return fullLinksOf(trafficOf(late)).flatMap(({ bytes: _bytes, ...link }) => {
-        const growth = lagGrowthMsPerSecond(lagSamplesOf(run.samples, link.to, phase));
-        return growth === null ? [] : { ...link, phase: phase.name, lagGrowthMsPerSecond: growth };
+      return [...Map.groupBy(trafficOf(late), ({ to }) => to)].flatMap(([to, inbound]) => {
+        // An overloaded learner times out and switches between sources, so its inbound links count together.
+        const percent = sumOf(inbound.map((link) => link.utilizationPercent));
+        const rule = SATURATION_RULES.find(({ utilizationPercentMin }) => percent >= utilizationPercentMin);
+        const growth = rule && lagGrowthMsPerSecond(lagSamplesOf(run.samples, to, phase), rule.riseMsMin);
+        const { bytes: _bytes, ...busiest } = inbound.reduce((a, b) =>
+          b.utilizationPercent > a.utilizationPercent ? b : a,
+        );
+        return growth === undefined ? [] : { ...busiest, phase: phase.name, lagGrowthMsPerSecond: growth };
       });
     });
   return found.toSorted((a, b) => b.lagGrowthMsPerSecond - a.lagGrowthMsPerSecond);
-}
-
-/** An overloaded learner times out and switches between sources, so its inbound links count together, as the busiest of them. */
-function fullLinksOf(links: readonly LinkTraffic[]): readonly LinkTraffic[] {
-  return [...Map.groupBy(links, ({ to }) => to).values()]
-    .filter((inbound) => sumOf(inbound.map((link) => link.utilizationPercent)) >= SATURATED_UTILIZATION_PERCENT)
-    .flatMap((inbound) => inbound.toSorted((a, b) => b.utilizationPercent - a.utilizationPercent).slice(0, 1));
 }
 
 /** The backlog in entries, as the time that the leader takes to commit so many. */
@@ -52,19 +51,19 @@ function lagSamplesOf(samples: Samples, datacenter: string, { fromMs, durationMs
     .flatMap(({ atMs, lagEntries }) => (lagEntries === null ? [] : { atMs, lagMs: lagEntries * msPerEntry }));
 }
 
-/** The least-squares slope; null unless the lag grows, and is highest in the last third. */
-function lagGrowthMsPerSecond(samples: readonly LagSample[]): number | null {
+/** The least-squares slope; undefined unless the lag rises by `riseMsMin`, and is highest in the last third. */
+function lagGrowthMsPerSecond(samples: readonly LagSample[], riseMsMin: number): number | undefined {
   const third = Math.floor(samples.length / 3);
   if (third === 0) {
-    return null;
+    return undefined;
   }
   const [firstMs = 0, middleMs = 0, lastMs = 0] = [
     samples.slice(0, third),
     samples.slice(third, -third),
     samples.slice(-third),
   ].map((part) => meanOf(part.map(({ lagMs }) => lagMs)));
-  if (lastMs < firstMs + SATURATED_GROWTH_MS_MIN || lastMs <= middleMs) {
-    return null;
+  if (lastMs < firstMs + riseMsMin || lastMs <= middleMs) {
+    return undefined;
   }
   const centerMs = meanOf(samples.map(({ atMs }) => atMs));
   const covariance = sumOf(samples.map(({ atMs, lagMs }) => (atMs - centerMs) * lagMs));

@@ -1,0 +1,98 @@
+// kvorum scenario new --from: the text of a scenario with the traffic of a profile.json.
+import { dirname, relative, resolve } from "node:path";
+import { KvorumError } from "@kvorum/base";
+import { loadTopology, readTextFile, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
+import { findRegionProblems, loadScenario, trafficSchema, workloadsFromTraffic } from "@kvorum/scenario";
+import { findPreset, PRESET_NAMES, schemaProblems } from "@kvorum/wan";
+import { z } from "zod";
+import { PROFILE_BYTES_MAX } from "../limits.ts";
+import { shownPath } from "./load-scenario-file.ts";
+
+interface ProfileOptions {
+  readonly folder: string;
+  /** Absolute path of the scenario that is to be written. */
+  readonly file: string;
+  readonly name: string;
+  readonly from: string;
+  readonly topology?: string | undefined;
+}
+
+const profileSchema = z.object({
+  version: z.literal(1),
+  traffic: trafficSchema,
+  requests: z.array(z.object({ primaryRegion: z.string() })),
+});
+
+/** Enough operations for a p99, within limits that keep a sweep quick. */
+const OPERATIONS_WANTED = 1_000;
+const DURATION_S = { min: 20, max: 300 };
+
+/** @throws KvorumError invalid_argument, invalid_config — no profile, no calls in it, or a region that the topology lacks */
+export function scenarioFromProfile({ folder, file, name, from, topology: given }: ProfileOptions): string {
+  const source = resolve(folder, from);
+  const { traffic, requests } = readProfile(source);
+  const workloads = workloadsFromTraffic(traffic);
+  if (workloads.length === 0) {
+    const remedy = "send requests to the application while kvorum dev runs";
+    throw new KvorumError("invalid_argument", `${shownPath(source)} has no KV calls to model; ${remedy}`);
+  }
+  const named =
+    given ??
+    PRESET_NAMES.find((preset) => findPreset(preset)?.primaryRegion === requests[0]?.primaryRegion) ??
+    TOPOLOGY_DEFAULT;
+  const topology = loadTopology(folder, named);
+  const ratePerSecond = workloads.reduce((sum, workload) => sum + workload.ratePerSecond, 0);
+  const durationS = Math.min(DURATION_S.max, Math.max(DURATION_S.min, Math.ceil(OPERATIONS_WANTED / ratePerSecond)));
+  const workloadLines = workloads.flatMap((workload) =>
+    Object.entries(workload).map(([field, value], i) => `  ${i === 0 ? "-" : " "} ${field}: ${flowText(value)}`),
+  );
+  const text = `# yaml-language-server: $schema=SCHEMA
+#
+# The mix, rates, key skew and value sizes of a profile of kvorum dev, without its keys or values.
+# The rates are those of the profiled run: set them to what you expect in production, or vary them:
+#   kvorum sweep ${name} --vary 'workloads.*.ratePerSecond=10..200'
+#   kvorum sweep ${name} --placement
+name: ${name}
+topology: ${PRESET_NAMES.includes(named) ? named : JSON.stringify(relative(dirname(file), resolve(folder, named)))}
+warmup: 2s
+duration: ${durationS}s
+workloads:
+${workloadLines.join("\n")}
+expectations:
+  - { figure: saturation.count, equals: 0 }
+  - { figure: durability.lost, equals: 0 }
+`;
+  const [problem] = findRegionProblems(loadScenario(text, shownPath(file)), topology);
+  if (problem !== undefined) {
+    const remedy = "name the topology of the profiled run with --topology";
+    throw new KvorumError("invalid_argument", `${shownPath(source)}: ${problem.message} (${remedy})`);
+  }
+  return text;
+}
+
+function readProfile(file: string): z.output<typeof profileSchema> {
+  const refuse = (reason: string): never => {
+    throw new KvorumError(
+      "invalid_argument",
+      `${shownPath(file)} is not a profile.json of kvorum dev --out: ${reason}`,
+    );
+  };
+  const text = readTextFile(file, shownPath(file), PROFILE_BYTES_MAX);
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    return refuse("it is not JSON");
+  }
+  const parsed = profileSchema.safeParse(value);
+  return parsed.success ? parsed.data : refuse(schemaProblems(parsed.error.issues, value)[0]?.message ?? "");
+}
+
+/** YAML flow style of names, numbers and flat objects of them. */
+function flowText(value: unknown): string {
+  return typeof value === "object" && value !== null
+    ? `{ ${Object.entries(value)
+        .map(([field, inner]) => `${field}: ${inner}`)
+        .join(", ")} }`
+    : String(value);
+}

@@ -1,0 +1,95 @@
+// kvorum sweep through the command line, on a topology of two datacenters that runs quickly.
+import { once } from "node:events";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import type { Sweep } from "../../packages/scenario/src/sweep/index.ts";
+import { Workplace } from "../support/kvorum.ts";
+
+const RATE = "workloads.0.ratePerSecond";
+/** The link carries about ten writes a second. */
+const SCENARIO = `
+name: pair
+title: "<b>Two</b> regions"
+topology:
+  name: pair
+  primaryRegion: west
+  regions: [{ region: west, datacenters: [west-a] }, { region: east, datacenters: [east-a] }]
+  links: [{ a: west, b: east, rttMs: 40, bandwidthBytesPerSecond: 100000 }]
+duration: 10s
+workloads:
+  - { clientRegion: east, ratePerSecond: 5, arrivals: fixed, mix: { write: 100 }, keys: { count: 5 }, valueSizeBytes: 10000 }
+`;
+
+function createWorkplace(clientRegion = "west"): Workplace {
+  const workplace = new Workplace();
+  writeFileSync(
+    join(workplace.folder, "pair.yaml"),
+    SCENARIO.replace("clientRegion: east", `clientRegion: ${clientRegion}`),
+  );
+  return workplace;
+}
+
+const written = ({ folder }: Workplace, kind: string): string =>
+  readFileSync(join(folder, "reports/pair-sweep", `sweep.${kind}`), "utf8");
+
+test("sweep: a grid marks the saturated points, in JSON, CSV and a heat map", async () => {
+  await using workplace = createWorkplace();
+  const size = "workloads.0.valueSizeBytes";
+  const { points } = await workplace.json<Sweep>(
+    "sweep",
+    "pair",
+    "--vary",
+    `${RATE}=5,14`,
+    "--vary",
+    `${size}=100,10000`,
+  );
+  expect(points.map(({ values, saturated }) => [values[RATE], values[size], saturated])).toEqual([
+    [5, 100, false],
+    [5, 10_000, false],
+    [14, 100, false],
+    [14, 10_000, true],
+  ]);
+  expect(points[0]?.regions.find(({ region }) => region === "east")?.replicationLagMs?.p50).toBeCloseTo(22, -1);
+  expect(written(workplace, "csv").split("\r\n")[4]).toMatch(/^14,10000,true,true,3,/);
+  expect(written(workplace, "html")).toContain('class="heat-map"');
+  expect(written(workplace, "html")).not.toContain("<b>");
+});
+
+test("sweep: --find lands at bandwidth divided by bytes per write", async () => {
+  await using workplace = createWorkplace();
+  const { boundary } = await workplace.json<Sweep>("sweep", "pair", "--find", `${RATE}=2..20`, "--seeds", "1..1");
+  expect(boundary).toMatchObject({ monotonic: true, value: expect.toSatisfy((rate: number) => rate > 9 && rate < 11) });
+  expect(written(workplace, "html")).toContain(">saturated</text>");
+});
+
+test("sweep: --placement ranks the region of the clients first", async () => {
+  await using workplace = createWorkplace("east");
+  const { stdout } = await workplace.run("sweep", "pair", "--placement");
+  expect(stdout).toMatch(/^1\. east .*\n2\. west /m);
+  expect(stdout).toContain("Best primary region by traffic-weighted latency: east");
+});
+
+test("sweep: one wrong value is refused before anything runs", async () => {
+  await using workplace = createWorkplace();
+  const { exitCode, stderr } = await workplace.run("sweep", "pair", "--vary", `${RATE}=5,1e6`);
+  expect([exitCode, stderr.includes("running"), existsSync(join(workplace.folder, "reports"))]).toEqual([
+    2,
+    false,
+    false,
+  ]);
+});
+
+test("sweep: Ctrl-C keeps the finished points", async () => {
+  await using workplace = createWorkplace();
+  const child = workplace.start("sweep", "pair", "--vary", `${RATE}=1..400:1`);
+  child.stdout?.resume();
+  child.stderr?.on("data", (chunk) => {
+    if (String(chunk).includes("finished point 1:")) {
+      child.kill("SIGINT");
+    }
+  });
+  expect(await once(child, "close")).toEqual([1, null]);
+  const { complete, points }: Sweep = JSON.parse(written(workplace, "json"));
+  expect([complete, points[0]?.seeds]).toEqual([false, [1, 2, 3]]);
+});
