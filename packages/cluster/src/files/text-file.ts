@@ -46,7 +46,7 @@ function readBytes(path: string, name: string, bytesMax: number): Uint8Array {
       closeSync(descriptor);
     }
   }
-  throw tooLong(name);
+  throw tooLong(name, bytesMax);
 }
 
 const STDIN_DESCRIPTOR = 0;
@@ -69,12 +69,12 @@ function unpack(bytes: Uint8Array, name: string, bytesMax: number): Uint8Array {
   } catch (cause) {
     const isTooLong = codeOf(cause) === "ERR_BUFFER_TOO_LARGE";
     throw isTooLong
-      ? tooLong(name)
+      ? tooLong(name, bytesMax)
       : new KvorumError("invalid_argument", `${name} cannot be unpacked: it is cut or damaged`, { cause });
   }
 }
 
-function tooLong(name: string): KvorumError {
+function tooLong(name: string, bytesMax: number): KvorumError {
   return new KvorumError("invalid_argument", `${name} has more than the ${bytesMax} bytes that it may have`);
 }
 

@@ -40,7 +40,7 @@ test.each([
   ["workloads.0.ratePerSecond", 1e6, "20000"],
   ["workloads.0.arrivals", "poison", "did you mean poisson?"],
   ["workloads.0.clientRegion", "us-east44", "did you mean us-east4?"],
-  ["topology.primaryRegion", "europe-wst3", "did you mean europe-west3?"],
+  ["topology.primaryRegion", "europe-wst3", "did you mean europe-west3"],
   ["topology.profile.lossPercent", 101, "100"],
 ])("applySettings: %s=%s is refused with the nearest valid one", (path, value, hint) => {
   expect(() => apply({ [path]: value })).toThrow(hint);

@@ -34,15 +34,22 @@ const LINK_FIELDS = ["rttMs", "lossPercent", "bandwidthBytesPerSecond"];
 /** They change no result; a sweep sets the seed itself. */
 const NOT_SETTINGS = /^(name|title|description|seed|clocks|topology\.(name|clientRegions))(\.|$)/;
 
+/** Generated on first use: that takes longer than validating a point. */
+let jsonSchemas: Readonly<Record<"scenario" | "topology", JsonSchema>> | undefined;
+
 /** @throws KvorumError invalid_argument — no such setting; the message names the nearest one */
 export function mustFindSetting({ input, topology }: ScenarioSource, path: string): Setting {
   if (LINK_PATH.test(path)) {
     requireLink(topology, path);
     return { targets: [], isInteger: false };
   }
+  jsonSchemas ??= {
+    scenario: scenarioJsonSchema(),
+    topology: z.toJSONSchema(topologySchema, { io: "input" }) as JsonSchema,
+  };
   const known = new Map([
-    ...settingsIn(input, [scenarioJsonSchema()], []).filter(([name]) => !name.startsWith("topology.")),
-    ...settingsIn(topology, [z.toJSONSchema(topologySchema, { io: "input" }) as JsonSchema], ["topology"]),
+    ...settingsIn(input, [jsonSchemas.scenario], []).filter(([name]) => !name.startsWith("topology.")),
+    ...settingsIn(topology, [jsonSchemas.topology], ["topology"]),
   ]);
   const paths = [...known.keys()].filter((name) => !NOT_SETTINGS.test(name));
   const steps = path.split(".");

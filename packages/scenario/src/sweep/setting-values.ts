@@ -53,7 +53,7 @@ export function spreadOver(range: SettingRange, count: number): readonly Setting
   const at = (share: number): number =>
     isLogarithmic(range) ? low * (high / low) ** share : low + (high - low) * share;
   // Three digits, or as many more as a narrow range needs.
-  const digits = Math.min(15, 3 + Math.max(0, Math.floor(Math.log10(Math.abs(high) / (high - low)))));
+  const digits = Math.min(15, 2 + Math.max(1, Math.floor(Math.log10(Math.abs(high) / (high - low)))));
   const inner = Array.from({ length: count - 2 }, (_, i) => Number(at((i + 1) / (count - 1)).toPrecision(digits)));
   const rounded = kind === "number" ? inner : inner.map(Math.round);
   return [...new Set([low, ...rounded, high])].map((magnitude) => settingValueOf(magnitude, kind));
