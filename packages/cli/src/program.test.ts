@@ -90,6 +90,7 @@ test("program: has the commands of the contract", () => {
     "token revoke",
     "races",
     "run",
+    "sweep",
     "scenario list",
     "scenario describe",
     "scenario check",
