@@ -2,8 +2,8 @@
 #
 # Writes of 4 kB over a 400 kB/s link to Singapore: the starting point for the sweeps of docs/what-if.md.
 #
-# At 50 writes a second the link is half full, and lag is little more than the one-way delay. Near 95 it is full, and lag grows
-# for as long as the load lasts:
+# Look at the line "links" of the report. At 50 writes a second the link is half full, and lag is little more than the one-way
+# delay. Near 97 it is full, and lag grows for as long as the load lasts:
 #   kvorum sweep thin-link --vary workloads.0.ratePerSecond=25,50,90,110
 name: thin-link
 title: Replication over a thin link to Singapore

@@ -50,7 +50,7 @@ test("sweep: a grid marks the saturated points, in JSON, CSV and a heat map", as
     [14, 100, false],
     [14, 10_000, true],
   ]);
-  expect(points[0]?.regions.find(({ region }) => region === "east")?.replicationLagMs?.p50).toBeCloseTo(22, -1);
+  expect(points[0]?.regions.find(({ region }) => region === "east")?.replicationLagMs?.p50).toBeCloseTo(24, -1);
   expect(written(workplace, "csv").split("\r\n")[4]).toMatch(/^14,10000,true,true,3,/);
   expect(written(workplace, "html")).toContain('class="heat-map"');
   expect(written(workplace, "html")).not.toContain("<b>");

@@ -50,6 +50,10 @@ export const IN_FLIGHT_MAX = 10_000;
 export const LINK_SAMPLES = 15;
 /** Time for one datacenter to measure all its links, in ms: fifteen round trips of the longest link (0.36 s), and room. */
 export const LINK_TIMEOUT_MS = 8_000;
+/** On the wire during one round trip: ping, pong, and a heartbeat ahead of each. */
+export const LINK_ROUND_TRIP_BYTES = 400;
+/** Less time for those bytes is part of the tolerance. */
+export const LINK_TRANSMISSION_MS_MIN = 0.1;
 /** A busy machine can spoil one measurement; three spoiled ones are a fact. */
 export const LINK_ATTEMPTS_MAX = 3;
 /** Pause before a link is measured again, in ms: what disturbed it may have passed. */

@@ -52,7 +52,7 @@ async function measure(record: ClusterRecord, signal: AbortSignal): Promise<Meas
       : await Promise.all((await runningNodes(record)).map(({ datacenter }) => connections.of(datacenter).getStatus()));
   const admins = statuses.map(({ datacenter }) => connections.of(datacenter));
   const wanEnabled = statuses.some((status) => status.wanEnabled);
-  return { wanEnabled, links: await measureLinks(admins, { signal, retry: wanEnabled }) };
+  return { wanEnabled, links: await measureLinks(admins, { signal, retry: wanEnabled, topology: record.topology }) };
 }
 
 /** With the WAN off there is nothing that a link should be: it is as it is, if anything comes back. */

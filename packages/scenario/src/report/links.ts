@@ -2,15 +2,18 @@
 
 import { type ClusterClock, type ClusterNode, liveClock } from "@kvorum/cluster";
 import type { LinkMeasurement } from "@kvorum/protocol";
+import { createLatencyMatrix, datacentersOf, type Topology } from "@kvorum/wan";
 import {
   BUSY_WAKE_DELAY_MS,
   LINK_ATTEMPTS_MAX,
   LINK_RETRY_PAUSE_MS,
+  LINK_ROUND_TRIP_BYTES,
   LINK_SAMPLES,
   LINK_STAGGER_MS,
   LINK_TIMEOUT_MS,
   LINK_TOLERANCE_FRACTION,
   LINK_TOLERANCE_MS,
+  LINK_TRANSMISSION_MS_MIN,
 } from "../limits.ts";
 import { type Check, type LinkRow, leaveUnjudged } from "./report.ts";
 
@@ -31,11 +34,12 @@ export function rttMsOf(link: LinkRow): number | null {
 
 /** Whether a link was measured and is what it is configured to be. A real one only has to answer. */
 export function isLinkTrue(link: LinkRow): boolean {
-  const { configuredRttMs, measuredRttMs } = link;
-  return (
-    measuredRttMs !== null &&
-    (isLinkReal(link) || Math.abs(measuredRttMs - configuredRttMs) <= linkToleranceMs(configuredRttMs))
-  );
+  const { configuredRttMs, measuredRttMs, transmissionMs = 0 } = link;
+  if (measuredRttMs === null) {
+    return false;
+  }
+  const [excessMs, toleranceMs] = [measuredRttMs - configuredRttMs, linkToleranceMs(configuredRttMs)];
+  return isLinkReal(link) || (excessMs >= -toleranceMs && excessMs <= toleranceMs + transmissionMs);
 }
 
 /** Who can measure: a node of a cluster, or an operator's connection. */
@@ -50,9 +54,14 @@ type Measurer = Pick<ClusterNode, "measureLinks">;
  */
 export async function measureLinks(
   nodes: readonly Measurer[],
-  options: { readonly clock?: ClusterClock; readonly signal: AbortSignal; readonly retry?: boolean },
+  options: {
+    readonly topology: Topology;
+    readonly clock?: ClusterClock;
+    readonly signal: AbortSignal;
+    readonly retry?: boolean;
+  },
 ): Promise<readonly LinkRow[]> {
-  const { clock = liveClock, signal, retry = true } = options;
+  const { topology, clock = liveClock, signal, retry = true } = options;
   const attemptsMax = retry ? LINK_ATTEMPTS_MAX : 1;
   const rows = new Map<string, LinkRow>();
   let suspects = nodes;
@@ -62,7 +71,7 @@ export async function measureLinks(
     }
     const settled = await measureStaggered(suspects, { clock, signal });
     suspects = settled.flatMap(({ node, links }) =>
-      links.map((link) => settleRow(rows, link)).every(isLinkTrue) ? [] : [node],
+      links.map((link) => settleRow(rows, link, topology)).every(isLinkTrue) ? [] : [node],
     );
   }
   return [...rows.entries()].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, row]) => row);
@@ -71,7 +80,12 @@ export async function measureLinks(
 /** Measures once more from every datacenter with a link that is off. One that does not respond keeps its rows. */
 export async function remeasureLinks(
   nodes: readonly (Measurer & Pick<ClusterNode, "datacenter">)[],
-  options: { readonly links: readonly LinkRow[]; readonly clock: ClusterClock; readonly signal: AbortSignal },
+  options: {
+    readonly topology: Topology;
+    readonly links: readonly LinkRow[];
+    readonly clock: ClusterClock;
+    readonly signal: AbortSignal;
+  },
 ): Promise<readonly LinkRow[]> {
   const rows = new Map(options.links.map((link) => [keyOf(link), link]));
   const off = options.signal.aborted ? [] : options.links.filter((link) => !isLinkTrue(link));
@@ -80,7 +94,7 @@ export async function remeasureLinks(
     .map((node): Measurer => ({ measureLinks: (request) => node.measureLinks(request).catch(() => []) }));
   const measured = (await measureStaggered(suspects, options)).flatMap(({ links }) => links);
   for (const link of measured.filter((one) => one.measuredRttMs !== null && rows.has(keyOf(one)))) {
-    settleRow(rows, link);
+    settleRow(rows, link, options.topology);
   }
   return [...rows.values()];
 }
@@ -128,12 +142,13 @@ export function linksCheck(
  * Noise only adds delay, and a different one to each round trip; a wrong delay shifts all of them alike. So the fastest round trip
  * may exceed the tolerance by no more than the median exceeds the fastest, plus one late wake-up on a busy machine.
  */
-function isSchedulingNoise({ configuredRttMs, measuredRttMs, fastestRttMs }: LinkRow, isBusy: boolean): boolean {
+function isSchedulingNoise(link: LinkRow, isBusy: boolean): boolean {
+  const { configuredRttMs, measuredRttMs, fastestRttMs, transmissionMs = 0 } = link;
   if (measuredRttMs === null || fastestRttMs === undefined || measuredRttMs < configuredRttMs) {
     return false;
   }
   const noiseMs = measuredRttMs - fastestRttMs + (isBusy ? BUSY_WAKE_DELAY_MS : 0);
-  return fastestRttMs - configuredRttMs <= linkToleranceMs(configuredRttMs) + noiseMs;
+  return fastestRttMs - configuredRttMs <= linkToleranceMs(configuredRttMs) + transmissionMs + noiseMs;
 }
 
 /** A link that carries nothing is further off than any other. */
@@ -142,21 +157,32 @@ function distanceMsOf({ configuredRttMs, measuredRttMs }: LinkRow): number {
 }
 
 /** Keeps a row that was true before; else takes the new measurement. */
-function settleRow(rows: Map<string, LinkRow>, link: LinkMeasurement): LinkRow {
+function settleRow(rows: Map<string, LinkRow>, link: LinkMeasurement, topology: Topology): LinkRow {
   const key = keyOf(link);
   const before = rows.get(key);
   if (before !== undefined && isLinkTrue(before)) {
     return before;
   }
+  const transmissionMs = transmissionMsOf(link, topology);
   const row = {
     from: link.from,
     to: link.to,
     configuredRttMs: link.configuredRttMs,
     measuredRttMs: link.measuredRttMs === null ? null : roundToMicroseconds(link.measuredRttMs),
+    ...(transmissionMs < LINK_TRANSMISSION_MS_MIN ? {} : { transmissionMs }),
   };
   const fastestRttMs = roundToMicroseconds(Math.min(before?.fastestRttMs ?? Infinity, ...link.roundTripsMs));
   rows.set(key, isLinkTrue(row) || fastestRttMs === Infinity ? row : { ...row, fastestRttMs });
   return row;
+}
+
+/** Zero for a datacenter that joined after the topology was read. */
+function transmissionMsOf({ from, to }: LinkMeasurement, topology: Topology): number {
+  if (![from, to].every((end) => datacentersOf(topology).includes(end))) {
+    return 0;
+  }
+  const { bandwidthBytesPerSecond } = createLatencyMatrix(topology).figures(from, to);
+  return roundToMicroseconds((1_000 * LINK_ROUND_TRIP_BYTES) / bandwidthBytesPerSecond);
 }
 
 function keyOf({ from, to }: Pick<LinkRow, "from" | "to">): string {

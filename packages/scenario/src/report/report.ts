@@ -37,6 +37,8 @@ const linkSchema = z
     configuredRttMs: ms,
     /** Median; null: nothing came back. */
     measuredRttMs: ms.nullable(),
+    /** Of a link with little bandwidth: how much longer a round trip may take for its bytes. */
+    transmissionMs: ms.optional(),
     /** Of a link whose median is off: its fastest round trip in any attempt. */
     fastestRttMs: ms.optional(),
     /** Of the recorded phases. Absent from the reports of earlier releases. */

@@ -136,10 +136,10 @@ class Run {
 
   async #findings(): Promise<Findings> {
     const startedAt = new Date();
-    const { nodes, clock } = this.#cluster;
+    const { nodes, clock, topology } = this.#cluster;
     this.#ticker.enter("links");
     const statuses = await Promise.all(nodes.map(statusOf));
-    const linksBefore = await measureLinks(nodes, { clock, signal: this.#signal });
+    const linksBefore = await measureLinks(nodes, { topology, clock, signal: this.#signal });
     this.#ticker.enter("clients");
     const start = (await this.#findLog()).status;
     const unrest = await this.#exercise(start);
@@ -149,7 +149,7 @@ class Run {
     const hasAdversary =
       this.#options.scenario.adversaryMs !== null || statuses.some(({ adversaryBoundMs }) => adversaryBoundMs !== null);
     // Warm code and another moment: what delayed the first measurements may have passed.
-    const links = await remeasureLinks(nodes, { clock, signal: this.#signal, links: linksBefore });
+    const links = await remeasureLinks(nodes, { topology, clock, signal: this.#signal, links: linksBefore });
     const { writes, drivers, availability } = this.#participants;
     return {
       startedAt,

@@ -46,7 +46,7 @@ test("saturation: a half-full link has a steady state, and its traffic is usable
   - { figure: link.bytesPerSecond, from: east, to: west, above: 10000 }`,
   );
   expect(saturation).toEqual([]);
-  expect(checks.slice(0, 3).map(({ ok }) => ok)).toEqual([true, true, false]);
+  expect(checks.filter(({ ok }) => !ok).map(({ name }) => name)).toEqual(["east → west link.bytesPerSecond > 10000"]);
 });
 
 test("saturation: a link that is full while a replica catches up is not saturated", async () => {
