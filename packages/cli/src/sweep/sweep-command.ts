@@ -1,5 +1,5 @@
 // kvorum sweep: runs the planned points, then prints the table and writes the page, the CSV and the JSON.
-import { mkdir, writeFile } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import { requireOutputFolder, writeFailure } from "@kvorum/cluster";
 import {
@@ -18,6 +18,7 @@ import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import type { SeedRange } from "../input/options.ts";
 import { counted } from "../output/counted.ts";
+import { writeOutputFile } from "../output/output-file.ts";
 import { formatTable } from "../output/table.ts";
 import { findScenario } from "../scenario/find-scenario.ts";
 import { loadScenarioFile } from "../scenario/load-scenario-file.ts";
@@ -108,14 +109,10 @@ async function writeSweep(sweep: Sweep, folder: string): Promise<void> {
   if (sweep.points.length === 0) {
     return;
   }
-  try {
-    await mkdir(folder, { recursive: true });
-    await writeFile(join(folder, "sweep.json"), `${JSON.stringify(sweep)}\n`);
-    await writeFile(join(folder, "sweep.csv"), renderSweepCsv(sweep));
-    await writeFile(join(folder, "sweep.html"), renderSweepPage(sweep));
-  } catch (cause) {
-    throw writeFailure(folder, cause);
-  }
+  await mkdir(folder, { recursive: true }).catch((cause: unknown) => Promise.reject(writeFailure(folder, cause)));
+  await writeOutputFile(join(folder, "sweep.json"), `${JSON.stringify(sweep)}\n`);
+  await writeOutputFile(join(folder, "sweep.csv"), renderSweepCsv(sweep));
+  await writeOutputFile(join(folder, "sweep.html"), renderSweepPage(sweep));
 }
 
 function describe({ folder, paint }: CliContext, sweep: Sweep, out: string): CommandReport {
