@@ -5,11 +5,12 @@ import { renderToString } from "preact-render-to-string";
 import { REPORT_STYLE } from "../report/html/style.ts";
 import { findingsOf, type Sweep } from "./sweep.ts";
 import { sweepCharts } from "./sweep-charts.ts";
-import { shownMetrics, sweepColumns } from "./sweep-table.ts";
+import { sweepColumns } from "./sweep-table.ts";
 
 const SWEEP_STYLE = `
 .finding { max-width: 52rem; margin-bottom: 0.4rem; color: var(--soft); }
 .finding:first-child { color: var(--ink); font-size: 1.15rem; font-weight: 600; }
+@media (min-width: 56rem) { figcaption { min-height: 2lh; } }
 .left { text-align: left; }
 tr.saturated :is(th, td) { color: var(--bad); }
 .charts .ranking { grid-column: 1 / -1; }
@@ -41,7 +42,7 @@ ${style}
 <div>${findingsOf(sweep).map((finding) => markup`<p class="finding">${finding}</p>`)}</div>
 <div class="charts">${sweepCharts(sweep)}</div>
 <section><h2>Points</h2>${ScrollArea({ name: "Points", children: table(sweep) })}
-<ul class="note">${shownMetrics(sweep).map(({ heading, meaning }) => markup`<li>${heading}: ${meaning}</li>`)}
+<ul class="note">${sweepColumns(sweep).flatMap(({ heading, meaning }) => (meaning === undefined ? [] : markup`<li>${heading}: ${meaning}</li>`))}
 <li>saturated: a link is full and lag keeps growing, so the lag shown depends on the length of the run</li></ul>
 </section>
 <section><h2>Repeat this sweep</h2><pre>${command}</pre></section>

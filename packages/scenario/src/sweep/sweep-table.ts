@@ -7,6 +7,7 @@ import { findMetric, type PointMetric, type SweepPoint } from "./sweep-point.ts"
 export interface SweepColumn {
   readonly heading: string;
   readonly unit: string;
+  readonly meaning?: string;
   readonly align: "left" | "right";
   readonly cell: (point: SweepPoint, row: number) => string;
 }
@@ -33,9 +34,10 @@ export function sweepColumns(sweep: Sweep): readonly SweepColumn[] {
   const metrics = shownMetrics(sweep)
     .filter(({ name }) => !omitted.includes(name))
     .map(
-      ({ name, heading, unit }): SweepColumn => ({
+      ({ name, heading, unit, meaning }): SweepColumn => ({
         heading,
         unit,
+        meaning,
         align: "right",
         cell: (point) => estimateText(findMetric(point, name)),
       }),

@@ -105,14 +105,19 @@ function saturationLines(points: readonly SweepPoint[]): readonly string[] {
 
 /** Each check that fails, at the first point where it does. */
 function failureLines(points: readonly SweepPoint[]): readonly string[] {
-  const all = points.flatMap((point) => point.failures.map((failure) => ({ point, failure })));
+  const all = points.flatMap((point) => otherFailuresOf(point).map((failure) => ({ point, failure })));
   return all
     .filter(({ failure }, i) => all.findIndex((other) => other.failure.name === failure.name) === i)
     .map(({ point, failure }) => failureText(point, failure));
 }
 
 function reasonsOf(point: SweepPoint): readonly string[] {
-  return [...saturationLines([point]), ...point.failures.map((failure) => failureText(point, failure))];
+  return [...saturationLines([point]), ...otherFailuresOf(point).map((failure) => failureText(point, failure))];
+}
+
+/** Saturation has its own sentence. */
+function otherFailuresOf({ failures, saturated }: SweepPoint): SweepPoint["failures"] {
+  return failures.filter(({ name }) => !(saturated && name.startsWith("saturation.")));
 }
 
 function failureText(point: SweepPoint, { name, detail, seeds }: SweepPoint["failures"][number]): string {
