@@ -16,6 +16,9 @@ import { type CallFailure, explainConnectionFailure, STATUS } from "./call-error
 import { socketLookup } from "./host-lookup.ts";
 import { frameMessage, MessageDecoder } from "./message-framing.ts";
 
+/** Deno checks --allow-net against a name only if it resolves the name itself. Neither it nor Bun has libuv's limit on lookups. */
+const LOOKUP = "deno" in process.versions || "bun" in process.versions ? {} : { lookup: socketLookup };
+
 export interface CallEvents {
   onMessage(message: Buffer): void;
   /** Called once, and last. Null: status OK. */
@@ -176,14 +179,14 @@ function openSocket(address: string, secureContext: SecureContext | null): Socke
   const host = address.slice(0, colonAt).replace(/^\[|\]$/g, "");
   const port = Number(address.slice(colonAt + 1));
   if (secureContext === null) {
-    return connectTcp({ host, port, lookup: socketLookup, noDelay: true });
+    return connectTcp({ host, port, ...LOOKUP, noDelay: true });
   }
   // SNI must not carry an IP address. The certificate is checked against `host` either way.
   const sni = isIP(host) === 0 ? { servername: host } : {};
   return connectTls({
     host,
     port,
-    lookup: socketLookup,
+    ...LOOKUP,
     secureContext,
     ALPNProtocols: ["h2"],
     rejectUnauthorized: true,
