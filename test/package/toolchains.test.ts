@@ -1,5 +1,5 @@
 // The installed package under Deno's permissions, in Bun, in bundles and in Jest's sandboxes.
-import { readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type UpDocument, Workplace } from "../support/kvorum.ts";
@@ -128,4 +128,23 @@ test.each(["forks", "vmThreads"])("Vitest: a store works with jsdom in the pool 
   expect(
     await project.mustRun("npx", "vitest", "run", "--environment=jsdom", `--pool=${pool}`, "jsdom.test"),
   ).toContain("3 passed");
+});
+
+test.each([
+  ["deno test", [DENO, "test", "--no-prompt", "explore/deno.test.mjs"], "2 passed"],
+  ["vitest", ["npx", "vitest", "run", "explore/vitest.test"], "2 passed"],
+  ["node:test", ["node", "--test", "--test-reporter=tap", "explore/node.test.mjs"], "# pass 2"],
+])("explore: finds a race and passes its fix under %s", async (_, words, summary) => {
+  expect(await project.mustRun(...words)).toContain(summary);
+});
+
+test.each(["node", "deno"])("kvorum races: finds the race of the example application under %s", async (runtime) => {
+  // Outside the project, as with npx: the application has not installed kvorum.
+  const folder = join(workplace.folder, `notes-${runtime}`);
+  cpSync(join(REPOSITORY_FOLDER, "examples", "notes"), folder, { recursive: true });
+  cpSync(join(REPOSITORY_FOLDER, "node_modules", "deno", "deno"), join(folder, "node_modules", "deno", "deno"));
+  expect(await project.run(["npx", "kvorum", "races", join(folder, "races.ts"), "--runtime", runtime])).toEqual({
+    exitCode: 1,
+    output: expect.stringMatching(/^Race: lost-update at \S*db\.ts:\d+\n[^]*\n1 race in 10 pairs/),
+  });
 });

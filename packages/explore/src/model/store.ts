@@ -134,7 +134,9 @@ export class Store {
       return failure("invalid_argument", result.message);
     }
     assert(result.kind === "committed" || result.kind === "check_failed", "a write commits or fails a check");
-    return result.kind === "committed" ? { ...result, datacentersDurable: 2 } : result;
+    return result.kind === "committed"
+      ? { kind: "committed", versionstamp: result.versionstamp, datacentersDurable: 2 }
+      : result;
   }
 
   #read(read: ReadOperation, decide: Decide): Outcome {
@@ -192,21 +194,19 @@ export class Store {
   #oldestAllowed(consistency: Consistency): number {
     const { newest, snapshots } = this.log;
     const replicated = Math.min(this.replicatedIndex, newest.index);
+    // After a failover, only a replica in the new epoch can confirm a bookmark or prove its age.
+    const epochStart = newest.epoch === 0 ? 0 : snapshots.findIndex(({ epoch }) => epoch === newest.epoch);
     switch (consistency.level) {
       case "strong":
         return newest.index;
       case "eventual":
         return replicated;
-      case "session": {
-        // The SDK confirms a bookmark of an earlier epoch by an answer from the current one.
-        const epochStart = newest.epoch === 0 ? 0 : snapshots.findIndex(({ epoch }) => epoch === newest.epoch);
+      case "session":
         return Math.min(Math.max(replicated, epochStart, consistency.bookmark.index), newest.index);
+      case "bounded": {
+        const required = snapshots.findLastIndex(({ atMs }) => atMs + consistency.maxStalenessMs <= this.nowMs);
+        return Math.max(replicated, epochStart, required);
       }
-      case "bounded":
-        return Math.max(
-          replicated,
-          snapshots.findLastIndex(({ atMs }) => atMs + consistency.maxStalenessMs <= this.nowMs),
-        );
     }
   }
 
@@ -254,7 +254,7 @@ const BOOKMARK_LOST = failure("bookmark_lost", "the session has seen a write tha
 
 /** @param answers the default first */
 function pick(answers: readonly Answer[], kind: "stale" | "skip", decide: Decide): Answer {
-  const chosen = decide(answers.slice(1).map((_, i) => ({ kind, count: i + 1 })));
+  const chosen = answers.length === 1 ? undefined : decide(answers.slice(1).map((_, i) => ({ kind, count: i + 1 })));
   const answer = answers[chosen?.kind === kind ? chosen.count : 0];
   assert(answer !== undefined, "every read has an answer");
   return answer;

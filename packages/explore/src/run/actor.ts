@@ -22,8 +22,6 @@ export class Actor {
   onCrash: (() => void) | undefined;
   /** Its tasks that the scheduler has not yet performed. */
   pending = 0;
-  /** How often it made each call since the last write to the store. */
-  readonly repeats = new Map<string, number>();
   #tasks = 0;
   #events = 0;
   #lastEvent = "";

@@ -20,6 +20,8 @@ interface TrackedWork {
   readonly deliver: () => void;
 }
 
+const RESOLVED = Promise.resolve();
+
 export class EventLoop {
   /** The run depended on real timing, and must be repeated. */
   hasLearned = false;
@@ -31,6 +33,8 @@ export class EventLoop {
   readonly #endReaction = (): void => {
     this.#isReacting = false;
   };
+
+  readonly #requestEndOfReaction = (): void => realTime.nextTick?.(this.#endReaction);
 
   constructor(waits: RealWaits) {
     this.#waits = waits;
@@ -47,6 +51,10 @@ export class EventLoop {
       this.#beginReaction();
     }
     actor.record(event);
+    this.#wake?.();
+  }
+
+  wake(): void {
     this.#wake?.();
   }
 
@@ -68,6 +76,7 @@ export class EventLoop {
     for (;;) {
       this.#beginReaction();
       await new Promise((resolve) => realTime.setImmediate(resolve));
+      this.#isReacting = true; // the next step follows at once
       const work = this.#tracked.shift();
       if (work !== undefined) {
         if (!(await this.#waitUntil(() => work.isDone, stuckAfterMs))) {
@@ -105,13 +114,14 @@ export class EventLoop {
   /** A tick that a microtask requests runs once the microtask queue is empty, and before any I/O callback. */
   #beginReaction(): void {
     this.#isReacting = true;
-    void Promise.resolve().then(() => realTime.nextTick?.(this.#endReaction));
+    void RESOLVED.then(this.#requestEndOfReaction);
   }
 
   async #waitUntil(isDone: () => boolean, timeoutMs: number): Promise<boolean> {
     if (isDone()) {
       return true;
     }
+    this.#isReacting = false;
     const { promise, resolve } = Promise.withResolvers<boolean>();
     // After a pause of the process, completed I/O is delivered before the timeout counts.
     const timer = realTime.setTimeout(() => realTime.setImmediate(() => resolve(false)), timeoutMs);

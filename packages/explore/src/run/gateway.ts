@@ -56,16 +56,16 @@ export class Gateway {
 
   /** When a waiting listener gets its next message. */
   get messageDueAtMs(): number {
-    return Math.min(
-      ...[...this.#polls].map(({ operation }) =>
-        operation.kind === "queue" ? this.#store.messageDueAtMs(operation.database) : Number.POSITIVE_INFINITY,
-      ),
-    );
+    let atMs = Number.POSITIVE_INFINITY;
+    for (const { operation } of this.#polls) {
+      atMs = operation.kind === "queue" ? Math.min(atMs, this.#store.messageDueAtMs(operation.database)) : atMs;
+    }
+    return atMs;
   }
 
   /** When an expiry may wake a watch. */
   get expiryDueAtMs(): number {
-    const isWatched = [...this.#polls].some(({ operation }) => operation.kind === "watch");
+    const isWatched = this.#polls.size > 0 && [...this.#polls].some(({ operation }) => operation.kind === "watch");
     return isWatched ? this.#store.expiryDueAtMs : Number.POSITIVE_INFINITY;
   }
 
@@ -143,7 +143,8 @@ export class Gateway {
   #perform(request: Request, step: Step): void {
     const { actor, operation } = request;
     const decide = this.#scheduler.decider(step);
-    const fault = operation.kind === "commit" ? this.#chooseCommitFault(actor, decide) : undefined;
+    const fault =
+      operation.kind === "commit" && this.#faults.length > 0 ? this.#chooseCommitFault(actor, decide) : undefined;
     this.#polls.delete(request);
     if (fault !== "crash" && fault !== "lost-request") {
       step.outcome = this.#store.execute(operation, decide);
@@ -178,8 +179,10 @@ export class Gateway {
     if (outcome.kind === "committed") {
       this.#writerAheadMs[partsOfVersionstamp(outcome.versionstamp).index] = actor.aheadMs++;
     }
-    for (const entry of outcome.kind === "read" ? outcome.ranges.flat() : []) {
-      this.observe(actor, entry);
+    for (const entries of outcome.kind === "read" ? outcome.ranges : []) {
+      for (const entry of entries) {
+        this.observe(actor, entry);
+      }
     }
     answer(outcome);
   }

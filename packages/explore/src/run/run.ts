@@ -97,8 +97,14 @@ export class Run {
       () => this.#end(this.#group === null ? null : { kind: "error", error: notAwaited() }),
       (error) => this.#end({ kind: "error", error }),
     );
-    while (await this.#settle()) {
-      await this.#advance();
+    const { eventLoop } = this;
+    while (!this.isOver) {
+      if (!(await eventLoop.settle(this.#actors))) {
+        const work = "a world.step(), an invariant or a crypto.subtle call";
+        this.#end({ kind: "stuck", message: `${work} took more than ${this.options.waits.stuckAfterMs} ms` });
+      } else if (!this.isOver && !this.#advance() && !(await eventLoop.waitForProgress())) {
+        this.#end(this.#actorFailure ?? { kind: "stuck", message: this.#describeStuck() });
+      }
     }
     const { steps, choices, isFair } = this.#scheduler;
     return { steps, choices, failure: this.#failure ?? null, isTruncated: isFair };
@@ -176,16 +182,13 @@ export class Run {
   }
 
   /** Runs `work` as one step, while all other actors wait. */
-  external<T>(name: string, work: () => T): Promise<Awaited<T>> {
-    return new Promise((resolve) => {
-      const actor = this.#caller("external");
-      if (actor?.role === "atomic") {
-        resolve(this.#enter(actor, work));
-      } else if (actor !== undefined) {
-        const perform = AsyncLocalStorage.bind(() => resolve(this.#atomically(work)));
-        this.#addTask(actor, { kind: "external", name }, perform);
-      }
-    });
+  async external<T>(name: string, work: () => T): Promise<Awaited<T>> {
+    const actor = this.#caller("external");
+    if (actor?.role === "atomic") {
+      return await work();
+    }
+    await (actor === undefined ? new Promise(() => undefined) : this.#addTask(actor, { kind: "external", name }));
+    return await this.#atomically(work);
   }
 
   addInvariant(name: string, predicate: () => unknown): void {
@@ -205,55 +208,55 @@ export class Run {
     };
   }
 
-  async #settle(): Promise<boolean> {
-    if (!this.isOver && !(await this.eventLoop.settle(this.#actors))) {
-      const message = `a world.step(), an invariant or a crypto.subtle call took more than ${this.options.waits.stuckAfterMs} ms`;
-      this.#end({ kind: "stuck", message });
-    }
-    return !this.isOver;
-  }
-
-  async #advance(): Promise<void> {
+  /** False if nothing can happen. */
+  #advance(): boolean {
     if (this.gateway.servePolls() || this.#notifyAborted()) {
-      return;
+      return true;
     }
     const scheduler = this.#scheduler;
     const enabled = scheduler.pending.filter(({ isEnabled }) => isEnabled?.() ?? true);
-    const live = this.#actors.filter(({ role, isLive }) => isLive && (role === "actor" || role === "handler"));
     const group = this.#group;
-    if (group !== null && !live.some(({ role }) => role === "actor")) {
+    if (group !== null && !this.#actors.some(({ role, isLive }) => isLive && role === "actor")) {
       group.finishedAtMs ??= this.store.nowMs;
       const isDrained = this.gateway.messageDueAtMs > group.finishedAtMs + QUEUE_DRAIN_MS;
-      if (isDrained && live.length === 0 && enabled.length === 0) {
+      if (isDrained && enabled.length === 0 && this.#liveActors().length === 0) {
         this.#closeGroup(group);
-        return;
+        return true;
       }
     }
     const timer = this.#nextTimer();
+    if (enabled.length === 0 && timer === undefined) {
+      return false;
+    }
+    const { log } = this.store;
+    const before = log.newest;
+    scheduler.step(enabled, timer);
+    if (log.newest !== before && (log.newest.written.length > 0 || log.snapshots.at(-2) !== before)) {
+      scheduler.onWrite();
+      this.#checkInvariants();
+    }
     if (scheduler.steps.length >= STEPS_MAX) {
       const names = [...new Set(scheduler.steps.slice(-20).map(({ task }) => task.actor))].join(", ");
       const message = `an endless loop: ${names} still ran after ${STEPS_MAX} steps, with fair scheduling and fresh reads`;
       this.#end(this.#actorFailure ?? { kind: "endless", message });
-    } else if (enabled.length > 0 || timer !== undefined) {
-      const before = this.store.log.newest;
-      scheduler.step(enabled, timer);
-      const after = this.store.log.newest;
-      if (after !== before && (after.written.length > 0 || this.store.log.snapshots.at(-2) !== before)) {
-        scheduler.onWrite(this.#actors);
-        this.#checkInvariants();
-      }
-    } else if (!(await this.eventLoop.waitForProgress())) {
-      this.#end(this.#actorFailure ?? { kind: "stuck", message: this.#describeStuck(live) });
     }
+    return true;
+  }
+
+  #liveActors(): readonly Actor[] {
+    return this.#actors.filter(({ role, isLive }) => isLive && (role === "actor" || role === "handler"));
   }
 
   #notifyAborted(): boolean {
-    const aborted = [...this.#abortCallbacks].filter(([, signal]) => signal.aborted);
-    for (const [callback] of aborted) {
-      this.#abortCallbacks.delete(callback);
-      callback();
+    let hasNotified = false;
+    for (const [callback, signal] of this.#abortCallbacks) {
+      if (signal.aborted) {
+        this.#abortCallbacks.delete(callback);
+        callback();
+        hasNotified = true;
+      }
     }
-    return aborted.length > 0;
+    return hasNotified;
   }
 
   #closeGroup(group: Group): void {
@@ -310,28 +313,33 @@ export class Run {
     actor.status = "waiting";
     return new Promise((resolve, reject) => {
       actor.onCrash = () => reject(new InjectedCrash());
-      const perform = AsyncLocalStorage.bind(() => {
-        actor.status = "running";
-        this.#enter(actor, work).then(resolve, (error) => {
+      this.#addTask(actor, action)
+        .then(() => {
+          actor.status = "running";
+          return this.#enter(actor, work);
+        })
+        .then(resolve, (error) => {
           this.#actorFailure ??= actor.role === "actor" ? { kind: "error", error } : undefined;
           reject(error);
         });
-      });
-      this.#addTask(actor, action, perform);
     });
   }
 
-  #addTask(owner: Actor, action: Action, perform: () => void): void {
-    this.#scheduler.add({
-      id: owner.nextTaskId(),
-      actor: owner.id,
-      owner,
-      action,
-      footprint: action.kind === "external" ? EXTERNAL_FOOTPRINT : NO_FOOTPRINT,
-      sinceStep: this.#scheduler.steps.length,
-      sinceMs: this.store.nowMs,
-      perform,
-    });
+  /** Resolves when the scheduler picks the task. */
+  #addTask(owner: Actor, action: Action): Promise<unknown> {
+    return new Promise((perform) =>
+      this.#scheduler.add({
+        id: owner.nextTaskId(),
+        actor: owner.id,
+        owner,
+        action,
+        footprint: action.kind === "external" ? EXTERNAL_FOOTPRINT : NO_FOOTPRINT,
+        sinceStep: this.#scheduler.steps.length,
+        sinceMs: this.store.nowMs,
+        isEnabled: undefined,
+        perform,
+      }),
+    );
   }
 
   async #enter<T>(actor: Actor, work: () => T): Promise<Awaited<T>> {
@@ -363,7 +371,8 @@ export class Run {
     return actor;
   }
 
-  #describeStuck(live: readonly Actor[]): string {
+  #describeStuck(): string {
+    const live = this.#liveActors();
     const reasons = (live.length > 0 ? live : [this.#main]).map((actor) => {
       const watch = [...this.gateway.polls].find((poll) => poll.actor === actor);
       const site = watch?.call?.frames()[0];
@@ -377,6 +386,7 @@ export class Run {
   #end(failure: Failure | null): void {
     if (!this.isOver) {
       this.#failure = failure;
+      this.eventLoop.wake();
     }
   }
 }

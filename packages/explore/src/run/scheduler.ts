@@ -30,6 +30,8 @@ export class Scheduler {
   isFair = false;
   readonly #store: Store;
   readonly #chooser: Chooser;
+  /** How often each actor has accessed each key since the last write to the store. */
+  readonly #repeats = new Map<string, number>();
   #pending: PendingTask[] = [];
   #current: Actor | undefined;
   #fairStepsSinceWrite = 0;
@@ -64,11 +66,15 @@ export class Scheduler {
   step(enabled: readonly PendingTask[], timer: PendingTask | undefined): void {
     const task = this.isFair ? this.#pickFairly(enabled, timer) : this.#pick(enabled, timer);
     const { owner, footprint, action } = task;
-    this.remove((candidate) => candidate === task);
-    const call = `${footprint.reads}|${footprint.writes}`;
-    const repeats = action.kind === "call" ? (owner.repeats.get(call) ?? 0) + 1 : 0;
-    if (repeats > 0) {
-      owner.repeats.set(call, repeats);
+    const at = this.#pending.indexOf(task);
+    if (at >= 0) {
+      this.#pending.splice(at, 1);
+      owner.pending--;
+    }
+    const call = footprint.writes[0] ?? footprint.reads[0]?.[0];
+    const repeats = call === undefined ? 0 : (this.#repeats.get(owner.id + call) ?? 0) + 1;
+    if (call !== undefined) {
+      this.#repeats.set(owner.id + call, repeats);
     }
     const step: Step = { task, deviations: [], isRepeat: repeats > 1 };
     this.steps.push(step);
@@ -78,11 +84,9 @@ export class Scheduler {
     this.isFair ||= repeats > REPEATS_MAX || this.steps.length > CHOICE_STEPS_MAX;
   }
 
-  onWrite(actors: readonly Actor[]): void {
+  onWrite(): void {
     this.#fairStepsSinceWrite = 0;
-    for (const actor of actors) {
-      actor.repeats.clear();
-    }
+    this.#repeats.clear();
   }
 
   /** Offers deviations of the answer to a step, and records the chosen one there. */
@@ -117,10 +121,13 @@ export class Scheduler {
   }
 
   #pick(enabled: readonly PendingTask[], timer: PendingTask | undefined): PendingTask {
+    if (timer === undefined && enabled.length === 1) {
+      return mustExist(enabled[0], "a task");
+    }
     const current = this.#current;
     const own = enabled.filter(({ owner }) => owner === current);
     const others = enabled.filter(({ owner }) => owner !== current);
-    const tasks = [...own, ...others];
+    const tasks = own.concat(others);
     if (this.mode !== "concurrent") {
       const isSleeping = current?.status === "running" && timer?.owner === current;
       const forced = own[0] ?? (isSleeping ? timer : undefined) ?? (this.mode === "default" ? others[0] : undefined);
@@ -129,7 +136,7 @@ export class Scheduler {
       }
     }
     const isFirstOfActor = (task: PendingTask): boolean => tasks.find(({ owner }) => owner === task.owner) === task;
-    const offered = this.mode === "serial" ? tasks.filter(isFirstOfActor) : [...tasks];
+    const offered = this.mode === "serial" ? tasks.filter(isFirstOfActor) : tasks.slice();
     if (timer !== undefined && (tasks.length === 0 || (this.mode === "concurrent" && mayOvertake(timer, tasks)))) {
       offered.push(timer);
     }

@@ -1,0 +1,65 @@
+import type { Kv } from "@kvorum/sdk";
+import { expect, test } from "vitest";
+import { findRaces, formatRaceReport } from "../index.ts";
+
+async function increment(kv: Kv): Promise<void> {
+  await kv.set(["views"], ((await kv.get<number>(["views"])).value ?? 0) + 1);
+}
+
+const setup = (kv: Kv) => kv.set(["views"], 0);
+
+test("findRaces: an accepted race passes, and an id without a finding is a warning", async () => {
+  const open = await findRaces({ setup, actions: { view: increment } });
+  expect(open).toMatchObject({ ok: false, findings: [{ kind: "race", ids: ["lost-update:view:views"] }] });
+  const accepted = await findRaces({ setup, actions: { view: increment }, accept: ["lost-update:view:views", "old"] });
+  expect(accepted.ok).toBe(true);
+  expect(formatRaceReport(accepted)).toMatch(/"old" matches no finding\n\nNo races, 1 accepted in 1 pair/);
+});
+
+test("findRaces: ids and timestamps that a retry draws again are not a race", async () => {
+  const post = async (kv: Kv): Promise<string> => {
+    for (;;) {
+      const count = await kv.get<number>(["count"]);
+      const id = crypto.randomUUID();
+      const write = kv
+        .atomic()
+        .check(count)
+        .set(count.key, (count.value ?? 0) + 1);
+      if ((await write.set(["post", id], { at: new Date(), code: Math.random() }).commit()).ok) {
+        return id;
+      }
+    }
+  };
+  expect((await findRaces({ actions: { post } })).findings).toEqual([]);
+});
+
+test("findRaces: two ids where every serial order has one are a race", async () => {
+  const getOrCreate = async (kv: Kv): Promise<unknown> => {
+    const id = (await kv.get(["id"])).value ?? crypto.randomUUID();
+    await kv.set(["id"], id);
+    return id;
+  };
+  expect((await findRaces({ actions: { getOrCreate } })).findings).toMatchObject([{ cause: "double-create" }]);
+});
+
+test("findRaces: a lost timestamp is a race", async () => {
+  const touch = (field: string) => async (kv: Kv) => {
+    await kv.set(["user"], { ...(await kv.get<object>(["user"])).value, [field]: Date.now() });
+  };
+  const report = await findRaces({
+    setup: (kv) => kv.set(["user"], { seenAt: Date.now(), paidAt: Date.now() }),
+    actions: { see: touch("seenAt"), pay: touch("paidAt") },
+  });
+  expect(report.findings.flatMap(({ pairs }) => pairs)).toContainEqual(["see", "pay"]);
+});
+
+test("findRaces: says what it could not examine", async () => {
+  const broken = (): never => {
+    throw new Error("typo");
+  };
+  const { warnings } = await findRaces({ actions: { broken, idle: () => 1, read: (kv) => kv.get(["a"]) } });
+  expect(warnings).toEqual(["broken throws when it runs alone: Error: typo", "idle makes no KV call"]);
+  await expect(findRaces({ actions: { broken } })).rejects.toThrow("nothing was examined");
+  await expect(findRaces({ setup: broken, actions: { increment } })).rejects.toThrow("setup failed: Error: typo");
+  await expect(findRaces({ actions: {} })).rejects.toThrow("`actions` must be an object of functions");
+});

@@ -1,0 +1,4 @@
+// explore() under `deno test`.
+import { register } from "./cases.mjs";
+
+register(Deno.test);
