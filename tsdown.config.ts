@@ -88,4 +88,17 @@ const devPreload = defineConfig({
   outputOptions: { codeSplitting: false },
 });
 
-export default [published, devPreload];
+/** The process of `kvorum races`, also one file: Deno resolves imports by the application's manifest, which lacks our libraries. */
+const racesProcess = defineConfig({
+  name: "races-process",
+  entry: { "races-process": "packages/cli/src/races/races-process.ts" },
+  outDir: BUILT,
+  platform: "node",
+  target: "node22",
+  fixedExtension: true,
+  deps: { alwaysBundle: [/./], onlyBundle: false },
+  dts: false,
+  outputOptions: { codeSplitting: false },
+});
+
+export default [published, devPreload, racesProcess];

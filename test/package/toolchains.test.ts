@@ -145,6 +145,6 @@ test.each(["node", "deno"])("kvorum races: finds the race of the example applica
   cpSync(join(REPOSITORY_FOLDER, "node_modules", "deno", "deno"), join(folder, "node_modules", "deno", "deno"));
   expect(await project.run(["npx", "kvorum", "races", join(folder, "races.ts"), "--runtime", runtime])).toEqual({
     exitCode: 1,
-    output: expect.stringMatching(/^Race: lost-update at \S*db\.ts:\d+\n[^]*\n1 race in 10 pairs/),
+    output: expect.stringMatching(/^Race: lost-update at \S*db\.ts:\d+\n.*\n1 race in 10 pairs/s),
   });
 });

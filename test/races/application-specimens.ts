@@ -1,5 +1,5 @@
 // Programs in the style of real applications: Deno.openKv() at module level, ULIDs, hashes, backoff, lists, queues and watches.
-import "kvorum/testing/register";
+import "../../packages/kvorum/src/testing-register.ts";
 import { randomBytes, scrypt } from "node:crypto";
 import { promisify } from "node:util";
 import type { Kv } from "kvorum";

@@ -129,7 +129,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
     kind: "runtime",
   },
   explore: {
-    packages: ["base", "keyspace", "kv", "runtime", "storage", "sdk", "embedded"],
+    packages: ["base", "keyspace", "kv", "runtime", "storage", "sdk", "hook", "embedded"],
     libraries: [],
     kind: "runtime",
   },

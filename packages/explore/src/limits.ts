@@ -20,7 +20,7 @@ export const REPEATS_MAX = 100;
 /** Virtual time per step once polling makes no progress, so that deadlines pass and locks expire. */
 export const POLL_STEP_MS = 100;
 /** A run with more steps is an endless loop. */
-export const STEPS_MAX = 10_000;
+export const STEPS_MAX = 5_000;
 /** The same for calls outside together(), which may load a large fixture. */
 export const IMMEDIATE_CALLS_MAX = 200_000;
 /** Real time without progress after which a run is stuck: well below the 5 s at which test runners give up. */
@@ -28,7 +28,7 @@ export const STUCK_AFTER_MS_DEFAULT = 2_000;
 /** The same while a known deadlock is shrunk. */
 export const STUCK_AGAIN_AFTER_MS = 20;
 /** Loading a module may include downloading its dependencies. */
-export const LOAD_TIMEOUT_MS = 300_000;
+export const LOAD_TIMEOUT_MS = 60_000;
 /** Repetitions of a run that discovered real asynchronous work. One is enough unless that work is conditional. */
 export const RUN_ATTEMPTS_MAX = 5;
 

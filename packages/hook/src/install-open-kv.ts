@@ -4,11 +4,22 @@ import { AtomicOperation } from "./atomic-operation.ts";
 import { createDenoKv, Kv, type KvBackend } from "./kv.ts";
 import { KvListIterator } from "./kv-list-iterator.ts";
 
+/** Global, because the application may load a second copy of kvorum. */
+const PINNED = Symbol.for("kvorum.isOpenKvPinned");
+
+/** Makes later calls of installOpenKv() do nothing, such as that of an application which imports "kvorum/register". */
+export function pinOpenKv(): void {
+  Reflect.set(globalThis, PINNED, true);
+}
+
 /**
  * From now on `Deno.openKv(path)` returns a handle over what `open(path)` returns, with or without --unstable-kv. It affects this
  * thread only, and no handle that is open already. Outside Deno it defines a global `Deno` with nothing but the KV API.
  */
 export function installOpenKv(open: (path: string | undefined) => Promise<KvBackend>): void {
+  if (Reflect.has(globalThis, PINNED)) {
+    return;
+  }
   async function openKv(path?: string | null): Promise<Kv> {
     return createDenoKv(await open(parsePath(path)));
   }

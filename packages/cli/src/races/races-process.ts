@@ -6,6 +6,7 @@ import { RACES_PROGRESS_INTERVAL_MS } from "../limits.ts";
 import { MESSAGE_PREFIX, type RacesMessage, type RacesRequest } from "./messages.ts";
 
 const nowMs = performance.now.bind(performance);
+let reportedNames: readonly string[] | undefined;
 let reportedAtMs = Number.NEGATIVE_INFINITY;
 
 // The application would log the same lines in thousands of runs, and may leave promises unhandled when it loses a race.
@@ -28,7 +29,8 @@ async function check(): Promise<RacesMessage> {
 }
 
 function onProgress(progress: RaceProgress): void {
-  if (nowMs() - reportedAtMs >= RACES_PROGRESS_INTERVAL_MS) {
+  if (progress.names !== reportedNames || nowMs() - reportedAtMs >= RACES_PROGRESS_INTERVAL_MS) {
+    reportedNames = progress.names;
     reportedAtMs = nowMs();
     send({ kind: "progress", progress });
   }

@@ -1,10 +1,10 @@
 // Starts the process that runs a races file, shows its progress and prints its report.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { statSync } from "node:fs";
-import { resolve } from "node:path";
+import { mkdtempSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
-import { fileURLToPath } from "node:url";
 import { KvorumError } from "@kvorum/base";
 import type { RaceProgress } from "@kvorum/explore";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -12,8 +12,8 @@ import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { RACES_SILENCE_MS_MAX, RACES_STDERR_CHARS_MAX } from "../limits.ts";
 import { createProgressLine } from "../output/progress-line.ts";
-import { chooseRuntimes, commandOf, type Runtime } from "./choose-runtimes.ts";
 import { MESSAGE_PREFIX, type RacesMessage, type RacesRequest } from "./messages.ts";
+import { chooseRuntimes, commandOf, programFor, type Runtime } from "./runtimes.ts";
 
 export interface RacesOptions extends OutputOptions {
   readonly runs?: number;
@@ -25,13 +25,12 @@ export interface RacesOptions extends OutputOptions {
 interface Job {
   readonly request: RacesRequest;
   readonly folder: string;
+  readonly temporaryFolder: string;
   readonly signal: AbortSignal;
   readonly onProgress: (progress: RaceProgress) => void;
 }
 
 type Result = Exclude<RacesMessage, { kind: "progress" }>;
-
-const PROGRAM = fileURLToPath(new URL("./races-process.ts", import.meta.url));
 
 export async function reportRaces(context: CliContext, path: string, options: RacesOptions): Promise<void> {
   using interruption = new Interruption();
@@ -44,15 +43,18 @@ export async function reportRaces(context: CliContext, path: string, options: Ra
       });
     }
     const { runs, seed, accept = [], runtime } = options;
+    const temporaryFolder = mkdtempSync(join(tmpdir(), "kvorum-races-"));
     try {
       return await tryRuntimes(runtime === undefined ? chooseRuntimes(file) : [runtime], {
         request: { file, runs, seed, accept },
         folder: context.folder,
+        temporaryFolder,
         signal: interruption.signal,
         onProgress: ({ names, pairsDone, pairs }) => line?.show(names.join(" + "), pairsDone / pairs),
       });
     } finally {
       line?.clear();
+      rmSync(temporaryFolder, { recursive: true, force: true });
     }
   });
 }
@@ -74,9 +76,11 @@ async function tryRuntimes(runtimes: readonly Runtime[], job: Job): Promise<Comm
   });
 }
 
-async function runUnder(runtime: Runtime, { request, folder, signal, onProgress }: Job): Promise<Result> {
+async function runUnder(runtime: Runtime, job: Job): Promise<Result> {
+  const { request, folder, signal, onProgress } = job;
+  const program = await programFor(runtime, job.temporaryFolder);
   const [executable, ...words] = commandOf(runtime, request.file);
-  const child = spawn(executable, [...words, PROGRAM, JSON.stringify(request)], {
+  const child = spawn(executable, [...words, program, JSON.stringify(request)], {
     cwd: folder,
     // With that variable, openKv() would open the cluster that it names.
     env: { ...process.env, KVORUM_KV_PATH: undefined, NO_COLOR: "1", DENO_NO_UPDATE_CHECK: "1" },

@@ -23,8 +23,17 @@ type Call =
   | { readonly kind: "wait" };
 
 const call = fc.oneof(
-  { weight: 4, arbitrary: fc.record({ kind: fc.constant("read"), level: fc.constantFrom("strong", "session", "bounded", "eventual") }) },
-  { weight: 4, arbitrary: fc.record({ kind: fc.constantFrom("set", "delete", "checked set"), key: fc.constantFrom(...KEYS) }) },
+  {
+    weight: 4,
+    arbitrary: fc.record({
+      kind: fc.constant("read"),
+      level: fc.constantFrom("strong", "session", "bounded", "eventual"),
+    }),
+  },
+  {
+    weight: 4,
+    arbitrary: fc.record({ kind: fc.constantFrom("set", "delete", "checked set"), key: fc.constantFrom(...KEYS) }),
+  },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant("wait") }) },
 );
 const programs = fc.array(fc.array(call, { minLength: 3, maxLength: 6 }), { minLength: 2, maxLength: 3 });
@@ -48,7 +57,9 @@ async function perform({ name, kv, world, recorder, commits }: Client, calls: re
       const session = level === "session" ? { session: name } : {};
       const open = recorder.invoke({ client: name, f: "read", keys: KEYS, consistency: level, ...bound, ...session });
       const consistency = level === "bounded" ? { level, maxStalenessMs: STALENESS_MS } : level;
-      const found = await kv.getMany<[string, string]>([["a"], ["b"]], { consistency }).catch(({ code }) => open.fail({ error: code }));
+      const found = await kv
+        .getMany<[string, string]>([["a"], ["b"]], { consistency })
+        .catch(({ code }) => open.fail({ error: code }));
       if (found) {
         entries = found;
         const reads = found.map(({ key, value, versionstamp }) => ({ key: String(key[0]), value, versionstamp }));
@@ -59,10 +70,14 @@ async function perform({ name, kv, world, recorder, commits }: Client, calls: re
       const value = `${name}${i}`;
       const versionstamp = entries[KEYS.indexOf(key)]?.versionstamp ?? null;
       const checks = next.kind === "checked set" ? [{ key, versionstamp }] : [];
-      const mutations = [next.kind === "delete" ? ({ kind: "delete", key } as const) : ({ kind: "set", key, value } as const)];
+      const mutations = [
+        next.kind === "delete" ? ({ kind: "delete", key } as const) : ({ kind: "set", key, value } as const),
+      ];
       const open = recorder.invoke({ client: name, session: name, f: "commit", mutations, checks });
       const write = kv.atomic().check(...checks.map((check) => ({ ...check, key: [key] })));
-      const result = await (next.kind === "delete" ? write.delete([key]) : write.set([key], value)).commit().catch(({ code }) => open.info(code));
+      const result = await (next.kind === "delete" ? write.delete([key]) : write.set([key], value))
+        .commit()
+        .catch(({ code }) => open.info(code));
       if (result?.ok) {
         open.ok({ f: "commit", versionstamp: result.versionstamp });
         commits.push({ versionstamp: result.versionstamp, mutations, commitId: null, committedAtNs: null });
@@ -78,7 +93,10 @@ function logAfterFailover(commits: readonly LogCommit[], forkIndex: number): Rep
   const after = `0000${forkIndex.toString(16).padStart(12, "0")}ffff`;
   const until = "0000".padEnd(20, "f");
   const isLost = ({ versionstamp }: LogCommit): boolean => after < versionstamp && versionstamp <= until;
-  return { commits: commits.filter((commit) => !isLost(commit)), branches: [{ after, until, commits: commits.filter(isLost) }] };
+  return {
+    commits: commits.filter((commit) => !isLost(commit)),
+    branches: [{ after, until, commits: commits.filter(isLost) }],
+  };
 }
 
 test("model: every generated history passes the consistency checkers", async () => {
@@ -87,8 +105,14 @@ test("model: every generated history passes the consistency checkers", async () 
     const events: HistoryEvent[] = [];
     const commits: LogCommit[] = [];
     const nowMs = AsyncLocalStorage.bind(() => performance.now());
-    const recorder = createHistoryRecorder({ sink: (event) => events.push(event), nowNs: () => nowMs() * 1e6 + events.length });
-    const actors = calls.map((own, i) => [`c${i}`, (kv: Kv) => perform({ name: `c${i}`, kv, world, recorder, commits }, own)]);
+    const recorder = createHistoryRecorder({
+      sink: (event) => events.push(event),
+      nowNs: () => nowMs() * 1e6 + events.length,
+    });
+    const actors = calls.map((own, i) => [
+      `c${i}`,
+      (kv: Kv) => perform({ name: `c${i}`, kv, world, recorder, commits }, own),
+    ]);
     await world.together({ ...Object.fromEntries(actors), reader: (kv: Kv) => kv.get(["other"]) });
     const { snapshots } = mustExist(context.getStore(), "a run").run.store.log;
     const forkIndex = snapshots.findLastIndex(({ epoch }) => epoch === 0);
@@ -107,6 +131,12 @@ test("model: every generated history passes the consistency checkers", async () 
     { numRuns: 15, endOnFailure: true },
   );
   expect([...passed]).toEqual(
-    expect.arrayContaining(["strict-serializability", "session", "bounded-staleness", "consistent-prefix", "durability"]),
+    expect.arrayContaining([
+      "strict-serializability",
+      "session",
+      "bounded-staleness",
+      "consistent-prefix",
+      "durability",
+    ]),
   );
 });

@@ -1,6 +1,7 @@
 // Loads a races file and checks it. For a process of its own: the application's local stores stay redirected.
 import { pathToFileURL } from "node:url";
 import { KvorumError } from "@kvorum/base";
+import { pinOpenKv } from "@kvorum/hook";
 import { redirectStores } from "@kvorum/sdk";
 import { LOAD_TIMEOUT_MS } from "../limits.ts";
 import type { Snapshot } from "../model/log.ts";
@@ -21,6 +22,7 @@ export async function findRacesInFile(
 ): Promise<RaceReport> {
   redirectStores(async (_, database) => ({ ...followingParts(), database }));
   return await withRunner(async (execute) => {
+    pinOpenKv();
     let loaded: { spec: RaceSpec; prefix: readonly Snapshot[] } | undefined;
     const { failure } = await execute(
       async (run) => {
@@ -30,7 +32,12 @@ export async function findRacesInFile(
       { createChooser: () => follow([]), faults: [], waits: createWaits({ stuckAfterMs: LOAD_TIMEOUT_MS }) },
     );
     if (loaded === undefined) {
-      throw new KvorumError("invalid_config", `${failure && describeFailure(failure)}`);
+      if (failure?.kind === "error") {
+        throw new KvorumError("invalid_config", describeFailure(failure));
+      }
+      throw new KvorumError("invalid_argument", `${file} did not finish loading`, {
+        remedy: "do not await listenQueue(), a watch or a server at the top level of the modules that it imports",
+      });
     }
     const { spec, prefix } = loaded;
     const own = spec.accept ?? [];

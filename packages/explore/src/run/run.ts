@@ -59,6 +59,7 @@ export class Run {
   readonly eventLoop: EventLoop;
   readonly #scheduler: Scheduler;
   readonly #actors: Actor[] = [];
+  readonly #startedAtMs: number;
   readonly #main: Actor;
   readonly #module: Actor;
   /** By due time, then by creation. */
@@ -74,7 +75,9 @@ export class Run {
 
   constructor(options: RunOptions) {
     this.options = options;
-    this.store = new Store(new Log(options.prefix), START_WALL_MS + (options.isPerturbed ? DAY_MS : 0));
+    const log = new Log(options.prefix);
+    this.#startedAtMs = Math.max(START_WALL_MS, log.newest.atMs) + (options.isPerturbed ? DAY_MS : 0);
+    this.store = new Store(log, this.#startedAtMs);
     this.#scheduler = new Scheduler(this.store, options.chooser);
     this.gateway = new Gateway(this.store, this.#scheduler, options.faults);
     this.eventLoop = new EventLoop(options.waits);
@@ -277,7 +280,7 @@ export class Run {
     }
     const owner = due?.actor ?? this.#module;
     return {
-      id: due?.id ?? `time${atMs - START_WALL_MS - (this.options.isPerturbed ? DAY_MS : 0)}`,
+      id: due?.id ?? `time${atMs - this.#startedAtMs}`,
       actor: owner.id,
       owner,
       action: { kind: "time", atMs },

@@ -1,7 +1,7 @@
 // Runs a program under many schedules, checks that it is repeatable, and shrinks a schedule that fails.
 import { createPrng, KvorumError } from "@kvorum/base";
 import { minimalList } from "@kvorum/runtime";
-import { ENUMERATION_FIRST_RUNS, SHRINK_RUNS_MAX } from "../limits.ts";
+import { CHOICE_STEPS_MAX, ENUMERATION_FIRST_RUNS, SHRINK_RUNS_MAX } from "../limits.ts";
 import { type Chooser, follow, type Schedule, type Step, scheduleOf, siteOf, type Trace } from "../run/trace.ts";
 import { Enumeration, scheduleOfCandidate } from "./enumeration.ts";
 import { partialOrderSampling, probabilisticConcurrencyTesting } from "./random-priorities.ts";
@@ -101,7 +101,7 @@ function assertSameCalls(first: Trace, second: Trace): void {
     const method = action?.kind === "call" ? `${action.call?.method}()` : action?.kind;
     return step === undefined ? "nothing" : `${step.task.actor}'s ${method}`;
   };
-  for (let i = 0; i < Math.max(first.steps.length, second.steps.length); i++) {
+  for (let i = 0; i < Math.min(Math.max(first.steps.length, second.steps.length), CHOICE_STEPS_MAX); i++) {
     const pair = [first.steps[i], second.steps[i]];
     const [oneSite, otherSite] = pair.map((step) => (step === undefined ? "" : siteOf(step)));
     if (shapeOf(pair[0]) !== shapeOf(pair[1]) || (oneSite && otherSite && oneSite !== otherSite)) {

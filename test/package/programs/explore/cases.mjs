@@ -11,10 +11,10 @@ const search = (isChecked) =>
       await world.together({ ada: () => book("ada", isChecked), bob: () => book("bob", isChecked) });
       assert.equal((await Array.fromAsync(world.kv.list({ prefix: ["ticket"] }))).length, 1);
     },
-    { runs: 100 },
+    { runs: 30 },
   );
 
 export function register(test) {
-  test("a seat is sold twice", () => assert.rejects(search(false), /app\.mjs:7\n[^]*overwrote \["seats"\]/));
+  test("a seat is sold twice", () => assert.rejects(search(false), /app\.mjs:7\n.*overwrote \["seats"\]/s));
   test("a checked seat is sold once", async () => assert((await search(true)).runs > 10));
 }

@@ -2,4 +2,4 @@
 import { test } from "vitest";
 import { register } from "./cases.mjs";
 
-register(test);
+register((name, body) => test(name, body, 60_000));

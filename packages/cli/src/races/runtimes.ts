@@ -1,8 +1,13 @@
 // Which runtime a races file needs, and the command that starts it.
+import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { KVORUM_FOLDER } from "@kvorum/cluster";
 
 export type Runtime = "deno" | "node";
+
+const BUNDLE = "races-process.mjs";
 
 /** The likelier one first. The other is tried if the file does not load, since a Deno project needs no manifest. */
 export function chooseRuntimes(file: string): readonly Runtime[] {
@@ -27,6 +32,20 @@ export function commandOf(runtime: Runtime, file: string): readonly [string, ...
   // Deno would look for the configuration beside the main module, which is kvorum's.
   const config = folders.map(findDenoConfigIn).find((path) => path !== undefined);
   return [installed ?? "deno", "run", "--allow-all", "--quiet", ...(config === undefined ? [] : ["--config", config])];
+}
+
+/** The published package includes a bundle. In a clone, Node runs the sources, and Deno a bundle built into `temporaryFolder`. */
+export async function programFor(runtime: Runtime, temporaryFolder: string): Promise<string> {
+  if (!import.meta.url.endsWith(".ts")) {
+    return join(import.meta.dirname, BUNDLE);
+  }
+  if (runtime === "node") {
+    return join(import.meta.dirname, "races-process.ts");
+  }
+  const tsdown = join(KVORUM_FOLDER, "node_modules", "tsdown", "dist", "run.mjs");
+  const words = [tsdown, "--filter", "races-process", "--out-dir", temporaryFolder, "--no-clean"];
+  await promisify(execFile)(process.execPath, words, { cwd: KVORUM_FOLDER });
+  return join(temporaryFolder, BUNDLE);
 }
 
 function findDenoConfigIn(folder: string): string | undefined {

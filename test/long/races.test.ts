@@ -1,0 +1,85 @@
+import { once } from "node:events";
+import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { explore } from "kvorum/testing";
+import { expect, test } from "vitest";
+import { waitUntil } from "../support/wait-until.ts";
+import { Workplace } from "../support/kvorum.ts";
+import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
+
+function projectWith(source: string): Workplace {
+  const project = new Workplace();
+  writeFileSync(join(project.folder, "races.ts"), source);
+  return project;
+}
+
+test("races: finds the one race of the notes example under Deno, and accepts it under Node", async () => {
+  await using project = new Workplace();
+  cpSync(join(REPOSITORY_FOLDER, "examples", "notes"), project.folder, { recursive: true });
+  const found = await project.run("races", "--runs", "40", "--json");
+  expect(JSON.parse(found.stdout)).toMatchObject({
+    ok: false,
+    runtime: "deno",
+    findings: [{ kind: "race", site: expect.stringMatching(/^db\.ts:\d+$/), pairs: [["like", "like"]] }],
+  });
+  expect(found.exitCode).toBe(1);
+  expect(await project.run("races", "--runs", "40", "--runtime", "node", "--accept", "lost-update:like:note")).toEqual({
+    exitCode: 0,
+    stdout: expect.stringMatching(/^No races, 1 accepted in 10 pairs/),
+    stderr: "",
+  });
+});
+
+test("races: never opens the application's own store, and keeps what it writes while loading", async () => {
+  await using project = projectWith(`
+    import "kvorum/register";
+    import { openKv } from "kvorum";
+    const [own, deno] = [await openKv("./own-data"), await Deno.openKv("./deno-data")];
+    await deno.set(["n"], 1);
+    own.listenQueue(async () => void (await own.atomic().sum(["handled"], 1n).commit()));
+    export const actions = {
+      double: async () => void (await deno.set(["n"], (await deno.get(["n"])).value * 2)),
+      send: () => own.enqueue(1),
+    };`);
+  mkdirSync(join(project.folder, "node_modules"));
+  symlinkSync(REPOSITORY_FOLDER, join(project.folder, "node_modules", "kvorum"));
+  const { findings } = JSON.parse((await project.run("races", "--runs", "30", "--json")).stdout);
+  expect(findings.map(({ cause }: { cause: string }) => cause)).toEqual(["lost-update", "redelivery"]);
+  expect(["own-data", "deno-data"].filter((name) => existsSync(join(project.folder, name)))).toEqual([]);
+});
+
+test.each([
+  ["export const actions = {", /cannot load .*races\.ts\n {2}node: .*\n(?:.*\n)* {2}deno: /],
+  ["export const tests = {};", /`actions` must be an object of functions/],
+  ["export const actions = { quit: () => process.exit(7) };", /ended with exit code 7 in quit/],
+  [
+    "let calls = 0;\nexport const actions = { odd: (kv) => calls++ % 2 ? kv.get([1]) : kv.set([1], 1) };",
+    /not deterministic: .* at races\.ts:2/,
+  ],
+])("races: %j is refused with its reason", async (source, reason) => {
+  await using project = projectWith(source);
+  expect(await project.run("races")).toEqual({ exitCode: 2, stdout: "", stderr: expect.stringMatching(reason) });
+});
+
+test("races: Ctrl-C ends an action that never yields", async () => {
+  await using project = projectWith(`
+    import { writeFileSync } from "node:fs";
+    export const actions = { spin: () => { writeFileSync("started", ""); for (;;); } };`);
+  const child = project.start("races");
+  const look = async () => existsSync(join(project.folder, "started")) || undefined;
+  await waitUntil({ what: "the action runs", timeoutMs: 60_000, look });
+  child.kill("SIGINT");
+  expect(await once(child, "close")).toEqual([1, null]);
+});
+
+test("explore: an endless retry loop is reported with its line", async () => {
+  const search = explore((world) =>
+    world.together({
+      ada: async (kv) => {
+        const entry = { key: ["n"], versionstamp: "0".repeat(20) };
+        while (!(await kv.atomic().check(entry).commit()).ok) {}
+      },
+    }),
+  );
+  await expect(search).rejects.toThrow(/an endless loop: ada .*races\.test\.ts:\d+/s);
+});
