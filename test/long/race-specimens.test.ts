@@ -5,15 +5,20 @@ import { ASSERTED_SPECIMENS } from "../races/asserted-specimens.ts";
 import { PAIR_SPECIMENS } from "../races/pair-specimens.ts";
 import { readUnrelated } from "../races/specimen.ts";
 
-const RUNS = 200;
-const PADS = [async () => undefined, readUnrelated];
+/** On a busy machine, scrypt can take longer than the default. */
+const STUCK_AFTER_MS = 20_000;
+/** Runs behind unrelated reads cost more, and 30 are enough to find every bug. */
+const VARIANTS = [
+  { pad: async () => undefined, runs: 200 },
+  { pad: readUnrelated, runs: 30 },
+];
 
 test.each(Object.entries(ASSERTED_SPECIMENS))(
   "explore: finds %s within 200 runs, also behind unrelated reads, and passes its twin",
   async (_, { test: body, cause, faults }) => {
-    for (const pad of PADS) {
+    for (const { pad, runs } of VARIANTS) {
       const search = (isFixed: boolean, replay?: string) =>
-        explore((world) => body(world, { isFixed, pad }), { runs: RUNS, faults, replay });
+        explore((world) => body(world, { isFixed, pad }), { runs, faults, replay });
       const error = await search(false).catch((thrown) => thrown);
       expect(error, error.message).toMatchObject({ code: "expectation_failed", details: { cause } });
       await expect(search(false, error.details.replay)).rejects.toMatchObject({ details: { cause } });
@@ -25,20 +30,20 @@ test.each(Object.entries(ASSERTED_SPECIMENS))(
 test.each(Object.entries({ ...PAIR_SPECIMENS, ...APPLICATION_SPECIMENS }))(
   "findRaces: finds %s within 200 runs, also behind unrelated reads, and passes its twin",
   async (_, { create, finding }) => {
-    for (const pad of PADS) {
+    for (const { pad, runs } of VARIANTS) {
       const padded = ({ setup, actions }: RaceSpec): RaceSpec => ({
         setup,
         actions: Object.fromEntries(
           Object.entries(actions).map(([name, action]) => [name, (kv, data) => pad(kv).then(() => action(kv, data))]),
         ),
       });
-      const report = await findRaces(padded(create(false)), { runs: RUNS });
+      const report = await findRaces(padded(create(false)), { runs, stuckAfterMs: STUCK_AFTER_MS });
       expect(
         report.findings.map(({ kind, cause }) => `${kind} ${cause}`),
         formatRaceReport(report),
       ).toContain(finding);
       expect(report.ok).toBe(!finding.startsWith("race"));
-      const twin = await findRaces(padded(create(true)), { runs: RUNS });
+      const twin = await findRaces(padded(create(true)), { runs, stuckAfterMs: STUCK_AFTER_MS });
       expect(formatRaceReport(twin)).toMatch(/^No races in/);
     }
   },

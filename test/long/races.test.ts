@@ -3,8 +3,8 @@ import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:
 import { join } from "node:path";
 import { explore } from "kvorum/testing";
 import { expect, test } from "vitest";
-import { waitUntil } from "../support/wait-until.ts";
 import { Workplace } from "../support/kvorum.ts";
+import { waitUntil } from "../support/wait-until.ts";
 import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
 
 function projectWith(source: string): Workplace {

@@ -172,16 +172,16 @@ function describeUnchecked({ read, write, commit, id, mutation }: Unchecked): Di
     explanation,
     fix,
   });
-  if (own === "set" && mutation.kind === "delete") {
+  if (own === "set" && mutation.kind === "delete" && wasPresent) {
     return result("resurrection", `${actor} wrote ${key} back after ${other} had deleted it.`);
   }
   if (own === "delete" && mutation.kind === "delete") {
     return result("double-delete", `${actor} and ${other} both found ${key}, and both deleted it.`);
   }
-  if (own === "set" && !wasPresent) {
+  if (own === "set" && mutation.kind !== "delete" && !wasPresent) {
     return result("double-create", `${actor} and ${other} both found ${key} absent, and both created it.`);
   }
-  if (own === "set") {
+  if (own === "set" && wasPresent) {
     return result("lost-update", `${actor} overwrote ${key} without having read what ${other} wrote there.`);
   }
   const { action } = read.task;
@@ -266,8 +266,8 @@ function writes(step: Step, id: string): boolean {
   return step.outcome?.kind === "committed" && step.task.footprint.writes.includes(id);
 }
 
-function isRead({ outcome }: Step): boolean {
-  return outcome?.kind === "read";
+function isRead({ task: { action } }: Step): boolean {
+  return action.kind === "call" && action.operation.kind === "read";
 }
 
 function firstKeyOf({ task: { action } }: Step): Uint8Array | undefined {
