@@ -36,7 +36,7 @@ export const ERROR_CODES = {
   permission_denied: {
     retryable: false,
     exitCode: 2,
-    when: "the caller is known, and lacks the right or the database",
+    when: "the caller's token lacks the required right, or access to the database",
     remedy: "use a token that has it; kvorum token list shows what each may do",
   },
   not_leader: {
@@ -60,13 +60,13 @@ export const ERROR_CODES = {
   outcome_unknown: {
     retryable: false,
     exitCode: 3,
-    when: "a commit was sent and its answer lost: it may or may not have been applied",
+    when: "a commit was sent and its response was lost: it may or may not have been applied",
     remedy: "do not retry blindly: read the data to find out, or guard the commit with a check on an idempotency key",
   },
   unreachable: {
     retryable: true,
     exitCode: 3,
-    when: "no datacenter of the cluster answers",
+    when: "no datacenter of the cluster responds",
     remedy: "check the address and that the cluster runs (kvorum status)",
   },
   resource_exhausted: {
@@ -78,31 +78,31 @@ export const ERROR_CODES = {
   region_fenced: {
     retryable: true,
     exitCode: 3,
-    when: "the primary region holds no region lease, or a later epoch has begun: its leader acknowledges nothing",
+    when: "the primary region holds no region lease, or a later epoch has begun: its leader rejects writes and strong reads",
     remedy: "wait until a majority of regions is reachable again, or ask the region that leads the new epoch",
   },
   change_in_flight: {
     retryable: true,
     exitCode: 3,
-    when: "a change of the configuration or a transfer of leadership has not ended yet, or the leader is too new for one",
+    when: "a membership change or leadership transfer is in progress, the leader was only just elected, or a command needs a higher cluster version",
     remedy: "wait for it (kvorum status shows the configuration) and ask again",
   },
   bookmark_lost: {
     retryable: false,
     exitCode: 1,
-    when: "a session's bookmark, or a versionstamp, lies on a branch that a forced failover left behind",
+    when: "a session's bookmark, or a versionstamp, is on a branch that a forced failover discarded",
     remedy: "start a new session; kvorum branch list shows what was left behind",
   },
   epoch_refused: {
     retryable: true,
     exitCode: 1,
-    when: "a forced failover could not claim the next epoch: datacenters that must promise did not, or promised it to another",
+    when: "a forced failover could not claim the next epoch: required datacenters did not respond, or promised it to another claimant",
     remedy: "see the message for who is missing; say --primary-down only if the old primary region is certainly down",
   },
   replica_diverged: {
     retryable: true,
     exitCode: 3,
-    when: "this replica's state differs from the others' at the same index: it serves nothing any more",
+    when: "this replica's state differs from the others' at the same index: it has stopped serving",
     remedy: "ask another datacenter; wipe this one and let it catch up",
   },
   sequence_reused: {
@@ -114,7 +114,7 @@ export const ERROR_CODES = {
   shutting_down: {
     retryable: true,
     exitCode: 3,
-    when: "the node stops and takes no new operations",
+    when: "the node is shutting down and accepts no new operations",
     remedy: "retry at another datacenter",
   },
   closed: {
@@ -126,13 +126,13 @@ export const ERROR_CODES = {
   expectation_failed: {
     retryable: false,
     exitCode: 1,
-    when: "a check or an expectation of a scenario does not hold",
+    when: "a check or an expectation of a scenario failed",
     remedy: "read the figure named in the message",
   },
   cluster_not_found: {
     retryable: false,
     exitCode: 3,
-    when: "no running cluster was found below the folder",
+    when: "no running cluster was found for this directory",
     remedy: "start one with kvorum up, or name it with --cluster DIR",
   },
   port_busy: {
@@ -168,7 +168,7 @@ export const ERROR_CODES = {
   disk_failed: {
     retryable: false,
     exitCode: 4,
-    when: "a write or flush failed; it is never retried, since a second fsync may lie",
+    when: "a write or flush failed; it is never retried, because a second fsync may report success for lost data",
     remedy: "replace the disk, restart the node and let it catch up",
   },
   internal: {

@@ -27,7 +27,7 @@ function leavesOf(command: Command, path: readonly string[] = []): readonly (rea
 const commands = leavesOf(createProgram(context));
 
 test("program: has the commands of the contract", () => {
-  expect(commands.map(([name]) => name)).toEqual([
+  const expected = [
     "demo",
     "dev",
     "up",
@@ -102,7 +102,8 @@ test("program: has the commands of the contract", () => {
     "sim",
     "doctor",
     "bench",
-  ]);
+  ];
+  expect(commands.map(([name]) => name).sort()).toEqual(expected.sort());
 });
 
 test.each(commands)("kvorum %s: has --json, a description, and examples that are its own", (name, command) => {

@@ -38,8 +38,8 @@ import { examplesText } from "./input/options.ts";
 import { VERSION } from "./version.ts";
 
 const DESCRIPTION =
-  "A geo-replicated key-value store with the consistency model of Deno KV, and the simulator of one:\n" +
-  "a cluster of datacenters on this machine, with the distances of the real world between them.";
+  "A geo-replicated key-value store with the consistency model of Deno KV, and a simulator of one:\n" +
+  "run a multi-region cluster on this machine, with real-world latency between its datacenters.";
 
 export function createProgram(context: CliContext): Command {
   const program = new Command("kvorum")
@@ -56,43 +56,56 @@ export function createProgram(context: CliContext): Command {
         "kvorum down",
       ),
     );
-  const commands = [
-    createDemoCommand(context),
-    createDevCommand(context),
-    createUpCommand(context),
-    createDownCommand(context),
-    createStatusCommand(context),
-    createLinksCommand(context),
-    ...createConsoleCommands(context),
-    ...createDataCommands(context),
-    createQueueCommand(context),
-    createShellCommand(context),
-    createExportCommand(context),
-    createImportCommand(context),
-    createBackupCommand(context),
-    createRestoreCommand(context),
-    createFaultCommand(context),
-    createAdversaryCommand(context),
-    createAuditCommand(context),
-    createLeaderCommand(context),
-    createFailoverCommand(context),
-    createDatacenterCommand(context),
-    createBranchCommand(context),
-    createCertCommand(context),
-    createTokenCommand(context),
-    createRacesCommand(context),
-    createRunCommand(context),
-    createSweepCommand(context),
-    createScenarioCommand(context),
-    createReportCommand(context),
-    createFidelityCommand(context),
-    createSimCommand(context),
-    createDoctorCommand(context),
-    createBenchCommand(context),
-  ];
-  for (const command of commands) {
-    program.addCommand(command);
+  const groups = {
+    "Test your application:": [
+      createDevCommand(context),
+      createRacesCommand(context),
+      createAuditCommand(context),
+      createAdversaryCommand(context),
+    ],
+    "Local cluster:": [
+      createDemoCommand(context),
+      createUpCommand(context),
+      createDownCommand(context),
+      createStatusCommand(context),
+      createLinksCommand(context),
+      ...createConsoleCommands(context),
+      createFaultCommand(context),
+    ],
+    "Data:": [
+      ...createDataCommands(context),
+      createQueueCommand(context),
+      createShellCommand(context),
+      createExportCommand(context),
+      createImportCommand(context),
+    ],
+    "Scenarios:": [
+      createRunCommand(context),
+      createSweepCommand(context),
+      createScenarioCommand(context),
+      createReportCommand(context),
+      createFidelityCommand(context),
+    ],
+    "Operations:": [
+      createBackupCommand(context),
+      createRestoreCommand(context),
+      createLeaderCommand(context),
+      createFailoverCommand(context),
+      createDatacenterCommand(context),
+      createBranchCommand(context),
+      createCertCommand(context),
+      createTokenCommand(context),
+      createDoctorCommand(context),
+    ],
+    "Tools:": [createSimCommand(context), createBenchCommand(context)],
+  };
+  for (const [heading, commands] of Object.entries(groups)) {
+    program.commandsGroup(heading);
+    for (const command of commands) {
+      program.addCommand(command);
+    }
   }
+  program.helpCommand("help [command]", "show the help of a command");
   addCompletionCommand(program, context.folder);
   return program;
 }

@@ -79,7 +79,7 @@ const LOG_LEVELS = ["trace", "debug", "info", "warn", "error", "fatal"] as const
 type LogLevel = (typeof LOG_LEVELS)[number];
 
 const port = z.coerce.number().int().min(0).max(65_535);
-const settingsSchema = z.strictObject({
+export const settingsSchema = z.strictObject({
   cluster: z.string().min(1),
   datacenter: z.string(),
   dataDirectory: z.string().min(1),
@@ -119,7 +119,7 @@ const settingsSchema = z.strictObject({
 type Settings = z.output<typeof settingsSchema>;
 
 /** Settings that a flag or a KVORUM_… variable may replace. */
-const OVERRIDES = {
+export const OVERRIDES = {
   cluster: "cluster",
   datacenter: "datacenter",
   topology: "topology",
@@ -171,7 +171,7 @@ export function readConfig(
   const source = file ?? "settings";
   const overrides: Record<string, string> = {};
   for (const [flag, setting] of Object.entries(OVERRIDES)) {
-    const value = flags.get(flag) ?? environment[`KVORUM_${flag.toUpperCase().replaceAll("-", "_")}`];
+    const value = flags.get(flag) ?? environment[variableOf(flag)];
     if (value !== undefined) {
       overrides[setting] = value;
     }
@@ -183,6 +183,11 @@ export function readConfig(
     throw new KvorumError("invalid_config", `${source}: ${problems.join("; ")}${help}`);
   }
   return createConfig(parsed.data, { source, folder: file === undefined ? "." : dirname(file) });
+}
+
+/** The environment variable that sets the same as a flag. */
+export function variableOf(flag: string): string {
+  return `KVORUM_${flag.toUpperCase().replaceAll("-", "_")}`;
 }
 
 function parseFlags(args: readonly string[]): ReadonlyMap<string, string> {

@@ -6,6 +6,7 @@ import { CONTROL_DIRECTORY_VARIABLE, obeyControlFiles } from "@kvorum/runtime/pl
 import type { Logger } from "pino";
 import { startNode } from "./compose.ts";
 import { type NodeConfig, readConfig, USAGE } from "./config.ts";
+import { flagsHelp } from "./config-help.ts";
 import { SIGNAL_REPEAT_MS, STOP_MS_MAX } from "./limits.ts";
 import { createLogger } from "./logger.ts";
 
@@ -17,7 +18,7 @@ const STOP_SIGNALS = ["SIGTERM", "SIGINT"] as const;
  */
 export async function main(args: readonly string[]): Promise<void> {
   if (args.includes("--help")) {
-    process.stdout.write(`${USAGE}\n`);
+    process.stdout.write(`${USAGE}\n\n${flagsHelp()}`);
     return;
   }
   try {

@@ -18,44 +18,49 @@ const rttMs = z.number().min(0).max(RTT_MS_MAX);
 const lossPercent = z.number().min(0).max(100);
 
 const placement = z.strictObject({
-  region: name.describe("Geographic area; one of the measured regions unless links give its figures."),
+  region: name.describe("Geographic area; one of the measured regions, unless links define its round-trip times."),
   datacenters: z
     .array(name)
     .min(1)
     .max(DATACENTERS_MAX)
-    .describe("In relay order: the first that is up pulls over the WAN for the others."),
+    .describe("In relay order: the first that is up replicates across the WAN for the others."),
 });
 
 const link = z.strictObject({
   a: name.describe("A region or a datacenter."),
   b: name.describe("A region or a datacenter; the same region as a for the links inside it."),
-  rttMs: rttMs.exactOptional().describe("Round trip; each direction takes half."),
+  rttMs: rttMs.exactOptional().describe("Round-trip time; each direction takes half."),
   lossPercent: lossPercent.exactOptional(),
   bandwidthBytesPerSecond: z.number().min(BANDWIDTH_BYTES_PER_SECOND_MIN).exactOptional(),
 });
 
 const profile = z.strictObject({
-  jitterMs: z.number().min(0).max(1_000).default(0.4).describe("Standard deviation of a one-way delay's quiet body."),
+  jitterMs: z
+    .number()
+    .min(0)
+    .max(1_000)
+    .default(0.4)
+    .describe("Standard deviation of the one-way delay, excluding spikes."),
   serviceTimeMs: z
     .number()
     .min(0)
     .max(SERVICE_TIME_MS_MAX)
     .default(0)
     .describe(
-      "What a datacenter itself takes at least to answer a client's operation, over and above the link; what it really takes is part of it.",
+      "Minimum time that a datacenter takes to serve an operation, including its real processing time and excluding the link.",
     ),
   spikeProbability: z
     .number()
     .min(0)
     .max(1)
     .default(0.0005)
-    .describe("Chance of 10-20 ms more on a one-way delay between regions."),
-  lossPercent: lossPercent.default(0).describe("Share of packets lost; any figure but 0 is an assumption."),
+    .describe("Probability that a one-way delay between regions is 10-20 ms longer."),
+  lossPercent: lossPercent.default(0).describe("Packet loss on all links. The presets have no measured value for it."),
   streamWindowBytes: z
     .number()
     .min(BANDWIDTH_BYTES_PER_SECOND_MIN)
     .default(3_600_000)
-    .describe("Bytes of one TCP stream under way at most: bandwidth = window / RTT."),
+    .describe("Maximum bytes in flight per TCP stream: bandwidth = window / RTT."),
 });
 
 /**
@@ -64,22 +69,22 @@ const profile = z.strictObject({
  * measured on one cloud, and no loss, since no public figure for it exists.
  */
 export const topologySchema = z.strictObject({
-  name: name.describe("What the topology is called in reports."),
+  name: name.describe("The topology's name in reports."),
   primaryRegion: name.describe("The region whose datacenters are voters."),
   regions: z.array(placement).min(1).max(DATACENTERS_MAX),
   clientRegions: z
     .array(name)
     .max(CLIENT_REGIONS_MAX)
     .optional()
-    .describe("Regions without a datacenter that clients are in. Left out: every measured region that can reach all."),
-  intraRegionRttMs: rttMs.default(1).describe("Between datacenters of one region, and from its clients to them."),
-  links: z.array(link).max(LINK_OVERRIDES_MAX).default([]).describe("Figures that replace the measured ones."),
+    .describe("Regions that have clients but no datacenter. Default: every measured region that can reach all others."),
+  intraRegionRttMs: rttMs.default(1).describe("Round-trip time within a region, for datacenters and clients."),
+  links: z.array(link).max(LINK_OVERRIDES_MAX).default([]).describe("Overrides of the measured link properties."),
   profile: profile.prefault({}),
 });
 
 /** A topology file that starts from a preset: what it gives replaces the preset's, in the profile figure by figure. */
 export const extendingTopologySchema = z.strictObject({
-  extends: z.enum(PRESET_NAMES).describe("The preset that everything left out is taken from."),
+  extends: z.enum(PRESET_NAMES).describe("The preset that supplies all omitted fields."),
   ...topologySchema.partial().shape,
 });
 

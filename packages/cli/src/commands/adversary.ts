@@ -14,9 +14,9 @@ interface AdversaryOptions extends OutputOptions {
 
 export function createAdversaryCommand(context: CliContext): Command {
   const on = new Command("on")
-    .description("hold every eventual read back, at every datacenter, by up to a bound")
+    .description("delay the visibility of writes to eventual reads at every datacenter")
     .addOption(
-      new Option("--bound <duration>", "an eventual read misses what was committed less than this ago")
+      new Option("--bound <duration>", "eventual reads miss writes that are more recent than this")
         .default(ADVERSARY_BOUND_MS_DEFAULT, "2s")
         .argParser(durationMsBetween(ADVERSARY_BOUND_MS_MIN, ADVERSARY_BOUND_MS_MAX)),
     )
@@ -25,11 +25,11 @@ export function createAdversaryCommand(context: CliContext): Command {
       runCommand(context, options, () => configure(context, options, options.bound)),
     );
   const off = new Command("off")
-    .description("serve eventual reads from the newest state there is")
+    .description("serve eventual reads from each replica's latest state again")
     .addHelpText("after", examplesText("kvorum adversary off"))
     .action((options: AdversaryOptions) => runCommand(context, options, () => configure(context, options, null)));
   const adversary = new Command("adversary").description(
-    "make eventual reads as stale as they may be, to find out what an application stands",
+    "make eventual reads stale on purpose, to test an application",
   );
   for (const command of [on, off]) {
     adversary.addCommand(command.addOption(clusterOption()).addOption(jsonOption()));

@@ -19,10 +19,10 @@ type AtomicOptions = ClientOptions & OutputOptions & { readonly expireIn?: numbe
 
 export function createAtomicCommand(context: CliContext): Command {
   return new Command("atomic")
-    .description("commit several steps together or none of them; exit code 1 when a check does not hold")
+    .description("commit checks and mutations atomically; exits with 1 if a check fails")
     .argument("<steps...>", STEPS_TEXT)
     .addOption(
-      new Option("--expire-in <duration>", "remove what is set after this long").argParser(
+      new Option("--expire-in <duration>", "expire the keys that are set after this long").argParser(
         wholeMsBetween(1, Number.MAX_SAFE_INTEGER),
       ),
     )

@@ -19,16 +19,14 @@ interface ReportOptions extends AuditOptions {
 }
 
 export function createAuditCommand(context: CliContext): Command {
-  const audit = new Command("audit")
-    .description("find the stale reads of an application: judge its eventual reads, exactly and after the fact")
-    .addHelpText(
-      "after",
-      `${examplesText("kvorum audit start", "KVORUM_AUDIT=1 node app.ts", "kvorum audit report", "kvorum audit stop")}
+  const audit = new Command("audit").description("find the stale eventual reads of an application").addHelpText(
+    "after",
+    `${examplesText("kvorum audit start", "KVORUM_AUDIT=1 node app.ts", "kvorum audit report", "kvorum audit stop")}
 Reads count that are made while it runs. A client of the SDK that is told by KVORUM_AUDIT=1, or openKv(…, { audit: true }), says
 where in its program they stand, and which promises of a session they broke. Of a program over KV Connect the datacenters know
 what they told it; DENO_KV_ACCESS_TOKEN=TOKEN~NAME makes all that it opens one client, called NAME.
 `,
-    );
+  );
   for (const command of [createStartCommand(context), createStopCommand(context), createReportCommand(context)]) {
     audit.addCommand(command.addOption(clusterOption()).addOption(jsonOption()));
   }
@@ -37,9 +35,9 @@ what they told it; DENO_KV_ACCESS_TOKEN=TOKEN~NAME makes all that it opens one c
 
 function createStartCommand(context: CliContext): Command {
   return new Command("start")
-    .description("count eventual reads from now on, at every datacenter; an audit that runs is given up")
+    .description("start recording eventual reads at every datacenter; discards a running audit")
     .addOption(
-      new Option("--prefix-parts <number>", "parts of a key by which reads are grouped")
+      new Option("--prefix-parts <number>", "number of key parts by which reads are grouped")
         .default(AUDIT_PREFIX_PARTS_DEFAULT)
         .argParser(integerBetween(0, AUDIT_PREFIX_PARTS_MAX)),
     )
@@ -51,21 +49,21 @@ function createStartCommand(context: CliContext): Command {
 
 function createStopCommand(context: CliContext): Command {
   return new Command("stop")
-    .description("count no further reads; what was counted can still be reported")
+    .description("stop recording; the results remain available")
     .addHelpText("after", examplesText("kvorum audit stop"))
     .action((options: AuditOptions) => runCommand(context, options, () => stop(context, options)));
 }
 
 function createReportCommand(context: CliContext): Command {
   return new Command("report")
-    .description("who read what from where, how many of the reads were stale, how old, and the worst of them")
+    .description("show stale reads by key prefix, region and call site, with their age and the worst cases")
     .addOption(
-      new Option("--min-age <duration>", "only reads of places where one was at least this old")
+      new Option("--min-age <duration>", "show only groups with a read at least this stale")
         .default(0)
         .argParser(durationMsBetween(0, AUDIT_MIN_AGE_MS_MAX)),
     )
     .addOption(
-      new Option("--fail-on <finding>", "exit with 1 if there is one, or if no read was checked").choices([
+      new Option("--fail-on <finding>", "exit with 1 if such a read occurred, or if no read was checked").choices([
         "stale",
         "violations",
       ] satisfies Finding[]),

@@ -29,14 +29,15 @@ interface BackupOptions extends OutputOptions, StoreOptions {
 
 export function createBackupCommand(context: CliContext): Command {
   return new Command("backup")
-    .description(
-      "save the state of one replica at one moment: all databases, queues and expiries; writes go on meanwhile",
-    )
+    .description("save a consistent snapshot of all databases, queues and expiry times, without blocking writes")
     .argument(
       "<file or dir>",
-      "a new file (.gz: compressed), - for standard output, or a folder for a file that is named after its contents",
+      "a new file (.gz is compressed), - for standard output, or a directory to create the file in",
     )
-    .option("--datacenter <datacenter>", "whose state (default: the leader's, which lacks no acknowledged commit)")
+    .option(
+      "--datacenter <datacenter>",
+      "the replica to back up (default: the leader, which has every acknowledged commit)",
+    )
     .addOption(clusterOption())
     .addOption(embeddedOption())
     .addOption(jsonOption())

@@ -30,18 +30,18 @@ interface BenchCommandOptions extends OutputOptions {
 
 export function createBenchCommand(context: CliContext): Command {
   return new Command("bench")
-    .description("measure what a program sees with the WAN off, beside etcd or Deno where they are installed")
+    .description("benchmark throughput and latency without the emulated WAN, against etcd or Deno if installed")
     .addArgument(
       new Argument(
         "[part]",
-        "the SDK on three datacenters, a Deno program on one, the store in a program's own process, or how figures change with size",
+        "the SDK on three datacenters, a Deno program on one, the embedded store, or scaling with size",
       )
         .choices(PARTS)
         .default("cluster"),
     )
-    .option("--quick", "shorter windows: figures are rougher")
-    .option("--chart <file>", "growth: draw the curves as an HTML page")
-    .option("--large", "growth: ten million keys as well, which takes minutes more and 3 GB of disk")
+    .option("--quick", "use shorter measurement windows; results are less precise")
+    .option("--chart <file>", "growth: write the charts to an HTML file")
+    .option("--large", "growth: also measure ten million keys, which takes several minutes and 3 GB of disk")
     .addOption(jsonOption())
     .addHelpText(
       "after",

@@ -16,10 +16,10 @@ interface CertificateOptions extends OutputOptions {
 
 export function createCertificateCommand(context: CliContext): Command {
   return new Command("certificate")
-    .description("what a forced failover lost, from the old voters that answer now")
-    .argument("<voters...>", "all that voted in the epoch that ended, also those that are still away")
+    .description("list the writes that a forced failover lost, from the former voters that are reachable")
+    .argument("<voters...>", "all voters of the ended epoch, including those that are still down")
     .addOption(
-      new Option("--epoch <number>", "the epoch that ended (default: the last that did)").argParser(
+      new Option("--epoch <number>", "the ended epoch (default: the most recent)").argParser(
         integerBetween(0, EPOCH_MAX),
       ),
     )

@@ -21,9 +21,7 @@ interface BranchOptions extends OutputOptions {
 const EXAMPLE_ID = "epoch-0-after-1041";
 
 export function createBranchCommand(context: CliContext): Command {
-  const branch = new Command("branch").description(
-    "what forced failovers left behind: list it, look at it, apply it again",
-  );
+  const branch = new Command("branch").description("inspect and reapply writes that a forced failover quarantined");
   const commands = [
     createListCommand(context),
     createShowCommand(context),
@@ -39,7 +37,7 @@ export function createBranchCommand(context: CliContext): Command {
 
 function createListCommand(context: CliContext): Command {
   return new Command("list")
-    .description("every branch that a datacenter keeps")
+    .description("list the quarantined branches of all datacenters")
     .addHelpText("after", examplesText("kvorum branch list"))
     .action((options: BranchOptions) =>
       runCommand(context, options, async () => {
@@ -51,10 +49,10 @@ function createListCommand(context: CliContext): Command {
 
 function createShowCommand(context: CliContext): Command {
   return new Command("show")
-    .description("the commands of a branch, mostly atomic writes, in the order of its log")
-    .argument("<id>", "as branch list prints it")
+    .description("show the commands of a branch in log order")
+    .argument("<id>", "an id from `branch list`")
     .addOption(
-      new Option("--limit <number>", "commands at most")
+      new Option("--limit <number>", "maximum number of commands")
         .default(BRANCH_LIMIT_DEFAULT)
         .argParser(integerBetween(1, BRANCH_LIMIT_MAX)),
     )
@@ -71,9 +69,9 @@ function createShowCommand(context: CliContext): Command {
 
 function createExportCommand(context: CliContext): Command {
   return new Command("export")
-    .description("the whole branch as lines of JSON, one per command, which mostly is an atomic write")
-    .argument("<id>", "as branch list prints it")
-    .option("--out <file>", "write there (default: standard output)")
+    .description("export a branch as JSON, one command per line")
+    .argument("<id>", "an id from `branch list`")
+    .option("--out <file>", "output file (default: standard output)")
     .addHelpText("after", examplesText(`kvorum branch export ${EXAMPLE_ID} --out lost.ndjson`))
     .action((id: string, options: BranchOptions & { readonly out?: string }) =>
       runCommand(context, options, async () => {
@@ -90,10 +88,8 @@ function createExportCommand(context: CliContext): Command {
 
 function createApplyCommand(context: CliContext): Command {
   return new Command("apply")
-    .description(
-      "commit the writes of a branch again, in order, checks included; what its clients sent again counts once",
-    )
-    .argument("<id>", "as branch list prints it")
+    .description("reapply the writes of a branch in order, including their checks; client retries are deduplicated")
+    .argument("<id>", "an id from `branch list`")
     .addHelpText("after", examplesText(`kvorum branch apply ${EXAMPLE_ID}`))
     .action((id: string, options: BranchOptions) =>
       runCommand(context, options, async () => apply(context, mustFindCluster(context.folder, options.cluster), id)),

@@ -19,15 +19,13 @@ interface CertOptions extends OutputOptions {
 
 export function createCertCommand(context: CliContext): Command {
   return new Command("cert")
-    .description(
-      "make a development authority, certificates for a topology and a root token; again: renew the certificates",
-    )
+    .description("create a development CA, node certificates and a root token; run it again to renew the certificates")
     .option("--topology <name|file>", "a preset, or a YAML file", "deploy")
-    .option("--id <cluster>", "what the datacenters have as KVORUM_CLUSTER", "kvorum")
-    .option("--out <dir>", "where the files go", "secrets")
+    .option("--id <cluster>", "the cluster id (KVORUM_CLUSTER of the nodes)", "kvorum")
+    .option("--out <dir>", "output directory", "secrets")
     .option(
       "--host <host>",
-      "a further name or address by which clients come: DATACENTER=HOST, or for all HOST with {datacenter} in it; may be repeated",
+      "an additional host name or address: DATACENTER=HOST, or a HOST containing {datacenter} for all; repeatable",
       collect,
     )
     .option("--days <number>", "how long the certificates are valid", integerBetween(1, VALID_DAYS_MAX), 365)

@@ -22,7 +22,7 @@ interface ConsoleOptions extends PageOptions {
 export function createConsoleCommands(context: CliContext): readonly Command[] {
   return [
     new Command("console")
-      .description("show a running cluster in the browser, and break it there; until Ctrl-C")
+      .description("serve the web console for a running cluster until Ctrl-C")
       .addOption(clusterOption())
       .addOption(openOption())
       .addOption(portOption())
@@ -30,7 +30,7 @@ export function createConsoleCommands(context: CliContext): readonly Command[] {
       .addHelpText("after", examplesText("kvorum console --open", "kvorum console --cluster compose"))
       .action((options: ConsoleOptions) => runConsole(context, options)),
     new Command("playground")
-      .description("a cluster that lives in the browser alone, with a clock that can be turned back; until Ctrl-C")
+      .description("serve an emulated cluster that runs in the browser and can be rewound")
       .addOption(openOption())
       .addOption(portOption())
       .addOption(jsonOption())
@@ -40,11 +40,11 @@ export function createConsoleCommands(context: CliContext): readonly Command[] {
 }
 
 export function openOption(): Option {
-  return new Option("--open", "open the page in the browser");
+  return new Option("--open", "open the console in the browser");
 }
 
 function portOption(): Option {
-  return new Option("--port <number>", "where the page is served (default: 7700, or any free port)").argParser(
+  return new Option("--port <number>", "HTTP port (default: 7700, or any free port)").argParser(
     integerBetween(1, PORT_MAX),
   );
 }

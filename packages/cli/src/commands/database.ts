@@ -10,12 +10,10 @@ import { formatTable } from "../output/table.ts";
 
 type DatabaseOptions = ClientOptions & OutputOptions;
 
-const NAME_TEXT = 'as database list prints it; "" is the default one';
+const NAME_TEXT = 'a name from `database list`; "" is the default database';
 
 export function createDatabaseCommand(context: CliContext): Command {
-  const database = new Command("database").description(
-    "the databases of a cluster: made by their first write, dropped here",
-  );
+  const database = new Command("database").description("list, measure and drop databases");
   for (const command of [createListCommand(context), createSizeCommand(context), createDropCommand(context)]) {
     database.addCommand(
       command.addOption(regionOption()).addOption(timeoutOption()).addOption(clusterOption()).addOption(jsonOption()),
@@ -26,7 +24,7 @@ export function createDatabaseCommand(context: CliContext): Command {
 
 function createListCommand(context: CliContext): Command {
   return new Command("list")
-    .description("every database that was written to and not dropped, with its size")
+    .description("list the databases and their sizes")
     .addHelpText("after", examplesText("kvorum database list"))
     .action((options: DatabaseOptions) =>
       runCommand(context, options, async () => {
@@ -38,7 +36,7 @@ function createListCommand(context: CliContext): Command {
 
 function createSizeCommand(context: CliContext): Command {
   return new Command("size")
-    .description("records and bytes of one database; one that was never written to has none")
+    .description("show the number of records and bytes in a database")
     .argument("[name]", NAME_TEXT, "")
     .addHelpText("after", examplesText("kvorum database size sessions"))
     .action((name: string, options: DatabaseOptions) =>
@@ -52,7 +50,7 @@ function createSizeCommand(context: CliContext): Command {
 
 function createDropCommand(context: CliContext): Command {
   return new Command("drop")
-    .description("remove a database with everything in it, messages too; the default one is emptied")
+    .description("delete a database with its records and messages; the default database is emptied")
     .argument("<name>", NAME_TEXT)
     .addHelpText("after", examplesText("kvorum database drop sessions"))
     .action((name: string, options: DatabaseOptions) =>

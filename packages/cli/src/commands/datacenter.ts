@@ -36,7 +36,7 @@ interface RemoveOptions extends DatacenterOptions {
 }
 
 export function createDatacenterCommand(context: CliContext): Command {
-  const datacenter = new Command("datacenter").description("add a datacenter to a running cluster, or take one out");
+  const datacenter = new Command("datacenter").description("add or remove a datacenter in a running cluster");
   const commands = [createAddCommand(context), createRemoveCommand(context)];
   for (const command of commands) {
     datacenter.addCommand(command.addOption(clusterOption()).addOption(jsonOption()));
@@ -46,10 +46,10 @@ export function createDatacenterCommand(context: CliContext): Command {
 
 function createAddCommand(context: CliContext): Command {
   return new Command("add")
-    .description("start a new datacenter, which catches up and then learns; one that is there can be given a vote")
+    .description("add a datacenter as a learner, or promote an existing one to voter")
     .argument("<datacenter>", "its name, such as us-east4-d")
-    .option("--region <region>", "where it stands; needed for a new one")
-    .option("--voter", "give it a vote once it has caught up")
+    .option("--region <region>", "its region; required for a new datacenter")
+    .option("--voter", "promote it to voter once it has caught up")
     .addHelpText(
       "after",
       examplesText(
@@ -109,9 +109,9 @@ async function addOnHosts(
 
 function createRemoveCommand(context: CliContext): Command {
   return new Command("remove")
-    .description("take a datacenter out of the configuration, stop it and remove its data")
+    .description("remove a datacenter from the configuration, stop it and delete its data")
     .argument("<datacenter>", "such as us-east4-c")
-    .option("--force", "also when fewer than three voters are left, or it is the last one of its region")
+    .option("--force", "allow leaving fewer than three voters, or a region without datacenters")
     .addHelpText("after", examplesText("kvorum datacenter remove asia-southeast1-b"))
     .action((name: string, options: RemoveOptions) =>
       change(context, options, async (run) => {

@@ -19,7 +19,7 @@ type DeleteOptions = ClientOptions & OutputOptions;
 
 export function createDeleteCommand(context: CliContext): Command {
   return new Command("delete")
-    .description("remove one key; an absent key is no error")
+    .description("delete a key; succeeds if it does not exist")
     .argument("<key>", 'a JSON array; bigints as 1n, bytes as {"$bytes":"base64"}')
     .addOption(databaseOption())
     .addOption(regionOption())

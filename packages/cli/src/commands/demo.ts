@@ -15,8 +15,8 @@ const SCENARIO_FILE = join(KVORUM_FOLDER, "scenarios", "replication-lag.yaml");
 
 export function createDemoCommand(context: CliContext): Command {
   return new Command("demo")
-    .description("start seven datacenters in three regions, measure replication lag for half a minute, report")
-    .option("--out <dir>", "folder of report.json and report.html (default: reports/replication-lag)")
+    .description("start seven datacenters in three regions, measure replication lag for 30 seconds and write a report")
+    .option("--out <dir>", "output directory for report.json and report.html (default: reports/replication-lag)")
     .addOption(seedOption())
     .addOption(jsonOption())
     .addHelpText("after", examplesText("kvorum demo", "kvorum demo --out reports/today --seed 7"))

@@ -17,8 +17,8 @@ interface DoctorOptions extends OutputOptions {
 
 export function createDoctorCommand(context: CliContext): Command {
   return new Command("doctor")
-    .description("check what kvorum needs of this machine, and look for leftovers of dead clusters")
-    .option("--cluster <file>", "check that cluster instead: a JSON file of addresses, a folder, or compose")
+    .description("check this machine's requirements, and look for orphaned clusters")
+    .option("--cluster <file>", "check a cluster instead: a JSON cluster file, a directory, or `compose`")
     .addOption(jsonOption())
     .addHelpText("after", examplesText("kvorum doctor", "kvorum doctor --json", "kvorum doctor --cluster ours.json"))
     .action((options: DoctorOptions) => runCommand(context, options, () => doctor(context, options)));

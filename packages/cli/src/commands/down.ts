@@ -35,15 +35,15 @@ interface EndedCluster extends StoppedCluster {
 
 export function createDownCommand(context: CliContext): Command {
   return new Command("down")
-    .description("stop a cluster; does nothing when none runs")
+    .description("stop a cluster; does nothing if none is running")
     .addOption(
       new Option(
         "--all",
-        "every cluster started in this folder, and what dead commands left behind; not those whose command still runs",
+        "stop every detached or orphaned cluster started in this directory; foreground clusters keep running",
       ).conflicts("cluster"),
     )
-    .option("--dry-run", "say what would be stopped and removed, and do nothing")
-    .option("--keep", "leave its folder with data and logs")
+    .option("--dry-run", "only print what would be stopped and removed")
+    .option("--keep", "keep the cluster's data and logs")
     .addOption(clusterOption())
     .addOption(jsonOption())
     .addHelpText("after", examplesText("kvorum down", "kvorum down --all --dry-run", "kvorum down --all"))

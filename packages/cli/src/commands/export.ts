@@ -42,9 +42,9 @@ type ExportOptions = ClientOptions &
 
 export function createExportCommand(context: CliContext): Command {
   const command = new Command("export")
-    .description("write every record as a line of JSON, typed and without loss; any size, a batch in memory at a time")
-    .argument("[file]", "where to; - is standard output, and a name that ends in .gz is compressed", STDOUT_PATH)
-    .option("--prefix <key>", "only the keys under this one")
+    .description("stream every record as a line of typed JSON")
+    .argument("[file]", "output file; - for standard output; a name ending in .gz is compressed", STDOUT_PATH)
+    .option("--prefix <key>", "export only keys with this prefix")
     .option("--resume", "continue an interrupted export of this file")
     .addOption(databaseOption())
     .addOption(regionOption());

@@ -22,12 +22,12 @@ interface FailoverOptions extends OutputOptions {
 
 export function createFailoverCommand(context: CliContext): Command {
   return new Command("failover")
-    .description("move the primary region: nothing is lost, or with --force exactly what is said")
-    .requiredOption("--to <region>", "the region whose datacenters are to vote")
-    .option("--force", "the primary region is lost: begin a new epoch without it")
+    .description("move the primary region; --force may lose unreplicated writes, and reports them")
+    .requiredOption("--to <region>", "the new primary region")
+    .option("--force", "start a new epoch without the current primary region, which is unavailable")
     .option(
       "--primary-down",
-      "with --force: you vouch that the primary region is down and stays down, so its lease is not waited out",
+      "with --force: assert that the primary region is down and stays down, and do not wait for its lease to expire",
     )
     .addOption(clusterOption())
     .addOption(jsonOption())

@@ -21,7 +21,7 @@ type GetOptions = ClientOptions & OutputOptions & ConsistencyOptions;
 
 export function createGetCommand(context: CliContext): Command {
   const command = new Command("get")
-    .description("read one key; an absent one has value null and versionstamp null")
+    .description("read a key; a missing key has value null and versionstamp null")
     .argument("<key>", 'a JSON array; bigints as 1n, bytes as {"$bytes":"base64"}')
     .addOption(databaseOption())
     .addOption(regionOption());

@@ -31,12 +31,10 @@ const STDIN = "-";
 
 export function createImportCommand(context: CliContext): Command {
   return new Command("import")
-    .description(
-      "write the records that `kvorum export` wrote, or those of a Deno KV file; doing it again changes nothing",
-    )
-    .argument("[file]", "where from; - is standard input", STDIN)
-    .option("--from-deno <file>", "a SQLite file of Deno KV instead")
-    .option("--resume", "go on where an import of the same input was interrupted")
+    .description("import the output of `kvorum export` or a Deno KV file; idempotent")
+    .argument("[file]", "input file; - for standard input", STDIN)
+    .option("--from-deno <file>", "read a Deno KV SQLite file instead")
+    .option("--resume", "continue an interrupted import of the same input")
     .addOption(databaseOption())
     .addOption(regionOption())
     .addOption(transferTimeoutOption())

@@ -16,8 +16,8 @@ interface LeaderOptions extends OutputOptions {
 
 export function createLeaderCommand(context: CliContext): Command {
   return new Command("leader")
-    .description("say who leads, or hand the lead to another voter without losing anything")
-    .option("--to <datacenter>", "the voter that is to lead")
+    .description("show the leader, or transfer leadership to another voter")
+    .option("--to <datacenter>", "the voter to transfer leadership to")
     .addOption(clusterOption())
     .addOption(jsonOption())
     .addHelpText("after", examplesText("kvorum leader", "kvorum leader --to us-east4-b"))

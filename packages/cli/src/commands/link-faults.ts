@@ -51,22 +51,22 @@ export function createLinkFaultCommands(context: CliContext): readonly Command[]
     });
   const commands = [
     new Command("partition")
-      .description("cut the links between two places, or between one and everyone else")
+      .description("block traffic between two regions or datacenters, or between one and all others")
       .argument("<a>", "region or datacenter")
-      .argument("[b]", "region or datacenter (default: everyone else)")
-      .option("--one-way", "only from a to b: b still reaches a")
+      .argument("[b]", "region or datacenter (default: all others)")
+      .option("--one-way", "block only traffic from a to b")
       .addHelpText("after", examplesText("kvorum fault partition us-east4 asia-southeast1 --one-way"))
       .action((a: string, b: string | undefined, options: LinkFaultOptions & { readonly oneWay?: boolean }) =>
         inflict("partition", options, { kind: "partition", a, b: b ?? null, oneWay: options.oneWay ?? false }),
       ),
     new Command("isolate")
-      .description("cut every link of a place to the outside")
+      .description("block all traffic to and from a region or datacenter")
       .argument("<a>", "region or datacenter")
       .addHelpText("after", examplesText("kvorum fault isolate us-east4-a"))
       .action((a: string, options: LinkFaultOptions) =>
         inflict("isolate", options, { kind: "partition", a, b: null, oneWay: false }),
       ),
-    betweenTwo("slow", "set the round-trip time between two places")
+    betweenTwo("slow", "set the round-trip time between two regions or datacenters")
       .addOption(
         new Option("--rtt <duration>", "round-trip time")
           .argParser(durationMsBetween(0, RTT_MS_MAX))
@@ -76,9 +76,9 @@ export function createLinkFaultCommands(context: CliContext): readonly Command[]
       .action((a: string, b: string, options: LinkFaultOptions & { readonly rtt: number }) =>
         inflict("slow", options, { kind: "slow-link", a, b, rttMs: options.rtt }),
       ),
-    betweenTwo("loss", "drop packets between two places; retransmissions add latency")
+    betweenTwo("loss", "drop packets between two regions or datacenters; retransmissions add latency")
       .addOption(
-        new Option("--percent <number>", "share of packets lost")
+        new Option("--percent <number>", "percentage of packets to drop")
           .argParser(numberBetween(0, 100))
           .makeOptionMandatory(),
       )
@@ -86,9 +86,9 @@ export function createLinkFaultCommands(context: CliContext): readonly Command[]
       .action((a: string, b: string, options: LinkFaultOptions & { readonly percent: number }) =>
         inflict("loss", options, { kind: "loss", a, b, percent: options.percent }),
       ),
-    betweenTwo("bandwidth", "limit the bandwidth between two places")
+    betweenTwo("bandwidth", "limit the bandwidth between two regions or datacenters")
       .addOption(
-        new Option("--bytes-per-second <number>", "in each direction")
+        new Option("--bytes-per-second <number>", "limit in each direction")
           .argParser(numberBetween(BANDWIDTH_BYTES_PER_SECOND_MIN, Number.MAX_SAFE_INTEGER))
           .makeOptionMandatory(),
       )

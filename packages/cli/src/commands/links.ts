@@ -6,8 +6,8 @@ import type { LinksOptions } from "../status/links-command.ts";
 
 export function createLinksCommand(context: CliContext): Command {
   return new Command("links")
-    .description("measure every link through the real data path, beside the round trip it is configured for")
-    .option("--check", "exit with 1 when a link is off by more than max(1 ms, 2 %) at the median")
+    .description("measure the round-trip time of every link and compare it with the configured value")
+    .option("--check", "exit with 1 if a link's median deviates by more than max(1 ms, 2 %)")
     .addOption(clusterOption())
     .addOption(jsonOption())
     .addHelpText("after", examplesText("kvorum links", "kvorum links --check --json"))

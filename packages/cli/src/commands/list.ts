@@ -34,14 +34,14 @@ export function createListCommand(context: CliContext): Command {
     .description("read the keys under a prefix, or from --start (inclusive) to --end (exclusive)")
     .argument("[prefix]", "a JSON array (default: every key)")
     .option("--start <key>", "first key")
-    .option("--end <key>", "key after the last")
+    .option("--end <key>", "end key (exclusive)")
     .addOption(
-      new Option("--limit <number>", "entries at most")
+      new Option("--limit <number>", "maximum number of entries")
         .default(LIST_LIMIT_DEFAULT)
         .argParser(integerBetween(1, LIST_LIMIT_MAX)),
     )
-    .option("--cursor <text>", "go on after an earlier list of the same range")
-    .option("--reverse", "from the end")
+    .option("--cursor <text>", "continue from the cursor of an earlier list of the same range")
+    .option("--reverse", "list in descending key order")
     .addOption(databaseOption())
     .addOption(regionOption());
   return addConsistencyOptions(command)

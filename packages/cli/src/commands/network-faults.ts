@@ -11,7 +11,7 @@ interface NetworkFaultOptions extends OutputOptions {
 
 const NETWORK_FAULTS = {
   disconnect: "detach a region from the network between regions, or a datacenter from all networks (containers)",
-  reconnect: "attach it again (containers)",
+  reconnect: "reconnect a disconnected region or datacenter (containers)",
 };
 
 export function createNetworkFaultCommands(context: CliContext): readonly Command[] {

@@ -27,13 +27,13 @@ interface SumOptions extends WriteOptions {
 
 export function createSumCommand(context: CliContext): Command {
   const command = new Command("sum")
-    .description("add to a number; an absent key becomes the operand")
+    .description("add to a number; a missing key is set to the operand")
     .argument("<key>", "a JSON array")
     .argument("<n>", "7 for a KvU64, which wraps around at 2^64, or 7n for a bigint; with --number for a number")
     .option("--number", "the operand is a JavaScript number, such as 0.5")
-    .addOption(new Option("--min <n>", "bound of the result, not for a KvU64"))
-    .addOption(new Option("--max <n>", "bound of the result, not for a KvU64"))
-    .option("--clamp", "a result beyond a bound becomes the bound, instead of an error");
+    .addOption(new Option("--min <n>", "bound of the result; not supported for a KvU64"))
+    .addOption(new Option("--max <n>", "bound of the result; not supported for a KvU64"))
+    .option("--clamp", "clamp a result that exceeds a bound instead of failing");
   return addWriteOptions(command)
     .addHelpText(
       "after",
@@ -51,7 +51,7 @@ export function createSumCommand(context: CliContext): Command {
 export function createExtremumCommand(context: CliContext, name: "min" | "max"): Command {
   const which = name === "min" ? "smaller" : "larger";
   const command = new Command(name)
-    .description(`a KvU64 becomes the ${which} of itself and the operand; an absent key becomes the operand`)
+    .description(`set a KvU64 to the ${which} of its value and the operand; a missing key is set to the operand`)
     .argument("<key>", "a JSON array")
     .argument("<n>", "7, a KvU64");
   return addWriteOptions(command)

@@ -44,7 +44,7 @@ const PROCESS_FAULTS: readonly ProcessFault[] = [
   },
   {
     kind: "resume",
-    description: "resume a paused datacenter (SIGCONT); on other hosts, wait until it does",
+    description: "resume a paused datacenter (SIGCONT); on remote hosts, wait for the pause to end",
     needsProcess: true,
   },
   {
@@ -54,8 +54,7 @@ const PROCESS_FAULTS: readonly ProcessFault[] = [
   },
   {
     kind: "restart",
-    description:
-      "start a datacenter again on its disk; one that runs is stopped first. Of a region, those that are down; if none is, all",
+    description: "restart a datacenter with its data; for a region, restart those that are down, or all if none is",
     needsProcess: false,
   },
   {
@@ -69,7 +68,7 @@ export function createProcessFaultCommands(context: CliContext): readonly Comman
   const commands = PROCESS_FAULTS.map((fault) =>
     new Command(fault.kind)
       .description(fault.description)
-      .argument("<place>", "a datacenter, such as us-east4-a, or a region for all that it has")
+      .argument("<place>", "a datacenter, such as us-east4-a, or a region for all of its datacenters")
       .addHelpText(
         "after",
         examplesText(`kvorum fault ${fault.kind} us-east4-a`, `kvorum fault ${fault.kind} us-east4`),
@@ -86,7 +85,7 @@ export function createProcessFaultCommands(context: CliContext): readonly Comman
     ?.addOption(
       new Option(
         "--for <duration>",
-        `on other hosts, where a pause ends by itself: after how long (default: ${HOST_PAUSE_MS_DEFAULT} ms)`,
+        `duration of the pause on remote hosts, where it ends automatically (default: ${HOST_PAUSE_MS_DEFAULT} ms)`,
       ).argParser(durationMsBetween(1, PAUSE_MS_MAX)),
     );
   return [...commands, createSlowDiskCommand(context)].map((command) =>
@@ -159,7 +158,7 @@ async function processesAt(record: ClusterRecord, name: string): Promise<readonl
 
 function createSlowDiskCommand(context: CliContext): Command {
   return new Command("slow-disk")
-    .description("make every flush of a datacenter's log take longer, until it is healed")
+    .description("delay every flush of a datacenter's log until the fault is healed")
     .argument("<datacenter>", "such as us-east4-a")
     .addOption(
       new Option("--flush-ms <duration>", "added delay; 0 removes it")

@@ -33,16 +33,20 @@ interface EnqueueOptions extends ClientOptions, OutputOptions {
 
 export function createEnqueueCommand(context: CliContext): Command {
   return new Command("enqueue")
-    .description("add a message to the queue of a database; a listener gets it at least once")
+    .description("add a message to a database's queue, for at-least-once delivery")
     .argument("<value>", "JSON, typed as for set")
     .addOption(
-      new Option("--delay <duration>", "deliver it no sooner").argParser(wholeMsBetween(0, Number.MAX_SAFE_INTEGER)),
+      new Option("--delay <duration>", "delay before the first delivery").argParser(
+        wholeMsBetween(0, Number.MAX_SAFE_INTEGER),
+      ),
     )
     .addOption(
-      new Option("--backoff <duration,duration>", "pauses after failed attempts, up to five").argParser(scheduleFrom),
+      new Option("--backoff <duration,duration>", "retry intervals after failed deliveries, up to five").argParser(
+        scheduleFrom,
+      ),
     )
     .addOption(
-      new Option("--if-undelivered <key>", "write it there when its last attempt has failed; may be repeated")
+      new Option("--if-undelivered <key>", "key that receives the message if every delivery fails; repeatable")
         .argParser(collect)
         .default([]),
     )
@@ -83,9 +87,11 @@ interface ListenOptions extends ClientOptions, OutputOptions {
 
 export function createListenCommand(context: CliContext): Command {
   return new Command("listen")
-    .description("print the messages of a database's queue as they fall due, until Ctrl-C; what was printed is done")
+    .description("print and acknowledge the messages of a database's queue, until Ctrl-C")
     .addOption(
-      new Option("--count <number>", "end after so many").argParser(integerBetween(1, Number.MAX_SAFE_INTEGER)),
+      new Option("--count <number>", "exit after this many results").argParser(
+        integerBetween(1, Number.MAX_SAFE_INTEGER),
+      ),
     )
     .addOption(databaseOption())
     .addOption(regionOption())

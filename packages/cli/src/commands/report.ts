@@ -9,7 +9,7 @@ import type { CompareOptions } from "../report/report-commands.ts";
 const load = () => import("../report/report-commands.ts");
 
 export function createReportCommand(context: CliContext): Command {
-  const report = new Command("report").description("reports of runs: open the page, print the table, compare two");
+  const report = new Command("report").description("open, print and compare scenario reports");
   const commands = [createOpenCommand(context), createShowCommand(context), createCompareCommand(context)];
   for (const command of commands) {
     report.addCommand(command.addOption(jsonOption()));
@@ -19,8 +19,8 @@ export function createReportCommand(context: CliContext): Command {
 
 function createOpenCommand(context: CliContext): Command {
   return new Command("open")
-    .description("show report.html in a browser; without a display, print where it is")
-    .argument("[dir]", "the folder of a report (default: the newest one below reports/)")
+    .description("open report.html in a browser; without a display, print its path")
+    .argument("[dir]", "a report directory (default: the newest under reports/)")
     .addHelpText("after", examplesText("kvorum report open", "kvorum report open reports/replication-lag"))
     .action(async (directory: string | undefined, options: OutputOptions) => {
       const { runReportOpen } = await load();
@@ -31,8 +31,8 @@ function createOpenCommand(context: CliContext): Command {
 
 function createShowCommand(context: CliContext): Command {
   return new Command("show")
-    .description("print the table that the run ended with")
-    .argument("<dir>", "the folder of a report, or its report.json")
+    .description("print a report's summary table")
+    .argument("<dir>", "a report directory, or its report.json")
     .addHelpText("after", examplesText("kvorum report show reports/replication-lag"))
     .action(async (path: string, options: OutputOptions) => {
       const { runReportShow } = await load();
@@ -42,10 +42,10 @@ function createShowCommand(context: CliContext): Command {
 
 function createCompareCommand(context: CliContext): Command {
   return new Command("compare")
-    .description("two reports side by side, with a mark where they differ by more than chance")
-    .argument("<a>", "the folder of a report, or its report.json")
-    .argument("<b>", "another")
-    .option("--fail-on-difference", "exit with 1 when a figure, a share or a verdict differs")
+    .description("compare two reports and mark significant differences")
+    .argument("<a>", "a report directory, or its report.json")
+    .argument("<b>", "the report to compare it with")
+    .option("--fail-on-difference", "exit with 1 if a metric, a proportion or a verdict differs")
     .addHelpText("after", examplesText("kvorum report compare reports/before reports/after --fail-on-difference"))
     .action(async (a: string, b: string, options: CompareOptions) => {
       const { runReportCompare } = await load();

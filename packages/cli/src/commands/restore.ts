@@ -21,20 +21,21 @@ export interface RestoreOptions extends OutputOptions {
 
 export function createRestoreCommand(context: CliContext): Command {
   return new Command("restore")
-    .description("make a new cluster that begins with a backup; `kvorum up --data` starts it")
-    .argument(
-      "<file>",
-      "as `kvorum backup` wrote it, compressed or not; - is standard input; refused if a single bit of it was changed",
+    .description("create a new cluster from a backup; start it with `kvorum up --data`")
+    .argument("<file>", "a backup file, compressed or not; - for standard input; its checksum is verified")
+    .addOption(new Option("--data <dir>", "an empty directory for the data of all datacenters").makeOptionMandatory())
+    .option(
+      "--topology <file or name>",
+      "topology of the new cluster, which may differ from the original",
+      TOPOLOGY_DEFAULT,
     )
-    .addOption(new Option("--data <dir>", "an empty folder, for the data of all datacenters").makeOptionMandatory())
-    .option("--topology <file or name>", "of the new cluster; need not be that of the old one", TOPOLOGY_DEFAULT)
     .addOption(
-      new Option("--cluster <file>", "a JSON file of addresses: make a data folder for each of those hosts").conflicts(
+      new Option("--cluster <file>", "a JSON cluster file: create a data directory for each of its hosts").conflicts(
         "topology",
       ),
     )
     .addOption(
-      new Option("--embedded", "make an embedded store in --data instead of a cluster").conflicts([
+      new Option("--embedded", "create an embedded store in --data instead of a cluster").conflicts([
         "topology",
         "cluster",
       ]),

@@ -16,22 +16,22 @@ interface RunOptions extends OutputOptions {
 
 export function createRunCommand(context: CliContext): Command {
   return new Command("run")
-    .description("run a scenario on a cluster of its own, judge its expectations, report")
+    .description("run a scenario on a new cluster, check its expectations and write a report")
     .argument("<scenario...>", "a file in YAML or TypeScript, or the name of one in scenarios/; several with --seeds")
-    .option("--out <dir>", "folder of report.json and report.html (default: reports/NAME)")
+    .option("--out <dir>", "output directory for report.json and report.html (default: reports/NAME)")
     .addOption(
-      new Option("--on <clock>", "live: processes and wall time; sim: the same replicas on virtual time")
+      new Option("--on <clock>", "live: real processes and time; sim: the same replicas on virtual time")
         .choices(["live", "sim"])
         .default("live"),
     )
     .option(
       "--cluster <dir>",
-      "run on this cluster (a folder, or compose; its emulated WAN must be on) instead of a new one",
+      "use a running cluster instead of a new one: its directory, `compose`, or a JSON cluster file",
     )
-    .option("--history <file>", "write what clients asked and were told, one JSON line per event")
+    .option("--history <file>", "write the history of client operations, one JSON line per event")
     .addOption(seedOption())
     .addOption(
-      seedsOption("with --on sim: every seed of a range A..B, and the report of the worst").conflicts([
+      seedsOption("with --on sim: run every seed in A..B and report the worst").conflicts([
         "seed",
         "history",
         "cluster",

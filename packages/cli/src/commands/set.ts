@@ -20,11 +20,11 @@ type SetOptions = ClientOptions & OutputOptions & { readonly expireIn?: number }
 
 export function createSetCommand(context: CliContext): Command {
   return new Command("set")
-    .description("write one value, whatever was there; returns once it is durable in two datacenters")
+    .description("write a value; returns once it is durable on a majority of voters")
     .argument("<key>", 'a JSON array; bigints as 1n, bytes as {"$bytes":"base64"}')
     .argument("<value>", 'JSON; also 7n, {"$u64":"7"}, {"$bytes":"base64"}, {"$date":…}, {"$map":…}, {"$set":…}')
     .addOption(
-      new Option("--expire-in <duration>", "remove it after this long").argParser(
+      new Option("--expire-in <duration>", "expire the key after this long").argParser(
         wholeMsBetween(1, Number.MAX_SAFE_INTEGER),
       ),
     )

@@ -14,11 +14,9 @@ import { createDataCommands } from "./data-commands.ts";
 
 export function createShellCommand(context: CliContext): Command {
   return new Command("shell")
-    .description(
-      "get, set, list, watch and the others without `kvorum` before them, from a terminal or a pipe; .help says more",
-    )
+    .description("run data commands interactively or from a pipe; type .help for details")
     .addOption(
-      new Option("--embedded <folder>", "a store in this process instead of a cluster; :memory: for an empty one"),
+      new Option("--embedded <folder>", "open an embedded store instead of a cluster; :memory: for an empty one"),
     )
     .addOption(databaseOption())
     .addOption(regionOption())

@@ -9,35 +9,46 @@ import type { SimOptions } from "../simulation/sim-command.ts";
 
 export function createSimCommand(context: CliContext): Command {
   return new Command("sim")
-    .description("run clusters in virtual time with faults and clients, and judge what happens; one seed is one run")
+    .description("test kvorum itself by deterministic simulation with random faults; a seed reproduces its run")
     .addOption(seedOption())
     .addOption(seedsOption("every seed of a range A..B").conflicts(["seed", "history", "shrink", "replay"]))
     .option("--jobs <count>", "seeds to run in parallel (default: one per core)", integerBetween(1, SIM_JOBS_MAX))
     .addOption(
       new Option(
         "--shard <index/count>",
-        "run one part of --seeds, counted from 0; --merge takes its --json",
+        "run one shard of --seeds, counted from 0; pass its --json output to --merge",
       ).argParser(parseShard),
     )
     .addOption(
-      new Option(
-        "--merge [files...]",
-        "make one result of all shards, from files or from logs that are piped in",
-      ).conflicts(["seed", "seeds", "jobs", "shard", "minutes", "topology", "history", "shrink", "replay"]),
+      new Option("--merge [files...]", "merge the results of all shards, from files or piped logs").conflicts([
+        "seed",
+        "seeds",
+        "jobs",
+        "shard",
+        "minutes",
+        "topology",
+        "history",
+        "shrink",
+        "replay",
+      ]),
     )
     .addOption(
-      new Option("--minutes <minutes>", "virtual time per seed in which anything may fail").argParser(
+      new Option("--minutes <minutes>", "virtual minutes of fault injection per seed").argParser(
         numberBetween(0.01, RUN_MINUTES_MAX),
       ),
     )
-    .option("--topology <name>", "a preset or a YAML file (default: each seed draws its own)")
-    .option("--history <file>", "write what clients asked and were told, one JSON line per event")
+    .option("--topology <name>", "a preset or a YAML file (default: random per seed)")
+    .option("--history <file>", "write the history of client operations, one JSON line per event")
     .option(
       "--shrink",
-      "make a failing run's story as short as two minutes allow, and write it to test/fuzz/regressions, or here",
+      "minimize a failing run for up to two minutes, and write it to test/fuzz/regressions or the current directory",
     )
     .addOption(
-      new Option("--replay <file>", "run a story that --shrink wrote").conflicts(["seed", "topology", "minutes"]),
+      new Option("--replay <file>", "replay a test case that --shrink wrote").conflicts([
+        "seed",
+        "topology",
+        "minutes",
+      ]),
     )
     .addOption(jsonOption())
     .addHelpText(
@@ -51,7 +62,7 @@ export function createSimCommand(context: CliContext): Command {
     )
     .addHelpText(
       "after",
-      "\nExit codes: 129 a promise was broken, 128 stuck after everything was healed, 127 a crash.\n",
+      "\nExit codes: 129 a guarantee was violated, 128 no progress after all faults were healed, 127 a crash.\n",
     )
     .action(async (options: SimOptions) => {
       const { runSimCommand } = await import("../simulation/sim-command.ts");

@@ -18,10 +18,8 @@ interface StatusOptions extends OutputOptions {
 
 export function createStatusCommand(context: CliContext): Command {
   return new Command("status")
-    .description("show every datacenter: role, log indexes, how far behind the leader")
-    .addOption(
-      new Option("--watch", "every second until Ctrl-C, with the lags of that second; with --json a document per line"),
-    )
+    .description("show the role, log indexes and replication lag of every datacenter")
+    .addOption(new Option("--watch", "refresh every second until Ctrl-C; with --json, print one document per line"))
     .addOption(clusterOption())
     .addOption(jsonOption())
     .addHelpText("after", examplesText("kvorum status", "kvorum status --watch", "kvorum status --json"))

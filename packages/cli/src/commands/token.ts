@@ -32,30 +32,30 @@ interface AddOptions extends TokenOptions {
 export function createTokenCommand(context: CliContext): Command {
   const commands = [
     new Command("add")
-      .description("make a token and print it, this once; the cluster keeps only its hash")
-      .argument("<name>", "whose it is: lower-case letters, digits and hyphens")
-      .option("--rights <rights>", `some of ${RIGHTS.join(",")}`, "read,write")
+      .description("create a token and print it once; the cluster stores only its hash")
+      .argument("<name>", "the token's name: lower-case letters, digits and hyphens")
+      .option("--rights <rights>", `comma-separated list of ${RIGHTS.join(",")}`, "read,write")
       .option(
         "--database <name>",
-        'one that it opens: "" is the default one, shop-* all that begin so; may be repeated (default: all)',
+        'restrict it to a database: "" is the default one, shop-* matches a prefix; repeatable (default: all)',
         collect,
       )
       .option("--expires-in <duration>", "such as 90d or 12h (default: never)", parseLifetimeMs)
       .addHelpText("after", examplesText("kvorum token add shop --database shop --expires-in 90d --cluster ours.json"))
       .action((name: string, options: AddOptions) => runCommand(context, options, () => add(context, name, options))),
     new Command("list")
-      .description("the names of the tokens, and what each may do")
+      .description("list the tokens and their rights")
       .addHelpText("after", examplesText("kvorum token list --cluster ours.json"))
       .action((options: TokenOptions) => runCommand(context, options, () => list(context, options))),
     new Command("revoke")
-      .description("end a token, for connections and watches that are open too")
-      .argument("<name>", "as token list prints it")
+      .description("revoke a token, including for open connections and watches")
+      .argument("<name>", "a name from `token list`")
       .addHelpText("after", examplesText("kvorum token revoke shop --cluster ours.json"))
       .action((name: string, options: TokenOptions) =>
         runCommand(context, options, () => revoke(context, name, options)),
       ),
   ];
-  const token = new Command("token").description("tokens of people and programs, in a cluster that has a root token");
+  const token = new Command("token").description("manage access tokens in a cluster that has a root token");
   for (const command of commands) {
     token.addCommand(command.addOption(clusterOption()).addOption(jsonOption()));
   }

@@ -63,35 +63,39 @@ interface UpOptions extends OutputOptions {
 
 export function createUpCommand(context: CliContext): Command {
   return new Command("up")
-    .description("start a cluster: one process per datacenter on this machine, with an emulated WAN between them")
+    .description("start a local cluster: one process per datacenter, connected by an emulated WAN")
     .option("--topology <file or name>", "a preset (deploy, local, three-continents) or a YAML file", TOPOLOGY_DEFAULT)
-    .option("--data <dir>", "keep the data here, and go on with what it holds (default: gone after `kvorum down`)")
-    .option("--restore <backup>", "begin with what `kvorum backup` saved, in the empty folder that --data names")
-    .option("--no-wan", "leave the emulated WAN off: every datacenter a few microseconds away")
-    .option("--detach", "return as soon as it serves; `kvorum down` stops it")
+    .option(
+      "--data <dir>",
+      "persistent data directory; existing data is reused (default: temporary, removed by `kvorum down`)",
+    )
+    .option("--restore <backup>", "initialize the empty --data directory from a `kvorum backup` file")
+    .option("--no-wan", "disable the emulated WAN, so that links add no latency")
+    .option("--detach", "return once the cluster is ready; stop it with `kvorum down`")
     .option(
       "--lease-reads",
-      "the leader answers strong reads without a round to the voters while its lease lasts: trusts clocks to run alike",
+      "serve strong reads from the leader's lease, without a quorum round; assumes bounded clock drift",
     )
     .addOption(
       new Option(
         "--region-lease <on|off|duration>",
-        "how long the primary region serves without hearing a majority of regions (default: 10s)",
+        "how long the primary region may serve without contact to a majority of regions (default: 10s)",
       ).argParser(regionLeaseMs),
     )
     .addOption(
       new Option(
         "--log-kept <bytes>",
-        "log kept for datacenters that are away; past it they take a snapshot",
+        "log retained for lagging datacenters; beyond it they need a snapshot",
       ).argParser(integerBetween(LOG_KEPT_BYTES_MIN, Number.MAX_SAFE_INTEGER)),
     )
     .addOption(
-      new Option("--adversary <duration>", "hold every eventual read back by up to this much: 2s, 500ms").argParser(
-        durationMsBetween(ADVERSARY_BOUND_MS_MIN, ADVERSARY_BOUND_MS_MAX),
-      ),
+      new Option(
+        "--adversary <duration>",
+        "delay the visibility of writes to eventual reads by up to this long: 2s, 500ms",
+      ).argParser(durationMsBetween(ADVERSARY_BOUND_MS_MIN, ADVERSARY_BOUND_MS_MAX)),
     )
     .addOption(openOption().conflicts(["detach"]))
-    .addOption(new Option("--no-console", "serve no page that shows the cluster").conflicts(["open"]))
+    .addOption(new Option("--no-console", "do not serve the console").conflicts(["open"]))
     .addOption(seedOption().default(1))
     .addOption(jsonOption())
     .addHelpText(

@@ -28,20 +28,20 @@ type Entries = readonly KvEntryMaybe<unknown>[];
 
 export function createWatchCommand(context: CliContext): Command {
   return new Command("watch")
-    .description(
-      "print what keys hold, at once and after every change, until Ctrl-C; fast changes collapse into the newest",
-    )
-    .argument("<keys...>", "up to ten, each a JSON array; those printed together are of one snapshot")
+    .description("print the values of keys now and after every change, until Ctrl-C; rapid changes are coalesced")
+    .argument("<keys...>", "up to ten keys, each a JSON array; values printed together come from one snapshot")
     .addOption(
-      new Option("--consistency <level>", "what each of them promises")
+      new Option("--consistency <level>", "consistency level of the watch")
         .choices(["strong", "session", "eventual"])
         .default("eventual"),
     )
     .addOption(
-      new Option("--bookmark <text>", "with --consistency session: what an earlier command printed as its bookmark"),
+      new Option("--bookmark <text>", "with --consistency session: the bookmark that an earlier command printed"),
     )
     .addOption(
-      new Option("--count <number>", "end after so many").argParser(integerBetween(1, Number.MAX_SAFE_INTEGER)),
+      new Option("--count <number>", "exit after this many results").argParser(
+        integerBetween(1, Number.MAX_SAFE_INTEGER),
+      ),
     )
     .addOption(databaseOption())
     .addOption(regionOption())

@@ -16,10 +16,11 @@ export interface StoreOptions {
 }
 
 export function embeddedOption(): Option {
-  return new Option(
-    "--embedded <path>",
-    "an embedded store instead of a cluster: the path that the program opens",
-  ).conflicts(["cluster", "region", "datacenter"]);
+  return new Option("--embedded <path>", "use the embedded store at this path instead of a cluster").conflicts([
+    "cluster",
+    "region",
+    "datacenter",
+  ]);
 }
 
 /**

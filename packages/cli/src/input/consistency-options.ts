@@ -14,18 +14,17 @@ export interface ConsistencyOptions {
 export function addConsistencyOptions(command: Command): Command {
   return command
     .addOption(
-      new Option("--consistency <level>", "what the read promises")
+      new Option("--consistency <level>", "consistency level of the read")
         .choices(["strong", "session", "bounded", "eventual"])
         .default("strong"),
     )
     .addOption(
-      new Option(
-        "--max-staleness <duration>",
-        "with --consistency bounded: nothing that was outdated this long ago",
-      ).argParser(wholeMsBetween(0, STALENESS_MS_MAX)),
+      new Option("--max-staleness <duration>", "with --consistency bounded: the maximum staleness").argParser(
+        wholeMsBetween(0, STALENESS_MS_MAX),
+      ),
     )
     .addOption(
-      new Option("--bookmark <text>", "with --consistency session: what an earlier command printed as its bookmark"),
+      new Option("--bookmark <text>", "with --consistency session: the bookmark that an earlier command printed"),
     );
 }
 
@@ -62,15 +61,14 @@ export function sessionOf(kv: Kv, { bookmark }: Pick<ConsistencyOptions, "bookma
 export function addBatchConsistencyOptions(command: Command): Command {
   return command
     .addOption(
-      new Option("--consistency <level>", "what each read promises")
+      new Option("--consistency <level>", "consistency level of the reads")
         .choices(["strong", "bounded", "eventual"])
         .default("strong"),
     )
     .addOption(
-      new Option(
-        "--max-staleness <duration>",
-        "with --consistency bounded: nothing that was outdated this long ago",
-      ).argParser(wholeMsBetween(0, STALENESS_MS_MAX)),
+      new Option("--max-staleness <duration>", "with --consistency bounded: the maximum staleness").argParser(
+        wholeMsBetween(0, STALENESS_MS_MAX),
+      ),
     );
 }
 

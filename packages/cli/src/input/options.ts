@@ -5,44 +5,42 @@ import { OPERATION_TIMEOUT_MS, OPERATION_TIMEOUT_MS_MAX, TRANSFER_TIMEOUT_MS } f
 import { wholeMsBetween } from "./duration-argument.ts";
 
 export function jsonOption(): Option {
-  return new Option("--json", "print one JSON document and nothing else");
+  return new Option("--json", "print the result as JSON");
 }
 
 export function clusterOption(): Option {
   return new Option(
     "--cluster <dir>",
-    "the cluster to talk to: the folder that `kvorum up` printed, compose for that of docker-compose.yml, or a JSON file of addresses (default: the newest one started here)",
+    "the directory that `kvorum up` printed, `compose` for Docker Compose, or a JSON cluster file (default: the newest cluster started here)",
   );
 }
 
 export function timeoutOption(): Option {
-  return new Option("--timeout <duration>", "give up after this long")
+  return new Option("--timeout <duration>", "timeout of the operation")
     .default(OPERATION_TIMEOUT_MS)
     .argParser(wholeMsBetween(1, OPERATION_TIMEOUT_MS_MAX));
 }
 
 /** Of each read or write of a command that makes many. */
 export function transferTimeoutOption(): Option {
-  return new Option("--timeout <duration>", "give up when one read or write takes longer than this")
+  return new Option("--timeout <duration>", "timeout of each read or write")
     .default(TRANSFER_TIMEOUT_MS)
     .argParser(wholeMsBetween(1, OPERATION_TIMEOUT_MS_MAX));
 }
 
 export function regionOption(): Option {
-  return new Option("--region <region>", "the region the client is in (default: the primary region)");
+  return new Option("--region <region>", "the client's region (default: the primary region)");
 }
 
 export function databaseOption(): Option {
   return new Option(
     "--database <name>",
-    "the database to use; made by its first write (default: the one without a name)",
+    "the database to use, created by its first write (default: the unnamed database)",
   );
 }
 
 export function seedOption(): Option {
-  return new Option("--seed <number>", "fixes every random draw of the run").argParser(
-    integerBetween(0, Number.MAX_SAFE_INTEGER),
-  );
+  return new Option("--seed <number>", "random seed of the run").argParser(integerBetween(0, Number.MAX_SAFE_INTEGER));
 }
 
 const SEED_RANGE = /^(\d{1,15})\.\.(\d{1,15})$/;

@@ -1,0 +1,45 @@
+// What each setting of a node means, for `--help` and the reference.
+import type { z } from "zod";
+import { OVERRIDES, type settingsSchema, variableOf } from "./config.ts";
+
+export const SETTING_DESCRIPTIONS: Readonly<Record<keyof z.input<typeof settingsSchema>, string>> = {
+  cluster: "Cluster id, the same on all nodes.",
+  datacenter: "This node's name in the topology.",
+  dataDirectory: "Directory for the log and the state.",
+  topology:
+    "A preset, or the path of a topology file. A configuration file may also contain the topology as an object.",
+  host: "Address to listen on. Any address other than loopback requires TLS and a root token.",
+  grpcPort: "Port for SDK clients, operators and other nodes.",
+  httpPort: "Port for KV Connect, health probes and metrics.",
+  sharedHttpPort: "Additional HTTP port that the nodes of one region share on one machine (Linux only).",
+  peers:
+    "Addresses of all datacenters, including this one. By default each is reached by its name, on this node's ports.",
+  seed: "Random seed for the emulated WAN and election timeouts.",
+  adversaryBoundMs: "Start with the adversary on: eventual reads miss writes that are more recent than this.",
+  wanEnabled: "Emulate the topology's latency on all links (true or false).",
+  configuration:
+    "Initial voters and learners, used only while the log is empty. By default the primary region's datacenters vote.",
+  reads: "How the leader confirms strong reads: by a quorum round, or by a lease, which assumes bounded clock drift.",
+  regionLeaseMs:
+    "How long the primary region may serve without contact to a majority of regions; 0 disables the lease.",
+  operationsOpenMax: "Maximum client operations in flight; further ones fail with resource_exhausted.",
+  logKeptBytes: "Log retained for lagging datacenters; beyond it they need a snapshot.",
+  accessToken:
+    "Token that KV Connect clients must present, the same on all nodes. If neither it nor a root token is set, any token is accepted.",
+  tlsCert: "Path of this node's certificate (PEM). TLS needs the certificate, the key and the CA.",
+  tlsKey: "Path of the certificate's private key (PEM).",
+  tlsCa: "Path of the CA certificate (PEM).",
+  clientCertificates: "Whether clients must present a certificate.",
+  rootToken: "Token with all rights, the same on all nodes. Enables token authentication; excludes the access token.",
+  rootTokenFile: "Path of a file that contains the root token.",
+  unprotected: "Allow listening beyond loopback without TLS or a root token. For trusted networks only.",
+  wallOffsetMs: "Offset added to the wall clock, for tests.",
+  logLevel: "Minimum level of log messages.",
+  logFile: "Write the log to this file instead of standard output.",
+};
+
+export function flagsHelp(): string {
+  return Object.entries(OVERRIDES)
+    .map(([flag, setting]) => `  --${flag}, ${variableOf(flag)}\n      ${SETTING_DESCRIPTIONS[setting]}\n`)
+    .join("");
+}

@@ -1,0 +1,11 @@
+// The committed reference is what the code generates.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { REFERENCE_PAGES } from "../../tools/reference/pages.ts";
+import { REPOSITORY_FOLDER } from "./source-files.ts";
+
+test.for(Object.entries(REFERENCE_PAGES))("reference: %s is up to date", ([path, render]) => {
+  const committed = readFileSync(join(REPOSITORY_FOLDER, path), "utf8");
+  expect(committed, "run `npm run generate` and commit docs/reference").toBe(render());
+});

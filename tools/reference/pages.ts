@@ -1,0 +1,122 @@
+// The generated pages of docs/reference.
+import { z } from "zod";
+import { ERROR_CODES } from "../../packages/base/src/errors.ts";
+import { OVERRIDES, settingsSchema, variableOf } from "../../packages/node/src/config.ts";
+import { SETTING_DESCRIPTIONS } from "../../packages/node/src/config-help.ts";
+import { scenarioJsonSchema } from "../../packages/scenario/src/schema/scenario-schema.ts";
+import { extendingTopologySchema, topologySchema } from "../../packages/wan/src/topology-schema.ts";
+import { apiPage } from "./api-page.ts";
+import { cliPage } from "./cli-page.ts";
+import { capitalize, code, page, prose, table } from "./markdown.ts";
+import { defaultText, type Schema, schemaBlocks, typeText } from "./schema-tables.ts";
+
+/** By path from the root of the repository. */
+export const REFERENCE_PAGES: Readonly<Record<string, () => string>> = {
+  "docs/reference/api.md": apiPage,
+  "docs/reference/cli.md": cliPage,
+  "docs/reference/configuration.md": configurationPage,
+  "docs/reference/errors.md": errorsPage,
+  "docs/reference/scenario-file.md": scenarioPage,
+  "docs/reference/topology-file.md": topologyPage,
+};
+
+/** These are read where they are used, so no schema lists them. */
+const CLIENT_VARIABLES = {
+  KVORUM_KV_PATH: "What `openKv()` opens without an argument. Default: `.kvorum/kv`.",
+  DENO_KV_DEFAULT_PATH: "The same for `Deno.openKv()`, if `KVORUM_KV_PATH` is not set.",
+  KVORUM_TOKEN: "Token for a cluster that has a root token. Overrides `tokenFile` in a cluster file.",
+  DENO_KV_ACCESS_TOKEN: "Token for a KV Connect URL.",
+  KVORUM_TLS_CA: "CA certificate that the client trusts.",
+  KVORUM_TLS_CLIENT_CERT: "Client certificate, for nodes that require one.",
+  KVORUM_TLS_CLIENT_KEY: "Private key of the client certificate.",
+  KVORUM_AUDIT: "`1` sends the call site with each eventual read, for an [audit](../audit.md).",
+  KVORUM_AUDIT_NAME: "The client's name in audit reports.",
+  KVORUM_CONSOLE: "`off` disables the console of `up`, `run` and `demo`.",
+  KVORUM_HISTORY: "History file of `kvorum shell`. Default: `~/.kvorum_history`.",
+  KVORUM_IMAGE: "The image that `kvorum/testcontainers` starts.",
+  NO_COLOR: "Disables colored output.",
+};
+
+function configurationPage(): string {
+  const schema = inputSchemaOf(settingsSchema);
+  const flags = new Map<string, string>(Object.entries(OVERRIDES).map(([flag, setting]) => [setting, flag]));
+  const rows = Object.entries(SETTING_DESCRIPTIONS).map(([name, description]) => {
+    const flag = flags.get(name);
+    return [
+      code(name),
+      flag === undefined ? "file only" : `${code(`--${flag}`)}, ${code(variableOf(flag))}`,
+      typeText(schema.properties?.[name] ?? {}),
+      defaultText(schema, name),
+      description,
+    ];
+  });
+  return page("Configuration and environment", [
+    "## Node",
+    "A node reads a JSON file (`--config` or `KVORUM_CONFIG`), then environment variables, then flags; later sources " +
+      "override earlier ones. Topology, certificate and token paths are relative to the file. `kvorum up` configures " +
+      "its nodes itself, and the [image](../containers.md) presets the settings of a single node.",
+    table(["Field", "Flag and variable", "Type", "Default", "Description"], rows),
+    "The standard `OTEL_*` variables configure [tracing](../observe.md#traces).",
+    "## Clients and the command line",
+    table(
+      ["Variable", "Description"],
+      Object.entries(CLIENT_VARIABLES).map(([name, description]) => [code(name), description]),
+    ),
+  ]);
+}
+
+function errorsPage(): string {
+  const sentence = (text: string): string => `${prose(capitalize(text))}.`;
+  return page("Errors and exit codes", [
+    "## Error codes",
+    "A `KvorumError` has a stable `code`; do not parse its message. *Retryable* means that the call had no effect and " +
+      "is safe to repeat. With `--json` a command prints `{ error: { code, message, remedy, retryable, details } }`.",
+    table(
+      ["Code", "Cause", "Remedy", "Retryable", "Exit code"],
+      Object.entries(ERROR_CODES).map(([name, { when, remedy, retryable, exitCode }]) => [
+        code(name),
+        sentence(when),
+        sentence(remedy),
+        retryable ? "yes" : "no",
+        String(exitCode),
+      ]),
+    ),
+    "## Exit codes",
+    table(
+      ["Code", "Meaning"],
+      [
+        ["0", "Success."],
+        ["1", "A check or expectation failed, or the command was interrupted before it finished."],
+        ["2", "Invalid usage, configuration or credentials."],
+        ["3", "The cluster or a resource is unavailable."],
+        ["4", "Internal or disk error."],
+        ["127", "`kvorum sim` only: a simulated node crashed."],
+        ["128", "`kvorum sim` only: the cluster made no progress after all faults were healed."],
+        ["129", "`kvorum sim` only: a guarantee was violated."],
+      ],
+    ),
+  ]);
+}
+
+function scenarioPage(): string {
+  return page("Scenario file", [
+    "Every field of a scenario. [Write a scenario](../scenarios.md) explains how they work together, and " +
+      "[schema.json](../../scenarios/schema.json) gives editors completion. A duration has a unit: `500ms`, `3s`, `1m 30s`.",
+    ...schemaBlocks(scenarioJsonSchema() as Schema),
+  ]);
+}
+
+function topologyPage(): string {
+  const whole = inputSchemaOf(topologySchema);
+  const preset = inputSchemaOf(extendingTopologySchema).properties?.extends ?? {};
+  return page("Topology file", [
+    "A YAML file for `--topology`; see the [example](../run-a-cluster.md#a-topology-of-your-own). With `extends`, no " +
+      "other field is required: fields under `profile` override the preset's individually, and every other field " +
+      "replaces the preset's as a whole.",
+    ...schemaBlocks({ ...whole, properties: { extends: preset, ...whole.properties } }),
+  ]);
+}
+
+function inputSchemaOf(schema: z.ZodType): Schema {
+  return z.toJSONSchema(schema, { io: "input" }) as Schema;
+}

@@ -1,0 +1,135 @@
+// Tables of fields from a JSON Schema. Each nested object gets a section, once however often it occurs.
+import { anchorOf, code, prose, table } from "./markdown.ts";
+
+export interface Schema {
+  readonly type?: string;
+  readonly description?: string;
+  readonly default?: unknown;
+  readonly const?: unknown;
+  readonly enum?: readonly unknown[];
+  readonly pattern?: string;
+  readonly minimum?: number;
+  readonly maximum?: number;
+  readonly items?: Schema;
+  readonly anyOf?: readonly Schema[];
+  readonly oneOf?: readonly Schema[];
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly required?: readonly string[];
+}
+
+/** The alternative forms of the object at each path. */
+type Sections = Map<string, readonly Schema[]>;
+
+export function schemaBlocks(root: Schema): readonly string[] {
+  const sections: Sections = new Map();
+  const blocks = ["## Top-level fields", fieldTable(root, "", sections)];
+  // Rendering a section adds those of its nested objects, which the iteration then reaches.
+  for (const [path, forms] of sections) {
+    blocks.push(`## ${path}`, ...formBlocks(forms, path, sections));
+  }
+  return blocks;
+}
+
+export function typeText(schema: Schema): string {
+  const alternatives = schema.anyOf ?? schema.oneOf;
+  if (alternatives !== undefined) {
+    return [...new Set(alternatives.map(typeText))].join(" or ");
+  }
+  if (schema.const !== undefined || schema.enum !== undefined) {
+    return (schema.enum ?? [schema.const]).map(code).join(", ");
+  }
+  if (schema.items !== undefined) {
+    return `list of ${typeText(schema.items)}`;
+  }
+  if (schema.properties !== undefined) {
+    return code(`{ ${Object.keys(schema.properties).join(", ")} }`);
+  }
+  return schema.pattern?.includes("ms|s") ? "duration" : `${schema.type ?? "any"}${rangeText(schema)}`;
+}
+
+export function defaultText(parent: Schema, name: string): string {
+  const value = parent.properties?.[name]?.default;
+  if (value !== undefined) {
+    return code(typeof value === "string" ? value : JSON.stringify(value));
+  }
+  return parent.required?.includes(name) ? "required" : "";
+}
+
+function rangeText({ minimum, maximum }: Schema): string {
+  const isBound = (limit: number | undefined): boolean => Math.abs(limit ?? Infinity) < Number.MAX_SAFE_INTEGER;
+  if (isBound(minimum)) {
+    return isBound(maximum) ? `, ${minimum} to ${maximum}` : `, at least ${minimum}`;
+  }
+  return isBound(maximum) ? `, at most ${maximum}` : "";
+}
+
+function formBlocks(forms: readonly Schema[], path: string, sections: Sections): readonly string[] {
+  const [first = {}] = forms;
+  if (forms.length === 1) {
+    return [fieldTable(first, path, sections)];
+  }
+  const textOf = (form: Schema, name: string): string => JSON.stringify(form.properties?.[name]);
+  const isShared = (name: string): boolean => forms.every((form) => textOf(form, name) === textOf(first, name));
+  const shared = fieldTable(withFields(first, isShared), path, sections);
+  return [
+    ...(shared === "" ? [] : ["Fields of every form:", shared]),
+    ...forms.flatMap((form, index) => {
+      const kind = form.properties?.kind?.const;
+      const own = withFields(form, (name) => !isShared(name) && (name !== "kind" || kind === undefined));
+      return [
+        kind === undefined ? `**Form ${index + 1}**` : `### kind: ${kind}`,
+        prose(form.description ?? form.properties?.kind?.description ?? ""),
+        fieldTable(own, path, sections),
+      ];
+    }),
+  ];
+}
+
+function withFields(schema: Schema, isKept: (name: string) => boolean): Schema {
+  const fields = Object.entries(schema.properties ?? {}).filter(([name]) => isKept(name));
+  return { ...schema, properties: Object.fromEntries(fields) };
+}
+
+function fieldTable(schema: Schema, path: string, sections: Sections): string {
+  return table(
+    ["Field", "Type", "Default", "Description"],
+    Object.entries(schema.properties ?? {}).map(([name, field]) => [
+      code(name),
+      linkedTypeText(field, path === "" ? name : `${path}.${name}`, sections),
+      defaultText(schema, name),
+      prose(field.description ?? ""),
+    ]),
+  );
+}
+
+function linkedTypeText(schema: Schema, path: string, sections: Sections): string {
+  if (schema.items !== undefined) {
+    return `list of ${linkedTypeText(schema.items, path, sections)}`;
+  }
+  const forms = formsOf(schema);
+  const objects = forms.filter((form) => form.properties !== undefined);
+  if (objects.length === 0) {
+    return typeText(schema);
+  }
+  const others = forms.filter((form) => form.properties === undefined).map(typeText);
+  return [...others, `[object](#${anchorOf(addSection(sections, path, objects))})`].join(" or ");
+}
+
+function formsOf(schema: Schema): readonly Schema[] {
+  return (schema.anyOf ?? schema.oneOf)?.flatMap(formsOf) ?? [schema];
+}
+
+/** Returns the heading under which these forms are described. */
+function addSection(sections: Sections, path: string, forms: readonly Schema[]): string {
+  const fieldsOf = (list: readonly Schema[]): string => JSON.stringify(list.map((form) => form.properties));
+  const known = [...sections].find(([, other]) => fieldsOf(other) === fieldsOf(forms));
+  if (known !== undefined) {
+    return known[0];
+  }
+  let heading = path;
+  for (let number = 2; sections.has(heading); number++) {
+    heading = `${path} (${number})`;
+  }
+  sections.set(heading, forms);
+  return heading;
+}
