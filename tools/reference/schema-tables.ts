@@ -2,7 +2,7 @@
 import { anchorOf, code, prose, table } from "./markdown.ts";
 
 export interface Schema {
-  readonly type?: string;
+  readonly type?: string | readonly string[];
   readonly description?: string;
   readonly default?: unknown;
   readonly const?: unknown;
@@ -41,10 +41,11 @@ export function typeText(schema: Schema): string {
   if (schema.items !== undefined) {
     return `list of ${typeText(schema.items)}`;
   }
-  if (schema.properties !== undefined) {
-    return code(`{ ${Object.keys(schema.properties).join(", ")} }`);
+  const fields = Object.keys(schema.properties ?? {});
+  if (fields.length > 0) {
+    return code(`{ ${fields.join(", ")} }`);
   }
-  return schema.pattern?.includes("ms|s") ? "duration" : `${schema.type ?? "any"}${rangeText(schema)}`;
+  return schema.pattern?.includes("ms|s") ? "duration" : `${[schema.type ?? "any"].flat().join(" or ")}${rangeText(schema)}`;
 }
 
 export function defaultText(parent: Schema, name: string): string {

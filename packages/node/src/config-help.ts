@@ -16,13 +16,14 @@ export const SETTING_DESCRIPTIONS: Readonly<Record<keyof z.input<typeof settings
     "Addresses of all datacenters, including this one. By default each is reached by its name, on this node's ports.",
   seed: "Random seed for the emulated WAN and election timeouts.",
   adversaryBoundMs: "Start with the adversary on: eventual reads miss writes that are more recent than this.",
-  wanEnabled: "Emulate the topology's latency on all links (true or false).",
+  wanEnabled: "Emulate the topology's latency on all links (default: false).",
   configuration:
     "Initial voters and learners, used only while the log is empty. By default the primary region's datacenters vote.",
   reads: "How the leader confirms strong reads: by a quorum round, or by a lease, which assumes bounded clock drift.",
   regionLeaseMs:
     "How long the primary region may serve without contact to a majority of regions; 0 disables the lease.",
   operationsOpenMax: "Maximum client operations in flight; further ones fail with resource_exhausted.",
+  connectionsMax: "Maximum connections per port; on Linux the open-file limit may lower it.",
   logKeptBytes: "Log retained for lagging datacenters; beyond it they need a snapshot.",
   accessToken:
     "Token that KV Connect clients must present, the same on all nodes. If neither it nor a root token is set, any token is accepted.",

@@ -3,7 +3,7 @@ import type { DifferenceGroup } from "../difference.ts";
 
 export const API_DIFFERENCES: readonly DifferenceGroup[] = [
   {
-    reason: "The bounds of a sum are in the protocol but not in the API of Deno and @deno/kv, which leave them out.",
+    reason: "The SDK exposes the protocol's bounds on a sum (min, max, clamp); Deno and @deno/kv do not.",
     differences: [
       {
         case: "sum: a result outside min and max is refused",
@@ -23,7 +23,7 @@ export const API_DIFFERENCES: readonly DifferenceGroup[] = [
     ],
   },
   {
-    reason: "The SDK's error is a TypeError as Deno's, but named DataCloneError as structuredClone's.",
+    reason: "An unserializable value throws a TypeError as in Deno, but its name is DataCloneError.",
     differences: [
       {
         case: "values: what cannot be cloned is refused",
@@ -38,7 +38,7 @@ export const API_DIFFERENCES: readonly DifferenceGroup[] = [
     ],
   },
   {
-    reason: "The SDK takes ten keys for what was not delivered, as the protocol does, and no empty one.",
+    reason: "keysIfUndelivered is limited to ten non-empty keys, as in the protocol; Deno's local store has no limit.",
     differences: [
       {
         case: "enqueue: ten keys keep what was not delivered, and any of them may be empty",

@@ -3,7 +3,7 @@ import type { DifferenceGroup } from "../difference.ts";
 
 export const KV_CONNECT_DIFFERENCES: readonly DifferenceGroup[] = [
   {
-    reason: "Over KV Connect a refusal is a status 400: an Error, with the server's text behind words of the client.",
+    reason: "A rejected request returns status 400, which the client throws as an Error containing the server's message.",
     differences: [
       {
         case: "getMany: ten keys at most",
@@ -177,7 +177,7 @@ export const KV_CONNECT_DIFFERENCES: readonly DifferenceGroup[] = [
     ],
   },
   {
-    reason: "Deno sends no messages over KV Connect.",
+    reason: "Deno does not support queues over KV Connect.",
     differences: [
       {
         case: "enqueue: it takes a message",

@@ -3,7 +3,7 @@ import type { DifferenceGroup } from "../difference.ts";
 
 export const LOCAL_ENGINE_DIFFERENCES: readonly DifferenceGroup[] = [
   {
-    reason: "@deno/kv passes on what its engine throws: an Error, with names for limits that no user was meant to see.",
+    reason: "@deno/kv rethrows its local engine's errors as a plain Error, with internal names for limits.",
     differences: [
       {
         case: "getMany: ten keys at most",
@@ -113,7 +113,7 @@ export const LOCAL_ENGINE_DIFFERENCES: readonly DifferenceGroup[] = [
     ],
   },
   {
-    reason: "The engine inside @deno/kv takes ten checks; Deno has allowed a hundred since.",
+    reason: "The local engine of @deno/kv allows 10 checks per commit; Deno allows 100.",
     differences: [
       {
         case: "limits: a commit has a hundred checks at most",
@@ -123,7 +123,7 @@ export const LOCAL_ENGINE_DIFFERENCES: readonly DifferenceGroup[] = [
     ],
   },
   {
-    reason: "The local engine keeps what an atomic write did before it failed. We keep nothing.",
+    reason: "Deno's local engine keeps the partial effects of a failed atomic write; kvorum keeps none.",
     differences: [
       {
         case: "sum: a value that is no KvU64 is left alone",

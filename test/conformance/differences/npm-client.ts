@@ -3,7 +3,7 @@ import type { DifferenceGroup } from "../difference.ts";
 
 export const NPM_CLIENT_DIFFERENCES: readonly DifferenceGroup[] = [
   {
-    reason: "@deno/kv checks arguments by rules of its own: other classes and texts than Deno's, or nothing at all.",
+    reason: "@deno/kv validates arguments differently from Deno: with other error classes and messages, or not at all.",
     differences: [
       {
         case: "get: the empty key is never there",
@@ -183,7 +183,7 @@ export const NPM_CLIENT_DIFFERENCES: readonly DifferenceGroup[] = [
     ],
   },
   {
-    reason: "@deno/kv has cursors of another form, which begin before the first entry and do not end.",
+    reason: "@deno/kv uses another cursor format, and has a cursor before the first entry and after the last.",
     differences: [
       {
         case: "cursor: after the last entry it is empty",
@@ -203,7 +203,7 @@ export const NPM_CLIENT_DIFFERENCES: readonly DifferenceGroup[] = [
     ],
   },
   {
-    reason: "@deno/kv says nothing of a watch before there is a value, and watches no empty key.",
+    reason: "@deno/kv emits nothing until a watched key has a value, and cannot watch an empty key.",
     differences: [
       {
         case: "watch: it begins at once even when nothing is there",
@@ -218,7 +218,7 @@ export const NPM_CLIENT_DIFFERENCES: readonly DifferenceGroup[] = [
     ],
   },
   {
-    reason: "@deno/kv has an error of its own for what comes after close(), its disposal included.",
+    reason: "@deno/kv throws its own error for any call after close(), including disposal.",
     differences: [
       {
         case: "listenQueue: a store that is closed has none",
@@ -255,7 +255,7 @@ export const NPM_CLIENT_DIFFERENCES: readonly DifferenceGroup[] = [
     ],
   },
   {
-    reason: "@deno/kv's iterators and KvU64s are objects of another make.",
+    reason: "@deno/kv has its own iterator and KvU64 classes.",
     differences: [
       {
         case: "list: the iterator is its own iterable, and stays at its end",
@@ -280,7 +280,7 @@ export const NPM_CLIENT_DIFFERENCES: readonly DifferenceGroup[] = [
     ],
   },
   {
-    reason: "@deno/kv serialises with Node's v8 module, which throws a plain Error.",
+    reason: "@deno/kv serializes with Node's v8 module, which throws a plain Error.",
     differences: [
       {
         case: "values: what cannot be cloned is refused",
