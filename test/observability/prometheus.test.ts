@@ -27,11 +27,7 @@ const expressions = [...alerts, ...panels.flatMap(({ targets = [] }) => targets)
 );
 
 const lacksPromtool = promtool(["--version"]).status !== 0;
-if (lacksPromtool) {
-  process.stderr.write(
-    "promtool is not on the PATH, so its checks are skipped: Debian has it in the package prometheus\n",
-  );
-}
+const NO_PROMTOOL = "promtool is not on the PATH; Debian has it in the package prometheus";
 
 let cluster: ProtectedCluster;
 let scrape: string;
@@ -87,19 +83,22 @@ test("alerts: each has a unit test", () => {
   expect(alerts.filter(({ alert }) => !read("alerts.test.yaml").includes(`alertname: ${alert}\n`))).toEqual([]);
 });
 
-test.skipIf(lacksPromtool)("promtool: it objects to the old names only", () => {
+test("promtool: it objects to the old names only", ({ skip }) => {
+  skip(lacksPromtool, NO_PROMTOOL);
   const objections = promtool(["check", "metrics"], scrape).said.split("\n");
   expect(objections.filter((line) => !OLD_NAMES.test(line))).toEqual([]);
 });
 
-test.skipIf(lacksPromtool)("promtool: the rules are valid, and every expression of the dashboard parses", () => {
+test("promtool: the rules are valid, and every expression of the dashboard parses", ({ skip }) => {
+  skip(lacksPromtool, NO_PROMTOOL);
   const rules = expressions.map((expr, number) => ({ record: `expression:${number}`, expr }));
   writeFileSync(cluster.path("all.yaml"), JSON.stringify({ groups: [{ name: "all", rules }] }));
   const { status, said } = promtool(["check", "rules", "alerts.yaml", cluster.path("all.yaml")]);
   expect(status, said).toBe(0);
 });
 
-test.skipIf(lacksPromtool)("promtool: the alerts fire when they should", () => {
+test("promtool: the alerts fire when they should", ({ skip }) => {
+  skip(lacksPromtool, NO_PROMTOOL);
   const { status, said } = promtool(["test", "rules", "alerts.test.yaml"]);
   expect(status, said).toBe(0);
 });

@@ -168,7 +168,7 @@ test("traces: a failure is in the spans, and in a log line with their id", async
   await using kv = await openClient(token);
   const traceId = traceThisProgram();
   const logged = cluster.untilLogged(leader(), /operation_failed/);
-  await expect(kv.set(["a"], 1)).rejects.toThrow();
+  await expect(kv.set(["a"], 1)).rejects.toMatchObject({ code: "permission_denied" });
   const failed = { status: { code: 2 }, said: { "error.type": "permission_denied" } };
   expect(await collector.trace(traceId, 2)).toMatchObject([failed, failed]);
   expect(JSON.parse(await logged)).toMatchObject({ trace_id: traceId, outcome: "permission_denied" });

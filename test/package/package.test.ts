@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { DevSession } from "../support/dev-session.ts";
 import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
+import { writeDocSamples } from "./doc-samples.ts";
 import { InstalledProject } from "./installed-project.ts";
 
 const NODES = ["20", "22", "24", "26"] as const;
@@ -102,6 +103,11 @@ test.each(["nodenext", "bundler"])("package: a strict program has its types, res
     ]),
   );
   expect(checked).toEqual({ exitCode: 0, output: "" });
+});
+
+test("package: the TypeScript samples of the manual compile", async () => {
+  expect(writeDocSamples(join(project.folder, "samples"))).toBeGreaterThan(0);
+  expect(await project.run(["npx", "tsc", "-p", "samples"])).toEqual({ exitCode: 0, output: "" });
 });
 
 test("package: publint and are-the-types-wrong find nothing", async () => {

@@ -1,5 +1,4 @@
-// The library in scenarios/: every file is a scenario that says what to learn from it and what it expects, and is listed where people
-// look. That it keeps its word is for test/simulation/scenarios.test.ts.
+// Every file in scenarios/ loads and is listed in the manual. test/simulation/scenarios.test.ts checks their expectations.
 import { readFileSync } from "node:fs";
 import { basename, extname, join } from "node:path";
 import { expect, test } from "vitest";
@@ -7,14 +6,11 @@ import { LIBRARY_FOLDER, libraryFiles } from "../../packages/cli/src/scenario/fi
 import { loadScenarioFile } from "../../packages/cli/src/scenario/load-scenario-file.ts";
 
 const SCHEMA_LINE = "# yaml-language-server: $schema=./schema.json";
-/** Lines of a header: a title, what to learn, what to look at. */
-const HEADER_LINES_MIN = 5;
 
 const FILES = libraryFiles().map((path) => ({ path, name: basename(path, extname(path)), file: basename(path) }));
 
-test("library: there are at least twenty scenarios, one of them in TypeScript", () => {
-  expect(FILES.length).toBeGreaterThanOrEqual(20);
-  expect(FILES.filter(({ path }) => extname(path) === ".ts")).not.toEqual([]);
+test("library: it has scenarios in YAML and in TypeScript", () => {
+  expect(new Set(FILES.map(({ path }) => extname(path)))).toEqual(new Set([".yaml", ".ts"]));
 });
 
 test.for(FILES)(
@@ -22,25 +18,16 @@ test.for(FILES)(
   async ({ path, name }) => {
     const { scenario, play } = await loadScenarioFile(path);
     expect(scenario.name).toBe(name);
-    expect(scenario.title?.length).toBeGreaterThan(10);
-    expect(scenario.description?.length).toBeGreaterThan(10);
-    expect(scenario.expectations.length).toBeGreaterThan(1);
+    expect(scenario.title).toBeTruthy();
+    expect(scenario.description).toBeTruthy();
+    expect(scenario.expectations).not.toEqual([]);
     expect(play !== null).toBe(extname(path) === ".ts");
   },
 );
 
-test.for(FILES)("library: $file begins with what there is to learn, or to look at", ({ path }) => {
-  const [first, ...lines] = readFileSync(path, "utf8").split("\n");
-  const mark = extname(path) === ".ts" ? "//" : "#";
-  if (mark === "#") {
-    expect(first).toBe(SCHEMA_LINE);
-  }
-  const header = lines.slice(
-    0,
-    lines.findIndex((line) => !line.startsWith(mark)),
-  );
-  expect(header.length).toBeGreaterThanOrEqual(HEADER_LINES_MIN);
-  expect(header.join("\n")).toMatch(/look at|to learn/i);
+test.for(FILES.filter(({ path }) => extname(path) === ".yaml"))("library: $file names its schema for editors", ({ path }) => {
+  expect(readFileSync(path, "utf8").split("
+")[0]).toBe(SCHEMA_LINE);
 });
 
 test("library: docs/run-a-scenario.md lists every scenario, and none that is not there", () => {

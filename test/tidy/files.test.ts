@@ -101,7 +101,7 @@ test("documents: every relative link leads somewhere", () => {
   expect(broken).toEqual([]);
 });
 
-/** docs/glossary.md: the word on the left stands for nothing here. */
+/** Terms of other systems for concepts that have a name in the glossary. */
 const FORBIDDEN_WORDS = /\b(?:slave|standby|ballot|txid|zxid|LSN|failback|splitBrain)\b/g;
 
 test("words: none that the glossary replaces", () => {

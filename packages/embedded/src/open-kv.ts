@@ -6,7 +6,7 @@ import { openFolderStore, openMemoryStore } from "./store/local-store.ts";
  * Opens a store: the whole Kv API, on LMDB in this process or on a cluster.
  *
  * In a folder a commit is acknowledged when it is on disk: what a killed process or a power cut leaves is every acknowledged commit.
- * It has one process at a time, whose modules may open it as often as they like. The process ends by itself when nothing is under way,
+ * It has one process at a time, whose modules may open it as often as they like. The process can exit when no operation is in flight,
  * closed or not.
  *
  * A cluster is found from the address of any of its datacenters, and the client talks to the nearest.

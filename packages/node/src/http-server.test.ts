@@ -120,6 +120,6 @@ test.skipIf(process.platform !== "linux")(
       expect(await postHttp2(sharedPort, path)).toBe(`answer to ${path}`);
     }
     await second.close();
-    await expect(fetch(`http://127.0.0.1:${sharedPort}/`)).rejects.toThrow();
+    await expect(fetch(`http://127.0.0.1:${sharedPort}/`)).rejects.toMatchObject({ cause: { code: "ECONNREFUSED" } });
   },
 );

@@ -35,7 +35,7 @@ export interface KvParts extends KvSessionParts {
 }
 
 export interface KvSessionOptions {
-  /** What another session's `bookmark` gave: this one goes on from there. Default: it has seen nothing yet. */
+  /** Another session's `bookmark`, to continue from. Default: a new session. */
   readonly bookmark?: string | undefined;
   /** Of reads that do not name one. Default: session. */
   readonly consistency?: KvConsistencyLevel | undefined;
@@ -168,7 +168,7 @@ export class Kv {
 
   /**
    * What up to ten keys hold, all of one snapshot: at once, and again whenever one of them has changed. Changes that come faster
-   * than they are read collapse into the newest. It ends when this is closed, and goes on at another datacenter when the one that
+   * than they are read collapse into the newest. It ends when this is closed, and resumes at another datacenter when the one that
    * it watched is lost.
    * @throws TypeError — too many keys, one that cannot be encoded, a level that there is not
    */
@@ -228,7 +228,7 @@ export class Kv {
     }
   }
 
-  /** Ends the client with its watches and listeners; what is under way is given up. @throws BadResource — closed before */
+  /** Closes the client, its watches and its listeners, abandoning operations in flight. @throws BadResource — already closed */
   close(): void {
     this.#session.assertOpen();
     this[Symbol.dispose]();

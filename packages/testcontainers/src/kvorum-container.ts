@@ -51,7 +51,7 @@ export class KvorumContainer extends GenericContainer {
   }
 
   /**
-   * Starts it; it takes writes when this resolves. With `withReuse()` nobody removes it but its user.
+   * Starts the container and resolves once it accepts writes. With `withReuse()` the caller must remove it.
    * @throws KvorumError invalid_argument — there is no such image, or it cannot be built
    */
   override async start(): Promise<StartedKvorumContainer> {

@@ -88,8 +88,8 @@ export class StartedKvorumCluster implements AsyncDisposable {
   }
 
   /**
-   * Who leads, waited for while nobody does.
-   * @throws KvorumError no_leader — nobody within 15 s
+   * The current leader; waits for an election if there is none.
+   * @throws KvorumError no_leader — none was elected within 15 s
    */
   async leader(): Promise<DatacenterId> {
     const giveUpAtMs = performance.now() + LEADER_TIMEOUT_MS;
@@ -132,7 +132,7 @@ export class StartedKvorumCluster implements AsyncDisposable {
     await this.datacenter(datacenter).pause();
   }
 
-  /** Lets a paused datacenter go on. */
+  /** Resumes a paused datacenter. */
   async resume(datacenter: string): Promise<void> {
     const resumed = this.datacenter(datacenter);
     await resumed.resume();

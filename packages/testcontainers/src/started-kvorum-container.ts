@@ -7,7 +7,7 @@ import { GRPC_PORT, HTTP_PORT } from "./limits.ts";
 export class StartedKvorumContainer extends AbstractStartedContainer {
   readonly #claim: Claim | null;
 
-  /** @param claim what removes it when this process dies; null: nobody does */
+  /** @param claim removes it when this process dies; null disables that */
   constructor(container: StartedTestContainer, claim: Claim | null) {
     super(container);
     this.#claim = claim;

@@ -13,7 +13,7 @@ const load = () => import("../scenario/scenario-commands.ts");
 
 export function createScenarioCommand(context: CliContext): Command {
   const scenario = new Command("scenario").description(
-    "the stories that kvorum run plays: list, explain, check, begin one",
+    "list, describe, validate and create scenarios",
   );
   const commands = [
     createListCommand(context),
@@ -29,7 +29,7 @@ export function createScenarioCommand(context: CliContext): Command {
 
 function createListCommand(context: CliContext): Command {
   return new Command("list")
-    .description("the scenarios that kvorum comes with")
+    .description("list the built-in scenarios")
     .addHelpText("after", examplesText("kvorum scenario list"))
     .action((options: OutputOptions) =>
       runCommand(context, options, async () => (await load()).listScenarios(context)),
@@ -38,7 +38,7 @@ function createListCommand(context: CliContext): Command {
 
 function createDescribeCommand(context: CliContext): Command {
   return new Command("describe")
-    .description("what a scenario tells, does and expects")
+    .description("show a scenario's purpose, workloads, faults and expectations")
     .addArgument(scenarioArgument("<scenario>"))
     .addHelpText("after", examplesText("kvorum scenario describe replication-lag"))
     .action((name: string, options: OutputOptions) =>
@@ -51,7 +51,7 @@ function createDescribeCommand(context: CliContext): Command {
 
 function createCheckCommand(context: CliContext): Command {
   return new Command("check")
-    .description("say what is wrong with scenarios, with line and column; exit code 2 if anything is")
+    .description("validate scenarios and report errors with line and column; exits with 2 on errors")
     .addArgument(scenarioArgument("<scenario...>"))
     .addHelpText("after", examplesText("kvorum scenario check scenarios/*.yaml"))
     .action((names: readonly string[], options: OutputOptions) =>
@@ -61,9 +61,9 @@ function createCheckCommand(context: CliContext): Command {
 
 function createNewCommand(context: CliContext): Command {
   return new Command("new")
-    .description("begin a scenario of your own: NAME.yaml in scenarios/, or here")
+    .description("create NAME.yaml in scenarios/, or in the current directory")
     .argument("<name>", "lower-case letters, digits and hyphens")
-    .addOption(new Option("--template <name>", "what it begins as").choices(SCENARIO_TEMPLATES).default("lag"))
+    .addOption(new Option("--template <name>", "the template to start from").choices(SCENARIO_TEMPLATES).default("lag"))
     .addOption(
       new Option("--from <profile>", "model the traffic in a profile.json of kvorum dev --out").conflicts("template"),
     )

@@ -27,7 +27,7 @@ export function createSweepCommand(context: CliContext): Command {
         .choices(["sim", "live"])
         .default("sim"),
     )
-    .option("--out <dir>", "folder of sweep.html, sweep.csv and sweep.json (default: reports/NAME-sweep)")
+    .option("--out <dir>", "output directory for sweep.html, sweep.csv and sweep.json (default: reports/NAME-sweep)")
     .addOption(jsonOption())
     .addHelpText("after", PATHS_TEXT)
     .addHelpText(

@@ -18,7 +18,7 @@ export interface CreateClusterOptions {
   readonly adversaryBoundMs?: number | undefined;
   /** Other settings of every replica, in place of production's. */
   readonly replicaSettings?: Partial<Omit<ReplicaSettings, "regionLeaseMs">> | undefined;
-  /** Who is told what a datacenter's replicas measure, one after the other as it is started again. Default: nobody. */
+  /** Observes the measurements of a datacenter's replica, across restarts. Default: none. */
   readonly observerOf?: ((datacenter: string) => VerdictObserver) | undefined;
   /**
    * `virtual`: time passes only while a call of a client or of the cluster is waited for, and takes none.

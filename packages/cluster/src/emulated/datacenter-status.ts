@@ -5,7 +5,7 @@ import type { EmulatedDatacenter } from "./emulated-datacenter.ts";
 export interface DatacenterStatus {
   readonly datacenter: string;
   readonly region: string;
-  /** Whether a process runs here that is not frozen. The figures of one that is down are zero. */
+  /** Whether its process is running and not paused. The metrics of a node that is down are zero. */
   readonly up: boolean;
   /** Null while it is down. */
   readonly role: ReplicaStatus["role"] | null;

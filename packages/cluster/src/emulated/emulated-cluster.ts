@@ -130,7 +130,7 @@ export class EmulatedCluster {
     await this.until(() => this.#cluster.isCaughtUp);
   }
 
-  /** Nothing new is sent to the region from others. It goes on serving what it has, and what was on its way. */
+  /** Stops replication to the region. It keeps serving its current state, including entries already in flight. */
   pauseShipping(region: string): void {
     this.#cluster.network.pauseShipping(this.#cluster.regionNamed(region));
   }
@@ -149,7 +149,7 @@ export class EmulatedCluster {
     return slowDisksOf(this.#cluster.datacenters);
   }
 
-  /** Changes links as the methods below do, several at once if need be. Links that heal do not mend disks. */
+  /** Applies link changes like the methods below, several at once. Healing links this way does not heal disks. */
   changeLinks(change: WanChange): void {
     this.#cluster.network.change(change);
   }
@@ -259,7 +259,7 @@ export class EmulatedCluster {
 
   /**
    * Another voter takes over from the leader: `to`, or the one that has most of the log. Returns when it leads.
-   * @throws KvorumError no_leader — nobody leads; deadline_exceeded, unreachable — it does not come about
+   * @throws KvorumError no_leader — there is no leader; deadline_exceeded, unreachable — the transfer did not complete
    */
   async transferLeadership(to?: string): Promise<void> {
     await handOverLead(this.#cluster.operator, to === undefined ? null : parseDatacenterId(to), PATIENTLY);
@@ -271,7 +271,7 @@ export class EmulatedCluster {
    * @returns what was lost, as the disks of the old voters show it; null if it was planned
    * @throws KvorumError deadline_exceeded — it does not come about
    * @throws KvorumError epoch_refused — forced, and a majority of regions cannot be reached
-   * @throws KvorumError expectation_failed — forced, and nobody in the region is up
+   * @throws KvorumError expectation_failed — forced, and no datacenter of the region is up
    */
   async failover(
     region: string,
@@ -284,7 +284,7 @@ export class EmulatedCluster {
     return lost;
   }
 
-  /** Ends everything; calls under way fail. Harmless when repeated. */
+  /** Shuts the cluster down; calls in flight fail. Idempotent. */
   close(): Promise<void> {
     this.#closing.abort();
     for (const kv of this.#clients) {

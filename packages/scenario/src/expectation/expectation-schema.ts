@@ -20,16 +20,16 @@ const PERCENTILES = ["min", "p50", "p90", "p99", "p999", "max"] as const;
 const BOUND_NAMES = ["below", "above", "atMost", "atLeast", "equals", "near"] as const;
 
 const boundFields = {
-  below: z.number().optional().describe("the figure is less than this"),
-  above: z.number().optional().describe("the figure is greater than this"),
-  atMost: z.number().optional().describe("the figure is this or less"),
-  atLeast: z.number().optional().describe("the figure is this or more"),
-  equals: z.number().optional().describe("the figure is exactly this"),
+  below: z.number().optional().describe("the metric is less than this"),
+  above: z.number().optional().describe("the metric is greater than this"),
+  atMost: z.number().optional().describe("the metric is at most this"),
+  atLeast: z.number().optional().describe("the metric is at least this"),
+  equals: z.number().optional().describe("the metric equals this"),
   near: z
     .strictObject({
       value: z.number(),
-      within: z.number().gt(0).describe("the figure is off by this at most, in its own unit"),
-      percent: z.number().gt(0).optional().describe("or by so many percent of the value, if that is more"),
+      within: z.number().gt(0).describe("absolute tolerance, in the metric's unit"),
+      percent: z.number().gt(0).optional().describe("relative tolerance in percent; the larger tolerance applies"),
     })
     .readonly()
     .optional(),
@@ -42,7 +42,7 @@ const regionFields = {
 
 const distributionExpectation = z
   .strictObject({
-    figure: z.enum(REGION_FIGURES.map(({ name }) => name)).describe("a distribution in ms, see docs of the report"),
+    figure: z.enum(REGION_FIGURES.map(({ name }) => name)).describe("a distribution in ms"),
     ...regionFields,
     percentile: z.enum([...PERCENTILES, "count"]),
     timesRttTo: z
@@ -113,15 +113,15 @@ const workloadExpectation = z
 
 const outageExpectation = z
   .strictObject({
-    figure: z.enum(namesOf(OUTAGE_FIGURES)).describe("of the availability probe; of several outages the worst"),
-    fault: nameText.optional().describe("only outages that are put down to the fault of this name"),
+    figure: z.enum(namesOf(OUTAGE_FIGURES)).describe("a result of the availability probe, for the worst outage"),
+    fault: nameText.optional().describe("only outages attributed to the fault of this name"),
     ...boundFields,
   })
   .readonly();
 
 const runExpectation = z
   .strictObject({
-    figure: z.enum(namesOf(RUN_FIGURES)).describe("a number of the whole run"),
+    figure: z.enum(namesOf(RUN_FIGURES)).describe("a metric of the whole run"),
     ...boundFields,
   })
   .readonly();

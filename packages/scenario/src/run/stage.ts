@@ -19,7 +19,7 @@ export interface Stage {
   nowMs(): number;
   /** Resolves at that moment, or when the run is to end. */
   until(atMs: number): Promise<void>;
-  /** Closed with the run. `bookmark`: the session goes on from there. */
+  /** Closed with the run. `bookmark`: the session to continue. */
   openClient(region: string, bookmark?: string): Promise<ClusterKv>;
   /** Of those that answer. */
   statuses(): Promise<readonly ClusterNodeStatus[]>;

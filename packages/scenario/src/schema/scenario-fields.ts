@@ -36,16 +36,16 @@ const probesSchema = z
     availability: z
       .strictObject({
         clientRegion: regionText.optional().describe("default: the primary region"),
-        every: durationText.prefault("50ms").describe("between the starts of two strong writes"),
+        every: durationText.prefault("50ms").describe("interval between writes"),
         timeout: positiveDurationText
           .optional()
-          .describe("after that a write has failed; default: three round trips to the primary region and 50ms"),
+          .describe("timeout of a write; default: three round trips to the primary region and 50ms"),
       })
       .refine(({ every }) => every >= AVAILABILITY_PROBE_MS_MIN, `every is at least ${AVAILABILITY_PROBE_MS_MIN}ms`)
       .transform(({ every, timeout, ...rest }) => ({ ...rest, everyMs: every, timeoutMs: timeout ?? null }))
       .readonly()
       .optional()
-      .describe("strong writes that are not tried again: how long nobody could write, and why (rtoMs)"),
+      .describe("writes without retries that measure the duration and cause of outages (rtoMs)"),
   })
   .readonly();
 
@@ -54,34 +54,34 @@ const phaseSchema = z
     name: nameText,
     duration: positiveDurationText,
     load: z.number().gt(0).max(1_000).default(1).describe("every rate is multiplied by this"),
-    recorded: z.boolean().default(true).describe("false: nothing of it counts, as while warming up"),
+    recorded: z.boolean().default(true).describe("false: not measured, like the warm-up"),
   })
   .transform(({ duration, ...rest }) => ({ ...rest, durationMs: duration }))
   .readonly();
 
 export const scenarioFields = z.strictObject({
   name: nameText,
-  title: z.string().optional().describe("one line for people"),
+  title: z.string().optional().describe("a one-line title"),
   description: z.string().optional().describe("what to learn from it"),
   clocks: z
     .array(z.enum(["live", "sim"]))
     .min(1)
     .readonly()
     .default(["live", "sim"])
-    .describe("where its expectations hold: on processes and wall time, on virtual time, or on both"),
+    .describe("where its expectations apply: on real processes (live), on virtual time (sim), or both"),
   topology: z
     .union([z.string(), z.record(z.string(), z.unknown())])
     .default("deploy")
     .describe("a preset's name, a topology file relative to this one, or a topology, which may extend a preset"),
   regionLease: durationText
     .optional()
-    .describe("how long the primary region may serve unheard; 0s: for ever; default: 10s with three regions"),
+    .describe("how long the primary region may serve without contact to a majority of regions; 0s disables the lease; default: 10s with three regions"),
   operationsOpenMax: z
     .int()
     .min(1)
     .max(OPERATIONS_OPEN_MAX)
     .optional()
-    .describe("client operations that a datacenter holds unanswered before it refuses more; default: 20000"),
+    .describe("maximum client operations in flight per datacenter; further ones are rejected; default: 20000"),
   seed: z.int().min(0).default(1).describe("fixes the schedule, the keys, the emulated links and random faults"),
   adversary: positiveDurationText
     .refine((boundMs) => boundMs <= STALENESS_MS_MAX, `the adversary holds back ${STALENESS_MS_MAX / 1000}s at most`)
@@ -95,7 +95,7 @@ export const scenarioFields = z.strictObject({
     .max(PHASES_MAX)
     .readonly()
     .optional()
-    .describe("parts of the measured time, one after the other"),
+    .describe("consecutive parts of the measured time"),
   workloads: listUpTo(WORKLOADS_MAX, workloadSchema).default([]),
   timeline: listUpTo(TIMELINE_STEPS_MAX, timelineStepSchema).default([]).describe("faults, at times or on conditions"),
   probes: probesSchema.prefault({}),

@@ -13,7 +13,7 @@ const conditionSchema = z
     z.strictObject({
       event: z.literal("behind"),
       region: regionOrLearners,
-      entries: z.int().min(1).default(1).describe("by so many at least"),
+      entries: z.int().min(1).default(1).describe("minimum number of entries"),
     }),
     z.strictObject({ event: z.literal("fault-ended"), fault: nameText.describe("the name of the fault") }),
   ])
@@ -37,14 +37,14 @@ const repeats = z.int().min(1).max(FAULT_REPEATS_MAX);
 const timedStep = z.strictObject({
   at: durationText.describe("since the start of the load"),
   every: positiveDurationText.optional().describe("interval between repeated injections"),
-  times: repeats.optional().describe("how often; default: once, with every until the load is over"),
+  times: repeats.optional().describe("number of injections; default: one, or with `every` until the load ends"),
   fault: plannedFaultSchema,
   ...stepFields,
 });
 
 const conditionalStep = z.strictObject({
-  when: whenSchema.describe("the first time that this holds after the step before"),
-  after: durationText.prefault("0s").describe("so long after that"),
+  when: whenSchema.describe("a condition, awaited after the previous step"),
+  after: durationText.prefault("0s").describe("delay after the condition is met"),
   times: repeats.default(1).describe("how often: the condition is awaited again after every injection"),
   fault: plannedFaultSchema,
   ...stepFields,

@@ -5,14 +5,14 @@ import { durationText } from "../common-schema.ts";
 
 export const levelSchema = z
   .enum(["strong", "session", "bounded", "eventual"])
-  .describe("what the reads ask for; bounded: never older than maxStaleness");
+  .describe("consistency level of the reads; bounded uses maxStaleness");
 
 export type Level = z.output<typeof levelSchema>;
 
 export const maxStalenessSchema = durationText
   .refine((durationMs) => durationMs <= STALENESS_MS_MAX, `maxStaleness is at most ${STALENESS_MS_MAX / 1000}s`)
   .prefault("1s")
-  .describe("how old a bounded read may be at most");
+  .describe("maximum staleness of a bounded read");
 
 /** The level as the SDK takes it. */
 export function consistencyOf(

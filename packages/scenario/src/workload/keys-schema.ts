@@ -12,7 +12,7 @@ export const keysSchema = z
     distribution: distributionSchema
       .optional()
       .describe(
-        "latest: zipf over what was written last; hot-spot: a share of the operations goes to a few keys; default: uniform, but of a ycsb workload zipf, and latest of d",
+        "latest: zipf over what was written last; hot-spot: a share of the operations goes to a few keys; default: uniform, but zipf for ycsb and latest for ycsb d",
       ),
     theta: z
       .number()
@@ -20,13 +20,13 @@ export const keysSchema = z
       .max(5)
       .optional()
       .describe("skew of zipf and latest: the key of rank r is drawn in proportion to 1 / r^theta; default: 0.99"),
-    hotKeys: z.int().min(1).optional().describe("of a hot spot: how many keys it has; default: 1"),
+    hotKeys: z.int().min(1).optional().describe("hot-spot: the number of hot keys; default: 1"),
     hotPercent: z
       .number()
       .min(0)
       .max(100)
       .optional()
-      .describe("of a hot spot: percent of operations that go to it; default: 80"),
+      .describe("hot-spot: percent of operations on the hot keys; default: 80"),
   })
   .readonly();
 

@@ -13,7 +13,7 @@ const ramp = z
           .number()
           .min(0)
           .max(RATE_PER_SECOND_MAX)
-          .describe("reached at that moment, on a line from the point before"),
+          .describe("the rate at that time, interpolated linearly from the previous point"),
       })
       .transform(({ at, ...rest }) => ({ ...rest, atMs: at }))
       .readonly(),
@@ -31,17 +31,17 @@ export const loadFields = {
   name: nameText.optional().describe("for expectations and the report; default: its kind and number"),
   clientRegion: regionText.describe("a region of the link matrix; it need not have a datacenter"),
   clients: z.int().min(1).max(CLIENTS_PER_WORKLOAD_MAX).default(1).describe("SDK clients that share the rate"),
-  phases: z.array(nameText).min(1).readonly().optional().describe("the phases it is at work in; default: all"),
+  phases: z.array(nameText).min(1).readonly().optional().describe("the phases in which it runs; default: all"),
   ratePerSecond: z
     .number()
     .gt(0)
     .max(RATE_PER_SECOND_MAX)
     .optional()
-    .describe("operations per second, open loop: started on schedule whether or not the last one was answered"),
+    .describe("operations per second, open loop: started on schedule whether or not the previous one has completed"),
   ramp: ramp
     .optional()
-    .describe("a rate that changes, instead of ratePerSecond; before and after its points it is level"),
-  arrivals: z.enum(["poisson", "fixed"]).default("poisson").describe("gaps: exponential, or all the same"),
+    .describe("a changing rate, instead of ratePerSecond; constant before the first point and after the last"),
+  arrivals: z.enum(["poisson", "fixed"]).default("poisson").describe("intervals between operations: exponentially distributed, or constant"),
 };
 
 /** What every workload is refined by, and what it says then. */

@@ -12,7 +12,7 @@ export const valueSizeSchema = z
       .readonly()
       .refine(({ min, max }) => min <= max, "the smallest value is no larger than the largest"),
   ])
-  .describe("bytes of a value: always so many, or drawn evenly between two sizes");
+  .describe("value size in bytes: fixed, or uniformly distributed in a range");
 
 export function sizesFrom(size: z.output<typeof valueSizeSchema>): { readonly min: number; readonly max: number } {
   return typeof size === "number" ? { min: size, max: size } : size;

@@ -25,7 +25,7 @@ const counterSchema = z
       .enum(["sum", "sum-min-max", "read-modify-write"])
       .default("sum")
       .describe(
-        "sum: one mutation; sum-min-max: also a sum of numbers, a min and a max of other keys; read-modify-write: read, add, write under a check, again until it succeeds",
+        "sum: one mutation; sum-min-max: also a sum of numbers, a min and a max of other keys; read-modify-write: a read and a checked write, retried on conflict",
       ),
   })
   .refine(...ONE_RATE)

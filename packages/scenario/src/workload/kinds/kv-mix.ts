@@ -13,11 +13,11 @@ const mixShape = {
   write: share.describe("percent of operations that set a key"),
   delete: share.describe("percent that remove a key"),
   readModifyWrite: share.describe(
-    "percent that read a key at strong and write it under a check, again until it succeeds",
+    "percent that make a strong read and a checked write, retrying on conflict",
   ),
   strongRead: share.describe("percent that read from the leader"),
-  sessionRead: share.describe("percent that read at session: what this client has seen, or newer"),
-  boundedRead: share.describe("percent that read at bounded: never older than maxStaleness"),
+  sessionRead: share.describe("percent that make a session read"),
+  boundedRead: share.describe("percent that make a bounded read, within maxStaleness"),
   eventualRead: share.describe("percent that read from the nearest replica"),
   list: share.describe("percent that read a page of keys in order, at listConsistency"),
 };

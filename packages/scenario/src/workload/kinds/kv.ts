@@ -37,7 +37,7 @@ const kvSchema = z
     ycsb: ycsbSchema,
     readConsistency: levelSchema
       .optional()
-      .describe("what the reads of a ycsb workload ask for; default: eventual; a mix says it read by read"),
+      .describe("consistency level of a ycsb workload's reads; default: eventual"),
     keys: keysSchema,
     valueSizeBytes: valueSizeSchema.default(100),
     maxStaleness: maxStalenessSchema,

@@ -22,7 +22,7 @@ const travellerSchema = z
   .strictObject({
     kind: z.literal("traveller"),
     ...loadFields,
-    itinerary: z.array(regionText).min(1).readonly().describe("the regions after clientRegion, round and round"),
+    itinerary: z.array(regionText).min(1).readonly().describe("the regions visited after clientRegion, in a cycle"),
     stay: positiveDurationText.prefault("3s").describe("how long in each region"),
     consistency: levelSchema.default("session"),
     maxStaleness: maxStalenessSchema,

@@ -31,7 +31,7 @@ const watchSchema = z
     consistency: levelSchema
       .exclude(["bounded"])
       .default("eventual")
-      .describe("who tells a watcher: strong: the leader; session and eventual: the nearest replica"),
+      .describe("consistency level of the watches: strong ones are served by the leader, others by the nearest replica"),
     wakeUpWithin: positiveDurationText
       .optional()
       .describe("after the load, one more write must reach every watcher within this time"),

@@ -1,0 +1,48 @@
+// The TypeScript samples of the manual as files, so that they can be type-checked against an installed package.
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { mustReadFiles } from "../tidy/source-files.ts";
+
+/** What samples take from their surroundings. Everything of kvorum has its real type; other libraries have none. */
+const CONTEXT = {
+  "context.d.ts": `
+declare module "vitest";
+declare module "@deno/kv";
+declare const Deno: any;
+declare const kv: import("kvorum").Kv;
+declare const openKv: typeof import("kvorum").openKv;
+declare const KvorumContainer: typeof import("kvorum/testcontainers").KvorumContainer;
+declare function ship(message: unknown): void;
+`,
+  "notes.ts": `
+export async function addNote(_text: string): Promise<void> {}
+export async function listNotes(): Promise<string[]> { return []; }
+`,
+};
+
+const COMPILER_OPTIONS = {
+  strict: true,
+  noEmit: true,
+  target: "esnext",
+  module: "esnext",
+  moduleResolution: "bundler",
+  moduleDetection: "force",
+  allowImportingTsExtensions: true,
+  skipLibCheck: true,
+  types: ["node"],
+};
+
+/** Writes a TypeScript project with one module per sample, and returns the number of samples. */
+export function writeDocSamples(folder: string): number {
+  const samples = mustReadFiles("docs", (path) => path.endsWith(".md")).flatMap(({ path, text }) =>
+    [...text.matchAll(/^```ts\n(.*?)^```$/gms)].map(
+      ([, sample = ""], index) => [`${path.replaceAll("/", "-")}.${index + 1}.ts`, sample] as const,
+    ),
+  );
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ compilerOptions: COMPILER_OPTIONS }));
+  for (const [name, text] of [...samples, ...Object.entries(CONTEXT)]) {
+    writeFileSync(join(folder, name), text);
+  }
+  return samples.length;
+}

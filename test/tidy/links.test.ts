@@ -1,0 +1,37 @@
+// Links in Markdown lead to headings that exist, and those of the manual also work in the published package.
+import { readFileSync } from "node:fs";
+import { join, posix } from "node:path";
+import { expect, test } from "vitest";
+import { anchorOf } from "../../tools/reference/markdown.ts";
+import { mustReadFiles, REPOSITORY_FOLDER } from "./source-files.ts";
+
+const documents = new Map(
+  mustReadFiles(".", (path) => path.endsWith(".md")).map(({ path, text }) => [
+    path,
+    text.replace(/^ *(`{3,}).*?^ *\1$/gms, ""),
+  ]),
+);
+
+const links = [...documents].flatMap(([from, text]) =>
+  [...text.matchAll(/\]\((?![a-z]+:)([^)\s#]*)(?:#([^)]*))?\)/g)].map(([, file = "", anchor]) => ({
+    from,
+    to: file === "" ? from : posix.join(posix.dirname(from), file),
+    anchor,
+  })),
+);
+
+test("links: every anchor is a heading of its page", () => {
+  const anchorsOf = (path: string): readonly string[] =>
+    [...(documents.get(path) ?? "").matchAll(/^#+ (.*)$/gm)].map(([, heading = ""]) => anchorOf(heading));
+  const anchored = links.filter(({ to, anchor }) => anchor !== undefined && documents.has(to));
+  expect(anchored).not.toEqual([]);
+  expect(anchored.filter(({ to, anchor = "" }) => !anchorsOf(to).includes(anchor))).toEqual([]);
+});
+
+test("links: a published page links only to published files", () => {
+  const { files } = JSON.parse(readFileSync(join(REPOSITORY_FOLDER, "package.json"), "utf8")) as { files: string[] };
+  const published = [...files, "README.md", "LICENSE", "package.json"];
+  const isPublished = (path: string): boolean => published.some((entry) => `${path}/`.startsWith(`${entry}/`));
+  expect(isPublished("docs/glossary.md")).toBe(true);
+  expect(links.filter(({ from, to }) => isPublished(from) && !isPublished(to))).toEqual([]);
+});
