@@ -83,7 +83,10 @@ test("cluster: across a partition eventual reads grow old and strong ones fail; 
   await virginia.set(["a"], "new");
   const read = await frankfurt.get(["a"]);
   expect(read).toMatchObject({ value: "old", provenance: { datacenter: "europe-west3-a", strong: false } });
-  await expect(frankfurt.get(["a"], { consistency: "strong", timeoutMs: 1_000 })).rejects.toMatchObject({ name: "KvorumError", retryable: true });
+  await expect(frankfurt.get(["a"], { consistency: "strong", timeoutMs: 1_000 })).rejects.toMatchObject({
+    name: "KvorumError",
+    retryable: true,
+  });
 
   await cluster.restart("europe-west3-a");
   const told = await cluster.datacenter("europe-west3-a").withAdmin((admin) => admin.configureWan({}));

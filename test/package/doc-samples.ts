@@ -12,6 +12,8 @@ declare const Deno: any;
 declare const kv: import("kvorum").Kv;
 declare const openKv: typeof import("kvorum").openKv;
 declare const KvorumContainer: typeof import("kvorum/testcontainers").KvorumContainer;
+declare function assert(condition: unknown): void;
+declare function book(kv: import("kvorum").Kv, name: string): Promise<boolean>;
 declare function ship(message: unknown): void;
 `,
   "notes.ts": `
@@ -19,6 +21,9 @@ export async function addNote(_text: string): Promise<void> {}
 export async function listNotes(): Promise<string[]> { return []; }
 `,
 };
+
+/** A block that quotes a file of examples/ depends on its neighbors there, and is run by that example's tests. */
+const SAMPLE = /(?<!<!-- examples\/\S+ -->\n+)^```ts\n(.*?)^```$/gms;
 
 const COMPILER_OPTIONS = {
   strict: true,
@@ -35,7 +40,7 @@ const COMPILER_OPTIONS = {
 /** Writes a TypeScript project with one module per sample, and returns the number of samples. */
 export function writeDocSamples(folder: string): number {
   const samples = mustReadFiles("docs", (path) => path.endsWith(".md")).flatMap(({ path, text }) =>
-    [...text.matchAll(/^```ts\n(.*?)^```$/gms)].map(
+    [...text.matchAll(SAMPLE)].map(
       ([, sample = ""], index) => [`${path.replaceAll("/", "-")}.${index + 1}.ts`, sample] as const,
     ),
   );

@@ -25,10 +25,12 @@ test.for(FILES)(
   },
 );
 
-test.for(FILES.filter(({ path }) => extname(path) === ".yaml"))("library: $file names its schema for editors", ({ path }) => {
-  expect(readFileSync(path, "utf8").split("
-")[0]).toBe(SCHEMA_LINE);
-});
+test.for(FILES.filter(({ path }) => extname(path) === ".yaml"))(
+  "library: $file names its schema for editors",
+  ({ path }) => {
+    expect(readFileSync(path, "utf8").split("\n")[0]).toBe(SCHEMA_LINE);
+  },
+);
 
 test("library: docs/run-a-scenario.md lists every scenario, and none that is not there", () => {
   const text = readFileSync(join(LIBRARY_FOLDER, "..", "docs", "run-a-scenario.md"), "utf8");

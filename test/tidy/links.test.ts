@@ -33,5 +33,6 @@ test("links: a published page links only to published files", () => {
   const published = [...files, "README.md", "LICENSE", "package.json"];
   const isPublished = (path: string): boolean => published.some((entry) => `${path}/`.startsWith(`${entry}/`));
   expect(isPublished("docs/glossary.md")).toBe(true);
-  expect(links.filter(({ from, to }) => isPublished(from) && !isPublished(to))).toEqual([]);
+  const dead = links.filter(({ from, to }) => isPublished(from) && !isPublished(to));
+  expect(dead, "write the path of a source file as code, not as a link").toEqual([]);
 });

@@ -110,7 +110,7 @@ function topologyPage(): string {
   const whole = inputSchemaOf(topologySchema);
   const preset = inputSchemaOf(extendingTopologySchema).properties?.extends ?? {};
   return page("Topology file", [
-    "A YAML file for `--topology`; see the [example](../run-a-cluster.md#a-topology-of-your-own). With `extends`, no " +
+    "A YAML file for `--topology`; see the [example](../run-a-cluster.md#custom-topologies). With `extends`, no " +
       "other field is required: fields under `profile` override the preset's individually, and every other field " +
       "replaces the preset's as a whole.",
     ...schemaBlocks({ ...whole, properties: { extends: preset, ...whole.properties } }),

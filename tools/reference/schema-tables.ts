@@ -45,7 +45,9 @@ export function typeText(schema: Schema): string {
   if (fields.length > 0) {
     return code(`{ ${fields.join(", ")} }`);
   }
-  return schema.pattern?.includes("ms|s") ? "duration" : `${[schema.type ?? "any"].flat().join(" or ")}${rangeText(schema)}`;
+  return schema.pattern?.includes("ms|s")
+    ? "duration"
+    : `${[schema.type ?? "any"].flat().join(" or ")}${rangeText(schema)}`;
 }
 
 export function defaultText(parent: Schema, name: string): string {

@@ -3,7 +3,8 @@ import type { DifferenceGroup } from "../difference.ts";
 
 export const KV_CONNECT_DIFFERENCES: readonly DifferenceGroup[] = [
   {
-    reason: "A rejected request returns status 400, which the client throws as an Error containing the server's message.",
+    reason:
+      "A rejected request returns status 400, which the client throws as an Error containing the server's message.",
     differences: [
       {
         case: "getMany: ten keys at most",

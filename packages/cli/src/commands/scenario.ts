@@ -12,9 +12,7 @@ export const SCENARIO_TEMPLATES = ["bank", "failover", "lag", "leader-crash", "q
 const load = () => import("../scenario/scenario-commands.ts");
 
 export function createScenarioCommand(context: CliContext): Command {
-  const scenario = new Command("scenario").description(
-    "list, describe, validate and create scenarios",
-  );
+  const scenario = new Command("scenario").description("list, describe, validate and create scenarios");
   const commands = [
     createListCommand(context),
     createDescribeCommand(context),

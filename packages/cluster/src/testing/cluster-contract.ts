@@ -127,7 +127,10 @@ const WITH_PROCESSES: Cases = {
     using near = await its.clientIn(its.home);
     const datacenters = datacentersOf(its.cluster.topology);
     await its.cluster.inflict({ kind: "kill", datacenters });
-    await expect(near.get(["contract"], { timeoutMs: 3_000 })).rejects.toMatchObject({ name: "KvorumError", retryable: true });
+    await expect(near.get(["contract"], { timeoutMs: 3_000 })).rejects.toMatchObject({
+      name: "KvorumError",
+      retryable: true,
+    });
     const codes = await errorCodesOf(near);
     await its.cluster.inflict({ kind: "restart", datacenters, stopFirst: false });
     expect(codes).toEqual({ strong: "unreachable", eventual: "unreachable", write: "unreachable" });

@@ -75,7 +75,9 @@ export const scenarioFields = z.strictObject({
     .describe("a preset's name, a topology file relative to this one, or a topology, which may extend a preset"),
   regionLease: durationText
     .optional()
-    .describe("how long the primary region may serve without contact to a majority of regions; 0s disables the lease; default: 10s with three regions"),
+    .describe(
+      "how long the primary region may serve without contact to a majority of regions; 0s disables the lease; default: 10s with three regions",
+    ),
   operationsOpenMax: z
     .int()
     .min(1)

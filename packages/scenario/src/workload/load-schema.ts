@@ -41,7 +41,10 @@ export const loadFields = {
   ramp: ramp
     .optional()
     .describe("a changing rate, instead of ratePerSecond; constant before the first point and after the last"),
-  arrivals: z.enum(["poisson", "fixed"]).default("poisson").describe("intervals between operations: exponentially distributed, or constant"),
+  arrivals: z
+    .enum(["poisson", "fixed"])
+    .default("poisson")
+    .describe("intervals between operations: exponentially distributed, or constant"),
 };
 
 /** What every workload is refined by, and what it says then. */

@@ -12,9 +12,7 @@ const share = percentNumber.default(0);
 const mixShape = {
   write: share.describe("percent of operations that set a key"),
   delete: share.describe("percent that remove a key"),
-  readModifyWrite: share.describe(
-    "percent that make a strong read and a checked write, retrying on conflict",
-  ),
+  readModifyWrite: share.describe("percent that make a strong read and a checked write, retrying on conflict"),
   strongRead: share.describe("percent that read from the leader"),
   sessionRead: share.describe("percent that make a session read"),
   boundedRead: share.describe("percent that make a bounded read, within maxStaleness"),

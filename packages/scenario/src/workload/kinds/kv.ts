@@ -35,9 +35,7 @@ const kvSchema = z
     ...loadFields,
     mix: mixSchema.optional(),
     ycsb: ycsbSchema,
-    readConsistency: levelSchema
-      .optional()
-      .describe("consistency level of a ycsb workload's reads; default: eventual"),
+    readConsistency: levelSchema.optional().describe("consistency level of a ycsb workload's reads; default: eventual"),
     keys: keysSchema,
     valueSizeBytes: valueSizeSchema.default(100),
     maxStaleness: maxStalenessSchema,

@@ -31,7 +31,9 @@ const watchSchema = z
     consistency: levelSchema
       .exclude(["bounded"])
       .default("eventual")
-      .describe("consistency level of the watches: strong ones are served by the leader, others by the nearest replica"),
+      .describe(
+        "consistency level of the watches: strong ones are served by the leader, others by the nearest replica",
+      ),
     wakeUpWithin: positiveDurationText
       .optional()
       .describe("after the load, one more write must reach every watcher within this time"),
