@@ -30,7 +30,7 @@ export class Scheduler {
   isFair = false;
   readonly #store: Store;
   readonly #chooser: Chooser;
-  /** How often each actor has accessed each key since the last write to the store. */
+  /** How often each actor has made each call since the last write to the store. */
   readonly #repeats = new Map<string, number>();
   #pending: PendingTask[] = [];
   #current: Actor | undefined;
@@ -65,17 +65,13 @@ export class Scheduler {
    */
   step(enabled: readonly PendingTask[], timer: PendingTask | undefined): void {
     const task = this.isFair ? this.#pickFairly(enabled, timer) : this.#pick(enabled, timer);
-    const { owner, footprint, action } = task;
+    const { owner, action } = task;
     const at = this.#pending.indexOf(task);
     if (at >= 0) {
       this.#pending.splice(at, 1);
       owner.pending--;
     }
-    const call = footprint.writes[0] ?? footprint.reads[0]?.[0];
-    const repeats = call === undefined ? 0 : (this.#repeats.get(owner.id + call) ?? 0) + 1;
-    if (call !== undefined) {
-      this.#repeats.set(owner.id + call, repeats);
-    }
+    const repeats = action.kind === "call" ? this.#countRepeat(task) : 0;
     const step: Step = { task, deviations: [], isRepeat: repeats > 1 };
     this.steps.push(step);
     this.#current = action.kind === "time" && this.mode === "serial" ? this.#current : owner;
@@ -118,6 +114,13 @@ export class Scheduler {
       { id, isDeviation: true },
     ];
     return this.mode === "concurrent" && !this.isFair && this.#choose(options, this.steps.length) === 1;
+  }
+
+  #countRepeat({ actor, footprint: { reads, writes } }: Task): number {
+    const call = `${actor} ${reads.length} ${writes.length} ${reads[0]?.[0]} ${writes[0]}`;
+    const repeats = (this.#repeats.get(call) ?? 0) + 1;
+    this.#repeats.set(call, repeats);
+    return repeats;
   }
 
   #pick(enabled: readonly PendingTask[], timer: PendingTask | undefined): PendingTask {
