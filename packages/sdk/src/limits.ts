@@ -11,7 +11,7 @@ export const TIMEOUT_MS_MAX = 86_400_000;
 /** Epochs of which a session keeps what it saw there: each is a forced failover since its last session read. */
 export const SESSION_EPOCHS_MAX = 8;
 
-/** Stack frames searched for the application, through a data access library. Deno takes about 7 µs to format each. */
+/** Stack frames searched for the application, through a data access library. */
 export const CALL_SITE_FRAMES_MAX = 12;
 
 /** The line that calls the API and its caller: the first is often a helper that many routes share. */

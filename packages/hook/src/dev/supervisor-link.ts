@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import { KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
 import { isPermitted } from "./deno-api.ts";
-import { BACKLOG_BYTES_MAX } from "./limits.ts";
+import { BACKLOG_BYTES_MAX, BATCH_DELAY_MS } from "./limits.ts";
 import type { BroadcastMessage, HookConfig, HookMessage, Store, SupervisorMessage } from "./protocol.ts";
 
 const HOST = "127.0.0.1";
@@ -15,6 +15,7 @@ export class SupervisorLink {
   readonly #config: HookConfig;
   readonly #pendingOpens: ((database: string) => void)[] = [];
   #socket: Socket | undefined;
+  #unsent = "";
 
   constructor(config: HookConfig) {
     this.#config = config;
@@ -39,12 +40,20 @@ export class SupervisorLink {
     return await promise;
   }
 
-  /** Written at once: the program may exit, or its test isolate end, without another tick. */
+  /**
+   * Most messages are written at once, because the program may exit without another tick. The reads of a request are batched:
+   * they are of no use without the request's own event, which follows.
+   */
   send(message: HookMessage): void {
-    const socket = this.open();
-    if (socket !== undefined && socket.writableLength < BACKLOG_BYTES_MAX) {
-      socket.write(lineOf(message));
+    if (message.kind !== "read" || message.requestId === null) {
+      this.#unsent += lineOf(message);
+      this.#flush();
+      return;
     }
+    if (this.#unsent === "") {
+      realTime.setTimeout(() => this.#flush(), BATCH_DELAY_MS).unref();
+    }
+    this.#unsent += lineOf(message);
   }
 
   /** Undefined when Deno denies the connection. */
@@ -53,6 +62,14 @@ export class SupervisorLink {
       this.#socket = this.#connect();
     }
     return this.#socket;
+  }
+
+  #flush(): void {
+    const socket = this.open();
+    if (this.#unsent !== "" && socket !== undefined && socket.writableLength < BACKLOG_BYTES_MAX) {
+      socket.write(this.#unsent);
+    }
+    this.#unsent = "";
   }
 
   #connect(): Socket {

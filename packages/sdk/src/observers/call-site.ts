@@ -22,6 +22,7 @@ const OWN_FILE = /^(?<packages>.*[\\/]packages[\\/])(?:sdk[\\/]src|kvorum[\\/]di
 export const PRELOAD_SUFFIX = ".kvorum-preload.cjs";
 
 const framesByStack = new Map<string, readonly string[]>();
+const isApplicationByPlace = new Map<string, boolean>();
 let context: StackContext | undefined;
 
 /**
@@ -33,7 +34,7 @@ export function captureFrames(boundary: (...parameters: never[]) => unknown): ()
   Error.stackTraceLimit = CALL_SITE_FRAMES_MAX;
   Error.captureStackTrace(holder, boundary);
   Error.stackTraceLimit = stackTraceLimit;
-  return () => cachedFrames(String(holder.stack));
+  return () => cachedFrames("deno" in process.versions ? formatRelevantFrames(holder) : String(holder.stack));
 }
 
 /** The innermost application frames, such as `src/cart.ts:42`; those of a dependency when the stack shows no others. */
@@ -44,6 +45,49 @@ export function applicationFrames(stack: string, { isOwn, workingDirectory }: St
     ({ path, line }) => `${displayPath(path, workingDirectory)}:${line}`,
   );
   return [...new Set(texts)].slice(0, APPLICATION_FRAMES_MAX);
+}
+
+/** Deno takes about 20 µs to format a frame, so only those that applicationFrames() can return are formatted. */
+function formatRelevantFrames(holder: { readonly stack?: unknown }): string {
+  context ??= processContext();
+  const { prepareStackTrace } = Error;
+  Error.prepareStackTrace = formatCallSites;
+  try {
+    return String(holder.stack);
+  } finally {
+    Error.prepareStackTrace = prepareStackTrace;
+  }
+}
+
+function formatCallSites(_: Error, sites: readonly NodeJS.CallSite[]): string {
+  const lines = new Set<string>();
+  for (const site of sites) {
+    // The script's name is cheap; the file name and line go through the source map.
+    if (isApplication(site.getScriptNameOrSourceURL())) {
+      const file = site.getFileName();
+      if (
+        isApplication(file) &&
+        lines.add(`    at frame (${file}:${site.getLineNumber()}:0)`).size === APPLICATION_FRAMES_MAX
+      ) {
+        break;
+      }
+    }
+  }
+  return (lines.size > 0 ? [...lines] : sites.map((site) => `    at ${site}`)).join("\n");
+}
+
+function isApplication(place: string | null | undefined): boolean {
+  if (!place) {
+    return false;
+  }
+  let result = isApplicationByPlace.get(place);
+  if (result === undefined) {
+    result = !RUNTIME.test(place) && !DEPENDENCY.test(place) && !context?.isOwn(pathOf(place));
+    if (isApplicationByPlace.size < CALL_SITES_CACHED_MAX) {
+      isApplicationByPlace.set(place, result);
+    }
+  }
+  return result;
 }
 
 function cachedFrames(stack: string): readonly string[] {
