@@ -9,7 +9,7 @@ export async function screenshotDev(browser, path) {
   cpSync(join(import.meta.dirname, "..", "examples", "notes"), workplace.folder, { recursive: true });
   const dev = new DevSession(workplace.start("dev", "--json", "--", "deno", "run", "-A", "main.ts"));
   const { urls, console: consoleUrl } = await dev.ready();
-  const page = await browser.newPage({ viewport: { width: 1_366, height: 860 } });
+  const page = await browser.newPage({ viewport: { width: 1_366, height: 768 } });
   await page.goto(consoleUrl);
   await page.getByText("GET /notes").or(page.getByText("queue db.ts")).first().waitFor({ timeout: 120_000 });
   const visit = async (route, init) => {
@@ -18,7 +18,9 @@ export async function screenshotDev(browser, path) {
     }
   };
   for (let round = 0; round < 3; round++) {
-    await visit("/notes/3");
+    for (let id = 1; id <= 5; id++) {
+      await visit(`/notes/${id}`);
+    }
     await visit("/notes", { method: "POST", body: "text=Hello" });
     await visit("/notes");
   }

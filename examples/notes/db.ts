@@ -8,7 +8,7 @@ export interface Note {
 
 const kv = await Deno.openKv();
 
-export async function createNote(text: string, id: string = crypto.randomUUID()): Promise<string> {
+export async function createNote(text: string, id: string = crypto.randomUUID().slice(-12)): Promise<string> {
   await kv
     .atomic()
     .set(["note", id], { id, text, likes: 0 })
