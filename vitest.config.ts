@@ -1,11 +1,12 @@
 // Projects, by the command that runs them.
 //
-// - `npm test`: `unit` beside the code, in parallel; `integration` under test/, with real processes.
-// - `npm run test:long`: `simulation`, seeds, mutants and scenarios; `long`, whatever takes its time with real processes, every
-//   command of the documentation among it; `chaos`, real processes under faults; `distance`, real connections held against the
-//   emulated WAN (`npm run test:distance` runs it alone).
+// - `npm test`: `unit` beside the code; `integration` under test/, on simulated clusters or a single process.
+// - `npm run test:long`: `processes`, the command line, clients and security against real nodes; `simulation`, seeds, mutants and
+//   scenarios; `long`, slow tests with the built command, every command of the documentation among them; `chaos`, real processes
+//   under faults; `distance`, real connections compared with the emulated WAN (`npm run test:distance` runs it alone).
 // - `npm run test:browser`: `browser` looks at pages in a real one.
 // - `npm run test:package`: `package` installs kvorum into empty projects, as its users do.
+// - `npm run test:windows`: `windows` runs the packed package on Windows' Node under Wine.
 // - `npm run test:docker`: `docker` needs real containers.
 // - `npm run test:hosts`: `hosts` runs seven datacenters in network namespaces, with TLS and real delays.
 // - `npm run test:kubernetes`: `kubernetes` checks the manifests.
@@ -31,6 +32,8 @@ const resolve = {
     { find: /^kvorum\/(.+)$/, replacement: join(import.meta.dirname, "packages", "kvorum", "src", "$1.ts") },
   ],
 };
+
+const QUICK_INTEGRATION = ["test/{replica,faults,deno-types}/**/*.test.ts", "test/open-kv.test.ts"];
 
 export default defineConfig({
   test: {
@@ -59,23 +62,25 @@ export default defineConfig({
         resolve,
         test: {
           name: "integration",
+          include: QUICK_INTEGRATION,
+          isolate: false,
+          setupFiles: ["test/support/put-back.ts", "test/support/fixed-draws.ts"],
+          testTimeout: processTestTimeoutMs,
+          hookTimeout: processTestTimeoutMs,
+        },
+      },
+      {
+        resolve,
+        test: {
+          name: "processes",
           include: ["test/**/*.test.ts"],
           exclude: [
-            "test/tidy/**",
-            "test/mutants/**",
-            "test/docker/**",
-            "test/simulation/**",
-            "test/chaos/**",
-            "test/long/**",
-            "test/distance/**",
-            "test/browser/**",
-            "test/package/**",
-            "test/hosts/**",
-            "test/kubernetes/**",
+            ...QUICK_INTEGRATION,
+            "test/{tidy,mutants,docker,simulation,chaos,long,distance,browser,package,hosts,kubernetes,windows}/**",
           ],
           isolate: false,
           setupFiles: ["test/support/put-back.ts", "test/support/fixed-draws.ts"],
-          // After the unit tests. One file more at a time: clusters mostly wait for their elections and leases.
+          // One file more at a time: clusters mostly wait for their elections and leases.
           sequence: { groupOrder: 1 },
           maxWorkers: 3,
           testTimeout: processTestTimeoutMs,
@@ -149,6 +154,14 @@ export default defineConfig({
           // Each file builds the package.
           fileParallelism: false,
           testTimeout: processTestTimeoutMs,
+        },
+      },
+      {
+        test: {
+          name: "windows",
+          include: ["test/windows/**/*.test.ts"],
+          testTimeout: simulationTestTimeoutMs,
+          hookTimeout: simulationTestTimeoutMs,
         },
       },
       {

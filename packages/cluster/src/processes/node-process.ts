@@ -59,7 +59,12 @@ export async function startNode(
     await writePid(record, node.datacenter, child.pid);
   }
   if (!(await waitUntilServing(node, AbortSignal.any([signal, ended.signal])))) {
-    throw startFailure(record, node, child.exitCode);
+    const failure = startFailure(record, node, child.exitCode);
+    if (usesControlFiles && !signal.aborted) {
+      // Until it holds its lock, the cleanup could not tell it from another process with its pid.
+      child.kill("SIGKILL");
+    }
+    throw failure;
   }
 }
 
