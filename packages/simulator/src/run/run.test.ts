@@ -1,4 +1,7 @@
 // Whole runs. A failure is replayed by the command in its message.
+import { setImmediate } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { decodeHistory } from "@kvorum/checker";
 import { findPreset } from "@kvorum/wan";
@@ -94,4 +97,19 @@ test("run: who watches at a region that is lost for good after everything else w
   const result = await run({ ...plan, clocks: {}, workloads, faults });
   expect(describeFailure(result)).toBeNull();
   expect(result.probes.lost_for_good).toBe(1);
+});
+
+test("run: a finished run is not retained, so a range of seeds needs constant memory", async () => {
+  setFlagsFromString("--expose-gc");
+  const collect = runInNewContext("gc");
+  const retainedBytes = async () => {
+    await setImmediate();
+    collect();
+    collect();
+    return process.memoryUsage().arrayBuffers;
+  };
+  const before = await retainedBytes();
+  // It has watches and queue listeners. Its replicas hold about 17 MB of buffers.
+  await run(drawRunPlan({ seed: 3, safetyMs: 8_000 }));
+  expect((await retainedBytes()) - before).toBeLessThan(8_000_000);
 });

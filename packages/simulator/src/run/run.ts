@@ -90,6 +90,8 @@ class Run {
     } catch (error) {
       this.#crashes.push({ judge: "crash", message: sayError(error) });
       return this.#result("crashed");
+    } finally {
+      this.#workloads.clients.close();
     }
   }
 
@@ -272,9 +274,9 @@ class Run {
       events: timeline.eventsRun,
       operations: this.#workloads.clients.operations,
       faults: this.#faults.injected,
-      probes: probes.hits,
+      probes: { ...probes.hits },
       lastEvents: trace.last,
-      history: this.#workloads.clients.events,
+      history: [...this.#workloads.clients.events],
     };
   }
 }

@@ -75,6 +75,13 @@ export class ClientPool {
     }
   }
 
+  /** Node keeps the abort signal of an open watch or queue listener alive, and with it the whole simulated cluster. */
+  close(): void {
+    for (const client of [...this.#open.keys()]) {
+      client.close();
+    }
+  }
+
   #withProbes(recorder: KvObserver): KvObserver {
     const { probes } = this.#world;
     let watchedAt: DatacenterId | undefined;
