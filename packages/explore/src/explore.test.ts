@@ -29,7 +29,7 @@ test("explore: rejects with the smallest schedule, its cause and a token", async
   expect(error.message).toMatchInlineSnapshot(`
     "AssertionError: an increment is lost
 
-    Run 4 failed, with 1 deviation from the default schedule:
+    Run 3 failed, with 1 deviation from the default schedule:
 
     ada                bob
     get ["n"] → null

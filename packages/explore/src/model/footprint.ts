@@ -13,6 +13,9 @@ export const NO_FOOTPRINT: Footprint = { reads: [], writes: [] };
 /** All steps outside the store conflict with each other. */
 export const EXTERNAL_FOOTPRINT: Footprint = { reads: [], writes: ["external"] };
 
+/** The tag of a string part. It stands for the versionstamp that a commit appends, which puts the key into lists of its prefix. */
+const STRING = "\x02";
+
 export function keyId(database: string | undefined, key: Uint8Array): string {
   return `${database ?? ""}\0${Reflect.apply(String.fromCharCode, null, key)}`;
 }
@@ -29,7 +32,7 @@ export function footprintOf(operation: Operation): Footprint {
       const { database, checks, mutations } = operation.write;
       return {
         reads: checks.map(({ key }) => spanOf(keyId(database, key))),
-        writes: mutations.map(({ key }) => keyId(database, key)),
+        writes: mutations.map(({ kind, key }) => keyId(database, key) + (kind === "set_versionstamped" ? STRING : "")),
       };
     }
     case "queue":
