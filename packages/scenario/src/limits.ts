@@ -73,7 +73,7 @@ export const LINK_TOLERANCE_FRACTION = 0.02;
  * overloaded link; the second rule allows for them, and asks for more than a steady queue fluctuates.
  */
 export const SATURATION_RULES = [
-  { utilizationPercentMin: 98, riseMsMin: 100 },
+  { utilizationPercentMin: 98, riseMsMin: 250 },
   { utilizationPercentMin: 90, riseMsMin: 750 },
 ] as const;
 

@@ -90,9 +90,14 @@ function placementLines([best, second]: readonly SweepPoint[]): readonly string[
     return latencyMs === undefined ? null : `${place} at ${formatMs(latencyMs)}`;
   };
   const [winner, next] = [describe(best), describe(second)];
+  const [high, low] = [best && findMetric(best, RANKED_BY)?.high, second && findMetric(second, RANKED_BY)?.low];
+  const overlap = (high ?? 0) > (low ?? Number.POSITIVE_INFINITY) ? ", with overlapping confidence intervals" : "";
   return winner === null
     ? []
-    : [`Best primary region by traffic-weighted latency: ${winner}.${next === null ? "" : ` Next: ${next}.`}`];
+    : [
+        `Best primary region by traffic-weighted latency: ${winner}.`,
+        ...(next === null ? [] : [`Next: ${next}${overlap}.`]),
+      ];
 }
 
 function saturationLines(points: readonly SweepPoint[]): readonly string[] {
