@@ -48,7 +48,7 @@ export const counters: Example = {
     say(`${visits} visits: 1000 from before, and ${VISITS_PER_REGION} from each of two regions at once`);
     say(`the fastest took ${fastestMs} ms, the slowest ${slowestMs} ms`);
     await countVisit(near, "/", 5);
-    await lookFromAfar(stage, "figures", (kv, options) => visitFigures(kv, "/", options));
+    await lookFromAfar(stage, "counters", (kv, options) => visitFigures(kv, "/", options));
     say("No visit is lost or counted twice, also when its answer was lost and it was sent again.");
   },
 };

@@ -65,7 +65,7 @@ export const indexes: Example = {
     const grace = { id: "u1", name: "Grace", email: "grace@example.com", city: "London" };
     say(`Ada signs up: ${await createUser(near, ada)}; Grace signs up: ${await createUser(near, grace)}`);
     const impostor = { ...grace, id: "u3", email: ada.email };
-    say(`somebody takes Ada's address: ${await createUser(near, impostor)}`);
+    say(`another user takes Ada's address: ${await createUser(near, impostor)}`);
     say(`by address: ${(await findByEmail(near, ada.email))?.name}`);
     say(`in London, sorted by the index: ${(await namesInCity(near, "London")).join(", ")}`);
     await lookFromAfar(stage, "in London:", (kv, options) => namesInCity(kv, "London", options));

@@ -33,7 +33,7 @@ export const models: Example = {
     say(`a second author with the same address: ${rival.ok ? "created" : rival.reason}`);
     const notes = await books.create({ title: "Notes", authorId: ada.record.id, year: 1842 });
     const orphan = await books.create({ title: "Nobody's", authorId: "nobody", year: 1843 });
-    say(`a book of an author: ${notes.ok}; a book of nobody: ${orphan.ok ? "created" : orphan.reason}`);
+    say(`a book of an author: ${notes.ok}; a book without an author: ${orphan.ok ? "created" : orphan.reason}`);
     await books.create({ title: "Sketch", authorId: ada.record.id, year: 1843 });
     const titlesOfAda = async (kv: Kv, options = {}): Promise<readonly string[]> =>
       (await createLibrary(kv).books.findRelated("authorId", ada.record.id, options))

@@ -27,7 +27,7 @@ export async function lookFromAfar<T>(
   const atOnce = await read(far, { consistency: "eventual" });
   const caughtUp = await read(far.session({ bookmark: near.bookmark }), { consistency: "session" });
   const isStale = JSON.stringify(atOnce) !== JSON.stringify(caughtUp);
-  say(`Singapore, eventual: ${what} ${JSON.stringify(atOnce)}${isStale ? ": the writes are still on their way" : ""}`);
+  say(`Singapore, eventual: ${what} ${JSON.stringify(atOnce)}${isStale ? ": the writes have not replicated yet" : ""}`);
   if (isStale) {
     say(`Singapore, in the writer's session: ${what} ${JSON.stringify(caughtUp)}`);
   }

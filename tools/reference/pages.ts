@@ -4,6 +4,7 @@ import { ERROR_CODES } from "../../packages/base/src/errors.ts";
 import { OVERRIDES, settingsSchema, variableOf } from "../../packages/node/src/config.ts";
 import { SETTING_DESCRIPTIONS } from "../../packages/node/src/config-help.ts";
 import { scenarioJsonSchema } from "../../packages/scenario/src/schema/scenario-schema.ts";
+import { MEASURED_REGIONS } from "../../packages/wan/src/region-rtt.ts";
 import { extendingTopologySchema, topologySchema } from "../../packages/wan/src/topology-schema.ts";
 import { apiPage } from "./api-page.ts";
 import { cliPage } from "./cli-page.ts";
@@ -114,6 +115,9 @@ function topologyPage(): string {
       "other field is required: fields under `profile` override the preset's individually, and every other field " +
       "replaces the preset's as a whole.",
     ...schemaBlocks({ ...whole, properties: { extends: preset, ...whole.properties } }),
+    "## Measured regions",
+    "Round-trip times between these regions are built in. Define any other region, or a pair that is missing, under `links`.",
+    `${MEASURED_REGIONS.map(code).join(", ")}.`,
   ]);
 }
 

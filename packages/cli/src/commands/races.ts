@@ -17,11 +17,11 @@ export function createRacesCommand(context: CliContext): Command {
   return new Command("races")
     .description("find races in an application: run every pair of its actions under many schedules")
     .argument("[file]", "a module that exports `actions`", "races.ts")
-    .option("--runs <number>", "the most schedules per pair (default: 200)", integerBetween(1, 100_000_000))
-    .option("--seed <number>", "of the random schedules (default: 1)", integerBetween(0, Number.MAX_SAFE_INTEGER))
+    .option("--runs <number>", "maximum number of schedules per pair (default: 200)", integerBetween(1, 100_000_000))
+    .option("--seed <number>", "seed of the random schedules (default: 1)", integerBetween(0, Number.MAX_SAFE_INTEGER))
     .option("--accept <id>", "accept a known finding; may be repeated", collect)
     .addOption(
-      new Option("--runtime <name>", "what runs the file (default: deno in a project with deno.json)").choices([
+      new Option("--runtime <name>", "the runtime for the file (default: deno in a project with deno.json)").choices([
         "deno",
         "node",
       ]),

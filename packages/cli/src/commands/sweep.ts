@@ -5,7 +5,7 @@ import { collect, examplesText, jsonOption, seedsOption } from "../input/options
 import type { SweepOptions } from "../sweep/sweep-command.ts";
 
 const PATHS_TEXT = `
-A path leads through the scenario file or its topology:
+A path names a field of the scenario file or its topology:
   workloads.0.ratePerSecond    workloads.*.valueSizeBytes    duration    topology.profile.lossPercent
   topology.links.us-east4:asia-southeast1.bandwidthBytesPerSecond`;
 

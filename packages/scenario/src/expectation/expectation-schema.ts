@@ -74,7 +74,7 @@ const visibilityExpectation = z
 
 const exposureExpectation = z
   .strictObject({
-    figure: z.enum(namesOf(EXPOSURE_FIGURES)).describe("the largest that was seen"),
+    figure: z.enum(namesOf(EXPOSURE_FIGURES)).describe("unreplicated data at its peak"),
     region: z.string().describe("the region that is shipped to"),
     phase: regionFields.phase,
     ...boundFields,
@@ -104,7 +104,7 @@ const errorExpectation = z
 
 const workloadExpectation = z
   .strictObject({
-    figure: z.literal("workload").describe("what a workload counted, by its name"),
+    figure: z.literal("workload").describe("a counter of a workload"),
     workload: nameText,
     count: z.string().describe("such as undelivered of a queue, brokenSums of a bank, drift of counters"),
     ...boundFields,
