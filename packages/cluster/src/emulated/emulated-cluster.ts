@@ -194,8 +194,8 @@ export class EmulatedCluster {
   }
 
   /**
-   * Links are as the topology says again, and disks as fast as they are: those of a place, or all; with all, shipping goes on
-   * everywhere. With `other` it is the links between the two places only.
+   * Removes the link and disk faults of a region or datacenter. Without arguments it removes all of them, and resumes paused
+   * replication. With `other` it heals only the links between the two.
    */
   heal(place?: string, other?: string): void {
     if (place === undefined) {
