@@ -1,5 +1,5 @@
 # The topology `deploy` in containers: seven datacenters in three regions, with the distances of the real world between
-# them. Needs Docker Compose v2. docs/containers.md is the manual.
+# them. Needs Docker Compose v2. docs/guides/containers.md is the manual.
 #
 #   docker compose up -d --build --wait
 #   docker compose run --rm scenario replication-lag       measures from inside, report in ./reports

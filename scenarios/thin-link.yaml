@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=./schema.json
 #
-# Writes of 4 kB over a 400 kB/s link to Singapore: the starting point for the sweeps of docs/what-if.md.
+# Writes of 4 kB over a 400 kB/s link to Singapore: the starting point for the sweeps of docs/guides/what-if.md.
 #
 # Look at the line "links" of the report. At 50 writes a second the link is half full, and lag is little more than the one-way
 # delay. Near 97 it is full, and lag grows for as long as the load lasts:

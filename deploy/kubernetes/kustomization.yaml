@@ -1,5 +1,5 @@
 # All regions in one Kubernetes cluster. With a Kubernetes cluster per region, apply each region's folder to its own.
-# docs/kubernetes.md is the manual.
+# docs/operations/kubernetes.md is the manual.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

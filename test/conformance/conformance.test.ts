@@ -98,8 +98,8 @@ test("conformance: names of cases are unique, and differences are of cases that 
   expect(DIFFERENCES.map((row) => row.case).filter((name) => !names.has(name))).toEqual([]);
 });
 
-test("docs: docs/conformance.md gives every reason for a difference", () => {
-  const page = readFileSync(join(import.meta.dirname, "..", "..", "docs", "conformance.md"), "utf8");
+test("docs: docs/reference/conformance.md gives every reason for a difference", () => {
+  const page = readFileSync(join(import.meta.dirname, "..", "..", "docs", "reference", "conformance.md"), "utf8");
   const text = page.replaceAll(/\s+/g, " ");
   expect(DIFFERENCE_GROUPS.map(({ reason }) => reason).filter((reason) => !text.includes(reason))).toEqual([]);
 });

@@ -6,7 +6,7 @@ import { Workplace } from "../support/kvorum.ts";
 
 const ROOT = join(import.meta.dirname, "..", "..");
 /** Pages whose commands need more than this machine surely has, or are run by a test of their own. */
-const ELSEWHERE = new Set(["docs/containers.md", "docs/benchmark.md"]);
+const ELSEWHERE = new Set(["docs/guides/containers.md", "docs/reference/benchmark.md"]);
 
 const pages = ["README.md", ...readdirSync(join(ROOT, "docs"), { recursive: true }).map((name) => `docs/${name}`)]
   .filter((page) => page.endsWith(".md") && !ELSEWHERE.has(page))
@@ -14,7 +14,7 @@ const pages = ["README.md", ...readdirSync(join(ROOT, "docs"), { recursive: true
   .filter(({ commands }) => commands.length > 0);
 
 test("docs: there are pages with commands to run", () => {
-  expect(pages.map(({ page }) => page)).toEqual(expect.arrayContaining(["README.md", "docs/run-a-cluster.md"]));
+  expect(pages.map(({ page }) => page)).toEqual(expect.arrayContaining(["README.md", "docs/guides/run-a-cluster.md"]));
 });
 
 for (const { page, commands } of pages) {

@@ -1,5 +1,5 @@
 // Which package may import which (ARCHITECTURE.md), and the closed list of libraries of each. An arrow points to the purer
-// package, never up. A new library is argued in docs/adr and added here.
+// package, never up. A new library is argued in docs/internals/adr and added here.
 
 export interface Layer {
   /** Packages of this repository that its sources may import, without `@kvorum/`. */

@@ -32,7 +32,7 @@ test("links: a published page links only to published files", () => {
   const { files } = JSON.parse(readFileSync(join(REPOSITORY_FOLDER, "package.json"), "utf8")) as { files: string[] };
   const published = [...files, "README.md", "LICENSE", "package.json"];
   const isPublished = (path: string): boolean => published.some((entry) => `${path}/`.startsWith(`${entry}/`));
-  expect(isPublished("docs/glossary.md")).toBe(true);
+  expect(isPublished("docs/reference/glossary.md")).toBe(true);
   const dead = links.filter(({ from, to }) => isPublished(from) && !isPublished(to));
   expect(dead, "write the path of a source file as code, not as a link").toEqual([]);
 });

@@ -45,7 +45,7 @@ export function apiPage(): string {
   };
   return page("API", [
     "The exports of each entry point. `kvorum/register` and `kvorum/testing/register` export nothing: importing one " +
-      "[replaces `Deno.openKv`](../runtimes.md#replace-denoopenkv). For an introduction see [Use the SDK](../use-the-sdk.md).",
+      "[replaces `Deno.openKv`](../guides/runtimes.md#replace-denoopenkv). For an introduction see [Use the SDK](../guides/use-the-sdk.md).",
     ...Object.entries(ENTRY_POINTS).flatMap(([entryPoint, file]) => {
       const path = join(import.meta.dirname, "../../packages/kvorum/src", file);
       return [

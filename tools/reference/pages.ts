@@ -30,7 +30,7 @@ const CLIENT_VARIABLES = {
   KVORUM_TLS_CA: "CA certificate that the client trusts.",
   KVORUM_TLS_CLIENT_CERT: "Client certificate, for nodes that require one.",
   KVORUM_TLS_CLIENT_KEY: "Private key of the client certificate.",
-  KVORUM_AUDIT: "`1` sends the call site with each eventual read, for an [audit](../audit.md).",
+  KVORUM_AUDIT: "`1` sends the call site with each eventual read, for an [audit](../guides/audit.md).",
   KVORUM_AUDIT_NAME: "The client's name in audit reports.",
   KVORUM_CONSOLE: "`off` disables the console of `up`, `run` and `demo`.",
   KVORUM_HISTORY: "History file of `kvorum shell`. Default: `~/.kvorum_history`.",
@@ -55,9 +55,9 @@ function configurationPage(): string {
     "## Node",
     "A node reads a JSON file (`--config` or `KVORUM_CONFIG`), then environment variables, then flags; later sources " +
       "override earlier ones. Topology, certificate and token paths are relative to the file. `kvorum up` configures " +
-      "its nodes itself, and the [image](../containers.md) presets the settings of a single node.",
+      "its nodes itself, and the [image](../guides/containers.md) presets the settings of a single node.",
     table(["Field", "Flag and variable", "Type", "Default", "Description"], rows),
-    "The standard `OTEL_*` variables configure [tracing](../observe.md#traces).",
+    "The standard `OTEL_*` variables configure [tracing](../operations/observe.md#traces).",
     "## Clients and the command line",
     table(
       ["Variable", "Description"],
@@ -101,7 +101,7 @@ function errorsPage(): string {
 
 function scenarioPage(): string {
   return page("Scenario file", [
-    "Every field of a scenario. [Write a scenario](../scenarios.md) explains how they work together, and " +
+    "Every field of a scenario. [Write a scenario](../guides/scenarios.md) explains how they work together, and " +
       "[schema.json](../../scenarios/schema.json) gives editors completion. A duration has a unit: `500ms`, `3s`, `1m 30s`.",
     ...schemaBlocks(scenarioJsonSchema() as Schema),
   ]);
@@ -111,7 +111,7 @@ function topologyPage(): string {
   const whole = inputSchemaOf(topologySchema);
   const preset = inputSchemaOf(extendingTopologySchema).properties?.extends ?? {};
   return page("Topology file", [
-    "A YAML file for `--topology`; see the [example](../run-a-cluster.md#custom-topologies). With `extends`, no " +
+    "A YAML file for `--topology`; see the [example](../guides/run-a-cluster.md#custom-topologies). With `extends`, no " +
       "other field is required: fields under `profile` override the preset's individually, and every other field " +
       "replaces the preset's as a whole.",
     ...schemaBlocks({ ...whole, properties: { extends: preset, ...whole.properties } }),

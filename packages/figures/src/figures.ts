@@ -1,4 +1,4 @@
-// What a replica measures of itself (docs/measurements.md): distributions, verdicts and events since the last reset, running totals,
+// What a replica measures of itself (docs/reference/measurements.md): distributions, verdicts and events since the last reset, running totals,
 // and the steps of recent entries. The same for a node, an embedded cluster and a simulated one.
 import type { InstantMs, LogIndex } from "@kvorum/base";
 import type { EntryTrace, NodeFigures } from "@kvorum/protocol";

@@ -1,4 +1,4 @@
-// The audit of an application's eventual reads at one replica (docs/audit.md): which keys, from where, by whose code, how old,
+// The audit of an application's eventual reads at one replica (docs/guides/audit.md): which keys, from where, by whose code, how old,
 // and which promises of a session they broke. It counts the reads that are served while it runs, once their verdicts are there.
 //
 // Of clients that cannot say what they were told (KV Connect) it also keeps what this node told them; what other nodes did is

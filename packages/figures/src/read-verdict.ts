@@ -13,7 +13,7 @@ export interface MissedVersion {
   readonly writer: ClientId | null;
 }
 
-/** The verdict on one read that was not strong, after the fact (docs/measurements.md, stalenessMs). */
+/** The verdict on one read that was not strong, after the fact (docs/reference/measurements.md, stalenessMs). */
 export interface ReadVerdict extends ServedRead {
   /** Of the first key or range that it read (keyPrefixOf of keyspace). */
   readonly keyPrefix: string;

@@ -1,4 +1,4 @@
-// Who a client is, for audits of its reads (docs/audit.md): a client of KV Connect says nothing of itself, so the nodes remember what
+// Who a client is, for audits of its reads (docs/guides/audit.md): a client of KV Connect says nothing of itself, so the nodes remember what
 // they told it. It is known by a mark at the end of its data-path token, which every node can read there.
 //
 // A program that shows a name behind its access token is marked with that, whichever nodes and URLs it uses. Else a metadata exchange

@@ -1,4 +1,4 @@
-// What docs/test-your-application.md shows: an application's own tests on a cluster of seven datacenters, on virtual time.
+// What docs/guides/test-your-application.md shows: an application's own tests on a cluster of seven datacenters, on virtual time.
 import { createCluster } from "kvorum/testing";
 import { expect, test } from "vitest";
 

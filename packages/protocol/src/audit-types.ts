@@ -1,4 +1,4 @@
-// The audit of an application's eventual reads, as the nodes keep it and an operator asks for it (docs/audit.md).
+// The audit of an application's eventual reads, as the nodes keep it and an operator asks for it (docs/guides/audit.md).
 import type { ClientId, DatacenterId, InstantMs, Region, WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { Bookmark, ClientSource } from "@kvorum/kv";

@@ -1,4 +1,4 @@
-// What a replica tells about itself: measurements, by the names of docs/measurements.md, and events for the log.
+// What a replica tells about itself: measurements, by the names of docs/reference/measurements.md, and events for the log.
 import type { InstantMs, LogIndex, Region } from "@kvorum/base";
 import type { AppliedEntry, AppliedPosition, AuditWords, ClientSource, Consistency, ReadRange } from "@kvorum/kv";
 import type { ReplicaEventName } from "./replica-events.ts";

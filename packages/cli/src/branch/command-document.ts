@@ -15,7 +15,7 @@ import { v8Serializer } from "@kvorum/sdk";
 import type { Json, JsonObject } from "@kvorum/typed-json";
 import { encodeJsonValue } from "@kvorum/typed-json";
 
-/** A line of an export; names and meaning are in docs/operate.md. */
+/** A line of an export; names and meaning are in docs/operations/operate.md. */
 export interface CommandDocument {
   /** Of anything but a write only the database is told: a listener's step in a queue, a sweep, a database that was dropped. */
   readonly kind: Command["kind"];

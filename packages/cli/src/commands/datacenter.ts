@@ -138,7 +138,7 @@ async function change(
       throw new KvorumError(
         "invalid_argument",
         `kvorum datacenter starts and stops processes of this machine; ${record.id} is a cluster of another kind: ` +
-          "start the datacenter there, and give --cluster a file of addresses (docs/several-hosts.md)",
+          "start the datacenter there, and give --cluster a file of addresses (docs/operations/several-hosts.md)",
       );
     }
     await requireLeader(record, options.cluster);

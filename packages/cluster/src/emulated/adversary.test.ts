@@ -1,4 +1,4 @@
-// What an application sees of a cluster whose eventual reads are held back (docs/audit.md).
+// What an application sees of a cluster whose eventual reads are held back (docs/guides/audit.md).
 import { hexToBytes, KvorumError, parseRegion } from "@kvorum/base";
 import { encodeKey, partsOfVersionstamp, singleKeyRange, versionstampFromBytes } from "@kvorum/keyspace";
 import { expect, test } from "vitest";

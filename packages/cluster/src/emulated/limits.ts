@@ -25,7 +25,7 @@ export const DRAIN_MS_MAX = 5_000;
 /** How long it then takes to close its servers, in ms. Its replica still responds to peers meanwhile. */
 export const CLOSE_MS = 2;
 
-/** How long a flush of an emulated disk takes, in ms: a common disk's median (docs/benchmark.md). */
+/** How long a flush of an emulated disk takes, in ms: a common disk's median (docs/reference/benchmark.md). */
 export const FLUSH_MS = 0.3;
 /** What a client's request or answer weighs on a link, about; the model's bandwidth is for replication. */
 export const CLIENT_MESSAGE_BYTES = 200;

@@ -31,7 +31,7 @@ const fileSchema = z.strictObject({
   ),
 });
 
-/** @throws KvorumError invalid_config — the file is not of that form; docs/several-hosts.md shows one */
+/** @throws KvorumError invalid_config — the file is not of that form; docs/operations/several-hosts.md shows one */
 export function readHostCluster(path: string): ClusterRecord {
   const { tls, tokenFile, ...file } = parse(path);
   reserveLookupThreads(file.datacenters.map(({ host }) => host));

@@ -1,4 +1,4 @@
-// The distributions of docs/measurements.md for Prometheus, fed as the replica measures: what accumulates over the life of the node,
+// The distributions of docs/reference/measurements.md for Prometheus, fed as the replica measures: what accumulates over the life of the node,
 // while figures (packages/figures) are of a window and exact.
 import type { ReadVerdict, VerdictObserver } from "@kvorum/figures";
 import type { Registry } from "prom-client";

@@ -1,4 +1,4 @@
-// The node's gauges and counters for Prometheus, by the names of docs/observe.md. Read when they are asked for: a scrape costs
+// The node's gauges and counters for Prometheus, by the names of docs/operations/observe.md. Read when they are asked for: a scrape costs
 // a look at the replica, the hot path pays nothing. Distributions are those of lag-metrics.ts.
 import type { PeerTraffic, Totals } from "@kvorum/figures";
 import type { RegionExposure, ReplicaStatus } from "@kvorum/replica";

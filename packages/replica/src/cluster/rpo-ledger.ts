@@ -1,4 +1,4 @@
-// What would be lost if the primary region vanished now (docs/measurements.md, rpoExposure), as one voter knows it: per other region
+// What would be lost if the primary region vanished now (docs/reference/measurements.md, rpoExposure), as one voter knows it: per other region
 // what is committed and not known to be on disk there.
 //
 // What a learner has on disk it says with each credit; what it said is remembered after its subscription has ended, so that the

@@ -47,7 +47,7 @@ export interface ReplicaStatus {
   readonly lastIndex: LogIndex;
   readonly commitIndex: LogIndex;
   readonly appliedIndex: LogIndex;
-  /** As docs/measurements.md has it; null: unknown. */
+  /** As docs/reference/measurements.md has it; null: unknown. */
   readonly freshnessAgeMs: number | null;
   /** How long ago the newest news from the leader left it, in ms, by whichever way it came; null: there was none. */
   readonly silenceMs: number | null;

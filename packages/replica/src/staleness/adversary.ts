@@ -1,5 +1,5 @@
 // The adversarial mode: eventual reads get the worst value that the model allows within a bound, so that a bug in an
-// application shows on a quiet machine too (docs/audit.md).
+// application shows on a quiet machine too (docs/guides/audit.md).
 //
 // An eventual read is promised a prefix of the log that never goes back at one replica, and nothing more. While the adversary is
 // on, every one of them is answered from the oldest such prefix: all that was committed at least `boundMs` ago, and not an entry

@@ -1,4 +1,4 @@
-// What a replica does about full disks, its own and those of the other voters (docs/limits.md).
+// What a replica does about full disks, its own and those of the other voters (docs/operations/limits.md).
 //
 // Writes need room at the leader and at a majority of the voters. A full leader hands over if the others are such a majority.
 //

@@ -5,7 +5,7 @@
 //
 // Two things make that too strict by itself. Samples of a run with faults are not independent, since one election delays whatever
 // is due meanwhile: there n is no more than one sample per DISTURBANCE_MS of recorded time. And the links of two runs may be as far
-// apart as a link check lets pass (LINK_TOLERANCE): a smaller difference in ms says nothing of the store. docs/run-a-scenario.md
+// apart as a link check lets pass (LINK_TOLERANCE): a smaller difference in ms says nothing of the store. docs/guides/run-a-scenario.md
 // says how often the rule is wrong. It knows no busy machine, which slows all samples: repeat a live run before believing it.
 
 import { COMPARED_SAMPLES_MIN, DISTURBANCE_MS, LINK_TOLERANCE_FRACTION, LINK_TOLERANCE_MS } from "../limits.ts";

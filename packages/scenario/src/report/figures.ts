@@ -1,5 +1,5 @@
 // Every figure of a run, told once: what it is called, how it is taken from a report, and the words for it. The tables, the page, the
-// comparison of runs and expectations read it here. Almost every name is the place in report.json; docs/measurements.md defines each.
+// comparison of runs and expectations read it here. Almost every name is the place in report.json; docs/reference/measurements.md defines each.
 import type { Distribution } from "@kvorum/figures";
 import type { RegionFigures, RegionRow } from "./region-schema.ts";
 import type { LinkRow, LinkTraffic, Report } from "./report.ts";

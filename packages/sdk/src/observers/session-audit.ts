@@ -1,5 +1,5 @@
 // The observer that annotates eventual reads and watches for an audit: the call site, the client's acknowledged writes, and the
-// newest state that the session has read (docs/audit.md).
+// newest state that the session has read (docs/guides/audit.md).
 import {
   AUDIT_CALL_SITE_LENGTH_MAX,
   type AuditWords,

@@ -1,4 +1,4 @@
-// The room on the disk of one data folder (docs/limits.md). The stores write through it, and the replica asks it.
+// The room on the disk of one data folder (docs/operations/limits.md). The stores write through it, and the replica asks it.
 //
 // It looks at the free space now and then, so that writes stop while a margin is left. Another program may take the margin between two
 // looks. Then a write is refused: it gets room from the ballast, or waits. Only writes are repeated, never a flush.

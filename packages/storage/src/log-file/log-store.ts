@@ -1,5 +1,5 @@
 // The log in files: an append is one write behind the last and one flush; what arrives
-// meanwhile forms the next (docs/adr/0002-log-group-commit.md). Where the entries lie is kept in memory; their frames are read from the
+// meanwhile forms the next (docs/internals/adr/0002-log-group-commit.md). Where the entries lie is kept in memory; their frames are read from the
 // operating system's cache when asked for.
 import { assert, type LogIndex, mustExist, type Term } from "@kvorum/base";
 import type { Entry, HardState, LogBase } from "@kvorum/raft";
