@@ -1,5 +1,5 @@
 // `kvorum dev` from start to end: check the arguments, start the cluster and the copies, wait, stop them, report.
-import { mkdir, writeFile } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import {
   type ClusterRecord,
@@ -20,6 +20,7 @@ import type { CliContext } from "../frame/cli-context.ts";
 import { EXIT_INTERRUPTED, type Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, writeReport } from "../frame/run-command.ts";
 import { mustBeRegion } from "../input/region-argument.ts";
+import { writeOutputFile } from "../output/output-file.ts";
 import { choosePorts } from "./choose-ports.ts";
 import type { Copy } from "./copy.ts";
 import { withoutDenoServe } from "./deno-serve.ts";
@@ -186,8 +187,8 @@ async function reportProfile({ context, options }: DevRun, terminal: Terminal, p
     const folder = resolve(context.folder, out);
     try {
       await mkdir(folder, { recursive: true });
-      await writeFile(join(folder, "profile.json"), `${JSON.stringify(profile)}\n`);
-      await writeFile(join(folder, "profile.html"), renderProfilePage(profile));
+      await writeOutputFile(join(folder, "profile.json"), `${JSON.stringify(profile)}\n`);
+      await writeOutputFile(join(folder, "profile.html"), renderProfilePage(profile));
     } catch (cause) {
       throw writeFailure(folder, cause);
     }

@@ -1,12 +1,13 @@
 // kvorum fidelity FILE: the same scenario on processes and on virtual time, figure by figure, so that one knows what a simulated
 // figure is worth.
-import { writeFile } from "node:fs/promises";
+
 import { join, relative, resolve } from "node:path";
 import { requireOutputFolder } from "@kvorum/cluster";
-import { type Fidelity, judgeFidelity, writeReport } from "@kvorum/scenario";
+import { type Fidelity, verifyFidelity, writeReport } from "@kvorum/scenario";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
+import { writeOutputFile } from "../output/output-file.ts";
 import { type Column, formatTable } from "../output/table.ts";
 import { loadScenarioFile } from "./load-scenario-file.ts";
 import { runLive, runOnSim } from "./run-on-clock.ts";
@@ -44,11 +45,11 @@ export async function runFidelityCommand(context: CliContext, options: FidelityO
       view.message("the same on virtual time");
       const sim = await runOnSim(run);
       interruption.signal.throwIfAborted();
-      const fidelity = judgeFidelity(live, sim);
+      const fidelity = verifyFidelity(live, sim);
       const { html: liveHtml } = await writeReport(live, join(out, "live"));
       const { html: simHtml } = await writeReport(sim, join(out, "sim"));
       const json = join(out, "fidelity.json");
-      await writeFile(json, `${JSON.stringify(fidelity, null, 2)}\n`);
+      await writeOutputFile(json, `${JSON.stringify(fidelity, null, 2)}\n`);
       view.clear();
       return describe(context, { fidelity, files: [json, liveHtml, simHtml], busy: live.busy }, options);
     } finally {

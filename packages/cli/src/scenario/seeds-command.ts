@@ -1,6 +1,5 @@
 // kvorum run SCENARIO… --on sim --seeds A..B: how scenarios go under many seeds, and the report of each one's worst.
 import { statSync } from "node:fs";
-import { writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
@@ -12,6 +11,7 @@ import { type CommandReport, type OutputOptions, runCommand } from "../frame/run
 import { WorkerPool } from "../frame/worker-pool.ts";
 import type { SeedRange } from "../input/options.ts";
 import { counted } from "../output/counted.ts";
+import { writeOutputFile } from "../output/output-file.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 import { type Column, formatTable } from "../output/table.ts";
 import type { SeedTask } from "./seed-worker.ts";
@@ -120,7 +120,7 @@ class FoundScenarios {
     }
     const out = this.#folderOf(summary.scenario);
     const { html } = await writeReport(worst, out);
-    await writeFile(join(out, "seeds.json"), `${JSON.stringify(summary, null, 2)}\n`);
+    await writeOutputFile(join(out, "seeds.json"), `${JSON.stringify(summary, null, 2)}\n`);
     this.#found.push({ summary, html });
   }
 
