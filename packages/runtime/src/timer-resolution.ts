@@ -1,8 +1,8 @@
 // How finely this machine can sleep. Windows wakes a thread only on a tick of 15.6 ms, unless some program asks for more.
 import { realTime } from "./real-time.ts";
 
-/** Above the 1 ms grid of Node's own timers, with a margin for scheduling. */
-const COARSE_FROM_MS = 4;
+/** Half a Windows tick. A busy machine does not delay every sample that much. */
+const COARSE_FROM_MS = 8;
 const SLEEP_MS = 1;
 /** A busy machine lengthens a sleep, so the shortest one counts. */
 const SAMPLES_MAX = 12;
