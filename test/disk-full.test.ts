@@ -10,7 +10,7 @@ import { SmallDisk } from "./support/small-disk.ts";
 
 const DISK_BYTES = 24 * 1024 * 1024;
 const WRITES_MAX = 5_000;
-const PATIENCE = { timeout: 30_000 };
+const WAIT_OPTIONS = { timeout: 30_000 };
 
 test("a node whose disk another program fills: reads, watches and restarts go on, and writes once there is room", async (context) => {
   const disk = mount(context);
@@ -18,7 +18,7 @@ test("a node whose disk another program fills: reads, watches and restarts go on
   const settings = { dataDirectory: join(disk.folder, "data"), logFile: join(disk.folder, "node.log") };
   node.start(settings);
   await node.untilServing();
-  using kv = await openKv(node.address, { timeoutMs: PATIENCE.timeout });
+  using kv = await openKv(node.address, { timeoutMs: WAIT_OPTIONS.timeout });
   await kv.set(["watched"], "before");
   const watch = kv.watch([["watched"]]).getReader();
   await watch.read();
@@ -37,7 +37,7 @@ test("a node whose disk another program fills: reads, watches and restarts go on
     await expect(kv.set(["watched"], "refused")).rejects.toMatchObject({ code: "disk_full" });
   }
   disk.free();
-  await vi.waitFor(() => kv.set(["watched"], "after"), PATIENCE);
+  await vi.waitFor(() => kv.set(["watched"], "after"), WAIT_OPTIONS);
   expect((await watch.read()).value).toMatchObject([{ value: "after" }]);
   await watch.cancel();
   expect(readFileSync(settings.logFile, "utf8")).toMatch(/disk_full_begun.*disk_full_ended/s);
@@ -48,11 +48,11 @@ test("a node that fills its disk itself: outlives checkpoints without room, and 
   await using node = await NodeProcess.create();
   node.start({ dataDirectory: join(disk.folder, "data"), logKeptBytes: 1024 * 1024 });
   await node.untilServing();
-  using kv = await openKv(node.address, { timeoutMs: PATIENCE.timeout });
+  using kv = await openKv(node.address, { timeoutMs: WAIT_OPTIONS.timeout });
   const written = await writeUntilRefused(kv, 8);
   await expectExactly(kv, written);
   disk.resize(4 * DISK_BYTES);
-  await vi.waitFor(() => kv.set(["after"], 1), PATIENCE);
+  await vi.waitFor(() => kv.set(["after"], 1), WAIT_OPTIONS);
 });
 
 test.for(["itself", "another program"])(

@@ -8,7 +8,7 @@ import { openKv } from "@kvorum/sdk";
 import { expect, test } from "vitest";
 import { NodeProcess } from "./support/node-process.ts";
 
-/** A stop in order waits for a flush that takes so long, as far as it waits for anything. */
+/** A stop gracefully waits for a flush that takes so long, as far as it waits for anything. */
 const SLOW_FLUSH_MS = 4_000;
 /** Longer than copies of one signal are taken for one (packages/node/src/limits.ts). */
 const SIGNAL_INTERVAL_MS = 600;

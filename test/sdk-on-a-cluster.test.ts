@@ -32,7 +32,7 @@ async function findLeader(): Promise<{ readonly leader: string; readonly kill: (
   return { leader: datacenter, kill: () => void process.kill(pid, "SIGKILL") };
 }
 
-// Commits go straight to the leader, wherever the client stands: all that are under way lose their answers.
+// Commits go straight to the leader, wherever the client stands: all that are in flight lose their answers.
 test("openKv: while the leader is killed every commit is applied exactly once and nothing acknowledged is lost", async () => {
   const { leader, kill } = await findLeader();
   const address = cluster.datacenters.find(({ datacenter }) => datacenter === leader)?.grpc ?? "";

@@ -51,7 +51,7 @@ async function valueIn(page: Page, region: string): Promise<string | null> {
     .textContent();
 }
 
-/** Nothing is left broken, and the lead is where it was. */
+/** Nothing is left broken, and leadership is where it was. */
 async function untilInOrder(page: Page): Promise<void> {
   await page.getByRole("heading", { name: "Virginia takes the writes, Frankfurt and Singapore follow." }).waitFor();
   await page.getByRole("button", { name: /^Heal/ }).first().waitFor({ state: "detached" });

@@ -32,7 +32,7 @@ export class Relay implements AsyncDisposable {
   readonly #server = createServer(RELAYED_SOCKETS, (near) => this.connect(near));
   readonly #sockets = new Set<Socket>();
 
-  /** @param queue keeps what is under way; all relays of a test share one */
+  /** @param queue keeps what is in flight; all relays of a test share one */
   constructor(to: { readonly host: string; readonly port: number }, queue: DelayQueue) {
     this.#to = to;
     this.#queue = queue;
@@ -48,7 +48,7 @@ export class Relay implements AsyncDisposable {
     return `127.0.0.1:${address.port}`;
   }
 
-  /** Breaks every connection; what is under way is lost. New ones may follow at once. */
+  /** Breaks every connection; what is in flight is lost. New ones may follow at once. */
   breakConnections(): void {
     for (const socket of this.#sockets) {
       socket.resetAndDestroy();

@@ -17,7 +17,7 @@ test("recovery: the word of a disk that is gone acknowledges nothing", async () 
   const [away, wiped] = VOTERS.filter((id) => id !== leader) as [DatacenterId, DatacenterId];
   const lastIndexOf = (id: DatacenterId): number => cluster.statusOf(id).lastIndex;
 
-  // One voter is away for a while; the other has the write, and its answer is under way when its disk is lost.
+  // One voter is away for a while; the other has the write, and its answer is in flight when its disk is lost.
   cluster.cutOff(away);
   wire.slowDown(wiped, leader);
   const pending = cluster.submit(leader, setOperation("second", "write"));
@@ -36,7 +36,7 @@ test("recovery: the word of a disk that is gone acknowledges nothing", async () 
   expect(VOTERS.map(lastIndexOf)).toEqual(VOTERS.map(() => lastIndexOf(leader)));
 });
 
-/** What one datacenter answers to another's raft messages can be slow; what is under way outlives the process that has sent it. */
+/** What one datacenter answers to another's raft messages can be slow; what is in flight outlives the process that has sent it. */
 class SlowWire {
   readonly #handlers = new Map<DatacenterId, (from: DatacenterId, message: PeerMessage) => void>();
   #slow: { readonly from: DatacenterId; readonly to: DatacenterId } | null = null;

@@ -72,7 +72,7 @@ async function startPeer(local: typeof LEADER) {
     received,
     transport,
     port: server.port,
-    /** Lets what is under way arrive, and forgets it. */
+    /** Lets what is in flight arrive, and forgets it. */
     quiet: async (): Promise<void> => {
       await pause(200);
       received.length = 0;

@@ -77,7 +77,7 @@ export class HostNetwork implements AsyncDisposable {
     this.#layCables();
   }
 
-  /** These places reach each other and nobody else; none: all is mended. */
+  /** These places reach each other and nobody else; none: all is healed. */
   cutOff(places: readonly string[]): void {
     this.#cutOff = places;
     this.#layCables();

@@ -2,7 +2,7 @@
 import { X509Certificate } from "node:crypto";
 import { rmSync } from "node:fs";
 import { mustExist } from "@kvorum/base";
-import { DurationHistogram, medianOf } from "@kvorum/figures";
+import { DurationHistogram, medianOf } from "@kvorum/measurements";
 import { connectAdmin, type NodeStatus, type OperatorConnection } from "@kvorum/protocol";
 import { type Kv, openKv } from "@kvorum/sdk";
 import { datacentersOf, findPreset } from "@kvorum/wan";

@@ -100,7 +100,7 @@ test("a leader killed and a primary region moved in the middle: running programs
   const leader = await mustFindLeader(workplace);
   await using deno = open("deno", "west");
   await using npm = open("npm", "north");
-  // Its datacenter may be the one that is killed. What was under way then, the client gives up or asks for again, which it
+  // Its datacenter may be the one that is killed. What was in flight then, the client gives up or asks for again, which it
   // has no means to say: a commit that was acknowledged once, or never, may have been counted twice.
   await using beside = open("deno", "east");
   await using watcher = open("deno", "north");

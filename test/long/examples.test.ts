@@ -34,7 +34,7 @@ function plot(lines: readonly string[]): readonly string[] {
   return lines.filter((line) => !/^Singapore|takes square/.test(line));
 }
 
-/** How much of what was written at once has arrived in Singapore depends on how soon the example's own code goes on. */
+/** How much of what was written at once has arrived in Singapore depends on how soon the example's own code continues. */
 function masked(text: string): string {
   return text.replace(/^(Singapore, eventual: balances )\{[^}]*\}/m, "$1{…}");
 }

@@ -1,4 +1,4 @@
-// The command line against a protected cluster of which it knows only the addresses. One cluster: each test goes on from the last.
+// The command line against a protected cluster of which it knows only the addresses. One cluster: each test continues from the last.
 import { spawnSync } from "node:child_process";
 import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { mustExist } from "@kvorum/base";
@@ -33,7 +33,7 @@ let joinerSettings = {};
 beforeAll(async () => {
   cluster = await ProtectedCluster.start({
     topology: TOPOLOGY,
-    // Without the lease a region that is cut off goes on acknowledging, however slow this machine is.
+    // Without the lease a region that is cut off continues acknowledging, however slow this machine is.
     environment: { KVORUM_REGION_LEASE_MS: "0" },
     enter: (datacenter) => {
       if (datacenter === "east-d") {

@@ -20,7 +20,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
       "a region that votes already, in the middle of a planned failover, cannot take over when the other is lost",
     edits: [
       {
-        file: "packages/replica/src/operator/control-desk.ts",
+        file: "packages/replica/src/operator/control-handler.ts",
         find: 'if (role.kind === "voter" && !isLeaderless) {',
         replace: 'if (role.kind === "voter") {',
       },
@@ -37,7 +37,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: 'return question?.purpose ?? (from.length > 0 ? "entries" : null);',
       },
       {
-        file: "packages/replica/src/turn/role-mail.ts",
+        file: "packages/replica/src/loop/role-messages.ts",
         find: 'if (role.kind === "learner" && currentEpoch(message.lineage) === role.epoch) {',
         replace: "if (currentEpoch(message.lineage) === role.epoch) {",
       },
@@ -121,7 +121,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     pitfall: "a leader whose region has lost its lease keeps another region from taking over",
     edits: [
       {
-        file: "packages/replica/src/failover/epoch-desk.ts",
+        file: "packages/replica/src/failover/epoch-coordinator.ts",
         find: "return this.#lease !== null && this.isLeaseNeeded && now >=",
         replace: "return this.#lease !== null && this.isLeaseNeeded && -now >=",
       },
@@ -134,7 +134,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/replica/src/roles/prepare-stores.ts",
-        find: "await state.room.untilDemandFits();",
+        find: "await state.capacity.untilDemandFits();",
         replace: "throw error;",
       },
     ],

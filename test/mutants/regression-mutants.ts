@@ -23,14 +23,18 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
   {
     name: "remote-voter-never-promises",
     pitfall: "a claimant stays frozen while a majority of regions has voters",
-    edits: [{ file: "packages/replica/src/failover/epoch-desk.ts", find: "|| isLeaderRemote ", replace: "" }],
+    edits: [{ file: "packages/replica/src/failover/epoch-coordinator.ts", find: "|| isLeaderRemote ", replace: "" }],
     killedBy: { test: "test/faults/claim-during-planned-failover.test.ts" },
   },
   {
     name: "live-primary-ignored",
     pitfall: "a claimant skips the lease of a primary that it can hear",
     edits: [
-      { file: "packages/replica/src/failover/epoch-desk.ts", find: "this.#claim?.claim.leaderHeard();", replace: "" },
+      {
+        file: "packages/replica/src/failover/epoch-coordinator.ts",
+        find: "this.#claim?.claim.leaderHeard();",
+        replace: "",
+      },
     ],
     killedBy: { test: "test/faults/primary-declared-down-returns.test.ts" },
   },
@@ -57,7 +61,7 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
     pitfall: "the wiped voters of a former primary region start a new cluster",
     edits: [
       {
-        file: "packages/replica/src/failover/epoch-desk.ts",
+        file: "packages/replica/src/failover/epoch-coordinator.ts",
         find: 'kind === "existing" && !isLearner',
         replace: "false",
       },
@@ -69,9 +73,9 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
     pitfall: "a voter that missed its removal refuses the snapshot that contains it",
     edits: [
       {
-        file: "packages/replica/src/turn/role-mail.ts",
-        find: 'purpose !== "news" || this.#options.roles.role.leader === null',
-        replace: 'purpose !== "news"',
+        file: "packages/replica/src/loop/role-messages.ts",
+        find: 'purpose !== "announcement" || this.#options.roles.role.leader === null',
+        replace: 'purpose !== "announcement"',
       },
     ],
     killedBy: { test: "test/faults/stale-membership.test.ts" },

@@ -1,13 +1,13 @@
 // `search.ts CHECKER`, with a mutant loaded: prints the first seed of the corpus that this checker fails, or nothing. The corpus test
 // shows that the same seeds pass without the mutant.
-import { drawRunPlan, judgeOf, run } from "@kvorum/simulator";
+import { checkerOf, drawRunPlan, run } from "@kvorum/simulator";
 import { RUN_MINUTES_DEFAULT } from "@kvorum/simulator/limits";
 import { CORPUS_SEED_MAX } from "../support/run-tool.ts";
 
 const checker = process.argv[2];
 for (let seed = 1; seed <= CORPUS_SEED_MAX; seed++) {
   const result = await run(drawRunPlan({ seed, safetyMs: RUN_MINUTES_DEFAULT * 60_000 }));
-  if (judgeOf(result) === checker || result.violations.some(({ judge }) => judge === checker)) {
+  if (checkerOf(result) === checker || result.violations.some(({ judge }) => judge === checker)) {
     console.log(`seed ${seed}: ${checker}`);
     break;
   }

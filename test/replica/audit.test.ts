@@ -1,7 +1,7 @@
 // What an audit finds in a program that reads its own writes at eventual, on virtual time: exactly what it did wrong.
 import { bytesToHex, createInstantMs, createWallMs, mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { createCluster, type EmulatedCluster, SILENT_OBSERVER } from "@kvorum/cluster/emulated";
-import { ReadAudit, type VerdictObserver } from "@kvorum/figures";
+import { ReadAudit, type VerdictObserver } from "@kvorum/measurements";
 import type { Kv } from "@kvorum/sdk";
 import { expect, test } from "vitest";
 
@@ -25,7 +25,7 @@ async function createAudited(prefixParts: number): Promise<AuditedCluster> {
     const datacenter = parseDatacenterId(name);
     const audit = new ReadAudit({ datacenter, region: parseRegion("asia-southeast1"), clock });
     audits.set(name, audit);
-    return { ...SILENT_OBSERVER, readJudged: (verdict) => audit.readJudged(verdict) };
+    return { ...SILENT_OBSERVER, readChecked: (verdict) => audit.readChecked(verdict) };
   };
   const cluster = await createCluster("deploy", { observerOf });
   nowMs = () => cluster.nowMs;

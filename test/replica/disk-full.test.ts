@@ -1,6 +1,6 @@
-// Full disks in a cluster, on virtual time: who goes on, who is refused, and how it ends.
+// Full disks in a cluster, on virtual time: who continues, who is refused, and how it ends.
 import { mustExist } from "@kvorum/base";
-import { lackOfRoom, type ReplicaSettings, type StateStore } from "@kvorum/replica";
+import { outOfSpace, type ReplicaSettings, type StateStore } from "@kvorum/replica";
 import { datacentersOf, votersOf } from "@kvorum/wan";
 import { expect, test, vi } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
@@ -65,7 +65,7 @@ test("all disks full: the lead is not passed around, and strong reads outlive th
 
 test("a checkpoint without room: is tried again, and the log is cut only then", async () => {
   const { cluster, leader, stateOf, write, pass, recover } = await start(SHORT_LOG);
-  const refusal = vi.spyOn(stateOf(leader), "checkpoint").mockRejectedValue(lackOfRoom("no room"));
+  const refusal = vi.spyOn(stateOf(leader), "checkpoint").mockRejectedValue(outOfSpace("no room"));
   await write(leader, 10);
   await pass(2_000);
   expect(cluster.statusOf(leader).firstIndex).toBe(1);
@@ -77,7 +77,7 @@ test("a checkpoint without room: is tried again, and the log is cut only then", 
 test.each(["put", "finish"] as const)("a snapshot without room to %s: is fetched again", async (step) => {
   const { cluster, leader, stateOf, write, pass, recover } = await start(SHORT_LOG);
   const refuse = (): never => {
-    throw lackOfRoom("no room");
+    throw outOfSpace("no room");
   };
   const install = { put: () => undefined, finish: async () => undefined, abort: async () => undefined };
   vi.spyOn(stateOf(SIBLING), "beginInstall").mockResolvedValueOnce({ ...install, [step]: refuse });

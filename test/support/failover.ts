@@ -131,7 +131,7 @@ export class Writer {
     this.#running = this.#write(cluster, options);
   }
 
-  /** Resolves when the writes that were under way have their outcomes. */
+  /** Resolves when the writes that were in flight have their outcomes. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     await this.#running;

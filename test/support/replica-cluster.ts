@@ -2,9 +2,9 @@
 // replica, without a client's routing and retries.
 import { assert, type DatacenterId, type InstantMs, mustExist, parseClientId } from "@kvorum/base";
 import { SILENT_OBSERVER, SimCluster, VirtualTime } from "@kvorum/cluster/emulated";
-import type { ReadVerdict } from "@kvorum/figures";
 import { encodeKey } from "@kvorum/keyspace";
 import type { Operation, Outcome } from "@kvorum/kv";
+import type { ReadVerdict } from "@kvorum/measurements";
 import type { Branch, ControlRequest, ControlResult, ReplicaSettings, ReplicaStatus } from "@kvorum/replica";
 import { findPreset, type Topology } from "@kvorum/wan";
 
@@ -54,7 +54,7 @@ export class ReplicaCluster {
         this.#observed.set(id, observed);
         return {
           ...SILENT_OBSERVER,
-          readJudged: (verdict) => observed.verdicts.push(verdict),
+          readChecked: (verdict) => observed.verdicts.push(verdict),
           replicationLag: (lagMs) => observed.lagsMs.push(lagMs),
           event: (name, details) => observed.events.push(`${name} ${JSON.stringify(details)}`),
         };

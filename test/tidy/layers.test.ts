@@ -1,6 +1,6 @@
 // The direction of every import, against the table in layers.ts.
 import { expect, test } from "vitest";
-import { LAYERS, type Layer, ROOMS, TEST_LIBRARIES } from "./layers.ts";
+import { LAYERS, type Layer, MODULES, TEST_LIBRARIES } from "./layers.ts";
 import { codeOf, importsOf, isTestPath, mustReadFiles, packageNameOf, type SourceFile } from "./source-files.ts";
 
 const sources = mustReadFiles("packages", (path) => /^packages\/[^/]+\/src\/.*\.tsx?$/.test(path));
@@ -116,7 +116,7 @@ function roomOf(path: string): string {
   return path.split("/").slice(3, -1)[0] ?? "";
 }
 
-test.each(Object.entries(ROOMS))("layers: the rooms of %s import only what is below them", (name, rooms) => {
+test.each(Object.entries(MODULES))("layers: the rooms of %s import only what is below them", (name, rooms) => {
   const files = production.filter(({ path }) => packageOf(path) === name && roomOf(path) !== "testing");
   const targetsOf = ({ path, text }: SourceFile): readonly string[] =>
     importsOf(text)

@@ -41,12 +41,12 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
     libraries: ["@grpc/grpc-js", "@grpc/reflection", "grpc-health-check"],
     kind: "runtime",
   },
-  figures: {
+  measurements: {
     packages: ["base", "keyspace", "kv", "replica", "protocol"],
     libraries: ["hdr-histogram-js"],
     kind: "runtime",
   },
-  profile: { packages: ["base", "keyspace", "figures"], libraries: [], kind: "runtime" },
+  profile: { packages: ["base", "keyspace", "measurements"], libraries: [], kind: "runtime" },
   "kv-connect": {
     packages: ["base", "keyspace", "kv", "access"],
     libraries: ["protobufjs"],
@@ -63,7 +63,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       "wan",
       "replica",
       "protocol",
-      "figures",
+      "measurements",
       "storage",
       "kv-connect",
       "transport",
@@ -103,7 +103,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       "protocol",
       "storage",
       "transport",
-      "figures",
+      "measurements",
       "sdk",
       "runtime",
     ],
@@ -148,7 +148,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       "wan",
       "replica",
       "protocol",
-      "figures",
+      "measurements",
       "sdk",
       "cluster",
       "drawing",
@@ -162,7 +162,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       "keyspace",
       "wan",
       "protocol",
-      "figures",
+      "measurements",
       "sdk",
       "cluster",
       "drawing",
@@ -176,7 +176,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
     kind: "runtime",
   },
   bench: {
-    packages: ["base", "wan", "protocol", "figures", "sdk", "cluster", "embedded", "drawing"],
+    packages: ["base", "wan", "protocol", "measurements", "sdk", "cluster", "embedded", "drawing"],
     libraries: ["@grpc/grpc-js", "hdr-histogram-js", "lmdb", "preact-render-to-string"],
     kind: "runtime",
   },
@@ -188,7 +188,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       "kv",
       "wan",
       "replica",
-      "figures",
+      "measurements",
       "storage",
       "transport",
       "checker",
@@ -212,7 +212,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       "wan",
       "replica",
       "protocol",
-      "figures",
+      "measurements",
       "storage",
       "node",
       "sdk",
@@ -248,9 +248,9 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
  * Rooms of a package: the folders below its `src`, from top to bottom. One imports only those below it, and files beside the rooms
  * that need none of them. Those that hold the package together may import all.
  */
-export const ROOMS: Readonly<Record<string, readonly string[]>> = {
+export const MODULES: Readonly<Record<string, readonly string[]>> = {
   replica: [
-    "turn",
+    "loop",
     "shipping",
     "operator",
     "apply",
@@ -270,8 +270,8 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "sweep",
     "fidelity",
     "run",
-    "story",
-    "figures",
+    "traces",
+    "measurements",
     "probe",
     "seeds",
     "timeline",

@@ -35,27 +35,27 @@ test("guard: a token opens the databases that it names, until the moment at whic
   const { world, guard } = createDatacenter();
   world.nowMs = 8_999;
   expect(
-    ["", "shop-", "shop-1", "shop", "my-shop-1"].filter((database) => guard.judge(token, { ...READ, database }).ok),
+    ["", "shop-", "shop-1", "shop", "my-shop-1"].filter((database) => guard.authorize(token, { ...READ, database }).ok),
   ).toEqual(["", "shop-", "shop-1"]);
   world.nowMs = 9_000;
-  expect(guard.judge(token, READ)).toMatchObject({ code: "unauthenticated" });
+  expect(guard.authorize(token, READ)).toMatchObject({ code: "unauthenticated" });
 });
 
 test("guard: a revocation counts a moment later, also when the clock is set back", () => {
   for (const stepMs of [TOKEN_BELIEVED_MS, -1_000]) {
     const { world, guard } = createDatacenter();
-    expect(guard.judge(token, READ).ok).toBe(true);
+    expect(guard.authorize(token, READ).ok).toBe(true);
     world.kept.clear();
     world.nowMs += stepMs;
-    expect(guard.judge(token, READ)).toMatchObject({ code: "unauthenticated" });
+    expect(guard.authorize(token, READ)).toMatchObject({ code: "unauthenticated" });
   }
 });
 
 test("guard: a wrong secret is answered as an unknown name is, and a datacenter that catches up sends both elsewhere", () => {
   const { world, guard } = createDatacenter();
-  expect(guard.judge(createToken("shop"), READ)).toEqual(guard.judge(createToken("nobody"), READ));
+  expect(guard.authorize(createToken("shop"), READ)).toEqual(guard.authorize(createToken("nobody"), READ));
   world.isCatchingUp = true;
-  expect(guard.judge(createToken("new"), READ)).toMatchObject({ code: "unreachable" });
+  expect(guard.authorize(createToken("new"), READ)).toMatchObject({ code: "unreachable" });
 });
 
 test("grants: rights that show the whole cluster are not given for a part of it", () => {

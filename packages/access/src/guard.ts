@@ -1,4 +1,4 @@
-// Judges the token that a caller shows. Nothing that it says contains a token, or tells a name that exists from one that does not.
+// Checks the token that a caller shows. Nothing that it says contains a token, or tells a name that exists from one that does not.
 import type { TokenId } from "@kvorum/kv";
 import { findLack, type Grant, type Need, ROOT_GRANT } from "./grant.ts";
 import { TOKEN_BELIEVED_MS } from "./limits.ts";
@@ -20,13 +20,13 @@ interface Identified {
 export type Verdict = ({ readonly ok: true } & Identified) | Refusal;
 
 export interface Guard {
-  judge(token: string | undefined, need: Need): Verdict;
+  authorize(token: string | undefined, need: Need): Verdict;
 }
 
 const ALLOWED_ALL: Verdict = { ok: true, grant: ROOT_GRANT };
 
 /** Of a cluster without a root token. */
-export const NO_GUARD: Guard = { judge: () => ALLOWED_ALL };
+export const NO_GUARD: Guard = { authorize: () => ALLOWED_ALL };
 
 export interface TokenGuardOptions {
   readonly rootToken: string;
@@ -49,7 +49,7 @@ export class TokenGuard implements Guard {
     this.#rootHash = hashOfToken(options.rootToken);
   }
 
-  judge(token: string | undefined, need: Need): Verdict {
+  authorize(token: string | undefined, need: Need): Verdict {
     if (token === undefined) {
       return this.#refuse("unauthenticated", "this cluster wants a token, and none was shown");
     }

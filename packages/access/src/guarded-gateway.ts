@@ -1,4 +1,4 @@
-// The one door of all clients' operations, whichever protocol brought them. Each is judged by itself, so a token that is revoked or
+// The one door of all clients' operations, whichever protocol brought them. Each is checked by itself, so a token that is revoked or
 // expires ends streams and watches that are open.
 import type { Gateway, Outcome } from "@kvorum/kv";
 import { needOf, opens } from "./grant.ts";
@@ -9,7 +9,7 @@ export function guardedGateway(gateway: Gateway, guard: Guard): Gateway {
   return {
     submit(asked, context, onOutcome): void {
       const need = needOf(asked);
-      const verdict = guard.judge(context.token, need);
+      const verdict = guard.authorize(context.token, need);
       if (!verdict.ok) {
         onOutcome(outcomeOf(verdict));
         return;
@@ -17,7 +17,9 @@ export function guardedGateway(gateway: Gateway, guard: Guard): Gateway {
       const operation = verdict.id === undefined ? asked : { ...asked, tokenId: verdict.id };
       if (operation.kind === "watch" || operation.kind === "queue" || operation.kind === "list_databases") {
         // A watch or a take may have waited for longer than its token has lasted.
-        gateway.submit(operation, context, (outcome) => onOutcome(shown(outcome, guard.judge(context.token, need))));
+        gateway.submit(operation, context, (outcome) =>
+          onOutcome(shown(outcome, guard.authorize(context.token, need))),
+        );
       } else {
         gateway.submit(operation, context, onOutcome);
       }

@@ -1,5 +1,5 @@
 // The tokens of a cluster are records of a database that no client can name. So they are replicated, and in snapshots and backups, as all
-// data is. Each datacenter judges by its own copy: one that is cut off goes on serving eventual reads to those whom it knows.
+// data is. Each datacenter checks by its own copy: one that is cut off continues serving eventual reads to those whom it knows.
 //
 // Key: [name]. Value: JSON of version (1), grant, and the token's SHA-256 in hex.
 import { bytesToHex, hexToBytes, KvorumError, type Region } from "@kvorum/base";

@@ -1,4 +1,4 @@
-// A line before something that has room for only so much at a time: first come, first served.
+// A line before something that has space for only so much at a time: first come, first served.
 import { assert } from "./assert.ts";
 import { Fifo } from "./fifo.ts";
 
@@ -23,7 +23,7 @@ export class WaitingLine {
     return this.#waiting.length;
   }
 
-  /** Has `begin` called once there is room: within this call if there is now. What is larger than the room has it for itself. */
+  /** Has `begin` called once there is space: within this call if there is now. What is larger than the room has it for itself. */
   enter(size: number, begin: () => void): void {
     this.#waiting.push({ size, begin });
     this.#admit();
@@ -36,7 +36,7 @@ export class WaitingLine {
     this.#admit();
   }
 
-  /** What is over as soon as it begins makes room within this loop, not in a deeper one. */
+  /** What is over as soon as it begins makes space within this loop, not in a deeper one. */
   #admit(): void {
     if (this.#isAdmitting) {
       return;

@@ -18,7 +18,7 @@ const US_PER_MS = 1_000;
 const MS_PER_SECOND = 1_000;
 
 /**
- * Runs `operation` with `inFlight` workers for `durationMs`; operations under way at the end are awaited and not counted.
+ * Runs `operation` with `inFlight` workers for `durationMs`; operations in flight at the end are awaited and not counted.
  * @param operation given a running number, different for every call
  * @param operationsMin so many are started, however long that takes
  */

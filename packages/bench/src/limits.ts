@@ -37,7 +37,7 @@ export interface SideBySidePlan {
   readonly warmupMs: number;
   /** Of one window of one side, in ms. */
   readonly windowMs: number;
-  /** Windows of each side, by turns: odd, since the median counts. */
+  /** Windows of each side, interleaved: odd, since the median counts. */
   readonly rounds: number;
 }
 

@@ -1,4 +1,4 @@
-// One run of `kvorum bench`: one client of a real cluster, by turns with one of etcd where etcd is installed, else beside the floors
+// One run of `kvorum bench`: one client of a real cluster, interleaved with one of etcd where etcd is installed, else beside the floors
 // of this machine.
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

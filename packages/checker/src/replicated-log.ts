@@ -18,7 +18,7 @@ export interface LogCommit {
 
 /** What a forced failover left behind of an older lineage. */
 export interface LogBranch {
-  /** The last versionstamp (its entry's index counts) that the branch shares with the log that went on. */
+  /** The last versionstamp (its entry's index counts) that the branch shares with the log that continued. */
   readonly after: string;
   /** The last position of the branch: no versionstamp on it is higher. */
   readonly until: string;

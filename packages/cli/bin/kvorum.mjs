@@ -30,10 +30,10 @@ if (isSupported(process.versions.node)) {
       process.exit(hasSeenEnough ? 0 : exitInternal);
     }
   });
-  // What nobody reads there was said in vain, and the command goes on.
+  // What nobody reads there was said in vain, and the command continues.
   process.stderr.on("error", () => {});
   const exitCode = await main(process.argv.slice(2));
-  // The answer is out: what is still under way, such as a ping to a region that is cut off, holds nobody up.
+  // The answer is out: what is still in flight, such as a ping to a region that is cut off, holds nobody up.
   process.stdout.write("", () => process.exit(hasSeenEnough ? 0 : exitCode));
 } else {
   startAgain();

@@ -32,7 +32,7 @@ export const PORT_MAX = 65_535;
 /** Entries that `list` prints when no --limit is given: a terminal, not an export. */
 export const LIST_LIMIT_DEFAULT = 100;
 export const LIST_LIMIT_MAX = 1_000_000;
-/** Levels of a value that are shown to people: more than anybody reads, and far fewer than the stack has room for. */
+/** Levels of a value that are shown to people: more than anybody reads, and far fewer than the stack has space for. */
 export const SHOWN_DEPTH_MAX = 100;
 /** A shorter lease expires between two of its renewals on a busy machine; a longer one is an outage by itself (as in node). */
 export const REGION_LEASE_MS_MIN = 500;
@@ -91,7 +91,7 @@ export const COMPLETION_TIMEOUT_MS = 1_000;
 
 /** A flush slower than this makes every durable write slow: doctor warns. */
 export const FSYNC_SLOW_MS = 50;
-/** Seven node processes take about this much at rest, with room for their LMDB maps. */
+/** Seven node processes take about this much at rest, with space for their LMDB maps. */
 export const MEMORY_NEEDED_BYTES = 1_500_000_000;
 
 export const DAY_MS: number = 24 * 60 * 60 * 1000;

@@ -141,7 +141,7 @@ export interface ClientOptions {
   readonly name: string;
   /** Of one operation, with all its attempts, in ms. */
   readonly timeoutMs: number;
-  /** The session goes on from here: what another client's `bookmark` gave. */
+  /** The session continues from here: what another client's `bookmark` gave. */
   readonly bookmark?: string | undefined;
   /** Which database of the cluster. Default: the one without a name. */
   readonly database?: string | undefined;

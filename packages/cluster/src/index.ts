@@ -101,8 +101,8 @@ export { killNow, livingDatacenters, removeCluster, type StoppedCluster } from "
 export { TemporaryCluster, type TemporaryClusterOptions } from "./processes/temporary-cluster.ts";
 export { temporaryStartFolder } from "./processes/temporary-folder.ts";
 export { watchCluster } from "./processes/watch-cluster.ts";
+export { ClusterPoller, type LookedAt, type PolledStatus, sightOf } from "./steps/cluster-poller.ts";
 export { handOverLead } from "./steps/hand-over-lead.ts";
-export { type LookedAt, Lookout, type Sight, sightOf } from "./steps/lookout.ts";
 export { memberStatusFrom } from "./steps/member-status.ts";
 export { moveRegion } from "./steps/move-region.ts";
 export type { Operator } from "./steps/operator.ts";

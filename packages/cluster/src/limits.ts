@@ -11,9 +11,9 @@ export const POLL_INTERVAL_MS = 50;
 export const NODE_STOP_TIMEOUT_MS = 10_000;
 /**
  * A cluster that stops as a whole has answered by then what can still be answered; a second SIGTERM makes a node leave at once. Longer
- * than the time within which a node takes two signals for one (SIGNAL_REPEAT_MS of node), with room for one that was delivered late.
+ * than the time within which a node takes two signals for one (SIGNAL_REPEAT_MS of node), with space for one that was delivered late.
  */
-export const CLUSTER_STOP_PATIENCE_MS = 800;
+export const CLUSTER_STOP_GRACE_MS = 800;
 /** After SIGKILL only the kernel is left to wait for. */
 export const NODE_KILL_TIMEOUT_MS = 5_000;
 

@@ -40,7 +40,7 @@ import type { ProcessState, Site } from "./live/site.ts";
 import { configureWan, readWanSettings } from "./live/wan-settings.ts";
 import { handOverLead } from "./steps/hand-over-lead.ts";
 import { failedOver } from "./steps/lost-writes-summary.ts";
-import { PATIENTLY } from "./steps/operator.ts";
+import { DEFAULT_RUN } from "./steps/operator.ts";
 
 /** Closing it ends its connections; the cluster stays its owner's. */
 export class LiveCluster implements Cluster {
@@ -100,7 +100,7 @@ export class LiveCluster implements Cluster {
   }
 
   failOver({ to, force = false, isPrimaryDown = false }: WantedFailover, run: Partial<Run> = {}): Promise<Failover> {
-    const whole = { record: this.record, toRegion: to, ...PATIENTLY, ...run };
+    const whole = { record: this.record, toRegion: to, ...DEFAULT_RUN, ...run };
     return force ? forceFailover(whole, { isPrimaryDown }) : failOverAsPlanned(whole);
   }
 
@@ -142,7 +142,7 @@ export class LiveCluster implements Cluster {
   }
 
   faultControls(given: Partial<FaultRun> = {}): FaultControls {
-    const run = { ...PATIENTLY, ...given };
+    const run = { ...DEFAULT_RUN, ...given };
     const { signal } = run;
     const { setWallOffset, setConnected } = this.#initial.site;
     return {
@@ -223,13 +223,13 @@ export class LiveCluster implements Cluster {
     }
   }
 
-  /** A change of links may have been under way while they came back: told again, now that it is kept. */
+  /** A change of links may have been in flight while they came back: told again, now that it is kept. */
   #catchUp(datacenters: readonly DatacenterId[]): Promise<void> {
     return this.#inOrder(() => this.#each(datacenters, (_, record, { datacenter }) => catchUpNode(record, datacenter)));
   }
 
   #inOrder<T>(tell: () => Promise<T>): Promise<T> {
-    const done = this.#told.then(() => this.clock.sleepUntil(this.#deafUntilMs, PATIENTLY.signal)).then(tell);
+    const done = this.#told.then(() => this.clock.sleepUntil(this.#deafUntilMs, DEFAULT_RUN.signal)).then(tell);
     this.#told = done.catch(() => {}); // whoever asked is told
     return done;
   }

@@ -1,4 +1,4 @@
-// How deep a value may be nested. What is written is judged by its bytes.
+// How deep a value may be nested. What is written is checked by its bytes.
 import { KvorumError } from "@kvorum/base";
 import { VALUE_DEPTH_MAX } from "./limits.ts";
 import { openV8, skipLeaf, walkV8 } from "./walk-v8.ts";

@@ -3,20 +3,20 @@
 // heard of it: a later primary accepts an earlier one's. At its end stands what tells the client from others (client-marks.ts), which
 // opens nothing. So does a name that a program shows behind its access token, TOKEN~NAME.
 //
-// In a cluster with tokens of its own a program is given back the one that it showed: every call is judged by what that may do now.
+// In a cluster with tokens of its own a program is given back the one that it showed: every call is checked by what that may do now.
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { findBearer } from "@kvorum/access";
 import { withoutMark } from "./client-marks.ts";
 
 export interface AccessTokens {
   /** Whether this authorization header opens the metadata exchange. */
-  judgeAccess(authorization: string | undefined): Verdict;
+  verifyAccess(authorization: string | undefined): Verdict;
   /** What a program calls itself behind the access token; null: nothing. */
   nameShown(authorization: string | undefined): string | null;
   /** For the data path of one database, and the client that has this mark. */
   issue(databaseId: string, clientMark: string, authorization?: string): string;
   /** Whether this authorization header opens the data path of a database. */
-  judgeData(authorization: string | undefined, databaseId: string): Verdict;
+  verifyData(authorization: string | undefined, databaseId: string): Verdict;
 }
 
 type Verdict = { readonly ok: true } | { readonly ok: false; readonly text: string };
@@ -39,7 +39,7 @@ export function createAccessTokens(accessToken: string | null): AccessTokens {
     }
     return last.secret;
   };
-  const judge = (authorization: string | undefined, expected: string): Verdict => {
+  const authorize = (authorization: string | undefined, expected: string): Verdict => {
     const token = findBearer(authorization);
     if (token === undefined) {
       return { ok: false, text: "Malformed authorization header." };
@@ -48,26 +48,26 @@ export function createAccessTokens(accessToken: string | null): AccessTokens {
   };
   /** An access token may look as if a name stood behind it. */
   const isBare = (authorization: string | undefined): boolean =>
-    accessToken !== null && judge(authorization, accessToken).ok;
+    accessToken !== null && authorize(authorization, accessToken).ok;
   return {
-    judgeAccess: (authorization) =>
+    verifyAccess: (authorization) =>
       accessToken === null || isBare(authorization)
         ? ACCEPTED
-        : judge(authorization?.replace(NAME_SHOWN, ""), accessToken),
+        : authorize(authorization?.replace(NAME_SHOWN, ""), accessToken),
     nameShown: (authorization) =>
       isBare(authorization) ? null : (NAME_SHOWN.exec(authorization ?? "")?.groups?.name ?? null),
     issue: (databaseId, clientMark) => `${secretOf(databaseId)}.${clientMark}`,
-    judgeData: (authorization, databaseId) =>
-      accessToken === null ? ACCEPTED : judge(withoutMark(authorization), expectedFor(databaseId)),
+    verifyData: (authorization, databaseId) =>
+      accessToken === null ? ACCEPTED : authorize(withoutMark(authorization), expectedFor(databaseId)),
   };
 }
 
-/** Behind a guard, which has judged the request before its body was read. */
+/** Behind a guard, which has checked the request before its body was read. */
 export const GUARDED_TOKENS: AccessTokens = {
-  judgeAccess: () => ACCEPTED,
+  verifyAccess: () => ACCEPTED,
   nameShown: (authorization) => NAME_SHOWN.exec(authorization ?? "")?.groups?.name ?? null,
   issue: (_databaseId, clientMark, authorization) => `${tokenIn(authorization)}.${clientMark}`,
-  judgeData: () => ACCEPTED,
+  verifyData: () => ACCEPTED,
 };
 
 /** A token of the cluster has neither dot nor tilde: what stands behind them is a mark or a name. */

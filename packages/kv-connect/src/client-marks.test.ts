@@ -30,25 +30,25 @@ test("clientIn: a drawn mark is no name, and a token of another kind has none", 
 
 test("access tokens: a name may stand behind one, and opens nothing", () => {
   const tokens = createAccessTokens("secret");
-  expect(tokens.judgeAccess("Bearer secret~shop").ok).toBe(true);
+  expect(tokens.verifyAccess("Bearer secret~shop").ok).toBe(true);
   expect(tokens.nameShown("Bearer secret~shop")).toBe("shop");
   expect(tokens.nameShown("Bearer secret")).toBeNull();
-  expect(["Bearer secre~shop", "Bearer no~name!", "Bearer secret~a~b"].map(tokens.judgeAccess)).toEqual(
+  expect(["Bearer secre~shop", "Bearer no~name!", "Bearer secret~a~b"].map(tokens.verifyAccess)).toEqual(
     Array(3).fill({ ok: false, text: "Invalid access token." }),
   );
   const tilde = createAccessTokens("secret~not-a-name");
-  expect([tilde.judgeAccess("Bearer secret~not-a-name").ok, tilde.nameShown("Bearer secret~not-a-name")]).toEqual([
+  expect([tilde.verifyAccess("Bearer secret~not-a-name").ok, tilde.nameShown("Bearer secret~not-a-name")]).toEqual([
     true,
     null,
   ]);
   const open = createAccessTokens(null);
-  expect([open.judgeAccess("Bearer any~shop").ok, open.nameShown("Bearer any~shop")]).toEqual([true, "shop"]);
+  expect([open.verifyAccess("Bearer any~shop").ok, open.nameShown("Bearer any~shop")]).toEqual([true, "shop"]);
 });
 
 test("access tokens: whatever mark a data-path token has, it opens its own database only", () => {
   const tokens = createAccessTokens("secret");
   for (const mark of ["~my.shop", "0a".repeat(8)]) {
     const authorization = `Bearer ${tokens.issue("a", mark)}`;
-    expect([tokens.judgeData(authorization, "a").ok, tokens.judgeData(authorization, "b").ok]).toEqual([true, false]);
+    expect([tokens.verifyData(authorization, "a").ok, tokens.verifyData(authorization, "b").ok]).toEqual([true, false]);
   }
 });

@@ -2,7 +2,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { createInstantMs, KvorumError, parseRegion } from "@kvorum/base";
 import { partsOfVersionstamp, type Versionstamp } from "@kvorum/keyspace";
-import type { AuditWords, Outcome } from "@kvorum/kv";
+import type { AuditMetadata, Outcome } from "@kvorum/kv";
 import { expect, test, vi } from "vitest";
 import type { ClientAudit } from "./client-audit.ts";
 import { BESIDE, type ClientLink } from "./client-link.ts";
@@ -107,7 +107,7 @@ class NotedAudit implements ClientAudit {
   isRunning = true;
   readonly notes: string[] = [];
 
-  wordsOf({ name, clientName }: MarkedClient): AuditWords {
+  wordsOf({ name, clientName }: MarkedClient): AuditMetadata {
     const remembered = { name, askedAtMs: createInstantMs(this.notes.length) };
     return { clientId: null, clientName, callSite: "", acknowledged: [], seen: null, remembered };
   }

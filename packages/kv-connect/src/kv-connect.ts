@@ -6,7 +6,13 @@
 
 import type { Guard } from "@kvorum/access";
 import { KvorumError, parseRegion, type Region } from "@kvorum/base";
-import { type AuditWords, EPHEMERAL_DATABASE_PREFIX, findTraceContext, type Gateway, type Outcome } from "@kvorum/kv";
+import {
+  type AuditMetadata,
+  EPHEMERAL_DATABASE_PREFIX,
+  findTraceContext,
+  type Gateway,
+  type Outcome,
+} from "@kvorum/kv";
 import { type AccessTokens, createAccessTokens, GUARDED_TOKENS, tokenIn } from "./access-tokens.ts";
 import type { ClientAudit } from "./client-audit.ts";
 import { type ClientConnection, ClientConnections } from "./client-connection.ts";
@@ -34,7 +40,7 @@ import {
   OPERATION_TIMEOUT_MS,
 } from "./limits.ts";
 import { metadataOf, negotiateVersion } from "./metadata.ts";
-import { type Asker, OperationDesk } from "./operation-desk.ts";
+import { type Asker, OperationHandler } from "./operation-handler.ts";
 import { errorReply, jsonReply, protobufReply, type Reply, textReply } from "./reply.ts";
 import { RequestBodies } from "./request-bodies.ts";
 import { type DataCall, parseTarget, type Target } from "./target.ts";
@@ -73,14 +79,14 @@ interface Visit {
   /** null: no audit runs, or it cannot be told from others. */
   readonly client: MarkedClient | null;
   /** As of when it came; null: as its client is, or it reads nothing that an audit is about. */
-  readonly audit: AuditWords | null;
+  readonly audit: AuditMetadata | null;
 }
 
 export class KvConnect {
   readonly #options: KvConnectOptions;
   readonly #tokens: AccessTokens;
   readonly #databaseIdOf: (database: string) => string;
-  readonly #desk: OperationDesk;
+  readonly #operationHandler: OperationHandler;
   readonly #ephemeral = new EphemeralDatabases();
   readonly #marks = new ClientMarks();
   readonly #connections = new ClientConnections();
@@ -90,7 +96,7 @@ export class KvConnect {
     this.#options = options;
     this.#tokens = options.guard === undefined ? createAccessTokens(options.accessToken) : GUARDED_TOKENS;
     this.#databaseIdOf = createDatabaseIds(options.cluster);
-    this.#desk = new OperationDesk(options.gateway);
+    this.#operationHandler = new OperationHandler(options.gateway);
   }
 
   /** Answers a POST request, whatever it is. Never throws. */
@@ -105,12 +111,12 @@ export class KvConnect {
   }
 
   get isDraining(): boolean {
-    return this.#desk.isDraining;
+    return this.#operationHandler.isDraining;
   }
 
   /** Refuses what comes from now on and ends the watches; resolves once every operation taken before is answered. */
   drain(): Promise<void> {
-    return this.#desk.drain();
+    return this.#operationHandler.drain();
   }
 
   async #serve(request: HttpRequest, writer: ResponseWriter): Promise<void> {
@@ -124,9 +130,9 @@ export class KvConnect {
       writer.reply(caller);
       return;
     }
-    const { audit: desk } = this.#options;
-    const client = target.call !== null && desk.isRunning ? clientIn(authorizationOf(request)) : null;
-    const audit = client !== null && target.door === "eventual" ? desk.wordsOf(client) : null;
+    const { audit: operationHandler } = this.#options;
+    const client = target.call !== null && operationHandler.isRunning ? clientIn(authorizationOf(request)) : null;
+    const audit = client !== null && target.door === "eventual" ? operationHandler.wordsOf(client) : null;
     const connection = this.#connections.of(sessionOf(request));
     if (target.call === "watch") {
       connection.addWatch(writer);
@@ -156,17 +162,17 @@ export class KvConnect {
       case "too_large":
         return textReply(413, "The body of the request is too large.");
       case "no_room":
-        await this.#bodies.untilRoom();
+        await this.#bodies.untilSpace();
         return errorReply(new KvorumError("resource_exhausted", "too many requests had come at once: send it again"));
     }
   }
 
-  /** A reply: it may not come in, and its body takes no room. */
+  /** A reply: it may not come in, and its body takes no space. */
   #admit(request: HttpRequest, { region, database }: Target): Pick<Visit, "asker" | "link"> | Reply {
     const { guard } = this.#options;
     const token = guard === undefined ? undefined : tokenIn(authorizationOf(request));
     // kvorum's own client may name its database later.
-    const verdict = guard?.judge(token, asksForDirections(request) ? { rights: [] } : { rights: [], database });
+    const verdict = guard?.authorize(token, asksForDirections(request) ? { rights: [] } : { rights: [], database });
     if (verdict?.ok === false) {
       request.resume();
       return errorReply(new KvorumError(verdict.code, verdict.message));
@@ -199,7 +205,7 @@ export class KvConnect {
   }
 
   #exchangeMetadata({ request, target, asker, body }: Visit): Reply {
-    const verdict = this.#tokens.judgeAccess(authorizationOf(request));
+    const verdict = this.#tokens.verifyAccess(authorizationOf(request));
     if (!verdict.ok) {
       return textReply(401, verdict.text);
     }
@@ -246,7 +252,7 @@ export class KvConnect {
         if (!(await visit.connection.commitTurn(body.length, visit.writer))) {
           return null;
         }
-        const outcome = await this.#desk.commit({ ...write, database: target.database }, asker);
+        const outcome = await this.#operationHandler.commit({ ...write, database: target.database }, asker);
         return { ...writeReply(outcome), ...this.#telling(visit.client, outcome) };
       }
       case "watch": {
@@ -255,7 +261,7 @@ export class KvConnect {
         const keys = watchedKeysFromRequest(body);
         const onPoll = (): void => this.#touchIfEphemeral(database, asker);
         const client = clientIn(authorizationOf(visit.request));
-        const parts = { keys, database, door, asker, link, writer, desk: this.#desk, onPoll };
+        const parts = { keys, database, door, asker, link, writer, operationHandler: this.#operationHandler, onPoll };
         const failure = await streamWatch({ ...parts, client, audit: this.#options.audit });
         return failure === null ? null : failureReply(failure);
       }
@@ -272,7 +278,7 @@ export class KvConnect {
       return textReply(400, "Expected protocol version 1, 2 or 3.");
     }
     const expectedId = this.#databaseIdOf(target.database);
-    const verdict = this.#tokens.judgeData(authorizationOf(request), expectedId);
+    const verdict = this.#tokens.verifyData(authorizationOf(request), expectedId);
     if (!verdict.ok) {
       return textReply(401, verdict.text);
     }
@@ -285,7 +291,7 @@ export class KvConnect {
     if (!(await connection.readTurn(entries, writer))) {
       return null;
     }
-    const outcome = await this.#desk.submit(
+    const outcome = await this.#operationHandler.submit(
       {
         kind: "read",
         ranges,
@@ -325,7 +331,7 @@ export class KvConnect {
       return;
     }
     const forget = (): void => this.#ephemeral.forgetTouch(database);
-    this.#desk.commit({ checks: [], mutations: [], database }, asker).then((outcome) => {
+    this.#operationHandler.commit({ checks: [], mutations: [], database }, asker).then((outcome) => {
       if (outcome.kind !== "committed") {
         forget();
       }

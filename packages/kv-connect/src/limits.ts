@@ -10,11 +10,11 @@ export const REQUESTS_UNDER_WAY_MAX = 1_000;
 /** Bodies of all requests that this node has and has not answered: 300 of the largest atomic writes. */
 export const BODIES_BYTES_MAX = 256 * 1024 * 1024;
 /**
- * Of the commits of one connection, what is under way at a time; the rest waits. It is what the longest link holds, 142 Mb/s at a round
+ * Of the commits of one connection, what is in flight at a time; the rest waits. It is what the longest link holds, 142 Mb/s at a round
  * trip of 191 ms (3.4 MB): more would only wait elsewhere, with the time running.
  */
 export const COMMITS_UNDER_WAY_BYTES_MAX = 4 * 1024 * 1024;
-/** A commit counts as at least this much, in bytes: a thousand small ones are under way at a time. */
+/** A commit counts as at least this much, in bytes: a thousand small ones are in flight at a time. */
 export const COMMIT_BYTES_MIN = 4 * 1024;
 /**
  * Entries that the reads of one connection ask for at a time, until the client has taken the answers: as many as one read may, 66 MB if
@@ -59,7 +59,7 @@ export const HEADERS_BYTES = 200;
 /** Message nesting that is looked into, also of groups that nobody knows. The protocol needs three. */
 export const MESSAGE_DEPTH_MAX = 100;
 
-/** What the leader's clock may be ahead of or behind this node's when an enqueue's moment is judged, in ms. */
+/** What the leader's clock may be ahead of or behind this node's when an enqueue's moment is checked, in ms. */
 export const CLOCK_TOLERANCE_MS = 60_000;
 
 /** The last moment at which a value may expire, ms since 1970: what six bytes hold, in the year 10889. */

@@ -78,21 +78,21 @@ test("databaseIdOf: a UUID of version 5, the same for the same names and for no 
 test("access tokens: a node accepts what another one has issued for the database, and for no other", () => {
   const [earlier, later] = [createAccessTokens("secret"), createAccessTokens("secret")];
   const token = earlier.issue("db-1", "00112233aabbccdd");
-  expect(later.judgeData(`Bearer ${token}`, "db-1")).toEqual({ ok: true });
-  expect(later.judgeData(`Bearer ${token}`, "db-2")).toEqual({ ok: false, text: "Invalid access token." });
-  expect(createAccessTokens("other").judgeData(`Bearer ${token}`, "db-1").ok).toBe(false);
+  expect(later.verifyData(`Bearer ${token}`, "db-1")).toEqual({ ok: true });
+  expect(later.verifyData(`Bearer ${token}`, "db-2")).toEqual({ ok: false, text: "Invalid access token." });
+  expect(createAccessTokens("other").verifyData(`Bearer ${token}`, "db-1").ok).toBe(false);
 });
 
 test("access tokens: the metadata exchange takes the access token, and the data path does not", () => {
   const tokens = createAccessTokens("secret");
-  expect(tokens.judgeAccess("Bearer secret")).toEqual({ ok: true });
-  expect(tokens.judgeAccess("Bearer secrets")).toEqual({ ok: false, text: "Invalid access token." });
-  expect(tokens.judgeAccess(undefined)).toEqual({ ok: false, text: "Malformed authorization header." });
-  expect(tokens.judgeAccess("Basic secret")).toEqual({ ok: false, text: "Malformed authorization header." });
-  expect(tokens.judgeData("Bearer secret", "db-1").ok).toBe(false);
+  expect(tokens.verifyAccess("Bearer secret")).toEqual({ ok: true });
+  expect(tokens.verifyAccess("Bearer secrets")).toEqual({ ok: false, text: "Invalid access token." });
+  expect(tokens.verifyAccess(undefined)).toEqual({ ok: false, text: "Malformed authorization header." });
+  expect(tokens.verifyAccess("Basic secret")).toEqual({ ok: false, text: "Malformed authorization header." });
+  expect(tokens.verifyData("Bearer secret", "db-1").ok).toBe(false);
 });
 
 test("access tokens: without an access token whatever is shown is accepted", () => {
   const tokens = createAccessTokens(null);
-  expect([tokens.judgeAccess(undefined), tokens.judgeData("Bearer x", "db-1")]).toEqual([{ ok: true }, { ok: true }]);
+  expect([tokens.verifyAccess(undefined), tokens.verifyData("Bearer x", "db-1")]).toEqual([{ ok: true }, { ok: true }]);
 });

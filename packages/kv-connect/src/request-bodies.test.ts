@@ -25,7 +25,7 @@ test("request bodies: one is held until it is released; who finds no room is tol
   expect(await bodies.read(sent("abcde"), MAX)).toEqual({ kind: "no_room" });
   expect(await bodies.read(sent("abcd"), MAX)).toMatchObject({ kind: "complete" });
   const told: string[] = [];
-  const waiting = bodies.untilRoom().then(() => told.push("room"));
+  const waiting = bodies.untilSpace().then(() => told.push("room"));
   bodies.release(4);
   await Promise.resolve();
   expect(told).toEqual([]);

@@ -1,6 +1,6 @@
-// The bodies of requests, of all clients of this node together: they have room for so many bytes, each from when it comes until its
-// answer is with the client. A request that finds no room is sent again by its client, whole, and at once; so it is told only
-// when there is room again.
+// The bodies of requests, of all clients of this node together: they have space for so many bytes, each from when it comes until its
+// answer is with the client. A request that finds no space is sent again by its client, whole, and at once; so it is told only
+// when there is space again.
 import type { HttpRequest } from "./http-messages.ts";
 
 export type ReadBody =
@@ -11,7 +11,7 @@ export type ReadBody =
 export class RequestBodies {
   readonly #roomBytes: number;
   #heldBytes = 0;
-  /** Who found no room. */
+  /** Who found no space. */
   #waiting: (() => void)[] = [];
 
   constructor(roomBytes: number) {
@@ -72,7 +72,7 @@ export class RequestBodies {
   }
 
   /** Resolves when half of the room is free. */
-  async untilRoom(): Promise<void> {
+  async untilSpace(): Promise<void> {
     if (this.#heldBytes > this.#roomBytes / 2) {
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
     }

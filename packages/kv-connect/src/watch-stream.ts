@@ -2,7 +2,7 @@
 // stops. It is a loop of long polls at this node's replica. A bookmark goes along, so that no frame is older than the one
 // before, whichever replica answers.
 import { setTimeout as delay } from "node:timers/promises";
-import { bookmarkOf, type Consistency, isWatchNews, type Outcome, seenIn, type WatchOperation } from "@kvorum/kv";
+import { bookmarkOf, type Consistency, isWatchChange, type Outcome, seenIn, type WatchOperation } from "@kvorum/kv";
 import type { ClientAudit } from "./client-audit.ts";
 import { type ClientLink, departure } from "./client-link.ts";
 import type { MarkedClient } from "./client-marks.ts";
@@ -15,7 +15,7 @@ import {
   WATCH_FRAMES_IN_FLIGHT_MAX,
   WATCH_POLL_MS,
 } from "./limits.ts";
-import type { Asker, OperationDesk } from "./operation-desk.ts";
+import type { Asker, OperationHandler } from "./operation-handler.ts";
 import type { Door } from "./target.ts";
 
 export interface WatchOptions {
@@ -25,7 +25,7 @@ export interface WatchOptions {
   readonly asker: Asker;
   readonly link: ClientLink;
   readonly writer: ResponseWriter;
-  readonly desk: OperationDesk;
+  readonly operationHandler: OperationHandler;
   /** Before every poll: the database is in use. */
   readonly onPoll: () => void;
   /** null: it cannot be told from others. */
@@ -44,7 +44,7 @@ type ReadOutcome = Extract<Outcome, { readonly kind: "read" }>;
 export async function streamWatch(
   options: WatchOptions,
 ): Promise<Extract<Outcome, { readonly kind: "failed" }> | null> {
-  const { desk, door } = options;
+  const { operationHandler, door } = options;
   const first = await poll(options, { seen: null, consistency: { level: door }, timeoutMs: OPERATION_TIMEOUT_MS });
   if (first.kind === "failed") {
     return first;
@@ -54,7 +54,7 @@ export async function streamWatch(
     stream.start();
     await stream.show(first);
     await follow(options, stream, first);
-    await stream.end(desk);
+    await stream.end(operationHandler);
   }
   return null;
 }
@@ -63,7 +63,9 @@ async function follow(options: WatchOptions, stream: FrameStream, first: ReadOut
   let [seen, bookmark] = [seenIn(first), bookmarkOf(first)];
   while (stream.isOpen) {
     const consistency: Consistency = { level: "session", bookmark };
-    const outcome = await options.desk.untilDraining(poll(options, { seen, consistency, timeoutMs: WATCH_POLL_MS }));
+    const outcome = await options.operationHandler.untilDraining(
+      poll(options, { seen, consistency, timeoutMs: WATCH_POLL_MS }),
+    );
     if (outcome === null || isEnd(outcome)) {
       return;
     }
@@ -72,7 +74,7 @@ async function follow(options: WatchOptions, stream: FrameStream, first: ReadOut
       await delay(REPEAT_PAUSE_MS);
       continue;
     }
-    if (isWatchNews(outcome, { seen })) {
+    if (isWatchChange(outcome, { seen })) {
       await stream.show(outcome);
     } else {
       await stream.pingIfSilent();
@@ -82,12 +84,12 @@ async function follow(options: WatchOptions, stream: FrameStream, first: ReadOut
 }
 
 function poll(
-  { keys, database, asker, desk, onPoll, client, audit }: WatchOptions,
+  { keys, database, asker, operationHandler, onPoll, client, audit }: WatchOptions,
   step: Pick<WatchOperation, "seen" | "consistency" | "timeoutMs">,
 ): Promise<Outcome> {
   onPoll();
   const words = client !== null && audit.isRunning ? { audit: audit.wordsOf(client) } : {};
-  return desk.submit({ kind: "watch", keys, database, ...step, ...words }, asker);
+  return operationHandler.submit({ kind: "watch", keys, database, ...step, ...words }, asker);
 }
 
 /** The client does better to begin anew: with another node, or on the branch that is left. */
@@ -95,7 +97,7 @@ function isEnd(outcome: Outcome): boolean {
   return outcome.kind === "failed" && ["bookmark_lost", "shutting_down", "unauthenticated"].includes(outcome.code);
 }
 
-/** Frames over the client's link, in order, and no more of them under way than the client takes. */
+/** Frames over the client's link, in order, and no more of them in flight than the client takes. */
 class FrameStream {
   readonly #link: ClientLink;
   readonly #writer: ResponseWriter;
@@ -145,8 +147,8 @@ class FrameStream {
   }
 
   /** Behind the last frame; at once if the node stops, for a client that takes nothing would hold it up. */
-  async end(desk: OperationDesk): Promise<void> {
-    await desk.untilDraining(Promise.all(this.#inFlight));
+  async end(operationHandler: OperationHandler): Promise<void> {
+    await operationHandler.untilDraining(Promise.all(this.#inFlight));
     this.#writer.end();
   }
 

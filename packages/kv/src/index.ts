@@ -24,7 +24,12 @@ export {
   STALENESS_MS_MAX,
   SWEEP_ROWS_MAX,
 } from "./limits.ts";
-export { type AuditWords, type ClientSource, type RememberedClient, seenAfter } from "./operations/audit-words.ts";
+export {
+  type AuditMetadata,
+  type ClientSource,
+  type RememberedClient,
+  seenAfter,
+} from "./operations/audit-metadata.ts";
 export type {
   AppliedPosition,
   AtomicWrite,
@@ -68,7 +73,7 @@ export {
 export type { KvEntry, ReadRange } from "./operations/read.ts";
 export { includesSequence, type SequenceRange, SequenceRanges } from "./operations/sequence-ranges.ts";
 export { findTraceContext, isSampled, type TraceContext, traceparentOf } from "./operations/trace-context.ts";
-export { bookmarkOf, isWatchNews, seenIn, type WatchOperation, watchAfter } from "./operations/watch-polls.ts";
+export { bookmarkOf, isWatchChange, seenIn, type WatchOperation, watchAfter } from "./operations/watch-polls.ts";
 export {
   type ClusterState,
   readAppliedState,

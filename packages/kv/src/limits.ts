@@ -61,7 +61,7 @@ export const QUEUE_COUNT_TIMERS_MAX = 10_000;
 /** Characters of a call site and of a client's name in an audit: a path and a line, a word. */
 export const AUDIT_CALL_SITE_LENGTH_MAX = 256;
 export const AUDIT_CLIENT_NAME_LENGTH_MAX = 64;
-/** Ranges of acknowledged commits that a client names with a read: gaps are commits under way or of unknown outcome. */
+/** Ranges of acknowledged commits that a client names with a read: gaps are commits in flight or of unknown outcome. */
 export const AUDIT_SEQUENCE_RANGES_MAX = 32;
 
 /** Widest counts and lengths that the command codec's fields hold. */

@@ -2,8 +2,8 @@
 
 import type { Certificates } from "@kvorum/access";
 import { createLogIndex, type DatacenterId, KvorumError } from "@kvorum/base";
-import { type Figures, medianOf, type PeerTraffic, type ReadAudit } from "@kvorum/figures";
-import type { StaleReadLedger } from "@kvorum/figures/stale-read-ledger";
+import { type Figures, medianOf, type PeerTraffic, type ReadAudit } from "@kvorum/measurements";
+import type { StaleReadLedger } from "@kvorum/measurements/stale-read-ledger";
 import type { LinkMeasurement, LogPosition, MemberAddress, NodeFigures, NodeStatus } from "@kvorum/protocol";
 import { epochsOf, historyIdOf, type Replica, type StateStore } from "@kvorum/replica";
 import type { SlowLogStore } from "@kvorum/storage";

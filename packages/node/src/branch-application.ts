@@ -38,7 +38,7 @@ export interface BranchApplicationParts {
 const CLIENT_ID_HEX_DIGITS = 32;
 
 /**
- * Yields the counts, at first and after each entry; the commands of one entry were under way together and are again.
+ * Yields the counts, at first and after each entry; the commands of one entry were in flight together and are again.
  * @throws KvorumError invalid_argument — there is no such branch
  * @throws KvorumError (transient) — the cluster does not take commits now; to be applied again from the start
  */
@@ -121,7 +121,7 @@ class Application {
     }
   }
 
-  /** Its client went on while this was under way, or before what the log still holds. */
+  /** Its client continued while this was in flight, or before what the log still holds. */
   async #commitRefused(write: AtomicWrite, commitId: CommitId, substitute: CommitId): Promise<Fate> {
     await readUpTo(this.#parts.log, this.#surviving, await newestIndex(this.#parts));
     if (this.#surviving.fateOf(commitId) === "settled") {

@@ -2,10 +2,10 @@
 
 import { type Certificates, guardedGateway } from "@kvorum/access";
 import { createPrng, parseDatacenterId } from "@kvorum/base";
-import { Figures, PeerTraffic, ReadAudit } from "@kvorum/figures";
-import { StaleReadLedger } from "@kvorum/figures/stale-read-ledger";
 import type { Gateway } from "@kvorum/kv";
 import { KvConnect } from "@kvorum/kv-connect";
+import { Figures, PeerTraffic, ReadAudit } from "@kvorum/measurements";
+import { StaleReadLedger } from "@kvorum/measurements/stale-read-ledger";
 import {
   CHECKPOINT_INTERVAL_MS_MIN,
   type Clock,
@@ -60,7 +60,7 @@ import type { Tracing } from "./tracing/tracing.ts";
 export interface RunningNode {
   readonly grpcPort: number;
   readonly httpPort: number;
-  /** Hands over its lead if it has it, refuses new operations, answers those under way, flushes, closes. Bounded by DRAIN_MS_MAX. */
+  /** Hands over its leadership if it has it, refuses new operations, answers those in flight, flushes, closes. Bounded by DRAIN_MS_MAX. */
   stop(): Promise<void>;
 }
 
@@ -96,7 +96,7 @@ export async function startNode(
   const observer = createObserver({ figures, lagMetrics, tracing, logger });
   const reads = new StaleReadLedger((verdict) => {
     for (const listener of [figures, audit, lagMetrics]) {
-      listener.readJudged(verdict);
+      listener.readChecked(verdict);
     }
   });
   const traffic = new PeerTraffic();
@@ -172,7 +172,7 @@ function openReplica(parts: ReplicaParts): Promise<Replica> {
       findPeerVersion,
     },
     observer,
-    witness: reads,
+    readObserver: reads,
     onFatal,
   });
 }
@@ -383,7 +383,7 @@ function openHttp({
   });
 }
 
-/** The lead goes to another and new operations are refused first; then the parts close in the reverse order of their opening, the disk last. */
+/** Leadership goes to another and new operations are refused first; then the parts close in the reverse order of their opening, the disk last. */
 async function stopNode(intakes: readonly { drain(): Promise<void> }[], parts: AsyncDisposableStack): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<void>((resolve) => {

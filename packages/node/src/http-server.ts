@@ -42,7 +42,7 @@ export interface HttpServerOptions {
 
 export interface HttpServer {
   readonly port: number;
-  /** No new connections, no new requests; those under way may end within HTTP_CLOSE_MS_MAX. */
+  /** No new connections, no new requests; those in flight may end within HTTP_CLOSE_MS_MAX. */
   close(): Promise<void>;
 }
 
@@ -117,7 +117,7 @@ class Connections {
   readonly #carriers = new Set<Socket>();
   /** Of HTTP/1.1, within a request. */
   readonly #busy = new Set<Socket>();
-  /** By socket: those of HTTP/2, whose sessions know what is under way. */
+  /** By socket: those of HTTP/2, whose sessions know what is in flight. */
   readonly #sessions = new Map<Socket, ServerHttp2Session>();
 
   constructor(onRequest: HttpServerOptions["onRequest"]) {
@@ -162,7 +162,7 @@ class Connections {
     socket.once("close", () => this.#carriers.delete(socket));
   }
 
-  /** Requests under way go on; an HTTP/2 connection ends behind its last one, and its client is told. */
+  /** Requests in flight go on; an HTTP/2 connection ends behind its last one, and its client is told. */
   closeIdle(): void {
     for (const socket of this.#sockets) {
       const session = this.#sessions.get(socket);

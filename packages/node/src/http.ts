@@ -73,7 +73,7 @@ function healthPage({ health, isReady }: HttpOptions, path: "/healthz" | "/ready
 function createScrape({ metrics, protection }: HttpOptions): (request: HttpRequest) => Promise<Page> {
   let isScraped = false;
   return async ({ headers }) => {
-    const verdict = protection.guard.judge(findBearer(headers.authorization?.toString()), { rights: ["monitor"] });
+    const verdict = protection.guard.authorize(findBearer(headers.authorization?.toString()), { rights: ["monitor"] });
     if (!verdict.ok) {
       return refusalPage(verdict);
     }

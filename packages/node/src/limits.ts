@@ -4,7 +4,7 @@ import { REQUESTS_UNDER_WAY_MAX } from "@kvorum/kv-connect";
 import type { RaftTiming } from "@kvorum/raft";
 import { HAND_OVER_MS_MAX } from "@kvorum/replica";
 
-/** Operations under way get this long to end when the node stops, in ms: the SDK's default timeout is as long. */
+/** Operations in flight get this long to end when the node stops, in ms: the SDK's default timeout is as long. */
 export const DRAIN_MS_MAX = 5_000;
 /** Terminals, npm and container engines each pass a signal on: copies that arrive within this time, in ms, are one request. */
 export const SIGNAL_REPEAT_MS = 500;
@@ -82,7 +82,7 @@ export const HTTP2_OPTIONS = {
  * when half of it is used.
  */
 export const HTTP2_CONNECTION_WINDOW_BYTES = 8 * 1024 * 1024;
-/** Answers under way get this long to leave when the node stops, in ms; what is still open then is cut off. */
+/** Answers in flight get this long to leave when the node stops, in ms; what is still open then is cut off. */
 export const HTTP_CLOSE_MS_MAX = 1_000;
 
 /** Least time between two lines about callers that were turned away, in ms. */

@@ -13,7 +13,7 @@ import { createLogger } from "./logger.ts";
 const STOP_SIGNALS = ["SIGTERM", "SIGINT"] as const;
 
 /**
- * Runs until SIGTERM or SIGINT, or until the command that it belongs to has ended, and stops in order; a second signal ends it at
+ * Runs until SIGTERM or SIGINT, or until the command that it belongs to has ended, and stops gracefully; a second signal ends it at
  * once. A failure is one line on stderr and the exit code of its error (base/errors.ts).
  */
 export async function main(args: readonly string[]): Promise<void> {

@@ -1,4 +1,4 @@
-// A replica's whole state for whoever makes a backup: read from one snapshot in chunks with checksums, while the replica goes on.
+// A replica's whole state for whoever makes a backup: read from one snapshot in chunks with checksums, while the replica continues.
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { createStateMachine } from "@kvorum/kv";

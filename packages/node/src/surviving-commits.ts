@@ -1,4 +1,4 @@
-// What the lineage that goes on has done with the commits of clients since a fork: whether a commit of the branch beside it
+// What the lineage that continues has done with the commits of clients since a fork: whether a commit of the branch beside it
 // was sent again by its client, or can still be.
 //
 // The log is read as the state machine read it: a command whose sequence its client had declared finished by then changed

@@ -1,7 +1,7 @@
 // Replaces the identifiers in keys and paths, so that calls and requests can be grouped: `["note", *]`, `GET /notes/:id`.
 import { hexToBytes } from "@kvorum/base";
-import { commonKeyParts, keyPartText, shortKeyText } from "@kvorum/figures";
 import { decodeLeadingParts, type Key, type KeyPart } from "@kvorum/keyspace";
+import { commonKeyParts, keyPartText, shortKeyText } from "@kvorum/measurements";
 import type { CallEvent } from "./events.ts";
 import { KEY_PATTERNS_MAX } from "./limits.ts";
 

@@ -1,5 +1,5 @@
 // Builds the profile from finished requests: totals per route and finding for the whole run, details of recent requests.
-import { DurationHistogram } from "@kvorum/figures";
+import { DurationHistogram } from "@kvorum/measurements";
 import type { CallEvent, RequestEvent } from "./events.ts";
 import { findingsOf } from "./findings.ts";
 import { FINDINGS_MAX, RECENT_CALLS_MAX, RECENT_REQUESTS_MAX, ROUTES_MAX } from "./limits.ts";

@@ -44,7 +44,7 @@ export interface KvConnection {
   discover(timeoutMs: number): Promise<ClusterView>;
   /** @throws KvorumError unreachable, deadline_exceeded */
   ping(timeoutMs: number): Promise<Pong>;
-  /** Ends what is under way, unary calls with KvorumError closed: nothing of it keeps the process alive. */
+  /** Ends what is in flight, unary calls with KvorumError closed: nothing of it keeps the process alive. */
   close(): void;
 }
 
@@ -107,13 +107,13 @@ export interface NodeStatus {
   readonly isRecovering: boolean;
   /** Of the other regions that this voter has heard of; empty at a learner. */
   readonly rpoExposure: readonly RpoExposure[];
-  /** Eventual reads that it served and that are not judged yet. */
+  /** Eventual reads that it served and that are not checked yet. */
   readonly readsAwaitingVerdict: number;
   /** Eventual reads are held back by up to this much on purpose, in ms; null: the adversary is off. */
   readonly adversaryBoundMs: number | null;
   /** To each other datacenter since its process began; none: an earlier version does not say. */
   readonly sentMessages: readonly SentMessages[];
-  /** It takes no entries until there is room. */
+  /** It takes no entries until there is space. */
   readonly isDiskFull: boolean;
   /** Absent: an emulated datacenter has none, and an earlier version does not say. */
   readonly runtime?: NodeRuntime;
@@ -269,6 +269,6 @@ export interface AdminConnection extends AuditCalls {
     readonly commits: readonly CommitRecord[];
     readonly appliedIndex: number;
   }>;
-  /** Ends what is under way with KvorumError closed: nothing of it keeps the process alive. */
+  /** Ends what is in flight with KvorumError closed: nothing of it keeps the process alive. */
   close(): void;
 }

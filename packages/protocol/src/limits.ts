@@ -62,8 +62,8 @@ export const RECONNECT_MS_MIN = 100;
 export const RECONNECT_MS_MAX = 2_000;
 
 /**
- * What may be under way on one HTTP/2 stream before its receiver has to answer; each end sets it for what it receives. The widest
- * link of the presets has 142 Mb/s at a round trip of 191 ms, so 3.4 MB are under way when it is full, and Node gives window back
+ * What may be in flight on one HTTP/2 stream before its receiver has to answer; each end sets it for what it receives. The widest
+ * link of the presets has 142 Mb/s at a round trip of 191 ms, so 3.4 MB are in flight when it is full, and Node gives window back
  * only when half of it is used: twice that. HTTP/2 begins with 64 KiB, which is 0.3 MB/s at that distance, whatever the link.
  */
 export const STREAM_WINDOW_BYTES = 8 * MEBIBYTE;

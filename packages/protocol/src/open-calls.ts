@@ -1,4 +1,4 @@
-// The calls of one connection that are under way. Closing a channel lets them run on, to their deadlines, and they keep
+// The calls of one connection that are in flight. Closing a channel lets them run on, to their deadlines, and they keep
 // the process alive meanwhile: a connection that is closed cancels them.
 
 /** The part of a gRPC call that ends it. */
@@ -24,7 +24,7 @@ export class OpenCalls {
     this.#calls.delete(call);
   }
 
-  /** Ends every call that is under way; those who started them hear of it as of any cancellation. */
+  /** Ends every call that is in flight; those who started them hear of it as of any cancellation. */
   close(): void {
     this.#closed = true;
     for (const call of this.#calls) {

@@ -2,7 +2,7 @@
 //
 // Frame: u8 version (2) · u8 kind (1 operations) · items until the end. An item: varint request id · operation.
 // Operation: u8 kind, plus 128 if it names a database: then a string · varint timeoutMs · what the kind says. A read's
-//     and a watch's have 64 added if audit words follow it (audit-words-codec.ts).
+//     and a watch's have 64 added if audit words follow it (audit-metadata-codec.ts).
 // Kind: 1 commit: bytes command (the encoding of @kvorum/kv, which names its database itself)
 //     | 2..5 read: the level of its consistency (consistency-codec.ts) · what the level says · varint count · ranges
 //     | 6 watch: u8 level · what it says · varint count · keys · varint count of `seen` plus 1, 0: unknown · stamps
@@ -29,7 +29,7 @@ import {
   type ReadRange,
   traceparentOf,
 } from "@kvorum/kv";
-import { readAuditWords, writeAuditWords } from "./audit-words-codec.ts";
+import { readAuditWords, writeAuditWords } from "./audit-metadata-codec.ts";
 import { levelOfConsistency, readConsistency, writeConsistency } from "./consistency-codec.ts";
 import type { PackedFrame } from "./frame-codec.ts";
 import { readQueueStep, writeQueueStep } from "./queue-codec.ts";

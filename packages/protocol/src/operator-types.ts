@@ -22,7 +22,7 @@ export interface BranchInfo {
   readonly id: string;
   /** The epoch that its entries are of. */
   readonly epoch: Epoch;
-  /** The last index that it has in common with the lineage that goes on. */
+  /** The last index that it has in common with the lineage that continues. */
   readonly forkIndex: LogIndex;
   /** The first entry that the node holds of it: right after the fork, unless its log had been compacted beyond that. */
   readonly firstIndex: LogIndex;
@@ -37,7 +37,7 @@ export interface BranchInfo {
 export interface Fork {
   /** The epoch that ended. */
   readonly epoch: Epoch;
-  /** The last index that the lineage which goes on has of it. */
+  /** The last index that the lineage which continues has of it. */
   readonly forkIndex: LogIndex;
 }
 

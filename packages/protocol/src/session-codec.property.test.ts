@@ -13,7 +13,7 @@ import {
 import { createVersionstamp, singleKeyRange } from "@kvorum/keyspace";
 import {
   type AtomicWrite,
-  type AuditWords,
+  type AuditMetadata,
   type Command,
   type Consistency,
   type EncodedValue,
@@ -108,7 +108,7 @@ const write: fc.Arbitrary<AtomicWrite> = fc
     ...(enqueues.length === 0 ? {} : { enqueues }),
     ...(name === null ? {} : { database: name }),
   }));
-const auditWords: fc.Arbitrary<AuditWords> = fc.record({
+const auditWords: fc.Arbitrary<AuditMetadata> = fc.record({
   clientId: fc.option(clientId),
   clientName: fc.string({ unit: "binary", maxLength: 64 }),
   callSite: fc.string({ maxLength: 256 }),

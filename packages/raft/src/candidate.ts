@@ -32,7 +32,7 @@ export function handleTimeoutNow(state: RaftState, leader: DatacenterId): void {
 }
 
 /**
- * From now on this voter campaigns no more, and its leader is told. One that leads goes on until it has handed over; so does one that
+ * From now on this voter campaigns no more, and its leader is told. One that leads continues until it has handed over; so does one that
  * is being elected: whoever stepped down for it waits for a leader.
  */
 export function leave(state: RaftState): void {

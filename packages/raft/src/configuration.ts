@@ -13,7 +13,7 @@ import { VOTERS_MAX } from "./limits.ts";
 export interface Configuration {
   /** Who votes; in a joint configuration those who will vote when the change is done. */
   readonly voters: readonly DatacenterId[];
-  /** Who voted before, while the change is under way: a majority of them is needed as well. Empty otherwise. */
+  /** Who voted before, while the change is in flight: a majority of them is needed as well. Empty otherwise. */
   readonly outgoing: readonly DatacenterId[];
   /** Who receives the log and has no vote when the change is done. Raft only carries them; leases, claims and the operator look at them. */
   readonly learners: readonly DatacenterId[];

@@ -1,4 +1,4 @@
-// The leader's view of one follower: what it holds, what to send next, how much is under way.
+// The leader's view of one follower: what it holds, what to send next, how much is in flight.
 //
 // `probe`: the logs are not known to agree; one append is out at a time, until it or a heartbeat is answered.
 // `replicate`: they agree up to `matchIndex`; appends are sent ahead of their answers, within a window in bytes.
@@ -86,12 +86,12 @@ export class FollowerProgress {
     return this.#toldCommitIndex;
   }
 
-  /** A message under way carries `commitIndex` to a log that will end at `lastIndex`. */
+  /** A message in flight carries `commitIndex` to a log that will end at `lastIndex`. */
   told(commitIndex: LogIndex, lastIndex: LogIndex): void {
     this.#toldCommitIndex = createLogIndex(Math.max(this.#toldCommitIndex, Math.min(commitIndex, lastIndex)));
   }
 
-  /** An append up to `lastIndex` is under way. `stallAtMs`: when to ask, should no answer come. */
+  /** An append up to `lastIndex` is in flight. `stallAtMs`: when to ask, should no answer come. */
   sent(lastIndex: LogIndex, bytes: number, stallAtMs: InstantMs): void {
     if (this.#state === "probe") {
       this.#isProbeOut = true;

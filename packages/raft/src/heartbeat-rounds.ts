@@ -2,7 +2,7 @@
 // leader still led when it was sent, and so serves the reads that were asked for before (ReadIndex, thesis §6.4).
 //
 // Rounds and read sequences rise over the life of the process and are never used twice, in whatever term. Reads
-// that arrive together share a round; one that has been broadcast takes in no later read: an echo may already be under way,
+// that arrive together share a round; one that has been broadcast takes in no later read: an echo may already be in flight,
 // from before the read was asked for.
 import { assert, createInstantMs, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
 import type { Configuration } from "./configuration.ts";

@@ -38,7 +38,7 @@ export function endTransferTo(role: LeaderRole, follower: DatacenterId): void {
   }
 }
 
-/** The target has not taken over within an election timeout: this leader goes on. */
+/** The target has not taken over within an election timeout: this leader continues. */
 export function giveUpTransferIfLate(state: RaftState, role: LeaderRole): void {
   if (role.transfer !== null && state.now >= role.transfer.giveUpAtMs) {
     role.transfer = null;

@@ -60,4 +60,4 @@ assert(INFLIGHT_BYTES_MAX <= UNCOMMITTED_BYTES_MAX, "a full window must not refu
  * Share of the election timeout that voters wait before the first term: nobody can lead yet, so nobody is disturbed, and a
  * new cluster serves a second earlier. Still long against the few ms of a pre-vote.
  */
-export const FIRST_ELECTION_PATIENCE = 0.2;
+export const FIRST_ELECTION_TIMEOUT_SHARE = 0.2;

@@ -67,7 +67,7 @@ export interface HeartbeatResponse extends Addressed {
   readonly isLeaving: boolean;
 }
 
-/** The leader's log starts after `index`, of `indexTerm`: it can send nothing that goes on from where the follower's ends. */
+/** The leader's log starts after `index`, of `indexTerm`: it can send nothing that continues from where the follower's ends. */
 export interface SnapshotNotice extends Addressed {
   readonly kind: "snapshot_notice";
   readonly index: LogIndex;

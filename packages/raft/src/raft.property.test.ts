@@ -1,4 +1,4 @@
-// Random schedules over three and five voters, and over six datacenters of which some vote, judged after every step. A failure names its seed; to replay it alone:
+// Random schedules over three and five voters, and over six datacenters of which some vote, checked after every step. A failure names its seed; to replay it alone:
 //   KVORUM_SEED=<seed> npx vitest run --project unit packages/raft/src/raft.property.test.ts
 import { expect, test } from "vitest";
 import { runSchedule, type ScheduleResult } from "./testing/random-schedule.ts";
@@ -23,7 +23,7 @@ for (const [idsCount, votersCount] of [
     if (process.env.KVORUM_SEED !== undefined) {
       return;
     }
-    // A schedule in which nothing happens would judge nothing.
+    // A schedule in which nothing happens would check nothing.
     expect(sum((result) => result.committedCount)).toBeGreaterThan(15 * seeds.length);
     expect(sum((result) => result.leadersCount)).toBeGreaterThan(seeds.length);
     expect(sum((result) => result.readsConfirmed)).toBeGreaterThan(2 * seeds.length);

@@ -96,7 +96,7 @@ function appendConfiguration(
   return entry;
 }
 
-/** A leader that manages a cluster it is no part of has done its last duty (thesis §4.2.2); the voter that is furthest goes on at once. */
+/** A leader that manages a cluster it is no part of has done its last duty (thesis §4.2.2); the voter that is furthest continues at once. */
 function stepDownRemoved(state: RaftState, role: LeaderRole): void {
   broadcastHeartbeat(state, role);
   const matchOf = (voter: DatacenterId): number => role.progress.get(voter)?.matchIndex ?? 0;

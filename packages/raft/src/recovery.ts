@@ -217,7 +217,7 @@ function catchUp(state: RaftState, asking: Asking): void {
   spendVotes(state, asking);
   const { log, term, persistence } = state;
   const answers = [...asking.answers.values()];
-  // One that answered as a follower in this term may have led it before, and messages of that time may still be under way.
+  // One that answered as a follower in this term may have led it before, and messages of that time may still be in flight.
   const mayLead = answers.filter(
     (answer) => answer.term < term || answer.role === "leader" || answer.role === "candidate",
   );

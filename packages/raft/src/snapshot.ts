@@ -1,4 +1,4 @@
-// The follower's side of a snapshot: raft says that a state is wanted, the driver fetches and installs it, raft goes on from there.
+// The follower's side of a snapshot: raft says that a state is wanted, the driver fetches and installs it, raft continues from there.
 import { assert } from "@kvorum/base";
 import type { Configuration } from "./configuration.ts";
 import { acknowledge, becomeFollower } from "./follower.ts";
@@ -21,7 +21,7 @@ export function handleSnapshotNotice(state: RaftState, message: SnapshotNotice):
   }
 }
 
-/** Whether a state at `base` is ahead of this log, and no write is under way that would be lost with it. */
+/** Whether a state at `base` is ahead of this log, and no write is in flight that would be lost with it. */
 export function isSnapshotAcceptable(state: RaftState, base: LogBase): boolean {
   return isAhead(state, base) && state.log.termAt(base.index) !== base.term;
 }

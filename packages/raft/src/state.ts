@@ -13,7 +13,7 @@ import { type Configuration, isVoter, votersOf } from "./configuration.ts";
 import type { ConfigurationAt, ConfigurationHistory } from "./configuration-history.ts";
 import type { Entry } from "./entry.ts";
 import { HeartbeatRounds } from "./heartbeat-rounds.ts";
-import { FIRST_ELECTION_PATIENCE } from "./limits.ts";
+import { FIRST_ELECTION_TIMEOUT_SHARE } from "./limits.ts";
 import type { RaftMessage } from "./message.ts";
 import type { RaftTiming, ReadConfirmation } from "./options.ts";
 import { Outbox } from "./outbox.ts";
@@ -102,7 +102,7 @@ export class RaftState {
 
   /** A fresh random deadline (Raft §5.2). Before the first term there is no leader to be patient with. */
   drawElectionAtMs(): InstantMs {
-    const patience = this.term === 0 ? FIRST_ELECTION_PATIENCE : 1;
+    const patience = this.term === 0 ? FIRST_ELECTION_TIMEOUT_SHARE : 1;
     return addMs(this.now, this.timing.electionTimeoutMs * patience * (1 + this.#random.float()));
   }
 

@@ -12,7 +12,7 @@ export {
   SNAPSHOT_CHUNK_BYTES,
 } from "./limits.ts";
 export { epochsOf, historyIdOf } from "./log/lineage.ts";
-export type { EntryStep, EntryWrites, ReadWitness, ReplicaObserver, ServedRead } from "./observer.ts";
+export type { EntryStep, EntryWrites, ReadObserver, ReplicaObserver, ServedRead } from "./observer.ts";
 export type { ControlRequest, ControlResult } from "./operator/control.ts";
 export type { KeyAtFork } from "./operator/lost-commits.ts";
 export {
@@ -32,7 +32,7 @@ export {
 export { type CatchUpStatus, type Divergence, isReadyForClients, type ReplicaStatus } from "./operator/status.ts";
 export type { Branch, BranchStore } from "./ports/branch-store.ts";
 export type { CancelTimer, Clock } from "./ports/clock.ts";
-export { type DiskRoom, isLackOfRoom, lackOfRoom } from "./ports/disk-room.ts";
+export { type DiskCapacity, isOutOfSpace, outOfSpace } from "./ports/disk-capacity.ts";
 export type { LineageRecord, LogAppend, LogStore } from "./ports/log-store.ts";
 export type {
   Announcement,

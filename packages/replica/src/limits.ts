@@ -16,17 +16,17 @@ export const REQUESTS_OPEN_BYTES_MAX = 128 * 1024 * 1024;
 export const COMMANDS_QUEUED_BYTES_MAX = 64 * 1024 * 1024;
 /** Frames applied in one state transaction: about 5 ms of apply, so that heartbeats are never late by it. */
 export const APPLY_BATCH_BYTES_MAX = 1024 * 1024;
-/** Bytes that a leader has proposed and not applied, from which on a turn applies several batches: a follower's window. */
+/** Bytes that a leader has proposed and not applied, from which on an iteration applies several batches: a follower's window. */
 export const APPLY_BACKLOG_BYTES = 8 * 1024 * 1024;
 /** For how long it does, in ms: two heartbeats, far from an election. Meanwhile new writes wait in their sockets. */
 export const APPLY_BACKLOG_MS_MAX = 200;
-/** Bytes of answers of one kind after which a turn leaves further reads to the next: a few ms to read and to encode. */
+/** Bytes of answers of one kind after which an iteration leaves further reads to the next: a few ms to read and to encode. */
 export const TURN_ANSWERS_BYTES_MAX = 4 * 1024 * 1024;
 /** What an entry of an answer takes in memory beside its key and value, in bytes, about. */
 export const ANSWER_ENTRY_BYTES = 128;
 /** How often unanswered operations are looked through for deadlines and resends, in ms. Deadlines are late by at most this. */
 export const REQUEST_SWEEP_INTERVAL_MS = 50;
-/** A forwarded operation without an answer is asked after this often, in ms: above the longest round trip of the matrix (0.4 s) with room. */
+/** A forwarded operation without an answer is asked after this often, in ms: above the longest round trip of the matrix (0.4 s) with space. */
 export const FORWARD_QUIET_MS_MAX = 1_500;
 /**
  * A session's read waits this long, in ms, for its bookmark to be applied before it goes to the leader: a replica that keeps up
@@ -166,7 +166,7 @@ export const VOTE_REQUEST_HELD_MS_MAX = 1_000;
 export const SNAPSHOT_CHUNK_BYTES = 256 * 1024;
 /** Chunks on their way to one receiver, 4 MiB: 142 Mb/s at 191 ms is 3.4 MB; more would only queue before the log. */
 export const SNAPSHOT_WINDOW_CHUNKS = 16;
-/** Chunks that a source reads in one turn: 1 MiB as in apply, so that heartbeats are never late by it. */
+/** Chunks that a source reads in one iteration: 1 MiB as in apply, so that heartbeats are never late by it. */
 export const SNAPSHOT_TURN_CHUNKS_MAX = 4;
 /** Pulls that wait at a source; past it they are dropped, and their receivers pull again. */
 export const SNAPSHOT_PULLS_QUEUED_MAX = 16 * SNAPSHOT_WINDOW_CHUNKS;
@@ -210,8 +210,8 @@ assert(SNAPSHOT_SOURCE_SILENCE_MS_MAX < SNAPSHOT_IDLE_MS_MAX, "a source waits lo
 assert(SNAPSHOT_CHUNK_SILENCE_MS_MAX * 3 <= SNAPSHOT_SOURCE_SILENCE_MS_MAX, "a silent source was asked several times");
 /** A claim that has not got its promises after this, and the lease, in ms, is given up. */
 export const EPOCH_CLAIM_MS_MAX = 15_000;
-/** One datacenter is told the cluster's news at most this often, in ms, however often it shows that it has missed them. */
-export const NEWS_REPEAT_MS_MIN = 200;
+/** One datacenter is sent an announcement at most this often, in ms, however often it shows that it is behind. */
+export const ANNOUNCEMENT_REPEAT_MS_MIN = 200;
 /** A follower whose leader's log does not reach back asks for a snapshot this often, in ms, until one is offered. */
 export const SNAPSHOT_ASK_INTERVAL_MS = 500;
 /** An operator's request that is not done after this, in ms, is answered with a failure; what it began may still be done. */
@@ -227,7 +227,7 @@ export const REGION_LEASE_ACQUIRE_MS_MAX = 2_000;
 export const SILENT_ELECTION_TIMEOUTS = 2;
 /** A blank voter that hears of other blank voters only, a majority of them, waits this long, in ms, for the other datacenters. */
 export const BLANK_START_GRACE_MS = 2_000;
-/** A new epoch is announced to learners this long after its voters, in ms (cluster-news.ts, tellVoters). */
+/** A new epoch is announced to learners this long after its voters, in ms (announcements.ts, tellVoters). */
 export const ANNOUNCEMENT_DELAY_MS = 1_000;
 /** Questions whose answers a replica still takes: a source, one on trial, and the latest of those that it asks around with. */
 export const QUESTIONS_OPEN_MAX = 16;
@@ -238,7 +238,7 @@ export const DISK_FULL_REPEAT_MS = 100;
 export const DISK_FULL_BELIEVED_MS = 1_000;
 /** Writes of one term that a follower takes from the reserve of its disk, in bytes: one of the largest value, or hundreds of small ones. */
 export const APPEND_RATION_BYTES = 96 * 1024;
-/** A checkpoint that found no room is tried again after this, in ms: finding that out costs one look at the disk. */
+/** A checkpoint that found no space is tried again after this, in ms: finding that out costs one look at the disk. */
 export const CHECKPOINT_RETRY_MS = 1_000;
 
 /** No replica of the same history lags by more entries than this: 50 days at 1,000 a second. A restore skips about 2^41. */

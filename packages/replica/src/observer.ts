@@ -1,6 +1,6 @@
 // What a replica tells about itself: measurements, by the names of docs/reference/measurements.md, and events for the log.
 import type { InstantMs, LogIndex, Region } from "@kvorum/base";
-import type { AppliedEntry, AppliedPosition, AuditWords, ClientSource, Consistency, ReadRange } from "@kvorum/kv";
+import type { AppliedEntry, AppliedPosition, AuditMetadata, ClientSource, Consistency, ReadRange } from "@kvorum/kv";
 import type { ReplicaEventName } from "./replica-events.ts";
 
 /** A read as it was served, of any level but strong: what its verdict is about. */
@@ -18,7 +18,7 @@ export interface ServedRead {
   /** What it really covered: cut at the last key if a limit was reached. */
   readonly ranges: readonly ReadRange[];
   /** What the client said of itself; null: nothing. */
-  readonly audit: AuditWords | null;
+  readonly audit: AuditMetadata | null;
 }
 
 /** What an applied entry changed. */
@@ -28,7 +28,7 @@ export interface EntryWrites
 }
 
 /** Hears what it takes to say afterwards how stale a read was; on the replica's own turn, as an observer. */
-export interface ReadWitness {
+export interface ReadObserver {
   /**
    * A read was answered; readAtMs never decreases from call to call.
    * @param missed entries that were applied before the read, in log order, and that it was not shown

@@ -3,7 +3,7 @@ import type { Prng } from "@kvorum/base";
 import type { RaftOptions, RaftTiming } from "@kvorum/raft";
 import type { FindPeerVersion } from "./cluster/cluster-version.ts";
 import type { Placement } from "./cluster/placement.ts";
-import type { ReadWitness, ReplicaObserver } from "./observer.ts";
+import type { ReadObserver, ReplicaObserver } from "./observer.ts";
 import type { BranchStore } from "./ports/branch-store.ts";
 import type { Clock } from "./ports/clock.ts";
 import type { LogStore } from "./ports/log-store.ts";
@@ -43,7 +43,7 @@ export interface ReplicaOptions {
   readonly ports: ReplicaPorts;
   readonly observer: ReplicaObserver;
   /** Default: nobody wants to know how stale reads were. */
-  readonly witness?: ReadWitness;
+  readonly readObserver?: ReadObserver;
   /** A disk failed or an invariant broke: the process must stop, nothing may be acknowledged any more. */
   readonly onFatal: (error: unknown) => void;
 }

@@ -4,21 +4,28 @@ import { Applier } from "./apply/applier.ts";
 import { Compactor } from "./apply/compactor.ts";
 import { VisibleEntries } from "./apply/visible-entries.ts";
 import { Activity } from "./cluster/activity.ts";
-import { ClusterNews } from "./cluster/cluster-news.ts";
+import { Announcements } from "./cluster/announcements.ts";
 import { ClusterVersion, PROTOCOL_VERSION } from "./cluster/cluster-version.ts";
+import type { Membership } from "./cluster/membership.ts";
 import { OpenQuestions } from "./cluster/open-questions.ts";
 import { Participation } from "./cluster/participation.ts";
 import { RpoLedger } from "./cluster/rpo-ledger.ts";
-import type { Standing } from "./cluster/standing.ts";
-import { EpochDesk } from "./failover/epoch-desk.ts";
+import { EpochCoordinator } from "./failover/epoch-coordinator.ts";
 import { LeaderlessProbe } from "./failover/leaderless-probe.ts";
 import { CommitTimes } from "./log/commit-times.ts";
 import { SerialLog } from "./log/serial-log.ts";
-import { ControlDesk } from "./operator/control-desk.ts";
-import { ENDLESS_ROOM, isLackOfRoom } from "./ports/disk-room.ts";
+import { FullDiskHandler } from "./loop/full-disk-handler.ts";
+import { GracefulShutdown } from "./loop/graceful-shutdown.ts";
+import { LeaderWork } from "./loop/leader-work.ts";
+import { LeadershipWatch } from "./loop/leadership-watch.ts";
+import { LinkProbe } from "./loop/link-probe.ts";
+import { PeerHeartbeats } from "./loop/peer-heartbeats.ts";
+import { RoleMessages } from "./loop/role-messages.ts";
+import { ControlHandler } from "./operator/control-handler.ts";
+import { isOutOfSpace, UNLIMITED_CAPACITY } from "./ports/disk-capacity.ts";
 import { SourceLine } from "./pulling/source-line.ts";
 import type { ReplicaOptions } from "./replica-options.ts";
-import { GuestOperations } from "./requests/guest-operations.ts";
+import { ForwardedOperations } from "./requests/forwarded-operations.ts";
 import { ReadServer } from "./requests/read-server.ts";
 import { type LeaderView, Router } from "./requests/router.ts";
 import { type RoleChange, Roles, type RolesOptions } from "./roles/roles.ts";
@@ -28,34 +35,27 @@ import { DivergenceAlarm } from "./shipping/divergence-alarm.ts";
 import { Shipping } from "./shipping/shipping.ts";
 import { SourcePlan } from "./shipping/source-plan.ts";
 import { Adversary } from "./staleness/adversary.ts";
-import { DiskDesk } from "./turn/disk-desk.ts";
-import { LeaderWork } from "./turn/leader-work.ts";
-import { LeadershipWatch } from "./turn/leadership-watch.ts";
-import { LinkProbe } from "./turn/link-probe.ts";
-import { OrderlyStop } from "./turn/orderly-stop.ts";
-import { PeerHeartbeats } from "./turn/peer-heartbeats.ts";
-import { RoleMail } from "./turn/role-mail.ts";
 
 /** What the parts ask of the loop. */
 export interface LoopHooks {
-  readonly requestTurn: () => void;
+  readonly requestIteration: () => void;
   readonly leaderView: (now: InstantMs) => LeaderView;
 }
 
 export interface ReplicaParts {
-  readonly standing: Standing;
+  readonly membership: Membership;
   readonly applier: Applier;
   readonly commitTimes: CommitTimes;
   readonly rpo: RpoLedger;
   readonly adversary: Adversary;
   readonly readServer: ReadServer;
   readonly router: Router;
-  readonly guests: GuestOperations;
-  readonly news: ClusterNews;
+  readonly forwarded: ForwardedOperations;
+  readonly announcements: Announcements;
   readonly alarm: DivergenceAlarm;
   readonly ages: AgeProofs;
-  readonly epochs: EpochDesk;
-  readonly controls: ControlDesk;
+  readonly epochs: EpochCoordinator;
+  readonly controls: ControlHandler;
   readonly catchUp: CatchUp;
   readonly compactor: Compactor;
   readonly leaderless: LeaderlessProbe;
@@ -65,16 +65,16 @@ export interface ReplicaParts {
   readonly roles: Roles;
   readonly participation: Participation;
   readonly visible: VisibleEntries;
-  readonly mail: RoleMail;
+  readonly messages: RoleMessages;
   readonly work: LeaderWork;
-  readonly ending: OrderlyStop;
-  readonly disk: DiskDesk;
+  readonly ending: GracefulShutdown;
+  readonly disk: FullDiskHandler;
   readonly activity: Activity;
   readonly heartbeats: PeerHeartbeats;
 }
 
-export function createReplicaParts(options: ReplicaOptions, standing: Standing, hooks: LoopHooks): ReplicaParts {
-  const { placement, settings, ports, observer, witness = null } = options;
+export function createReplicaParts(options: ReplicaOptions, membership: Membership, hooks: LoopHooks): ReplicaParts {
+  const { placement, settings, ports, observer, readObserver = null } = options;
   const { clock, state, transport } = ports;
   const now = clock.now();
   const self = placement.datacenter;
@@ -83,60 +83,65 @@ export function createReplicaParts(options: ReplicaOptions, standing: Standing, 
   const shared = {
     clusterVersion,
     ...ports,
-    standing,
+    membership,
     writes: new SerialLog(ports.log),
     commitTimes,
-    rpo: new RpoLedger({ standing, commitTimes, region: placement.region }),
+    rpo: new RpoLedger({ membership, commitTimes, region: placement.region }),
     applier: new Applier(state),
-    witness,
+    readObserver,
     adversary: new Adversary(),
     activity: new Activity(),
-    guests: new GuestOperations(transport),
+    forwarded: new ForwardedOperations(transport),
     router: new Router({ ...settings, transport, clusterVersion, now }),
     observer,
     questions: new OpenQuestions(now),
     line: new SourceLine(),
-    onPersisted: hooks.requestTurn,
-    // A write that waited for room is given up when the replica stops.
+    onPersisted: hooks.requestIteration,
+    // A write that waited for space is given up when the replica stops.
     onFatal: (error: unknown): void =>
-      desks.ending.isStopped && isLackOfRoom(error) ? undefined : options.onFatal(error),
-    room: state.room ?? ENDLESS_ROOM,
+      handlers.ending.isStopped && isOutOfSpace(error) ? undefined : options.onFatal(error),
+    capacity: state.capacity ?? UNLIMITED_CAPACITY,
     now,
     self,
     want: (change: RoleChange): boolean => roles.want(change),
     roles: (): Roles => roles,
   };
-  const news = new ClusterNews({ ...shared, ...ports });
+  const announcements = new Announcements({ ...shared, ...ports });
   const alarm = new DivergenceAlarm({ ...shared, applied: shared.applier.digest });
-  const epochs = new EpochDesk({ ...shared, news, self: placement, regionLeaseMs: settings.regionLeaseMs });
-  const desks = {
-    news,
+  const epochs = new EpochCoordinator({
+    ...shared,
+    announcements,
+    self: placement,
+    regionLeaseMs: settings.regionLeaseMs,
+  });
+  const handlers = {
+    announcements,
     alarm,
     epochs,
     ages: new AgeProofs({ ...shared, epochs: () => epochs }),
     catchUp: new CatchUp(shared),
-    leaderless: new LeaderlessProbe({ ...shared, news }),
+    leaderless: new LeaderlessProbe({ ...shared, announcements }),
     leadership: new LeadershipWatch({ ...shared, epochs }),
-    compactor: new Compactor({ ...settings, ...shared, onDone: hooks.requestTurn }),
-    ending: new OrderlyStop(shared),
-    disk: new DiskDesk({ ...shared, ...hooks }),
+    compactor: new Compactor({ ...settings, ...shared, onDone: hooks.requestIteration }),
+    ending: new GracefulShutdown(shared),
+    disk: new FullDiskHandler({ ...shared, ...hooks }),
   };
-  const participation = new Participation({ ...shared, ...desks });
-  const sources = new SourcePlan({ ...shared, ...desks });
-  const shipping = new Shipping({ ...settings, ...shared, ...desks, participation });
-  const parts = { ...shared, ...desks, participation, sources, shipping };
+  const participation = new Participation({ ...shared, ...handlers });
+  const sources = new SourcePlan({ ...shared, ...handlers });
+  const shipping = new Shipping({ ...settings, ...shared, ...handlers, participation });
+  const parts = { ...shared, ...handlers, participation, sources, shipping };
   const roles: Roles = new Roles({ ...options, ...parts, reads: settings.reads, ...roleHooks(parts, () => visible) });
-  const visible: VisibleEntries = new VisibleEntries({ ...shared, ...desks, leaderView: hooks.leaderView });
+  const visible: VisibleEntries = new VisibleEntries({ ...shared, ...handlers, leaderView: hooks.leaderView });
   return {
     ...parts,
     roles,
     visible,
     readServer: new ReadServer({ ...shared, ...placement }),
-    controls: new ControlDesk({ self, standing, epochs }),
+    controls: new ControlHandler({ self, membership, epochs }),
     heartbeats: new PeerHeartbeats({ ...parts, roles }),
     probe: new LinkProbe(clock, transport),
     work: new LeaderWork(parts),
-    mail: new RoleMail({ ...parts, roles, appliedIndex: () => shared.applier.appliedIndex }),
+    messages: new RoleMessages({ ...parts, roles, appliedIndex: () => shared.applier.appliedIndex }),
   };
 }
 
@@ -157,13 +162,13 @@ type RoleHooks = Pick<
 
 type HookParts = Pick<
   ReplicaParts,
-  "standing" | "applier" | "adversary" | "alarm" | "ages" | "epochs" | "catchUp" | "compactor" | "shipping"
+  "membership" | "applier" | "adversary" | "alarm" | "ages" | "epochs" | "catchUp" | "compactor" | "shipping"
 > &
   Pick<ReplicaOptions["ports"], "log" | "clock"> & { readonly sources: SourcePlan; readonly questions: OpenQuestions };
 
 /** What a role needs of the other parts, and what they must hear when it changes. */
 function roleHooks(parts: HookParts, visible: () => VisibleEntries): RoleHooks {
-  const { log, clock, standing, applier, adversary, alarm, ages, epochs, catchUp, compactor, sources, shipping } =
+  const { log, clock, membership, applier, adversary, alarm, ages, epochs, catchUp, compactor, sources, shipping } =
     parts;
   return {
     sources: (leader) => sources.list(leader),
@@ -177,7 +182,7 @@ function roleHooks(parts: HookParts, visible: () => VisibleEntries): RoleHooks {
     onStateReplaced: () => {
       applier.reload();
       adversary.stateReplaced();
-      standing.learn(applier.cluster);
+      membership.learn(applier.cluster);
       alarm.reset(applier.digest);
       ages.reset();
       compactor.stateReplaced(log.base.index, clock.now());

@@ -1,11 +1,10 @@
-// One replica: raft or shipping, apply, reads and routing, driven by one loop over the ports.
+// One replica: Raft or log shipping, apply, reads and routing, driven by one loop over the ports.
 //
-// Whatever arrives (messages, operations, finished disk writes, timers) only leaves a note and asks for a turn. A turn
-// takes in all of it at once, so that work that arrives together is done together: one entry, one flush, one snapshot.
-// The replica knows no clock, disk or network but its ports; production and the simulator run this same code.
+// Inputs (messages, operations, completed disk writes, timers) are queued and processed in one batch per loop iteration, so work that
+// arrives together shares one entry, one flush and one snapshot. Clock, disks and network are ports: production and the simulator run
+// this same code.
 //
-// What a replica is changes while it runs (roles.ts): a learner becomes a voter, a voter of a lost epoch rejoins as a learner, a
-// state that lags too far is replaced. While such a change runs the loop keeps its hands off log and state.
+// A replica changes its role while it runs (roles.ts). During such a change the loop touches neither log nor state.
 import {
   addMs,
   assert,
@@ -19,11 +18,12 @@ import {
 import { type ClientContext, createStateMachine, type Gateway, type Operation, type Outcome } from "@kvorum/kv";
 import { type CommitRecord, commitRecordsBetween } from "./apply/commit-records.ts";
 import { freshnessAgeMs } from "./cluster/freshness.ts";
-import { Standing } from "./cluster/standing.ts";
-import type { DeskView } from "./failover/epoch-desk.ts";
+import { Membership } from "./cluster/membership.ts";
+import type { EpochView } from "./failover/epoch-coordinator.ts";
 import { SHIP_HEARTBEAT_INTERVAL_MS } from "./limits.ts";
 import { isMarkedLost } from "./log/hard-state.ts";
 import { checkBookmark, epochAt } from "./log/lineage.ts";
+import { WakeTimer } from "./loop/wake-timer.ts";
 import type { ControlRequest, ControlResult } from "./operator/control.ts";
 import { describeReplica, type ReplicaStatus } from "./operator/status.ts";
 import type { BranchStore } from "./ports/branch-store.ts";
@@ -38,7 +38,6 @@ import type { LearnerRole } from "./roles/learner-role.ts";
 import { baseOf, prepareStores } from "./roles/prepare-stores.ts";
 import { startsAsVoter } from "./roles/roles.ts";
 import type { VoterRole } from "./roles/voter-role.ts";
-import { WakeTimer } from "./turn/wake-timer.ts";
 
 interface Received {
   readonly from: DatacenterId;
@@ -52,7 +51,7 @@ export class Replica implements Gateway {
   readonly #timer: WakeTimer;
   #inbox: Received[] = [];
   #submitted: Request[] = [];
-  #turnIsDue = false;
+  #isIterationDue = false;
 
   /**
    * Starts a replica on its stores, after what a crash left half-done there has been finished.
@@ -61,29 +60,29 @@ export class Replica implements Gateway {
   static async open(options: ReplicaOptions): Promise<Replica> {
     const { log, state } = options.ports;
     await prepareStores(options.ports);
-    const standing = new Standing(options.placement, state.read(createStateMachine).cluster, log);
+    const membership = new Membership(options.placement, state.read(createStateMachine).cluster, log);
     const appliedIndex = baseOf(state).index;
     const self = options.placement.datacenter;
     const isMarked = isMarkedLost(log.hardState);
     const committedIndex = isMarked ? appliedIndex : Math.max(appliedIndex, log.hardState.commitIndex);
-    if (committedIndex < log.lastIndex && !startsAsVoter({ self, standing, log, appliedIndex: () => appliedIndex })) {
+    if (committedIndex < log.lastIndex && !startsAsVoter({ self, membership, log, appliedIndex: () => appliedIndex })) {
       // It was about to become a voter: what it has beyond that may never be committed.
       await log.append({ hardState: undefined, entries: [], truncateAfter: createLogIndex(committedIndex) });
     }
-    return new Replica(options, standing);
+    return new Replica(options, membership);
   }
 
-  private constructor(options: ReplicaOptions, standing: Standing) {
+  private constructor(options: ReplicaOptions, membership: Membership) {
     const { clock, transport } = options.ports;
     this.#options = options;
     this.#clock = clock;
-    this.#parts = createReplicaParts(options, standing, {
-      requestTurn: () => this.#requestTurn(),
+    this.#parts = createReplicaParts(options, membership, {
+      requestIteration: () => this.#requestIteration(),
       leaderView: (now) => this.#leaderView(now),
     });
-    this.#timer = new WakeTimer(clock, () => this.#requestTurn());
+    this.#timer = new WakeTimer(clock, () => this.#requestIteration());
     transport.onMessage((from, message) => this.#receive(from, message));
-    this.#requestTurn();
+    this.#requestIteration();
   }
 
   /** Any operation from any client; answered exactly once, at the latest at its timeout. Precondition: validated at the edge. */
@@ -98,7 +97,7 @@ export class Replica implements Gateway {
    */
   control(request: ControlRequest): Promise<ControlResult> {
     const done = this.#parts.controls.submit(request, this.#clock.now());
-    this.#requestTurn();
+    this.#requestIteration();
     return done;
   }
 
@@ -113,7 +112,7 @@ export class Replica implements Gateway {
     return {
       ...describeReplica({
         placement: this.#options.placement,
-        standing: this.#parts.standing,
+        membership: this.#parts.membership,
         role: this.#role,
         log,
         applied: this.#parts.applier.position,
@@ -137,7 +136,7 @@ export class Replica implements Gateway {
    */
   configureAdversary(boundMs: number | null): void {
     this.#parts.adversary.configure(boundMs);
-    this.#requestTurn();
+    this.#requestIteration();
   }
 
   /** Round trips in ms to another datacenter through the real data path; fewer than asked when time runs out. */
@@ -174,11 +173,11 @@ export class Replica implements Gateway {
    */
   drain(): Promise<void> {
     const drained = this.#parts.ending.begin(this.#clock.now());
-    this.#requestTurn();
+    this.#requestIteration();
     return drained;
   }
 
-  /** Stops for good: no turn runs after this. */
+  /** Stops for good: no iteration runs after this. */
   stop(): void {
     this.#parts.ending.stop();
     this.#timer.cancel();
@@ -202,7 +201,7 @@ export class Replica implements Gateway {
       return;
     }
     this.#submitted.push(request);
-    this.#requestTurn();
+    this.#requestIteration();
   }
 
   #receive(from: DatacenterId, message: PeerMessage | MessagePart): void {
@@ -212,20 +211,20 @@ export class Replica implements Gateway {
       this.#parts.probe.returned(from, message.pingId);
     } else {
       this.#inbox.push({ from, message });
-      this.#requestTurn();
+      this.#requestIteration();
     }
   }
 
-  #requestTurn(): void {
-    if (!this.#turnIsDue) {
-      this.#turnIsDue = true;
-      this.#clock.callSoon(() => this.#turn());
+  #requestIteration(): void {
+    if (!this.#isIterationDue) {
+      this.#isIterationDue = true;
+      this.#clock.callSoon(() => this.#iterate());
     }
   }
 
   /** The loop: drain inputs, step, persist and send, apply, reply, ship. */
-  #turn(): void {
-    this.#turnIsDue = false;
+  #iterate(): void {
+    this.#isIterationDue = false;
     if (this.#parts.ending.isStopped || this.#parts.alarm.divergence !== null) {
       return;
     }
@@ -237,22 +236,22 @@ export class Replica implements Gateway {
         this.#parts.ending.handOver(this.#parts.participation.hasTime ? this.#role : null, now);
       }
       if (!this.#parts.roles.isRunning) {
-        this.#parts.mail.takeHeld(now);
+        this.#parts.messages.takeHeld(now);
         this.#tickRole(now);
         this.#takeSubmitted(now);
-        this.#turnRole(now);
+        this.#processRole(now);
         if (this.#parts.visible.advance(this.#role)) {
-          this.#requestTurn();
+          this.#requestIteration();
         }
         this.#serveReads();
         this.#parts.shipping.pump(now);
-        this.#tickDesks(now);
+        this.#tickHousekeeping(now);
         this.#parts.roles.pursue();
       }
       this.#parts.router.sweep(this.#leaderView(now), now);
       this.#parts.leadership.look(this.#role, now);
       this.#parts.disk.tick();
-      this.#finishTurn(now);
+      this.#finishIteration(now);
     } catch (error) {
       this.stop();
       this.#options.onFatal(error);
@@ -272,7 +271,7 @@ export class Replica implements Gateway {
       } else if (message.kind === "forward_request" || message.kind === "forward_inquiry") {
         this.#inbox.push({ from, message });
       } else if (message.kind === "raft") {
-        this.#parts.mail.hold(from, message, now);
+        this.#parts.messages.hold(from, message, now);
       }
     }
   }
@@ -280,11 +279,11 @@ export class Replica implements Gateway {
   #dispatch(from: DatacenterId, message: Received["message"], now: InstantMs): void {
     switch (message.kind) {
       case "part":
-        this.#parts.mail.partOfMessage(from, message, now);
+        this.#parts.messages.partOfMessage(from, message, now);
         break;
       case "raft":
       case "commit_times":
-        this.#parts.mail.fromVoter(from, message, now);
+        this.#parts.messages.fromVoter(from, message, now);
         break;
       case "lease_request":
       case "lease_grant":
@@ -292,16 +291,16 @@ export class Replica implements Gateway {
       case "epoch_promise":
       case "epoch_refused":
       case "epoch_notice":
-        this.#parts.epochs.receive(from, message, this.#deskView(now));
+        this.#parts.epochs.receive(from, message, this.#epochView(now));
         break;
       case "heartbeat":
-        this.#parts.heartbeats.receive(from, message, this.#deskView(now));
+        this.#parts.heartbeats.receive(from, message, this.#epochView(now));
         break;
       case "ship_entries":
       case "ship_refused":
       case "ship_diverged":
       case "snapshot_offer":
-        this.#parts.mail.fromSource(from, message, now);
+        this.#parts.messages.fromSource(from, message, now);
         break;
       case "ship_pull":
       case "ship_credit":
@@ -315,13 +314,13 @@ export class Replica implements Gateway {
         this.#parts.catchUp.receive(from, message, now);
         break;
       case "forward_request":
-        this.#submit(this.#parts.guests.take(from, message));
+        this.#submit(this.#parts.forwarded.take(from, message));
         break;
       case "forward_response":
         this.#parts.router.forwardReturned(message.requestId, message.outcome, this.#leaderView(now), now);
         break;
       case "forward_inquiry":
-        this.#parts.guests.inquired(from, message.requestId);
+        this.#parts.forwarded.inquired(from, message.requestId);
         break;
       case "forward_missing":
         this.#parts.router.forwardMissing(message.requestId, this.#leaderView(now), now);
@@ -350,10 +349,10 @@ export class Replica implements Gateway {
     }
   }
 
-  #turnRole(now: InstantMs): void {
+  #processRole(now: InstantMs): void {
     const role = this.#role;
     if (role.kind === "learner") {
-      role.turn();
+      role.process();
       return;
     }
     const view = this.#leaderView(now);
@@ -361,7 +360,7 @@ export class Replica implements Gateway {
       this.#parts.work.propose(role, view, now);
       this.#parts.router.confirmReads(() => role.readIndex(now), view, now);
     }
-    const { confirmed, abandoned, snapshotFrom } = role.turn(now);
+    const { confirmed, abandoned, snapshotFrom } = role.process(now);
     this.#parts.router.readsConfirmed(confirmed, abandoned, this.#leaderView(now), now);
     if (snapshotFrom !== null) {
       this.#parts.catchUp.ask(snapshotFrom, now);
@@ -389,14 +388,14 @@ export class Replica implements Gateway {
       mayServe: this.#parts.epochs.mayServe(this.#role.isLeader, now),
       canServe: this.#parts.alarm.divergence === null && this.#parts.visible.isPresentable,
       checkBookmark: (bookmark) => {
-        const place = checkBookmark(this.#parts.standing.lineage, bookmark, this.#role.lastIndex);
+        const place = checkBookmark(this.#parts.membership.lineage, bookmark, this.#role.lastIndex);
         return place.kind === "lost" ? { ok: false, message: place.message } : { ok: true };
       },
     };
   }
 
-  #tickDesks(now: InstantMs): void {
-    this.#parts.epochs.tick(this.#deskView(now));
+  #tickHousekeeping(now: InstantMs): void {
+    this.#parts.epochs.tick(this.#epochView(now));
     this.#parts.controls.tick({
       role: this.#role,
       isLeaderless: this.#isLeaderless(now),
@@ -426,12 +425,12 @@ export class Replica implements Gateway {
     this.#parts.router.failAll("replica_diverged", this.#parts.alarm.description);
   }
 
-  #finishTurn(now: InstantMs): void {
+  #finishIteration(now: InstantMs): void {
     this.#parts.ending.endIfDrained();
     const needsPulse = this.#parts.controls.isBusy || this.#parts.roles.isChanging;
     const wakeAtMs = Math.min(
       this.#parts.participation.hasTime ? this.#role.wakeAtMs : Number.POSITIVE_INFINITY,
-      // While a change of role has hold of the state its end asks for a turn; asked for before, turns would follow without a pause.
+      // While a change of role has hold of the state its end asks for an iteration; asked for before, turns would follow without a pause.
       this.#parts.router.wakeAtMs(!this.#parts.roles.isRunning) ?? Number.POSITIVE_INFINITY,
       this.#parts.epochs.wakeAtMs,
       this.#parts.ending.wakeAtMs,
@@ -445,14 +444,14 @@ export class Replica implements Gateway {
       this.#parts.roles.isRunning ? Number.POSITIVE_INFINITY : this.#parts.shipping.wakeAtMs,
       needsPulse ? addMs(now, SHIP_HEARTBEAT_INTERVAL_MS) : Number.POSITIVE_INFINITY,
     );
-    // While a change of role has hold of the state nothing is read from it: the change's end asks for a turn.
+    // While a change of role has hold of the state nothing is read from it: the change's end asks for an iteration.
     if (this.#parts.shipping.hasWork && !this.#parts.roles.isRunning) {
-      this.#requestTurn();
+      this.#requestIteration();
     }
     this.#timer.ringBy(createInstantMs(Math.max(now, wakeAtMs)));
   }
 
-  #deskView(now: InstantMs): DeskView {
+  #epochView(now: InstantMs): EpochView {
     const role = this.#role;
     const durableIndex = role.kind === "learner" ? role.applicableIndex : role.commitIndex;
     return {
@@ -463,7 +462,7 @@ export class Replica implements Gateway {
       isSound: this.#parts.participation.isSound,
       isInItsEpoch: this.#parts.participation.isInItsEpoch,
       durableIndex,
-      durableEpoch: epochAt(this.#parts.standing.lineage, durableIndex),
+      durableEpoch: epochAt(this.#parts.membership.lineage, durableIndex),
       now,
     };
   }
@@ -484,7 +483,7 @@ export class Replica implements Gateway {
       isLeader,
       mayServe: this.#parts.epochs.mayServe(isLeader, now),
       leader: isReady ? role.leader : null,
-      guesses: role.kind === "learner" ? this.#parts.standing.configuration.voters : [],
+      guesses: role.kind === "learner" ? this.#parts.membership.configuration.voters : [],
     };
   }
 }

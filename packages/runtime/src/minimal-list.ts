@@ -3,7 +3,7 @@
 
 /**
  * @param stillDoes asked about lists that are shorter than `items`; `items` itself is known to do it
- * @returns a list from which no single item can be left out, unless `stillDoes` ran out of patience
+ * @returns a list from which no single item can be left out, unless `stillDoes` ran out of timeout
  */
 export async function minimalList<T>(
   items: readonly T[],

@@ -5,8 +5,8 @@ export type {
   FaultAction,
   FaultEffect,
 } from "@kvorum/cluster";
-export { formatExpectation } from "./expectation/judge-expectation.ts";
-export { type Fidelity, type FidelityRow, judgeFidelity } from "./fidelity/judge-fidelity.ts";
+export { formatExpectation } from "./expectation/verify-expectation.ts";
+export { type Fidelity, type FidelityRow, verifyFidelity } from "./fidelity/verify-fidelity.ts";
 export { type Acknowledgement, indexOf } from "./recording/acknowledged-writes.ts";
 export { type Comparison, compareReports } from "./report/compare.ts";
 export { isLinkTrue, measureLinks } from "./report/links.ts";
@@ -24,7 +24,7 @@ export type { ScenarioInput } from "./schema/scenario-fields.ts";
 export { findRegionProblems } from "./schema/scenario-regions.ts";
 export { type Scenario, scenarioJsonSchema } from "./schema/scenario-schema.ts";
 export { type FailedSeed, type SeedRange, type SeedSummary, summarizeSeeds } from "./seeds/summarize-seeds.ts";
-export { type PlaceTrace, spaceTimeOf, tracesOf } from "./story/space-time.ts";
 export { describeCondition } from "./timeline/condition.ts";
+export { type PlaceTrace, spaceTimeOf, tracesOf } from "./traces/space-time.ts";
 export { WORKLOAD_KINDS } from "./workload/workload-schema.ts";
 export { trafficSchema, workloadsFromTraffic } from "./workload/workloads-from-traffic.ts";

@@ -43,7 +43,7 @@ export const VALUE_SIZE_BYTES_MAX = 65_536;
 
 /** How long one operation may take before it counts as failed, in ms: the SDK's default. */
 export const OPERATION_TIMEOUT_MS = 5_000;
-/** Operations of one workload under way at a time: five seconds of the highest rate would not fit a stalled cluster. */
+/** Operations of one workload in flight at a time: five seconds of the highest rate would not fit a stalled cluster. */
 export const IN_FLIGHT_MAX = 10_000;
 
 /** Round trips measured per link; the median of fifteen survives seven spikes. */
@@ -134,7 +134,7 @@ export const CAUGHT_UP_WITHIN_MS = 1_000;
  * has failed: one there and back is what it needs, another covers a commit and its queue, the third the weather.
  */
 export const AVAILABILITY_ROUND_TRIPS = 3;
-export const AVAILABILITY_ROOM_MS = 50;
+export const AVAILABILITY_MARGIN_MS = 50;
 /** The least that it may take, in ms: twice the longest spikes of the links that it crosses, there and back. */
 export const AVAILABILITY_TIMEOUT_MS_MIN = 100;
 /** Writes that succeed for so long end an outage, in ms: while one falters, single writes slip through between two failures. */

@@ -32,7 +32,7 @@ export class QueueListener {
     this.#ending = AbortSignal.any([session.closing, this.#stopping.signal]);
   }
 
-  /** Resolves when the session or its client is closed; rejects with what no retry can mend. */
+  /** Resolves when the session or its client is closed; rejects with what no retry can heal. */
   async run(): Promise<void> {
     const kept = new AbortController();
     const keeping = this.#goOnKeeping(AbortSignal.any([this.#ending, kept.signal]));
@@ -103,8 +103,8 @@ export class QueueListener {
     const step: QueueStep = { kind: "finish", deliveries: [{ versionstamp, position, delivery, ok }] };
     while (!this.#ending.aborted) {
       const outcome = await this.#step(step, this.#session.timeoutMs);
-      const waitsForRoom = outcome.kind === "failed" && outcome.code === "disk_full";
-      if (!isPassing(outcome) && !waitsForRoom) {
+      const waitsForSpace = outcome.kind === "failed" && outcome.code === "disk_full";
+      if (!isPassing(outcome) && !waitsForSpace) {
         return;
       }
       await this.#session.pause(POLL_RETRY_MS, this.#ending);

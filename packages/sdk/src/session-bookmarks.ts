@@ -1,4 +1,4 @@
-// How far a session has seen: what it must never read behind again. As text it goes on elsewhere, in another process or region.
+// How far a session has seen: what it must never read behind again. As text it continues elsewhere, in another process or region.
 //
 // One bookmark would do but for forced failovers: a session that wrote in epoch 0 and then, without reading, in epoch 1 may
 // have lost its first write, and only a replica of epoch 1 can say so. So one bookmark per epoch is kept until a session read

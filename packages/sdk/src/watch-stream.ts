@@ -2,7 +2,7 @@
 // answered when one of them has changed, so changes that come faster than they are read collapse into the newest; it carries
 // the place in the log that the last answer stood at, so no replica answers with anything older, whichever is asked.
 import type { Versionstamp } from "@kvorum/keyspace";
-import { type Bookmark, bookmarkOf, type Consistency, isWatchNews, type Outcome, seenIn } from "@kvorum/kv";
+import { type Bookmark, bookmarkOf, type Consistency, isWatchChange, type Outcome, seenIn } from "@kvorum/kv";
 import { errorFromOutcome } from "./deno-errors.ts";
 import { entryOfKey, provenanceFrom } from "./entries.ts";
 import type { KvSession, ReadOutcome } from "./kv-session.ts";
@@ -22,7 +22,7 @@ export interface WatchPlan {
 
 type Entries = readonly KvEntryMaybe<unknown>[];
 
-/** Ends when the session is closed; it errors with what no retry can mend. Nothing is polled while an emission waits to be read. */
+/** Ends when the session is closed; it errors with what no retry can heal. Nothing is polled while an emission waits to be read. */
 export function createWatchStream(plan: WatchPlan): ReadableStream<Entries> {
   const watch = new Watch(plan);
   return new ReadableStream<Entries>({
@@ -106,7 +106,7 @@ class Watch {
 
   /** Takes note of an answer; whether it says anything new. */
   #advance(answer: ReadOutcome): boolean {
-    const isNews = isWatchNews(answer, { seen: this.#seen });
+    const isNews = isWatchChange(answer, { seen: this.#seen });
     this.#seen = seenIn(answer);
     this.#bookmark = bookmarkOf(answer);
     this.#plan.session.bookmarks.saw(answer.provenance.versionstamp);
@@ -120,7 +120,7 @@ class Watch {
 
   /**
    * Waits before the next poll, if there is to be one. A forced failover may have left behind what was emitted last: a watch that
-   * promises nothing of the sort goes on from what there is now.
+   * promises nothing of the sort continues from what there is now.
    */
   async #recover(outcome: Outcome): Promise<void> {
     if (outcome.kind === "failed" && outcome.code === "bookmark_lost" && this.#plan.level === "eventual") {

@@ -1,4 +1,4 @@
-// Kills a process that writes, at moments drawn from a seed, and judges what it left: everything acknowledged, whole, and a
+// Kills a process that writes, at moments drawn from a seed, and checks what it left: everything acknowledged, whole, and a
 // state that agrees with the log. A killed process proves no flush, since the page cache survives it: the test with strace does.
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";

@@ -5,9 +5,9 @@ import { writeFileSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { KvorumError, parseDatacenterId } from "@kvorum/base";
-import { isLackOfRoom } from "@kvorum/replica";
+import { isOutOfSpace } from "@kvorum/replica";
 import { expect, onTestFinished, type TestContext, test, vi } from "vitest";
-import { FolderRoom } from "./disk/folder-room.ts";
+import { FolderCapacity } from "./disk/folder-capacity.ts";
 import { volumeOf } from "./disk/folder-volume.ts";
 import { padFile } from "./disk/pad-file.ts";
 import { openLog } from "./log-file/open-log.ts";
@@ -39,12 +39,12 @@ test.skipIf(!canMount())(
 test("a full disk: an append waits while somebody attends, and is whole afterwards", async (context) => {
   await using disk = await mountOrSkip(context);
   const stores = await openOn(disk);
-  stores.state.room?.attend(() => undefined);
+  stores.state.capacity?.attend(() => undefined);
   const appended = stores.log.append({
     hardState: undefined,
     entries: [createTestEntry({ index: 1, term: 1, sizeBytes: 3_000_000 })],
   });
-  await vi.waitFor(() => expect(stores.state.room?.isExhausted).toBe(true));
+  await vi.waitFor(() => expect(stores.state.capacity?.isExhausted).toBe(true));
   expect(stores.log.lastIndex).toBe(0);
   enlarge(disk);
   await appended;
@@ -56,25 +56,25 @@ test("a full disk: an append waits while somebody attends, and is whole afterwar
 test("a full disk: changes of the state are read from memory, and committed once there is room", async (context) => {
   await using disk = await mountOrSkip(context);
   await using stores = await openOn(disk);
-  stores.state.room?.attend(() => undefined);
+  stores.state.capacity?.attend(() => undefined);
   putValue(stores, 3_000_000);
   expect(lengthOfValue(stores.state)).toBe(3_000_000);
   expect(() => stores.state.openSnapshot()).toThrow(expect.objectContaining({ code: "disk_full" }));
-  await expect(stores.state.checkpoint()).rejects.toSatisfy(isLackOfRoom);
+  await expect(stores.state.checkpoint()).rejects.toSatisfy(isOutOfSpace);
   enlarge(disk);
-  await vi.waitFor(() => expect(stores.state.room?.isFull).toBe(false), { timeout: 20_000 });
+  await vi.waitFor(() => expect(stores.state.capacity?.isFull).toBe(false), { timeout: 20_000 });
   expect(lengthOfValue(stores.state.openSnapshot())).toBe(3_000_000);
 });
 
 test("a full disk: a checkpoint is refused, and the one before it is restored after a power cut", async (context) => {
   await using disk = await mountOrSkip(context);
   const stores = await openOn(disk);
-  stores.state.room?.attend(() => undefined);
+  stores.state.capacity?.attend(() => undefined);
   putValue(stores, 1);
   await stores.state.checkpoint();
   fillUp(disk);
   putValue(stores, 2);
-  await expect(stores.state.checkpoint()).rejects.toSatisfy(isLackOfRoom);
+  await expect(stores.state.checkpoint()).rejects.toSatisfy(isOutOfSpace);
   expect(lengthOfValue(stores.state)).toBe(2);
   await stores.close();
   writeFileSync(join(disk.path, "lock"), "");
@@ -94,7 +94,7 @@ test("a full disk: a received state that does not fit leaves the one in use", as
   await large.abort();
   const late = await stores.state.beginInstall();
   fillUp(disk);
-  await expect(late.finish()).rejects.toSatisfy(isLackOfRoom);
+  await expect(late.finish()).rejects.toSatisfy(isOutOfSpace);
   expect(lengthOfValue(stores.state)).toBe(1);
   enlarge(disk);
   const install = await stores.state.beginInstall();
@@ -106,12 +106,12 @@ test("a full disk: a received state that does not fit leaves the one in use", as
 test("a full disk: a flush that fails for lack of room is never repeated", async () => {
   await using folder = await createTemporaryFolder();
   const flush = vi.fn(async () => undefined);
-  const room = new FolderRoom(volumeOf(folder.path));
-  const log = await openLog(folder.path, async () => undefined, flush, room);
-  onTestFinished(room.attend(() => undefined));
+  const capacity = new FolderCapacity(volumeOf(folder.path));
+  const log = await openLog(folder.path, async () => undefined, flush, capacity);
+  onTestFinished(capacity.attend(() => undefined));
   flush.mockClear().mockRejectedValueOnce(Object.assign(new Error("full"), { code: "ENOSPC", syscall: "fdatasync" }));
   const append = { hardState: undefined, entries: createTestEntries(1, 1, 1) };
-  await expect(log.append(append)).rejects.not.toSatisfy(isLackOfRoom);
+  await expect(log.append(append)).rejects.not.toSatisfy(isOutOfSpace);
   await expect(log.append(append)).rejects.toMatchObject({ code: "disk_full" });
   await log.close();
   expect(flush).toHaveBeenCalledOnce();

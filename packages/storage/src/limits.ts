@@ -5,21 +5,21 @@ import { assert } from "@kvorum/base";
 export const PAGE_SIZE_BYTES = 8192;
 /** Bytes. The longest key that LMDB takes at this page size (measured). */
 const LMDB_KEY_SIZE_BYTES_MAX = 4026;
-/** Bytes. A key of Deno KV reaches 2070; the rest is room for range bounds and for the state machine's prefixes. */
+/** Bytes. A key of Deno KV reaches 2070; the rest is space for range bounds and for the state machine's prefixes. */
 export const KEY_SIZE_BYTES_MAX = 2600;
 /** Entries whose checksums are verified when a log is opened: more than a group of appends ever holds, read in a few ms. */
 export const TAIL_VERIFIED_ENTRIES = 1024;
 /**
- * Bytes after which a log goes on in a new file: few enough that compaction gives room back soon and an open has one file at a time in
+ * Bytes after which a log continues in a new file: few enough that compaction gives room back soon and an open has one file at a time in
  * memory, so many that beginning one, two flushes more, is rare.
  */
 export const LOG_FILE_BYTES: number = 16 * 1024 * 1024;
 /** Bytes of entries that are moved at a time from a log in LMDB into files: few enough to hold, so many that flushes cost little. */
 export const MOVED_BYTES: number = 4 * 1024 * 1024;
 /** Bytes of zeros that a log's file is given ahead of its groups: room for a thousand small ones, so that few flushes grow the file. */
-export const LOG_ROOM_BYTES: number = 256 * 1024;
-/** Bytes from which on a group makes no room: few such would fit, and all would be written twice. */
-export const SMALL_GROUP_BYTES: number = LOG_ROOM_BYTES / 8;
+export const LOG_PREALLOCATED_BYTES: number = 256 * 1024;
+/** Bytes from which on a group makes no space: few such would fit, and all would be written twice. */
+export const SMALL_GROUP_BYTES: number = LOG_PREALLOCATED_BYTES / 8;
 /**
  * A disk whose flushes take less than this, in ms, is waited for on the event loop: the way to another thread and back would add half
  * as much again, and nobody else waits longer than behind a busy turn.
@@ -51,17 +51,17 @@ assert(TREE_NODE_ITEMS_MAX >= 4, "a tree node must be splittable into two of at 
 /** The longest that a flush may be made to take longer, in ms: beyond several elections a disk is not slow but gone. */
 export const FLUSH_DELAY_MS_MAX = 10_000;
 
-/** The share of a disk that is left free, for writes that are under way when it becomes full. */
+/** The share of a disk that is left free, for writes that are in flight when it becomes full. */
 export const MARGIN_SHARE: number = 1 / 16;
 /** Bytes of that margin: at least the largest entry, at most what a follower's window of 8 MiB takes in log and state. */
 export const MARGIN_BYTES_MIN: number = 1024 * 1024;
 export const MARGIN_BYTES_MAX: number = 64 * 1024 * 1024;
 /** What a byte of an entry takes on disk, about: one in the log, two in the half-full pages of the state. */
 export const DISK_BYTES_PER_ENTRY_BYTE = 3;
-/** The free space is looked at this often, in ms: an idle store hardly wakes, and nobody waits long once there is room. */
-export const ROOM_LOOK_INTERVAL_MS = 250;
+/** The free space is looked at this often, in ms: an idle store hardly wakes, and nobody waits long once there is space. */
+export const SPACE_CHECK_INTERVAL_MS = 250;
 /** And after so many bytes of entries: one system call for a thousand small writes, well within the least margin. */
-export const ROOM_LOOK_BYTES: number = 256 * 1024;
+export const SPACE_CHECK_BYTES: number = 256 * 1024;
 /** Bytes of the ballast: written in a millisecond, and enough for the writes of a quiet store between two looks. */
 export const BALLAST_BYTES: number = 1024 * 1024;
 /** Bytes in which it is released: a few blocks of any file system, for the lock and state.json of a restart. */

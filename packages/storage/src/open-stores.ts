@@ -3,7 +3,7 @@ import { KvorumError } from "@kvorum/base";
 import type { LogStore } from "@kvorum/replica";
 import { syncDirectory } from "@kvorum/runtime/platform";
 import { diskErrorFrom } from "./disk/disk-error.ts";
-import { FolderRoom } from "./disk/folder-room.ts";
+import { FolderCapacity } from "./disk/folder-capacity.ts";
 import { volumeOf } from "./disk/folder-volume.ts";
 import { type DataFolder, openDataFolder } from "./folder/data-folder.ts";
 import type { DataIdentity } from "./folder/data-identity.ts";
@@ -45,15 +45,18 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
   const opened = new AsyncDisposableStack();
   try {
     const flush = options.isAlone === true ? createQuickFlush() : flushOnThread;
-    const room = new FolderRoom(volumeOf(options.directory));
-    const log = opened.adopt(await openLog(folder.logDirectory, folder.refuseEarlierReleases, flush, room), (store) =>
-      store.close(),
+    const capacity = new FolderCapacity(volumeOf(options.directory));
+    const log = opened.adopt(
+      await openLog(folder.logDirectory, folder.refuseEarlierReleases, flush, capacity),
+      (store) => store.close(),
     );
     if (folder.state.origin === "lost" || folder.state.origin === "created") {
       checkLostState(log, options.directory);
     }
-    const state = opened.adopt(await LmdbStateStore.open(folder.state, room), (store) => store.close());
-    const branches = opened.adopt(await LmdbBranchStore.open(folder.branchDirectory, room), (store) => store.close());
+    const state = opened.adopt(await LmdbStateStore.open(folder.state, capacity), (store) => store.close());
+    const branches = opened.adopt(await LmdbBranchStore.open(folder.branchDirectory, capacity), (store) =>
+      store.close(),
+    );
     await syncDirectory(folder.logDirectory);
     return joinStores(folder, { log, state, branches });
   } catch (error) {

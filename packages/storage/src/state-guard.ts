@@ -6,7 +6,7 @@ import { KEY_SIZE_BYTES_MAX } from "./limits.ts";
 export class StateGuard {
   #use: "idle" | "reading" | "writing" = "idle";
 
-  /** @throws KvorumError invariant_broken — inside another read or transact, or with work that goes on asynchronously */
+  /** @throws KvorumError invariant_broken — inside another read or transact, or with work that continues asynchronously */
   run<T>(use: "reading" | "writing", work: () => T): T {
     if (this.#use !== "idle") {
       broken(`a state store is ${this.#use}: read and transact do not nest`);

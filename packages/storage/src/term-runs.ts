@@ -14,7 +14,7 @@ export class TermRuns {
   /** Invariant: startIndex and term both strictly ascend; the first run starts at or before the first entry; empty when the log is. */
   #runs: TermRun[] = [];
 
-  /** An empty log that goes on after `base`. */
+  /** An empty log that continues after `base`. */
   constructor(base: LogBase) {
     this.#base = base;
     this.#lastIndex = base.index;
@@ -74,7 +74,7 @@ export class TermRuns {
     this.#runs = base.index === this.#lastIndex ? [] : this.#runs.slice(this.#runOf(base.index + 1));
   }
 
-  /** Forgets everything: an empty log that goes on after `base`. */
+  /** Forgets everything: an empty log that continues after `base`. */
   reset(base: LogBase): void {
     this.#base = base;
     this.#lastIndex = base.index;

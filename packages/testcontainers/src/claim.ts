@@ -31,7 +31,7 @@ export class Claim {
     return { [CLAIM_LABEL]: this.id, [OWNER_LABEL]: currentOwner() };
   }
 
-  /** Removes everything. @throws KvorumError resource_exhausted — the engine refuses; the guard goes on trying later */
+  /** Removes everything. @throws KvorumError resource_exhausted — the engine refuses; the guard continues trying later */
   async removeAll(): Promise<void> {
     await removeClaimed(this.id);
     this.release();

@@ -51,7 +51,7 @@ export function createLatencyMatrix(topology: Topology): LatencyMatrix {
       return {
         rttMs,
         lossPercent: findGiven("lossPercent", a, b) ?? topology.profile.lossPercent,
-        // One TCP stream has a window's worth under way per round trip.
+        // One TCP stream has a window's worth in flight per round trip.
         bandwidthBytesPerSecond:
           findGiven("bandwidthBytesPerSecond", a, b) ?? topology.profile.streamWindowBytes / (rttMs / 1e3),
         withinRegion: isWithinRegion(a, b),

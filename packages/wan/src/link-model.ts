@@ -27,7 +27,7 @@ export interface LinkConditions {
 export interface LinkMessage {
   readonly sentAtMs: number;
   readonly sizeBytes: number;
-  /** It goes on with a message that has begun, and is sent however long it must wait for its turn. Default: false. */
+  /** It continues with a message that has begun, and is sent however long it must wait for its turn. Default: false. */
   readonly continues?: boolean | undefined;
   /** Of an answer: how long the datacenter has been at it, in ms. That is part of its service time. Default: 0. */
   readonly workedMs?: number | undefined;
@@ -102,7 +102,7 @@ export class LinkModel {
     return { bytes: Math.max(0, this.#acceptedBytes - queuedBytes), busyMs: Math.max(0, this.#acceptedMs - queuedMs) };
   }
 
-  /** New conditions for everything sent from now on; what is under way arrives as it was going to. */
+  /** New conditions for everything sent from now on; what is in flight arrives as it was going to. */
   change(conditions: LinkConditions): void {
     this.#conditions = conditions;
   }

@@ -30,7 +30,7 @@ export interface LinkProfile {
   readonly spikeProbability: number;
   /** Share of packets lost, 0..100. */
   readonly lossPercent: number;
-  /** What one TCP stream has under way at most: bandwidth = window / RTT where a link states none. */
+  /** What one TCP stream has in flight at most: bandwidth = window / RTT where a link states none. */
   readonly streamWindowBytes: number;
 }
 

@@ -19,7 +19,7 @@ const OPERATIONS = [
 const NO_DENO = "Deno's own store: Deno is not installed here (npm install deno)";
 
 /**
- * Measures the embedded store, by turns with Deno's own store where Deno is installed.
+ * Measures the embedded store, interleaved with Deno's own store where Deno is installed.
  * @throws KvorumError internal — a program that measures ended
  * @throws the signal's reason — when it was aborted; nothing is left running
  */

@@ -12,7 +12,7 @@ export class EtcdClient implements Disposable {
   /** @param url of a node: http://host:port */
   constructor(url: string) {
     this.#session = connect(url);
-    // Every call that is under way then fails by itself, and says why.
+    // Every call that is in flight then fails by itself, and says why.
     this.#session.on("error", () => {});
   }
 

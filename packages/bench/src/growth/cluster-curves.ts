@@ -1,6 +1,6 @@
 // What more datacenters cost: writes against voters, and the lag of a region against its learners. Each size is a cluster of its own.
 import { addressesOf, LiveCluster, type TemporaryCluster } from "@kvorum/cluster";
-import { DurationHistogram } from "@kvorum/figures";
+import { DurationHistogram } from "@kvorum/measurements";
 import { GROWTH_FULL_PLAN, GROWTH_QUICK_PLAN, KEYS, LEARNERS, VALUE_BYTES, VOTERS } from "../limits.ts";
 import { type ProgramClient, startClusterProgram } from "../process/program-client.ts";
 import { type BenchOptions, startCluster } from "../start-cluster.ts";

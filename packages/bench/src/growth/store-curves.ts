@@ -2,7 +2,7 @@
 // restart against the log that it finds.
 import { join } from "node:path";
 import { mustExist } from "@kvorum/base";
-import { medianOf } from "@kvorum/figures";
+import { medianOf } from "@kvorum/measurements";
 import { COMPILE_MS, KEYS, LOG_WRITES, OPENINGS, VALUE_BYTES } from "../limits.ts";
 import { measure } from "../process/child-process.ts";
 import { startEmbeddedProgram } from "../process/program-client.ts";

@@ -2,7 +2,7 @@
 // configurations that have been tried ("Testing for linearizability", 2017).
 //
 // Calls and returns stand in one list. Whatever was called before the first return that is left may come next: it is
-// taken out with its return, if the model allows it, and the walk goes on from there; when nothing is left to try, it
+// taken out with its return, if the model allows it, and the walk continues from there; when nothing is left to try, it
 // goes back to the last choice. A configuration is the set of operations taken out, and the state that they lead to.
 // The set is written as the highest operation taken out and the gaps below it, of which there are never more than
 // operations that overlap.

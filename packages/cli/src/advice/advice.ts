@@ -2,9 +2,9 @@
 import { type ErrorCode, KvorumError, type Region } from "@kvorum/base";
 import type { DatacenterStatus } from "@kvorum/cluster";
 import { isLeaderAlone, type Obstacle, obstacleTo, regionsCutOff } from "./obstacle.ts";
+import { Ways } from "./reachability.ts";
 import type { Situation } from "./situation.ts";
 import { describeUnfinishedFailover, finishFailoverAdvice } from "./unfinished-failover.ts";
-import { Ways } from "./ways.ts";
 
 /** Who asks, and for what. */
 export interface Asker {

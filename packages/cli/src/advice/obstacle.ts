@@ -1,9 +1,9 @@
 // Why a write or a strong read from a region cannot be served, if it cannot.
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { DatacenterStatus } from "@kvorum/cluster";
+import { Ways } from "./reachability.ts";
 import type { Situation } from "./situation.ts";
 import { findUnfinishedFailover, type UnfinishedFailover } from "./unfinished-failover.ts";
-import { Ways } from "./ways.ts";
 
 export type Obstacle =
   | ({ readonly kind: "unfinished_failover" } & UnfinishedFailover)

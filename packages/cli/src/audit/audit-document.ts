@@ -1,6 +1,7 @@
 // An audit's findings for scripts.
-import type { AuditedReads, AuditFindings, FoundExample } from "@kvorum/figures";
+
 import { versionstampToHex } from "@kvorum/keyspace";
+import type { AuditedReads, AuditFindings, FoundExample } from "@kvorum/measurements";
 import type { ClusterAudit } from "./cluster-audit.ts";
 
 export function auditDocument(audit: ClusterAudit, findings: AuditFindings): object {

@@ -1,5 +1,5 @@
 // An audit's findings for people: a table of who read what, and the worst examples as sentences.
-import type { AuditedReads, AuditFindings, FoundExample } from "@kvorum/figures";
+import type { AuditedReads, AuditFindings, FoundExample } from "@kvorum/measurements";
 import { AUDIT_EXAMPLES_SHOWN_MAX } from "../limits.ts";
 import { counted } from "../output/counted.ts";
 import type { Paint } from "../output/paint.ts";

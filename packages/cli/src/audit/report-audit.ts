@@ -1,5 +1,5 @@
 // What `kvorum audit report` finds, as far as it was asked for.
-import { type AuditFindings, mergeAudits } from "@kvorum/figures";
+import { type AuditFindings, mergeAudits } from "@kvorum/measurements";
 import type { CommandReport } from "../frame/run-command.ts";
 import type { Paint } from "../output/paint.ts";
 import { auditDocument } from "./audit-document.ts";

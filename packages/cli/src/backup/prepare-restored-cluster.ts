@@ -30,7 +30,7 @@ export interface PreparedCluster {
 }
 
 /**
- * `kvorum up --data` goes on with what this leaves.
+ * `kvorum up --data` continues with what this leaves.
  * @throws KvorumError invalid_argument — the folder is not empty, or there is no such backup
  * @throws KvorumError data_corrupt — the backup is not, byte for byte, what was written; disk_full, disk_failed
  */

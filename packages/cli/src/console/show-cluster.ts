@@ -1,4 +1,4 @@
-// The page of a running cluster, for as long as a command goes on.
+// The page of a running cluster, for as long as a command continues.
 import { type ClusterRecord, LiveCluster } from "@kvorum/cluster";
 import type { ConsoleOptions } from "@kvorum/console/server";
 import type { CliContext } from "../frame/cli-context.ts";

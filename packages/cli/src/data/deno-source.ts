@@ -20,7 +20,7 @@ export async function assertDenoFile(file: string): Promise<void> {
 
 /**
  * Every record of the file, in the order of the keys. Messages of its queue are not read, and nothing is written.
- * @param from goes on after its key
+ * @param from continues after its key
  * @throws KvorumError invalid_argument — not a file that Deno KV wrote
  */
 export async function* denoSource(

@@ -1,4 +1,4 @@
-// How far an import has got, in a small file beside its input: what --resume goes on from. Being behind is harmless, since
+// How far an import has got, in a small file beside its input: what --resume continues from. Being behind is harmless, since
 // writing a record again changes nothing.
 import { existsSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
@@ -66,7 +66,7 @@ function parsePosition(file: string): ImportPosition {
   }
 }
 
-/** Writes the file every now and then, whole each time. Where nothing can be written the import goes on without. */
+/** Writes the file every now and then, whole each time. Where nothing can be written the import continues without. */
 export class PositionWriter {
   readonly #file: string;
   readonly #onFailure: (file: string) => void;

@@ -5,7 +5,7 @@ import type { Submitter } from "@kvorum/sdk";
 import type { ImportedRecord } from "./record-line.ts";
 import { WriteBatch } from "./write-batch.ts";
 
-/** A record, and from where its source goes on after it. */
+/** A record, and from where its source continues after it. */
 export interface SourcedRecord<Position> {
   readonly record: ImportedRecord;
   readonly position: Position;
@@ -49,7 +49,7 @@ export async function importRecords<Position>(
       await items.return?.();
       return;
     }
-    if (!batch.hasRoomFor(next.value.record)) {
+    if (!batch.hasCapacityFor(next.value.record)) {
       await flush();
     }
     batch.add(next.value.record);

@@ -14,7 +14,7 @@ export class WriteBatch {
   }
 
   /** Whether one record more is still one atomic write; an empty batch takes any. */
-  hasRoomFor({ key, value }: ImportedRecord): boolean {
+  hasCapacityFor({ key, value }: ImportedRecord): boolean {
     return (
       this.#mutations.length === 0 ||
       (this.#mutations.length < IMPORT_BATCH_RECORDS &&

@@ -1,4 +1,4 @@
-// Everything that the doctor asks a cluster, of all datacenters at once. It changes nothing and judges nothing.
+// Everything that the doctor asks a cluster, of all datacenters at once. It changes nothing and checks nothing.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import {
   type ClockOffset,
@@ -9,7 +9,7 @@ import {
 } from "@kvorum/cluster";
 import type { LinkMeasurement, NodeStatus } from "@kvorum/protocol";
 import { DOCTOR_LINK_SAMPLES, DOCTOR_TIMEOUT_MS } from "../limits.ts";
-import { type Knock, knock } from "./knock.ts";
+import { type Knock, knock } from "./probe-port.ts";
 
 export interface Examination {
   readonly id: string;

@@ -18,7 +18,7 @@ export interface ClientOptions {
   readonly database?: string;
   /** Of commands that read; absent: the command writes. */
   readonly consistency?: ConsistencyOptions["consistency"];
-  /** It goes on until somebody ends it, whatever happens to the cluster meanwhile. */
+  /** It continues until somebody ends it, whatever happens to the cluster meanwhile. */
   readonly goesOn?: boolean;
 }
 
@@ -84,7 +84,7 @@ interface OpenClient {
   release(bookmark: string): void;
 }
 
-/** A command in a shell goes on with the shell's client; one of its own opens one. */
+/** A command in a shell continues with the shell's client; one of its own opens one. */
 async function openClient({ shared, folder }: CliContext, options: ClientOptions): Promise<OpenClient> {
   if (shared !== null) {
     const { bookmark } = shared;

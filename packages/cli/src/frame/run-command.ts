@@ -46,7 +46,7 @@ export async function runCommand(
   }
 }
 
-/** Writes a report at once, for a command that goes on afterwards. */
+/** Writes a report at once, for a command that continues afterwards. */
 export function writeReport(context: CliContext, options: OutputOptions, report: CommandReport): void {
   context.stdout.write(options.json ? `${JSON.stringify(report.document)}\n` : report.text);
 }

@@ -43,7 +43,7 @@ export function levelFrom({ consistency, maxStaleness, bookmark }: ConsistencyOp
 }
 
 /**
- * The session of a command: goes on from the bookmark that it was given, else from where its shell was, and has one to give.
+ * The session of a command: continues from the bookmark that it was given, else from where its shell was, and has one to give.
  * @throws KvorumError invalid_argument — a bookmark that is none
  */
 export function sessionOf(kv: Kv, { bookmark }: Pick<ConsistencyOptions, "bookmark">): Kv {

@@ -1,4 +1,4 @@
-// A history on its way to a file: one JSON line per event, written while the run goes on.
+// A history on its way to a file: one JSON line per event, written while the run continues.
 import { encodeHistoryEvent, type HistoryEvent } from "@kvorum/checker";
 import { openOutputFile } from "../output/output-file.ts";
 

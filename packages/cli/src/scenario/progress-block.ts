@@ -68,9 +68,9 @@ export function formatStep({ step, phase, loadMs, acknowledgedWrites }: Progress
 
 export function formatBlock(progress: Progress, options: BlockOptions): readonly string[] {
   const { columns, paint } = options;
-  const hasRoomForBar = columns > BAR_COLUMNS + NUMBER_COLUMNS;
-  const bar = hasRoomForBar ? `${formatBar(progress.fraction, paint)}${GAP}` : "";
-  const room = columns - 1 - (hasRoomForBar ? BAR_COLUMNS + GAP.length : 0);
+  const hasSpaceForBar = columns > BAR_COLUMNS + NUMBER_COLUMNS;
+  const bar = hasSpaceForBar ? `${formatBar(progress.fraction, paint)}${GAP}` : "";
+  const room = columns - 1 - (hasSpaceForBar ? BAR_COLUMNS + GAP.length : 0);
   return [
     `${bar}${cut(formatStep(progress), room)}`,
     ...regionLines(progress.regions, options),

@@ -67,7 +67,7 @@ export async function runLive(context: CliContext, run: ClockedRun, named: strin
   return report;
 }
 
-/** The page shows how the run goes, and at the end how it was judged. */
+/** The page shows how the run goes, and at the end how it was checked. */
 async function runWatched(run: ClockedRun, cluster: LiveCluster): Promise<Report> {
   const options = { ...runOptions(run), cluster };
   const { onPage, onProgress, onMessage = () => {} } = run;

@@ -9,7 +9,7 @@ import { formatBlock, formatStep } from "./progress-block.ts";
 /** Its functions may be handed on by themselves. */
 export interface RunView {
   show(progress: Progress): void;
-  /** What goes on before and after the run itself. */
+  /** What continues before and after the run itself. */
   message(text: string): void;
   /** Takes the block away; what is written next starts at the beginning of a line. Harmless when repeated. */
   clear(): void;

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { createToken, peerName, readPemFile } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
 import { requireOutputFolder, writeFileAtomic } from "@kvorum/cluster";
-import { type Certified, certify, createAuthority } from "./authority.ts";
+import { type Certified, certify, createAuthority } from "./certificate-authority.ts";
 
 export interface SecretsPlan {
   readonly folder: string;

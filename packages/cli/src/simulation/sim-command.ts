@@ -174,7 +174,7 @@ async function runRange(
   }
   const firstTraceHash = (await run(drawRunPlan({ ...settings, seed: seeds.first }))).traceHash;
   const whole = { seeds, shards: shard.count, minutes, topology, commit, firstTraceHash };
-  // What this shard never met another may have: the merge judges that.
+  // What this shard never met another may have: the merge checks that.
   return {
     ...reportCorpus(corpus, [], { paint, commit }),
     document: createShardResult({ index: shard.index, whole, corpus }),

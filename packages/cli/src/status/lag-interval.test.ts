@@ -1,5 +1,5 @@
 import { createInstantMs, parseDatacenterId, parseRegion } from "@kvorum/base";
-import { Figures } from "@kvorum/figures";
+import { Figures } from "@kvorum/measurements";
 import type { NodeFigures } from "@kvorum/protocol";
 import { expect, test } from "vitest";
 import { LagInterval } from "./lag-interval.ts";

@@ -1,7 +1,7 @@
 // Lags of the time between two looks at a node. Nothing is reset there, since a scenario may be measuring at the same time: what
 // was there at the look before is subtracted.
 import type { DatacenterId } from "@kvorum/base";
-import { type Distribution, DurationHistogram } from "@kvorum/figures";
+import { type Distribution, DurationHistogram } from "@kvorum/measurements";
 import type { NodeFigures } from "@kvorum/protocol";
 
 type Lag = "shipLag" | "durableLag" | "replicationLag";

@@ -1,4 +1,4 @@
-import { DurationHistogram } from "@kvorum/figures";
+import { DurationHistogram } from "@kvorum/measurements";
 import { expect, test } from "vitest";
 import { createPaint } from "../output/paint.ts";
 import { formatLags } from "./lag-table.ts";

@@ -1,5 +1,5 @@
 // The lags of a moment as people read them: a line per learner.
-import type { Distribution } from "@kvorum/figures";
+import type { Distribution } from "@kvorum/measurements";
 import type { Paint } from "../output/paint.ts";
 import { type Column, formatTable } from "../output/table.ts";
 import type { IntervalLags } from "./lag-interval.ts";

@@ -1,4 +1,4 @@
-// What `kvorum links` does: measures every link through the real data path, and judges it.
+// What `kvorum links` does: measures every link through the real data path, and checks it.
 
 import { ClusterConnections, type ClusterRecord, mustFindCluster, runningNodes } from "@kvorum/cluster";
 import { isLinkTrue, type LinkRow, measureLinks } from "@kvorum/scenario";
@@ -14,7 +14,7 @@ export interface LinksOptions extends OutputOptions {
 }
 
 /** A link as it was measured, and what is to be thought of it. */
-interface JudgedLink extends LinkRow {
+interface CheckedLink extends LinkRow {
   readonly deviationMs: number | null;
   readonly ok: boolean;
 }
@@ -56,7 +56,7 @@ async function measure(record: ClusterRecord, signal: AbortSignal): Promise<Meas
 }
 
 /** With the WAN off there is nothing that a link should be: it is as it is, if anything comes back. */
-function judge(link: LinkRow, wanEnabled: boolean): JudgedLink {
+function judge(link: LinkRow, wanEnabled: boolean): CheckedLink {
   const { configuredRttMs, measuredRttMs } = link;
   return {
     ...link,
@@ -73,7 +73,7 @@ const COLUMNS: readonly Column[] = [
   { title: "deviation", align: "right" },
 ];
 
-function formatLinks(rows: readonly JudgedLink[], paint: Paint): string {
+function formatLinks(rows: readonly CheckedLink[], paint: Paint): string {
   const off = rows.filter(({ ok }) => !ok).length;
   const verdict =
     off === 0
@@ -86,7 +86,7 @@ function formatLinks(rows: readonly JudgedLink[], paint: Paint): string {
   )}\n${verdict}\n`;
 }
 
-function formatRealLinks(rows: readonly JudgedLink[], paint: Paint): string {
+function formatRealLinks(rows: readonly CheckedLink[], paint: Paint): string {
   const silent = rows.filter(({ ok }) => !ok).length;
   const verdict =
     silent === 0
@@ -100,13 +100,13 @@ function formatRealLinks(rows: readonly JudgedLink[], paint: Paint): string {
   )}\n${verdict}\n`;
 }
 
-function formatRow(row: JudgedLink, paint: Paint): string[] {
+function formatRow(row: CheckedLink, paint: Paint): string[] {
   const { from, to, configuredRttMs, deviationMs } = row;
   const deviation = deviationMs === null ? "" : `${deviationMs >= 0 ? "+" : ""}${deviationMs.toFixed(2)} ms`;
   return [from, to, `${configuredRttMs.toFixed(2)} ms`, formatMeasured(row, paint), deviation];
 }
 
-function formatMeasured({ measuredRttMs, ok }: JudgedLink, paint: Paint): string {
+function formatMeasured({ measuredRttMs, ok }: CheckedLink, paint: Paint): string {
   const text = measuredRttMs === null ? "nothing came back" : `${measuredRttMs.toFixed(2)} ms`;
   return ok ? text : paint.bad(text);
 }

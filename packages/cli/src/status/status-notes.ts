@@ -54,7 +54,7 @@ function formatCatchUp(catchUp: NonNullable<ClusterNodeStatus["catchUp"]>): stri
     case "log":
       return `${catchUp.behindEntries} entries behind`;
     case "snapshot": {
-      // The total is an estimate: the source's state goes on changing while it is counted.
+      // The total is an estimate: the source's state continues changing while it is counted.
       const share = catchUp.rowsTotal === 0 ? 1 : Math.min(1, catchUp.rows / catchUp.rowsTotal);
       return `snapshot ${Math.floor(share * 100)} %`;
     }

@@ -99,7 +99,7 @@ export class ComposeSite implements Site {
   }
 }
 
-/** A kernel under load may not get all processes of a container to stand still within runc's patience; asked again, it does. */
+/** A kernel under load may not get all processes of a container to stand still within runc's timeout; asked again, it does. */
 async function freeze(id: string): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     try {

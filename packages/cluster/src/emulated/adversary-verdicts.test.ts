@@ -1,8 +1,8 @@
-// Reads that an adversary holds back, judged twice: by the replicas, as they do in production, and by whoever sees everything. The
+// Reads that an adversary holds back, checked twice: by the replicas, as they do in production, and by whoever sees everything. The
 // seed of a run that fails is in its name.
 import { createPrng, hexToBytes, type LogIndex, mustExist } from "@kvorum/base";
-import type { ReadVerdict, VerdictObserver } from "@kvorum/figures";
 import { encodeKey, partsOfVersionstamp, versionstampFromBytes } from "@kvorum/keyspace";
+import type { ReadVerdict, VerdictObserver } from "@kvorum/measurements";
 import { expect, test } from "vitest";
 import { createCluster } from "./create-cluster.ts";
 import { SILENT_OBSERVER } from "./silent-observer.ts";
@@ -22,7 +22,7 @@ class Witness {
         this.commitAtMs.set(index, atMs);
       }
     },
-    readJudged: (verdict) => this.verdicts.push(verdict),
+    readChecked: (verdict) => this.verdicts.push(verdict),
   };
 }
 
@@ -30,8 +30,8 @@ test.each([1, 2, 3, 4])(
   "adversary: seed %i: every verdict is that of one who sees everything, and no read is older than the bound",
   async (seed) => {
     const random = createPrng(seed, "adversary-verdicts");
-    const witness = new Witness();
-    await using cluster = await createCluster("deploy", { seed, observerOf: () => witness.observer });
+    const readObserver = new Witness();
+    await using cluster = await createCluster("deploy", { seed, observerOf: () => readObserver.observer });
     const clients = REGIONS.map((region) => cluster.client(region));
     const writer = mustExist(clients[0], "a client at the leader");
     const versions: { readonly key: string; readonly index: LogIndex }[] = [];
@@ -49,10 +49,10 @@ test.each([1, 2, 3, 4])(
       await cluster.advance(random.integer(0, 300));
     }
     await cluster.advance(5_000);
-    expect(witness.verdicts.length).toBeGreaterThan(15);
-    for (const verdict of witness.verdicts) {
+    expect(readObserver.verdicts.length).toBeGreaterThan(15);
+    for (const verdict of readObserver.verdicts) {
       const { readAtMs, position, ranges } = verdict;
-      const commitAtMs = (index: LogIndex): number => witness.commitAtMs.get(index) ?? Number.NaN;
+      const commitAtMs = (index: LogIndex): number => readObserver.commitAtMs.get(index) ?? Number.NaN;
       const [range] = ranges;
       const missed = versions.filter(
         ({ key, index }) =>
@@ -66,7 +66,7 @@ test.each([1, 2, 3, 4])(
         stalenessMs: first === undefined ? 0 : readAtMs - commitAtMs(first.index),
       });
       // The oldest prefix that is allowed, to the entry; what was there when it was turned on stays visible.
-      const shown = [...witness.commitAtMs].filter(([, atMs]) => atMs <= readAtMs - BOUND_MS || atMs <= onAtMs);
+      const shown = [...readObserver.commitAtMs].filter(([, atMs]) => atMs <= readAtMs - BOUND_MS || atMs <= onAtMs);
       expect(position.index).toBe(Math.max(...shown.map(([index]) => index)));
     }
   },

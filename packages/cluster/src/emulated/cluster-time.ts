@@ -20,7 +20,7 @@ export interface ClusterTime {
   passing<T>(work: Promise<T>): Promise<T>;
   /** Lets time pass until `isDone`. @returns whether that was within `withinMs` */
   until(isDone: () => boolean, withinMs: number): Promise<boolean>;
-  /** The running callback of the clock settled a promise: whoever waits for it goes on before the next callback. */
+  /** The running callback of the clock settled a promise: whoever waits for it continues before the next callback. */
   promiseSettled(): void;
   /** A disk of this machine is at work for the cluster: nothing else happens in it before `work` has ended. */
   standStill(work: Promise<unknown>): void;

@@ -1,6 +1,6 @@
 // createCluster(): an emulated cluster for whoever has Node: its data may be in memory or in a folder.
 
-import type { VerdictObserver } from "@kvorum/figures";
+import type { VerdictObserver } from "@kvorum/measurements";
 import type { ReplicaSettings } from "@kvorum/replica";
 import type { Topology, TopologyInput } from "@kvorum/wan";
 import { EmulatedCluster } from "./emulated-cluster.ts";

@@ -5,7 +5,7 @@ import { Kv, type KvAudit, type KvConsistencyLevel } from "@kvorum/sdk";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/sdk/remote";
 import { type LinkChange, regionOf, type Topology, type WanChange } from "@kvorum/wan";
 import { handOverLead } from "../steps/hand-over-lead.ts";
-import { PATIENTLY } from "../steps/operator.ts";
+import { DEFAULT_RUN } from "../steps/operator.ts";
 import { findLeader } from "../steps/who-leads.ts";
 import { type DatacenterStatus, statusesOf } from "./datacenter-status.ts";
 import { type EmulatedDatacenter, slowDisksOf } from "./emulated-datacenter.ts";
@@ -262,7 +262,7 @@ export class EmulatedCluster {
    * @throws KvorumError no_leader — there is no leader; deadline_exceeded, unreachable — the transfer did not complete
    */
   async transferLeadership(to?: string): Promise<void> {
-    await handOverLead(this.#cluster.operator, to === undefined ? null : parseDatacenterId(to), PATIENTLY);
+    await handOverLead(this.#cluster.operator, to === undefined ? null : parseDatacenterId(to), DEFAULT_RUN);
   }
 
   /**

@@ -10,7 +10,7 @@ import {
   parseDatacenterId,
   type Region,
 } from "@kvorum/base";
-import type { VerdictObserver } from "@kvorum/figures";
+import type { VerdictObserver } from "@kvorum/measurements";
 import type { NodeFigures, SentMessages } from "@kvorum/protocol";
 import type {
   Branch,

@@ -1,7 +1,7 @@
 // The network of a simulated cluster: the WAN model between datacenters, and between clients and datacenters.
 // Messages are ordered per connection, not per link.
 import { createInstantMs, createPrng, type DatacenterId, type Prng, type Region } from "@kvorum/base";
-import { flowKindOf } from "@kvorum/figures";
+import { flowKindOf } from "@kvorum/measurements";
 import type { Clock, PeerMessage, PeerTransport } from "@kvorum/replica";
 import { MemoryNetwork, messageBytes } from "@kvorum/transport";
 import {

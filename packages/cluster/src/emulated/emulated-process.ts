@@ -1,7 +1,7 @@
 // One process of a simulated datacenter: the production replica and operation intake, behind a gate that can pause them.
 import { KvorumError, mustExist } from "@kvorum/base";
-import { PeerTraffic, type VerdictObserver } from "@kvorum/figures";
-import { StaleReadLedger } from "@kvorum/figures/stale-read-ledger";
+import { PeerTraffic, type VerdictObserver } from "@kvorum/measurements";
+import { StaleReadLedger } from "@kvorum/measurements/stale-read-ledger";
 import { Replica, type ReplicaOptions } from "@kvorum/replica";
 import type { Stores } from "@kvorum/storage";
 import { clockBehind, type Gate, OperationIntake, transportBehind } from "@kvorum/transport";
@@ -35,7 +35,7 @@ export class EmulatedProcess {
     this.#options = options;
     this.gate = options.gate;
     this.stores = options.stores;
-    this.reads = new StaleReadLedger((verdict) => options.observer.readJudged?.(verdict));
+    this.reads = new StaleReadLedger((verdict) => options.observer.readChecked?.(verdict));
   }
 
   /** Null while it starts and once it is dead. */
@@ -58,7 +58,15 @@ export class EmulatedProcess {
     const transport = transportBehind(gate, this.traffic.counting(this.#options.transport));
     const ports = { clock, random, transport, log: stores.log, state: stores.state, branches: stores.branches };
     const onFatal = (error: unknown): void => this.#fail(error);
-    const options = { placement, timing: CLUSTER_RAFT_TIMING, settings, ports, observer, witness: this.reads, onFatal };
+    const options = {
+      placement,
+      timing: CLUSTER_RAFT_TIMING,
+      settings,
+      ports,
+      observer,
+      readObserver: this.reads,
+      onFatal,
+    };
     return new Promise((resolve) => {
       this.onExit(resolve);
       Replica.open(options).then((replica) => {

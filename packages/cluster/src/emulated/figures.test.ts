@@ -1,6 +1,6 @@
 // What replicas measure of themselves, seen in a whole cluster on virtual time.
 import { createInstantMs, mustExist } from "@kvorum/base";
-import { Figures, rpoExposureOf } from "@kvorum/figures";
+import { Figures, rpoExposureOf } from "@kvorum/measurements";
 import { expect, test } from "vitest";
 import { createCluster } from "./create-cluster.ts";
 import type { EmulatedCluster } from "./emulated-cluster.ts";

@@ -35,7 +35,7 @@ export const CLOCK_ROUNDING_MS = 1e-6;
 /** The shortest timer of a node, in ms, as with Node's setTimeout. */
 export const TIMER_MS_MIN = 1;
 
-/** How far virtual time goes on its own for a watch or a queue, in ms: every link and every retry of shipping is faster. */
+/** How far virtual time continues its own for a watch or a queue, in ms: every link and every retry of shipping is faster. */
 export const BACKGROUND_MS_MAX = 5_000;
 /** Events of virtual time after which the event loop gets a turn. */
 export const EVENTS_PER_TURN_MAX = 2_000;

@@ -9,8 +9,8 @@ import {
   type Prng,
   type Region,
 } from "@kvorum/base";
-import type { VerdictObserver } from "@kvorum/figures";
 import type { Outcome } from "@kvorum/kv";
+import type { VerdictObserver } from "@kvorum/measurements";
 import type { Configuration } from "@kvorum/raft";
 import type { LostWrites, Replica, ReplicaSettings, ReplicaStatus } from "@kvorum/replica";
 import { Kv } from "@kvorum/sdk";
@@ -31,7 +31,7 @@ import type { FaultControls, FaultEffect } from "../faults/fault-controls.ts";
 import { type FaultAction, injectFault } from "../faults/faults.ts";
 import { describeCluster } from "../steps/describe-cluster.ts";
 import { moveRegion } from "../steps/move-region.ts";
-import { type Operator, PATIENTLY } from "../steps/operator.ts";
+import { DEFAULT_RUN, type Operator } from "../steps/operator.ts";
 import { findLeader, findNewest } from "../steps/who-leads.ts";
 import type { ClusterListener } from "./cluster-listener.ts";
 import type { ClusterTime } from "./cluster-time.ts";
@@ -264,7 +264,7 @@ export class SimCluster implements Cluster {
     if (force) {
       lost = await forceFailover(region, this.datacenters, { time: this.time, isPrimaryDown });
     } else {
-      await moveRegion(this.operator, { region, members: this.#members }, PATIENTLY);
+      await moveRegion(this.operator, { region, members: this.#members }, DEFAULT_RUN);
     }
     const { epoch } = await this.status();
     return { fromRegion: primaryRegion, toRegion: to, forced: force, epoch, pauseMs: null, silenceMs: null, lost };

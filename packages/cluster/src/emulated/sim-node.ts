@@ -1,6 +1,6 @@
 // A simulated datacenter as an operator sees it. It measures with a real node's code, so metrics mean the same on every clock.
 import { KvorumError } from "@kvorum/base";
-import { Figures, medianOf, ReadAudit, type VerdictObserver } from "@kvorum/figures";
+import { Figures, medianOf, ReadAudit, type VerdictObserver } from "@kvorum/measurements";
 import type { LinkMeasurement } from "@kvorum/protocol";
 import type { ClusterNode, ClusterNodeStatus } from "../cluster.ts";
 import type { EmulatedDatacenter } from "./emulated-datacenter.ts";
@@ -26,9 +26,9 @@ function observing(figures: Figures, audit: ReadAudit): VerdictObserver {
     replicationLag: (lagMs) => figures.replicationLag(lagMs),
     lagUnknown: () => figures.lagUnknown(),
     acknowledged: (datacentersDurable) => figures.acknowledged(datacentersDurable),
-    readJudged: (verdict) => {
-      figures.readJudged(verdict);
-      audit.readJudged(verdict);
+    readChecked: (verdict) => {
+      figures.readChecked(verdict);
+      audit.readChecked(verdict);
     },
     entryStep: (step, index, atMs) => figures.entryStep(step, index, atMs),
     event: (name, details) => figures.event(name, details),

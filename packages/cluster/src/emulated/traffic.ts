@@ -1,5 +1,5 @@
 // What goes over the emulated links, told as it happens.
-import type { FlowKind } from "@kvorum/figures";
+import type { FlowKind } from "@kvorum/measurements";
 
 /** A message, or a part of a large one. Ends are datacenters, and regions for the clients in them. */
 export interface EmulatedMessage {

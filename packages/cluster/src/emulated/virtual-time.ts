@@ -6,7 +6,7 @@
 //
 // The caller's code runs before the next event: after whatever ends a call all promise reactions run, however deep, which costs a
 // tick of the process and not a turn of its event loop. A caller that waits for something outside of the cluster while other
-// calls are under way does not hold up time.
+// calls are in flight does not hold up time.
 //
 // It may also be conducted: then it passes as far as it is told to, whoever waits. What happens is the same whether it passes in one
 // stretch or in many.

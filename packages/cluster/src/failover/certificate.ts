@@ -40,7 +40,7 @@ export async function certify({ record, before, voters, forkIndex, endedAtMs }: 
 /**
  * The certificate of an epoch that ended earlier. Nobody remembers when, so it has no age.
  * @param ended.epoch undefined: the one before the present
- * @throws KvorumError invalid_argument — no such epoch has ended; no_leader — the lineage that goes on is not known
+ * @throws KvorumError invalid_argument — no such epoch has ended; no_leader — the lineage that continues is not known
  */
 export async function certifyLater(
   record: ClusterRecord,

@@ -129,7 +129,7 @@ function isCutOff(statuses: readonly NodeStatus[], region: Region): boolean {
 
 const SECOND_MS = 1_000;
 
-/** Calls back at once and every second while `work` goes on. */
+/** Calls back at once and every second while `work` continues. */
 async function withCountdown<T>(work: Promise<T>, onTick: (elapsedMs: number) => void): Promise<T> {
   const startedAtMs = performance.now();
   const timer = setInterval(() => onTick(performance.now() - startedAtMs), SECOND_MS);

@@ -1,4 +1,4 @@
-// Where keys stood when an epoch ended, as far as the side that goes on can tell: a record that is older than the failover
+// Where keys stood when an epoch ended, as far as the side that continues can tell: a record that is older than the failover
 // stood there then. Whether a key that is absent now was absent then cannot be known.
 
 import { partsOfVersionstamp, singleKeyRange, type Versionstamp } from "@kvorum/keyspace";

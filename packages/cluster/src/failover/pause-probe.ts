@@ -15,7 +15,7 @@ export interface ProbedStore {
 
 /**
  * The client stands beside whichever datacenter it writes to: its own distance is no part of the pause. A write that is
- * under way is retried by the client until the cluster takes it, so an acknowledgement may be of an earlier attempt.
+ * in flight is retried by the client until the cluster takes it, so an acknowledgement may be of an earlier attempt.
  */
 export class PauseProbe implements Disposable {
   readonly #store: ProbedStore;

@@ -1,5 +1,5 @@
 // Operators' connections to every node of a cluster for the length of one command: what is asked again and again while a
-// change is under way is asked over the same connections.
+// change is in flight is asked over the same connections.
 
 import { type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
 import { connectAdmin, type LogPosition, type NodeStatus, type OperatorConnection } from "@kvorum/protocol";

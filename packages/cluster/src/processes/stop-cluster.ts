@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { ControlSignal } from "@kvorum/runtime/platform";
 import {
-  CLUSTER_STOP_PATIENCE_MS,
+  CLUSTER_STOP_GRACE_MS,
   NODE_KILL_TIMEOUT_MS,
   NODE_STOP_TIMEOUT_MS,
   POLL_INTERVAL_MS,
@@ -21,7 +21,7 @@ export interface StoppedCluster {
 
 /**
  * Ends every process of the cluster: SIGTERM, and SIGKILL for what is left after 10 s. Does nothing to one that is gone. Operations
- * under way are not waited for as long as where one datacenter stops: with the others gone nobody can answer them.
+ * in flight are not waited for as long as where one datacenter stops: with the others gone nobody can answer them.
  * @throws KvorumError internal — a process outlives SIGKILL (it hangs in the kernel)
  */
 export async function stopCluster(record: ClusterRecord): Promise<StoppedCluster> {
@@ -29,16 +29,16 @@ export async function stopCluster(record: ClusterRecord): Promise<StoppedCluster
   if (stopped.length > 0) {
     await markStopping(record);
   }
-  return { stopped, killed: await stopProcesses(record, CLUSTER_STOP_PATIENCE_MS) };
+  return { stopped, killed: await stopProcesses(record, CLUSTER_STOP_GRACE_MS) };
 }
 
-/** @param patienceMs after this, and again, whoever is left is told to leave at once @returns those that were killed */
-async function stopProcesses(record: ClusterRecord, patienceMs: number): Promise<readonly DatacenterId[]> {
-  for (let waitedMs = 0; waitedMs < NODE_STOP_TIMEOUT_MS && isClusterAlive(record); waitedMs += patienceMs) {
+/** @param gracePeriodMs after this, and again, whoever is left is told to leave at once @returns those that were killed */
+async function stopProcesses(record: ClusterRecord, gracePeriodMs: number): Promise<readonly DatacenterId[]> {
+  for (let waitedMs = 0; waitedMs < NODE_STOP_TIMEOUT_MS && isClusterAlive(record); waitedMs += gracePeriodMs) {
     signalAll(record, "SIGTERM");
-    // A paused process takes no signal but SIGKILL until it goes on.
+    // A paused process takes no signal but SIGKILL until it continues.
     signalAll(record, "SIGCONT");
-    await waitUntilGone(record, patienceMs);
+    await waitUntilGone(record, gracePeriodMs);
   }
   const killed = livingDatacenters(record);
   killNow(record);

@@ -1,5 +1,5 @@
 // The state of a cluster out of what its datacenters answered.
-import { rpoExposureOf } from "@kvorum/figures/rpo-exposure";
+import { rpoExposureOf } from "@kvorum/measurements/rpo-exposure";
 import type { Configuration } from "@kvorum/raft";
 import type { Topology } from "@kvorum/wan";
 import type { ClusterStatus, DatacenterStatus } from "../cluster.ts";

@@ -1,4 +1,4 @@
-// Another voter takes the lead, without anything being lost: the leader is asked until it does.
+// Another voter takes leadership, without anything being lost: the leader is asked until it does.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
 import type { Operator } from "./operator.ts";

@@ -1,4 +1,4 @@
-// The primary region moves and nothing is lost: the target region's datacenters become voters, one of them takes the lead,
+// The primary region moves and nothing is lost: the target region's datacenters become voters, one of them takes leadership,
 // the old voters become learners. Each step is a committed configuration; the order is @kvorum/replica's.
 import type { DatacenterId, Region } from "@kvorum/base";
 import { nextRegionMove } from "@kvorum/replica";

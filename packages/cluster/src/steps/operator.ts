@@ -13,4 +13,4 @@ export interface Operator {
 }
 
 /** Who waits for as long as it takes, and wants to hear nothing. */
-export const PATIENTLY: Run = { signal: new AbortController().signal, onProgress: () => undefined };
+export const DEFAULT_RUN: Run = { signal: new AbortController().signal, onProgress: () => undefined };

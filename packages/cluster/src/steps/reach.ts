@@ -41,14 +41,14 @@ export async function reach(
       case "ask":
         last = describe(move.request, move.datacenter);
         onProgress(last);
-        await askPatiently(operator, move.datacenter, move.request);
+        await askWithRetries(operator, move.datacenter, move.request);
     }
     await clock.sleepUntil(clock.nowMs() + MOVE_POLL_INTERVAL_MS, signal);
   }
   throw new KvorumError("deadline_exceeded", `not done within ${MOVE_TIMEOUT_MS} ms; the last step was: ${last}`);
 }
 
-async function askPatiently(operator: Operator, datacenter: DatacenterId, request: ControlRequest): Promise<void> {
+async function askWithRetries(operator: Operator, datacenter: DatacenterId, request: ControlRequest): Promise<void> {
   try {
     await operator.ask(datacenter, request);
   } catch (error) {

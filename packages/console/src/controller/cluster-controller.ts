@@ -77,7 +77,7 @@ export class ClusterController {
       const tookMs = clock.nowMs() - startedAtMs;
       await clock.sleepUntil(startedAtMs + Math.max(everyMs, tookMs * 2), signal);
     }
-    // What has happened since the last look is told, too: how a scenario was judged, for one.
+    // What has happened since the last look is told, too: how a scenario was checked, for one.
     await this.#look();
     this.scenarios.stop();
     await this.#clients.close();

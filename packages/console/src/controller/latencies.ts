@@ -1,5 +1,5 @@
 // Operation latencies since the last sample, by region and kind.
-import { medianOf } from "@kvorum/figures";
+import { medianOf } from "@kvorum/measurements";
 import type { OperationKind, Sample } from "../protocol/update.ts";
 
 export class Latencies {

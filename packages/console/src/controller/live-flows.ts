@@ -1,6 +1,6 @@
 // Estimates the traffic between real datacenters from the difference of their message counters between two polls.
 import type { ClusterStatus, LinksInForce } from "@kvorum/cluster";
-import type { FlowKind } from "@kvorum/figures";
+import type { FlowKind } from "@kvorum/measurements";
 import type { SentMessages } from "@kvorum/protocol";
 import { type Topology, WanModel } from "@kvorum/wan";
 import type { Flow } from "../protocol/update.ts";

@@ -1,7 +1,7 @@
 // The updates that the Cluster view receives. It renders nothing else, so a page that connects later or rewinds shows the same.
 // Times are in ms since the start, on the cluster's clock. Field names and kinds are a released wire format.
 import type { SpaceTime } from "@kvorum/drawing";
-import type { FlowKind } from "@kvorum/figures";
+import type { FlowKind } from "@kvorum/measurements";
 import type { Topology } from "@kvorum/wan";
 import type { Scene } from "./scene.ts";
 import type { TimedAction } from "./user-action.ts";

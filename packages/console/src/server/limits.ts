@@ -18,7 +18,7 @@ export const SAMPLES_KEPT_MAX = 2_400;
 /** A page with this many unread bytes is disconnected, and reloads the history when it reconnects. Exceeds a full history. */
 export const UNREAD_BYTES_MAX = 32 * 1024 * 1024;
 
-/** How long the cluster is watched after the last page has gone, in ms: a page that is loaded again goes on where it was. */
+/** How long the cluster is watched after the last page has gone, in ms: a page that is loaded again continues where it was. */
 export const LINGER_MS = 5_000;
 /** What is still on its way to pages when the console ends may take so long, in ms. */
 export const CLOSE_MS_MAX = 500;

@@ -3,13 +3,13 @@ import { LINGER_MS } from "./limits.ts";
 
 export class OnDemandTask {
   readonly #run: (signal: AbortSignal) => Promise<void>;
-  /** Of what goes on; null: nothing does. */
+  /** Of what continues; null: nothing does. */
   #running: AbortController | null = null;
   /** Ends when all that was begun has ended. */
   #ended: Promise<void> = Promise.resolve();
   #farewell: NodeJS.Timeout | undefined;
 
-  /** @param run goes on until its signal; never rejects */
+  /** @param run continues until its signal; never rejects */
   constructor(run: (signal: AbortSignal) => Promise<void>) {
     this.#run = run;
   }
@@ -25,7 +25,7 @@ export class OnDemandTask {
     }
   }
 
-  /** Resolves when nothing goes on any more. */
+  /** Resolves when nothing continues any more. */
   async end(): Promise<void> {
     clearTimeout(this.#farewell);
     this.#running?.abort();

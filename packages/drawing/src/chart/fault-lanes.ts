@@ -11,7 +11,7 @@ const BAR_HEIGHT = 4;
 const LABEL_WIDTH = 26;
 /** A fault that is over at once is still seen. */
 const WIDTH_MIN = 2;
-/** More would leave no room for the chart. What finds no lane has no bar and no number; its band is there. */
+/** More would leave no space for the chart. What finds no lane has no bar and no number; its band is there. */
 const LANES_MAX = 5;
 
 export interface FaultBand {

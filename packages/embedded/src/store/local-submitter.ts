@@ -1,7 +1,7 @@
 // The Kv API's port over a replica in the same process: a call, not a message. Nothing between the two can lose an answer, so
 // nothing is ever sent twice, and a commit needs no commit id to be applied once; its record in the log stays out.
 //
-// It keeps the process alive while something is under way, and only then: a program that has nothing left to do ends, closed or
+// It keeps the process alive while something is in flight, and only then: a program that has nothing left to do ends, closed or
 // not, as with Deno.
 
 import { type ClientId, type DatacenterId, type ErrorCode, KvorumError } from "@kvorum/base";
@@ -98,7 +98,7 @@ export class LocalSubmitter implements Submitter {
     open.answer(outcome);
   }
 
-  /** What was under way and changes something may be in the log, and found there at the next start. */
+  /** What was in flight and changes something may be in the log, and found there at the next start. */
   #giveUp(end: End): void {
     this.#end ??= end;
     for (const open of [...this.#open]) {

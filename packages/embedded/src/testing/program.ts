@@ -2,7 +2,7 @@
 // acknowledged, and ends by itself or not at all, without ever calling close().
 import { openKv } from "../open-kv.ts";
 
-/** Commits under way at once in `many`: an entry of the log holds several of them. */
+/** Commits in flight at once in `many`: an entry of the log holds several of them. */
 const WRITERS = 8;
 const COMMITS = 20;
 

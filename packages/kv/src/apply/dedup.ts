@@ -108,12 +108,12 @@ export class DedupStage {
   #draft(clientId: ClientId, at: Versionstamp): SessionDraft {
     const session = this.#forgotten.has(clientId) ? undefined : this.#base.get(clientId);
     if (session === undefined) {
-      this.#makeRoom();
+      this.#makeSpace();
     }
     return new SessionDraft(session, at);
   }
 
-  #makeRoom(): void {
+  #makeSpace(): void {
     if (this.#count === this.#options.clientsMax) {
       this.#forgetOldest();
     }

@@ -1,7 +1,7 @@
 // What a client asks of any node, and what it is told: the same on the session stream, between nodes and in the simulator.
 import type { DatacenterId, Epoch, ErrorCode, LogIndex, Region } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
-import type { AuditWords, ClientSource } from "./audit-words.ts";
+import type { AuditMetadata, ClientSource } from "./audit-metadata.ts";
 import type { AtomicWrite, Delivery, QueueStep } from "./command.ts";
 import type { KvEntry, ReadRange } from "./read.ts";
 import type { TraceContext } from "./trace-context.ts";
@@ -53,7 +53,7 @@ type Asked =
       /** Absent or "": the default one. One that was never written to is empty. */
       readonly database?: string;
       /** Of a client whose reads are audited. */
-      readonly audit?: AuditWords;
+      readonly audit?: AuditMetadata;
     }
   /**
    * Answers like a read of these keys, each a range of its own, as soon as one of them has another versionstamp than `seen` says;
@@ -73,7 +73,7 @@ type Asked =
       readonly timeoutMs: number;
       readonly database?: string;
       /** As of a read: of a client whose watches are audited. */
-      readonly audit?: AuditWords;
+      readonly audit?: AuditMetadata;
     }
   /** Carried out by the leader, through the log. A `take` is answered when a message is due, or with none when the time is over. */
   | { readonly kind: "queue"; readonly step: QueueStep; readonly timeoutMs: number; readonly database?: string }

@@ -6,7 +6,7 @@ export type WatchOperation = Extract<Operation, { readonly kind: "watch" }>;
 type ReadOutcome = Extract<Outcome, { readonly kind: "read" }>;
 
 /** Whether an answer tells of a change. One whose time was over does not: it says what the asker knew. */
-export function isWatchNews(answer: ReadOutcome, { seen }: Pick<WatchOperation, "seen">): boolean {
+export function isWatchChange(answer: ReadOutcome, { seen }: Pick<WatchOperation, "seen">): boolean {
   return seen === null || seenIn(answer).some((found, i) => !isSameVersion(found, seen[i] ?? null));
 }
 
@@ -21,7 +21,7 @@ export function bookmarkOf({ provenance }: ReadOutcome): Bookmark {
   return { epoch, index };
 }
 
-/** The poll after this answer: a strong watch stays strong, any other goes on as a session from where it stands. */
+/** The poll after this answer: a strong watch stays strong, any other continues as a session from where it stands. */
 export function watchAfter(answer: ReadOutcome, asked: WatchOperation): WatchOperation {
   const isStrong = asked.consistency.level === "strong";
   const consistency = isStrong ? asked.consistency : ({ level: "session", bookmark: bookmarkOf(answer) } as const);

@@ -2,7 +2,7 @@
 // those of Deno (ext/kv), where Deno has one.
 import { KEY_READ_BYTES_MAX, READ_ENTRIES_MAX, READ_RANGES_MAX, WATCH_KEYS_MAX } from "@kvorum/keyspace";
 import { STALENESS_MS_MAX } from "../limits.ts";
-import { validateAuditWords } from "../operations/audit-words.ts";
+import { validateAuditWords } from "../operations/audit-metadata.ts";
 import type { Consistency, Operation } from "../operations/operation.ts";
 import type { ReadRange } from "../operations/read.ts";
 import { refuse } from "../operations/refuse.ts";

@@ -1,6 +1,6 @@
 // The distributions of docs/reference/measurements.md for Prometheus, fed as the replica measures: what accumulates over the life of the node,
-// while figures (packages/figures) are of a window and exact.
-import type { ReadVerdict, VerdictObserver } from "@kvorum/figures";
+// while figures (packages/measurements) are of a window and exact.
+import type { ReadVerdict, VerdictObserver } from "@kvorum/measurements";
 import type { Registry } from "prom-client";
 import { DurationBuckets, registerHistogram } from "./duration-buckets.ts";
 
@@ -16,7 +16,7 @@ const LAG_BUCKETS_MS = [
 /** In ms. As of a lag, which it comes from; the reads in the bucket of 0 were fresh. */
 const STALENESS_BUCKETS_MS = [0, ...LAG_BUCKETS_MS];
 
-type Measured = Pick<VerdictObserver, "quorum" | "shipLag" | "durableLag" | "replicationLag" | "readJudged">;
+type Measured = Pick<VerdictObserver, "quorum" | "shipLag" | "durableLag" | "replicationLag" | "readChecked">;
 
 export class LagMetrics implements Measured {
   readonly #quorum: DurationBuckets;
@@ -67,7 +67,7 @@ export class LagMetrics implements Measured {
     this.#replicationLag.observe(lagMs);
   }
 
-  readJudged({ stalenessMs }: Pick<ReadVerdict, "stalenessMs">): void {
+  readChecked({ stalenessMs }: Pick<ReadVerdict, "stalenessMs">): void {
     this.#staleness.observe(stalenessMs);
   }
 }

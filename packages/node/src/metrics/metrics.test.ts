@@ -90,7 +90,7 @@ test("metrics: fresh reads are those of the bucket of 0", async () => {
   const registry = new Registry();
   const metrics = new LagMetrics(registry);
   for (const stalenessMs of [0, 0, 0.4, 80]) {
-    metrics.readJudged({ stalenessMs });
+    metrics.readChecked({ stalenessMs });
   }
   const lines = await scrape(registry);
   expect(lines).toContain('kvorum_staleness_ms_bucket{le="0"} 2');

@@ -1,6 +1,6 @@
 // The node's gauges and counters for Prometheus, by the names of docs/operations/observe.md. Read when they are asked for: a scrape costs
 // a look at the replica, the hot path pays nothing. Distributions are those of lag-metrics.ts.
-import type { PeerTraffic, Totals } from "@kvorum/figures";
+import type { PeerTraffic, Totals } from "@kvorum/measurements";
 import type { RegionExposure, ReplicaStatus } from "@kvorum/replica";
 import { Counter, Gauge, type Registry } from "prom-client";
 import { MS_PER_SECOND } from "./duration-buckets.ts";

@@ -2,8 +2,9 @@
 //
 // The log knows nothing of traces. The leader names entry and trace once it has answered, and by then a follower has done most of
 // its work. So the steps of all recent entries are kept, and the span is made when both the trace and the last step are there.
-import { EntryTraces } from "@kvorum/figures";
+
 import type { TraceContext } from "@kvorum/kv";
+import { EntryTraces } from "@kvorum/measurements";
 import type { EntryStep } from "@kvorum/replica";
 import { ROOT_CONTEXT, SpanKind, type Tracer, trace } from "@opentelemetry/api";
 import { TRACES_PER_ENTRY_MAX } from "./limits.ts";

@@ -73,7 +73,7 @@ export class MemoryDisk implements LogReader {
     }
   }
 
-  /** Drops every entry; the log goes on after `base`. */
+  /** Drops every entry; the log continues after `base`. */
   reset(base: LogBase): void {
     this.#entries = [];
     this.#base = base;

@@ -198,7 +198,7 @@ export class RaftEnvironment {
     return request;
   }
 
-  /** The messages under way from one voter to another, oldest first. */
+  /** The messages in flight from one voter to another, oldest first. */
   link(from: DatacenterId, to: DatacenterId): readonly RaftMessage[] {
     return this.#links.get(`${from}->${to}`) ?? [];
   }
@@ -221,7 +221,7 @@ export class RaftEnvironment {
     messages?.push(...messages.slice(0, 1));
   }
 
-  /** From now on everything sent over the link, either way, is lost, and so is what is under way. */
+  /** From now on everything sent over the link, either way, is lost, and so is what is in flight. */
   cut(a: DatacenterId, b: DatacenterId): void {
     for (const [from, to] of [
       [a, b],

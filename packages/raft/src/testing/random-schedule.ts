@@ -1,5 +1,5 @@
 // A run of a few voters under a schedule drawn from a seed: messages are late, lost or repeated, disks slow, clocks jump ahead,
-// voters crash or lose their disks, the configuration changes, leaders hand over, logs are compacted. The judge looks after every
+// voters crash or lose their disks, the configuration changes, leaders hand over, logs are compacted. The checker looks after every
 // step; at the end everything heals, and the voters must agree and go on.
 import {
   assert,
@@ -15,8 +15,8 @@ import {
 import { halvesOf, isVoter, votersOf } from "../configuration.ts";
 import { majorityOf } from "../quorum.ts";
 import type { SnapshotWanted } from "../ready.ts";
-import { Judge } from "./judge.ts";
 import { RaftEnvironment, type TestVoter } from "./raft-environment.ts";
+import { SafetyChecker } from "./safety-checker.ts";
 
 export interface ScheduleOptions {
   readonly seed: number;
@@ -79,7 +79,7 @@ class Schedule {
   readonly #random: Prng;
   readonly #environment: RaftEnvironment;
   readonly #voters: readonly TestVoter[];
-  readonly #judge: Judge;
+  readonly #checker: SafetyChecker;
   readonly #weights: readonly (readonly [ActionName, number])[];
 
   readonly #actions: Readonly<Record<ActionName, Action>> = {
@@ -128,10 +128,10 @@ class Schedule {
     this.#weights = Object.keys(WEIGHTS)
       .filter(isActionName)
       .map((name) => [name, WEIGHTS[name] * SWARM ** (2 * this.#random.float() - 1)]);
-    this.#judge = new Judge(this.#environment);
+    this.#checker = new SafetyChecker(this.#environment);
     this.#environment.onReady = (voter, ready) => {
       for (const read of ready.confirmedReads) {
-        this.#judge.readConfirmed(voter.id, read);
+        this.#checker.readConfirmed(voter.id, read);
       }
       if (ready.snapshotWanted !== undefined) {
         this.#wanted.set(voter.id, ready.snapshotWanted);
@@ -145,11 +145,11 @@ class Schedule {
       this.#actions[this.#pickAction()](voter, this.#pick());
       this.#afterStep(voter);
       if (step % 50 === 0) {
-        this.#judge.checkLogMatching();
+        this.#checker.checkLogMatching();
       }
     }
     this.#recover();
-    const { committedCount, leadersCount, readsConfirmed, changesCommitted } = this.#judge;
+    const { committedCount, leadersCount, readsConfirmed, changesCommitted } = this.#checker;
     return {
       committedCount,
       leadersCount,
@@ -170,14 +170,14 @@ class Schedule {
       }
       this.#restart(voter);
     }
-    const target = this.#judge.committedCount + 1;
+    const target = this.#checker.committedCount + 1;
     for (let step = 0; step < HEALED_STEPS_MAX && !this.#isRecovered(target); step++) {
       this.#pass(TIMING.heartbeatIntervalMs);
       this.#settle();
       this.#propose(mustExist(this.#voters[step % this.#voters.length], "voter"));
     }
     this.#settle();
-    this.#judge.checkLogMatching();
+    this.#checker.checkLogMatching();
     assert(
       this.#isRecovered(target),
       `no recovery: ${this.#voters.map((each) => JSON.stringify(each.raft?.status)).join(" ")}`,
@@ -212,13 +212,13 @@ class Schedule {
 
   #afterStep(voter: TestVoter): void {
     if (voter.raft?.hasReady() === true) {
-      this.#judge.check(voter);
+      this.#checker.check(voter);
       this.#environment.takeReady(voter.id);
     }
-    this.#judge.check(voter);
+    this.#checker.check(voter);
   }
 
-  /** Of every peer with something under way, perhaps the oldest message arrives. */
+  /** Of every peer with something in flight, perhaps the oldest message arrives. */
   #deliverSome(voter: TestVoter): void {
     for (const peer of this.#voters) {
       if (this.#random.float() < DELIVER_PROBABILITY) {
@@ -230,7 +230,7 @@ class Schedule {
   #deliver(from: DatacenterId, to: DatacenterId): void {
     if (this.#environment.voter(to).raft !== undefined && this.#environment.link(from, to).length > 0) {
       this.#environment.deliver(from, to);
-      this.#judge.check(this.#environment.voter(to));
+      this.#checker.check(this.#environment.voter(to));
     }
   }
 
@@ -264,7 +264,7 @@ class Schedule {
   #read(voter: TestVoter): void {
     const ticket = voter.raft?.readIndex(this.#environment.now);
     if (ticket?.ok === true) {
-      this.#judge.readAsked(voter.id, ticket.readSequence);
+      this.#checker.readAsked(voter.id, ticket.readSequence);
     }
   }
 
@@ -272,7 +272,7 @@ class Schedule {
     if (voter.raft !== undefined) {
       this.#leaving.delete(voter);
       this.#environment.crash(voter.id, this.#random.float() < 0.5);
-      this.#judge.crashed(voter.id);
+      this.#checker.crashed(voter.id);
     }
   }
 
@@ -345,14 +345,14 @@ class Schedule {
   /** As many disks are lost at a time as every configuration, the first one included, can bear. */
   #wipe(voter: TestVoter): void {
     const initial = { voters: this.#voters.slice(0, this.#options.votersCount).map(({ id }) => id), outgoing: [] };
-    const halves = [{ ...initial, learners: [] }, ...this.#judge.configurations].flatMap(halvesOf);
+    const halves = [{ ...initial, learners: [] }, ...this.#checker.configurations].flatMap(halvesOf);
     const isBearable = halves.every((half) => {
       const lost = this.#voters.filter((each) => half.includes(each.id) && (isImpaired(each) || each === voter));
       return lost.length <= half.length - majorityOf(half);
     });
     if (isBearable && !voter.isWiped && voter.disk.hardState.term > 0) {
       this.#environment.wipe(voter.id);
-      this.#judge.crashed(voter.id);
+      this.#checker.crashed(voter.id);
       this.#wanted.delete(voter.id);
       this.#wipes++;
       this.#restart(voter);

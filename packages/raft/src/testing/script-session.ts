@@ -277,7 +277,7 @@ export class ScriptSession {
     this.#output.push(...lost.map((message) => `lost ${describeMessage(message)}`));
   }
 
-  /** `hold a b` — what is under way stays behind in an old connection, until `release`. */
+  /** `hold a b` — what is in flight stays behind in an old connection, until `release`. */
   #hold(command: ScriptCommand): void {
     this.#held.push(...this.#env.drop(this.#id(command, 0), this.#id(command, 1), Number.POSITIVE_INFINITY));
   }

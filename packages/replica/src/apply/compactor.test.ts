@@ -34,7 +34,7 @@ class Stores {
     });
   }
 
-  /** Ends the checkpoint under way, and waits for what follows from it. */
+  /** Ends the checkpoint in flight, and waits for what follows from it. */
   async endCheckpoint(failure?: unknown): Promise<void> {
     this.#endCheckpoint(failure);
     const settled = this.done + this.failures.length + 1;

@@ -1,7 +1,7 @@
 // Carries compaction out over the ports: a checkpoint of the state, then the cut of the log, one at a time.
 import { createLogIndex, type InstantMs, type LogIndex } from "@kvorum/base";
 import { CHECKPOINT_RETRY_MS } from "../limits.ts";
-import { isLackOfRoom } from "../ports/disk-room.ts";
+import { isOutOfSpace } from "../ports/disk-capacity.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { StateStore } from "../ports/state-store.ts";
 import { type CompactionOptions, nextCompaction } from "./compaction.ts";
@@ -29,7 +29,7 @@ export class Compactor {
   #checkpointIndex: LogIndex;
   #checkpointAtMs: InstantMs;
   #isRunning = false;
-  /** After a checkpoint that found no room. */
+  /** After a checkpoint that found no space. */
   #retryAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: CompactorOptions) {
@@ -38,7 +38,7 @@ export class Compactor {
     this.#checkpointAtMs = options.now;
   }
 
-  /** A checkpoint or a cut is under way: the log must not be reset, nor the state replaced or closed. */
+  /** A checkpoint or a cut is in flight: the log must not be reset, nor the state replaced or closed. */
   get isRunning(): boolean {
     return this.#isRunning;
   }
@@ -86,7 +86,7 @@ export class Compactor {
   }
 
   #putOff(error: unknown, now: InstantMs): void {
-    if (!isLackOfRoom(error)) {
+    if (!isOutOfSpace(error)) {
       throw error;
     }
     this.#retryAtMs = now + CHECKPOINT_RETRY_MS;

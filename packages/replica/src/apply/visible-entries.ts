@@ -1,11 +1,11 @@
 // What happens when entries become visible: readers see them, the digest and the verdicts on stale reads move on, lag is
 // measured, and clients are told what became of their commits, as far as this region may.
 import type { InstantMs } from "@kvorum/base";
-import type { Standing } from "../cluster/standing.ts";
-import type { EpochDesk } from "../failover/epoch-desk.ts";
+import type { Membership } from "../cluster/membership.ts";
+import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
 import { APPLY_BACKLOG_BYTES, APPLY_BACKLOG_MS_MAX } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
-import type { EntryWrites, ReadWitness, ReplicaObserver } from "../observer.ts";
+import type { EntryWrites, ReadObserver, ReplicaObserver } from "../observer.ts";
 import type { Clock } from "../ports/clock.ts";
 import type { DigestStatement } from "../ports/peer-transport.ts";
 import type { LeaderView, Router } from "../requests/router.ts";
@@ -17,11 +17,11 @@ import type { Applier, VisibleEntry } from "./applier.ts";
 export interface VisibleEntriesOptions {
   readonly clock: Clock;
   readonly applier: Applier;
-  readonly standing: Standing;
+  readonly membership: Membership;
   readonly commitTimes: CommitTimes;
   readonly alarm: { applied(statement: DigestStatement, now: InstantMs): void };
-  readonly epochs: EpochDesk;
-  readonly witness: ReadWitness | null;
+  readonly epochs: EpochCoordinator;
+  readonly readObserver: ReadObserver | null;
   readonly adversary: Adversary;
   readonly router: Router;
   readonly observer: ReplicaObserver;
@@ -63,7 +63,7 @@ export class VisibleEntries {
   }
 
   /**
-   * Applies what is committed and durable here: one batch, or several at a leader that takes in more than that in a turn.
+   * Applies what is committed and durable here: one batch, or several at a leader that takes in more than that in an iteration.
    * @returns whether more is to be applied
    */
   advance(role: VoterRole | LearnerRole): boolean {
@@ -79,12 +79,12 @@ export class VisibleEntries {
   }
 
   #applyBatch(role: VoterRole | LearnerRole): boolean {
-    const { applier, clock, standing, witness, adversary } = this.#options;
+    const { applier, clock, membership, readObserver, adversary } = this.#options;
     this.#learnCommitTimes(role);
     const entries = applier.applyNext(role, { keepsFormer: adversary.boundMs !== null });
     const now = clock.now();
     if (entries.length > 0) {
-      standing.learn(applier.cluster);
+      membership.learn(applier.cluster);
     }
     for (const entry of entries) {
       this.#entryVisible(entry, role, now);
@@ -93,14 +93,14 @@ export class VisibleEntries {
     this.#acknowledge(role.isLeader, now);
     const isBehind = applier.behind(role);
     if (!isBehind && applier.appliedIndex === role.commitIndex) {
-      witness?.completeAsOf(role.asOfMs(now));
+      readObserver?.completeAsOf(role.asOfMs(now));
       this.#isFilling &&= applier.appliedIndex === 0 || Number.isNaN(role.asOfMs(now));
     }
     return isBehind;
   }
 
   #entryVisible(entry: VisibleEntry, role: VoterRole | LearnerRole, now: InstantMs): void {
-    const { commitTimes, alarm, witness, adversary, router, observer } = this.#options;
+    const { commitTimes, alarm, readObserver, adversary, router, observer } = this.#options;
     const commitAtMs = commitTimes.at(entry.index);
     observer.entryStep("applied", entry.index, now);
     alarm.applied(entry, now);
@@ -109,7 +109,7 @@ export class VisibleEntries {
     if (isUntold) {
       this.#untold.push(writes);
     } else {
-      witness?.applied(writes);
+      readObserver?.applied(writes);
     }
     if (entry.former !== null) {
       adversary.applied(entry.former, writes, { appliedAtMs: now, isUntold });
@@ -126,9 +126,9 @@ export class VisibleEntries {
     });
   }
 
-  /** What was applied before its commit time was known here is judged by it now; or as unknown, if nobody will tell. */
+  /** What was applied before its commit time was known here is checked by it now; or as unknown, if nobody will tell. */
   #learnCommitTimes(role: VoterRole | LearnerRole): void {
-    const { commitTimes, witness, adversary } = this.#options;
+    const { commitTimes, readObserver, adversary } = this.#options;
     const { length } = this.#untold;
     if (length === 0) {
       return;
@@ -138,7 +138,7 @@ export class VisibleEntries {
     const firstUntold = this.#untold.findIndex(isUntold);
     for (const writes of this.#untold.splice(0, firstUntold === -1 ? length : firstUntold)) {
       const told = { ...writes, commitAtMs: commitTimes.at(writes.index) };
-      witness?.applied(told);
+      readObserver?.applied(told);
       adversary.told(told);
     }
   }

@@ -7,24 +7,24 @@ const [A, B] = [parseDatacenterId("dc-a"), parseDatacenterId("dc-b")];
 
 test("OpenQuestions: an answer counts from whom was asked, with the number that it was asked with, until it is closed", () => {
   const questions = new OpenQuestions(createInstantMs(0));
-  const [entries, news] = [questions.ask(A, "entries"), questions.ask(B, "news")];
+  const [entries, announcements] = [questions.ask(A, "entries"), questions.ask(B, "announcement")];
   expect(questions.purposeOf(A, { subscription: entries })).toBe("entries");
-  expect(questions.purposeOf(B, { subscription: news })).toBe("news");
+  expect(questions.purposeOf(B, { subscription: announcements })).toBe("announcement");
   expect(questions.purposeOf(B, { subscription: entries })).toBeNull();
   questions.close(entries);
   expect(questions.purposeOf(A, { subscription: entries })).toBeNull();
   questions.closeAll();
-  expect(questions.purposeOf(B, { subscription: news })).toBeNull();
+  expect(questions.purposeOf(B, { subscription: announcements })).toBeNull();
 });
 
 test("OpenQuestions: those that are never answered are forgotten, the oldest first", () => {
   const questions = new OpenQuestions(createInstantMs(0));
-  const numbers = Array.from({ length: QUESTIONS_OPEN_MAX + 1 }, () => questions.ask(A, "news"));
+  const numbers = Array.from({ length: QUESTIONS_OPEN_MAX + 1 }, () => questions.ask(A, "announcement"));
   const open = numbers.filter((subscription) => questions.purposeOf(A, { subscription }) !== null);
   expect(open).toEqual(numbers.slice(1));
 });
 
 test("OpenQuestions: a later process asks with other numbers", () => {
-  const first = new OpenQuestions(createInstantMs(1_000)).ask(A, "news");
-  expect(new OpenQuestions(createInstantMs(1_001)).ask(A, "news")).not.toBe(first);
+  const first = new OpenQuestions(createInstantMs(1_000)).ask(A, "announcement");
+  expect(new OpenQuestions(createInstantMs(1_001)).ask(A, "announcement")).not.toBe(first);
 });

@@ -4,10 +4,10 @@ import type { DatacenterId, InstantMs } from "@kvorum/base";
 import { QUESTIONS_OPEN_MAX } from "../limits.ts";
 
 /**
- * `entries`: a learner follows a source. `news`: a voter without a leader asks what it has missed. `snapshot`: a follower whose leader's
+ * `entries`: a learner follows a source. `announcement`: a voter without a leader asks what it has missed. `snapshot`: a follower whose leader's
  * log does not reach back asks for its state.
  */
-export type Purpose = "entries" | "news" | "snapshot";
+export type Purpose = "entries" | "announcement" | "snapshot";
 
 export class OpenQuestions {
   /** By number, in the order in which they were asked. Bounded by QUESTIONS_OPEN_MAX. */

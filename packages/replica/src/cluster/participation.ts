@@ -1,6 +1,6 @@
 // What part this replica takes in its cluster at this moment: one state, and what follows from it, for everybody who must know.
 import type { DatacenterId } from "@kvorum/base";
-import type { DiskRoom } from "../ports/disk-room.ts";
+import type { DiskCapacity } from "../ports/disk-capacity.ts";
 import type { LogStore } from "../ports/log-store.ts";
 
 /** The first that holds, from top to bottom. */
@@ -22,7 +22,7 @@ export type Part =
 
 export interface ParticipationOptions {
   readonly log: Pick<LogStore, "lineage">;
-  readonly room: DiskRoom;
+  readonly capacity: DiskCapacity;
   readonly alarm: { readonly divergence: object | null };
   readonly epochs: { readonly isStartingBlank: boolean; readonly isFrozen: boolean };
   readonly catchUp: { readonly isBusy: boolean };
@@ -94,8 +94,8 @@ export class Participation {
 
   /** Its disk takes no entries while others may go on: its learners do better elsewhere. */
   get isFallingBehind(): boolean {
-    const { room, roles, epochs } = this.#options;
-    return room.isExhausted && !roles().role.isLeader && !epochs.isFrozen;
+    const { capacity, roles, epochs } = this.#options;
+    return capacity.isExhausted && !roles().role.isLeader && !epochs.isFrozen;
   }
 
   /** Whether others may rely on it for entries and snapshots. What a frozen one has may be about to be given up: only its claimant takes it. */

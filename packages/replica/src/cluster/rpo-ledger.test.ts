@@ -18,7 +18,7 @@ class Voter {
   readonly ledger = new RpoLedger({
     commitTimes: this.#commitTimes,
     region: HERE,
-    standing: { findRegion: (datacenter) => parseRegion(datacenter.slice(0, -2)) },
+    membership: { findRegion: (datacenter) => parseRegion(datacenter.slice(0, -2)) },
   });
   #lastIndex = 0;
 

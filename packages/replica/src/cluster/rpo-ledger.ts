@@ -7,7 +7,7 @@ import { createLogIndex, type DatacenterId, type InstantMs, type LogIndex, type 
 import type { Entry, RaftStatus } from "@kvorum/raft";
 import { FRAME_TOTALS_KEPT } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
-import type { Standing } from "./standing.ts";
+import type { Membership } from "./membership.ts";
 
 export interface RegionExposure {
   readonly region: Region;
@@ -19,7 +19,7 @@ export interface RegionExposure {
 }
 
 export interface RpoLedgerOptions {
-  readonly standing: Pick<Standing, "findRegion">;
+  readonly membership: Pick<Membership, "findRegion">;
   readonly commitTimes: CommitTimes;
   readonly region: Region;
 }
@@ -73,9 +73,9 @@ export class RpoLedger {
 
   /** A datacenter has everything up to here on disk. */
   durable(datacenter: DatacenterId, durableIndex: LogIndex): void {
-    const { standing, region } = this.#options;
+    const { membership, region } = this.#options;
     const known = this.#shipped.get(datacenter);
-    if (known?.durableIndex === durableIndex || standing.findRegion(datacenter) === region) {
+    if (known?.durableIndex === durableIndex || membership.findRegion(datacenter) === region) {
       return;
     }
     const bytesUpTo = this.#totals?.find(durableIndex);
@@ -87,7 +87,7 @@ export class RpoLedger {
     });
   }
 
-  /** Looks up what is forgotten later on. Precondition: called at every turn of a voter. */
+  /** Looks up what is forgotten later on. Precondition: called at every iteration of a voter. */
   tick({ commitIndex, status }: LedgerRole): void {
     if (status.role === "leader") {
       for (const [voter, { matchIndex }] of status.progress) {
@@ -103,7 +103,7 @@ export class RpoLedger {
   exposures(commitIndex: LogIndex, now: InstantMs): readonly RegionExposure[] {
     const furthest = new Map<Region, Shipped>();
     for (const [datacenter, shipped] of this.#shipped) {
-      const region = this.#options.standing.findRegion(datacenter);
+      const region = this.#options.membership.findRegion(datacenter);
       const known = region === undefined ? undefined : furthest.get(region);
       if (region !== undefined && (known === undefined || shipped.durableIndex > known.durableIndex)) {
         furthest.set(region, shipped);

@@ -1,6 +1,6 @@
-// A voter that hears of no leader may have missed that the cluster went on without it: a configuration that no longer names
+// A voter that hears of no leader may have missed that the cluster continued without it: a configuration that no longer names
 // it, or a later epoch. It asks around, as a learner would, for the entries after those that it knows to be committed; and
-// whoever is in a later epoch answers with news (cluster-news.ts). One that speaks in a later epoch is asked at once.
+// whoever is in a later epoch answers with an announcement (announcements.ts). One that speaks in a later epoch is asked at once.
 import {
   addMs,
   createInstantMs,
@@ -11,9 +11,9 @@ import {
   type LogIndex,
 } from "@kvorum/base";
 import { decodeConfiguration, type Entry, isVoter } from "@kvorum/raft";
-import type { ClusterNews } from "../cluster/cluster-news.ts";
+import type { Announcements } from "../cluster/announcements.ts";
+import type { Membership } from "../cluster/membership.ts";
 import type { OpenQuestions } from "../cluster/open-questions.ts";
-import type { Standing } from "../cluster/standing.ts";
 import { LEADERLESS_PROBE_AFTER_MS, LEADERLESS_PROBE_INTERVAL_MS, SHIP_BATCH_BYTES_MAX } from "../limits.ts";
 import { epochAt } from "../log/lineage.ts";
 import type { PeerTransport, ShippedEntries } from "../ports/peer-transport.ts";
@@ -22,9 +22,9 @@ import type { VoterRole } from "../roles/voter-role.ts";
 
 export interface LeaderlessProbeOptions {
   readonly self: DatacenterId;
-  readonly standing: Standing;
+  readonly membership: Membership;
   readonly transport: PeerTransport;
-  readonly news: Pick<ClusterNews, "laterAt">;
+  readonly announcements: Pick<Announcements, "laterAt">;
   readonly questions: OpenQuestions;
   readonly now: InstantMs;
 }
@@ -73,7 +73,7 @@ export class LeaderlessProbe {
       this.#hadLeaderAtMs = now;
       this.#scanned = null;
     }
-    const { laterAt } = this.#options.news;
+    const { laterAt } = this.#options.announcements;
     const isUrgent = laterAt !== null && laterAt !== this.#askedLast;
     const isDue = now >= addMs(this.#askedAtMs, LEADERLESS_PROBE_INTERVAL_MS) && (laterAt !== null || this.isLong(now));
     if (role.kind === "voter" && (isUrgent || isDue)) {
@@ -94,22 +94,22 @@ export class LeaderlessProbe {
     if (last.index > knownIndex) {
       this.#scanned = { index: last.index, epoch: last.epoch };
     }
-    const { self, standing } = this.#options;
+    const { self, membership } = this.#options;
     const newest = message.entries.findLast((entry) => entry.kind === "configuration");
     // Where the logs part, this one holds what was never committed, such as the configuration that made it a voter.
     const parted = message.entries.find((entry) => isOtherIn(role, entry));
     if (newest !== undefined && !isVoter(decodeConfiguration(newest.payload), self)) {
       this.#removal = { toldBy: from, index: newest.index };
-    } else if (newest === undefined && parted !== undefined && !isVoter(standing.configuration, self)) {
+    } else if (newest === undefined && parted !== undefined && !isVoter(membership.configuration, self)) {
       this.#removal = { toldBy: from, index: parted.index };
     }
   }
 
   #ask(role: VoterRole, now: InstantMs): void {
-    const { self, standing, transport, news, questions } = this.#options;
-    const others = standing.members.map((member) => member.datacenter).filter((member) => member !== self);
-    const to = news.laterAt ?? others[this.#asked % Math.max(1, others.length)];
-    const known = { index: role.commitIndex, epoch: epochAt(standing.lineage, role.commitIndex) };
+    const { self, membership, transport, announcements, questions } = this.#options;
+    const others = membership.members.map((member) => member.datacenter).filter((member) => member !== self);
+    const to = announcements.laterAt ?? others[this.#asked % Math.max(1, others.length)];
+    const known = { index: role.commitIndex, epoch: epochAt(membership.lineage, role.commitIndex) };
     const from = this.#scanned !== null && this.#scanned.index > known.index ? this.#scanned : known;
     this.#asked += 1;
     this.#askedAtMs = now;
@@ -117,7 +117,7 @@ export class LeaderlessProbe {
     if (to !== undefined) {
       transport.send(to, {
         kind: "ship_pull",
-        subscription: questions.ask(to, "news"),
+        subscription: questions.ask(to, "announcement"),
         fromIndex: createLogIndex(from.index + 1),
         lastEpoch: from.epoch,
         epoch: role.epoch,

@@ -51,7 +51,7 @@ class Datacenter {
   record: LineageRecord = BLANK;
   leads = false;
   isDown = false;
-  /** Rises with every restart: what was under way before it never ends. */
+  /** Rises with every restart: what was in flight before it never ends. */
   #incarnation = 0;
   #isPromising = false;
   #promises: LeasePromises;

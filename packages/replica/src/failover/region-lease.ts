@@ -78,7 +78,7 @@ export class RegionLease {
   readonly #sentAtMs = new Map<number, InstantMs>();
   /** The latest sending that a region has granted. */
   readonly #grantedAtMs = new Map<Region, InstantMs>();
-  /** Asked several times a turn, so it is worked out when grants or members change. */
+  /** Asked several times an iteration, so it is worked out when grants or members change. */
   #expiresAtMs = NEVER;
   #lastRequestId = 0;
   #lastRoundAtMs = NEVER;

@@ -17,7 +17,7 @@ export class CommitTimes {
     }
   }
 
-  /** The log goes on in another epoch, with other entries at these indexes. */
+  /** The log continues in another epoch, with other entries at these indexes. */
   forget(): void {
     this.#indexes.fill(0);
   }

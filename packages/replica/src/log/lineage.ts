@@ -63,7 +63,7 @@ export function placeOnLineage(lineage: Lineage, { epoch, index }: Bookmark): Li
 
 /**
  * The last index that a log has in common with `lineage`, given the log's own lineage; null when the log is a prefix of
- * it, or goes on in its current epoch: nothing has parted.
+ * it, or continues in its current epoch: nothing has parted.
  */
 export function forkIndexOf(
   lineage: Lineage,

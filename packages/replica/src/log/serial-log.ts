@@ -1,4 +1,4 @@
-// The log's writes in a row. A role has one write under way at most by itself; promises of epochs and changes of role come
+// The log's writes in a row. A role has one write in flight at most by itself; promises of epochs and changes of role come
 // between, and wait their turn here: the log store takes one append at a time.
 import type { LogBase } from "@kvorum/raft";
 import type { LogAppend, LogStore } from "../ports/log-store.ts";
@@ -12,7 +12,7 @@ export class SerialLog {
     this.#log = log;
   }
 
-  /** Whether nothing is under way. */
+  /** Whether nothing is in flight. */
   get isIdle(): boolean {
     return this.#pending === 0;
   }
@@ -29,7 +29,7 @@ export class SerialLog {
     return this.#inTurn(() => this.#log.reset(base, change));
   }
 
-  /** Starts at once when nothing is under way: an idle log costs a write no turn of the loop. */
+  /** Starts at once when nothing is in flight: an idle log costs a write no iteration of the loop. */
   #inTurn(write: () => Promise<void>): Promise<void> {
     const started = this.#pending === 0 ? write() : this.#last.then(write);
     this.#pending += 1;

@@ -135,7 +135,7 @@ export class LostCommits {
   /** @returns whether it was, or may have been, committed */
   #applyWrite(write: AtomicWrite, versionstamp: Versionstamp): boolean {
     const { checks, mutations, database = "" } = write;
-    const verdict = worstOf(this.#judgeChecks(checks, database), this.#judgeMutations(mutations, database));
+    const verdict = worstOf(this.#verifyChecks(checks, database), this.#verifyMutations(mutations, database));
     if (verdict === "refused") {
       return false;
     }
@@ -170,7 +170,7 @@ export class LostCommits {
     return isKnown;
   }
 
-  #judgeChecks(checks: readonly Check[], database: string): Verdict {
+  #verifyChecks(checks: readonly Check[], database: string): Verdict {
     let verdict: Verdict = "committed";
     for (const check of checks) {
       const { version } = this.#find({ database, key: check.key });
@@ -184,7 +184,7 @@ export class LostCommits {
   }
 
   /** A sum, min or max is refused where it does not fit what it meets; it fits an absent key, and a KvU64 any other. */
-  #judgeMutations(mutations: readonly Mutation[], database: string): Verdict {
+  #verifyMutations(mutations: readonly Mutation[], database: string): Verdict {
     const written = new Map<string, boolean>();
     let verdict: Verdict = "committed";
     for (const mutation of mutations) {

@@ -1,5 +1,5 @@
 // The lost-write certificate of a forced failover: what the old primary region acknowledged, or may have, that the lineage
-// which goes on does not have. Made from the disks of the old voters, as far as they can be read.
+// which continues does not have. Made from the disks of the old voters, as far as they can be read.
 //
 // What was acknowledged was committed, so it is on the disks of a majority of the old voters, and nothing that was committed
 // ever leaves a voter's log. Of the logs that can be read the newest by (last term, last index) decides: an entry of
@@ -18,7 +18,7 @@ import { LostCommits, type LostCommitsOptions } from "./lost-commits.ts";
 
 /**
  * The log of one old voter, read from its disk; or what it kept of it as a quarantined branch. A disk that was wiped, or
- * whose log goes on in a later epoch, is one that cannot be read.
+ * whose log continues in a later epoch, is one that cannot be read.
  */
 export interface VoterLog {
   readonly datacenter: DatacenterId;
@@ -30,7 +30,7 @@ export interface VoterLog {
 export interface LostWritesInput extends LostCommitsOptions {
   /** The epoch that ended. */
   readonly epoch: Epoch;
-  /** The last index that the lineage which goes on has of it. */
+  /** The last index that the lineage which continues has of it. */
   readonly forkIndex: LogIndex;
   /** The voters of that epoch. */
   readonly voters: readonly DatacenterId[];

@@ -3,7 +3,7 @@
 // next request, so whoever runs it may crash, start over, or find that the leader has changed; every step may be repeated.
 //
 // The way from one set of voters to another keeps the pause short and a majority of caught-up voters at every moment:
-// the new voters join beside the old ones once they have nearly caught up; then a voter that stays takes the lead, which is
+// the new voters join beside the old ones once they have nearly caught up; then a voter that stays takes leadership, which is
 // the only pause; then the old voters leave and become learners.
 import type { DatacenterId, Epoch, LogIndex, Region, Term } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";

@@ -11,9 +11,9 @@ import {
 import type { AppliedPosition } from "@kvorum/kv";
 import { type Configuration, isVoter } from "@kvorum/raft";
 import { freshnessAgeMs } from "../cluster/freshness.ts";
+import type { Membership } from "../cluster/membership.ts";
 import type { Placement } from "../cluster/placement.ts";
 import type { RegionExposure, RpoLedger } from "../cluster/rpo-ledger.ts";
-import type { Standing } from "../cluster/standing.ts";
 import { APPLY_BATCH_BYTES_MAX, CATCH_UP_SHOWN_ENTRIES_MIN } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import type { LogStore } from "../ports/log-store.ts";
@@ -49,7 +49,7 @@ export interface ReplicaStatus {
   readonly appliedIndex: LogIndex;
   /** As docs/reference/measurements.md has it; null: unknown. */
   readonly freshnessAgeMs: number | null;
-  /** How long ago the newest news from the leader left it, in ms, by whichever way it came; null: there was none. */
+  /** How long ago the newest message from the leader left it, in ms, by whichever way it came; null: there was none. */
   readonly silenceMs: number | null;
   /** Entries committed, as far as this replica knows, and not applied here. */
   readonly lagEntries: number;
@@ -79,7 +79,7 @@ export interface ReplicaStatus {
   readonly isRecovering: boolean;
   /** Of the other regions that this voter has heard of; empty at a learner. */
   readonly rpoExposure: readonly RegionExposure[];
-  /** Its disk has no room: it writes nothing new and goes on serving reads. Ends by itself once there is room. */
+  /** Its disk has no space: it writes nothing new and continues serving reads. Ends by itself once there is space. */
   readonly isDiskFull: boolean;
   readonly openOperations: number;
   /** Eventual reads are held back by up to this much on purpose, in ms; null: the adversary is off. */
@@ -88,7 +88,7 @@ export interface ReplicaStatus {
 
 export interface ReplicaView {
   readonly placement: Placement;
-  readonly standing: Standing;
+  readonly membership: Membership;
   readonly log: LogStore;
   /** Of a snapshot on its way; null while none is. */
   readonly snapshot: SnapshotProgress | null;
@@ -103,7 +103,7 @@ export interface ReplicaView {
 export function describeReplica(
   view: ReplicaView,
 ): Omit<ReplicaStatus, "stateDigest" | "lease" | "diverged" | "isDiskFull" | "openOperations" | "adversaryBoundMs"> {
-  const { role, applied, commitTimes, standing, log, now } = view;
+  const { role, applied, commitTimes, membership, log, now } = view;
   return {
     datacenter: view.placement.datacenter,
     region: view.placement.region,
@@ -119,16 +119,16 @@ export function describeReplica(
     lagEntries: role.commitIndex - applied.index,
     lagBytes: bytesToApply(role, applied.index),
     shipSource: role.kind === "learner" ? role.source : null,
-    configuration: role.kind === "voter" ? role.status.configuration : standing.configuration,
+    configuration: role.kind === "voter" ? role.status.configuration : membership.configuration,
     configurationIndex: role.kind === "voter" ? role.status.configurationIndex : applied.index,
-    lineage: standing.lineage,
-    primaryRegion: standing.primaryRegion,
+    lineage: membership.lineage,
+    primaryRegion: membership.primaryRegion,
     firstIndex: log.firstIndex,
     logBytes: log.sizeBytes,
     catchUp: catchUpOf(view),
     rpoExposure: role.kind === "voter" ? view.rpo.exposures(role.commitIndex, now) : [],
     isRecovering:
-      role.kind === "voter" ? role.status.isRecovering : isVoter(standing.configuration, view.placement.datacenter),
+      role.kind === "voter" ? role.status.isRecovering : isVoter(membership.configuration, view.placement.datacenter),
   };
 }
 

@@ -11,7 +11,7 @@ export interface Branch {
   readonly id: string;
   /** The epoch that its entries are of. */
   readonly epoch: Epoch;
-  /** The last index that the branch has in common with the lineage that goes on. */
+  /** The last index that the branch has in common with the lineage that continues. */
   readonly forkIndex: LogIndex;
   /** The first entry that it holds: right after the fork, unless the log had been compacted beyond that. */
   readonly firstIndex: LogIndex;

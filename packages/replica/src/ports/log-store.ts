@@ -32,7 +32,7 @@ export interface LogStore extends LogReader {
   /**
    * Resolves once everything is flushed to disk: the promise on which acknowledgements, votes and terms stand.
    * At most one append is outstanding. Within an epoch no term falls and no vote is taken back: that is a bug of the caller.
-   * @throws KvorumError disk_full — no space, and nobody waits for it (disk-room.ts); the node stops
+   * @throws KvorumError disk_full — no space, and nobody waits for it (disk-capacity.ts); the node stops
    * @throws KvorumError disk_failed — a write or flush failed; never retried
    */
   append(append: LogAppend): Promise<void>;
@@ -42,7 +42,7 @@ export interface LogStore extends LogReader {
    */
   compact(through: LogIndex): Promise<void>;
   /**
-   * Drops every entry: the log is empty and goes on after `base`. Hard state and lineage change in the same atomic write.
+   * Drops every entry: the log is empty and continues after `base`. Hard state and lineage change in the same atomic write.
    * Not while an append is outstanding.
    */
   reset(base: LogBase, change: { readonly hardState?: HardState; readonly lineage?: LineageRecord }): Promise<void>;

@@ -1,6 +1,6 @@
 // The applied state of one replica. Not flushed per entry: it is rebuilt from a checkpoint and the log.
 import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
-import type { DiskRoom } from "./disk-room.ts";
+import type { DiskCapacity } from "./disk-capacity.ts";
 
 /** One row of one table; owns its bytes. */
 export interface StateRow {
@@ -36,9 +36,9 @@ export interface StateInstall {
 export interface StateStore {
   /**
    * Of the disk that it shares with the log. With it `checkpoint`, `openSnapshot`, and `put` and `finish` of an install may throw
-   * `lackOfRoom`, and the store goes on. Without it a full disk is a failed one.
+   * `outOfSpace`, and the store continues. Without it a full disk is a failed one.
    */
-  readonly room?: DiskRoom | undefined;
+  readonly capacity?: DiskCapacity | undefined;
   /** Runs `work` on one consistent snapshot. Bytes it returns must be copied by `work` if they outlive the call. */
   read<T>(work: (reader: StateReader) => T): T;
   /**

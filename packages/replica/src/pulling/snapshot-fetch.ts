@@ -3,7 +3,7 @@
 //
 // A loss shows in two ways. A source answers pulls in order, so a chunk that arrives proves that what was pulled before it
 // and has not come is lost. And when nothing arrives at all, one chunk is asked for again and again, until the link is back or
-// the source is given up; the transfer then goes on where it stood.
+// the source is given up; the transfer then continues where it stood.
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import type { LogBase } from "@kvorum/raft";
 import {
@@ -12,7 +12,7 @@ import {
   SNAPSHOT_SOURCE_SILENCE_MS_MAX,
   SNAPSHOT_WINDOW_CHUNKS,
 } from "../limits.ts";
-import { isLackOfRoom } from "../ports/disk-room.ts";
+import { isOutOfSpace } from "../ports/disk-capacity.ts";
 import type { PeerTransport, ShipLaneMessage, SnapshotChunk, SnapshotManifest } from "../ports/peer-transport.ts";
 import type { StateInstall } from "../ports/state-store.ts";
 import { CHAIN_START, chainChecksum, checksumOfRows } from "./snapshot-checksum.ts";
@@ -212,7 +212,7 @@ export class SnapshotFetch {
       this.#options.install.put(rows);
       return true;
     } catch (error) {
-      if (isLackOfRoom(error)) {
+      if (isOutOfSpace(error)) {
         return false;
       }
       throw error;

@@ -126,7 +126,7 @@ export class SourceFollower {
   /** Whether entries belong to the active subscription, which a trial becomes by answering well. Precondition: they were asked for. */
   accepts(message: ShippedEntries, now: InstantMs): boolean {
     if (message.subscription === this.#trial?.id) {
-      this.#judgeTrial(this.#trial, message, now);
+      this.#verifyTrial(this.#trial, message, now);
     }
     if (message.subscription !== this.#active?.id) {
       return false;
@@ -259,7 +259,7 @@ export class SourceFollower {
     }
   }
 
-  #judgeTrial(trial: Subscription, message: ShippedEntries, now: InstantMs): void {
+  #verifyTrial(trial: Subscription, message: ShippedEntries, now: InstantMs): void {
     this.#trial = null;
     if (message.commitIndex < this.#options.position().receivedIndex) {
       this.#failed(trial, now);

@@ -1,4 +1,4 @@
-// How much one turn reads. A request of a few bytes may ask for 66 MB: a thousand of them at once would take all memory, and the loop
+// How much one iteration reads. A request of a few bytes may ask for 66 MB: a thousand of them at once would take all memory, and the loop
 // for seconds. Lists have a budget apart from single keys, so that those do not wait behind them.
 import type { Outcome } from "@kvorum/kv";
 import { ANSWER_ENTRY_BYTES, TURN_ANSWERS_BYTES_MAX } from "../limits.ts";

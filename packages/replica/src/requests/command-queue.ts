@@ -1,4 +1,4 @@
-// The leader's commands (commits, queue steps, drops of databases): what waits becomes one entry per turn (group commit); an
+// The leader's commands (commits, queue steps, drops of databases): what waits becomes one entry per iteration (group commit); an
 // entry applied answers its requests.
 import { type DatacenterId, type LogIndex, mustExist, type Term } from "@kvorum/base";
 import { type CommandResult, encodeCommand, encodePayload, type Operation, type Outcome } from "@kvorum/kv";
@@ -23,7 +23,7 @@ interface Proposed {
   readonly sizeBytes: number;
 }
 
-interface NoRoom {
+interface NoSpace {
   readonly ok: false;
   readonly reason: "disk_full";
   /** Whose disks. */
@@ -31,7 +31,7 @@ interface NoRoom {
 }
 
 /** Appends a payload to the log, or says why not. */
-export type Propose = (payload: Uint8Array) => Proposal | NoRoom;
+export type Propose = (payload: Uint8Array) => Proposal | NoSpace;
 
 /** An entry was applied: what became of its commands, in order. */
 export interface AppliedCommands {
@@ -224,7 +224,7 @@ export class CommandQueue {
   }
 
   /** Takes are not refused: they go back to wait. */
-  #refuseAll(group: readonly Waiting[], { full }: NoRoom): readonly Request[] {
+  #refuseAll(group: readonly Waiting[], { full }: NoSpace): readonly Request[] {
     const requests = [...group.map(({ request }) => request), ...this.takeWaiting()];
     for (const request of requests.filter(({ operation }) => !isLongPoll(operation))) {
       request.fail("disk_full", `${nameOf(request.operation)} refused: no room on the disk of ${full.join(", ")}`);

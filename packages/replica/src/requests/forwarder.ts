@@ -1,6 +1,6 @@
 // Operations on their way from this node to the leader's, and their answers back.
 //
-// A message may be lost, and the leader may change under way. What is repeatable (a read, a commit with an id) is sent again once it
+// A message may be lost, and the leader may change in flight. What is repeatable (a read, a commit with an id) is sent again once it
 // is known not to be where it was sent: another datacenter leads, the receiver says that it does not, or that it has no such
 // operation. For that the leader is asked when it has not answered for a while. Its silence alone proves nothing: whatever takes long
 // would be sent again and again, and take longer still. A datacenter that was only guessed to lead is not worth the question:
@@ -14,7 +14,7 @@ import type { Operation, Outcome } from "@kvorum/kv";
 import { FORWARD_QUIET_MS_MAX, LONG_POLL_FORWARD_MS } from "../limits.ts";
 import type { PeerTransport } from "../ports/peer-transport.ts";
 import { isChange, isLongPoll, nameOf, type Request } from "./request.ts";
-import { isNews } from "./watch-desk.ts";
+import { isNews } from "./watches.ts";
 
 export class Forwarder {
   readonly #transport: PeerTransport;
@@ -38,7 +38,7 @@ export class Forwarder {
 
   /**
    * An answer arrived. Returns the request if the receiver turned out not to lead, with the leader that it named: nothing was
-   * done there, so that it may be routed anew; or if it is a long poll of which a slice is over without news.
+   * done there, so that it may be routed anew; or if it is a long poll of which a slice is over without a change.
    */
   returned(
     requestId: number,

@@ -36,7 +36,7 @@ export interface ReadContext {
 }
 
 /** What is to become of a read now. */
-export type ReadJudgement =
+export type ReadDecision =
   | { readonly kind: "serve" }
   /** Apply, or the region lease, may make it possible here. */
   | { readonly kind: "wait" }
@@ -45,7 +45,7 @@ export type ReadJudgement =
   | { readonly kind: "refuse"; readonly code: "bookmark_lost" | "replica_diverged"; readonly message: string };
 
 /** Whether a read of any level but strong may be answered from the applied state as it is. */
-export function judgeLocalRead(operation: ReadOperation, context: ReadContext): ReadJudgement {
+export function verifyLocalRead(operation: ReadOperation, context: ReadContext): ReadDecision {
   if (!context.canServe) {
     return diverged;
   }
@@ -54,7 +54,7 @@ export function judgeLocalRead(operation: ReadOperation, context: ReadContext): 
     case "eventual":
       return { kind: "serve" };
     case "session":
-      return judgeBookmark(consistency.bookmark, context);
+      return verifyBookmark(consistency.bookmark, context);
     case "bounded":
       return context.provenAgeMs !== null && context.provenAgeMs <= consistency.maxStalenessMs
         ? { kind: "serve" }
@@ -70,7 +70,7 @@ export function judgeLocalRead(operation: ReadOperation, context: ReadContext): 
  * Whether a read that this leader confirmed, at an index that is applied by now, may be answered. A session's bookmark may
  * be of a later epoch than this leader's, which then is the last to know: it is not served behind it.
  */
-export function judgeConfirmedRead(operation: ReadOperation, context: ReadContext): ReadJudgement {
+export function verifyConfirmedRead(operation: ReadOperation, context: ReadContext): ReadDecision {
   if (!context.canServe) {
     return diverged;
   }
@@ -78,10 +78,10 @@ export function judgeConfirmedRead(operation: ReadOperation, context: ReadContex
     return { kind: "wait" };
   }
   const consistency = consistencyOf(operation);
-  return consistency.level === "session" ? judgeBookmark(consistency.bookmark, context) : { kind: "serve" };
+  return consistency.level === "session" ? verifyBookmark(consistency.bookmark, context) : { kind: "serve" };
 }
 
-function judgeBookmark(bookmark: Bookmark, context: ReadContext): ReadJudgement {
+function verifyBookmark(bookmark: Bookmark, context: ReadContext): ReadDecision {
   const check = context.checkBookmark(bookmark);
   if (!check.ok) {
     return { kind: "refuse", code: "bookmark_lost", message: check.message };
@@ -90,7 +90,7 @@ function judgeBookmark(bookmark: Bookmark, context: ReadContext): ReadJudgement 
   return { kind: bookmark.index <= index && bookmark.epoch <= epoch ? "serve" : "wait" };
 }
 
-const diverged: ReadJudgement = {
+const diverged: ReadDecision = {
   kind: "refuse",
   code: "replica_diverged",
   message: "this replica's state has diverged from the others', or is being replaced: it serves no reads",

@@ -1,9 +1,9 @@
-// Reads on their way: local ones wait for this turn, sessions' also for apply, strong ones for the leader's confirmation
+// Reads on their way: local ones wait for this iteration, sessions' also for apply, strong ones for the leader's confirmation
 // and then for apply.
 import { addMs, type Epoch, type InstantMs, type LogIndex } from "@kvorum/base";
 import type { ConfirmedRead, ReadTicket } from "@kvorum/raft";
 import { SESSION_WAIT_MS_MAX } from "../limits.ts";
-import { judgeConfirmedRead, judgeLocalRead, type ReadContext, type ReadOperation } from "./read-context.ts";
+import { type ReadContext, type ReadOperation, verifyConfirmedRead, verifyLocalRead } from "./read-context.ts";
 import type { Request } from "./request.ts";
 
 /** A request that reads. */
@@ -130,7 +130,7 @@ export class ReadQueue {
     }
   }
 
-  /** A read that is due, and is left to the next turn. */
+  /** A read that is due, and is left to the next iteration. */
   putOff(read: Read | ConfirmedAt): void {
     this.#isAnyPutOff = true;
     this.putBack(read);
@@ -151,7 +151,7 @@ export class ReadQueue {
     context: ReadContext,
     to: { readonly serve: (read: Read) => void; readonly askLeader: (read: Read) => void },
   ): void {
-    const judgement = judgeLocalRead(read.operation, context);
+    const judgement = verifyLocalRead(read.operation, context);
     switch (judgement.kind) {
       case "serve":
         to.serve(read);
@@ -187,7 +187,7 @@ export class ReadQueue {
     const rest: ConfirmedAt[] = [];
     for (const read of this.#confirmed) {
       const judgement =
-        read.index <= context.position.index ? judgeConfirmedRead(read.operation, context) : { kind: "wait" as const };
+        read.index <= context.position.index ? verifyConfirmedRead(read.operation, context) : { kind: "wait" as const };
       if (judgement.kind === "serve") {
         due.push(read);
       } else if (judgement.kind === "refuse") {

@@ -1,4 +1,4 @@
-// Serves reads from the applied state: those of a turn from one snapshot.
+// Serves reads from the applied state: those of an iteration from one snapshot.
 import type { DatacenterId, InstantMs, Region } from "@kvorum/base";
 import { createVersionstamp, POSITION_MAX, partsOfVersionstamp, singleKeyRange } from "@kvorum/keyspace";
 import {
@@ -11,20 +11,20 @@ import {
   type StateReader,
 } from "@kvorum/kv";
 import { coveredRange } from "../log/covered-range.ts";
-import type { EntryWrites, ReadWitness } from "../observer.ts";
+import type { EntryWrites, ReadObserver } from "../observer.ts";
 import type { StateStore } from "../ports/state-store.ts";
 import type { Adversary, HeldBackView } from "../staleness/adversary.ts";
 import { AnswerBudget } from "./answer-budget.ts";
 import { consistencyOf, type ReadContext, type ReadOperation } from "./read-context.ts";
 import type { ConfirmedAt, DueReads, Read } from "./read-queue.ts";
 import { outcomeFromError, type Request } from "./request.ts";
-import { isNews } from "./watch-desk.ts";
+import { isNews } from "./watches.ts";
 
 export interface ReadServerOptions {
   readonly region: Region;
   readonly datacenter: DatacenterId;
   readonly state: Pick<StateStore, "read">;
-  readonly witness: ReadWitness | null;
+  readonly readObserver: ReadObserver | null;
   readonly adversary: Pick<Adversary, "view">;
 }
 
@@ -54,7 +54,7 @@ export class ReadServer {
     this.#options = options;
   }
 
-  /** Reads from one snapshot as much as a turn may, and puts the rest off. Precondition: the applied state may serve it all. */
+  /** Reads from one snapshot as much as an iteration may, and puts the rest off. Precondition: the applied state may serve it all. */
   read(due: DueReads, context: ReadContext, putOff: (read: Read) => void): readonly PreparedAnswer[] {
     if (due.local.length === 0 && due.strong.length === 0) {
       return [];
@@ -75,21 +75,21 @@ export class ReadServer {
   answer({ read, outcome, missed }: PreparedAnswer, now: InstantMs): void {
     const { operation, request } = read;
     if (operation.kind !== "list_databases" && outcome.kind === "read" && !request.answered) {
-      this.#toBeJudged(request, operation, { outcome, missed, now });
+      this.#toBeChecked(request, operation, { outcome, missed, now });
     }
     request.answer(outcome);
   }
 
   /** A watch whose time is over without a change shows nobody anything. */
-  #toBeJudged(
+  #toBeChecked(
     { clientRegion, source }: Request,
     operation: RangeOperation,
     answer: { readonly outcome: ReadOutcome; readonly missed: readonly EntryWrites[]; readonly now: InstantMs },
   ): void {
-    const { witness } = this.#options;
+    const { readObserver } = this.#options;
     const { ranges, provenance } = answer.outcome;
     const { kind, database = "", consistency, audit = null } = operation;
-    if (witness === null || provenance.strong || (kind === "watch" && !isNews(operation, answer.outcome))) {
+    if (readObserver === null || provenance.strong || (kind === "watch" && !isNews(operation, answer.outcome))) {
       return;
     }
     const { epoch, index } = partsOfVersionstamp(provenance.versionstamp);
@@ -104,7 +104,7 @@ export class ReadServer {
       ranges: rangesOf(operation).map((range, i) => coveredRange(range, ranges[i] ?? [])),
       audit,
     };
-    witness.served(read, answer.missed);
+    readObserver.served(read, answer.missed);
   }
 
   /** The age is that of the first entry that the answer is not shown. */

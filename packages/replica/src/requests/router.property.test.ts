@@ -110,19 +110,19 @@ class Run {
         }
         break;
       case "turn":
-        this.#turn(step.afterMs, step.pausedMeanwhile);
+        this.#iterate(step.afterMs, step.pausedMeanwhile);
         break;
     }
   }
 
-  /** The state of a turn's answers is that of its second look: a pause between the two voids lease and proof. */
-  #turn(afterMs: number, pausedMeanwhile: boolean): void {
+  /** The state of an iteration's answers is that of its second look: a pause between the two voids lease and proof. */
+  #iterate(afterMs: number, pausedMeanwhile: boolean): void {
     const { harness } = this;
     harness.passMs(afterMs);
     if (pausedMeanwhile) {
       harness.contexts = [{}, { mayServe: false, provenAgeMs: null }];
     }
-    harness.turn();
+    harness.process();
     harness.contexts = [];
     const lost = { mayServe: false, provenAgeMs: null };
     const state = pausedMeanwhile ? { ...harness.context, ...lost } : harness.context;

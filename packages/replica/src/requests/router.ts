@@ -1,7 +1,7 @@
 // Where an operation goes: a read stays where its level allows it, everything else goes to the leader, here or
 // elsewhere. Holds every unanswered operation of this node and ends each at its deadline.
 //
-// A long poll goes the same ways. A watch is read like any read, and waits at the watch desk while the answer is no news; a take
+// A long poll goes the same ways. A watch is read like any read, and waits in `Watches` while the answer is unchanged; a take
 // waits at the leader's queue desk until there is something to take.
 import {
   addMs,
@@ -20,12 +20,12 @@ import { REQUEST_SWEEP_INTERVAL_MS, REQUESTS_OPEN_BYTES_MAX } from "../limits.ts
 import type { PeerTransport } from "../ports/peer-transport.ts";
 import { type AppliedCommands, CommandQueue, type Propose } from "./command-queue.ts";
 import { Forwarder, quietMsMax } from "./forwarder.ts";
-import { type FindReadyAtMs, QueueDesk } from "./queue-desk.ts";
-import { judgeConfirmedRead, judgeLocalRead, type ReadContext } from "./read-context.ts";
+import { type FindReadyAtMs, QueueWaiters } from "./queue-waiters.ts";
+import { type ReadContext, verifyConfirmedRead, verifyLocalRead } from "./read-context.ts";
 import { type Read, ReadQueue } from "./read-queue.ts";
 import type { PreparedAnswer, ReadServer } from "./read-server.ts";
 import { isChange, isLongPoll, nameOf, type Request } from "./request.ts";
-import { isNews, type VisibleChanges, WatchDesk } from "./watch-desk.ts";
+import { isNews, type VisibleChanges, Watches } from "./watches.ts";
 
 /** Who leads, as this node knows it. */
 export interface LeaderView {
@@ -50,8 +50,8 @@ export class Router {
   readonly #forwarder: Forwarder;
   readonly #commands: CommandQueue;
   readonly #reads = new ReadQueue();
-  readonly #watches = new WatchDesk();
-  readonly #takes = new QueueDesk();
+  readonly #watches = new Watches();
+  readonly #takes = new QueueWaiters();
   /** Watches whose keys were written: they read again. */
   #woken: Request[] = [];
   readonly #openMax: number;
@@ -89,7 +89,7 @@ export class Router {
   }
 
   /**
-   * When the next turn must come, at once if it is in the past; undefined while nothing is open.
+   * When the next iteration must come, at once if it is in the past; undefined while nothing is open.
    * @param servesReads false: turns bring no read further now
    */
   wakeAtMs(servesReads: boolean): InstantMs | undefined {
@@ -396,8 +396,8 @@ export class Router {
 }
 
 function mayStillAnswer({ read }: PreparedAnswer, context: ReadContext): boolean {
-  const judge = "index" in read ? judgeConfirmedRead : judgeLocalRead;
-  return judge(read.operation, context).kind === "serve";
+  const verify = "index" in read ? verifyConfirmedRead : verifyLocalRead;
+  return verify(read.operation, context).kind === "serve";
 }
 
 /** What can be said of an operation at its deadline depends on how far it got. */

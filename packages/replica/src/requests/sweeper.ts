@@ -35,7 +35,7 @@ export class Sweeper {
   /** Before that no listener has had the time to be heard. */
   #mayEndLeasesAtMs = Number.POSITIVE_INFINITY;
 
-  /** When the next look is due; infinite while nothing is to be swept, or a sweep is under way and its apply comes first. */
+  /** When the next look is due; infinite while nothing is to be swept, or a sweep is in flight and its apply comes first. */
   get wakeAtMs(): number {
     return this.#wakeAtMs;
   }

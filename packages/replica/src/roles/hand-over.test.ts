@@ -1,5 +1,5 @@
-// The rule by which a replica hands its lead over, against a role that does what the test says. The whole of it is in
-// test/replica/orderly-stop.test.ts.
+// The rule by which a replica hands its leadership over, against a role that does what the test says. The whole of it is in
+// test/replica/graceful-shutdown.test.ts.
 import {
   addMs,
   createInstantMs,
@@ -29,7 +29,7 @@ const UP_TO_DATE: Progress = {
   recentlyActive: true,
   isLeaving: false,
 };
-const standing = { findRegion: (id: DatacenterId) => parseRegion(id.slice(0, -2)) };
+const membership = { findRegion: (id: DatacenterId) => parseRegion(id.slice(0, -2)) };
 
 type Followers = readonly (readonly [DatacenterId, Partial<Progress>])[];
 
@@ -41,7 +41,7 @@ function order(followers: Followers, voters: readonly DatacenterId[] = [SELF, B,
   const configuration = { voters, outgoing: [], learners: [] };
   return nextInLine(
     { configuration, lastIndex: LAST_INDEX, progress: progressOf(followers) },
-    { self: SELF, standing },
+    { self: SELF, membership },
   );
 }
 
@@ -64,7 +64,7 @@ class Leaving {
     const observer = {
       event: (name: string, details: object) => this.events.push(`${name} ${JSON.stringify(details)}`),
     };
-    this.#handOver = new HandOver({ self: SELF, standing, observer }, NOW);
+    this.#handOver = new HandOver({ self: SELF, membership, observer }, NOW);
   }
 
   get status(): RaftStatus {
@@ -146,7 +146,7 @@ test("hand-over: one that does not lead has nothing to hand over, and takes no l
   role.leader = null;
   expect(role.isOver()).toBe(true);
   expect([role.leaves, role.events]).toEqual([1, []]);
-  const learner = new HandOver({ self: SELF, standing, observer: { event: () => undefined } }, NOW);
+  const learner = new HandOver({ self: SELF, membership, observer: { event: () => undefined } }, NOW);
   expect(learner.advance({ kind: "learner" }, NOW)).toBe(true);
 });
 

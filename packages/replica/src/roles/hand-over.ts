@@ -2,11 +2,11 @@
 // trips (ADR 0018).
 //
 // Voters are asked one after the other, those with most of the log first, each once. One that is about to stop as well has said so, or
-// says so when it is asked: when a whole cluster stops nobody passes the lead around, and nobody waits. One that is silent costs
+// says so when it is asked: when a whole cluster stops nobody passes leadership around, and nobody waits. One that is silent costs
 // the time that a transfer is tried for, until HAND_OVER_MS_MAX; then this replica stops all the same.
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import type { RaftStatus } from "@kvorum/raft";
-import type { Standing } from "../cluster/standing.ts";
+import type { Membership } from "../cluster/membership.ts";
 import { HAND_OVER_MS_MAX, VOTER_LAG_ENTRIES_MAX } from "../limits.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { LearnerRole } from "./learner-role.ts";
@@ -14,7 +14,7 @@ import type { VoterRole } from "./voter-role.ts";
 
 export interface HandOverOptions {
   readonly self: DatacenterId;
-  readonly standing: Pick<Standing, "findRegion">;
+  readonly membership: Pick<Membership, "findRegion">;
   readonly observer: Pick<ReplicaObserver, "event">;
 }
 
@@ -36,7 +36,7 @@ export class HandOver {
   }
 
   /**
-   * Takes the next step, if one is due; to be called every turn until it is over.
+   * Takes the next step, if one is due; to be called every iteration until it is over.
    * @returns whether it is over: another voter leads, nobody is left who might, or this replica did not lead
    */
   advance(role: LeavingRole, now: InstantMs): boolean {
@@ -87,20 +87,20 @@ export class HandOver {
 }
 
 /**
- * Who may take the lead: voters that are heard, stay, and lag by little; those of this region first, for another region leads only
+ * Who may take leadership: voters that are heard, stay, and lag by little; those of this region first, for another region leads only
  * while the primary region moves; then by how much of the log they have.
  */
 export function nextInLine(
   { configuration, lastIndex, progress }: Pick<RaftStatus, "configuration" | "lastIndex" | "progress">,
-  { self, standing }: Pick<HandOverOptions, "self" | "standing">,
+  { self, membership }: Pick<HandOverOptions, "self" | "membership">,
 ): readonly DatacenterId[] {
-  const region = standing.findRegion(self);
+  const region = membership.findRegion(self);
   return [...progress]
     .filter(([voter, { state, matchIndex, recentlyActive, isLeaving }]) => {
       const isNear = state === "replicate" && lastIndex - matchIndex <= VOTER_LAG_ENTRIES_MAX;
       return configuration.voters.includes(voter) && isNear && recentlyActive && !isLeaving;
     })
-    .map(([voter, { matchIndex }]) => ({ voter, matchIndex, isAtHome: standing.findRegion(voter) === region }))
+    .map(([voter, { matchIndex }]) => ({ voter, matchIndex, isAtHome: membership.findRegion(voter) === region }))
     .toSorted(
       (a, b) => Number(b.isAtHome) - Number(a.isAtHome) || b.matchIndex - a.matchIndex || (a.voter < b.voter ? -1 : 1),
     )

@@ -17,7 +17,7 @@ import type { CommittedLog } from "../log/committed-log.ts";
 import { isMarkedLost } from "../log/hard-state.ts";
 import type { SerialLog } from "../log/serial-log.ts";
 import type { ReplicaObserver } from "../observer.ts";
-import type { DiskRoom } from "../ports/disk-room.ts";
+import type { DiskCapacity } from "../ports/disk-capacity.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { PeerTransport, ShipLaneMessage, ShippedEntries } from "../ports/peer-transport.ts";
 import { type LogPosition, SourceFollower, type SourceFollowerOptions } from "../pulling/source-follower.ts";
@@ -27,7 +27,7 @@ export interface LearnerRoleOptions {
   readonly line: SourceFollowerOptions["line"];
   readonly questions: SourceFollowerOptions["questions"];
   readonly log: LogStore;
-  readonly room: DiskRoom;
+  readonly capacity: DiskCapacity;
   readonly writes: SerialLog;
   readonly transport: PeerTransport;
   readonly commitTimes: CommitTimes;
@@ -138,7 +138,7 @@ export class LearnerRole implements CommittedLog {
     if (!mayTake || !this.#follower.accepts(message, now)) {
       return false;
     }
-    if (this.#options.room.isExhausted) {
+    if (this.#options.capacity.isExhausted) {
       // It still learns who leads and how far it lags. With room it finds the gap, and pulls again.
       this.#learn(message);
       return true;
@@ -177,7 +177,7 @@ export class LearnerRole implements CommittedLog {
   }
 
   /** Starts the next disk write if none is on its way: what arrived meanwhile forms one group. */
-  turn(): void {
+  process(): void {
     const { writes, onPersisted, onDiskFailure } = this.#options;
     if (this.#writing !== null || this.#unwritten.length === 0) {
       return;
@@ -193,7 +193,7 @@ export class LearnerRole implements CommittedLog {
       }, onDiskFailure);
   }
 
-  /** Takes in a completed disk write; called at the start of a turn. */
+  /** Takes in a completed disk write; called at the start of an iteration. */
   takePersisted(now: InstantMs): void {
     if (this.#writing?.done !== true) {
       return;

@@ -4,7 +4,7 @@ import { createEpoch, createLogIndex, createTerm, createWallMs, KvorumError } fr
 import { createStateMachine } from "@kvorum/kv";
 import type { LogBase } from "@kvorum/raft";
 import { hardStateAt } from "../log/hard-state.ts";
-import { isLackOfRoom } from "../ports/disk-room.ts";
+import { isOutOfSpace } from "../ports/disk-capacity.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { StateStore } from "../ports/state-store.ts";
 
@@ -28,7 +28,7 @@ export async function prepareStores({
   readonly state: StateStore;
 }): Promise<void> {
   if (log.lineage.resetting) {
-    const stopAttending = state.room?.attend(() => undefined);
+    const stopAttending = state.capacity?.attend(() => undefined);
     await giveUp({ log, state }).finally(stopAttending);
   }
   const base = baseOf(state);
@@ -58,10 +58,10 @@ async function emptyState(state: StateStore): Promise<void> {
       const empty = await state.beginInstall();
       return await empty.finish();
     } catch (error) {
-      if (!isLackOfRoom(error) || state.room === undefined) {
+      if (!isOutOfSpace(error) || state.capacity === undefined) {
         throw error;
       }
-      await state.room.untilDemandFits();
+      await state.capacity.untilDemandFits();
     }
   }
 }

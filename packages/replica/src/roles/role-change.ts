@@ -1,5 +1,5 @@
 // How a replica becomes something else: the durable steps, in an order in which a crash between any two of them does no
-// harm. Whoever calls sees to it that no other write is under way and none is begun meanwhile.
+// harm. Whoever calls sees to it that no other write is in flight and none is begun meanwhile.
 import {
   createLogIndex,
   createTerm,
@@ -31,7 +31,7 @@ export interface RoleChangeStores {
  * A voter that votes no more keeps what it knows to be committed: a learner's log holds nothing else. One that gives its vote up for
  * a later epoch may hold commits of which it has not heard; nobody can tell it any more, so they become a quarantined branch.
  */
-export async function prepareLearner(stores: RoleChangeStores, former: FormerStanding): Promise<Branch | null> {
+export async function prepareLearner(stores: RoleChangeStores, former: FormerPosition): Promise<Branch | null> {
   const { log, writes } = stores;
   const { commitIndex } = former;
   const branch = isFrozen(log.lineage) ? await quarantine(stores, commitIndex, former) : null;
@@ -40,7 +40,7 @@ export async function prepareLearner(stores: RoleChangeStores, former: FormerSta
 }
 
 /** What a replica has when it learns that its epoch is over. */
-export interface FormerStanding {
+export interface FormerPosition {
   readonly lineage: Lineage;
   readonly commitIndex: LogIndex;
   readonly appliedIndex: LogIndex;
@@ -62,7 +62,7 @@ export interface Rejoined {
  * A later epoch has terms of its own, and nobody has voted in it who was there before it, with a log. An empty disk may be that of
  * one of its voters, and is marked as lost. Within an epoch, where only a log that should not be is replaced, term and vote stay.
  */
-export async function rejoin(stores: RoleChangeStores, lineage: Lineage, former: FormerStanding): Promise<Rejoined> {
+export async function rejoin(stores: RoleChangeStores, lineage: Lineage, former: FormerPosition): Promise<Rejoined> {
   const { log, writes } = stores;
   const epoch = currentEpoch(lineage);
   const forkIndex = forkIndexOf(lineage, { lineage: former.lineage, lastIndex: log.lastIndex });
@@ -137,7 +137,7 @@ export async function startLogAfter({ log, writes }: RoleChangeStores, base: Log
 async function quarantine(
   { log, branches }: RoleChangeStores,
   forkIndex: LogIndex,
-  { lineage, commitIndex, wallNowMs }: FormerStanding,
+  { lineage, commitIndex, wallNowMs }: FormerPosition,
 ): Promise<Branch | null> {
   const lastEpoch = currentEpoch(lineage);
   const afterIndex = createLogIndex(Math.max(forkIndex, log.base.index));

@@ -1,7 +1,7 @@
 // What this replica is, voter or learner, and how it becomes the other (role-change.ts has the durable steps).
 //
 // A change is wanted first: the role takes in nothing more and its writes run out. Then the change runs, and nothing else
-// touches log or state. When it is done the replica goes on as what it has become.
+// touches log or state. When it is done the replica continues as what it has become.
 import { assert, createLogIndex, type DatacenterId, type Epoch, type InstantMs, type Prng } from "@kvorum/base";
 import {
   type Configuration,
@@ -12,9 +12,9 @@ import {
   type RaftOptions,
   type RaftTiming,
 } from "@kvorum/raft";
+import type { Membership } from "../cluster/membership.ts";
 import type { OpenQuestions } from "../cluster/open-questions.ts";
 import type { RpoLedger } from "../cluster/rpo-ledger.ts";
-import type { Standing } from "../cluster/standing.ts";
 import { APPLY_BATCH_BYTES_MAX } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import { hardStateOfVoter } from "../log/hard-state.ts";
@@ -22,14 +22,14 @@ import type { SerialLog } from "../log/serial-log.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { Branch, BranchStore } from "../ports/branch-store.ts";
 import type { Clock } from "../ports/clock.ts";
-import { type DiskRoom, isLackOfRoom } from "../ports/disk-room.ts";
+import { type DiskCapacity, isOutOfSpace } from "../ports/disk-capacity.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { Lineage, PeerTransport } from "../ports/peer-transport.ts";
 import type { StateInstall, StateStore } from "../ports/state-store.ts";
 import type { SourceFollowerOptions } from "../pulling/source-follower.ts";
 import type { SourceLine } from "../pulling/source-line.ts";
 import { LearnerRole } from "./learner-role.ts";
-import { beginEpoch, type FormerStanding, prepareLearner, rejoin, startLogAfter } from "./role-change.ts";
+import { beginEpoch, type FormerPosition, prepareLearner, rejoin, startLogAfter } from "./role-change.ts";
 import { VoterRole } from "./voter-role.ts";
 
 export type RoleChange =
@@ -46,7 +46,7 @@ export type RoleChange =
 
 export interface RolesOptions {
   readonly self: DatacenterId;
-  readonly standing: Standing;
+  readonly membership: Membership;
   readonly timing: RaftTiming;
   readonly reads: RaftOptions["reads"];
   readonly clock: Clock;
@@ -54,7 +54,7 @@ export interface RolesOptions {
   readonly log: LogStore;
   readonly writes: SerialLog;
   readonly state: StateStore;
-  readonly room: DiskRoom;
+  readonly capacity: DiskCapacity;
   readonly branches: BranchStore;
   readonly transport: PeerTransport;
   readonly commitTimes: CommitTimes;
@@ -66,7 +66,7 @@ export interface RolesOptions {
   readonly provenAsOfMs: (now: InstantMs) => InstantMs;
   readonly mayTakeFrom: (source: DatacenterId) => boolean;
   readonly appliedIndex: () => number;
-  /** This change will be made: nothing that stands in its way is begun or goes on. */
+  /** This change will be made: nothing that stands in its way is begun or continues. */
   readonly onWanted: (change: RoleChange) => void;
   /** This replica is about to take part in a later epoch. */
   readonly onEpochEnding: () => void;
@@ -74,7 +74,7 @@ export interface RolesOptions {
   readonly onStateLeaving: () => void;
   /** The state store holds another state: it must be loaded anew before anything is applied or read. */
   readonly onStateReplaced: () => void;
-  /** A checkpoint, a compaction or a snapshot's transfer is under way: the state must not be replaced. */
+  /** A checkpoint, a compaction or a snapshot's transfer is in flight: the state must not be replaced. */
   readonly isStateBusy: () => boolean;
   /** The role is another one now. */
   readonly onChanged: () => void;
@@ -146,7 +146,7 @@ export class Roles {
         this.#role = this.#createVoter(hardStateOfVoter(this.#options.log));
         return;
       case "learn":
-        this.#tellQuarantined(await prepareLearner(this.#options, this.#formerStanding));
+        this.#tellQuarantined(await prepareLearner(this.#options, this.#formerPosition));
         this.#role = this.#createLearner();
         return;
       case "rejoin":
@@ -165,7 +165,7 @@ export class Roles {
     const { onEpochEnding, onStateLeaving, onStateReplaced } = this.#options;
     onEpochEnding();
     onStateLeaving();
-    const { branch, stateGivenUp } = await rejoin(this.#options, lineage, this.#formerStanding);
+    const { branch, stateGivenUp } = await rejoin(this.#options, lineage, this.#formerPosition);
     this.#tellQuarantined(branch);
     if (stateGivenUp) {
       onStateReplaced();
@@ -173,9 +173,9 @@ export class Roles {
     this.#role = this.#createLearner();
   }
 
-  get #formerStanding(): FormerStanding {
+  get #formerPosition(): FormerPosition {
     return {
-      lineage: this.#options.standing.lineage,
+      lineage: this.#options.membership.lineage,
       commitIndex: this.#role.commitIndex,
       appliedIndex: createLogIndex(this.#options.appliedIndex()),
       wallNowMs: this.#options.clock.wallNow(),
@@ -189,9 +189,9 @@ export class Roles {
   }
 
   async #begin({ epoch, voters }: Extract<RoleChange, { kind: "begin" }>): Promise<void> {
-    const { self, standing, clock, onEpochEnding } = this.#options;
+    const { self, membership, clock, onEpochEnding } = this.#options;
     onEpochEnding();
-    const others = standing.members.map((member) => member.datacenter).filter((member) => !voters.includes(member));
+    const others = membership.members.map((member) => member.datacenter).filter((member) => !voters.includes(member));
     const wallNowMs = clock.wallNow();
     const { hardState } = await beginEpoch(this.#options, { epoch, voters, learners: others, wallNowMs });
     const role = this.#createVoter(hardState);
@@ -212,7 +212,7 @@ export class Roles {
     try {
       await install.finish();
     } catch (error) {
-      if (!isLackOfRoom(error)) {
+      if (!isOutOfSpace(error)) {
         throw error;
       }
       this.#options.observer.event("snapshot_failed", { reason: "disk_full" });
@@ -222,18 +222,18 @@ export class Roles {
     await startLogAfter(this.#options, base);
     this.#options.onStateReplaced();
     if (role.kind === "voter") {
-      role.snapshotInstalled(base, this.#options.standing.configuration, this.#options.clock.now());
+      role.snapshotInstalled(base, this.#options.membership.configuration, this.#options.clock.now());
     } else {
       this.#role = this.#createLearner();
     }
   }
 
   #createVoter(hardState: HardState): VoterRole {
-    const { self, standing, log, random, clock, appliedIndex } = this.#options;
+    const { self, membership, log, random, clock, appliedIndex } = this.#options;
     return new VoterRole({
       ...this.#options,
       id: self,
-      configuration: standing.knowsItsEpoch ? standing.configuration : this.#voteless(),
+      configuration: membership.knowsItsEpoch ? membership.configuration : this.#voteless(),
       epoch: log.lineage.epoch,
       hardState,
       random: random.stream("raft"),
@@ -248,8 +248,8 @@ export class Roles {
    * votes on it, but must not campaign, or the voters of the lost region would elect a leader of their own in it.
    */
   #voteless(): Configuration {
-    const { self, standing } = this.#options;
-    const others = standing.members.map((member) => member.datacenter).filter((member) => member !== self);
+    const { self, membership } = this.#options;
+    const others = membership.members.map((member) => member.datacenter).filter((member) => member !== self);
     return { voters: others.slice(0, 1), outgoing: [], learners: [self, ...others.slice(1)] };
   }
 
@@ -268,16 +268,16 @@ export class Roles {
  */
 export function startsAsVoter({
   self,
-  standing,
+  membership,
   log,
   appliedIndex,
-}: Pick<RolesOptions, "self" | "standing" | "log" | "appliedIndex">): boolean {
+}: Pick<RolesOptions, "self" | "membership" | "log" | "appliedIndex">): boolean {
   // A voter that has entries has a term: this one was a learner, perhaps one that had been a voter before its disk was lost.
   const wasLearner = log.hardState.term === 0 && log.lastIndex > 0;
-  if (!standing.knowsItsEpoch || wasLearner) {
+  if (!membership.knowsItsEpoch || wasLearner) {
     return false;
   }
-  if (isVoter(standing.configuration, self)) {
+  if (isVoter(membership.configuration, self)) {
     return true;
   }
   for (let next = Math.max(log.firstIndex, appliedIndex() + 1); next <= log.lastIndex; ) {

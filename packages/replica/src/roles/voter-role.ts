@@ -61,7 +61,7 @@ export interface VoterRoleOptions {
   readonly onDiskFailure: (error: unknown) => void;
 }
 
-/** What a turn of raft means for the rest of the replica. */
+/** What an iteration of raft means for the rest of the replica. */
 export interface VoterTurn {
   readonly confirmed: readonly ConfirmedRead[];
   readonly abandoned: readonly number[];
@@ -75,7 +75,7 @@ export class VoterRole implements CommittedLog {
   readonly #raft: Raft;
   /** When each of this leader's own entries was appended; for quorumMs. */
   readonly #appendedAtMs = new Map<LogIndex, InstantMs>();
-  /** Requests whose flush has completed since the last turn. */
+  /** Requests whose flush has completed since the last iteration. */
   readonly #persisted: PersistRequest[] = [];
   /** Disk writes that raft has asked for and not been told of. */
   #writesPending = 0;
@@ -278,7 +278,7 @@ export class VoterRole implements CommittedLog {
   }
 
   /** Does what raft asks until it asks no more; disk writes complete later and bring another turn. */
-  turn(now: InstantMs): VoterTurn {
+  process(now: InstantMs): VoterTurn {
     const confirmed: ConfirmedRead[] = [];
     const abandoned: number[] = [];
     let snapshotFrom: DatacenterId | null = null;
@@ -321,7 +321,7 @@ export class VoterRole implements CommittedLog {
       }, onDiskFailure);
   }
 
-  /** Takes in completed disk writes; called at the start of a turn. */
+  /** Takes in completed disk writes; called at the start of an iteration. */
   takePersisted(now: InstantMs): void {
     for (const request of this.#persisted.splice(0)) {
       this.#writesPending -= 1;

@@ -2,7 +2,7 @@
 // source's answers where it learns (complete-age.ts). A follower proves nothing: its leader is next door.
 import { createInstantMs, type InstantMs } from "@kvorum/base";
 import type { Applier } from "../apply/applier.ts";
-import type { EpochDesk } from "../failover/epoch-desk.ts";
+import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
 import { CLOCK_DRIFT_SHARE_MAX } from "../limits.ts";
 import type { Roles } from "../roles/roles.ts";
 import { type AgeAnswer, CompleteAge } from "./complete-age.ts";
@@ -11,7 +11,7 @@ const UNKNOWN = createInstantMs(Number.NaN);
 
 export interface AgeProofsOptions {
   readonly applier: Applier;
-  readonly epochs: () => EpochDesk;
+  readonly epochs: () => EpochCoordinator;
   readonly roles: () => Roles;
 }
 

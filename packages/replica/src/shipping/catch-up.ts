@@ -4,7 +4,7 @@ import { createInstantMs, type DatacenterId, type InstantMs, type LogIndex } fro
 import type { OpenQuestions } from "../cluster/open-questions.ts";
 import { SNAPSHOT_ASK_INTERVAL_MS } from "../limits.ts";
 import type { ReplicaObserver } from "../observer.ts";
-import type { DiskRoom } from "../ports/disk-room.ts";
+import type { DiskCapacity } from "../ports/disk-capacity.ts";
 import type { PeerTransport, ShipLaneMessage, SnapshotManifest } from "../ports/peer-transport.ts";
 import type { StateInstall, StateStore } from "../ports/state-store.ts";
 import { SnapshotFetch, type SnapshotProgress } from "../pulling/snapshot-fetch.ts";
@@ -12,7 +12,7 @@ import type { RoleChange } from "../roles/roles.ts";
 
 export interface CatchUpOptions {
   readonly state: StateStore;
-  readonly room: DiskRoom;
+  readonly capacity: DiskCapacity;
   readonly transport: PeerTransport;
   readonly observer: ReplicaObserver;
   /** @returns whether the change will be made */
@@ -26,7 +26,7 @@ interface Opening {
   readonly kind: "opening";
   readonly source: DatacenterId;
   readonly manifest: SnapshotManifest;
-  /** There once the store has made room. */
+  /** There once the store has made space. */
   install: StateInstall | null;
 }
 
@@ -63,7 +63,7 @@ export class CatchUp {
 
   /** Asks a leader whose log does not reach back far enough for its state; at most once in a while. */
   ask(source: DatacenterId, now: InstantMs): void {
-    if (!this.isBusy && !this.#options.room.isFull && now - this.#askedAtMs >= SNAPSHOT_ASK_INTERVAL_MS) {
+    if (!this.isBusy && !this.#options.capacity.isFull && now - this.#askedAtMs >= SNAPSHOT_ASK_INTERVAL_MS) {
       this.#askedAtMs = now;
       const subscription = this.#options.questions.ask(source, "snapshot");
       this.#options.transport.send(source, { kind: "snapshot_ask", subscription });

@@ -1,7 +1,7 @@
 // The divergence alarm: voters tell everybody their digests, and whoever hears that a majority of them differ from its own says so once and
 // for all. Learners hear all voters too: their source may have what they have, and be wrong itself.
 import { type DatacenterId, type InstantMs, mustExist } from "@kvorum/base";
-import type { Standing } from "../cluster/standing.ts";
+import type { Membership } from "../cluster/membership.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { Divergence } from "../operator/status.ts";
 import type { DigestStatement } from "../ports/peer-transport.ts";
@@ -9,7 +9,7 @@ import { DigestWatch } from "./digest-watch.ts";
 
 export interface DivergenceAlarmOptions {
   readonly self: DatacenterId;
-  readonly standing: Standing;
+  readonly membership: Membership;
   readonly observer: ReplicaObserver;
   /** The state at the start; null when nothing was applied. */
   readonly applied: DigestStatement | null;
@@ -61,8 +61,8 @@ export class DivergenceAlarm {
    * @returns whether the alarm was raised just now
    */
   tick(now: InstantMs): boolean {
-    const { standing, observer } = this.#options;
-    const { voters } = standing.configuration;
+    const { membership, observer } = this.#options;
+    const { voters } = membership.configuration;
     const verdict = this.#watch.verdict(voters, now);
     if (verdict.kind !== "diverged") {
       return false;

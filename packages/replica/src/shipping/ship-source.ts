@@ -59,7 +59,7 @@ export interface SourceState {
 export interface ShipSourceOptions {
   readonly transport: PeerTransport;
   readonly commitTimes: CommitTimes;
-  readonly judge: (learner: DatacenterId, pull: Pull) => PullVerdict;
+  readonly verify: (learner: DatacenterId, pull: Pull) => PullVerdict;
   /** A learner needs entries that are gone: it is given the state instead. */
   readonly offerSnapshot: (learner: DatacenterId, subscription: number) => void;
 }
@@ -159,9 +159,9 @@ export class ShipSource {
       hear(known, pull.askedAtMs, state);
       return;
     }
-    const { transport, judge } = this.#options;
+    const { transport, verify } = this.#options;
     const { subscription } = pull;
-    const verdict = judge(learner, pull);
+    const verdict = verify(learner, pull);
     if (verdict.kind === "elsewhere") {
       if (verdict.isPart) {
         // Learners of release 0.1 follow whoever ships to them in a later epoch, be it nothing, and find the new primary in no other way.

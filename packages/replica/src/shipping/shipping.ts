@@ -2,9 +2,9 @@
 // to nobody while this replica cannot vouch for what it has.
 import { createLogIndex, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
 import type { Applier } from "../apply/applier.ts";
+import type { Membership } from "../cluster/membership.ts";
 import type { Participation } from "../cluster/participation.ts";
 import type { RpoLedger } from "../cluster/rpo-ledger.ts";
-import type { Standing } from "../cluster/standing.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import { placeOnLineage } from "../log/lineage.ts";
 import type { Clock } from "../ports/clock.ts";
@@ -22,7 +22,7 @@ export interface ShippingOptions {
   readonly log: LogStore;
   readonly state: StateStore;
   readonly transport: PeerTransport;
-  readonly standing: Standing;
+  readonly membership: Membership;
   readonly commitTimes: CommitTimes;
   readonly rpo: RpoLedger;
   readonly snapshotChunkBytes: number;
@@ -51,7 +51,7 @@ export class Shipping {
     this.#entries = new ShipSource({
       transport,
       commitTimes,
-      judge: (learner, pull) => this.#judgePull(learner, pull),
+      verify: (learner, pull) => this.#verifyPull(learner, pull),
       offerSnapshot: (learner, subscription) => this.#offerSnapshot(learner, subscription),
     });
   }
@@ -138,17 +138,17 @@ export class Shipping {
    * A source serves learners of its own epoch whose log is a part of its own history. Who lives in an earlier epoch is answered with that
    * history, and asks again once it has joined this epoch.
    */
-  #judgePull(learner: DatacenterId, pull: Extract<ShipLaneMessage, { kind: "ship_pull" }>): PullVerdict {
-    const { standing, participation, roles } = this.#options;
+  #verifyPull(learner: DatacenterId, pull: Extract<ShipLaneMessage, { kind: "ship_pull" }>): PullVerdict {
+    const { membership, participation, roles } = this.#options;
     const { role } = roles();
-    const { lineage } = standing;
+    const { lineage } = membership;
     const place = placeOnLineage(lineage, { epoch: pull.lastEpoch, index: createLogIndex(pull.fromIndex - 1) });
-    if (standing.knowsItsEpoch && pull.epoch < role.epoch) {
+    if (membership.knowsItsEpoch && pull.epoch < role.epoch) {
       return { kind: "elsewhere", lineage, isPart: place.kind === "on" };
     }
     // A claimant of an earlier release names the epoch that it claims.
     const isOfEpoch = pull.epoch === role.epoch || participation.part.kind === "frozen";
-    if (!standing.knowsItsEpoch || !isOfEpoch || !participation.isSourceFor(learner)) {
+    if (!membership.knowsItsEpoch || !isOfEpoch || !participation.isSourceFor(learner)) {
       return { kind: "refuse" };
     }
     switch (place.kind) {

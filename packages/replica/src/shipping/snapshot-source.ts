@@ -8,7 +8,7 @@ import {
   SNAPSHOT_TURN_CHUNKS_MAX,
   SNAPSHOTS_OPEN_MAX,
 } from "../limits.ts";
-import { isLackOfRoom } from "../ports/disk-room.ts";
+import { isOutOfSpace } from "../ports/disk-capacity.ts";
 import type { PeerTransport, ShipLaneMessage } from "../ports/peer-transport.ts";
 import type { StateStore } from "../ports/state-store.ts";
 import { ServedSnapshot } from "./served-snapshot.ts";
@@ -69,7 +69,7 @@ export class SnapshotSource {
 
   /**
    * Offers the newest open snapshot that the learner can go on from, or a new one; repeated offers are the same. Refuses as
-   * overloaded when too many are open, or the disk has no room to open one.
+   * overloaded when too many are open, or the disk has no space to open one.
    */
   offer(learner: DatacenterId, { subscription, base, baseIndexMin, rowsTotal }: SnapshotOffer, now: InstantMs): void {
     this.#closeIdle(now);
@@ -106,7 +106,7 @@ export class SnapshotSource {
   }
 
   /**
-   * Sends a turn's worth of chunks, and closes what nobody pulls from any more.
+   * Sends an iteration's worth of chunks, and closes what nobody pulls from any more.
    * @throws KvorumError data_corrupt, disk_failed — the state cannot be read; the node stops
    */
   pump(now: InstantMs): void {
@@ -146,7 +146,7 @@ export class SnapshotSource {
       this.#open.set(snapshotId, snapshot);
       return snapshot;
     } catch (error) {
-      if (isLackOfRoom(error)) {
+      if (isOutOfSpace(error)) {
         return undefined;
       }
       throw error;

@@ -47,7 +47,7 @@ export class RouterHarness {
   readonly sent: { readonly to: DatacenterId; readonly message: PeerMessage }[] = [];
   now: InstantMs = createInstantMs(1000);
   view: LeaderView = { self: here, isLeader: false, mayServe: true, leader: elsewhere, guesses: [] };
-  /** What changes between the two looks of one turn: applied in order, one per look. */
+  /** What changes between the two looks of one iteration: applied in order, one per look. */
   contexts: Partial<ReadContext>[] = [];
   context: ReadContext;
   snapshots = 0;
@@ -77,7 +77,7 @@ export class RouterHarness {
           return work(EMPTY);
         },
       },
-      witness: null,
+      readObserver: null,
       adversary: new Adversary(),
     });
     this.context = {
@@ -112,8 +112,8 @@ export class RouterHarness {
     return this.submit({ kind: "read", ranges: [], consistency, timeoutMs: options.timeoutMs ?? 5000 }, options);
   }
 
-  /** The end of a turn: reads are served, overdue things are looked after. */
-  turn(): void {
+  /** The end of an iteration: reads are served, overdue things are looked after. */
+  process(): void {
     const look = (): ReadContext => ({ ...this.context, now: this.now, ...this.contexts.shift() });
     this.router.serveReads(this.#server, look, this.view, this.now);
     this.router.sweep(this.view, this.now);

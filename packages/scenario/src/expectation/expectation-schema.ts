@@ -9,7 +9,7 @@ import {
   REGION_COUNTS,
   REGION_FIGURES,
   RUN_FIGURES,
-} from "../report/figures.ts";
+} from "../report/metrics.ts";
 
 function namesOf<Figure extends string>(table: Readonly<Record<Figure, unknown>>): readonly Figure[] {
   return Object.keys(table) as Figure[];

@@ -3,10 +3,10 @@
 // Its samples are what outages are found in. The deadline is short, so that a write that hangs while nobody leads has failed soon and
 // the outage is known to the grain of the schedule; and long enough that no healthy write misses it.
 import { type ErrorCode, KvorumError, parseRegion, type Region } from "@kvorum/base";
-import { type ClusterKv, type LookedAt, Lookout } from "@kvorum/cluster";
+import { type ClusterKv, ClusterPoller, type LookedAt } from "@kvorum/cluster";
 import { createLatencyMatrix, relayOrder } from "@kvorum/wan";
 import {
-  AVAILABILITY_ROOM_MS,
+  AVAILABILITY_MARGIN_MS,
   AVAILABILITY_ROUND_TRIPS,
   AVAILABILITY_TIMEOUT_MS_MIN,
   PROBE_KEY_PART,
@@ -34,7 +34,7 @@ export class AvailabilityProbe {
   readonly #options: AvailabilityProbeOptions;
   readonly #context: WorkloadContext;
   readonly #region: Region;
-  readonly #lookout: Lookout;
+  readonly #statusPoller: ClusterPoller;
   readonly #timeoutMsTo: (primaryRegion: Region) => number;
   readonly #samples: AvailabilitySample[] = [];
   #client: ClusterKv | null = null;
@@ -47,11 +47,11 @@ export class AvailabilityProbe {
     this.#context = context;
     this.#primaryRegion = context.primaryRegion;
     this.#region = options.clientRegion === undefined ? context.primaryRegion : parseRegion(options.clientRegion);
-    this.#lookout = new Lookout(cluster);
+    this.#statusPoller = new ClusterPoller(cluster);
     const matrix = createLatencyMatrix(cluster.topology);
     this.#timeoutMsTo = (primaryRegion) => {
       const rttMs = relayOrder(cluster.topology, primaryRegion).map((id) => matrix.figures(this.#region, id).rttMs);
-      const neededMs = AVAILABILITY_ROUND_TRIPS * Math.max(...rttMs) + AVAILABILITY_ROOM_MS;
+      const neededMs = AVAILABILITY_ROUND_TRIPS * Math.max(...rttMs) + AVAILABILITY_MARGIN_MS;
       return options.timeoutMs ?? Math.ceil(Math.max(AVAILABILITY_TIMEOUT_MS_MIN, neededMs));
     };
   }
@@ -110,7 +110,7 @@ export class AvailabilityProbe {
   async #look(): Promise<void> {
     if (!this.#isLooking) {
       this.#isLooking = true;
-      this.#primaryRegion = (await this.#lookout.look()).primaryRegion;
+      this.#primaryRegion = (await this.#statusPoller.look()).primaryRegion;
       this.#isLooking = false;
     }
   }

@@ -3,23 +3,23 @@ import type { Cluster } from "@kvorum/cluster";
 import { createSimCluster } from "@kvorum/cluster/emulated";
 import { findPreset } from "@kvorum/wan";
 import { afterEach, expect, test } from "vitest";
-import { ClusterSampler } from "../figures/cluster-sampler.ts";
-import { createPrediction, visibleShareAfter } from "../figures/predict-visibility.ts";
-import { visibilityOf } from "../figures/visibility.ts";
+import { ClusterSampler } from "../measurements/cluster-sampler.ts";
+import { createPrediction, visibleShareAfter } from "../measurements/predict-visibility.ts";
+import { visibilityOf } from "../measurements/visibility.ts";
 import { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import { RunRecorder } from "../recording/run-recorder.ts";
 import { planRun, type RunPlan } from "../schema/run-plan.ts";
 import { timelineStepSchema } from "../schema/timeline-schema.ts";
-import { collectStories } from "../story/collect-stories.ts";
-import { eventsOf, outagesFrom } from "../story/outages.ts";
 import { Timeline } from "../timeline/timeline.ts";
+import { collectTraces } from "../traces/collect-traces.ts";
+import { eventsOf, outagesFrom } from "../traces/outages.ts";
 import type { WorkloadContext } from "../workload/workload-driver.ts";
 import { AvailabilityProbe } from "./availability-probe.ts";
 import { VisibilityProbe } from "./visibility-probe.ts";
 
 const DEPLOY = mustExist(findPreset("deploy"), "the preset");
 /** Of one test: a second of work, on a machine that has other things to do. */
-const PATIENCE_MS = 30_000;
+const WAIT_TIMEOUT_MS = 30_000;
 const NEVER = new AbortController().signal;
 const clusters: Cluster[] = [];
 
@@ -79,7 +79,7 @@ test(
     }
     expect(visibleShareAfter([1, 2, 2, 5], 2)).toBe(0.75);
   },
-  PATIENCE_MS,
+  WAIT_TIMEOUT_MS,
 );
 
 test(
@@ -107,7 +107,7 @@ test(
     expect(detectMs).toBeGreaterThan(0);
     expect(context.writes.count).toBe(probe.samples.filter(({ code }) => code === null).length);
   },
-  PATIENCE_MS,
+  WAIT_TIMEOUT_MS,
 );
 
 test(
@@ -125,7 +125,7 @@ test(
     const outages = outagesFrom(probe.samples, { region: "us-east4", events: [], faults: timeline.faults });
     expect(outages.at(-1)).toMatchObject({ fault: "move", rtoMs: expect.any(Number) });
   },
-  PATIENCE_MS,
+  WAIT_TIMEOUT_MS,
 );
 
 test(
@@ -152,7 +152,7 @@ test(
       outagesFrom(samples, { region: "europe-west3", events: [], faults: timeline.faults }).length;
     expect([outagesOf(patient), outagesOf(hasty)]).toEqual([0, 1]);
   },
-  PATIENCE_MS,
+  WAIT_TIMEOUT_MS,
 );
 
 test(
@@ -187,7 +187,7 @@ test(
     expect(relay.points.find(({ atMs }) => atMs >= 7_900)?.lagEntries).toBeGreaterThan(50);
     expect(relay.points[0]).toMatchObject({ atMs: 0, role: "learner" });
   },
-  PATIENCE_MS,
+  WAIT_TIMEOUT_MS,
 );
 
 test(
@@ -221,7 +221,7 @@ test(
     });
     await Promise.all([reader, other].map((client) => client.get(["cart", 1], { consistency: "eventual" })));
     await running;
-    const { spaceTimes, staleGroups, breaches } = await collectStories(cluster, {
+    const { spaceTimes, staleGroups, breaches } = await collectTraces(cluster, {
       ...load,
       writes: context.writes,
       clientNameOf: () => "a client of the test",
@@ -247,5 +247,5 @@ test(
       [0, 0],
     ]);
   },
-  PATIENCE_MS,
+  WAIT_TIMEOUT_MS,
 );

@@ -1,6 +1,6 @@
 // What the clients of one region saw. Mutable, written by the run, read once by the report and often by the progress view.
 import type { ErrorCode, Region } from "@kvorum/base";
-import { DurationHistogram } from "@kvorum/figures";
+import { DurationHistogram } from "@kvorum/measurements";
 import { OPERATION_KINDS, type OperationKind } from "./operation-kind.ts";
 
 export class RegionRecorder {

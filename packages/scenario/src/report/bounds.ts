@@ -4,7 +4,7 @@
 // 95 % probability it lies within n·p ± 1.96·√(n·p·(1-p)). The values at those two ranks, read from the report's own points and
 // straight between them, bound the percentile; a rank past the last sample bounds nothing, so a p99 of ten samples may be anything
 // above them. A share is bounded by Wilson's interval, which holds for few samples and for none of many too.
-import type { Distribution } from "@kvorum/figures";
+import type { Distribution } from "@kvorum/measurements";
 import type { Cdf } from "./distribution-schema.ts";
 
 /** A value, and what it may be by chance. */

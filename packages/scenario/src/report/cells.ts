@@ -1,7 +1,7 @@
 // What stands in a cell of a table of figures, on a terminal and in Markdown.
 import { formatNumber, formatPercent } from "@kvorum/drawing";
-import type { Distribution } from "@kvorum/figures";
-import { isMeasured } from "./figures.ts";
+import type { Distribution } from "@kvorum/measurements";
+import { isMeasured } from "./metrics.ts";
 import type { RegionFigures } from "./region-schema.ts";
 
 const NOT_MEASURED = "–";

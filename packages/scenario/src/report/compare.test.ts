@@ -1,9 +1,9 @@
 import { createPrng } from "@kvorum/base";
-import { DurationHistogram } from "@kvorum/figures";
+import { DurationHistogram } from "@kvorum/measurements";
 import { expect, test } from "vitest";
 import { SAMPLE_REPORT, SINGAPORE, VIRGINIA } from "../testing/sample-report.ts";
 import { compareReports, type FigureComparison } from "./compare.ts";
-import { leaveUnjudged, type Report } from "./report.ts";
+import { leaveUnchecked, type Report } from "./report.ts";
 
 test("compareReports: a report does not differ from itself", () => {
   const { cautions, checksChanged, figures, isDifferent } = compareReports(SAMPLE_REPORT, SAMPLE_REPORT);
@@ -127,7 +127,7 @@ test("compareReports: another topology, seed or mode is said, and so is a region
 
 test("compareReports: a check that one run could not judge has no other verdict there", () => {
   const checks = SAMPLE_REPORT.checks.map((check) =>
-    check.ok ? check : leaveUnjudged(check, "this machine was busy"),
+    check.ok ? check : leaveUnchecked(check, "this machine was busy"),
   );
   expect(compareReports(SAMPLE_REPORT, { ...SAMPLE_REPORT, checks }).checksChanged).toEqual([]);
 });

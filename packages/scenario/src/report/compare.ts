@@ -11,7 +11,7 @@
 import { COMPARED_SAMPLES_MIN, DISTURBANCE_MS, LINK_TOLERANCE_FRACTION, LINK_TOLERANCE_MS } from "../limits.ts";
 import { type Bounds, boundsOf, type Curve, wilsonBounds } from "./bounds.ts";
 import { compareEvents, type EventComparison } from "./compare-events.ts";
-import { distributionOf, isMeasured, REGION_FIGURES } from "./figures.ts";
+import { distributionOf, isMeasured, REGION_FIGURES } from "./metrics.ts";
 import type { RegionRow } from "./region-schema.ts";
 import type { Check, Report } from "./report.ts";
 import { type TwoSampleDistance, twoSampleDistance } from "./two-sample-distance.ts";

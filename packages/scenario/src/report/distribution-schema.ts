@@ -1,5 +1,5 @@
 // Distributions as a report carries them.
-import type { Distribution } from "@kvorum/figures";
+import type { Distribution } from "@kvorum/measurements";
 import { z } from "zod";
 
 export const countOf = z.int().min(0);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { SAMPLE_REPORT } from "../testing/sample-report.ts";
 import { renderJunit } from "./junit.ts";
-import { leaveUnjudged } from "./report.ts";
+import { leaveUnchecked } from "./report.ts";
 
 const XML = renderJunit(SAMPLE_REPORT);
 
@@ -16,7 +16,7 @@ test("renderJunit: a suite per scenario, a case per check, the failed ones with 
 
 test("renderJunit: what was not judged is skipped, and no failure", () => {
   const checks = SAMPLE_REPORT.checks.map((check) =>
-    check.ok ? check : leaveUnjudged(check, "this machine was busy"),
+    check.ok ? check : leaveUnchecked(check, "this machine was busy"),
   );
   const xml = renderJunit({ ...SAMPLE_REPORT, checks });
   expect(xml).toContain('tests="2" failures="0" errors="0" skipped="1"');

@@ -15,7 +15,7 @@ import {
   LINK_TOLERANCE_MS,
   LINK_TRANSMISSION_MS_MIN,
 } from "../limits.ts";
-import { type Check, type LinkRow, leaveUnjudged } from "./report.ts";
+import { type Check, type LinkRow, leaveUnchecked } from "./report.ts";
 
 /** How far the median of a link may be from what is configured, in ms. */
 export function linkToleranceMs(configuredRttMs: number): number {
@@ -134,7 +134,7 @@ export function linksCheck(
           `configured ${worst.configuredRttMs} ms, measured ${worst.measuredRttMs ?? "nothing"} ms`,
   };
   return off.length > 0 && wrong.length === 0
-    ? leaveUnjudged(check, busy ?? "scheduling noise on this machine delayed the round trips of some links")
+    ? leaveUnchecked(check, busy ?? "scheduling noise on this machine delayed the round trips of some links")
     : check;
 }
 

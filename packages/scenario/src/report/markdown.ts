@@ -1,6 +1,6 @@
 // A run as Markdown, short enough for the summary of a CI job or a comment: verdict, figures, what failed, how to do it again.
 import { percentilesCell, staleCell } from "./cells.ts";
-import { columnsFor, distributionOf } from "./figures.ts";
+import { columnsFor, distributionOf } from "./metrics.ts";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "./report.ts";
 import {
   durabilityLine,

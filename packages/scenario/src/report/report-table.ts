@@ -2,7 +2,7 @@
 import { styleText } from "node:util";
 import Table from "cli-table3";
 import { percentilesCell, staleCell } from "./cells.ts";
-import { columnsFor, distributionOf, REGION_FIGURES, type RegionFigure } from "./figures.ts";
+import { columnsFor, distributionOf, REGION_FIGURES, type RegionFigure } from "./metrics.ts";
 import { NO_FRAME } from "./no-frame.ts";
 import type { RegionFigures } from "./region-schema.ts";
 import { outcomeOf, type Report } from "./report.ts";
@@ -31,7 +31,7 @@ export interface ReportTableOptions {
 const WRAP_COLUMNS_MIN = 40;
 /** Figures beside each other: with a region's name in front, 100 columns hold so many. The others stand in a second table. */
 const TABLE_FIGURES_MAX = 5;
-/** Those that a phase has room for. */
+/** Those that a phase has space for. */
 const PHASE_FIGURES: readonly string[] = ["writeMs", "strongReadMs", "eventualReadMs", "replicationLagMs"];
 /** A phase's name keeps to this many columns. */
 const PHASE_NAME_COLUMNS = 16;

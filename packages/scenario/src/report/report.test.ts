@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { SAMPLE_REPORT } from "../testing/sample-report.ts";
-import { isReportOk, leaveUnjudged, reportSchema } from "./report.ts";
+import { isReportOk, leaveUnchecked, reportSchema } from "./report.ts";
 
 test("reportSchema: a report that went through JSON is still one", () => {
   expect(reportSchema.parse(JSON.parse(JSON.stringify(SAMPLE_REPORT)))).toEqual(SAMPLE_REPORT);
@@ -17,6 +17,6 @@ test.for(["links", "regions", "durability", "faults", "checks", "topology"] as c
 test("isReportOk: one failed check fails the run", () => {
   expect(isReportOk(SAMPLE_REPORT)).toBe(false);
   expect(isReportOk({ ...SAMPLE_REPORT, checks: SAMPLE_REPORT.checks.filter((check) => check.ok) })).toBe(true);
-  const checks = SAMPLE_REPORT.checks.map((check) => leaveUnjudged(check, "this machine was busy"));
+  const checks = SAMPLE_REPORT.checks.map((check) => leaveUnchecked(check, "this machine was busy"));
   expect(isReportOk({ ...SAMPLE_REPORT, checks })).toBe(true);
 });

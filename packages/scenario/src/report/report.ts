@@ -11,7 +11,7 @@ import {
   spaceTimeSchema,
   staleGroupSchema,
   workloadRowSchema,
-} from "./story-schema.ts";
+} from "./trace-schema.ts";
 
 const trafficFields = {
   bytes: countOf,
@@ -68,13 +68,13 @@ export function outcomeOf({ ok, notJudged }: Check): CheckOutcome {
 }
 
 /** A check that fails for a reason that lies outside of the cluster. Readers that know `ok` and `detail` alone are told too. */
-export function leaveUnjudged(check: Check, reason: string): Check {
+export function leaveUnchecked(check: Check, reason: string): Check {
   return { ...check, ok: true, detail: `not judged: ${check.detail}`, notJudged: reason };
 }
 
 /** A check that examined nothing is inconclusive. */
 export function requireExamined(count: number, check: Check): Check {
-  return check.ok && count === 0 ? leaveUnjudged(check, "no operation completed that it could examine") : check;
+  return check.ok && count === 0 ? leaveUnchecked(check, "no operation completed that it could examine") : check;
 }
 
 /** Acknowledged commits, successful reads by level, and what the checkers found in them. */
@@ -155,7 +155,7 @@ export const reportSchema = z
     durability: z
       .strictObject({
         acknowledged: countOf,
-        /** Acknowledged and not in the log that goes on. */
+        /** Acknowledged and not in the log that continues. */
         lost: countOf,
         /** Of those, what no certificate of a forced failover names. */
         lostUncertified: countOf,

@@ -1,4 +1,4 @@
-// What went on over time, a point for each stretch of it. Moments are ms since the start of the load. The points of replicas and of
+// What continued over time, a point for each stretch of it. Moments are ms since the start of the load. The points of replicas and of
 // exposure hold the worst of their stretch, and no stretch reaches from one phase into the next: their largest value, also of a phase,
 // is the largest that was seen.
 import { z } from "zod";

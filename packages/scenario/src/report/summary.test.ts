@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { SAMPLE_REPORT, SINGAPORE, VIRGINIA } from "../testing/sample-report.ts";
-import { leaveUnjudged, type Report } from "./report.ts";
+import { leaveUnchecked, type Report } from "./report.ts";
 import { formatReportTable } from "./report-table.ts";
 import { durabilityLine, regionSentence, verdictOf } from "./summary.ts";
 
@@ -34,7 +34,7 @@ test("verdictOf: what was not judged is told with its reason, beside what holds 
   const [holds, fails] = SAMPLE_REPORT.checks;
   const verdictWith = (...checks: readonly (Report["checks"][number] | undefined)[]): string =>
     verdictOf({ ...SAMPLE_REPORT, checks: checks.filter((check) => check !== undefined) });
-  const unjudged = fails && leaveUnjudged(fails, "this machine was busy");
+  const unjudged = fails && leaveUnchecked(fails, "this machine was busy");
   expect(verdictWith(holds)).toBe("All 1 check hold.");
   expect(verdictWith(holds, holds, unjudged)).toBe("2 of 3 checks hold, 1 not judged: this machine was busy.");
   expect(verdictWith(holds, fails, unjudged)).toBe("1 of 3 checks failed, 1 not judged: this machine was busy.");

@@ -2,10 +2,10 @@
 
 import { formatBytes, formatCount, formatMoment, formatMs, formatNumber, formatPercent } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
-import { isMeasured } from "./figures.ts";
+import { isMeasured } from "./metrics.ts";
 import type { RegionFigures } from "./region-schema.ts";
 import { outcomeOf, type Report, type Saturation } from "./report.ts";
-import type { FailoverRow, Outage, StaleGroup, WorkloadRow } from "./story-schema.ts";
+import type { FailoverRow, Outage, StaleGroup, WorkloadRow } from "./trace-schema.ts";
 
 /** One line: whether the run did what its scenario expects. */
 export function verdictOf({ checks }: Report): string {

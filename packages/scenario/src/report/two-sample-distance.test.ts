@@ -1,4 +1,4 @@
-import { DurationHistogram } from "@kvorum/figures";
+import { DurationHistogram } from "@kvorum/measurements";
 import { expect, test } from "vitest";
 import type { Cdf } from "./distribution-schema.ts";
 import { twoSampleDistance } from "./two-sample-distance.ts";

@@ -4,19 +4,19 @@ import { formatCount } from "@kvorum/drawing";
 import type { NodeFigures } from "@kvorum/protocol";
 import { createLatencyMatrix, type Topology } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
-import { type JudgedFigures, judgeExpectation } from "../expectation/judge-expectation.ts";
-import { datacentersDurableMinOf, quorumOf } from "../figures/cluster-figures.ts";
-import { findSaturation } from "../figures/find-saturation.ts";
-import { trafficOf } from "../figures/link-sampler.ts";
-import { createPrediction } from "../figures/predict-visibility.ts";
-import { regionFigures, regionRow, type SessionBreaches } from "../figures/region-rows.ts";
-import { visibilityOf } from "../figures/visibility.ts";
+import { type CheckedMetrics, verifyExpectation } from "../expectation/verify-expectation.ts";
+import { datacentersDurableMinOf, quorumOf } from "../measurements/cluster-measurements.ts";
+import { findSaturation } from "../measurements/find-saturation.ts";
+import { trafficOf } from "../measurements/link-sampler.ts";
+import { createPrediction } from "../measurements/predict-visibility.ts";
+import { regionFigures, regionRow, type SessionBreaches } from "../measurements/region-rows.ts";
+import { visibilityOf } from "../measurements/visibility.ts";
 import { linksCheck } from "../report/links.ts";
 import type { Check, PhaseRow, Report, ReportTopology } from "../report/report.ts";
-import type { WorkloadRow } from "../report/story-schema.ts";
+import type { WorkloadRow } from "../report/trace-schema.ts";
 import { PLAY } from "../schema/expectation-checks.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
-import { eventsOf, outagesFrom } from "../story/outages.ts";
+import { eventsOf, outagesFrom } from "../traces/outages.ts";
 import { consistencyCheckOf } from "./consistency-check.ts";
 import type { Findings } from "./findings.ts";
 
@@ -187,8 +187,8 @@ function topologyOf(topology: Topology, { statuses }: Findings): ReportTopology 
   };
 }
 
-function expected(expectations: readonly Expectation[], figures: JudgedFigures): readonly Check[] {
-  return expectations.map((expectation) => judgeExpectation(expectation, figures));
+function expected(expectations: readonly Expectation[], figures: CheckedMetrics): readonly Check[] {
+  return expectations.map((expectation) => verifyExpectation(expectation, figures));
 }
 
 /** What every run must satisfy, whatever its scenario expects. */

@@ -1,17 +1,17 @@
 // What a run found out, before it is put into a report.
 
 import type { ClusterNodeStatus } from "@kvorum/cluster";
-import type { ClusterSampler } from "../figures/cluster-sampler.ts";
-import type { LinkInterval } from "../figures/link-sampler.ts";
+import type { ClusterSampler } from "../measurements/cluster-sampler.ts";
+import type { LinkInterval } from "../measurements/link-sampler.ts";
 import type { AvailabilitySample } from "../probe/availability-probe.ts";
 import type { AcknowledgedWrites, MissingWrites } from "../recording/acknowledged-writes.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { ConsistencyRow, LinkRow } from "../report/report.ts";
-import type { FailoverRow, FaultRow } from "../report/story-schema.ts";
+import type { FailoverRow, FaultRow } from "../report/trace-schema.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
-import type { Stories } from "../story/collect-stories.ts";
+import type { Stories } from "../traces/collect-traces.ts";
 import type { WorkloadDriver } from "../workload/workload-driver.ts";
-import type { FigureWindow } from "./figure-windows.ts";
+import type { FigureWindow } from "./measurement-windows.ts";
 import type { StageNotes } from "./stage.ts";
 
 export interface Findings {

@@ -1,4 +1,4 @@
-// What a run tells while it goes on, for a live view or plain lines.
+// What a run tells while it continues, for a live view or plain lines.
 import type { RegionRecorder } from "../recording/region-recorder.ts";
 import type { ClientPoint } from "../report/series-schema.ts";
 

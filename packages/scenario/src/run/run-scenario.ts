@@ -3,10 +3,10 @@
 import { createPrng, KvorumError } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
 import type { Cluster, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
-import { ClusterSampler } from "../figures/cluster-sampler.ts";
-import { LinkSampler } from "../figures/link-sampler.ts";
-import { WakeDelays } from "../figures/wake-delays.ts";
 import { AUDIT_EXAMPLES_MAX, IN_FLIGHT_MAX } from "../limits.ts";
+import { ClusterSampler } from "../measurements/cluster-sampler.ts";
+import { LinkSampler } from "../measurements/link-sampler.ts";
+import { WakeDelays } from "../measurements/wake-delays.ts";
 import { isAbandoned } from "../recording/abandoned-branches.ts";
 import { ClusterMonitor } from "../recording/cluster-monitor.ts";
 import { RunRecorder } from "../recording/run-recorder.ts";
@@ -15,12 +15,12 @@ import type { Report } from "../report/report.ts";
 import { planRun, type RunPlan } from "../schema/run-plan.ts";
 import { checkScenarioRegions } from "../schema/scenario-regions.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
-import { collectStories } from "../story/collect-stories.ts";
 import { Timeline } from "../timeline/timeline.ts";
+import { collectTraces } from "../traces/collect-traces.ts";
 import { buildReport } from "./build-report.ts";
 import { ConsistencyCheck } from "./consistency-check.ts";
-import { FigureWindows } from "./figure-windows.ts";
 import type { Findings } from "./findings.ts";
+import { FigureWindows } from "./measurement-windows.ts";
 import { statusOf } from "./node-status.ts";
 import { runOpenLoop } from "./open-loop.ts";
 import { Participants } from "./participants.ts";
@@ -171,7 +171,7 @@ class Run {
       faults: this.#timeline.faults,
       failovers: this.#timeline.failovers,
       samples: this.#sampler,
-      stories: await collectStories(this.#cluster, {
+      stories: await collectTraces(this.#cluster, {
         writes,
         plan: this.#plan,
         originAtMs: this.#recorder.originAtMs,

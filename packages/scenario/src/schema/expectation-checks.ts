@@ -1,7 +1,7 @@
 // Whether what an expectation names is there: its phase, clients in its region, its workload and count, its fault, its probe.
 
 import type { Expectation } from "../expectation/expectation-schema.ts";
-import { REGION_COUNTS, REGION_FIGURES, type RegionFigure } from "../report/figures.ts";
+import { REGION_COUNTS, REGION_FIGURES, type RegionFigure } from "../report/metrics.ts";
 import { WORKLOAD_KINDS } from "../workload/workload-schema.ts";
 import {
   type CheckedScenario,

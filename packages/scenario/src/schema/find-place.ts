@@ -1,12 +1,12 @@
 // Places as a scenario names them: a region, a datacenter, or whoever plays a role at the moment.
 import { type DatacenterId, KvorumError, mustExist, type Prng } from "@kvorum/base";
-import { datacentersIn, type Place, type Places, type Sight } from "@kvorum/cluster";
+import { datacentersIn, type Place, type Places, type PolledStatus } from "@kvorum/cluster";
 import { clientRegionsOf, datacentersOf, regionOf, relayOrder, type Topology } from "@kvorum/wan";
 
 /** What places are looked up in. */
 export interface PlaceContext {
   readonly topology: Topology;
-  readonly sight: Sight;
+  readonly sight: PolledStatus;
   /** Of the places that are drawn. */
   readonly random: Prng;
 }
@@ -80,7 +80,7 @@ function placeNamed(name: string, topology: Topology): Place {
   return found;
 }
 
-function leaderOf({ leader }: Sight): DatacenterId {
+function leaderOf({ leader }: PolledStatus): DatacenterId {
   if (leader === null) {
     throw new KvorumError("no_leader", "nobody leads at the moment, so there is no leader to be meant");
   }
@@ -88,7 +88,7 @@ function leaderOf({ leader }: Sight): DatacenterId {
 }
 
 /** The first voter in the order of the configuration that is up and does not lead. */
-function followerOf({ voters, leader, statuses }: Sight): DatacenterId {
+function followerOf({ voters, leader, statuses }: PolledStatus): DatacenterId {
   const found = voters.find((voter) => statuses.has(voter) && voter !== leader?.datacenter);
   if (found === undefined) {
     throw new KvorumError("unreachable", `none of the voters ${voters.join(", ")} is up and follows`);

@@ -1,7 +1,7 @@
 // One scenario under many seeds: how each figure varies, which seeds failed, which was the worst. On virtual time only: there a seed
 // fixes everything, and the worst one can be looked at again.
-import { findFigure } from "../expectation/find-figure.ts";
-import { REGION_FIGURES } from "../report/figures.ts";
+import { findFigure } from "../expectation/find-metric.ts";
+import { REGION_FIGURES } from "../report/metrics.ts";
 import { isReportOk, type Report } from "../report/report.ts";
 
 /** A figure over all seeds: the smallest, the middle and the largest of the seeds' own. */

@@ -1,6 +1,6 @@
 // The pictures of a sweep: curves over one setting, heat maps over two, and bars for a ranking.
 import { CurveChart, type CurveSeries, formatNumber, HeatMap, type Markup, markup, regionClass } from "@kvorum/drawing";
-import { REGION_FIGURES } from "../report/figures.ts";
+import { REGION_FIGURES } from "../report/metrics.ts";
 import { isLogarithmic, magnitudeOf } from "./setting-values.ts";
 import { isPlacement, type Sweep } from "./sweep.ts";
 import { PERCENTILES } from "./sweep-metrics.ts";

@@ -6,7 +6,7 @@ import {
   OUTAGE_FIGURES,
   REGION_COUNTS,
   REGION_FIGURES,
-} from "../report/figures.ts";
+} from "../report/metrics.ts";
 import type { Report } from "../report/report.ts";
 
 export interface RunMetric {

@@ -1,9 +1,9 @@
 // A small report with every section in it, each number different, for tests of what is made from a report.
-import type { Distribution } from "@kvorum/figures";
+import type { Distribution } from "@kvorum/measurements";
 import type { RegionFigures, RegionRow } from "../report/region-schema.ts";
 import type { Report } from "../report/report.ts";
 import { SAMPLE_SERIES } from "./sample-series.ts";
-import { SAMPLE_STORY } from "./sample-story.ts";
+import { SAMPLE_STORY } from "./sample-traces.ts";
 
 /** A distribution whose numbers can be told from those of another: all derived from its p50. */
 function sampleDistribution(p50: number, count = 100): Distribution {

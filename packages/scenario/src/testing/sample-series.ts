@@ -1,4 +1,4 @@
-// What went on over time in the sample report: 22 seconds, with four in which nobody answered.
+// What continued over time in the sample report: 22 seconds, with four in which nobody answered.
 import type { ClientPoint, Series } from "../report/series-schema.ts";
 
 const BUCKET_MS = 1_000;

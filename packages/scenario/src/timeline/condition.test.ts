@@ -1,5 +1,5 @@
 import { mustExist, parseDatacenterId } from "@kvorum/base";
-import type { ClusterNodeStatus, Sight } from "@kvorum/cluster";
+import type { ClusterNodeStatus, PolledStatus } from "@kvorum/cluster";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import type { Condition } from "../schema/timeline-schema.ts";
@@ -16,7 +16,7 @@ interface Seen {
 }
 
 /** What condition.ts looks at; `term` null: nobody leads. */
-function seen({ atMs = 0, term = 1, committed = 0, applied = {} }: Seen): Sight {
+function seen({ atMs = 0, term = 1, committed = 0, applied = {} }: Seen): PolledStatus {
   const statuses = Object.entries(applied).map(
     ([datacenter, appliedIndex]) => [parseDatacenterId(datacenter), { appliedIndex } as ClusterNodeStatus] as const,
   );
@@ -24,7 +24,7 @@ function seen({ atMs = 0, term = 1, committed = 0, applied = {} }: Seen): Sight 
   return { atMs, leader, voters, statuses: new Map(statuses), primaryRegion: topology.primaryRegion };
 }
 
-function conditionOf(condition: Condition, before: Sight | null = null): (sight: Sight) => boolean {
+function conditionOf(condition: Condition, before: PolledStatus | null = null): (sight: PolledStatus) => boolean {
   return createCondition({ condition, topology, before, hasFaultEnded: (name) => name === "ended" });
 }
 

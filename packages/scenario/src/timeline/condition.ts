@@ -1,6 +1,6 @@
-// Whether what a step of the timeline waits for has come: judged by looks at the datacenters, one after the other.
+// Whether what a step of the timeline waits for has come: checked by looks at the datacenters, one after the other.
 import type { DatacenterId } from "@kvorum/base";
-import type { Sight } from "@kvorum/cluster";
+import type { PolledStatus } from "@kvorum/cluster";
 import { datacentersOf, type Topology } from "@kvorum/wan";
 import { CAUGHT_UP_WITHIN_MS } from "../limits.ts";
 import type { Condition } from "../schema/timeline-schema.ts";
@@ -9,7 +9,7 @@ export interface ConditionOptions {
   readonly condition: Condition;
   readonly topology: Topology;
   /** What was seen when the step before struck; null: there is none, or it did not. */
-  readonly before: Sight | null;
+  readonly before: PolledStatus | null;
   readonly hasFaultEnded: (name: string) => boolean;
 }
 
@@ -37,7 +37,7 @@ export function describeCondition(condition: Condition): string {
  * CAUGHT_UP_WITHIN_MS ago, or when the waiting began. behind: the furthest datacenter of the region, or the one that is furthest
  * behind of all learners, lacks so many entries of what is committed.
  */
-export function createCondition(options: ConditionOptions): (sight: Sight) => boolean {
+export function createCondition(options: ConditionOptions): (sight: PolledStatus) => boolean {
   const { condition, topology, hasFaultEnded } = options;
   let before = options.before;
   const commits: { readonly atMs: number; readonly index: number }[] = [];
@@ -80,7 +80,7 @@ function isLaterLeader(leader: Leadership, than: Leadership | null): boolean {
 function meantBy(
   { region }: { readonly region?: string | undefined },
   topology: Topology,
-  { voters }: Sight,
+  { voters }: PolledStatus,
 ): readonly DatacenterId[] {
   return region === undefined
     ? datacentersOf(topology).filter((id) => !voters.includes(id))
@@ -88,6 +88,6 @@ function meantBy(
 }
 
 /** -1: it does not answer, so it is behind by everything. */
-function appliedAt({ statuses }: Sight, id: DatacenterId): number {
+function appliedAt({ statuses }: PolledStatus, id: DatacenterId): number {
   return statuses.get(id)?.appliedIndex ?? -1;
 }

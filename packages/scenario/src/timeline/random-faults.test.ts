@@ -1,5 +1,5 @@
 import { createPrng, mustExist, parseDatacenterId } from "@kvorum/base";
-import type { ClusterNodeStatus, Sight } from "@kvorum/cluster";
+import type { ClusterNodeStatus, PolledStatus } from "@kvorum/cluster";
 import { datacentersOf, findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { drawFaults, targetsOf } from "./random-faults.ts";
@@ -15,7 +15,7 @@ function targets(
   const up = datacentersOf(topology).filter((id) => !down.includes(id));
   const statuses = new Map(up.map((id) => [id, { isRecovering: recovering.includes(id) } as ClusterNodeStatus]));
   const leader = mustExist(statuses.values().next().value, "somebody up");
-  const sight: Sight = { atMs: 0, statuses, leader, voters, primaryRegion: topology.primaryRegion };
+  const sight: PolledStatus = { atMs: 0, statuses, leader, voters, primaryRegion: topology.primaryRegion };
   return targetsOf({ kind }, { sight, affected: new Set(affected.map(parseDatacenterId)), topology });
 }
 

@@ -6,7 +6,7 @@ import {
   type FaultAction,
   faultKind,
   hasRecovered,
-  type Sight,
+  type PolledStatus,
   VOTERS_TO_LOSE_ONE_MIN,
 } from "@kvorum/cluster";
 import { datacentersOf, type Topology } from "@kvorum/wan";
@@ -43,7 +43,7 @@ export function drawFaults({ fromMs, untilMs, count, kinds, chaos }: RandomStep,
 }
 
 interface ClusterState {
-  readonly sight: Sight;
+  readonly sight: PolledStatus;
   /** By active faults. */
   readonly affected: ReadonlySet<DatacenterId>;
   readonly topology: Topology;

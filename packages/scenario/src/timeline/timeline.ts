@@ -4,20 +4,20 @@
 import type { Prng } from "@kvorum/base";
 import {
   type Cluster,
+  ClusterPoller,
   type FaultAction,
   type FaultEffect,
   FaultRunner,
   failureText,
   type InjectedFault,
-  Lookout,
   labelFault,
   labelPlannedFault,
+  type PolledStatus,
   requireControls,
   resolveFault,
-  type Sight,
 } from "@kvorum/cluster";
 import { CONDITION_POLL_MS } from "../limits.ts";
-import type { FailoverRow, FaultRow } from "../report/story-schema.ts";
+import type { FailoverRow, FaultRow } from "../report/trace-schema.ts";
 import { placesIn } from "../schema/find-place.ts";
 import type { Condition, TimelineStep } from "../schema/timeline-schema.ts";
 import { createCondition, describeCondition } from "./condition.ts";
@@ -36,7 +36,7 @@ export class Timeline {
   readonly failovers: FailoverRow[] = [];
   readonly #options: TimelineOptions;
   readonly #runner: FaultRunner;
-  readonly #lookout: Lookout;
+  readonly #statusPoller: ClusterPoller;
   readonly #rows: (Omit<FaultRow, keyof FaultState> & { readonly state: FaultState })[] = [];
   #originAtMs = 0;
 
@@ -48,7 +48,7 @@ export class Timeline {
     }
     this.#options = options;
     this.#runner = new FaultRunner(cluster);
-    this.#lookout = new Lookout(cluster);
+    this.#statusPoller = new ClusterPoller(cluster);
   }
 
   /** In order of time. */
@@ -78,9 +78,9 @@ export class Timeline {
    */
   async run(signal: AbortSignal): Promise<void> {
     const running: Promise<void>[] = [];
-    let before: Promise<Sight | null> = Promise.resolve(null);
+    let before: Promise<PolledStatus | null> = Promise.resolve(null);
     for (const [number, step] of this.#options.steps.entries()) {
-      const injected = Promise.withResolvers<Sight | null>();
+      const injected = Promise.withResolvers<PolledStatus | null>();
       const random = this.#options.random.stream(`step/${number}`);
       const context: StepContext = { signal, random, before, onInjected: injected.resolve };
       running.push(this.#runStep(step, context).finally(() => injected.resolve(null)));
@@ -119,7 +119,7 @@ export class Timeline {
 
   async #runTimed(step: TimedStep, context: StepContext): Promise<void> {
     const { signal } = context;
-    const injections: Promise<Sight>[] = [];
+    const injections: Promise<PolledStatus>[] = [];
     for (let repeat = 0; step.times === null || repeat < step.times; repeat++) {
       await this.#clock.sleepUntil(this.#originAtMs + step.atMs + repeat * (step.everyMs ?? 0), signal);
       if (signal.aborted) {
@@ -151,7 +151,7 @@ export class Timeline {
   /** @param wait.before what was seen before the last injection. @returns whether it came before the signal */
   async #awaitCondition(
     condition: Condition,
-    { before, signal }: { readonly before: Sight | null; readonly signal: AbortSignal },
+    { before, signal }: { readonly before: PolledStatus | null; readonly signal: AbortSignal },
   ): Promise<boolean> {
     const holds = createCondition({
       condition,
@@ -160,7 +160,7 @@ export class Timeline {
       hasFaultEnded: (name) => this.#rows.some((row) => row.name === name && row.state.endedAtMs !== null),
     });
     while (!signal.aborted) {
-      if (holds(await this.#lookout.look())) {
+      if (holds(await this.#statusPoller.look())) {
         return true;
       }
       await this.#clock.sleepUntil(this.#clock.nowMs() + CONDITION_POLL_MS, signal);
@@ -175,7 +175,7 @@ export class Timeline {
     for (const drawn of drawFaults(step, random)) {
       await this.#clock.sleepUntil(this.#originAtMs + drawn.atMs, signal);
       while (!signal.aborted && this.#elapsedMs <= step.untilMs) {
-        const sight = await this.#lookout.look();
+        const sight = await this.#statusPoller.look();
         const affected = new Set(this.#runner.active.flatMap(({ datacenters }) => datacenters));
         const action = actionOf(drawn, step, { sight, affected, topology }, random);
         if (action !== null) {
@@ -188,8 +188,8 @@ export class Timeline {
   }
 
   /** @returns the cluster's state before the injection */
-  async #runFault(step: TimedStep | ConditionalStep, context: StepContext): Promise<Sight> {
-    const sight = await this.#lookout.look();
+  async #runFault(step: TimedStep | ConditionalStep, context: StepContext): Promise<PolledStatus> {
+    const sight = await this.#statusPoller.look();
     try {
       const places = placesIn({ topology: this.#options.cluster.topology, sight, random: context.random });
       await this.#hold(resolveFault(step.fault, places), step, sight, context);
@@ -204,7 +204,7 @@ export class Timeline {
   async #hold(
     action: FaultAction,
     step: TimelineStep,
-    sight: Sight,
+    sight: PolledStatus,
     { signal, onInjected }: StepContext,
   ): Promise<void> {
     const fault = await this.#inject(action, step);
@@ -264,6 +264,6 @@ interface StepContext {
   readonly signal: AbortSignal;
   readonly random: Prng;
   /** When the step before has injected for the first time: what was seen before that. Null: there is none, or it did not. */
-  readonly before: Promise<Sight | null>;
-  readonly onInjected: (sight: Sight) => void;
+  readonly before: Promise<PolledStatus | null>;
+  readonly onInjected: (sight: PolledStatus) => void;
 }

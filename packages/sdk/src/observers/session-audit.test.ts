@@ -1,4 +1,4 @@
-import type { AuditWords } from "@kvorum/kv";
+import type { AuditMetadata } from "@kvorum/kv";
 import { expect, test } from "vitest";
 import { Kv } from "../kv.ts";
 import { MemorySubmitter } from "../testing/memory-submitter.ts";
@@ -9,7 +9,7 @@ function open(audit?: { readonly clientName: string }): { readonly kv: Kv; reado
   return { kv: new Kv({ submitter, consistency: "eventual", timeoutMs: 5_000, audit }), submitter };
 }
 
-function wordsSentBy({ operations }: MemorySubmitter): readonly (AuditWords | undefined)[] {
+function wordsSentBy({ operations }: MemorySubmitter): readonly (AuditMetadata | undefined)[] {
   return operations.flatMap((operation) => (operation.kind === "read" ? [operation.audit] : []));
 }
 

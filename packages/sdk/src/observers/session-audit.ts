@@ -2,7 +2,7 @@
 // newest state that the session has read (docs/guides/audit.md).
 import {
   AUDIT_CALL_SITE_LENGTH_MAX,
-  type AuditWords,
+  type AuditMetadata,
   type Bookmark,
   type Operation,
   type Outcome,
@@ -53,7 +53,7 @@ export class SessionAudit implements KvObserver {
     return outcome;
   }
 
-  #annotation(call: KvCall): AuditWords {
+  #annotation(call: KvCall): AuditMetadata {
     const { submitter, clientName } = this.#options;
     const { clientId, acknowledged = [] } = submitter;
     const callSite = (call.frames()[0] ?? "").slice(-AUDIT_CALL_SITE_LENGTH_MAX);

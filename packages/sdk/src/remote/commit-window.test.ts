@@ -7,7 +7,7 @@ test("commit window: doubles with each round of quick answers up to its bound, a
   const window = new CommitWindow();
   let inFlight = 0;
   const fill = (): void => {
-    for (; window.hasRoom; inFlight++) {
+    for (; window.hasSpace; inFlight++) {
       window.sent(sizeBytes);
     }
   };

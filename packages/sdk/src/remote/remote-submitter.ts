@@ -1,5 +1,5 @@
 // Carries operations to a cluster: admits a bounded number at once, sends each where the router says, retries what a retry
-// may mend, and gives up at the deadline.
+// may heal, and gives up at the deadline.
 //
 // Exactly once: a commit is given its sequence when it is admitted and keeps it through every retry, so however often it
 // is sent it is applied once. Anything else may be carried out twice without harm, or with harm that its caller
@@ -165,8 +165,8 @@ export class RemoteSubmitter implements Submitter {
 
   #admit(): void {
     while (this.#inFlight < OPERATIONS_IN_FLIGHT_MAX && !this.#closed) {
-      const isRoomForCommits = this.#sequence.span < COMMIT_WINDOW_MAX && this.#window.hasRoom;
-      const pending = this.#queue.take(isRoomForCommits);
+      const hasCapacityForCommits = this.#sequence.span < COMMIT_WINDOW_MAX && this.#window.hasSpace;
+      const pending = this.#queue.take(hasCapacityForCommits);
       if (pending === undefined) {
         return;
       }
@@ -213,7 +213,7 @@ export class RemoteSubmitter implements Submitter {
     return session;
   }
 
-  /** As it goes on the wire now: with the time that the node may take, and for a commit what is finished by now. */
+  /** As it continues the wire now: with the time that the node may take, and for a commit what is finished by now. */
   #operationOf({ operation, sequence, deadlineAtMs, poll }: PendingOperation): Operation {
     const leftMs = deadlineAtMs - this.#clock.now();
     const timeoutMs = poll ? Math.max(1, Math.floor(leftMs - POLL_GRACE_MS)) : attemptMsOf(leftMs);

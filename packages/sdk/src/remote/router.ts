@@ -212,7 +212,7 @@ export class Router {
 
   /**
    * Measures all at once, and waits until one is measured and as long again for others: what takes more than twice as
-   * long is not the nearest. The rest goes on in the background. At the deadline whatever has answered at all will do.
+   * long is not the nearest. The rest continues in the background. At the deadline whatever has answered at all will do.
    */
   async #measureFirst(deadlineAtMs: number): Promise<void> {
     const startedAtMs = this.#options.clock.nowMs();

@@ -278,7 +278,7 @@ function call<T>(
   });
 }
 
-/** Like a socket that nothing waits for, a message under way keeps no process alive. */
+/** Like a socket that nothing waits for, a message in flight keeps no process alive. */
 function after(delayMs: number, callback: () => void): void {
   setTimeout(callback, delayMs).unref();
 }

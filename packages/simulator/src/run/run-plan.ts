@@ -1,6 +1,6 @@
 // Everything that a seed decides about a run, as data: what a regression file holds and what the shrinker takes pieces from.
 //
-// Each part is drawn from a stream of its own, and each client and datacenter draws from its own while the run goes on, so
+// Each part is drawn from a stream of its own, and each client and datacenter draws from its own while the run continues, so
 // that leaving one out changes the others' draws as little as possible.
 import { createPrng, type Prng } from "@kvorum/base";
 import type { ClockSettings } from "@kvorum/cluster/emulated";

@@ -11,7 +11,7 @@ import { upgradeWorkloads, workloadFields } from "../workloads/replay-workloads.
 export interface Regression {
   /** The sentence of the failure, for people. */
   readonly found: string;
-  /** The judge that found it. */
+  /** The checker that found it. */
   readonly judge: string;
   readonly plan: RunPlan;
 }

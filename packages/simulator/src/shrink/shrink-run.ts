@@ -1,4 +1,4 @@
-// From a failing run to the regression file's contents: the shortest story that fails by the same judge.
+// From a failing run to the regression file's contents: the shortest story that fails by the same checker.
 import { describeFailure } from "../run/describe-run.ts";
 import { type RunResult, run } from "../run/run.ts";
 import type { Regression } from "./regression.ts";
@@ -16,14 +16,14 @@ export interface ShrunkRun {
 
 /** @param failed a run whose outcome is not ok */
 export async function shrinkRun(failed: RunResult, { mayGoOn }: Pick<ShrinkOptions, "mayGoOn">): Promise<ShrunkRun> {
-  const judge = judgeOf(failed);
+  const judge = checkerOf(failed);
   let smallest = failed;
   const { plan, runs, isCutShort } = await shrink({
     plan: failed.plan,
     mayGoOn,
     failsLikewise: async (candidate) => {
       const result = await run(candidate);
-      const fails = judgeOf(result) === judge;
+      const fails = checkerOf(result) === judge;
       smallest = fails ? result : smallest;
       return fails;
     },
@@ -32,6 +32,6 @@ export async function shrinkRun(failed: RunResult, { mayGoOn }: Pick<ShrinkOptio
 }
 
 /** What broke, without the numbers. */
-export function judgeOf({ outcome, violations, phase }: RunResult): string {
+export function checkerOf({ outcome, violations, phase }: RunResult): string {
   return violations[0]?.judge ?? (outcome === "ok" ? "none" : `${outcome} in the ${phase} phase`);
 }

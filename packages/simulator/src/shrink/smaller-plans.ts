@@ -9,7 +9,7 @@ const SHARES_KEPT: readonly number[] = [0.5, 0.75, 0.9, 0.97];
 
 /**
  * Everything is healed earlier, and nothing of the plan begins later than that. It may well show the failure sooner too: when the
- * replicas must agree, judges see what had gone wrong unseen.
+ * replicas must agree, checks see what had gone wrong unseen.
  */
 export function endingEarlier(plan: RunPlan): readonly RunPlan[] {
   return SHARES_KEPT.map((share) => {

@@ -7,8 +7,8 @@ import {
   SimCluster,
   VirtualTime,
 } from "@kvorum/cluster/emulated";
-import type { VerdictObserver } from "@kvorum/figures";
 import type { Operation } from "@kvorum/kv";
+import type { VerdictObserver } from "@kvorum/measurements";
 import type { MessagePart, PeerMessage, ReplicaSettings } from "@kvorum/replica";
 import type { Topology } from "@kvorum/wan";
 import { FLUSH_JITTER_SHARE } from "../limits.ts";
@@ -80,7 +80,7 @@ export class World {
     return {
       ...SILENT_OBSERVER,
       lagUnknown: () => this.probes.hit("lag_unknown"),
-      readJudged: (verdict) => (verdict.stalenessMs > 0 ? this.probes.hit("stale_read") : undefined),
+      readChecked: (verdict) => (verdict.stalenessMs > 0 ? this.probes.hit("stale_read") : undefined),
       event: (name, details) => {
         this.probes.hit(name);
         this.record(id, name, JSON.stringify(details));

@@ -36,7 +36,7 @@ export function diskErrorFrom(
   return new KvorumError(full ? "disk_full" : "disk_failed", message, { cause: thrown });
 }
 
-/** Whether the disk had no room for a write or a new file. That may be tried again. A failed flush is never one, whatever its code. */
+/** Whether the disk had no space for a write or a new file. That may be tried again. A failed flush is never one, whatever its code. */
 export function isRefusedWrite(thrown: unknown): boolean {
   return isError(thrown) && "syscall" in thrown && WRITING_CALLS.has(thrown.syscall) && FULL_CODES.has(codeOf(thrown));
 }

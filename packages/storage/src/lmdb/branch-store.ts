@@ -10,7 +10,7 @@ import type { Database } from "lmdb";
 import { decodeBranch, encodeBranch } from "../branch-codec.ts";
 import { checkBranch, compareBranches } from "../check-branch.ts";
 import { commitErrorOf, diskErrorFrom } from "../disk/disk-error.ts";
-import type { FolderRoom } from "../disk/folder-room.ts";
+import type { FolderCapacity } from "../disk/folder-capacity.ts";
 import { DISK_BYTES_PER_ENTRY_BYTE, NEW_ENVIRONMENT_BYTES } from "../limits.ts";
 import { StoreStatus } from "../store-status.ts";
 import { type Batch, commitBatch } from "./batch.ts";
@@ -26,7 +26,7 @@ interface Tables {
 
 export class LmdbBranchStore implements BranchStore {
   readonly #directory: string;
-  readonly #room: FolderRoom | undefined;
+  readonly #capacity: FolderCapacity | undefined;
   readonly #status: StoreStatus;
   #tables: Tables | undefined;
   /** By id. */
@@ -34,8 +34,8 @@ export class LmdbBranchStore implements BranchStore {
   #saveInFlight: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
 
-  private constructor(directory: string, room: FolderRoom | undefined) {
-    this.#room = room;
+  private constructor(directory: string, capacity: FolderCapacity | undefined) {
+    this.#capacity = capacity;
     this.#directory = directory;
     this.#status = new StoreStatus(`branch store of ${directory}`);
   }
@@ -45,8 +45,8 @@ export class LmdbBranchStore implements BranchStore {
    * @throws KvorumError data_corrupt — what is known of a branch fails its checksum
    * @throws KvorumError disk_full, disk_failed — the operating system refused
    */
-  static async open(directory: string, room?: FolderRoom): Promise<LmdbBranchStore> {
-    const store = new LmdbBranchStore(directory, room);
+  static async open(directory: string, capacity?: FolderCapacity): Promise<LmdbBranchStore> {
+    const store = new LmdbBranchStore(directory, capacity);
     if (await exists(directory)) {
       try {
         store.#load(store.#openTables());
@@ -100,7 +100,7 @@ export class LmdbBranchStore implements BranchStore {
   }
 
   async #persist(branch: Branch, entries: readonly Entry[]): Promise<void> {
-    await this.#room?.untilFits(NEW_ENVIRONMENT_BYTES + branch.bytes * DISK_BYTES_PER_ENTRY_BYTE);
+    await this.#capacity?.untilFits(NEW_ENVIRONMENT_BYTES + branch.bytes * DISK_BYTES_PER_ENTRY_BYTE);
     try {
       await mkdir(this.#directory, { recursive: true });
       const tables = this.#openTables();

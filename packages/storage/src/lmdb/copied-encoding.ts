@@ -5,7 +5,7 @@ import { sharedCopy } from "@kvorum/base";
 export const COPIED_ENCODING: { readonly encoder: object; readonly keyEncoder: object } = {
   encoder: {
     encode: (value: Uint8Array) => value,
-    // The `length` of a reused buffer is the value's, whatever the buffer has room for.
+    // The `length` of a reused buffer is the value's, whatever the buffer has space for.
     decode: (reused: Uint8Array) => copyOf(reused, 0, reused.length),
   },
   keyEncoder: {

@@ -48,7 +48,7 @@ export class JoinedCommits {
     this.#spare = spare;
   }
 
-  /** The last commit found no room. Its changes are seen only inside `transact`. */
+  /** The last commit found no space. Its changes are seen only inside `transact`. */
   get isHeld(): boolean {
     return this.#isHeld;
   }

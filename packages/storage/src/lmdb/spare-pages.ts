@@ -3,7 +3,7 @@
 // LMDB must not meet a full disk itself: lmdb-js 3.5.6 words that error in a buffer that is too short (mdb.c, mdb_page_flush).
 import { join } from "node:path";
 import { assert } from "@kvorum/base";
-import type { FolderRoom } from "../disk/folder-room.ts";
+import type { FolderCapacity } from "../disk/folder-capacity.ts";
 import { padFile } from "../disk/pad-file.ts";
 import { COMMIT_PAGES, PAGE_SIZE_BYTES, SPARE_BYTES_MAX, SPARE_BYTES_MIN } from "../limits.ts";
 import type { BinaryDatabase } from "./environment.ts";
@@ -24,16 +24,16 @@ const SPARE_SHARE = 1 / 8;
 export class SparePages {
   readonly #environment: BinaryDatabase;
   readonly #path: string;
-  readonly #room: FolderRoom;
+  readonly #capacity: FolderCapacity;
   /** No more than the file has. */
   #fileBytes = 0;
   /** No less than is in use. */
   #usedBytesMax = 0;
 
-  constructor(environment: BinaryDatabase, directory: string, room: FolderRoom) {
+  constructor(environment: BinaryDatabase, directory: string, capacity: FolderCapacity) {
     this.#environment = environment;
     this.#path = join(directory, "data.mdb");
-    this.#room = room;
+    this.#capacity = capacity;
   }
 
   /** Up to the last committed page: what a copy takes. */
@@ -65,13 +65,13 @@ export class SparePages {
     const neededBytes = this.#usedBytesMax + Math.min(bytes, SPARE_BYTES_MAX);
     if (this.#fileBytes < neededBytes) {
       const aheadBytes = Math.min(SPARE_BYTES_MAX / 2, Math.max(SPARE_BYTES_MIN, this.#usedBytesMax * SPARE_SHARE));
-      this.#padTo(neededBytes + (this.#room.fits(bytes + 2 * aheadBytes) ? aheadBytes : 0));
+      this.#padTo(neededBytes + (this.#capacity.fits(bytes + 2 * aheadBytes) ? aheadBytes : 0));
     }
-    if (this.#fileBytes < neededBytes && this.#room.borrow(neededBytes - this.#fileBytes)) {
+    if (this.#fileBytes < neededBytes && this.#capacity.borrow(neededBytes - this.#fileBytes)) {
       this.#padTo(neededBytes);
     }
     const restBytes = this.#usedBytesMax + bytes - this.#fileBytes;
-    return this.#fileBytes >= neededBytes && (restBytes <= 0 || this.#room.fits(restBytes));
+    return this.#fileBytes >= neededBytes && (restBytes <= 0 || this.#capacity.fits(restBytes));
   }
 
   #padTo(bytes: number): void {

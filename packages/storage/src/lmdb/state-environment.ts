@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { compareBytes } from "@kvorum/base";
 import type { StateReader, StateTable } from "@kvorum/kv";
 import type { Database, RangeOptions, Transaction } from "lmdb";
-import type { FolderRoom } from "../disk/folder-room.ts";
+import type { FolderCapacity } from "../disk/folder-capacity.ts";
 import { syncFile } from "../disk/synced-file.ts";
 import { COPIED_ENCODING } from "./copied-encoding.ts";
 import { type BinaryDatabase, closeEnvironment, openEnvironment } from "./environment.ts";
@@ -33,11 +33,11 @@ export class StateEnvironment {
   #onUnused: (() => void) | undefined;
   #closing: Promise<void> | undefined;
 
-  private constructor(directory: string, environment: BinaryDatabase, tables: Tables, room: FolderRoom) {
+  private constructor(directory: string, environment: BinaryDatabase, tables: Tables, capacity: FolderCapacity) {
     this.directory = directory;
     this.#environment = environment;
     this.#tables = tables;
-    this.#spare = new SparePages(environment, directory, room);
+    this.#spare = new SparePages(environment, directory, capacity);
     this.#commits = new JoinedCommits(environment, this.#spare);
   }
 
@@ -46,7 +46,7 @@ export class StateEnvironment {
    * @throws KvorumError data_corrupt — the file is damaged
    * @throws KvorumError disk_full, disk_failed — the operating system refused
    */
-  static async open(directory: string, room: FolderRoom): Promise<StateEnvironment> {
+  static async open(directory: string, capacity: FolderCapacity): Promise<StateEnvironment> {
     const environment = openEnvironment({ directory, noSync: true });
     try {
       const tables = {
@@ -57,14 +57,14 @@ export class StateEnvironment {
         dedup: environment.openDB({ name: "dedup", ...COPIED_ENCODING }),
         meta: environment.openDB({ name: "meta", ...COPIED_ENCODING }),
       };
-      return new StateEnvironment(directory, environment, tables, room);
+      return new StateEnvironment(directory, environment, tables, capacity);
     } catch (error) {
       await closeEnvironment(environment);
       throw error;
     }
   }
 
-  /** The last commit found no room (joined-commits.ts). */
+  /** The last commit found no space (joined-commits.ts). */
   get isHeld(): boolean {
     return this.#commits.isHeld;
   }

@@ -129,7 +129,7 @@ function originOf(found: StatePointer | undefined, lastEnd: FolderEnd): StateOri
   return found.checkpoint === null ? "lost" : "restored";
 }
 
-/** The pointer with which the state goes on: its folder exists and may be trusted. */
+/** The pointer with which the state continues: its folder exists and may be trusted. */
 async function preparePointer(
   directory: string,
   found: StatePointer | undefined,
@@ -140,7 +140,7 @@ async function preparePointer(
     return isThisBoot(found.bootId) ? found : { ...found, bootId };
   }
   if (found !== undefined) {
-    // The state that is not trusted goes first: a full disk has no room for two. Without a boot it stays distrusted after a crash here.
+    // The state that is not trusted goes first: a full disk has no space for two. Without a boot it stays distrusted after a crash here.
     await replaceFile(join(directory, POINTER_FILE), pointerText({ ...found, bootId: NO_BOOT }));
     await rm(join(directory, found.state), { recursive: true, force: true });
   }

@@ -10,8 +10,8 @@ export interface InstallActions {
   /** Puts the environment in place of the store's own, which owns it from then on. */
   readonly takeIn: (environment: StateEnvironment) => Promise<void>;
   readonly discard: (environment: StateEnvironment) => Promise<void>;
-  /** @throws KvorumError disk_full — the environment has no room to grow */
-  readonly checkRoom: (environment: StateEnvironment) => void;
+  /** @throws KvorumError disk_full — the environment has no space to grow */
+  readonly checkSpace: (environment: StateEnvironment) => void;
   /** Ends the store unless only room was missing, and returns the error to throw. */
   readonly fail: (error: unknown, attempt: string) => KvorumError;
   readonly onEnd: () => void;
@@ -46,7 +46,7 @@ export class LmdbStateInstall implements StateInstall {
     } catch (error) {
       throw this.#actions.fail(error, "write a received state");
     }
-    this.#actions.checkRoom(environment);
+    this.#actions.checkSpace(environment);
   }
 
   async finish(): Promise<void> {

@@ -1,5 +1,5 @@
 import type { StateStore } from "@kvorum/replica";
-import { FolderRoom } from "../disk/folder-room.ts";
+import { FolderCapacity } from "../disk/folder-capacity.ts";
 import { volumeOf } from "../disk/folder-volume.ts";
 import { stateStoreContract } from "../testing/state-store-contract.ts";
 import { createTemporaryFolder } from "../testing/temporary-folder.ts";
@@ -13,7 +13,7 @@ stateStoreContract("lmdb", async () => {
     open: async () => {
       state = await LmdbStateStore.open(
         await StateFolders.open(folder.path, "closed"),
-        new FolderRoom(volumeOf(folder.path)),
+        new FolderCapacity(volumeOf(folder.path)),
       );
       return state;
     },

@@ -8,10 +8,10 @@ import { closeSync, fdatasyncSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { assert, type KvorumError } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
-import { isLackOfRoom, lackOfRoom, type StateInstall, type StateSnapshot, type StateStore } from "@kvorum/replica";
+import { isOutOfSpace, outOfSpace, type StateInstall, type StateSnapshot, type StateStore } from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
 import { diskErrorFrom, isRefusedWrite } from "../disk/disk-error.ts";
-import type { FolderRoom } from "../disk/folder-room.ts";
+import type { FolderCapacity } from "../disk/folder-capacity.ts";
 import { JOINED_MS_MAX, NEW_ENVIRONMENT_BYTES } from "../limits.ts";
 import { assertStateKey, assertSynchronous, StateGuard } from "../state-guard.ts";
 import { StoreStatus } from "../store-status.ts";
@@ -21,10 +21,10 @@ import { LmdbStateInstall } from "./state-install.ts";
 import { LmdbStateSnapshot } from "./state-snapshot.ts";
 
 /** A state that did not fit is fetched again once so many times its size are free: itself, its checkpoint, and more than the last time. */
-const RETRY_ROOM_FACTOR = 3;
+const RETRY_SPACE_FACTOR = 3;
 
 export class LmdbStateStore implements StateStore {
-  readonly room: FolderRoom;
+  readonly capacity: FolderCapacity;
   readonly #folders: StateFolders;
   readonly #status: StoreStatus;
   readonly #writer: StateWriter;
@@ -40,8 +40,8 @@ export class LmdbStateStore implements StateStore {
   readonly #retired = new Set<StateEnvironment>();
   #closing: Promise<void> | undefined;
 
-  private constructor(folders: StateFolders, environment: StateEnvironment, room: FolderRoom) {
-    this.room = room;
+  private constructor(folders: StateFolders, environment: StateEnvironment, capacity: FolderCapacity) {
+    this.capacity = capacity;
     this.#folders = folders;
     this.#environment = environment;
     this.#status = new StoreStatus(`state store of ${folders.stateDirectory}`);
@@ -64,9 +64,9 @@ export class LmdbStateStore implements StateStore {
    * @throws KvorumError data_corrupt — the file is damaged
    * @throws KvorumError disk_full, disk_failed — the operating system refused
    */
-  static async open(folders: StateFolders, room: FolderRoom): Promise<LmdbStateStore> {
+  static async open(folders: StateFolders, capacity: FolderCapacity): Promise<LmdbStateStore> {
     try {
-      return new LmdbStateStore(folders, await StateEnvironment.open(folders.stateDirectory, room), room);
+      return new LmdbStateStore(folders, await StateEnvironment.open(folders.stateDirectory, capacity), capacity);
     } catch (error) {
       throw diskErrorFrom(error, { attempt: "open the state", directory: folders.stateDirectory });
     }
@@ -116,7 +116,7 @@ export class LmdbStateStore implements StateStore {
     return this.#guard.run("reading", () => {
       this.#commit();
       if (this.#environment.isHeld) {
-        throw lackOfRoom(`open a snapshot of ${this.#environment.directory}: no room for its last changes`);
+        throw outOfSpace(`open a snapshot of ${this.#environment.directory}: no room for its last changes`);
       }
       return new LmdbStateSnapshot(this.#environment, this.#guard);
     });
@@ -127,10 +127,10 @@ export class LmdbStateStore implements StateStore {
     assert(this.#install === undefined, "one state is received at a time");
     const install = new LmdbStateInstall({
       open: async () => {
-        await this.room.untilFits(2 * NEW_ENVIRONMENT_BYTES);
-        return await StateEnvironment.open(await this.#folders.create("state"), this.room);
+        await this.capacity.untilFits(2 * NEW_ENVIRONMENT_BYTES);
+        return await StateEnvironment.open(await this.#folders.create("state"), this.capacity);
       },
-      checkRoom: (environment) => this.#checkRoomToReceive(environment),
+      checkSpace: (environment) => this.#checkSpaceToReceive(environment),
       takeIn: (environment) => this.#inTurn(() => this.#takeIn(environment)),
       discard: (environment) => this.#discard(environment),
       fail: (error, attempt) => this.#fail(error, attempt),
@@ -175,8 +175,8 @@ export class LmdbStateStore implements StateStore {
       environment.commit();
       await this.#putCopyInPlace(environment, { state: environment.directory });
     } catch (error) {
-      if (isLackOfRoom(error)) {
-        this.room.demand(RETRY_ROOM_FACTOR * environment.usedBytes);
+      if (isOutOfSpace(error)) {
+        this.capacity.demand(RETRY_SPACE_FACTOR * environment.usedBytes);
         await this.#discard(environment);
       }
       throw error;
@@ -190,23 +190,23 @@ export class LmdbStateStore implements StateStore {
     void this.#retire(replaced.environment); // as long as its snapshots last; what fails here is left to the next open
   }
 
-  /** A received state needs room for its checkpoint too. */
-  #checkRoomToReceive({ isHeld, usedBytes, directory }: StateEnvironment): void {
-    if (isHeld || !this.room.fits(usedBytes)) {
-      this.room.demand(RETRY_ROOM_FACTOR * usedBytes);
-      throw lackOfRoom(`receive a state in ${directory}: no room after ${usedBytes} bytes`);
+  /** A received state needs space for its checkpoint too. */
+  #checkSpaceToReceive({ isHeld, usedBytes, directory }: StateEnvironment): void {
+    if (isHeld || !this.capacity.fits(usedBytes)) {
+      this.capacity.demand(RETRY_SPACE_FACTOR * usedBytes);
+      throw outOfSpace(`receive a state in ${directory}: no room after ${usedBytes} bytes`);
     }
   }
 
-  /** Makes a copy of what is committed the checkpoint. Without room all stays as it was. */
+  /** Makes a copy of what is committed the checkpoint. Without space all stays as it was. */
   async #putCopyInPlace(environment: StateEnvironment, change: { readonly state?: string }): Promise<void> {
     const { isHeld, usedBytes, directory } = environment;
-    const noRoom = lackOfRoom(`copy the state in ${directory}: no room for ${usedBytes} bytes`);
-    if (isHeld || !this.room.fits(usedBytes)) {
-      throw noRoom;
+    const noSpace = outOfSpace(`copy the state in ${directory}: no room for ${usedBytes} bytes`);
+    if (isHeld || !this.capacity.fits(usedBytes)) {
+      throw noSpace;
     }
     const checkpoint = await this.#copyOf(environment).catch((error: unknown) => {
-      throw diskErrorFrom(error, { attempt: "copy the state", directory }).code === "disk_full" ? noRoom : error;
+      throw diskErrorFrom(error, { attempt: "copy the state", directory }).code === "disk_full" ? noSpace : error;
     });
     try {
       await this.#folders.replace({ ...change, checkpoint });
@@ -215,7 +215,7 @@ export class LmdbStateStore implements StateStore {
         throw error;
       }
       await this.#folders.remove(checkpoint);
-      throw noRoom;
+      throw noSpace;
     }
   }
 
@@ -252,7 +252,7 @@ export class LmdbStateStore implements StateStore {
       throw this.#fail(error, "commit to the state");
     }
     if (this.#environment.isHeld) {
-      this.room.putOff(this.#commitUnasked);
+      this.capacity.putOff(this.#commitUnasked);
     }
   }
 
@@ -292,14 +292,14 @@ export class LmdbStateStore implements StateStore {
   }
 
   #fail(error: unknown, attempt: string): KvorumError {
-    if (isLackOfRoom(error)) {
+    if (isOutOfSpace(error)) {
       return error;
     }
     return this.#status.fail(diskErrorFrom(error, { attempt, directory: this.#folders.stateDirectory }));
   }
 
   async #closeOnce(): Promise<void> {
-    this.room.leave();
+    this.capacity.leave();
     await Promise.allSettled([this.#folderWork, this.#install?.abort()]); // their callers get their errors
     try {
       this.#status.assertUsable();

@@ -43,7 +43,7 @@ export class EntryPlaces {
   add({ offset, lengthBytes }: FramePlace): void {
     const position = this.#lastIndex + 1 - this.#originIndex;
     if (position === this.#offsets.length) {
-      this.#makeRoom();
+      this.#makeSpace();
       this.add({ offset, lengthBytes });
       return;
     }
@@ -68,7 +68,7 @@ export class EntryPlaces {
   }
 
   /** Half of the room is free afterwards, at least: what was dropped in front makes place for the next ones. */
-  #makeRoom(): void {
+  #makeSpace(): void {
     const start = this.#firstIndex - this.#originIndex;
     const isMostlyFree = start > this.#offsets.length / 2;
     const capacity = this.#offsets.length * (isMostlyFree ? 1 : 2);

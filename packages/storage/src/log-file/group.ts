@@ -60,7 +60,7 @@ export function findGroups(bytes: Uint8Array, mark: Uint8Array, from: GroupStart
     endOffset = group.endOffset;
     group = groupAt(bytes, endOffset, mark);
   }
-  // Of those before it each was flushed before the next was written: what they hold is judged when it is read.
+  // Of those before it each was flushed before the next was written: what they hold is checked when it is read.
   const last = groups.at(-1);
   if (last !== undefined && !isWhole(last)) {
     groups.pop();

@@ -1,5 +1,5 @@
 // The body of a group: what it changes of the records about the log, where it cuts the log, and the frames of new entries. Each record
-// and each frame has a checksum of its own, by which it is judged whenever it is read.
+// and each frame has a checksum of its own, by which it is checked whenever it is read.
 import { ByteReader, ByteWriter, createLogIndex, type LogIndex } from "@kvorum/base";
 import type { Entry, HardState } from "@kvorum/raft";
 import type { LineageRecord } from "@kvorum/replica";

@@ -6,8 +6,8 @@ import type { Entry, HardState, LogBase } from "@kvorum/raft";
 import type { LineageRecord, LogAppend, LogStore } from "@kvorum/replica";
 import { checkAppend, checkCompaction, checkPromises, replacedFrom } from "../check-append.ts";
 import { diskErrorFrom, isRefusedWrite } from "../disk/disk-error.ts";
-import type { FolderRoom } from "../disk/folder-room.ts";
-import { LOG_FILE_BYTES, LOG_ROOM_BYTES, SMALL_GROUP_BYTES, TAIL_VERIFIED_ENTRIES } from "../limits.ts";
+import type { FolderCapacity } from "../disk/folder-capacity.ts";
+import { LOG_FILE_BYTES, LOG_PREALLOCATED_BYTES, SMALL_GROUP_BYTES, TAIL_VERIFIED_ENTRIES } from "../limits.ts";
 import { logBaseFromEntry } from "../log-base.ts";
 import { StoreStatus } from "../store-status.ts";
 import { GROUP_HEADER_BYTES, groupHeader } from "./group.ts";
@@ -23,17 +23,17 @@ type RecordChange = Parameters<LogStore["reset"]>[1];
 export interface FileLogOptions {
   /** For messages. */
   readonly directory: string;
-  /** Bytes after which the log goes on in another file. */
+  /** Bytes after which the log continues in another file. */
   readonly fileBytes?: number;
-  /** Without it a write that finds no room ends the store. */
-  readonly room?: FolderRoom | undefined;
+  /** Without it a write that finds no space ends the store. */
+  readonly capacity?: FolderCapacity | undefined;
 }
 
 export class FileLogStore implements LogStore {
   readonly #folder: LogFolder;
   readonly #directory: string;
   readonly #fileBytes: number;
-  readonly #room: FolderRoom | undefined;
+  readonly #capacity: FolderCapacity | undefined;
   readonly #status: StoreStatus;
   readonly #contents: LogContents;
   #nextNumber: number;
@@ -42,13 +42,13 @@ export class FileLogStore implements LogStore {
   /** Ends when the last group that was written is flushed: there is never a second one that is not. Never rejects. */
   #flushed: Promise<unknown> = Promise.resolve();
   #isAppending = false;
-  /** A compaction or a reset is under way. */
+  /** A compaction or a reset is in flight. */
   #isDropping = false;
   #closing: Promise<void> | undefined;
 
   private constructor(folder: LogFolder, options: Required<FileLogOptions>, { contents, next }: RecoveredLog) {
-    const { directory, fileBytes, room } = options;
-    this.#room = room;
+    const { directory, fileBytes, capacity } = options;
+    this.#capacity = capacity;
     this.#folder = folder;
     this.#directory = directory;
     this.#fileBytes = fileBytes;
@@ -65,11 +65,11 @@ export class FileLogStore implements LogStore {
    */
   static async open(
     folder: LogFolder,
-    { directory, fileBytes = LOG_FILE_BYTES, room }: FileLogOptions,
+    { directory, fileBytes = LOG_FILE_BYTES, capacity }: FileLogOptions,
   ): Promise<FileLogStore> {
     try {
       const recovered = recoverLog(folder);
-      const log = new FileLogStore(folder, { directory, fileBytes, room }, recovered);
+      const log = new FileLogStore(folder, { directory, fileBytes, capacity }, recovered);
       try {
         await log.#begin(recovered);
       } catch (error) {
@@ -216,10 +216,10 @@ export class FileLogStore implements LogStore {
     const { body, offsets } = encodeLogChange(change, entries);
     const bodyOffset = this.#nextOffset + GROUP_HEADER_BYTES;
     const parts = [groupHeader(mark, this.#nextNumber, body), body];
-    await this.#withRoom(GROUP_HEADER_BYTES + body.length, () => this.#writeGroup(file, parts));
-    this.#room?.wrote(body.length);
+    await this.#withSpace(GROUP_HEADER_BYTES + body.length, () => this.#writeGroup(file, parts));
+    this.#capacity?.wrote(body.length);
     if (this.#nextOffset === file.sizeBytes && body.length < SMALL_GROUP_BYTES) {
-      this.#makeRoom(file);
+      this.#makeSpace(file);
     }
     await file.flush();
     const placed = entries.map(({ index, term, frame }, i) => ({
@@ -232,14 +232,14 @@ export class FileLogStore implements LogStore {
   }
 
   /** A refused write is repeated with the same bytes at the same place. Until then it is a torn group, of which nobody was told. */
-  async #withRoom(bytes: number, write: () => void): Promise<void> {
+  async #withSpace(bytes: number, write: () => void): Promise<void> {
     try {
       write();
     } catch (error) {
-      if (this.#room === undefined || !isRefusedWrite(error)) {
+      if (this.#capacity === undefined || !isRefusedWrite(error)) {
         throw error;
       }
-      await this.#room.repeat(bytes, () => succeeds(write));
+      await this.#capacity.repeat(bytes, () => succeeds(write));
     }
   }
 
@@ -253,9 +253,9 @@ export class FileLogStore implements LogStore {
    * A flush of a file that has grown writes its new length too, so small groups are written over zeros. These end where the file is
    * full: only the last file has any, and there they are cut off like a torn group.
    */
-  #makeRoom(file: LogFile): void {
-    const roomBytes = Math.min(LOG_ROOM_BYTES, this.#fileBytes - this.#nextOffset);
-    if (roomBytes <= 0 || this.#room?.isFull === true) {
+  #makeSpace(file: LogFile): void {
+    const roomBytes = Math.min(LOG_PREALLOCATED_BYTES, this.#fileBytes - this.#nextOffset);
+    if (roomBytes <= 0 || this.#capacity?.isFull === true) {
       return;
     }
     try {
@@ -273,14 +273,14 @@ export class FileLogStore implements LogStore {
     const { hardState, lineage, base, lastIndex } = this;
     const name = segmentName(this.#nextNumber);
     const { bytes, mark } = newSegmentHeader();
-    await this.#withRoom(bytes.length, () => {
+    await this.#withSpace(bytes.length, () => {
       this.#contents.segments.push({ name, file: this.#folder.create(name), mark, firstIndex: lastIndex + 1 });
     });
     const { file } = this.#contents.lastSegment;
     const { body } = encodeLogChange({ hardState, lineage, base: { base, isEmptying: false } }, []);
     this.#nextOffset = 0;
     const parts = [bytes, groupHeader(mark, this.#nextNumber, body), body];
-    await this.#withRoom(body.length, () => this.#writeGroup(file, parts));
+    await this.#withSpace(body.length, () => this.#writeGroup(file, parts));
     await file.flush();
     await this.#folder.flushNames();
   }

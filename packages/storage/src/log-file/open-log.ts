@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { LogIndex } from "@kvorum/base";
 import type { LogStore } from "@kvorum/replica";
 import { syncDirectory } from "@kvorum/runtime/platform";
-import type { FolderRoom } from "../disk/folder-room.ts";
+import type { FolderCapacity } from "../disk/folder-capacity.ts";
 import { MOVED_BYTES } from "../limits.ts";
 import { openOldLog } from "../lmdb/old-log.ts";
 import type { Flush } from "./flush.ts";
@@ -27,7 +27,7 @@ export async function openLog(
   directory: string,
   shutOut: () => Promise<void>,
   flush?: Flush,
-  room?: FolderRoom,
+  capacity?: FolderCapacity,
 ): Promise<LogStore> {
   const files = logFilesIn(directory);
   if (!existsSync(files)) {
@@ -37,7 +37,7 @@ export async function openLog(
   for (const name of LMDB_FILES) {
     await rm(join(directory, name), { force: true });
   }
-  return await FileLogStore.open(openLogFolder(files, flush), { directory, room });
+  return await FileLogStore.open(openLogFolder(files, flush), { directory, capacity });
 }
 
 async function moveLog(directory: string, files: string, shutOut: () => Promise<void>): Promise<void> {

@@ -4,7 +4,7 @@ import { assert, createLogIndex, createTerm, KvorumError, type LogIndex, type Te
 import type { Entry, HardState, LogBase } from "@kvorum/raft";
 import type { LineageRecord, LogAppend, LogStore } from "@kvorum/replica";
 import { checkAppend, checkCompaction, checkPromises, replacedFrom } from "../check-append.ts";
-import type { FolderRoom } from "../disk/folder-room.ts";
+import type { FolderCapacity } from "../disk/folder-capacity.ts";
 import { MEMORY_RECORD_BYTES } from "../limits.ts";
 import { StoreStatus } from "../store-status.ts";
 import type { DiskSession } from "./disk.ts";
@@ -13,7 +13,7 @@ import type { LogDrop, LogFile } from "./log-file.ts";
 export class MemoryLogStore implements LogStore {
   readonly #file: LogFile;
   readonly #session: DiskSession;
-  readonly #room: FolderRoom | undefined;
+  readonly #capacity: FolderCapacity | undefined;
   readonly #status = new StoreStatus("memory log store");
   /** The last entry that reads see. Invariant: no later than the file's; earlier while an append replaces the rest. */
   #lastIndex: number;
@@ -21,8 +21,8 @@ export class MemoryLogStore implements LogStore {
   #dropInFlight: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(file: LogFile, session: DiskSession, room: FolderRoom | undefined) {
-    this.#room = room;
+  constructor(file: LogFile, session: DiskSession, capacity: FolderCapacity | undefined) {
+    this.#capacity = capacity;
     this.#file = file;
     this.#session = session;
     this.#lastIndex = file.lastIndex;
@@ -128,11 +128,11 @@ export class MemoryLogStore implements LogStore {
     this.#lastIndex = Math.min(this.#lastIndex, (replacedFrom(append) ?? Number.MAX_SAFE_INTEGER) - 1);
     const bytes = append.entries.reduce((sum, { frame }) => sum + frame.length, MEMORY_RECORD_BYTES);
     const fits = (): boolean => bytes <= this.#session.volume.space().freeBytes;
-    if (this.#room !== undefined && !fits()) {
-      await this.#room.repeat(bytes, fits);
+    if (this.#capacity !== undefined && !fits()) {
+      await this.#capacity.repeat(bytes, fits);
       this.#session.assertAlive();
     }
-    this.#room?.wrote(bytes);
+    this.#capacity?.wrote(bytes);
     this.#file.write(append);
     await new Promise<void>((resolve) => {
       this.#session.flush(() => {

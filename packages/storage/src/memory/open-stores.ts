@@ -1,7 +1,7 @@
 // Opens the stores that a memory disk holds, and closes them together. Mirrors lmdb/open-stores.ts.
 import { addMs } from "@kvorum/base";
 import type { Clock } from "@kvorum/replica";
-import { FolderRoom } from "../disk/folder-room.ts";
+import { FolderCapacity } from "../disk/folder-capacity.ts";
 import { checkLostState } from "../lost-state.ts";
 import type { Stores } from "../stores.ts";
 import { MemoryBranchStore } from "./branch-store.ts";
@@ -24,9 +24,10 @@ export function openMemoryStores(disk: MemoryDisk, clock?: Clock): Stores {
     session.end();
     throw error;
   }
-  const room = clock && new FolderRoom(disk.volume, (delayMs, poll) => clock.callAt(addMs(clock.now(), delayMs), poll));
-  const log = new MemoryLogStore(disk.log, session, room);
-  const state = new MemoryStateStore(disk.state, session, room);
+  const capacity =
+    clock && new FolderCapacity(disk.volume, (delayMs, poll) => clock.callAt(addMs(clock.now(), delayMs), poll));
+  const log = new MemoryLogStore(disk.log, session, capacity);
+  const state = new MemoryStateStore(disk.state, session, capacity);
   const branches = new MemoryBranchStore(disk.branches, session);
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {

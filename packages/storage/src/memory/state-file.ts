@@ -69,7 +69,7 @@ export class StateFile {
     return () => this.#install(image);
   }
 
-  /** @param takesInstall whether an install that was under way had come far enough */
+  /** @param takesInstall whether an install that was in flight had come far enough */
   crash(takesInstall: () => boolean): void {
     if (this.#installing !== undefined && takesInstall()) {
       this.#install(this.#installing);

@@ -2,8 +2,8 @@
 // throws leaves the old ones. Mirrors lmdb/state-store.ts.
 import { assert } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
-import { lackOfRoom, type StateInstall, type StateSnapshot, type StateStore } from "@kvorum/replica";
-import type { FolderRoom } from "../disk/folder-room.ts";
+import { outOfSpace, type StateInstall, type StateSnapshot, type StateStore } from "@kvorum/replica";
+import type { FolderCapacity } from "../disk/folder-capacity.ts";
 import { assertStateKey, assertSynchronous, StateGuard } from "../state-guard.ts";
 import { StoreStatus } from "../store-status.ts";
 import type { DiskSession } from "./disk.ts";
@@ -13,7 +13,7 @@ import { MemoryStateInstall } from "./state-install.ts";
 import { MemoryStateSnapshot } from "./state-snapshot.ts";
 
 export class MemoryStateStore implements StateStore {
-  readonly room: FolderRoom | undefined;
+  readonly capacity: FolderCapacity | undefined;
   readonly #file: StateFile;
   readonly #session: DiskSession;
   readonly #status = new StoreStatus("memory state store");
@@ -25,8 +25,8 @@ export class MemoryStateStore implements StateStore {
   #checkpointInFlight: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(file: StateFile, session: DiskSession, room: FolderRoom | undefined) {
-    this.room = room;
+  constructor(file: StateFile, session: DiskSession, capacity: FolderCapacity | undefined) {
+    this.capacity = capacity;
     this.#file = file;
     this.#session = session;
     file.open();
@@ -74,8 +74,8 @@ export class MemoryStateStore implements StateStore {
   async checkpoint(): Promise<void> {
     this.#assertUsable();
     assert(this.#checkpointInFlight === undefined, "one checkpoint at a time");
-    if (this.room?.fits(sizeBytesOf(this.#file.current)) === false) {
-      throw lackOfRoom("checkpoint the state on a memory disk: not enough free space");
+    if (this.capacity?.fits(sizeBytesOf(this.#file.current)) === false) {
+      throw outOfSpace("checkpoint the state on a memory disk: not enough free space");
     }
     this.#session.counters.checkpoints += 1;
     const complete = this.#file.beginCheckpoint();
@@ -108,9 +108,9 @@ export class MemoryStateStore implements StateStore {
 
   async #takeIn(image: StateImage): Promise<void> {
     this.#assertUsable();
-    if (this.room?.fits(sizeBytesOf(image)) === false) {
-      this.room.demand(sizeBytesOf(image));
-      throw lackOfRoom("install a snapshot on a memory disk: not enough free space");
+    if (this.capacity?.fits(sizeBytesOf(image)) === false) {
+      this.capacity.demand(sizeBytesOf(image));
+      throw outOfSpace("install a snapshot on a memory disk: not enough free space");
     }
     this.#session.counters.installs += 1;
     await this.#flush(this.#file.beginInstall(image));

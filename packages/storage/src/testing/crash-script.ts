@@ -1,5 +1,5 @@
 // The life of a replica as its stores see it, drawn from a seed: appends, replacements of what was not committed, and a
-// commit index up to which the state is applied. The process that is killed and the test that judges it both follow it.
+// commit index up to which the state is applied. The process that is killed and the test that checks it both follow it.
 import { createPrng, type Prng } from "@kvorum/base";
 import type { StateReader, StateWriter } from "@kvorum/kv";
 import type { Entry, HardState } from "@kvorum/raft";

@@ -172,7 +172,7 @@ function stateMethods(admin: AdminHandlers, guard: Guard): Pick<AdminServiceHand
     ReadState: serverStream(() => admin.readState(), stateChunkToMessage),
     InspectQueue: unary(async (query, { metadata }) => {
       // The gate sees only metadata, so the database is authorized here.
-      const verdict = guard.judge(tokenFrom(metadata), { rights: ["read"], database: query.database });
+      const verdict = guard.authorize(tokenFrom(metadata), { rights: ["read"], database: query.database });
       if (!verdict.ok) {
         throw new KvorumError(verdict.code, verdict.message);
       }

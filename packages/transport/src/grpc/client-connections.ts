@@ -1,7 +1,7 @@
 // The connections of a server, and which of them still lead anywhere.
 //
 // gRPC's keepalive ends a connection whose peer does not answer a ping in time. But a process that computes answers none, and is there:
-// its kernel acknowledges whatever arrives. So nobody is left for being silent. Where nothing is under way TCP's own keepalive finds out
+// its kernel acknowledges whatever arrives. So nobody is left for being silent. Where nothing is in flight TCP's own keepalive finds out
 // whether the other machine can be reached; where something is, the kernel here knows how often it has sent it in vain.
 import type { ServerHttp2Session } from "node:http2";
 import { CONNECTION_LOOK_INTERVAL_MS } from "../limits.ts";

@@ -23,7 +23,7 @@ export interface GateOptions {
   readonly onRefused: (refusal: Refusal) => void;
 }
 
-/** By the beginning of a method's path; the first counts. Operations of Kv are judged one by one, later. */
+/** By the beginning of a method's path; the first counts. Operations of Kv are checked one by one, later. */
 const CALLERS: readonly (readonly [path: string, who: "anybody" | "peer" | readonly Right[]])[] = [
   ["/grpc.health.v1.Health/", "anybody"],
   // A client whose token has run out is to be told so, and not to take every datacenter for dead.
@@ -76,18 +76,18 @@ function refusalOf({ path, said, certificate }: Knock, { guard, tls, onRefused }
     return null;
   }
   if (tls !== null && (who === "peer" || tls.wantsClientCertificates)) {
-    const refusal = judgeCertificate(certificate(), who === "peer" ? peerName(peerFrom(said)) : null);
+    const refusal = verifyCertificate(certificate(), who === "peer" ? peerName(peerFrom(said)) : null);
     if (refusal !== null) {
       onRefused(refusal);
       return refusal;
     }
   }
-  const verdict = who === "peer" ? null : guard.judge(tokenFrom(said), { rights: who });
+  const verdict = who === "peer" ? null : guard.authorize(tokenFrom(said), { rights: who });
   return verdict?.ok === false ? verdict : null;
 }
 
 /** @param name that it must have; null: any */
-function judgeCertificate(shown: PeerCertificate | undefined, name: string | null): Refusal | null {
+function verifyCertificate(shown: PeerCertificate | undefined, name: string | null): Refusal | null {
   // A connection may outlast the certificate that it began with.
   if (shown === undefined || Date.parse(shown.valid_to) < Date.now()) {
     return { ok: false, code: "unauthenticated", message: NO_CERTIFICATE };

@@ -125,7 +125,7 @@ export class Session {
       const sizeBytes = packed.length + FRAME_OVERHEAD_BYTES;
       this.#caller.link.send({ sizeBytes, workedMs, deliver: () => this.#write(packed) });
     }
-    this.#resumeIfRoom();
+    this.#resumeIfSpace();
     this.#endIfDone();
   }
 
@@ -136,7 +136,7 @@ export class Session {
     this.#outgoingBytes += packed.length;
     this.#call.write({ packed }, () => {
       this.#outgoingBytes -= packed.length;
-      this.#resumeIfRoom();
+      this.#resumeIfSpace();
     });
   }
 
@@ -147,7 +147,7 @@ export class Session {
     }
   }
 
-  #resumeIfRoom(): void {
+  #resumeIfSpace(): void {
     if (this.#call.isPaused() && this.#outgoingBytes <= SESSION_OUTGOING_BYTES_MAX) {
       this.#call.resume();
     }

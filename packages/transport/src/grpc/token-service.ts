@@ -12,7 +12,7 @@ export type TokenHandlers = Pick<TokenTable, "add" | "revoke" | "list">;
 export function createTokenService(tokens: TokenHandlers, guard: Guard): TokenServiceHandlers {
   // The leader checks it again, so that a revoked token cannot add its own successor through a node that lags.
   const callerOf = (metadata: Metadata): TokenId | undefined => {
-    const verdict = guard.judge(tokenFrom(metadata), { rights: ["operate"] });
+    const verdict = guard.authorize(tokenFrom(metadata), { rights: ["operate"] });
     if (!verdict.ok) {
       throw new KvorumError(verdict.code, verdict.message);
     }

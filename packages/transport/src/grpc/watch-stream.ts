@@ -4,7 +4,7 @@
 // Messages are on their way over the client's emulated link while the next poll runs; a client that takes none stops it.
 import type { ServerWritableStream } from "@grpc/grpc-js";
 import { KvorumError } from "@kvorum/base";
-import { isWatchNews, type Outcome, type WatchOperation, watchAfter } from "@kvorum/kv";
+import { isWatchChange, type Outcome, type WatchOperation, watchAfter } from "@kvorum/kv";
 import {
   errorToStatus,
   operationFromWatch,
@@ -26,13 +26,13 @@ export class WatchStream {
   readonly #intake: OperationIntake;
   /** Sent and not yet taken by the socket. */
   #outgoingBytes = 0;
-  #onRoom: (() => void) | null = null;
+  #onSpace: (() => void) | null = null;
 
   constructor(call: WatchCall, caller: Caller, intake: OperationIntake) {
     this.#call = call;
     this.#caller = caller;
     this.#intake = intake;
-    call.on("cancelled", () => this.#onRoom?.());
+    call.on("cancelled", () => this.#onSpace?.());
   }
 
   /** Resolves when the stream is over: its client went away, or was told why it ends. */
@@ -49,7 +49,7 @@ export class WatchStream {
     let operation = first;
     while (!this.#call.cancelled) {
       const outcome = await this.#poll(operation);
-      if (isWatchNews(outcome, operation)) {
+      if (isWatchChange(outcome, operation)) {
         this.#send(outcome);
         await this.#room();
       }
@@ -70,7 +70,7 @@ export class WatchStream {
     this.#outgoingBytes += sizeBytes;
     const taken = (): void => {
       this.#outgoingBytes -= sizeBytes;
-      this.#onRoom?.();
+      this.#onSpace?.();
     };
     const deliver = (): void => {
       if (!this.#call.cancelled) {
@@ -83,7 +83,7 @@ export class WatchStream {
   async #room(): Promise<void> {
     while (this.#outgoingBytes > WATCH_OUTGOING_BYTES_MAX && !this.#call.cancelled) {
       await new Promise<void>((resolve) => {
-        this.#onRoom = resolve;
+        this.#onSpace = resolve;
       });
     }
   }

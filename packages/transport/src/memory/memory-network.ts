@@ -4,7 +4,7 @@
 //
 // It keeps the promises of the port and no others. A process dials another with its first question; answers go back on the connection that
 // the other has dialed, on the lane that it has used, and are lost without one. Each connection has an order of its own; one that breaks, or
-// on which nothing gets through for as long as gRPC bears, takes along what is under way, and the next question dials anew. What a
+// on which nothing gets through for as long as gRPC bears, takes along what is in flight, and the next question dials anew. What a
 // process has sent may arrive after its end.
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import { KEEPALIVE_INTERVAL_MS, KEEPALIVE_TIMEOUT_MS } from "@kvorum/protocol";
@@ -99,7 +99,7 @@ export class MemoryNetwork {
     this.#attachments.delete(datacenter);
   }
 
-  /** Connections break, and what is under way on them is lost. */
+  /** Connections break, and what is in flight on them is lost. */
   disconnect(concerns: Concerns): void {
     for (const dialed of this.#connections.values()) {
       for (const connection of dialed.values()) {

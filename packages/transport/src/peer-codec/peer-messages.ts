@@ -24,7 +24,7 @@ export interface PeerMessageRow<Message extends PeerMessage = PeerMessage> {
    * Whether the message goes back on the stream that its receiver dialed, instead of the sender's own. A source of shipping need not
    * know how to reach its learners, and a gateway's answer is for whoever waits there; without that stream such a message is lost.
    * Everything on the raft lane is sent on the sender's own connection: what one datacenter says there arrives in the order in
-   * which it was said, and news reaches also those that have asked nothing.
+   * which it was said, and an announcement reaches also those that have asked nothing.
    */
   readonly isAnswer: boolean;
   /** @param memory of the frame that the message goes into */

@@ -106,7 +106,7 @@ function Entry({ entry, choose }: { readonly entry: MenuEntry; readonly choose: 
 
 const GAP_PX = 8;
 
-/** At the side of the opener that has more room, or else below or above it; never over the edge of the window. */
+/** At the side of the opener that has more space, or else below or above it; never over the edge of the window. */
 function placeBeside(card: HTMLElement | null, opener: HTMLElement): void {
   if (card === null) {
     return;

@@ -35,7 +35,7 @@ export function healCluster(model: Model): void {
   }
 }
 
-/** Moves the lead to a region as soon as everything is whole; nothing to do where it has it. */
+/** Moves leadership to a region as soon as everything is whole; nothing to do where it has it. */
 export async function restorePrimary(model: Model, home: string): Promise<void> {
   const { signal } = new AbortController();
   const isMoving = (): boolean =>

@@ -18,7 +18,7 @@ interface TimeMachineProps {
 }
 
 export function PlaybackControls({ model, timeRange }: TimeMachineProps) {
-  /** How fast it goes when it goes on. */
+  /** How fast it goes when it continues. */
   const speed = useSignal(1);
   const time = model.time.value;
   if (time === null) {

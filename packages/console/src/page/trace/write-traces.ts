@@ -10,7 +10,7 @@ export interface WriteTrace {
   readonly record: ActionRecord;
   /** Null: its way is not known as far as it will be. */
   readonly spaceTime: SpaceTime | null;
-  /** It was saved, and a forced failover went on without it. */
+  /** It was saved, and a forced failover continued without it. */
   readonly isLost: boolean;
 }
 

@@ -2,11 +2,11 @@
 // reads is stale. The farthest region comes first, since it is the one that people remember.
 import { formatMs, formatPercent, type Markup, markup, regionClass } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
-import { isMeasured } from "../figures.ts";
+import { isMeasured } from "../metrics.ts";
 import type { RegionRow } from "../region-schema.ts";
 import type { Report } from "../report.ts";
 import { coloredRegions } from "./colored-regions.ts";
-import { count, duration, moment } from "./figure.ts";
+import { count, duration, moment } from "./metric.ts";
 
 /** A figure as the picture calls it; all that it shows are medians. */
 interface AnswerFigure {

@@ -1,8 +1,8 @@
 // What stands at the end of the page: what was promised and kept, what each workload counted, and how to do it all again.
 import { formatMs, type Markup, markup } from "@kvorum/drawing";
 import type { Report } from "../report.ts";
-import type { WorkloadRow } from "../story-schema.ts";
-import { count, figure, member } from "./figure.ts";
+import type { WorkloadRow } from "../trace-schema.ts";
+import { count, figure, member } from "./metric.ts";
 
 /** What was promised, and whether it was kept. */
 export function durabilitySection({ durability }: Report): Markup {

@@ -3,12 +3,12 @@
 
 import { CdfChart, type CdfSeries, type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
-import { distributionOf, isMeasured, REGION_FIGURES, type RegionFigure } from "../figures.ts";
 import { rttMsOf } from "../links.ts";
+import { distributionOf, isMeasured, REGION_FIGURES, type RegionFigure } from "../metrics.ts";
 import type { RegionRow, Visibility } from "../region-schema.ts";
 import type { Report } from "../report.ts";
 import { coloredRegions } from "./colored-regions.ts";
-import { duration, figure, member } from "./figure.ts";
+import { duration, figure, member } from "./metric.ts";
 
 /** Null when nothing was measured. */
 export function distributionsSection(report: Report): Markup | null {

@@ -1,8 +1,8 @@
 // The faults of a run as bands behind its charts, numbered, and as the list that says what each number was.
 import { type FaultBand, formatMoment, type Markup, markup } from "@kvorum/drawing";
 import type { Report } from "../report.ts";
-import type { FaultRow } from "../story-schema.ts";
-import { moment } from "./figure.ts";
+import type { FaultRow } from "../trace-schema.ts";
+import { moment } from "./metric.ts";
 
 /** When the last thing happened that the charts show. */
 export function endOfRunMs({ phases, faults, series }: Report): number {

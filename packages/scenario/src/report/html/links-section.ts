@@ -2,7 +2,7 @@
 import { formatBytes, formatPercent, type Markup, markup, ScrollArea } from "@kvorum/drawing";
 import { isLinkTrue } from "../links.ts";
 import type { LinkRow, Report } from "../report.ts";
-import { figure } from "./figure.ts";
+import { figure } from "./metric.ts";
 
 /** Datacenters whose matrix fits on a sheet of paper. */
 const PLACES_ON_PAPER_MAX = 8;

@@ -1,8 +1,8 @@
 // Outages: how long nobody could write, and what that time went into. And the failovers, with what each of them cost.
 import { type Markup, markup } from "@kvorum/drawing";
 import type { Report } from "../report.ts";
-import type { FailoverRow, Outage } from "../story-schema.ts";
-import { count, duration, moment } from "./figure.ts";
+import type { FailoverRow, Outage } from "../trace-schema.ts";
+import { count, duration, moment } from "./metric.ts";
 
 /** In the bar's own units; the page scales it to its width. */
 const BAR_WIDTH = 720;

@@ -1,7 +1,7 @@
 // The same figures, phase by phase: what a fault changed, and whether it came back afterwards.
 import { type Markup, markup } from "@kvorum/drawing";
 import type { PhaseRow, Report } from "../report.ts";
-import { moment } from "./figure.ts";
+import { moment } from "./metric.ts";
 import { figuresTable } from "./regions-section.ts";
 
 /** Null when one phase is all that there was: its figures are those of the run. */

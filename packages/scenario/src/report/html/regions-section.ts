@@ -1,12 +1,12 @@
 // Every figure, region by region.
 import { formatPercent, type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
-import type { Distribution } from "@kvorum/figures";
-import { columnsFor, distributionOf, isMeasured, REGION_FIGURES } from "../figures.ts";
+import type { Distribution } from "@kvorum/measurements";
+import { columnsFor, distributionOf, isMeasured, REGION_FIGURES } from "../metrics.ts";
 import type { RegionFigures, RegionRow } from "../region-schema.ts";
 import type { Report } from "../report.ts";
 import { troublesOf } from "../summary.ts";
 import { coloredRegions } from "./colored-regions.ts";
-import { count, figure, percentileCells } from "./figure.ts";
+import { count, figure, percentileCells } from "./metric.ts";
 
 const PERCENTILES = ["min", "p50", "p90", "p99", "p999", "max"] as const satisfies readonly (keyof Distribution)[];
 

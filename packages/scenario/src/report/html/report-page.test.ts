@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { SAMPLE_REPORT } from "../../testing/sample-report.ts";
-import { distributionOf, isMeasured, REGION_FIGURES } from "../figures.ts";
-import { leaveUnjudged, type Report } from "../report.ts";
+import { distributionOf, isMeasured, REGION_FIGURES } from "../metrics.ts";
+import { leaveUnchecked, type Report } from "../report.ts";
 import { renderReportPage } from "./report-page.ts";
 
 const PAGE = renderReportPage(SAMPLE_REPORT);
@@ -82,7 +82,7 @@ test("renderReportPage: verdict, failed check and the command that repeats the r
 
 test("renderReportPage: a check that nobody could judge is neither good nor bad", () => {
   const checks = SAMPLE_REPORT.checks.map((check) =>
-    check.ok ? check : leaveUnjudged(check, "this machine was busy"),
+    check.ok ? check : leaveUnchecked(check, "this machine was busy"),
   );
   const page = renderReportPage({ ...SAMPLE_REPORT, checks });
   expect(page).toContain('aria-label="not judged"');

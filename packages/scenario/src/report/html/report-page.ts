@@ -1,5 +1,5 @@
 // report.html: one file that asks nothing of any network, without a script; verdict, answer and expectations on top, readable on
-// a phone, printable. What explains the answer is folded. Every number on it says where in report.json it stands (figure.ts).
+// a phone, printable. What explains the answer is folded. Every number on it says where in report.json it stands (metric.ts).
 import { DRAWING_STYLE, type Markup, markup, STATIC_PAGE_POLICY } from "@kvorum/drawing";
 import { Fragment, h } from "preact";
 import { renderToString } from "preact-render-to-string";

@@ -1,10 +1,10 @@
 // Stale reads: under which keys, seen from where, how old; and the worst of them, told one by one.
 import { formatPercent, type Markup, markup, ScrollArea } from "@kvorum/drawing";
 import type { Report } from "../report.ts";
-import type { StaleExample, StaleGroup } from "../story-schema.ts";
-import { count, duration, moment } from "./figure.ts";
+import type { StaleExample, StaleGroup } from "../trace-schema.ts";
+import { count, duration, moment } from "./metric.ts";
 
-/** Null when there was no eventual read to judge. */
+/** Null when there was no eventual read to check. */
 export function staleSection({ staleGroups, regions }: Report): Markup | null {
   if (staleGroups.length === 0) {
     return null;

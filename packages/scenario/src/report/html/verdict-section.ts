@@ -2,7 +2,7 @@
 import { formatMs, type Markup, markup } from "@kvorum/drawing";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "../report.ts";
 import { saturationWarning, verdictOf } from "../summary.ts";
-import { figure } from "./figure.ts";
+import { figure } from "./metric.ts";
 
 /** As each is shown and read aloud, in this order. */
 const OUTCOMES: Readonly<

@@ -1,0 +1,54 @@
+// Which datacenters can reach each other under the current link faults.
+import type { DatacenterId, Region } from "@kvorum/base";
+import type { ClusterStatus, DatacenterStatus } from "@kvorum/cluster";
+import { WanModel } from "@kvorum/wan";
+import type { Situation } from "./situation.ts";
+
+export class Ways {
+  readonly #model: WanModel;
+  readonly #status: ClusterStatus;
+
+  constructor({ topology, changes, status }: Situation) {
+    this.#model = new WanModel({ topology, seed: 0, enabled: true });
+    this.#model.configure({ changes });
+    this.#status = status;
+  }
+
+  /** Whether clients in `region` get an answer of `datacenter`: directly, or by way of another one that runs. */
+  leads(region: Region, datacenter: DatacenterId): boolean {
+    return (
+      this.#isOpen(region, datacenter) ||
+      this.#running().some((other) => this.#isOpen(region, other) && this.#isOpen(other, datacenter))
+    );
+  }
+
+  /** Regions with a datacenter that runs and that clients in `region` reach, the nearest first. */
+  livingFrom(region: Region): readonly Region[] {
+    const reached = this.#running().filter((datacenter) => this.#isOpen(region, datacenter));
+    const nearest = reached.toSorted((a, b) => this.#rttMs(region, a) - this.#rttMs(region, b));
+    return [...new Set(nearest.map((datacenter) => this.#regionOf(datacenter)))];
+  }
+
+  /** Both ways: an answer has to come back. */
+  #isOpen(a: string, b: string): boolean {
+    const isCut = (from: string, to: string): boolean => this.#model.link({ from, to }).conditions.partitioned;
+    return a === b || !(isCut(a, b) || isCut(b, a));
+  }
+
+  #rttMs(from: string, to: string): number {
+    return this.#model.networkRttMs({ from, to });
+  }
+
+  #running(): readonly DatacenterId[] {
+    return this.#status.datacenters.filter(isRunning).map(({ datacenter }) => datacenter);
+  }
+
+  #regionOf(datacenter: DatacenterId): Region {
+    const found = this.#status.datacenters.find((candidate) => candidate.datacenter === datacenter);
+    return found?.region ?? this.#status.primaryRegion;
+  }
+}
+
+function isRunning({ process }: DatacenterStatus): boolean {
+  return process === "running";
+}

@@ -1,0 +1,73 @@
+// Polls the status of all datacenters concurrently. The result is no consistent snapshot, and an unresponsive node does not delay it
+// beyond a timeout.
+import type { DatacenterId, Region } from "@kvorum/base";
+import { type Topology, votersOf } from "@kvorum/wan";
+import type { Cluster, ClusterNode, ClusterNodeStatus } from "../cluster.ts";
+import { LOOK_TIMEOUT_MS } from "../limits.ts";
+import { findLeader, findNewest } from "./who-leads.ts";
+
+/** What the datacenters said. */
+export interface PolledStatus {
+  /** By the cluster's clock: when everybody had answered or was given up. */
+  readonly atMs: number;
+  /** Of those that answered. */
+  readonly statuses: ReadonlyMap<DatacenterId, ClusterNodeStatus>;
+  /** Null: nobody leads. */
+  readonly leader: ClusterNodeStatus | null;
+  /** Who votes, and where they are, as the latest of those that answered knows it. */
+  readonly voters: readonly DatacenterId[];
+  readonly primaryRegion: Region;
+}
+
+/** What a statusPoller needs of a cluster. */
+export type LookedAt = Pick<Cluster, "nodes" | "clock" | "topology">;
+
+/** Asks the datacenters. One that has not answered yet is not asked again meanwhile. */
+export class ClusterPoller {
+  readonly #cluster: LookedAt;
+  readonly #underWay = new Map<DatacenterId, Promise<ClusterNodeStatus | null>>();
+
+  constructor(cluster: LookedAt) {
+    this.#cluster = cluster;
+  }
+
+  /** Never rejects, and takes LOOK_TIMEOUT_MS at most: a datacenter that does not answer by then is as if it were down. */
+  async look(): Promise<PolledStatus> {
+    const { nodes, clock, topology } = this.#cluster;
+    const answered = new AbortController();
+    const patience = clock.sleepUntil(clock.nowMs() + LOOK_TIMEOUT_MS, answered.signal).then(() => null);
+    const answers = await Promise.all(nodes.map((node) => Promise.race([this.#ask(node), patience])));
+    answered.abort();
+    return sightOf(
+      answers.filter((status) => status !== null),
+      { topology, atMs: clock.nowMs() },
+    );
+  }
+
+  #ask(node: ClusterNode): Promise<ClusterNodeStatus | null> {
+    const { datacenter } = node;
+    const asked =
+      this.#underWay.get(datacenter) ??
+      node
+        .status()
+        .catch(() => null)
+        .finally(() => this.#underWay.delete(datacenter));
+    this.#underWay.set(datacenter, asked);
+    return asked;
+  }
+}
+
+/** What the answers come to. */
+export function sightOf(
+  statuses: readonly ClusterNodeStatus[],
+  { topology, atMs }: { readonly topology: Topology; readonly atMs: number },
+): PolledStatus {
+  const newest = findNewest(statuses);
+  return {
+    atMs,
+    statuses: new Map(statuses.map((status) => [status.datacenter, status])),
+    leader: findLeader(statuses) ?? null,
+    voters: newest?.configuration.voters ?? votersOf(topology),
+    primaryRegion: newest?.primaryRegion ?? topology.primaryRegion,
+  };
+}

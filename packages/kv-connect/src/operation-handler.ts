@@ -1,0 +1,111 @@
+// Submits the data path's operations to the gateway: counts them, refuses them during shutdown, and retries commits whose response was
+// lost, which only this node can do safely.
+import { setTimeout as delay } from "node:timers/promises";
+import { isTransient } from "@kvorum/base";
+import type { AtomicWrite, ClientContext, Gateway, Operation, Outcome, TraceContext } from "@kvorum/kv";
+import { CommitIds } from "./commit-ids.ts";
+import { COMMIT_MS_MAX, REPEAT_PAUSE_MS } from "./limits.ts";
+
+export type Asker = Pick<ClientContext, "clientRegion" | "token"> & { readonly trace?: TraceContext | undefined };
+
+type Failure = Extract<Outcome, { readonly kind: "failed" }>;
+
+const STOPPING: Failure = {
+  kind: "failed",
+  code: "shutting_down",
+  message: "the node stops and takes no new operations",
+  leader: null,
+};
+
+export class OperationHandler {
+  readonly #gateway: Gateway;
+  readonly #commitIds = new CommitIds();
+  readonly #inFlight = new Set<Promise<Outcome>>();
+  readonly #onDrain = new Set<(nothing: null) => void>();
+  #isDraining = false;
+
+  constructor(gateway: Gateway) {
+    this.#gateway = gateway;
+  }
+
+  /** The node stops. */
+  get isDraining(): boolean {
+    return this.#isDraining;
+  }
+
+  /** What `work` gives, or null as soon as the node stops. */
+  async untilDraining<Result>(work: Promise<Result>): Promise<Result | null> {
+    // One promise per wait: a promise that is still pending keeps the winner of every race that it ran in.
+    const { promise, resolve } = Promise.withResolvers<null>();
+    this.#onDrain.add(resolve);
+    try {
+      return await Promise.race([work, this.#isDraining ? null : promise]);
+    } finally {
+      this.#onDrain.delete(resolve);
+    }
+  }
+
+  async submit(asked: Operation, { clientRegion, token, trace }: Asker): Promise<Outcome> {
+    if (this.#isDraining) {
+      return STOPPING;
+    }
+    const operation = trace === undefined ? asked : { ...asked, trace };
+    const answered = new Promise<Outcome>((resolve) =>
+      this.#gateway.submit(operation, { clientRegion, source: "kv-connect", token }, resolve),
+    );
+    if (operation.kind === "watch") {
+      return await answered; // nobody waits for one when the node stops
+    }
+    this.#inFlight.add(answered);
+    try {
+      return await answered;
+    } finally {
+      this.#inFlight.delete(answered);
+    }
+  }
+
+  /**
+   * Under a commit id of this node's, by which a second time is answered with the first one's result. Once an outcome is unknown,
+   * only an answer that says what became of the commit ends it: a leader that cannot be reached has not refused it.
+   */
+  async commit(write: Omit<AtomicWrite, "commitId">, asker: Asker): Promise<Outcome> {
+    const { commitId, finish } = this.#commitIds.issue();
+    const giveUpAtMs = performance.now() + COMMIT_MS_MAX;
+    let unknown: Failure | null = null;
+    for (;;) {
+      const timeoutMs = Math.max(1, Math.ceil(giveUpAtMs - performance.now()));
+      const outcome = await this.submit({ kind: "commit", write: { ...write, commitId }, timeoutMs }, asker);
+      if (outcome.kind === "failed" && outcome.code === "outcome_unknown") {
+        unknown = outcome;
+      }
+      if (unknown === null || !isOpen(outcome)) {
+        finish();
+        return outcome;
+      }
+      if (performance.now() >= giveUpAtMs || this.#isDraining) {
+        finish();
+        return unknown;
+      }
+      await delay(REPEAT_PAUSE_MS);
+    }
+  }
+
+  /** Refuses what comes from now on; resolves once everything taken before is answered. */
+  async drain(): Promise<void> {
+    this.#isDraining = true;
+    for (const tell of this.#onDrain) {
+      tell(null);
+    }
+    while (this.#inFlight.size > 0) {
+      await Promise.allSettled(this.#inFlight);
+    }
+  }
+}
+
+/** The commit may have been applied, for all that this answer says. */
+function isOpen(outcome: Outcome): boolean {
+  return (
+    outcome.kind === "failed" &&
+    (isTransient(outcome.code) || outcome.code === "unauthenticated" || outcome.code === "disk_full")
+  );
+}

@@ -1,0 +1,16 @@
+export { commonKeyParts, keyPartText, shortKeyText } from "./audit-key-text.ts";
+export { type Distribution, DurationHistogram } from "./duration-histogram.ts";
+export { EntryTraces } from "./entry-traces.ts";
+export { type FlowKind, flowKindOf } from "./flow-kind.ts";
+export { Figures, type Totals } from "./measurements.ts";
+export { medianOf } from "./median.ts";
+export {
+  type AuditedReads,
+  type AuditFindings,
+  type FoundExample,
+  mergeAudits,
+} from "./merge-audits.ts";
+export { PeerTraffic } from "./peer-traffic.ts";
+export { ReadAudit } from "./read-audit.ts";
+export type { MissedVersion, ReadVerdict, VerdictObserver } from "./read-verdict.ts";
+export { rpoExposureOf } from "./rpo-exposure.ts";

@@ -1,0 +1,82 @@
+// One datacenter's view of who lives in which epoch, with the log and the transport faked.
+import { createEpoch, createInstantMs, createLogIndex, parseDatacenterId } from "@kvorum/base";
+import { expect, test } from "vitest";
+import { ANNOUNCEMENT_DELAY_MS, ANNOUNCEMENT_REPEAT_MS_MIN } from "../limits.ts";
+import type { Lineage } from "../ports/peer-transport.ts";
+import { SourceLine } from "../pulling/source-line.ts";
+import type { RoleChange } from "../roles/roles.ts";
+import { Announcements, type AnnouncementsOptions } from "./announcements.ts";
+
+const [SELF, A, B] = [parseDatacenterId("self"), parseDatacenterId("dc-a"), parseDatacenterId("dc-b")];
+const at = createInstantMs;
+
+function lineageTo(epoch: number): Lineage {
+  return Array.from({ length: epoch + 1 }, (_, i) => ({
+    epoch: createEpoch(i),
+    startIndex: createLogIndex(1 + 10 * i),
+  }));
+}
+
+function startInEpoch(epoch: number, { knowsItsEpoch = true } = {}) {
+  const line = new SourceLine();
+  const told: string[] = [];
+  const wanted: RoleChange[] = [];
+  const lineage = lineageTo(epoch);
+  const members = [SELF, A, B].map((datacenter) => ({ datacenter }));
+  const membership = { knowsItsEpoch, lineage, members, configuration: { voters: [A] } };
+  const announcements = new Announcements({
+    self: SELF,
+    membership: membership as unknown as AnnouncementsOptions["membership"],
+    log: { lineage: { epoch: createEpoch(epoch), promised: null, resetting: false } },
+    transport: { send: (to, message) => told.push(`${to} ${message.kind}`) },
+    line,
+    want: (change) => wanted.push(change) > 0,
+  });
+  return { announcements, told, wanted, line };
+}
+
+test("Announcements: an announcement of a later epoch makes a replica join it, and names whom to follow there", () => {
+  const { announcements, wanted } = startInEpoch(0);
+  announcements.take(A, { lineage: lineageTo(1), voters: [B] }, at(0));
+  expect(wanted).toEqual([{ kind: "rejoin", lineage: lineageTo(1) }]);
+});
+
+test("Announcements: who tells of an epoch is a source again, though it has just turned this replica away", () => {
+  const { announcements, line } = startInEpoch(0);
+  line.failed(A, at(0));
+  announcements.take(A, { lineage: lineageTo(1), voters: [A] }, at(1));
+  expect(line.first([A, B])).toBe(A);
+});
+
+test("Announcements: who speaks in a later epoch is asked, and makes nobody join anything", () => {
+  const { announcements, wanted } = startInEpoch(1);
+  announcements.heard(A, createEpoch(2), at(0));
+  announcements.heard(B, createEpoch(2), at(0));
+  expect([announcements.laterAt, wanted]).toEqual([A, []]);
+  announcements.heard(B, createEpoch(3), at(0));
+  expect(announcements.laterAt).toBe(B);
+});
+
+test("Announcements: who lives in an earlier epoch is told, whatever it says, though not at every word", () => {
+  const { announcements, told, wanted } = startInEpoch(1);
+  announcements.heard(A, createEpoch(0), at(0));
+  announcements.take(B, { lineage: lineageTo(0), voters: [] }, at(0));
+  announcements.heard(A, createEpoch(0), at(ANNOUNCEMENT_REPEAT_MS_MIN - 1));
+  expect([told, wanted]).toEqual([["dc-a epoch_notice", "dc-b epoch_notice"], []]);
+  announcements.heard(A, createEpoch(0), at(ANNOUNCEMENT_REPEAT_MS_MIN));
+  expect(told).toHaveLength(3);
+});
+
+test("Announcements: a new epoch is announced to its voters first, and in heartbeats later", () => {
+  const { announcements, told } = startInEpoch(0);
+  announcements.tellVoters([A], at(0));
+  expect(told).toEqual(["dc-a epoch_notice"]);
+  expect(announcements.mayAnnounce(at(ANNOUNCEMENT_DELAY_MS - 1))).toBe(false);
+  expect(announcements.mayAnnounce(at(ANNOUNCEMENT_DELAY_MS))).toBe(true);
+});
+
+test("Announcements: a replica that has yet to see where its epoch began tells nobody", () => {
+  const { announcements, told } = startInEpoch(1, { knowsItsEpoch: false });
+  announcements.heard(A, createEpoch(0), at(0));
+  expect(told).toEqual([]);
+});

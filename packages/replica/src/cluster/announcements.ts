@@ -1,0 +1,110 @@
+// Sends and receives epoch announcements, which say where each epoch began and who votes.
+//
+// Only an announcement makes a replica join a later epoch, and joining compares its log with that history (role-change.ts), so a
+// replica never holds an entry that its epoch lacks. A peer that sends a message of a later epoch is asked for an announcement; one
+// that sends a message of an earlier epoch receives one.
+//
+// The claimant of an epoch announces it to the voters at once, and the leader repeats it to all members, so that no replica depends on
+// a datacenter that is gone.
+import { addMs, createInstantMs, type DatacenterId, type Epoch, type InstantMs } from "@kvorum/base";
+import { ANNOUNCEMENT_DELAY_MS, ANNOUNCEMENT_REPEAT_MS_MIN } from "../limits.ts";
+import { currentEpoch } from "../log/lineage.ts";
+import type { LogStore } from "../ports/log-store.ts";
+import type { Announcement, Lineage, PeerTransport } from "../ports/peer-transport.ts";
+import type { Membership } from "./membership.ts";
+
+export interface AnnouncementsOptions {
+  readonly self: DatacenterId;
+  readonly membership: Membership;
+  readonly log: Pick<LogStore, "lineage">;
+  readonly transport: Pick<PeerTransport, "send">;
+  /** Where this replica pulls from. */
+  readonly line: { answered(source: DatacenterId): void };
+  /** @returns whether this replica will join the epoch that the lineage ends with */
+  readonly want: (change: { readonly kind: "rejoin"; readonly lineage: Lineage }) => boolean;
+}
+
+/** Who told last who votes, and in which epoch. */
+interface Told {
+  readonly by: DatacenterId;
+  readonly epoch: Epoch;
+  readonly voters: readonly DatacenterId[];
+}
+
+export class Announcements {
+  readonly #options: AnnouncementsOptions;
+  readonly #toldAtMs = new Map<DatacenterId, InstantMs>();
+  #announceFromMs = createInstantMs(Number.NEGATIVE_INFINITY);
+  #told: Told | null = null;
+  #later: { readonly datacenter: DatacenterId; readonly epoch: Epoch } | null = null;
+
+  constructor(options: AnnouncementsOptions) {
+    this.#options = options;
+  }
+
+  /** Who told last of the epoch that this replica is in, and the voters that it named; null before anybody did. */
+  get told(): Told | null {
+    return this.#told?.epoch === this.#options.log.lineage.epoch ? this.#told : null;
+  }
+
+  /** Who speaks in a later epoch than this replica is in: the one to ask. */
+  get laterAt(): DatacenterId | null {
+    return this.#later !== null && this.#later.epoch > this.#options.log.lineage.epoch ? this.#later.datacenter : null;
+  }
+
+  /** A message came from another epoch: its sender has something to tell, or is to be told. */
+  heard(from: DatacenterId, epoch: Epoch, now: InstantMs): void {
+    const own = this.#options.log.lineage.epoch;
+    if (epoch < own) {
+      this.tell(from, now);
+    } else if (epoch > own && (this.laterAt === null || epoch > (this.#later?.epoch ?? own))) {
+      this.#later = { datacenter: from, epoch };
+    }
+  }
+
+  /** `voters` is empty if the sender did not name them. */
+  take(from: DatacenterId, { lineage, voters }: Announcement, now: InstantMs): void {
+    const epoch = currentEpoch(lineage);
+    const own = this.#options.log.lineage.epoch;
+    if (epoch < own) {
+      this.tell(from, now);
+      return;
+    }
+    // It may have turned this replica away a moment ago, while it was about to begin the epoch.
+    this.#options.line.answered(from);
+    this.#told = { by: from, epoch, voters: voters.length === 0 ? (this.told?.voters ?? []) : voters };
+    if (epoch > own) {
+      this.#options.want({ kind: "rejoin", lineage });
+    }
+  }
+
+  /** Tells one datacenter, if this replica knows where its own epoch began; at most once in a while. */
+  tell(to: DatacenterId, now: InstantMs): void {
+    const { membership, transport } = this.#options;
+    const toldAtMs = this.#toldAtMs.get(to);
+    const isRecent = toldAtMs !== undefined && now < addMs(toldAtMs, ANNOUNCEMENT_REPEAT_MS_MIN);
+    if (isRecent || !membership.knowsItsEpoch) {
+      return;
+    }
+    this.#toldAtMs.set(to, now);
+    transport.send(to, { kind: "epoch_notice", lineage: membership.lineage, voters: membership.configuration.voters });
+  }
+
+  /** Whether the leader's heartbeats may carry the announcement. */
+  mayAnnounce(now: InstantMs): boolean {
+    return now >= this.#announceFromMs && this.#options.membership.knowsItsEpoch;
+  }
+
+  /**
+   * An epoch has begun, and nobody can vote in it who has not heard of it. The others ask by themselves, or hear it from the leader a
+   * little later: learners of release 0.1 follow the new primary only if they have asked it before they are told.
+   */
+  tellVoters(voters: readonly DatacenterId[], now: InstantMs): void {
+    this.#announceFromMs = addMs(now, ANNOUNCEMENT_DELAY_MS);
+    for (const datacenter of voters) {
+      if (datacenter !== this.#options.self) {
+        this.tell(datacenter, now);
+      }
+    }
+  }
+}

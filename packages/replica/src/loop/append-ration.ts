@@ -1,0 +1,34 @@
+// Which appends a follower still takes when only the reserve of its disk is left. To raft the others are lost on the way.
+//
+// It takes what a new leader must commit before it can answer strong reads, and the few writes that were in flight.
+import type { Term } from "@kvorum/base";
+import type { Append } from "@kvorum/raft";
+import { APPEND_RATION_BYTES } from "../limits.ts";
+import type { DiskCapacity } from "../ports/disk-capacity.ts";
+
+export class AppendRation {
+  readonly #capacity: DiskCapacity;
+  #term: Term | null = null;
+  /** For writes of that term. Negative: no append of it is taken, not even an empty one, to which the leader would send all again. */
+  #leftBytes = 0;
+
+  constructor(capacity: DiskCapacity) {
+    this.#capacity = capacity;
+  }
+
+  takes({ term, entries, commitIndex }: Append): boolean {
+    if (!this.#capacity.isExhausted) {
+      this.#term = null;
+      return true;
+    }
+    if (term !== this.#term) {
+      this.#term = term;
+      this.#leftBytes = APPEND_RATION_BYTES;
+    }
+    for (const entry of entries) {
+      const isNeeded = entry.index > commitIndex && (entry.term < term || entry.kind !== "commands");
+      this.#leftBytes -= isNeeded ? 0 : entry.frame.length;
+    }
+    return this.#leftBytes >= 0;
+  }
+}

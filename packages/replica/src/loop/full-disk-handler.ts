@@ -1,0 +1,105 @@
+// What a replica does about full disks, its own and those of the other voters (docs/operations/limits.md).
+//
+// Writes need room at the leader and at a majority of the voters. A full leader hands over if the others are such a majority.
+//
+// A voter reports a full disk in its heartbeats (peer-heartbeats.ts).
+import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
+import { votersOf } from "@kvorum/raft";
+import { DISK_FULL_BELIEVED_MS, HAND_OVER_MS_MAX } from "../limits.ts";
+import type { DiskCapacity } from "../ports/disk-capacity.ts";
+import type { Router } from "../requests/router.ts";
+import { type HandOverOptions, nextInLine } from "../roles/hand-over.ts";
+import type { VoterRole } from "../roles/voter-role.ts";
+
+export interface FullDiskHandlerOptions extends HandOverOptions {
+  readonly capacity: DiskCapacity;
+  readonly router: Pick<Router, "proposedBytes">;
+  readonly requestIteration: () => void;
+}
+
+export class FullDiskHandler {
+  /** The replica has stopped: no write waits for space any more. */
+  readonly stop: () => void;
+  readonly #options: FullDiskHandlerOptions;
+  /** Other voters that said they are full, and until when that is believed. */
+  readonly #fullUntilMs = new Map<DatacenterId, InstantMs>();
+  #wasFull = false;
+  #handOverAtMs = Number.NEGATIVE_INFINITY;
+  /** The commit index when a hand-over was last thought of. */
+  #committedBefore = 0;
+
+  constructor(options: FullDiskHandlerOptions) {
+    this.#options = options;
+    this.stop = options.capacity.attend(options.requestIteration);
+  }
+
+  get isFull(): boolean {
+    return this.#options.capacity.isFull;
+  }
+
+  heardFull(voter: DatacenterId, now: InstantMs): void {
+    this.#fullUntilMs.set(voter, addMs(now, DISK_FULL_BELIEVED_MS));
+  }
+
+  /** Once per iteration. */
+  tick(): void {
+    this.#options.capacity.expect(this.#options.router.proposedBytes);
+    if (this.isFull !== this.#wasFull) {
+      this.#wasFull = this.isFull;
+      this.#options.observer.event(this.isFull ? "disk_full_begun" : "disk_full_ended", {});
+    }
+  }
+
+  /**
+   * Hands leadership over if that helps; writes wait for the next leader then.
+   * @returns whose full disks stop writes; null: nobody's
+   */
+  clearWay(leader: VoterRole, now: InstantMs): readonly DatacenterId[] | null {
+    if (!this.isFull && this.#fullUntilMs.size === 0) {
+      return null;
+    }
+    this.#forgetOldWords(now);
+    const full = votersOf(leader.status.configuration).filter((voter) => this.#isFullAt(voter));
+    if (!this.isFull) {
+      return full.length === 0 || this.#hasMajorityWithSpace(leader) ? null : full;
+    }
+    if (now >= this.#handOverAtMs) {
+      this.#handOverAtMs = addMs(now, HAND_OVER_MS_MAX);
+      this.#handOver(leader, now);
+    }
+    return leader.status.transferTo === null ? full : null;
+  }
+
+  /** A leader whose own log cannot take what is committed answers no strong read: then even a full voter does better. */
+  #handOver(leader: VoterRole, now: InstantMs): void {
+    const { status } = leader;
+    const isStuck = status.persistedIndex < this.#committedBefore;
+    this.#committedBefore = status.commitIndex;
+    const line = nextInLine(status, this.#options);
+    const withSpace = this.#hasMajorityWithSpace(leader) ? line.find((voter) => !this.#isFullAt(voter)) : undefined;
+    const to = withSpace ?? (isStuck ? line[0] : undefined);
+    if (to !== undefined && leader.transferLeadership(to, now).ok) {
+      this.#options.observer.event("hand_over", { to, term: status.term });
+    }
+  }
+
+  #hasMajorityWithSpace({ status: { configuration, progress } }: VoterRole): boolean {
+    const canWrite = (voter: DatacenterId): boolean =>
+      !this.#isFullAt(voter) && progress.get(voter)?.recentlyActive !== false;
+    return [configuration.voters, configuration.outgoing].every(
+      (voters) => voters.length === 0 || voters.filter(canWrite).length > voters.length / 2,
+    );
+  }
+
+  #isFullAt(voter: DatacenterId): boolean {
+    return voter === this.#options.self ? this.isFull : this.#fullUntilMs.has(voter);
+  }
+
+  #forgetOldWords(now: InstantMs): void {
+    for (const [voter, untilMs] of this.#fullUntilMs) {
+      if (untilMs <= now) {
+        this.#fullUntilMs.delete(voter);
+      }
+    }
+  }
+}

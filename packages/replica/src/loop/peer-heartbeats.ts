@@ -1,0 +1,104 @@
+// Sends and receives a voter's heartbeat to every member: digest, epoch announcement and disk state in one message.
+//
+// It has no timer. Raft wakes a voter several times a second, and the heartbeat shares a frame with what Raft sends then.
+import type { DatacenterId, InstantMs } from "@kvorum/base";
+import { votersOf } from "@kvorum/raft";
+import type { Activity } from "../cluster/activity.ts";
+import type { Announcements } from "../cluster/announcements.ts";
+import type { ClusterVersion } from "../cluster/cluster-version.ts";
+import type { Membership } from "../cluster/membership.ts";
+import type { EpochCoordinator, EpochView } from "../failover/epoch-coordinator.ts";
+import { DISK_FULL_REPEAT_MS, PEER_HEARTBEAT_IDLE_INTERVAL_MS, PEER_HEARTBEAT_INTERVAL_MS } from "../limits.ts";
+import type { DiskCapacity } from "../ports/disk-capacity.ts";
+import type { PeerHeartbeat, PeerTransport } from "../ports/peer-transport.ts";
+import type { LearnerRole } from "../roles/learner-role.ts";
+import type { Roles } from "../roles/roles.ts";
+import type { VoterRole } from "../roles/voter-role.ts";
+import type { DivergenceAlarm } from "../shipping/divergence-alarm.ts";
+import type { Shipping } from "../shipping/shipping.ts";
+import type { FullDiskHandler } from "./full-disk-handler.ts";
+
+interface PeerHeartbeatsOptions {
+  readonly self: DatacenterId;
+  readonly membership: Pick<Membership, "members" | "lineage" | "configuration">;
+  readonly announcements: Pick<Announcements, "mayAnnounce" | "heard">;
+  readonly alarm: Pick<DivergenceAlarm, "newest" | "stated">;
+  readonly epochs: Pick<EpochCoordinator, "receive">;
+  readonly disk: Pick<FullDiskHandler, "heardFull">;
+  readonly roles: Pick<Roles, "role">;
+  readonly shipping: Pick<Shipping, "isIdle">;
+  readonly activity: Activity;
+  readonly clusterVersion: Pick<ClusterVersion, "update">;
+  readonly capacity: Pick<DiskCapacity, "isFull">;
+  readonly transport: Pick<PeerTransport, "send">;
+}
+
+export class PeerHeartbeats {
+  readonly #options: PeerHeartbeatsOptions;
+  #sentToAllAtMs = Number.NEGATIVE_INFINITY;
+  #reportedFullAtMs = Number.NEGATIVE_INFINITY;
+  #wasAnnouncing = false;
+
+  constructor(options: PeerHeartbeatsOptions) {
+    this.#options = options;
+  }
+
+  receive(from: DatacenterId, { digest, announcement, isDiskFull }: PeerHeartbeat, view: EpochView): void {
+    const { epochs, announcements, alarm, disk, roles } = this.#options;
+    if (announcement !== null) {
+      epochs.receive(from, { kind: "epoch_notice", ...announcement }, view);
+    }
+    if (digest !== null) {
+      announcements.heard(from, digest.epoch, view.now);
+      if (digest.epoch === roles.role.epoch) {
+        alarm.stated(from, digest.statement, view.now);
+      }
+    }
+    if (isDiskFull) {
+      disk.heardFull(from, view.now);
+    }
+  }
+
+  /** Selects the idle or the full heartbeat rate, for the role's own heartbeats too, and sends what is due. */
+  tick(role: VoterRole | LearnerRole, now: InstantMs): void {
+    const { activity, shipping, clusterVersion } = this.#options;
+    activity.observeLog(role.lastIndex, now);
+    const isIdle = activity.isIdle(now) && shipping.isIdle;
+    role.setIdle(isIdle);
+    if (role.kind === "voter") {
+      clusterVersion.update(role.status.configuration);
+      this.#sendDue(role, isIdle, now);
+    }
+  }
+
+  /** A new leader and a full disk do not wait for the interval. */
+  #sendDue(role: VoterRole, isIdle: boolean, now: InstantMs): void {
+    const { membership, announcements, capacity } = this.#options;
+    const isAnnouncing = role.isLeader && announcements.mayAnnounce(now);
+    const intervalMs = isIdle ? PEER_HEARTBEAT_IDLE_INTERVAL_MS : PEER_HEARTBEAT_INTERVAL_MS;
+    if (now >= this.#sentToAllAtMs + intervalMs || (isAnnouncing && !this.#wasAnnouncing)) {
+      this.#sentToAllAtMs = now;
+      const members = membership.members.map(({ datacenter }) => datacenter);
+      this.#send(members, role, isAnnouncing);
+    } else if (capacity.isFull && now >= this.#reportedFullAtMs + DISK_FULL_REPEAT_MS) {
+      this.#reportedFullAtMs = now;
+      this.#send(votersOf(role.status.configuration), role, isAnnouncing);
+    }
+    this.#wasAnnouncing = isAnnouncing;
+  }
+
+  #send(peers: readonly DatacenterId[], { epoch }: VoterRole, isAnnouncing: boolean): void {
+    const { self, membership, alarm, capacity, transport } = this.#options;
+    const heartbeat: PeerHeartbeat = {
+      kind: "heartbeat",
+      digest: alarm.newest === null ? null : { epoch, statement: alarm.newest },
+      announcement: isAnnouncing ? { lineage: membership.lineage, voters: membership.configuration.voters } : null,
+      isDiskFull: capacity.isFull,
+    };
+    for (const peer of peers) {
+      if (peer !== self) {
+        transport.send(peer, heartbeat);
+      }
+    }
+  }
+}

@@ -1,0 +1,200 @@
+// What other datacenters write to this one's role, by raft or in answer to its questions, and what follows from it: it is handed to
+// the role, or it makes the role become another. An answer that nobody waits for is dropped here, whatever it says.
+import { addMs, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
+import { isVoter, type RaftMessage } from "@kvorum/raft";
+import type { Announcements } from "../cluster/announcements.ts";
+import type { Membership } from "../cluster/membership.ts";
+import type { OpenQuestions, Purpose } from "../cluster/open-questions.ts";
+import type { Participation } from "../cluster/participation.ts";
+import type { LeaderlessProbe } from "../failover/leaderless-probe.ts";
+import { VOTE_REQUEST_HELD_MS_MAX } from "../limits.ts";
+import { currentEpoch } from "../log/lineage.ts";
+import type { DiskCapacity } from "../ports/disk-capacity.ts";
+import type { MessagePart, RaftLaneMessage, ShipLaneMessage, ShippedEntries } from "../ports/peer-transport.ts";
+import type { Roles } from "../roles/roles.ts";
+import type { VoterRole } from "../roles/voter-role.ts";
+import type { AgeProofs } from "../shipping/age-proofs.ts";
+import type { CatchUp } from "../shipping/catch-up.ts";
+import type { DivergenceAlarm } from "../shipping/divergence-alarm.ts";
+import { AppendRation } from "./append-ration.ts";
+
+export interface RoleMessagesOptions {
+  readonly membership: Membership;
+  readonly roles: Roles;
+  readonly capacity: DiskCapacity;
+  readonly participation: Participation;
+  readonly catchUp: CatchUp;
+  readonly leaderless: LeaderlessProbe;
+  readonly announcements: Announcements;
+  readonly questions: OpenQuestions;
+  readonly ages: AgeProofs;
+  readonly alarm: DivergenceAlarm;
+  readonly appliedIndex: () => LogIndex;
+}
+
+type Raft = Extract<RaftLaneMessage, { kind: "raft" }>;
+/** What a source answers to a pull. */
+type SourceAnswer = Extract<
+  ShipLaneMessage,
+  { kind: "ship_entries" | "ship_refused" | "ship_diverged" | "snapshot_offer" }
+>;
+
+export class RoleMessages {
+  readonly #options: RoleMessagesOptions;
+  readonly #ration: AppendRation;
+  /**
+   * A candidate's latest request that came before this replica could vote in its epoch. To raft it is one that the network delayed.
+   * Dropped, it would cost an election timeout: of two voters of a new region both must vote, and one has only just heard of the epoch.
+   */
+  #held: { readonly from: DatacenterId; readonly message: Raft; readonly untilMs: InstantMs } | null = null;
+
+  constructor(options: RoleMessagesOptions) {
+    this.#options = options;
+    this.#ration = new AppendRation(options.capacity);
+  }
+
+  /** However long a message takes on a slow link, who sends it is not silent meanwhile. */
+  partOfMessage(from: DatacenterId, { lane }: MessagePart, now: InstantMs): void {
+    const { roles, catchUp } = this.#options;
+    const { role } = roles;
+    if (lane === "ship") {
+      catchUp.hear(from, now);
+    }
+    if (lane === (role.kind === "learner" ? "ship" : "raft")) {
+      role.hear(from, now);
+    }
+  }
+
+  /** A voter takes what is of its epoch. A learner to which a voter of its epoch writes is to become one. */
+  fromVoter(from: DatacenterId, message: RaftLaneMessage, now: InstantMs): void {
+    const { roles, announcements, participation } = this.#options;
+    const { role } = roles;
+    if (message.kind === "commit_times") {
+      // Times go by index: those of a leader that is none any more are of other entries.
+      if (role.kind === "voter" && role.leader === from) {
+        role.learnCommitTimes(message);
+      }
+      return;
+    }
+    announcements.heard(from, message.epoch, now);
+    if (message.epoch > role.epoch || (message.epoch === role.epoch && !participation.takesVotersMail)) {
+      this.hold(from, message, now);
+    } else if (message.epoch < role.epoch) {
+      return;
+    } else if (role.kind === "voter") {
+      this.#stepVoter(role, message, now);
+    } else if (this.#isMeantForVoter(from, message.message)) {
+      roles.want({ kind: "vote" });
+      this.hold(from, message, now);
+    }
+  }
+
+  #stepVoter(role: VoterRole, { message, commits }: Raft, now: InstantMs): void {
+    const leaderBefore = role.leader;
+    if (message.kind !== "append" || this.#ration.takes(message)) {
+      role.step(message, now);
+    }
+    // The message itself may begin or end its sender's leadership here.
+    if (commits !== undefined && (role.leader ?? leaderBefore) === message.from) {
+      role.learnCommitTimes(commits);
+    }
+  }
+
+  /** To be called when the role may have changed: takes what came too early for the one before. */
+  takeHeld(now: InstantMs): void {
+    const { roles, participation } = this.#options;
+    const held = this.#held;
+    if (held !== null && now >= held.untilMs) {
+      this.#held = null;
+    } else if (held !== null && held.message.epoch <= roles.role.epoch && participation.takesVotersMail) {
+      this.#held = null;
+      this.fromVoter(held.from, held.message, now);
+    }
+  }
+
+  /** Keeps a candidate's request until it can be answered, for a while. */
+  hold(from: DatacenterId, message: Raft, now: InstantMs): void {
+    if (message.message.kind === "vote_request") {
+      this.#held = { from, message, untilMs: addMs(now, VOTE_REQUEST_HELD_MS_MAX) };
+    }
+  }
+
+  /**
+   * Whether a learner is to become a voter: a leader writes to it, or a candidate of the configuration that it knows, or, in an
+   * epoch that has just begun and of which it has no configuration yet, any candidate.
+   */
+  #isMeantForVoter(from: DatacenterId, { kind }: RaftMessage): boolean {
+    const { leaderless, membership } = this.#options;
+    switch (kind) {
+      case "append":
+      case "heartbeat":
+      case "snapshot_notice":
+      case "timeout_now":
+        return true;
+      case "vote_request":
+        return !leaderless.isRemoved && (isVoter(membership.configuration, from) || !membership.knowsItsEpoch);
+      case "vote_response":
+      case "append_response":
+      case "heartbeat_response":
+      case "recovery_request":
+      case "recovery_response":
+        return false;
+    }
+  }
+
+  fromSource(from: DatacenterId, message: SourceAnswer, now: InstantMs): void {
+    const { roles, announcements, questions } = this.#options;
+    const { role } = roles;
+    const purpose = questions.purposeOf(from, message);
+    if (purpose === null || roles.isChanging) {
+      return;
+    }
+    switch (message.kind) {
+      case "ship_entries":
+        announcements.heard(from, message.epoch, now);
+        this.#takeEntries(from, message, now);
+        break;
+      case "ship_refused":
+        if (role.kind === "learner") {
+          role.refused(message, now);
+        }
+        break;
+      case "ship_diverged":
+        announcements.take(from, { lineage: message.lineage, voters: [] }, now);
+        if (role.kind === "learner" && currentEpoch(message.lineage) === role.epoch) {
+          // Earlier releases could leave a learner with entries of a branch under the epoch that it had joined.
+          roles.want({ kind: "rejoin", lineage: message.lineage });
+        }
+        break;
+      case "snapshot_offer":
+        if (this.#isWanted(purpose) && !this.#options.capacity.isFull) {
+          this.#options.catchUp.offered(from, message, this.#options.appliedIndex());
+          if (role.kind === "learner") {
+            role.stop();
+          }
+        }
+        break;
+    }
+  }
+
+  /** A voter that has found a leader since needs no state of those whom it asked for an announcement. */
+  #isWanted(purpose: Purpose): boolean {
+    return purpose !== "announcement" || this.#options.roles.role.leader === null;
+  }
+
+  #takeEntries(from: DatacenterId, message: ShippedEntries, now: InstantMs): void {
+    const { roles, ages, alarm, leaderless } = this.#options;
+    const { role } = roles;
+    if (role.kind === "voter") {
+      leaderless.learn(from, message, role);
+      if (leaderless.isRemoved) {
+        roles.want({ kind: "learn" });
+      }
+    } else if (role.receive(from, message, now)) {
+      ages.answered(message);
+      if (message.digest !== null) {
+        alarm.stated(from, message.digest, now);
+      }
+    }
+  }
+}

@@ -1,0 +1,37 @@
+// The free space on the disk of a replica's stores. Queries make no system call.
+import { KvorumError } from "@kvorum/base";
+
+export interface DiskCapacity {
+  /** Nothing new is to be written. What is in flight may still fit. */
+  readonly isFull: boolean;
+  /** Not even that fits: only a small reserve is left. Implies `isFull`. */
+  readonly isExhausted: boolean;
+  /** The size of all entries that are proposed and not yet applied. The space that they need counts as used. */
+  expect(unappliedBytes: number): void;
+  /** After a `outOfSpace` error: resolves when that work would fit. @throws KvorumError disk_full — nobody attends */
+  untilDemandFits(): Promise<void>;
+  /**
+   * Calls `onChange` when `isFull` changes. While somebody attends, a write to the log that finds no space waits for it.
+   * @returns ends that: what waits fails with `outOfSpace`
+   */
+  attend(onChange: () => void): () => void;
+}
+
+/** For work that was left undone since it does not fit. Unlike a failed flush it has harmed nothing. */
+export function outOfSpace(message: string): KvorumError {
+  return new KvorumError("disk_full", message, { details: { isHarmless: true } });
+}
+
+/** Whether `outOfSpace` has made it. */
+export function isOutOfSpace(thrown: unknown): thrown is KvorumError {
+  return thrown instanceof KvorumError && thrown.code === "disk_full" && thrown.details.isHarmless === true;
+}
+
+/** Of stores that cannot tell. */
+export const UNLIMITED_CAPACITY: DiskCapacity = {
+  isFull: false,
+  isExhausted: false,
+  expect: () => undefined,
+  untilDemandFits: () => Promise.resolve(),
+  attend: () => () => undefined,
+};

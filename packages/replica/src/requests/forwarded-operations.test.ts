@@ -1,0 +1,28 @@
+import { parseDatacenterId, parseRegion } from "@kvorum/base";
+import type { Operation, Outcome } from "@kvorum/kv";
+import { expect, test } from "vitest";
+import type { PeerMessage } from "../ports/peer-transport.ts";
+import { ForwardedOperations } from "./forwarded-operations.ts";
+
+const gateway = parseDatacenterId("europe-west3-a");
+const operation: Operation = { kind: "read", ranges: [], consistency: { level: "strong" }, timeoutMs: 5000 };
+const busy: Outcome = { kind: "failed", code: "resource_exhausted", message: "busy", leader: null };
+
+test("guest operations: a gateway that asks is told of what is not here, and after the answer of what was", () => {
+  const sent: PeerMessage[] = [];
+  const forwarded = new ForwardedOperations({
+    send: (_to, message) => void sent.push(message),
+    onMessage: () => undefined,
+  });
+  const clientRegion = parseRegion("europe-west3");
+  const { onOutcome } = forwarded.take(gateway, { kind: "forward_request", requestId: 7, operation, clientRegion });
+  forwarded.inquired(gateway, 7);
+  forwarded.inquired(gateway, 8);
+  expect(sent).toEqual([{ kind: "forward_missing", requestId: 8 }]);
+  onOutcome(busy);
+  forwarded.inquired(gateway, 7);
+  expect(sent.slice(1)).toEqual([
+    { kind: "forward_response", requestId: 7, outcome: busy },
+    { kind: "forward_missing", requestId: 7 },
+  ]);
+});

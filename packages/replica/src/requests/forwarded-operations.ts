@@ -1,0 +1,40 @@
+// Operations that other nodes forwarded to this one, while they are in flight. The forwarding node receives the response, and inquires
+// if it takes long (forwarder.ts).
+import type { DatacenterId } from "@kvorum/base";
+import type { Outcome } from "@kvorum/kv";
+import type { PeerMessage, PeerTransport } from "../ports/peer-transport.ts";
+import type { Request } from "./request.ts";
+
+type ForwardRequest = Extract<PeerMessage, { readonly kind: "forward_request" }>;
+type ForwardedFields = Pick<
+  ConstructorParameters<typeof Request>[0],
+  "operation" | "clientRegion" | "source" | "fromPeer" | "onOutcome"
+>;
+
+export class ForwardedOperations {
+  readonly #transport: PeerTransport;
+  readonly #underWay = new Map<DatacenterId, Set<number>>();
+
+  constructor(transport: PeerTransport) {
+    this.#transport = transport;
+  }
+
+  /** What a request for it is made of. */
+  take(from: DatacenterId, { requestId, operation, clientRegion }: ForwardRequest): ForwardedFields {
+    const underWay = this.#underWay.get(from) ?? new Set();
+    this.#underWay.set(from, underWay);
+    underWay.add(requestId);
+    const onOutcome = (outcome: Outcome): void => {
+      underWay.delete(requestId);
+      this.#transport.send(from, { kind: "forward_response", requestId, outcome });
+    };
+    return { operation, clientRegion, source: "peer", fromPeer: true, onOutcome };
+  }
+
+  /** Asked after an operation: silence says that it is in flight. */
+  inquired(from: DatacenterId, requestId: number): void {
+    if (this.#underWay.get(from)?.has(requestId) !== true) {
+      this.#transport.send(from, { kind: "forward_missing", requestId });
+    }
+  }
+}

@@ -1,0 +1,128 @@
+// Where the figure of an expectation stands in a report.
+import {
+  distributionOf,
+  EXPOSURE_FIGURES,
+  isMeasured,
+  LINK_FIGURES,
+  largest,
+  OUTAGE_FIGURES,
+  REGION_COUNTS,
+  RUN_FIGURES,
+} from "../report/metrics.ts";
+import type { RegionFigures } from "../report/region-schema.ts";
+import type { LinkRow, LinkTraffic, Report } from "../report/report.ts";
+import type { ExposurePoint } from "../report/series-schema.ts";
+import type { Expectation } from "./expectation-schema.ts";
+
+/** The parts of a report that figures are taken from. */
+export type CheckedReport = Pick<
+  Report,
+  | "regions"
+  | "phases"
+  | "durability"
+  | "outages"
+  | "failovers"
+  | "workloads"
+  | "series"
+  | "quorumMs"
+  | "links"
+  | "saturation"
+  | "topology"
+>;
+
+type ExpectationAbout<Figure> = Extract<Expectation, { readonly figure: Figure }>;
+
+/** The number meant; null when nothing was measured. */
+export function findFigure(expectation: Expectation, report: CheckedReport): number | null {
+  if ("percentile" in expectation) {
+    return percentileIn(rowOf(expectation, report), expectation);
+  }
+  if (isAbout(REGION_COUNTS, expectation)) {
+    const row = rowOf(expectation, report);
+    return row === undefined ? null : REGION_COUNTS[expectation.figure](row);
+  }
+  if (isAbout(EXPOSURE_FIGURES, expectation)) {
+    return largest(exposureIn(report, expectation).map(EXPOSURE_FIGURES[expectation.figure]));
+  }
+  if (isAbout(LINK_FIGURES, expectation)) {
+    const links = linksIn(report, expectation);
+    return links.length === 0 ? null : LINK_FIGURES[expectation.figure](links);
+  }
+  if (isAbout(OUTAGE_FIGURES, expectation)) {
+    const { figure, fault } = expectation;
+    return OUTAGE_FIGURES[figure](report.outages.filter((outage) => fault === undefined || outage.fault === fault));
+  }
+  if (isAbout(RUN_FIGURES, expectation)) {
+    return RUN_FIGURES[expectation.figure](report);
+  }
+  switch (expectation.figure) {
+    case "visibleShare":
+      return visibleShare(expectation, report);
+    case "workload":
+      return report.workloads.find(({ name }) => name === expectation.workload)?.counts[expectation.count] ?? null;
+    case "operations.errors": {
+      const row = rowOf(expectation, report);
+      return row === undefined ? null : (row.operations.errors[expectation.code] ?? 0);
+    }
+  }
+}
+
+/** Whether its figure is one of the table. */
+function isAbout<Figure extends string>(
+  table: Readonly<Record<Figure, unknown>>,
+  expectation: Expectation,
+): expectation is ExpectationAbout<Figure> {
+  return Object.hasOwn(table, expectation.figure);
+}
+
+function rowOf(
+  { region, phase }: { readonly region: string; readonly phase?: string | undefined },
+  report: CheckedReport,
+): RegionFigures | undefined {
+  const regions: readonly RegionFigures[] =
+    phase === undefined ? report.regions : (report.phases.find(({ name }) => name === phase)?.regions ?? []);
+  return regions.find((row) => row.region === region);
+}
+
+function percentileIn(
+  row: RegionFigures | undefined,
+  { figure, percentile }: Extract<Expectation, { readonly percentile: string }>,
+): number | null {
+  const distribution = row === undefined ? null : distributionOf(row, figure);
+  return percentile === "count" || isMeasured(distribution) ? (distribution?.[percentile] ?? null) : null;
+}
+
+/** Of the points of P(visible after t) the last at or before t; of all probes, also of those that were never seen. */
+function visibleShare({ region, after }: ExpectationAbout<"visibleShare">, report: CheckedReport): number | null {
+  const row = report.regions.find((candidate) => candidate.region === region);
+  const seen = row?.timeToVisibleMs?.count ?? 0;
+  const probes = seen + (row?.probesUnseen ?? 0);
+  if (row === undefined || probes === 0) {
+    return null;
+  }
+  const share = row.cdf.timeToVisibleMs?.findLast(([atMs]) => atMs <= after)?.[1] ?? 0;
+  return (share * seen) / probes;
+}
+
+function linksIn(
+  { links, phases, topology }: CheckedReport,
+  { from, to, phase }: ExpectationAbout<keyof typeof LINK_FIGURES>,
+): readonly (LinkRow | LinkTraffic)[] {
+  const isIn = (end: string, place: string): boolean =>
+    end === place ||
+    topology.regions.some(
+      ({ region, datacenters }) => region === place && datacenters.some(({ datacenter }) => datacenter === end),
+    );
+  const all: readonly (LinkRow | LinkTraffic)[] =
+    phase === undefined ? links : (phases.find(({ name }) => name === phase)?.links ?? []);
+  return all.filter((link) => link.bytes !== undefined && isIn(link.from, from) && isIn(link.to, to));
+}
+
+function exposureIn(
+  { series, phases }: CheckedReport,
+  { region, phase }: { readonly region: string; readonly phase?: string | undefined },
+): readonly ExposurePoint[] {
+  const points = series.exposure.find((one) => one.region === region)?.points ?? [];
+  const within = phases.find(({ name }) => name === phase);
+  return within === undefined ? points : points.filter(({ atMs }) => atMs >= within.fromMs && atMs < within.toMs);
+}

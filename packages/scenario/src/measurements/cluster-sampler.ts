@@ -1,0 +1,99 @@
+// How far every replica is behind, and what would be lost if the primary region vanished, over time: looks at the datacenters at
+// equal distances for as long as the load lasts, and keeps the worst of every stretch of the run.
+//
+// The exposure of a region is what is committed and not known to be on a disk there (remembered-exposure.ts). Nothing is noted while
+// nobody leads: then nobody knows what is committed.
+import type { DatacenterId, Region } from "@kvorum/base";
+import { type Cluster, ClusterPoller, type LookedAt, type PolledStatus } from "@kvorum/cluster";
+import { SAMPLE_MS_LIVE, SAMPLE_MS_SIM } from "../limits.ts";
+import type { ExposurePoint, ReplicaPoint, Series } from "../report/series-schema.ts";
+import type { RunPlan } from "../schema/run-plan.ts";
+import { RememberedExposure } from "./remembered-exposure.ts";
+import { largerOf, WorstPoints } from "./worst-points.ts";
+
+export interface ClusterSamplerOptions {
+  readonly cluster: LookedAt & Pick<Cluster, "mode">;
+  readonly plan: RunPlan;
+}
+
+export class ClusterSampler {
+  /** The leader's commit index at each sample. */
+  readonly commits: { readonly atMs: number; readonly index: number }[] = [];
+  readonly #options: ClusterSamplerOptions;
+  readonly #statusPoller: ClusterPoller;
+  readonly #replicas = new Map<DatacenterId, WorstPoints<ReplicaPoint>>();
+  readonly #exposure = new Map<Region, WorstPoints<ExposurePoint>>();
+  readonly #remembered = new RememberedExposure();
+
+  constructor(options: ClusterSamplerOptions) {
+    this.#options = options;
+    this.#statusPoller = new ClusterPoller(options.cluster);
+    for (const { datacenter } of options.cluster.nodes) {
+      this.#replicas.set(datacenter, new WorstPoints(options.plan, worstReplica));
+    }
+  }
+
+  get replicas(): Series["replicas"] {
+    return [...this.#replicas].map(([datacenter, { points }]) => ({ datacenter, points }));
+  }
+
+  /** Of each region while it was not the primary one. */
+  get exposure(): Series["exposure"] {
+    return [...this.#exposure].map(([region, { points }]) => ({ region, points }));
+  }
+
+  /** Samples until the signal. Never rejects. @param originAtMs the points count from here, by the cluster's clock */
+  async run(originAtMs: number, signal: AbortSignal): Promise<void> {
+    const { clock, mode } = this.#options.cluster;
+    const everyMs = mode === "live" ? SAMPLE_MS_LIVE : SAMPLE_MS_SIM;
+    while (!signal.aborted) {
+      const startedAtMs = clock.nowMs();
+      // Rounded, or a floating-point error puts a sample on a boundary into the interval before it.
+      this.#note(await this.#statusPoller.look(), Math.round(startedAtMs - originAtMs));
+      await clock.sleepUntil(startedAtMs + everyMs, signal);
+    }
+  }
+
+  #note(sight: PolledStatus, atMs: number): void {
+    if (sight.leader !== null) {
+      this.commits.push({ atMs, index: sight.leader.commitIndex });
+    }
+    for (const [datacenter, series] of this.#replicas) {
+      series.note(replicaPoint(sight, datacenter, atMs));
+    }
+    for (const [region, point] of this.#remembered.note(sight, atMs)) {
+      const series = this.#exposure.get(region) ?? new WorstPoints(this.#options.plan, worstExposure);
+      series.note(point);
+      this.#exposure.set(region, series);
+    }
+  }
+}
+
+/** Behind what the leader has committed; while nobody leads, behind what the replica itself knows of. */
+function replicaPoint({ statuses, leader }: PolledStatus, datacenter: DatacenterId, atMs: number): ReplicaPoint {
+  const status = statuses.get(datacenter);
+  if (status === undefined) {
+    return { atMs, lagEntries: null, freshnessAgeMs: null, role: null };
+  }
+  const lagEntries = leader === null ? status.lagEntries : Math.max(0, leader.commitIndex - status.appliedIndex);
+  return { atMs, lagEntries, freshnessAgeMs: status.freshnessAgeMs, role: status.role };
+}
+
+/** Of its roles the last: what it was before stands in the point before. */
+function worstReplica(earlier: ReplicaPoint, later: ReplicaPoint): ReplicaPoint {
+  return {
+    atMs: earlier.atMs,
+    lagEntries: largerOf(earlier.lagEntries, later.lagEntries),
+    freshnessAgeMs: largerOf(earlier.freshnessAgeMs, later.freshnessAgeMs),
+    role: later.role ?? earlier.role,
+  };
+}
+
+function worstExposure(earlier: ExposurePoint, later: ExposurePoint): ExposurePoint {
+  return {
+    atMs: earlier.atMs,
+    entries: Math.max(earlier.entries, later.entries),
+    bytes: largerOf(earlier.bytes, later.bytes),
+    ageMs: largerOf(earlier.ageMs, later.ageMs),
+  };
+}

@@ -1,0 +1,202 @@
+// Every figure of a run, told once: what it is called, how it is taken from a report, and the words for it. The tables, the page, the
+// comparison of runs and expectations read it here. Almost every name is the place in report.json; docs/reference/measurements.md defines each.
+import type { Distribution } from "@kvorum/measurements";
+import type { RegionFigures, RegionRow } from "./region-schema.ts";
+import type { LinkRow, LinkTraffic, Report } from "./report.ts";
+import type { ExposurePoint } from "./series-schema.ts";
+import type { Outage } from "./trace-schema.ts";
+
+/** The fields of a region's row that are distributions, and the one that stands deeper. */
+type RegionFigureName =
+  | {
+      [Name in keyof RegionFigures]: RegionFigures[Name] extends Distribution | null ? Name : never;
+    }[keyof RegionFigures]
+  | "staleReads.stalenessMs";
+
+export interface RegionFigure {
+  readonly name: RegionFigureName;
+  /** What it cannot do without: clients at work in the region, the probe for visibility, or nothing but replicas. */
+  readonly measuredBy: "clients" | "probe" | "replicas";
+  /** On the page and in tables; two lines on a terminal, broken where the space is. */
+  readonly heading: string;
+  /** From what to what. */
+  readonly meaning: string;
+  /** It explains the others, once one looks closer: where there is no space for all, it is left out. */
+  readonly isDetail?: true;
+}
+
+/** The distributions of a client region, in the order in which a report shows them everywhere. */
+export const REGION_FIGURES: readonly RegionFigure[] = [
+  {
+    name: "writeMs",
+    measuredBy: "clients",
+    heading: "write",
+    meaning: "from when a write was due to its acknowledgement",
+  },
+  {
+    name: "strongReadMs",
+    measuredBy: "clients",
+    heading: "strong read",
+    meaning: "from when the read was due to its answer",
+  },
+  {
+    name: "sessionReadMs",
+    measuredBy: "clients",
+    heading: "session read",
+    meaning: "from when the read was due to its answer, with the wait for what the session has seen",
+  },
+  {
+    name: "boundedReadMs",
+    measuredBy: "clients",
+    heading: "bounded read",
+    meaning: "from when the read was due to its answer, from a replica that could prove its age or from the leader",
+  },
+  {
+    name: "eventualReadMs",
+    measuredBy: "clients",
+    heading: "eventual read",
+    meaning: "from when the read was due to its answer, by the nearest live replica",
+  },
+  {
+    name: "listMs",
+    measuredBy: "clients",
+    heading: "list",
+    meaning: "from when a page of a list was due to its answer",
+  },
+  {
+    name: "transactionMs",
+    measuredBy: "clients",
+    heading: "transaction",
+    meaning:
+      "from when reads and a checked write that belong together were due to the write's acknowledgement, with all repetitions",
+  },
+  {
+    name: "queueDeliveryMs",
+    measuredBy: "clients",
+    heading: "queue delivery",
+    meaning: "from the acknowledgement of an enqueue, or its due time, to a listener's handler",
+  },
+  {
+    name: "watchMs",
+    measuredBy: "clients",
+    heading: "watch",
+    meaning: "from the acknowledgement of a write to the watcher that is told",
+  },
+  {
+    name: "shipLagMs",
+    measuredBy: "replicas",
+    heading: "ship lag",
+    meaning: "from an entry's commit until a datacenter here has received it",
+    isDetail: true,
+  },
+  {
+    name: "durableLagMs",
+    measuredBy: "replicas",
+    heading: "durable lag",
+    meaning: "from an entry's commit until it is on disk at a datacenter here",
+    isDetail: true,
+  },
+  {
+    name: "replicationLagMs",
+    measuredBy: "replicas",
+    heading: "replication lag",
+    meaning: "from an entry's commit until a datacenter here has applied it; every entry counts",
+  },
+  {
+    name: "timeToVisibleMs",
+    measuredBy: "probe",
+    heading: "time to visible",
+    meaning: "from a write's acknowledgement to the first eventual read here that returns it, by a probe",
+  },
+  {
+    name: "staleReads.stalenessMs",
+    measuredBy: "clients",
+    heading: "staleness",
+    meaning: "of the stale reads: from the commit of the first newer version to the read",
+    isDetail: true,
+  },
+];
+
+export function distributionOf(row: RegionFigures, name: RegionFigureName): Distribution | null {
+  return name === "staleReads.stalenessMs" ? row.staleReads.stalenessMs : row[name];
+}
+
+/** Whether there is a sample to speak of. */
+export function isMeasured(distribution: Distribution | null): distribution is Distribution {
+  return distribution !== null && distribution.count > 0;
+}
+
+/** The columns of a table with these rows: no details, and nothing of which no row has a sample. */
+export function columnsFor(rows: readonly RegionFigures[]): readonly RegionFigure[] {
+  return REGION_FIGURES.filter(
+    ({ name, isDetail }) => isDetail !== true && rows.some((row) => isMeasured(distributionOf(row, name))),
+  );
+}
+
+/** What the audit of sessions adds is of the whole run, and missing in the row of a phase. */
+type CountedRow = RegionFigures & { readonly staleReads: Partial<RegionRow["staleReads"]> };
+
+/** One number of a client region. */
+export const REGION_COUNTS = {
+  "staleReads.reads": ({ staleReads }) => staleReads.reads,
+  "staleReads.stale": ({ staleReads }) => staleReads.stale,
+  "staleReads.percent": ({ staleReads }) => percentOf(staleReads.stale, staleReads.reads),
+  "staleReads.readYourWrites": ({ staleReads }) => staleReads.readYourWrites ?? null,
+  "staleReads.monotonicReads": ({ staleReads }) => staleReads.monotonicReads ?? null,
+  "operations.succeeded": ({ operations }) => operations.succeeded,
+  "operations.failed": ({ operations }) => operations.failed,
+  "operations.failedPercent": ({ operations: { succeeded, failed } }) => percentOf(failed, failed + succeeded),
+  probesUnseen: ({ probesUnseen }) => probesUnseen,
+} satisfies Readonly<Record<string, (row: CountedRow) => number | null>>;
+
+/** What would have been lost had the primary region vanished, per region that it is shipped to; of several moments the worst. */
+export const EXPOSURE_FIGURES = {
+  "rpoExposure.entries": ({ entries }) => entries,
+  "rpoExposure.bytes": ({ bytes }) => bytes,
+  "rpoExposure.ageMs": ({ ageMs }) => ageMs,
+} satisfies Readonly<Record<string, (point: ExposurePoint) => number | null>>;
+
+/** Of the links from one place to another: their sum, or the busiest. */
+export const LINK_FIGURES = {
+  "link.bytes": (links) => links.reduce((sum, { bytes = 0 }) => sum + bytes, 0),
+  "link.bytesPerSecond": (links) => links.reduce((sum, { bytesPerSecond = 0 }) => sum + bytesPerSecond, 0),
+  "link.utilizationPercent": (links) => largest(links.map(({ utilizationPercent = 0 }) => utilizationPercent)),
+} satisfies Readonly<Record<string, (links: readonly (LinkRow | LinkTraffic)[]) => number | null>>;
+
+/** How long nobody could write: of several outages the worst. One that never ended is as long as any bound can be. */
+export const OUTAGE_FIGURES = {
+  "outages.count": (outages) => outages.length,
+  "outages.rtoMs": (outages) => largest(outages.map(({ rtoMs }) => rtoMs ?? Number.POSITIVE_INFINITY)),
+  "outages.detectMs": (outages) => largest(outages.map(({ detectMs }) => detectMs)),
+  "outages.electMs": (outages) => largest(outages.map(({ electMs }) => electMs)),
+  "outages.firstCommitMs": (outages) => largest(outages.map(({ firstCommitMs }) => firstCommitMs)),
+} satisfies Readonly<Record<string, (outages: readonly Outage[]) => number | null>>;
+
+/** One number of the whole run. */
+export const RUN_FIGURES = {
+  "durability.acknowledged": ({ durability }) => durability.acknowledged,
+  "durability.lost": ({ durability }) => durability.lost,
+  "durability.lostUncertified": ({ durability }) => durability.lostUncertified,
+  "durability.datacentersDurableAtAckMin": ({ durability }) => durability.datacentersDurableAtAckMin,
+  "failover.count": ({ failovers }) => failovers.length,
+  "certificate.count": ({ failovers }) => failovers.filter(({ certificate }) => certificate !== null).length,
+  "certificate.commits": ({ failovers }) => largest(failovers.map(({ certificate }) => certificate?.commits ?? null)),
+  "certificate.oldestAgeMs": ({ failovers }) =>
+    largest(failovers.map(({ certificate }) => certificate?.oldestAgeMs ?? null)),
+  "quorumMs.p50": ({ quorumMs }) => (isMeasured(quorumMs) ? quorumMs.p50 : null),
+  "quorumMs.p99": ({ quorumMs }) => (isMeasured(quorumMs) ? quorumMs.p99 : null),
+  "saturation.count": ({ saturation = [] }) => saturation.length,
+  "saturation.lagGrowthMsPerSecond": ({ saturation = [] }) => saturation[0]?.lagGrowthMsPerSecond ?? 0,
+} satisfies Readonly<
+  Record<string, (run: Pick<Report, "durability" | "failovers" | "quorumMs" | "saturation">) => number | null>
+>;
+
+/** Of what is known; null when nothing is. */
+export function largest(values: readonly (number | null)[]): number | null {
+  const known = values.filter((value) => value !== null);
+  return known.length === 0 ? null : Math.max(...known);
+}
+
+function percentOf(part: number, whole: number): number {
+  return whole === 0 ? 0 : (100 * part) / whole;
+}

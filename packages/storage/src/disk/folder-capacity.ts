@@ -1,0 +1,205 @@
+// Tracks the free space of one data directory (docs/operations/limits.md). The stores write through it, and the replica queries it.
+//
+// It polls, so that writes stop while a margin is left. If another program uses the margin between two polls, a write fails, and then
+// takes space from the ballast or waits. Only writes are retried, never a flush.
+
+import { type CancelTimer, type DiskCapacity, outOfSpace } from "@kvorum/replica";
+import { realTime } from "@kvorum/runtime";
+import { DISK_BYTES_PER_ENTRY_BYTE, SPACE_CHECK_BYTES, SPACE_CHECK_INTERVAL_MS } from "../limits.ts";
+import type { Volume } from "./volume.ts";
+
+/** In margins. A full disk has space again only well above where it became full, so that it does not waver. */
+const EXHAUSTED_BELOW = 0.5;
+const AVAILABLE_FROM = 1.5;
+
+type SetTimer = (delayMs: number, callback: () => void) => CancelTimer;
+
+type Level = "roomy" | "full" | "exhausted";
+
+export class FolderCapacity implements DiskCapacity {
+  readonly #volume: Volume;
+  readonly #setTimer: SetTimer;
+  #level: Level = "roomy";
+  #attendance: { readonly onChange: () => void } | undefined;
+  #cancelPoll: CancelTimer | undefined;
+  /** Work that found no space. Each tries again and says whether it is over. */
+  readonly #waiting = new Set<() => boolean>();
+  /** Of entries that are proposed and not yet applied. Most of their space is taken only by the apply. */
+  #expectedBytes = 0;
+  /** Announced or written since the last look. */
+  #unseenBytes = 0;
+  /** Must be free beside the margin before the disk has space again. */
+  #demandedBytes = 0;
+
+  constructor(volume: Volume, setTimer: SetTimer = setUnrefTimer) {
+    this.#volume = volume;
+    this.#setTimer = setTimer;
+  }
+
+  get isFull(): boolean {
+    return this.#level !== "roomy";
+  }
+
+  get isExhausted(): boolean {
+    return this.#level === "exhausted";
+  }
+
+  attend(onChange: () => void): () => void {
+    this.#look();
+    if (!this.isFull && !this.#fillBallast()) {
+      this.#become("full");
+    }
+    this.#attendance = { onChange };
+    this.#schedulePoll();
+    return () => this.leave();
+  }
+
+  /** Nobody attends any more. Harmless when repeated. */
+  leave(): void {
+    this.#cancelPoll?.();
+    this.#attendance = undefined;
+    this.#retryWaiting();
+  }
+
+  expect(unappliedBytes: number): void {
+    const addedBytes = Math.max(0, unappliedBytes - this.#expectedBytes);
+    this.#expectedBytes = unappliedBytes;
+    this.#count(addedBytes);
+  }
+
+  /** So many bytes went into the log. */
+  wrote(bytes: number): void {
+    this.#count(bytes);
+  }
+
+  /** Whether so many bytes can be written now without exhausting the disk. */
+  fits(bytes: number): boolean {
+    const { freeBytes, marginBytes } = this.#volume.space();
+    return freeBytes - bytes >= marginBytes * EXHAUSTED_BELOW;
+  }
+
+  /** The disk counts as full until so many bytes fit. */
+  demand(bytes: number): void {
+    this.#demandedBytes = bytes;
+    this.#become("exhausted");
+  }
+
+  /** A write of so many bytes was refused. @returns whether the ballast has made space for it */
+  borrow(bytes: number): boolean {
+    this.#become("exhausted");
+    return this.#volume.releaseBallast(bytes);
+  }
+
+  /** The disk counts as full until `retry`, which is called at every look and must not throw, says that it is over. */
+  putOff(retry: () => boolean): void {
+    this.#waiting.add(retry);
+    this.#become("exhausted");
+  }
+
+  /** Repeats a write of so many bytes that was refused, until it returns true. @throws KvorumError disk_full — nobody attends */
+  async repeat(bytes: number, write: () => boolean): Promise<void> {
+    this.borrow(bytes);
+    await this.#until(bytes, write);
+  }
+
+  /** @throws KvorumError disk_full — they do not, and nobody attends */
+  untilFits(bytes: number): Promise<void> {
+    return this.#until(bytes, () => this.fits(bytes));
+  }
+
+  untilDemandFits(): Promise<void> {
+    return this.untilFits(this.#demandedBytes);
+  }
+
+  #until(bytes: number, attempt: () => boolean): Promise<void> {
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const retry = (): boolean => {
+      try {
+        if (attempt()) {
+          resolve();
+        } else if (this.#attendance === undefined) {
+          reject(outOfSpace(`write ${bytes} bytes in ${this.#volume.name}: no room on the disk`));
+        } else {
+          return false;
+        }
+      } catch (error) {
+        reject(error);
+      }
+      return true;
+    };
+    if (!retry()) {
+      this.putOff(retry);
+    }
+    return promise;
+  }
+
+  #count(bytes: number): void {
+    this.#unseenBytes += bytes;
+    if (this.#unseenBytes >= SPACE_CHECK_BYTES && !this.isExhausted) {
+      this.#look();
+    }
+  }
+
+  #schedulePoll(): void {
+    this.#cancelPoll = this.#setTimer(SPACE_CHECK_INTERVAL_MS, () => this.#poll());
+  }
+
+  #poll(): void {
+    this.#schedulePoll();
+    this.#retryWaiting();
+    this.#look();
+  }
+
+  #retryWaiting(): void {
+    for (const retry of [...this.#waiting]) {
+      if (retry()) {
+        this.#waiting.delete(retry);
+      }
+    }
+  }
+
+  #look(): void {
+    this.#unseenBytes = 0;
+    const margins = this.#freeMargins();
+    if (margins < EXHAUSTED_BELOW || this.#waiting.size > 0) {
+      this.#become("exhausted");
+    } else if (margins < 1 && !this.isFull) {
+      this.#become("full");
+    } else if (
+      margins >= AVAILABLE_FROM &&
+      this.isFull &&
+      this.#fillBallast() &&
+      this.#freeMargins() >= AVAILABLE_FROM
+    ) {
+      this.#demandedBytes = 0;
+      this.#become("roomy");
+    }
+  }
+
+  #freeMargins(): number {
+    const { freeBytes, marginBytes } = this.#volume.space();
+    return (freeBytes - this.#demandedBytes - this.#expectedBytes * DISK_BYTES_PER_ENTRY_BYTE) / marginBytes;
+  }
+
+  /** Also finds out what the free space does not say: whether a quota is used up. */
+  #fillBallast(): boolean {
+    try {
+      return this.#volume.fillBallast();
+    } catch {
+      return true; // it is not room that is missing: the next write of a store says what is
+    }
+  }
+
+  #become(level: Level): void {
+    const wasFull = this.isFull;
+    this.#level = level;
+    if (this.isFull !== wasFull) {
+      this.#attendance?.onChange();
+    }
+  }
+}
+
+function setUnrefTimer(delayMs: number, callback: () => void): CancelTimer {
+  const timer = realTime.setTimeout(callback, delayMs).unref();
+  return () => realTime.clearTimeout(timer);
+}
