@@ -1,4 +1,4 @@
-// Pages: a list hands out a cursor with each entry, and another list of the same selector goes on after it. A page is one snapshot;
+// Pages: a list hands out a cursor with each entry, and another list of the same selector continues after it. A page is one snapshot;
 // two pages are two, and what is inserted in between changes no page that was shown before.
 import type { Kv, KvReadOptions } from "kvorum";
 import { type Example, lookFromAfar } from "./support/example.ts";
