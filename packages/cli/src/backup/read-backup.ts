@@ -133,6 +133,8 @@ async function openInput(file: string, signal: AbortSignal | undefined): Promise
 }
 
 async function copyToSpool(source: Readable, signal: AbortSignal | undefined): Promise<FileHandle> {
+  // An error before the loop starts would be uncaught. The loop throws it.
+  source.on("error", () => undefined);
   const { handle, name } = await openSpool();
   try {
     for await (const bytes of signal === undefined ? source : addAbortSignal(signal, source)) {
