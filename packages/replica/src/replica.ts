@@ -239,7 +239,7 @@ export class Replica implements Gateway {
         this.#parts.messages.takeHeld(now);
         this.#tickRole(now);
         this.#takeSubmitted(now);
-        this.#processRole(now);
+        this.#iterateRole(now);
         if (this.#parts.visible.advance(this.#role)) {
           this.#requestIteration();
         }
@@ -349,10 +349,10 @@ export class Replica implements Gateway {
     }
   }
 
-  #processRole(now: InstantMs): void {
+  #iterateRole(now: InstantMs): void {
     const role = this.#role;
     if (role.kind === "learner") {
-      role.process();
+      role.iterate();
       return;
     }
     const view = this.#leaderView(now);
@@ -360,7 +360,7 @@ export class Replica implements Gateway {
       this.#parts.work.propose(role, view, now);
       this.#parts.router.confirmReads(() => role.readIndex(now), view, now);
     }
-    const { confirmed, abandoned, snapshotFrom } = role.process(now);
+    const { confirmed, abandoned, snapshotFrom } = role.iterate(now);
     this.#parts.router.readsConfirmed(confirmed, abandoned, this.#leaderView(now), now);
     if (snapshotFrom !== null) {
       this.#parts.catchUp.ask(snapshotFrom, now);

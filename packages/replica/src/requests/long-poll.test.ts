@@ -36,45 +36,45 @@ function delivery({ now }: RouterHarness): Delivery {
 test("watch: one whose client knows nothing is answered at once", () => {
   const harness = new RouterHarness();
   const answer = harness.submit(watch("eventual", null));
-  harness.process();
+  harness.iterate();
   expect(kindsOf(answer)).toEqual(["read"]);
 });
 
 test("watch: reads once, and again only when one of its keys was written", () => {
   const harness = new RouterHarness();
   const answer = harness.submit(watch("eventual"));
-  harness.process();
+  harness.iterate();
   harness.changed({
     writtenKeys: [
       { database: "", key: Uint8Array.of(8), versionstamp: VERSIONSTAMP },
       { database: "other", key: KEY, versionstamp: VERSIONSTAMP },
     ],
   });
-  harness.process();
+  harness.iterate();
   expect(harness.snapshots).toBe(1);
   harness.changed(WRITTEN);
-  harness.process();
+  harness.iterate();
   expect([harness.snapshots, answer.length]).toEqual([2, 0]);
 });
 
 test("watch: at its time it is answered with what is there, after a last read", () => {
   const harness = new RouterHarness();
   const answer = harness.submit(watch("eventual"));
-  harness.process();
+  harness.iterate();
   harness.passMs(TIMEOUT_MS - LONG_POLL_RESERVE_MS - 1);
-  harness.process();
+  harness.iterate();
   expect(answer).toEqual([]);
   harness.passMs(1);
-  harness.process();
+  harness.iterate();
   expect(harness.router.wakeAtMs(true)).toBeLessThanOrEqual(harness.now);
-  harness.process();
+  harness.iterate();
   expect([kindsOf(answer), harness.snapshots, harness.router.openCount]).toEqual([["read"], 2, 0]);
 });
 
 test("watch: one that reads once more asks for no turn while turns read nothing", () => {
   const harness = new RouterHarness();
   harness.submit(watch("eventual"));
-  harness.process();
+  harness.iterate();
   harness.changed(WRITTEN);
   expect(harness.router.wakeAtMs(true)).toBeLessThanOrEqual(harness.now);
   expect(harness.router.wakeAtMs(false)).toBeGreaterThan(harness.now);
@@ -83,9 +83,9 @@ test("watch: one that reads once more asks for no turn while turns read nothing"
 test("watch: while all that is open waits, nobody looks after it until its time is over", () => {
   const harness = new RouterHarness();
   harness.submit(watch("eventual"));
-  harness.process();
+  harness.iterate();
   harness.passMs(REQUEST_SWEEP_INTERVAL_MS);
-  harness.process();
+  harness.iterate();
   expect(harness.router.wakeAtMs(true)).toBe(1000 + TIMEOUT_MS - LONG_POLL_RESERVE_MS);
   harness.read({ level: "strong" });
   expect(harness.router.wakeAtMs(true)).toBe(addMs(harness.now, REQUEST_SWEEP_INTERVAL_MS));
@@ -95,24 +95,24 @@ test("watch: a strong one waits at the leader, each answer is confirmed, and it 
   const harness = leadingHarness();
   const answer = harness.submit(watch("strong"));
   harness.confirm(10);
-  harness.process();
+  harness.iterate();
   harness.changed(WRITTEN);
-  harness.process();
+  harness.iterate();
   expect([harness.snapshots, answer.length]).toEqual([1, 0]);
   harness.confirm(10);
-  harness.process();
+  harness.iterate();
   expect([harness.snapshots, answer.length]).toEqual([2, 0]);
   harness.view = { ...harness.view, isLeader: false, leader: elsewhere };
-  harness.process();
+  harness.iterate();
   expect(harness.forwarded).toEqual([`watch to ${elsewhere}`]);
 });
 
 test("watch: a state that was replaced wakes all of them; a stop ends them", () => {
   const harness = new RouterHarness();
   const answer = harness.submit(watch("eventual"));
-  harness.process();
+  harness.iterate();
   harness.router.stateReplaced(createLogIndex(0));
-  harness.process();
+  harness.iterate();
   expect(harness.snapshots).toBe(2);
   harness.router.failParked("shutting_down", "stopping");
   expect(kindsOf(answer)).toEqual(["shutting_down"]);
@@ -136,7 +136,7 @@ test("take: one that another taker was faster than waits on, and is told of noth
   harness.settle(NOTHING_TAKEN);
   expect([harness.propose(null), answer.length]).toEqual([0, 0]);
   harness.passMs(TIMEOUT_MS - LONG_POLL_RESERVE_MS);
-  harness.process();
+  harness.iterate();
   expect(answer).toEqual([NOTHING_TAKEN]);
 });
 
@@ -165,7 +165,7 @@ test("queue steps: without an answer a finish may or may not have happened, a ta
   const finish = harness.submit({ kind: "queue", step: { kind: "finish", deliveries: [] }, timeoutMs: TIMEOUT_MS });
   const take = harness.submit(TAKE);
   harness.passMs(TIMEOUT_MS);
-  harness.process();
+  harness.iterate();
   expect([finish, take].map(kindsOf)).toEqual([["outcome_unknown"], ["deadline_exceeded"]]);
 });
 

@@ -122,7 +122,7 @@ class Run {
     if (pausedMeanwhile) {
       harness.contexts = [{}, { mayServe: false, provenAgeMs: null }];
     }
-    harness.process();
+    harness.iterate();
     harness.contexts = [];
     const lost = { mayServe: false, provenAgeMs: null };
     const state = pausedMeanwhile ? { ...harness.context, ...lost } : harness.context;

@@ -38,7 +38,7 @@ test("reads: all that are due in a turn are served from one snapshot", () => {
   const harness = leadingHarness();
   const answers = [harness.read(eventual), harness.read(session(10)), harness.read(bounded(50)), harness.read(strong)];
   harness.confirm(10);
-  harness.process();
+  harness.iterate();
   expect(answers.flatMap(told)).toEqual(["local", "local", "local", "strong"]);
   expect(harness.snapshots).toBe(1);
 });
@@ -46,13 +46,13 @@ test("reads: all that are due in a turn are served from one snapshot", () => {
 test("session: a replica at the bookmark answers, one behind waits for apply and then answers", () => {
   const harness = new RouterHarness();
   const answer = harness.read(session(12));
-  harness.process();
+  harness.iterate();
   harness.applied(11);
   harness.passMs(10);
-  harness.process();
+  harness.iterate();
   expect(answer).toEqual([]);
   harness.applied(12);
-  harness.process();
+  harness.iterate();
   expect(told(answer)).toEqual(["local"]);
   expect(harness.forwarded).toEqual([]);
 });
@@ -60,21 +60,21 @@ test("session: a replica at the bookmark answers, one behind waits for apply and
 test("session: one that waited long enough goes to the leader", () => {
   const harness = new RouterHarness();
   harness.read(session(12));
-  harness.process();
+  harness.iterate();
   harness.passMs(SESSION_WAIT_MS_MAX - 1);
-  harness.process();
+  harness.iterate();
   expect(harness.forwarded).toEqual([]);
   harness.passMs(51);
-  harness.process();
+  harness.iterate();
   expect(harness.forwarded).toEqual([`session to ${elsewhere}`]);
 });
 
 test("session: half of a short timeout is left to the leader", () => {
   const harness = new RouterHarness();
   harness.read(session(12), { timeoutMs: 200 });
-  harness.process();
+  harness.iterate();
   harness.passMs(101);
-  harness.process();
+  harness.iterate();
   expect(harness.forwarded).toEqual([`session to ${elsewhere}`]);
 });
 
@@ -83,41 +83,41 @@ test("session: a bookmark of a lost branch is refused at once, and in words", ()
   const message = "epoch 0 ended at index 9, epoch 1 goes on";
   harness.context = { ...harness.context, checkBookmark: () => ({ ok: false, message }) };
   const answer = harness.read(session(10));
-  harness.process();
+  harness.iterate();
   expect(answer).toEqual([{ kind: "failed", code: "bookmark_lost", message, leader: null }]);
 });
 
 test("session: the same index of an earlier epoch is not past the bookmark", () => {
   const harness = new RouterHarness();
   const answer = harness.read(session(8, 1));
-  harness.process();
+  harness.iterate();
   expect(answer).toEqual([]);
   harness.applied(11, 1);
-  harness.process();
+  harness.iterate();
   expect(told(answer)).toEqual(["local"]);
 });
 
 test("session: a bookmark that is lost only once the replica learns of the later epoch is refused then", () => {
   const harness = new RouterHarness();
   const answer = harness.read(session(12));
-  harness.process();
+  harness.iterate();
   const checkBookmark = () => ({ ok: false, message: "left behind" }) as const;
   harness.context = { ...harness.context, epoch: createEpoch(1), checkBookmark };
-  harness.process();
+  harness.iterate();
   expect(told(answer)).toEqual(["bookmark_lost"]);
 });
 
 test("session: a leader that is behind a bookmark of a later epoch does not serve it, confirmed or not", () => {
   const harness = leadingHarness();
   const answer = harness.read(session(8, 1), { fromPeer: true });
-  harness.process();
+  harness.iterate();
   harness.passMs(SESSION_WAIT_MS_MAX + 50);
-  harness.process();
+  harness.iterate();
   harness.confirm(10);
-  harness.process();
+  harness.iterate();
   expect(answer).toEqual([]);
   harness.passMs(5000);
-  harness.process();
+  harness.iterate();
   expect(told(answer)).toEqual(["deadline_exceeded"]);
   expect(answer[0]).toMatchObject({ message: expect.stringContaining("epoch 1 index 8") });
 });
@@ -126,12 +126,12 @@ test("bounded: served where the age is proven, else by the leader", () => {
   const harness = new RouterHarness();
   const young = harness.read(bounded(50));
   harness.read(bounded(49));
-  harness.process();
+  harness.iterate();
   expect(told(young)).toEqual(["local"]);
   expect(harness.forwarded).toEqual([`bounded to ${elsewhere}`]);
   harness.context = { ...harness.context, provenAgeMs: null };
   harness.read(bounded(3_600_000));
-  harness.process();
+  harness.iterate();
   expect(harness.forwarded).toHaveLength(2);
 });
 
@@ -139,10 +139,10 @@ test("bounded: a leader that cannot prove its age either confirms that it leads"
   const harness = leadingHarness();
   harness.context = { ...harness.context, provenAgeMs: null };
   const answer = harness.read(bounded(10), { fromPeer: true });
-  harness.process();
+  harness.iterate();
   expect(harness.router.wakeAtMs(true)).toBe(harness.now);
   harness.confirm(10);
-  harness.process();
+  harness.iterate();
   expect(told(answer)).toEqual(["strong"]);
 });
 
@@ -150,10 +150,10 @@ test("bounded: a pause between the proof and the answer voids the proof", () => 
   const harness = new RouterHarness();
   const answer = harness.read(bounded(60));
   harness.contexts = [{}, { provenAgeMs: 1050 }];
-  harness.process();
+  harness.iterate();
   expect(answer).toEqual([]);
   harness.context = { ...harness.context, provenAgeMs: 1050 };
-  harness.process();
+  harness.iterate();
   expect(harness.forwarded).toEqual([`bounded to ${elsewhere}`]);
 });
 
@@ -162,7 +162,7 @@ test("fence: without the region lease a leader refuses what must be linearizable
   harness.view = { ...harness.view, mayServe: false };
   harness.context = { ...harness.context, mayServe: false };
   const answers = [harness.read(strong), harness.submit(commit()), harness.read(eventual), harness.read(session(3))];
-  harness.process();
+  harness.iterate();
   expect(answers.flatMap(told)).toEqual(["region_fenced", "region_fenced", "local", "local"]);
 });
 
@@ -171,10 +171,10 @@ test("fence: a strong read that was confirmed before is held back, and answered 
   const answer = harness.read(strong);
   harness.confirm(10);
   harness.context = { ...harness.context, mayServe: false };
-  harness.process();
+  harness.iterate();
   expect(answer).toEqual([]);
   harness.context = { ...harness.context, mayServe: true };
-  harness.process();
+  harness.iterate();
   expect(told(answer)).toEqual(["strong"]);
 });
 
@@ -183,13 +183,13 @@ test("fence: a pause between the read and the answer that outlasts the lease hol
   const answer = harness.read(strong);
   harness.confirm(10);
   harness.contexts = [{}, { mayServe: false }, { mayServe: false }];
-  harness.process();
-  harness.process();
+  harness.iterate();
+  harness.iterate();
   expect(answer).toEqual([]);
   harness.passMs(5000);
   harness.view = { ...harness.view, mayServe: false };
   harness.contexts = [{ mayServe: false }];
-  harness.process();
+  harness.iterate();
   expect(told(answer)).toEqual(["region_fenced"]);
 });
 
@@ -197,10 +197,10 @@ test("strong: one that was confirmed and not yet applied when leadership is lost
   const harness = leadingHarness();
   const answer = harness.read(strong);
   harness.confirm(11);
-  harness.process();
+  harness.iterate();
   harness.view = { ...harness.view, isLeader: false, leader: elsewhere };
   harness.applied(11);
-  harness.process();
+  harness.iterate();
   expect(answer).toEqual([]);
   expect(harness.forwarded).toEqual([`strong to ${elsewhere}`]);
 });
@@ -209,7 +209,7 @@ test("diverged: nothing is read from the state, whatever the level; what the lea
   const harness = new RouterHarness();
   harness.context = { ...harness.context, canServe: false };
   const answers = [harness.read(eventual), harness.read(session(1)), harness.read(bounded(100)), harness.read(strong)];
-  harness.process();
+  harness.iterate();
   expect(answers.flatMap(told)).toEqual(["replica_diverged", "replica_diverged", "replica_diverged"]);
   expect(harness.forwarded).toEqual([`strong to ${elsewhere}`]);
 });
@@ -218,10 +218,10 @@ test("diverged: a session that waits is told, and so is a confirmed strong read"
   const harness = leadingHarness();
   const waiting = harness.read(session(12));
   const confirmed = harness.read(strong);
-  harness.process();
+  harness.iterate();
   harness.confirm(10);
   harness.context = { ...harness.context, canServe: false };
-  harness.process();
+  harness.iterate();
   expect([...told(waiting), ...told(confirmed)]).toEqual(["replica_diverged", "replica_diverged"]);
 });
 
@@ -248,7 +248,7 @@ test("overload: what is answered makes room again", () => {
     harness.submit(commit());
   }
   harness.passMs(5000);
-  harness.process();
+  harness.iterate();
   expect(harness.router.openCount).toBe(0);
   const answer = harness.submit(commit());
   harness.router.propose(

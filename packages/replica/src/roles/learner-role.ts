@@ -177,7 +177,7 @@ export class LearnerRole implements CommittedLog {
   }
 
   /** Starts the next disk write if none is on its way: what arrived meanwhile forms one group. */
-  process(): void {
+  iterate(): void {
     const { writes, onPersisted, onDiskFailure } = this.#options;
     if (this.#writing !== null || this.#unwritten.length === 0) {
       return;

@@ -62,7 +62,7 @@ export interface VoterRoleOptions {
 }
 
 /** What an iteration of raft means for the rest of the replica. */
-export interface VoterTurn {
+export interface VoterIteration {
   readonly confirmed: readonly ConfirmedRead[];
   readonly abandoned: readonly number[];
   /** The leader's log does not reach back far enough: the state is to be fetched from it. */
@@ -278,7 +278,7 @@ export class VoterRole implements CommittedLog {
   }
 
   /** Does what raft asks until it asks no more; disk writes complete later and bring another turn. */
-  process(now: InstantMs): VoterTurn {
+  iterate(now: InstantMs): VoterIteration {
     const confirmed: ConfirmedRead[] = [];
     const abandoned: number[] = [];
     let snapshotFrom: DatacenterId | null = null;

@@ -113,7 +113,7 @@ export class RouterHarness {
   }
 
   /** The end of an iteration: reads are served, overdue things are looked after. */
-  process(): void {
+  iterate(): void {
     const look = (): ReadContext => ({ ...this.context, now: this.now, ...this.contexts.shift() });
     this.router.serveReads(this.#server, look, this.view, this.now);
     this.router.sweep(this.view, this.now);
