@@ -1,7 +1,7 @@
 // Projects, by the command that runs them.
 //
 // - `npm test`: `unit` beside the code; `integration` under test/, on simulated clusters or a single process.
-// - `npm run test:long`: `processes`, the command line, clients and security against real nodes; `simulation`, seeds, mutants and
+// - `npm run test:long`: `slow`, the command line, clients and security against real nodes, and slow unit tests; `simulation`, seeds, mutants and
 //   scenarios; `long`, slow tests with the built command, every command of the documentation among them; `chaos`, real processes
 //   under faults; `distance`, real connections compared with the emulated WAN (`npm run test:distance` runs it alone).
 // - `npm run test:browser`: `browser` looks at pages in a real one.
@@ -35,6 +35,16 @@ const resolve = {
 
 const QUICK_INTEGRATION = ["test/{replica,faults,deno-types}/**/*.test.ts", "test/open-kv.test.ts"];
 
+/** Tests beside the code that take ten seconds or more. */
+const SLOW_UNIT = [
+  "packages/simulator/src/run/run.test.ts",
+  "packages/scenario/src/run/{run-scenario,consistency-check}.test.ts",
+  "packages/console/src/playground/playback.test.ts",
+  "packages/bench/src/process/child-process.test.ts",
+  "packages/embedded/src/drop-in.test.ts",
+  "packages/storage/src/crash.test.ts",
+];
+
 export default defineConfig({
   test: {
     maxWorkers: 2,
@@ -47,6 +57,7 @@ export default defineConfig({
         test: {
           name: "unit",
           include: ["packages/*/src/**/*.test.ts", "test/tidy/**/*.test.ts", "test/mutants/**/*.test.ts"],
+          exclude: SLOW_UNIT,
           // Loading the same modules again for each of 300 files took two fifths of the time.
           isolate: false,
           setupFiles: ["test/support/put-back.ts", "test/support/fixed-draws.ts"],
@@ -72,8 +83,8 @@ export default defineConfig({
       {
         resolve,
         test: {
-          name: "processes",
-          include: ["test/**/*.test.ts"],
+          name: "slow",
+          include: ["test/**/*.test.ts", ...SLOW_UNIT],
           exclude: [
             ...QUICK_INTEGRATION,
             "test/{tidy,mutants,docker,simulation,chaos,long,distance,browser,package,hosts,kubernetes,windows}/**",
