@@ -13,8 +13,8 @@ import { isClusterFolder } from "./record-file.ts";
 import { clustersFolderOf } from "./started-clusters.ts";
 
 const LOOPBACK = "127.0.0.1";
-/** Whether several processes may listen on one port and be given connections only while they live. */
-const CAN_SHARE_PORTS = process.platform === "linux";
+/** Whether several processes may listen on one port and be given connections only while they live. Node 20 lacks reusePort. */
+const CAN_SHARE_PORTS = process.platform === "linux" && Number.parseInt(process.versions.node, 10) >= 22;
 /** 128 bits. */
 const ACCESS_TOKEN_BYTES = 16;
 
