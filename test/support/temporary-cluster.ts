@@ -1,4 +1,5 @@
 // A cluster of local processes, started by the launcher of `kvorum up`.
+import { join } from "node:path";
 import {
   type ClusterRecord,
   launchCluster,
@@ -16,7 +17,8 @@ export async function startCluster(options: {
   readonly onRecord?: (record: ClusterRecord) => void;
 }): Promise<TemporaryCluster> {
   const { record } = await launchCluster({
-    startFolder: temporaryStartFolder(),
+    // In the shared directory, `kvorum down --all` of another test would take the cluster for a leftover.
+    startFolder: join(temporaryStartFolder(), "tests"),
     detached: false,
     wan: true,
     adversaryBoundMs: null,

@@ -73,6 +73,8 @@ async function runClient(node: NodeProcess, load: { acknowledged: number }, sign
 
 test(`rolling upgrade from ${RELEASE}: under load every commit is applied once, on every replica`, {
   timeout: 600_000,
+  // The release's own start is not under test, and a replica of it has been seen to stall there on a busy machine.
+  retry: { count: 1, condition: /^before the upgrade/ },
 }, async ({ skip }) => {
   skip(spawnSync("git", ["cat-file", "-e", RELEASE], { cwd: ROOT }).status !== 0, `git history lacks ${RELEASE}`);
   await using resources = new AsyncDisposableStack();
@@ -91,12 +93,17 @@ test(`rolling upgrade from ${RELEASE}: under load every commit is applied once, 
   const load = { acknowledged: 0 };
   const stop = resources.adopt(new AbortController(), (controller) => controller.abort());
   const clients = Promise.all(nodes.map((node) => runClient(node, load, stop.signal)));
-  const untilReplicated = async (): Promise<void> => {
+  // A failed test kills the nodes under its clients.
+  clients.catch(() => undefined);
+  const untilReplicated = async (stage: string): Promise<void> => {
     const target = load.acknowledged + COMMITS_PER_STAGE;
     await Promise.race([clients, vi.waitUntil(() => load.acknowledged >= target, WAIT)]);
     const index = Math.max(...(await Promise.all(nodes.map(statusOf))).map(({ appliedIndex }) => appliedIndex));
     for (const node of nodes) {
-      await vi.waitUntil(async () => (await statusOf(node)).appliedIndex >= index, WAIT);
+      await vi.waitFor(async () => {
+        const status = await statusOf(node);
+        expect(status.appliedIndex, `${stage}: ${JSON.stringify(status)}`).toBeGreaterThanOrEqual(index);
+      }, WAIT);
     }
   };
   const restart = async (id: string, program?: string): Promise<void> => {
@@ -105,9 +112,9 @@ test(`rolling upgrade from ${RELEASE}: under load every commit is applied once, 
     await node.exit();
     node.start({}, program);
     await node.untilServing();
-    await untilReplicated();
+    await untilReplicated(`after the restart of ${id}`);
   };
-  await untilReplicated();
+  await untilReplicated("before the upgrade");
 
   // An old leader with a new relay and new followers; the new relay has an old sibling.
   const leader = mustExist((await statusOf(nodeOf("us-east4-a"))).leader ?? undefined, "a leader");

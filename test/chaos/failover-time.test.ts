@@ -32,7 +32,9 @@ const WRITE_TIMEOUT_MS = 20_000;
 /** Acknowledgements before the next kill, so that it comes under load. */
 const WARM_UP_WRITES = 40;
 
-test("the leader's datacenter killed under load ten times in a row: RPO 0, and writes go on within 5 s each time", async () => {
+test("the leader's datacenter killed under load ten times in a row: RPO 0, and writes go on within 5 s each time", {
+  timeout: 300_000,
+}, async () => {
   await using started = await startCluster({ topology: TOPOLOGY, seed: 1, settings: {} });
   await using cluster = new LiveCluster(started.record);
   const addresses = addressesOf(started.record.datacenters);
