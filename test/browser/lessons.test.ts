@@ -145,8 +145,8 @@ test("lesson, a queue: every order arrives, through a move and a crash", async (
   await reader.goOn();
   const crash = await reader.answer("Never");
   expect(crash).toMatch(/order 3 arrived after/);
-  // Next door it takes 2 ms; now somebody has to be elected first.
-  expect(durationsIn(crash)[0]).toBeGreaterThan(50);
+  // Not how long it took: at this speed a busy page may send the order only after the election.
+  expect(crash).toMatch(/was told “sent” after/);
   await reader.goOn();
   await untilInOrder(reader.page);
 });

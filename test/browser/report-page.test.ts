@@ -44,7 +44,7 @@ afterAll(async () => {
 /** The number that a person reads, and the most by which rounding can have moved it. */
 function readNumber(text: string): { readonly value: number; readonly tolerance: number } {
   const digits = text.match(/-?[\d,]+(?:\.(\d+))?/);
-  const factor = / s$/.test(text) ? 1_000 : 1;
+  const factor = / (?:s|kB|kB\/s)$/.test(text) ? 1_000 : / MB(?:\/s)?$/.test(text) ? 1_000_000 : 1;
   const step = 10 ** -(digits?.[1]?.length ?? 0);
   return { value: Number(digits?.[0]?.replaceAll(",", "")) * factor, tolerance: (step / 2) * factor * 1.000_001 };
 }
