@@ -40,7 +40,7 @@ export async function findStore(
   const stats = statSync(path, { throwIfNoEntry: false });
   // A program that calls Deno.openKv has a file there, which points to the directory.
   const isPointer = stats?.isFile() === true && (stats.size > 0 || mayCreate);
-  const directory = isPointer ? (await import("@kvorum/embedded")).storeFolderOf(path) : path;
+  const directory = isPointer ? (await import("./embedded-exports.ts")).storeFolderOf(path) : path;
   if (hasStoreIdentity(directory) || (mayCreate && listForeignFiles(directory).length === 0)) {
     return directory;
   }
@@ -73,7 +73,7 @@ export async function withStoreOrCluster<T>(
 /** The store's state, as a node sends its own for a backup. */
 export async function* readStoreState(directory: string): AsyncGenerator<StateChunk> {
   const [{ STORE_IDENTITY }, { readState }] = await Promise.all([
-    import("@kvorum/embedded"),
+    import("./embedded-exports.ts"),
     import("@kvorum/node/state-reading"),
   ]);
   const { submitter, replica } = await openStore(directory);
@@ -84,8 +84,8 @@ export async function* readStoreState(directory: string): AsyncGenerator<StateCh
   }
 }
 
-async function openStore(directory: string): ReturnType<typeof import("@kvorum/embedded").openFolderReplica> {
-  const { openFolderReplica } = await import("@kvorum/embedded");
+async function openStore(directory: string): ReturnType<typeof import("./embedded-exports.ts").openFolderReplica> {
+  const { openFolderReplica } = await import("./embedded-exports.ts");
   return await openFolderReplica(directory).catch((cause: unknown) => {
     const { code, message, details } = KvorumError.from(cause);
     throw code === "data_locked"
