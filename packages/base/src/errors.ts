@@ -97,7 +97,8 @@ export const ERROR_CODES = {
     retryable: true,
     exitCode: 1,
     when: "a forced failover could not claim the next epoch: required datacenters did not respond, or promised it to another claimant",
-    remedy: "the message names the missing datacenters; pass --primary-down only if the old primary region is certainly down",
+    remedy:
+      "the message names the missing datacenters; pass --primary-down only if the old primary region is certainly down",
   },
   replica_diverged: {
     retryable: true,
