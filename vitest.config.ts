@@ -164,7 +164,7 @@ export default defineConfig({
           include: ["test/package/**/*.test.ts"],
           // Each file builds the package.
           fileParallelism: false,
-          testTimeout: processTestTimeoutMs,
+          testTimeout: longTestTimeoutMs,
         },
       },
       {
