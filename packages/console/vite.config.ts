@@ -1,10 +1,11 @@
-// The page as a static folder that works below any path: index.html is the playground, live.html the console of a running cluster.
+// Builds the page as a static directory that works under any path: index.html is the playground, live.html the live
+// console.
 import { join } from "node:path";
 import { defineConfig } from "vite";
 
 const STAND_INS = join(import.meta.dirname, "src", "playground", "node");
 
-/** A module of this repository only declares: one of which nothing is used may be left out, and with it the libraries that it uses. */
+/** This repository's modules have no side effects, so unused ones can be dropped together with their dependencies. */
 const treeshake = { moduleSideEffects: (id: string) => !/\/packages\/(?!console\/)[^/]+\/src\//u.test(id) };
 
 /** hdr-histogram-js looks for zlib with eval, and falls back without it. */
@@ -15,7 +16,7 @@ export default defineConfig({
   base: "./",
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
   resolve: {
-    // What a cluster needs of Node.
+    // Shims for the Node modules that a cluster needs.
     alias: [
       { find: "node:process", replacement: join(STAND_INS, "process.ts") },
       { find: "node:timers/promises", replacement: join(STAND_INS, "timers-promises.ts") },

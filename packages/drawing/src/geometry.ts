@@ -1,4 +1,4 @@
-// Places in a drawing, in its own units: x to the right, y downwards.
+// Coordinates in a drawing's own units: x to the right, y downwards.
 
 export interface Point {
   readonly x: number;

@@ -4,14 +4,14 @@ import { markup } from "./markup.ts";
 
 const EVIL = '<img src=x onerror="alert(1)">';
 
-test("markup: what is put into it is text, in elements and in attributes", () => {
+test("markup: interpolated values are escaped, in elements and in attributes", () => {
   expect(renderToString(markup`<p title=${EVIL} class="a ${EVIL}">${EVIL}</p>`)).not.toContain("<img");
   expect(renderToString(markup`<p title=${EVIL}/>`)).toBe(
     '<p title="&lt;img src=x onerror=&quot;alert(1)&quot;>"></p>',
   );
 });
 
-test("markup: markup in it is markup, lists are joined, null is nothing", () => {
+test("markup: nested markup is kept, lists are joined, and null renders nothing", () => {
   const items = ["a", "b"].map((text) => markup`<li>${text}</li>`);
   expect(renderToString(markup`<ul>${items}${null}</ul> ${0}`)).toBe("<ul><li>a</li><li>b</li></ul> 0");
 });

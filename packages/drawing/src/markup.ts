@@ -1,5 +1,5 @@
-// Markup as Preact nodes, from a tagged template, so that Node runs it as it stands. A page draws the nodes, a report is their text.
-// What is put into a template is text unless it is markup itself.
+// Markup as Preact nodes, from a tagged template, so that Node runs it without a build step. A page renders the nodes,
+// and a report serializes them. Interpolated values are escaped unless they are markup.
 import { html } from "htm/preact";
 import { Fragment, h, type VNode } from "preact";
 
@@ -9,8 +9,9 @@ export type Markup = VNode;
 type Value = Markup | string | number | boolean | null | readonly Markup[];
 
 /**
- * Template tag: markup`<td>${text}</td>`. Lists are joined, null is nothing; an attribute that is null or false is left out. Write
- * characters, not entities. White space around a line break is nothing, and every element is closed: `<br/>`, `<path d="…"/>`.
+ * Template tag: markup`<td>${text}</td>`. Lists are joined, null renders nothing, and null or false attributes are
+ * omitted. Write characters, not entities. White space around a line break is dropped, and every element must be
+ * closed: `<br/>`, `<path d="…"/>`.
  */
 export function markup(strings: TemplateStringsArray, ...values: readonly Value[]): Markup {
   return h(Fragment, null, html(strings, ...values));

@@ -1,4 +1,4 @@
-// How numbers are written for people: about three digits, with their unit.
+// Formats numbers for display: about three digits, with a unit.
 
 /** A duration with its unit: 0.42 ms, 3.1 ms, 121 ms, 12.3 s. */
 export function formatMs(durationMs: number): string {
@@ -30,7 +30,7 @@ export function formatCount(count: number, noun: string): string {
   return `${count.toLocaleString("en-US")} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-/** A moment since the start of a run: 9.13 s. */
+/** Time since the start of a run: 9.13 s. */
 export function formatMoment(atMs: number): string {
   return `${(atMs / 1_000).toFixed(2)} s`;
 }

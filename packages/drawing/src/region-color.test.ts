@@ -6,7 +6,7 @@ const REGIONS = [
   { region: "tokyo", datacenters: [] },
 ];
 
-test("regionClass: each region has a colour of its own, and a ninth begins anew", () => {
+test("regionClass: each region has its own colour, and the ninth wraps around", () => {
   expect([regionClass(REGIONS, "virginia"), regionClass(REGIONS, "tokyo")]).toEqual(["series-1", "series-2"]);
   const many = Array.from({ length: 9 }, (_, i) => ({ region: String(i), datacenters: [] }));
   expect(regionClass(many, "8")).toBe("series-1");

@@ -1,7 +1,7 @@
-// One colour per region, the same in everything that is drawn of a cluster; style.css has them for light, dark and print.
-// Datacenters have that of their region, and are told apart by how their line is drawn.
+// One colour per region, consistent across all drawings of a cluster; style.css defines them for light, dark and print.
+// Datacenters use their region's colour, and differ by line style.
 
-/** A region with its datacenters; where there are only clients it has none. */
+/** A region with its datacenters; a client-only region has none. */
 export interface ColoredRegion {
   readonly region: string;
   readonly datacenters: readonly string[];
@@ -9,16 +9,16 @@ export interface ColoredRegion {
 
 /** Colours that style.css defines; further regions start over. */
 const REGION_COLORS = 8;
-/** Ways to draw a line that style.css defines, the first of them solid. */
+/** Line styles that style.css defines; the first is solid. */
 const LINE_STYLES = 4;
 
-/** The class that gives a region its colour. @param regions all that there are, always in the same order */
+/** The class that gives a region its colour. @param regions all regions, always in the same order */
 export function regionClass(regions: readonly ColoredRegion[], region: string): string {
   const position = regions.findIndex((one) => one.region === region);
   return `series-${(Math.max(0, position) % REGION_COLORS) + 1}`;
 }
 
-/** The class of a datacenter's lines: its region's colour, in a manner of its own. */
+/** The class of a datacenter's lines: its region's colour, with its own line style. */
 export function datacenterClass(regions: readonly ColoredRegion[], datacenter: string): string {
   const home = regions.find(({ datacenters }) => datacenters.includes(datacenter));
   const position = home?.datacenters.indexOf(datacenter) ?? 0;

@@ -1,8 +1,8 @@
-// What may be wider than the page scrolls by itself. The keyboard reaches it, and a screen reader hears what it is.
+// A scroll container for content wider than the page. It is focusable, and labelled for screen readers.
 import { type Markup, markup } from "./markup.ts";
 
 export interface ScrollAreaOptions {
-  /** Of its own on the page: readers choose among the areas by it. */
+  /** Must be unique on the page: screen reader users select areas by it. */
   readonly name: string;
   readonly children: Markup;
 }

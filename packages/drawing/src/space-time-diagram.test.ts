@@ -30,7 +30,7 @@ test("SpaceTimeDiagram: a column per place, a dot per step, a line per arrow", (
   expect(DIAGRAM.match(/class="arrow"/g)).toHaveLength(6);
 });
 
-test("SpaceTimeDiagram: who does not see it hears every step, in the order of time", () => {
+test("SpaceTimeDiagram: a screen reader gets every step, in time order", () => {
   const heard = [...DIAGRAM.matchAll(/<li>([^<]*)/g)].map((match) => match[1] ?? "");
   expect(heard).toHaveLength(7);
   expect([heard.at(0), heard.at(-1)]).toEqual(["client in us-east4: sent +0 ms", "asia-southeast1-a: applied +114 ms"]);

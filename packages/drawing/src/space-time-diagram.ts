@@ -1,6 +1,5 @@
-// A space-time diagram: a column per place, time downwards, an arrow for what one step caused. Not to scale: a hop inside a
-// datacenter and one over an ocean differ a thousandfold, so each moment has a row of its own, a longer wait a longer way down,
-// and the moment stands beside it.
+// A space-time diagram: a column per place, time downwards, and arrows for causality. It is not to scale, since local
+// and WAN hops differ a thousandfold: each instant has its own labelled row, and a longer wait has a larger gap.
 import { type Point, roundTo100 } from "./geometry.ts";
 import { type Markup, markup } from "./markup.ts";
 import { formatMs } from "./number-format.ts";
@@ -28,10 +27,10 @@ const DOT = 4;
 const HEAD = 8;
 
 export interface SpaceTimeDiagramOptions {
-  /** Of its own on the page. */
+  /** Must be unique on the page. */
   readonly name: string;
   readonly spaceTime: SpaceTime;
-  /** Where `spaceTime` stands in report.json; null: it is in none. */
+  /** The path of `spaceTime` in report.json; null if it is not there. */
   readonly path: string | null;
 }
 
@@ -58,12 +57,12 @@ ${points.flatMap((point, i) => stepMark(steps[i], point, { path: path === null ?
     .map((step) => markup`<li>${step.place}: ${labelOf(step, fromMs)}</li>`)}</ol>`;
 }
 
-/** As many words to a line as it holds. */
+/** Wraps a name at word boundaries. */
 function placeLines(place: string): readonly string[] {
   return place.match(PLACE_LINE) ?? [];
 }
 
-/** Where the line of each place stands, and at the end how wide they are together. */
+/** The x coordinate of each lifeline, followed by the total width. */
 function columnEdges({ places, steps }: SpaceTime, fromMs: number): readonly number[] {
   const edges = [LEFT];
   for (const place of places) {
@@ -82,7 +81,7 @@ function labelOf({ what, atMs }: SpaceTimeStep, fromMs: number): string {
   return `${what} +${formatMs(atMs - fromMs)}`;
 }
 
-/** Height of every step, in their order: one moment is one row, and what happens at one place at one moment takes rows in turn. */
+/** The y coordinate of each step. Simultaneous steps share a row, unless they are at the same place. */
 function stepHeights(steps: readonly SpaceTimeStep[], head: number): readonly number[] {
   const heights = new Map<SpaceTimeStep, number>();
   const placesOfRow = new Set<string>();
@@ -100,7 +99,7 @@ function stepHeights(steps: readonly SpaceTimeStep[], head: number): readonly nu
   return steps.map((step) => heights.get(step) ?? head);
 }
 
-/** The last line of a name stands right above where the line of its place begins. */
+/** The last line of a name is directly above the start of its lifeline. */
 function lifeLine(
   lines: readonly string[],
   { x, head, foot }: { readonly x: number; readonly head: number; readonly foot: number },
@@ -110,7 +109,7 @@ function lifeLine(
 <line class="life" x1="${x}" x2="${x}" y1="${head}" y2="${foot}"/>`;
 }
 
-/** Its tip stands right before the dot that it leads to. */
+/** The tip ends just before the target dot. */
 function arrow(from: Point | undefined, to: Point | undefined): readonly Markup[] {
   if (from === undefined || to === undefined) {
     return [];

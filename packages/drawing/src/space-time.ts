@@ -1,4 +1,4 @@
-// One write, or one read that missed something, with everybody whom it concerns: a column per place, time downwards.
+// The trace of one write or stale read across all participants: a column per place, time downwards.
 
 export type SpaceTimeWhat =
   | "sent"
@@ -20,11 +20,11 @@ export interface SpaceTimeStep {
 
 export interface SpaceTime {
   readonly title: string;
-  /** What to see in it. */
+  /** The caption. */
   readonly sentence: string;
   /** In the order in which they are drawn: client, leader, other voters, learners by region. */
   readonly places: readonly string[];
   readonly steps: readonly SpaceTimeStep[];
-  /** Which step leads to which, as positions in `steps`: arrows. */
+  /** Causal arrows, as pairs of indexes into `steps`. */
   readonly arrows: readonly (readonly [number, number])[];
 }

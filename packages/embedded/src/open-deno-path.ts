@@ -1,7 +1,7 @@
-// Opens what a program passes to Deno.openKv.
+// Opens the path that a program passes to Deno.openKv.
 //
-// To Deno a path is one file, and programs create it with makeTempFile() or remove it to start over. A store is a folder. So the file
-// holds the id of a folder beside it, and a new file gets a new folder.
+// In Deno a path is one file, which programs create with makeTempFile() or remove to start over. A kvorum store is a
+// directory. So the file holds the id of a sibling directory, and a new file gets a new directory.
 import { randomBytes } from "node:crypto";
 import { mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

@@ -14,7 +14,7 @@ import { openKv } from "./open-kv.ts";
 
 const PROGRAM = fileURLToPath(new URL("testing/program.ts", import.meta.url));
 const KILL_AFTER_COMMITS = 200;
-/** For tests that start a process, on a machine that does other things, in ms. */
+/** Timeout in ms for tests that start a process on a busy machine. */
 const PROCESS_TIMEOUT_MS = 60_000;
 
 async function temporaryFolder(): Promise<string> {
@@ -23,7 +23,7 @@ async function temporaryFolder(): Promise<string> {
   return folder;
 }
 
-/** Of a server that is no cluster, and hangs up. */
+/** The address of a server that is not a cluster and closes each connection. */
 async function refusingAddress(): Promise<string> {
   const server = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
@@ -37,7 +37,7 @@ function startProgram(path: string, mode: string): ChildProcess {
   return child;
 }
 
-/** The numbers that a program says, until it ends or `isEnough`. */
+/** The numbers that a program prints, until it exits or `isEnough`. */
 async function acknowledgedBy(child: ChildProcess, isEnough: (count: number) => boolean): Promise<readonly number[]> {
   const numbers: number[] = [];
   for await (const line of createInterface({ input: child.stdout ?? process.stdin })) {
@@ -56,7 +56,7 @@ async function expectWritten(path: string, numbers: readonly number[]): Promise<
   }
 }
 
-test("openKv: what was written is there after close and open, at once", async () => {
+test("openKv: writes are visible immediately after close and reopen", async () => {
   const path = await temporaryFolder();
   const kv = await openKv(path);
   const { versionstamp } = await kv.set(["a"], { text: "one", list: [1n, 2n] });
@@ -75,7 +75,7 @@ test("openKv: a process that is killed loses nothing that was acknowledged", {
   await expectWritten(path, numbers);
 });
 
-test("openKv: a program that never calls close ends by itself, and loses nothing", {
+test("openKv: a program that never calls close exits, and loses nothing", {
   timeout: PROCESS_TIMEOUT_MS,
 }, async () => {
   const path = await temporaryFolder();
@@ -87,13 +87,13 @@ test("openKv: a program that never calls close ends by itself, and loses nothing
   await expectWritten(path, numbers);
 });
 
-test("openKv: a worker that is ended right after a write does end", { timeout: PROCESS_TIMEOUT_MS }, async () => {
+test("openKv: a worker that is terminated right after a write exits", { timeout: PROCESS_TIMEOUT_MS }, async () => {
   const worker = new Worker(PROGRAM, { argv: [await temporaryFolder(), "one"], stdout: true, execArgv: [] });
   await once(worker.stdout, "data");
   expect(await worker.terminate()).toBe(1);
 });
 
-test("openKv: two modules of a process may open one folder, and share it until both have closed it", async () => {
+test("openKv: two modules of a process share one directory until both have closed it", async () => {
   const path = await temporaryFolder();
   const [one, two] = await Promise.all([openKv(path), openKv(path)]);
   const received = Promise.withResolvers<unknown>();
@@ -111,7 +111,7 @@ test("openKv: two modules of a process may open one folder, and share it until b
   expect((await again.get(["a"])).value).toBe(1);
 });
 
-test("openKv: a folder in use by another process is refused with who uses it", {
+test("openKv: a directory in use by another process is rejected, naming that process", {
   timeout: PROCESS_TIMEOUT_MS,
 }, async () => {
   const other = await temporaryFolder();
@@ -123,18 +123,18 @@ test("openKv: a folder in use by another process is refused with who uses it", {
   });
 });
 
-test("openKv: a folder that belongs to a cluster, or is a file, is not opened", async () => {
+test("openKv: a cluster's data directory, or a file, is not opened", async () => {
   await expect(openKv(PROGRAM)).rejects.toMatchObject({ code: "disk_failed" });
 });
 
-test("openKv: stores in memory know nothing of each other", async () => {
+test("openKv: in-memory stores are isolated from each other", async () => {
   using one = await openKv(":memory:");
   using other = await openKv(":memory:");
   await one.set(["a"], 1);
   expect([(await one.get(["a"])).value, (await other.get(["a"])).value]).toEqual([1, null]);
 });
 
-test("openKv: closed is closed, for what comes and for what is under way", async () => {
+test("openKv: close fails both in-flight and later operations", async () => {
   const kv = await openKv(":memory:");
   await kv.set(["a"], 1);
   const read = kv.get(["a"]);
@@ -178,7 +178,7 @@ test("openKv: lists a range in order, a batch at a time, backwards, and from a c
   expect(await numbersOf(kv.list({ prefix: ["n"] }, { reverse: true, limit: 2 }))).toEqual([6, 5]);
 });
 
-test("openKv: what a program does to a value or key that it was given changes nothing that is stored", async () => {
+test("openKv: mutating a returned value or key does not change stored data", async () => {
   for (const target of [":memory:", await temporaryFolder()]) {
     using kv = await openKv(target);
     const key = Uint8Array.of(1, 2);
@@ -194,7 +194,7 @@ test("openKv: what a program does to a value or key that it was given changes no
   }
 });
 
-test("openKv: a watch shows what is there, then what changes", async () => {
+test("openKv: a watch emits the current state, then changes", async () => {
   using kv = await openKv(":memory:");
   const reader = kv.watch([["a"]]).getReader();
   expect((await reader.read()).value?.map(({ value }) => value)).toEqual([null]);
@@ -212,7 +212,7 @@ test("openKv: a listener gets what is enqueued", async () => {
   await listening;
 });
 
-test("openKv: a handler that computes for a minute costs no other handler its message", async () => {
+test("openKv: a handler that blocks for a minute does not cost other handlers their messages", async () => {
   const realNowMs = Date.now;
   let computedMs = 0;
   const clock = vi.spyOn(Date, "now").mockImplementation(() => realNowMs() + computedMs);
@@ -233,14 +233,14 @@ test("openKv: a handler that computes for a minute costs no other handler its me
   await kv.enqueue("waits");
   await kv.enqueue("computes");
   await vi.waitUntil(() => handled.length === 2, { interval: 1 });
-  await kv.enqueue("after"); // behind whatever has come back to the queue
+  await kv.enqueue("after"); // after any message that was requeued
   await after.promise;
   expect(handled).toEqual(["waits", "computes", "after"]);
   kv.close();
   await listening;
 });
 
-test("openKv: databases are apart, are listed, and can be dropped", async () => {
+test("openKv: databases are isolated, listed, and can be dropped", async () => {
   const path = await temporaryFolder();
   using kv = await openKv(path, { database: "orders" });
   await kv.set(["a"], 1);
@@ -249,7 +249,7 @@ test("openKv: databases are apart, are listed, and can be dropped", async () => 
   expect((await kv.get(["a"])).value).toBeNull();
 });
 
-test("openKv: a program that awaits one read after the other leaves timers their turn", async () => {
+test("openKv: a loop of awaited reads does not starve timers", async () => {
   using kv = await openKv(":memory:");
   let hasRung = false;
   setTimeout(() => {
@@ -260,7 +260,7 @@ test("openKv: a program that awaits one read after the other leaves timers their
   }
 });
 
-test("openKv: an address is a cluster's, and never becomes a folder", async () => {
+test("openKv: an address means a cluster, never a directory", async () => {
   const address = await refusingAddress();
   for (const target of [address, `kvorum://${address}`]) {
     await expect(openKv(target, { timeoutMs: 100 })).rejects.toMatchObject({ code: "unreachable" });
@@ -268,7 +268,7 @@ test("openKv: an address is a cluster's, and never becomes a folder", async () =
   expect(existsSync(address)).toBe(false);
 });
 
-test("openKv: a folder is the same store under each of its names", async () => {
+test("openKv: all paths to a directory open the same store", async () => {
   const folder = await temporaryFolder();
   const [path, link] = [join(folder, "store"), join(folder, "link")];
   await symlink(folder, link);
@@ -281,7 +281,7 @@ test("openKv: a folder is the same store under each of its names", async () => {
   }
 });
 
-test("openKv: another copy of the library in this process is refused the folder, and harms nothing", async () => {
+test("openKv: another copy of the library in this process cannot open or damage the directory", async () => {
   const path = await temporaryFolder();
   const copy = "./store/local-store.ts?copy";
   const { openFolderStore }: typeof import("./store/local-store.ts") = await import(copy);
@@ -295,7 +295,7 @@ test("openKv: another copy of the library in this process is refused the folder,
   kv.close();
 });
 
-test("openKv: options that make no sense open nothing, and are the same for every target", async () => {
+test("openKv: invalid options are rejected before opening, for every target", async () => {
   const path = join(await temporaryFolder(), "store");
   const mistakes = [
     { consistency: "sometimes" as "strong" },

@@ -3,21 +3,22 @@ import { type Kv, type KvTarget, type OpenKvOptions, openKvWith } from "@kvorum/
 import { openFolderStore, openMemoryStore } from "./store/local-store.ts";
 
 /**
- * Opens a store: the whole Kv API, on LMDB in this process or on a cluster.
+ * Opens a store with the full Kv API, either on LMDB in this process or on a cluster.
  *
- * In a folder a commit is acknowledged when it is on disk: what a killed process or a power cut leaves is every acknowledged commit.
- * It has one process at a time, whose modules may open it as often as they like. The process can exit when no operation is in flight,
- * closed or not.
+ * In a directory, a commit is acknowledged once it is on disk, so it survives a crash or power loss. Only one process
+ * can use the directory at a time, but it may open it many times. The process can exit when no operation is in flight,
+ * even without close().
  *
- * A cluster is found from the address of any of its datacenters, and the client talks to the nearest.
+ * A cluster is discovered from the address of any of its datacenters, and the client uses the nearest.
  *
- * @param target a path, made when it is missing; ":memory:" for a store of this call's own; a cluster, as "host:port",
- * "kvorum://host:port", several of them, or the KV Connect URL that `kvorum up` prints. Default: what KVORUM_KV_PATH says, else
- * ".kvorum/kv" below the working directory
- * @throws TypeError — a target or option that makes no sense (Deno's texts, where it has some)
- * @throws KvorumError data_locked — another process has the folder open
- * @throws KvorumError data_mismatch, data_corrupt, disk_full, disk_failed — the folder
- * @throws KvorumError unreachable — no datacenter of the cluster answers in time; invalid_argument — it refuses the region or the token
+ * @param target a directory, created if missing; ":memory:" for a private in-memory store; or a cluster, as
+ * "host:port", "kvorum://host:port", several of them, or the KV Connect URL that `kvorum up` prints. Default:
+ * KVORUM_KV_PATH, else ".kvorum/kv" in the working directory
+ * @throws TypeError — invalid target or option (with Deno's message where there is one)
+ * @throws KvorumError data_locked — another process has the directory open
+ * @throws KvorumError data_mismatch, data_corrupt, disk_full, disk_failed — the directory cannot be used
+ * @throws KvorumError unreachable — no datacenter responds in time; invalid_argument — the cluster rejects the region
+ * or token
  * @example
  * await using kv = await openKv("./data");
  * await kv.set(["user", 1], { name: "Ada" });

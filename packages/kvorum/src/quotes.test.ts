@@ -1,4 +1,4 @@
-// What the documentation quotes of tests is what runs.
+// Checks that tests quoted in the documentation match their source.
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";

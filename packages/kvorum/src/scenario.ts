@@ -1,4 +1,4 @@
-// kvorum/scenario: what a scenario in TypeScript is made of.
+// kvorum/scenario: the API for writing scenarios in TypeScript.
 export {
   type CertificateSummary,
   defineScenario,

@@ -1,4 +1,4 @@
-// kvorum/testcontainers: a datacenter, or a whole cluster, in containers for the length of a test.
+// kvorum/testcontainers: runs a datacenter or a whole cluster in containers for the duration of a test.
 export {
   type ClusterStatus,
   type ContainerState,

@@ -16,7 +16,7 @@ test("shop: Singapore reads the write once it has arrived", async () => {
   expect((await singapore.get(["price"], { consistency: "eventual" })).value).toBe(12);
 });
 
-test("shop: a user who travels sees what they wrote, in a session", async () => {
+test("shop: with a session, a user who changes region reads their own writes", async () => {
   await using cluster = await createCluster("deploy");
   const home = cluster.client("us-east4").session();
   await home.set(["cart", 7], ["book"]);
@@ -24,7 +24,7 @@ test("shop: a user who travels sees what they wrote, in a session", async () => 
   expect((await abroad.get(["cart", 7])).value).toEqual(["book"]);
 });
 
-test("shop: shipping to a region may take as long as the test wants", async () => {
+test("shop: the test controls the replication delay to a region", async () => {
   await using cluster = await createCluster("deploy");
   const singapore = cluster.client("asia-southeast1", { consistency: "eventual" });
   cluster.pauseShipping("asia-southeast1");

@@ -1,4 +1,4 @@
-// What bounds the memory of a profile, however long the application runs.
+// Limits that bound a profile's memory, however long the application runs.
 
 /** Requests that are kept with their calls. Older ones remain in the totals of their route. */
 export const RECENT_REQUESTS_MAX = 500;

@@ -1,4 +1,4 @@
-// kv.atomic(): every kind of mutation, with Deno's rules and texts.
+// kv.atomic(): every mutation type, with Deno's rules and error messages.
 import { expect, test } from "vitest";
 import { KvU64 } from "./index.ts";
 import { openMemoryKv } from "./testing/open-memory-kv.ts";
@@ -22,7 +22,7 @@ test("sum: a KvU64 wraps around at 2^64", async () => {
   expect((await kv.get(["n"])).value).toEqual(new KvU64(1n));
 });
 
-test("sum: a number or bigint adds to one of its kind, up to a bound", async () => {
+test("sum: a number or bigint is added to a value of the same type, up to a bound", async () => {
   const { kv } = openMemoryKv();
   const add = (value: number, max: number, clamp: boolean) =>
     kv
@@ -44,7 +44,7 @@ test("sum: a number or bigint adds to one of its kind, up to a bound", async () 
   expect((await kv.get(["b"])).value).toBe(-2n);
 });
 
-test("sum: on a value that is no number nothing of the commit happens", async () => {
+test("sum: a non-numeric value fails the whole commit", async () => {
   const { kv } = openMemoryKv();
   await kv.set(["text"], "x");
   await expect(kv.atomic().set(["a"], 1).sum(["text"], 1n).commit()).rejects.toThrow(
@@ -59,14 +59,14 @@ test("mutations: apply in order, a later one sees an earlier one", async () => {
   expect((await kv.getMany([["n"], ["m"]])).map(({ value }) => value)).toEqual([new KvU64(2n), "last"]);
 });
 
-test("sum, min, max: an operand that is no u64 is refused at once, in the texts of KvU64", () => {
+test("sum, min, max: an operand that is not a u64 is rejected immediately, with KvU64's messages", () => {
   const operation = openMemoryKv().kv.atomic();
   expect(() => operation.sum(["n"], JSON.parse("1"))).toThrow(new TypeError("Value must be a bigint: received number"));
   expect(() => operation.min(["n"], -1n)).toThrow(new RangeError("Value must be a positive bigint: received -1"));
   expect(() => operation.max(["n"], 2n ** 64n)).toThrow(new RangeError("Value must fit in a 64-bit unsigned integer"));
 });
 
-test("mutate: what is malformed is refused in Deno's words", () => {
+test("mutate: malformed mutations are rejected with Deno's messages", () => {
   for (const type of ["set", "sum", "min", "max"]) {
     expect(mutationFrom(`{"type":"${type}","key":["a"]}`)).toThrow(
       new TypeError(`Invalid mutation '${type}' without value`),
@@ -88,7 +88,7 @@ test("mutate: min of a V8 number is refused by the commit", async () => {
   );
 });
 
-test("commitVersionstamp: becomes the last part of a key that is set, and is refused anywhere else", async () => {
+test("commitVersionstamp: becomes the last part of a key in set, and is rejected anywhere else", async () => {
   const { kv } = openMemoryKv();
   const versionstamp = kv.commitVersionstamp();
   const first = await kv.set(["log", versionstamp], "first");
@@ -113,7 +113,7 @@ test("commitVersionstamp: becomes the last part of a key that is set, and is ref
   await expect(kv.set([versionstamp], 1)).rejects.toThrow(new TypeError("key cannot be empty"));
 });
 
-test("commit: nothing but an empty write still has a versionstamp, and an operation may be committed again", async () => {
+test("commit: an empty write has a versionstamp, and an operation can be committed again", async () => {
   const { kv } = openMemoryKv();
   expect(await kv.atomic().commit()).toMatchObject({ ok: true, versionstamp: "00000000000000020000" });
   const twice = kv.atomic().sum(["n"], 1n);

@@ -1,4 +1,4 @@
-// kv.atomic(): checks, mutations and messages gathered step by step, then committed all or nothing.
+// kv.atomic(): a builder of checks, mutations and messages that are committed atomically.
 
 import { KvU64 } from "@kvorum/keyspace";
 import type { AtomicWrite, Enqueue, Mutation } from "@kvorum/kv";
@@ -29,8 +29,8 @@ export type GatheredWrite = Required<Pick<AtomicWrite, "checks" | "mutations" | 
 export type CommitWrite = (write: GatheredWrite, options?: KvWriteOptions) => Promise<KvCommitResult | KvCommitError>;
 
 /**
- * Values are serialised when they are given, so changing an object afterwards changes nothing here. What is wrong with a key or
- * check is said by commit(), as in Deno. Mutations apply in order: a later one sees what an earlier one did.
+ * Values are serialized when they are added, so later changes to an object have no effect. As in Deno, invalid keys and
+ * checks are reported by commit(). Mutations apply in order: each sees the result of the earlier ones.
  */
 export class AtomicOperation {
   readonly #commit: CommitWrite;
@@ -41,27 +41,27 @@ export class AtomicOperation {
   readonly #blobs: PendingBlob[] = [];
   readonly #serializer = createSerializer((pending) => this.#blobs.push(pending));
 
-  /** @param nowMs from which moments of expiry and delivery are counted, in whole ms since 1970 */
+  /** @param nowMs the base time for expiry and delivery, in integer ms since 1970 */
   constructor(commit: CommitWrite, nowMs: () => number = Date.now) {
     this.#commit = commit;
     this.#nowMs = nowMs;
   }
 
-  /** The commit happens only if every one of them holds. */
+  /** Adds checks. The commit succeeds only if all of them pass. */
   check(...checks: readonly AtomicCheck[]): this {
     this.#checks.push(...checks.map(({ key, versionstamp }) => ({ key, versionstamp })));
     return this;
   }
 
-  /** @throws TypeError — a mutation of unknown type, one without a value that needs one, a delete with one */
+  /** @throws TypeError — unknown mutation type, missing value, or a delete with a value */
   mutate(...mutations: readonly KvMutation[]): this {
     this.#mutations.push(...mutations.map((mutation) => gatherMutation(mutation, this.#serializer)));
     return this;
   }
 
   /**
-   * @throws TypeError — an expireIn that is no duration
-   * @throws DataCloneError — a value that cannot be cloned
+   * @throws TypeError — invalid expireIn
+   * @throws DataCloneError — the value cannot be cloned
    */
   set(key: KvKey, value: unknown, options?: { readonly expireIn?: number | undefined }): this {
     this.#mutations.push(gatherSet(key, value, options?.expireIn, this.#serializer));
@@ -74,7 +74,7 @@ export class AtomicOperation {
   }
 
   /**
-   * Adds to the KvU64 under `key`, wrapping around at 2^64; an absent one is 0.
+   * Adds `n` to the KvU64 at `key`, wrapping around at 2^64. A missing key counts as 0.
    * @throws TypeError — not a bigint. @throws RangeError — not in 0..2^64-1
    */
   sum(key: KvKey, n: bigint): this {
@@ -82,21 +82,22 @@ export class AtomicOperation {
     return this;
   }
 
-  /** The KvU64 under `key` becomes the smaller of it and `n`; an absent one becomes `n`. @throws as sum */
+  /** Sets the KvU64 at `key` to the minimum of its value and `n`, or to `n` if it is missing. @throws as sum */
   min(key: KvKey, n: bigint): this {
     this.#mutations.push(gatherOperand("min", key, new KvU64(n)));
     return this;
   }
 
-  /** The KvU64 under `key` becomes the larger of it and `n`; an absent one becomes `n`. @throws as sum */
+  /** Sets the KvU64 at `key` to the maximum of its value and `n`, or to `n` if it is missing. @throws as sum */
   max(key: KvKey, n: bigint): this {
     this.#mutations.push(gatherOperand("max", key, new KvU64(n)));
     return this;
   }
 
   /**
-   * Adds a message to the queue, if and when the rest is committed.
-   * @throws TypeError — a delay or backoffSchedule that is none. @throws DataCloneError — a message that cannot be cloned
+   * Enqueues a message as part of the commit.
+   * @throws TypeError — invalid delay or backoffSchedule
+   * @throws DataCloneError — the message cannot be cloned
    */
   enqueue(message: unknown, options?: KvEnqueueOptions): this {
     this.#enqueues.push(gatherEnqueue(message, options ?? {}, this.#serializer));
@@ -104,10 +105,10 @@ export class AtomicOperation {
   }
 
   /**
-   * Applies everything gathered, exactly once, at one versionstamp; or nothing, when a check does not hold.
-   * @throws TypeError — a key or check that is none, more than Deno's limits allow, a sum, min or max of what is no number there
-   * @throws KvorumError deadline_exceeded, unreachable, resource_exhausted — certainly not applied
-   * @throws KvorumError outcome_unknown — sent, and no answer came before the deadline
+   * Applies the operation exactly once, at one versionstamp. If a check fails, nothing is applied.
+   * @throws TypeError — invalid key or check, Deno's limits exceeded, or a sum, min or max on a non-numeric value
+   * @throws KvorumError deadline_exceeded, unreachable, resource_exhausted — definitely not applied
+   * @throws KvorumError outcome_unknown — sent, but no response arrived before the deadline
    */
   async commit(options?: KvWriteOptions): Promise<KvCommitResult | KvCommitError> {
     const nowMs = this.#nowMs();

@@ -1,5 +1,5 @@
-// Cursors of lists, as Deno writes them: base64url with padding of the last key's bytes, without the part that all keys
-// of the selector share. A cursor is only good for the selector (and direction) that it came from.
+// List cursors in Deno's format: the last key's bytes without the selector's common prefix, in padded base64url. A
+// cursor is valid only for the selector and direction that produced it.
 import { compareBytes, concatBytes, successorOf } from "@kvorum/base";
 import type { ListRange } from "./list-selector.ts";
 
@@ -12,8 +12,8 @@ export function encodeCursor(range: ListRange, key: Uint8Array): string {
 }
 
 /**
- * What is left of `range` after the key that `cursor` names; empty (start ≥ end) when nothing is.
- * @throws TypeError — "invalid cursor" when it cannot be read, "cursor out of bounds" as rangeAfterKey
+ * The rest of `range` after the cursor's key; empty (start ≥ end) if nothing remains.
+ * @throws TypeError — "invalid cursor" if it cannot be decoded, "cursor out of bounds" as in rangeAfterKey
  */
 export function rangeAfterCursor(range: ListRange, cursor: string, reverse: boolean): ListRange {
   if (typeof cursor !== "string" || cursor.length % 4 !== 0 || !BASE64URL_PATTERN.test(cursor)) {
@@ -24,8 +24,8 @@ export function rangeAfterCursor(range: ListRange, cursor: string, reverse: bool
 }
 
 /**
- * What is left of `range` after `key`.
- * @throws TypeError — "cursor out of bounds" when it would be more than `range`; past its far end nothing is left, as in Deno
+ * The rest of `range` after `key`. As in Deno, it is empty if `key` is past the far end.
+ * @throws TypeError — "cursor out of bounds" if the result would exceed `range`
  */
 export function rangeAfterKey(range: ListRange, key: Uint8Array, reverse: boolean): ListRange {
   const next = reverse ? key : successorOf(key);

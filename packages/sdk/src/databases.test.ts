@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { openMemoryKv } from "./testing/open-memory-kv.ts";
 
-test("database: each has keys of its own, made by its first write", async () => {
+test("database: each has its own keys, and is created by its first write", async () => {
   const { kv, submitter } = openMemoryKv();
   const tenant = openMemoryKv({ submitter, database: "tenant-1" }).kv;
   expect(await tenant.listDatabases()).not.toContainEqual(expect.objectContaining({ name: "tenant-1" }));
@@ -17,7 +17,7 @@ test("database: each has keys of its own, made by its first write", async () => 
   ]);
 });
 
-test("dropDatabase: removes all of one and nothing of others; a later write makes it anew", async () => {
+test("dropDatabase: removes only that database; a later write recreates it", async () => {
   const { kv, submitter } = openMemoryKv();
   const tenant = openMemoryKv({ submitter, database: "tenant" }).kv;
   await kv.set(["a"], 1);
@@ -29,7 +29,7 @@ test("dropDatabase: removes all of one and nothing of others; a later write make
   expect((await Array.fromAsync(tenant.list({ prefix: [] }))).map(({ value }) => value)).toEqual([3]);
 });
 
-test("database: a name that is none is refused at once", async () => {
+test("database: an invalid name is rejected immediately", async () => {
   expect(() => openMemoryKv({ database: "a/b" })).toThrow(TypeError);
   expect(() => openMemoryKv({ database: "x".repeat(65) })).toThrow(TypeError);
   await expect(openMemoryKv().kv.dropDatabase("a b")).rejects.toThrow(TypeError);

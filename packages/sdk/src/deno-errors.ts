@@ -4,7 +4,7 @@ import type { Outcome } from "@kvorum/kv";
 
 const BadResourceBase: new (message: string) => Error = Reflect.get(globalThis, "Deno")?.errors?.BadResource ?? Error;
 
-/** Thrown by every use of a Kv after its close(). Under Deno it is a Deno.errors.BadResource. */
+/** Thrown when a Kv is used after close(). Under Deno it is a Deno.errors.BadResource. */
 export class BadResource extends BadResourceBase {
   override readonly name = "BadResource";
 
@@ -18,7 +18,7 @@ export class DataCloneError extends TypeError {
   override readonly name = "DataCloneError";
 }
 
-/** Runs `compute`; an argument that it refuses becomes a TypeError with the same message, as in Deno. */
+/** Runs `compute`, and rethrows an invalid-argument error as a TypeError with the same message, as in Deno. */
 export function checkingArguments<T>(compute: () => T): T {
   try {
     return compute();
@@ -42,7 +42,7 @@ function denoErrorFrom(error: unknown): unknown {
   }
 }
 
-/** What to throw for an outcome that does not answer the operation: its failure, under the name that Deno gives it. */
+/** Converts a failed outcome to the error that Deno would throw. */
 export function errorFromOutcome(outcome: Outcome): unknown {
   assert(outcome.kind === "failed", `an operation is answered in kind or fails, found ${outcome.kind}`);
   return denoErrorFrom(new KvorumError(outcome.code, outcome.message));

@@ -1,20 +1,20 @@
-// Keys as they come from the caller, in their encoded form. What Deno refuses is refused with its texts; keys that are written or
-// checked may not be empty, and only a key that is set may end in what commitVersionstamp() gives.
+// Validates and encodes the caller's keys, with Deno's error messages. Written and checked keys must not be empty, and
+// only a key passed to set may end in commitVersionstamp().
 import { encodeKey, type KeyPart } from "@kvorum/keyspace";
 import { checkingArguments } from "./deno-errors.ts";
 import type { KvKey } from "./kv-types.ts";
 
-/** Stands for the versionstamp of the commit, as the last part of a key that is set. */
+/** Placeholder for the commit's versionstamp, as the last part of a key passed to set. */
 export const COMMIT_VERSIONSTAMP: unique symbol = Symbol("KvCommitVersionstamp");
 
 export interface SetKey {
-  /** Without the part that stands for the versionstamp. */
+  /** Without the versionstamp placeholder. */
   readonly key: Uint8Array;
-  /** The versionstamp of the commit follows as one more part. */
+  /** Whether the commit's versionstamp is appended as the last part. */
   readonly versionstamped: boolean;
 }
 
-/** @throws TypeError — not an array, or with a part that no key may have */
+/** @throws TypeError — not an array, or an invalid key part */
 export function encodeReadKey(key: KvKey): Uint8Array {
   if (!Array.isArray(key)) {
     throw new TypeError(`a key must be an array: received ${key === null ? "null" : typeof key}`);
@@ -22,7 +22,7 @@ export function encodeReadKey(key: KvKey): Uint8Array {
   return checkingArguments(() => encodeKey([...key].map(parseKeyPart)));
 }
 
-/** @throws TypeError — as encodeReadKey, or an empty one */
+/** @throws TypeError — as encodeReadKey, or the key is empty */
 export function encodeWriteKey(key: KvKey): Uint8Array {
   const encoded = encodeReadKey(key);
   if (encoded.length === 0) {
@@ -31,7 +31,7 @@ export function encodeWriteKey(key: KvKey): Uint8Array {
   return encoded;
 }
 
-/** @throws TypeError — as encodeWriteKey; nothing but the versionstamp is an empty key too */
+/** @throws TypeError — as encodeWriteKey; a key with only the versionstamp counts as empty */
 export function encodeSetKey(key: KvKey): SetKey {
   const versionstamped = Array.isArray(key) && key.at(-1) === COMMIT_VERSIONSTAMP;
   return { key: encodeWriteKey(versionstamped ? key.slice(0, -1) : key), versionstamped };

@@ -1,4 +1,4 @@
-// From stored records to the entries that the Kv API returns.
+// Converts stored records to the entries that the Kv API returns.
 
 import { decodeKey, decodeValue, versionstampToHex } from "@kvorum/keyspace";
 import type { Provenance, KvEntry as StoredEntry } from "@kvorum/kv";
@@ -6,7 +6,7 @@ import type { KvEntry, KvEntryMaybe, KvKey, KvProvenance } from "./kv-types.ts";
 import { UndecodableValue } from "./values/undecodable-value.ts";
 import { v8Serializer } from "./values/v8-serializer.ts";
 
-/** An entry of a list. The caller names T: what was stored under a key is not checked against it, as in Deno. */
+/** A list entry. As in Deno, the stored value is not checked against T. */
 export function entryFromStored<T>(stored: StoredEntry, provenance: KvProvenance): KvEntry<T> {
   const key = decodeKey(stored.key);
   try {
@@ -19,7 +19,7 @@ export function entryFromStored<T>(stored: StoredEntry, provenance: KvProvenance
   }
 }
 
-/** The answer for one key that was asked for: its record, or null for value and versionstamp. */
+/** The entry for a requested key. Value and versionstamp are null if it does not exist. */
 export function entryOfKey<T>(key: KvKey, stored: StoredEntry | undefined, provenance: KvProvenance): KvEntryMaybe<T> {
   // As in Deno, a found entry has plain Uint8Arrays in its key, whatever views the caller passed.
   const copy = stored !== undefined && key.some(ArrayBuffer.isView) ? decodeKey(stored.key) : [...key];

@@ -1,4 +1,4 @@
-// expireIn: what Deno refuses, and what becomes of the key.
+// expireIn: validation as in Deno, and key expiry.
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { KvU64 } from "./index.ts";
 import { openMemoryKv } from "./testing/open-memory-kv.ts";
@@ -6,7 +6,7 @@ import { openMemoryKv } from "./testing/open-memory-kv.ts";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-test("expireIn: the key is there until then, and gone soon after", async () => {
+test("expireIn: the key exists until it expires, and is removed soon after", async () => {
   const { kv } = openMemoryKv();
   await kv.set(["a"], 1, { expireIn: 1_000 });
   await kv.atomic().set(["b"], 2, { expireIn: 3_000 }).commit();
@@ -19,7 +19,7 @@ test("expireIn: the key is there until then, and gone soon after", async () => {
   expect((await kv.get(["b"])).value).toBe(null);
 });
 
-test("expireIn: a later set without it ends it, and so does a sum", async () => {
+test("expireIn: a later set without it clears the expiry, and so does a sum", async () => {
   const { kv } = openMemoryKv();
   await kv.set(["a"], 1, { expireIn: 1_000 });
   await kv.set(["a"], 2);
@@ -29,7 +29,7 @@ test("expireIn: a later set without it ends it, and so does a sum", async () => 
   expect((await kv.getMany([["a"], ["n"]])).map(({ value }) => value)).toEqual([2, new KvU64(2n)]);
 });
 
-test("expireIn: anything but a whole number of ms is refused in Deno's words, before anything is sent", async () => {
+test("expireIn: anything but an integer of ms is rejected with Deno's message, before anything is sent", async () => {
   const { kv, submitter } = openMemoryKv();
   for (const expireIn of [-1, 1.5, Number.NaN, Number.POSITIVE_INFINITY]) {
     const text = `expireIn must be a non-negative integer: received ${expireIn}`;

@@ -1,5 +1,5 @@
-// One session with one database: the operations that it makes, and how far it has seen by them. What a Kv, its watches and its
-// queue listeners share; it knows encoded keys only.
+// A session on one database: submits operations and tracks their bookmarks. Shared by a Kv, its watches and its queue
+// listeners. Works on encoded keys only.
 import { KvorumError } from "@kvorum/base";
 import { versionstampToHex } from "@kvorum/keyspace";
 import { type Consistency, type Operation, type Outcome, type ReadRange, validateOperation } from "@kvorum/kv";
@@ -17,13 +17,13 @@ import type { Submitter } from "./submitter.ts";
 
 export interface KvSessionParts {
   readonly submitter: Submitter;
-  /** Which database. Default: "", the default one. */
+  /** The database name. Default: "", the default database. */
   readonly database?: string | undefined;
-  /** Of reads that do not name one. */
+  /** The default consistency level of reads. */
   readonly consistency: KvConsistencyLevel;
-  /** Of calls that do not name one. */
+  /** The default timeout of calls. */
   readonly timeoutMs: number;
-  /** What the session has seen already. Default: nothing. */
+  /** The bookmark to resume from. Default: none. */
   readonly bookmark?: string | undefined;
   /** Default: its reads are not audited. */
   readonly audit?: KvAudit | undefined;
@@ -56,7 +56,7 @@ export class KvSession {
     }
   };
 
-  /** @throws TypeError — a level, bookmark or name of a database that is none */
+  /** @throws TypeError — invalid consistency level, bookmark or database name */
   constructor(parts: KvSessionParts) {
     assertConsistency(parts.consistency);
     assertDatabase(parts.database);
@@ -73,7 +73,7 @@ export class KvSession {
     this.#needsFrames = this.#observers.some(({ needsFrames }) => needsFrames);
   }
 
-  /** Aborted when the session is closed: what waits for something ends then. */
+  /** Aborted when the session closes, which cancels pending waits. */
   get closing(): AbortSignal {
     return this.#closing.signal;
   }
@@ -119,7 +119,7 @@ export class KvSession {
     return this.#readAt(call, ranges, this.#consistencyOf(level), timeoutMs);
   }
 
-  /** What a read that sees everything the session has seen must ask for. */
+  /** The consistency that a read needs to observe everything the session has seen. */
   async sessionConsistency(call: KvCall, timeoutMs: number): Promise<Consistency> {
     if (this.bookmarks.unconfirmed.length > 0) {
       await this.#confirmBookmarks(call, timeoutMs);
@@ -194,7 +194,7 @@ export class KvSession {
     return outcome;
   }
 
-  /** Reads nothing, to learn whether what was seen before a forced failover is still there; needed once after each. */
+  /** Sends an empty read to check that the session's bookmarks survived a forced failover. Needed once per failover. */
   async #confirmBookmarks(call: KvCall, timeoutMs: number): Promise<void> {
     for (const bookmark of this.bookmarks.unconfirmed) {
       await this.#readAt(call, [], { level: "session", bookmark }, timeoutMs);

@@ -1,19 +1,19 @@
-// The shapes of the Deno.Kv API under Deno's names: a program written for Deno.Kv compiles against them unchanged. What kvorum
-// adds: two levels of consistency, `provenance` on every answer of a read, `datacentersDurable` on a commit, bounds of a sum,
-// and a `timeoutMs` that any call may carry.
+// The types of the Deno.Kv API under Deno's names, so that a program written for Deno.Kv compiles unchanged. kvorum
+// adds two consistency levels, `provenance` on read results, `datacentersDurable` on commits, bounds on sums, and a
+// per-call `timeoutMs`.
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { KeyPart, KvU64 } from "@kvorum/keyspace";
 
-/** A symbol is only ever what commitVersionstamp() gives, as the last part of a key that is set. */
+/** The only valid symbol is commitVersionstamp(), as the last part of a key passed to set. */
 export type KvKeyPart = KeyPart | symbol;
 export type KvKey = readonly KvKeyPart[];
 
 /**
- * What a read promises:
- * strong — linearizable: the leader answers;
- * session — nothing older than what this session has written or read, from the nearest replica that has caught up with it;
- * bounded — nothing that was outdated maxStalenessMs ago (an integer of ms up to an hour), from a replica that can prove it;
- * eventual — a consistent prefix of the past, from the nearest replica.
+ * The consistency level of a read:
+ * - strong: linearizable. Served by the leader.
+ * - session: never older than what this session has written or read. Served by the nearest replica that has caught up.
+ * - bounded: at most maxStalenessMs stale (an integer, up to one hour). Served by a replica that can prove it.
+ * - eventual: a consistent prefix of the history. Served by the nearest replica.
  */
 export type KvConsistencyLevel =
   | "strong"
@@ -21,27 +21,27 @@ export type KvConsistencyLevel =
   | "eventual"
   | { readonly level: "bounded"; readonly maxStalenessMs: number };
 
-/** Who answered a read, from which state, how old that state was. */
+/** The replica that served a read, and the version and age of its state. */
 export interface KvProvenance {
   readonly region: Region;
   readonly datacenter: DatacenterId;
   /** 20 lower-case hex digits: the last commit that the replica had applied when it read. */
   readonly versionstamp: string;
-  /** Age of the state in ms; null when the replica cannot tell since its source has been silent. 0 for a strong read. */
+  /** Age of the state in ms: 0 for a strong read, null if unknown because the replica has not heard from its source. */
   readonly ageMs: number | null;
   readonly strong: boolean;
 }
 
-/** A key that exists. */
+/** An entry that exists. */
 export interface KvEntry<T> {
   readonly key: KvKey;
   readonly value: T;
-  /** 20 lower-case hex digits; their order is the order of commits. */
+  /** 20 lower-case hex digits. Versionstamps sort in commit order. */
   readonly versionstamp: string;
   readonly provenance: KvProvenance;
 }
 
-/** A key that was read: value and versionstamp are null together when it does not exist. */
+/** The result of reading a key. Value and versionstamp are both null if the key does not exist. */
 export type KvEntryMaybe<T> =
   | KvEntry<T>
   | {
@@ -59,63 +59,63 @@ export interface KvCommitResult {
   readonly datacentersDurable: number;
 }
 
-/** A check did not hold: nothing was written. */
+/** A check failed, and nothing was written. */
 export interface KvCommitError {
   readonly ok: false;
 }
 
 export interface KvWriteOptions {
-  /** How long the call may take in ms, retries included. Default: the client's own. */
+  /** Timeout of the call in ms, including retries. Default: the client's timeout. */
   readonly timeoutMs?: number | undefined;
 }
 
 export interface KvSetOptions extends KvWriteOptions {
   /**
-   * After how many ms the key may be removed, by this client's clock; a whole number. It is removed soon after that, and seen
-   * until then. Default: never.
+   * Time to live in ms, an integer, by this client's clock. The key is removed soon after it expires, and stays visible
+   * until it is removed. Default: no expiry.
    */
   readonly expireIn?: number | undefined;
 }
 
 export interface KvEnqueueOptions {
-  /** How many ms to wait before the first delivery, up to 30 days, by this client's clock. Default: 0. */
+  /** Delay before the first delivery in ms, up to 30 days, by this client's clock. Default: 0. */
   readonly delay?: number | undefined;
-  /** Up to ten keys under which the message is written when its last attempt has failed. Default: none. */
+  /** Up to ten keys to which the message is written if all delivery attempts fail. Default: none. */
   readonly keysIfUndelivered?: readonly KvKey[] | undefined;
-  /** Pauses after failed attempts in ms, up to five of an hour each. Default: 100, 1000, 5000, 30 000, 60 000. */
+  /** Retry delays in ms: up to five, of at most one hour each. Default: 100, 1000, 5000, 30 000, 60 000. */
   readonly backoffSchedule?: readonly number[] | undefined;
 }
 
 /**
- * What a watch promises of each of its emissions:
- * strong — what a strong read would have seen then: the leader answers;
- * session — nothing older than what this session has seen when it begins, then as eventual;
- * eventual — from the nearest replica, and never older than the emission before.
+ * The consistency level of each emission of a watch:
+ * - strong: what a strong read would have returned at that time. Served by the leader.
+ * - session: starts no older than what this session has seen, then behaves as eventual.
+ * - eventual: never older than the previous emission. Served by the nearest replica.
  */
 export type KvWatchConsistencyLevel = "strong" | "session" | "eventual";
 
 export interface KvWatchOptions {
   /** Also emit when no versionstamp has changed. Default: false. */
   readonly raw?: boolean | undefined;
-  /** Default: session for a kv whose reads are of that level, else eventual. */
+  /** Default: session if that is the Kv's default level, otherwise eventual. */
   readonly consistency?: KvWatchConsistencyLevel | undefined;
 }
 
 /** A database that was written to and not dropped. */
 export interface KvDatabase {
-  /** "": the default one. */
+  /** "" for the default database. */
   readonly name: string;
   readonly records: number;
-  /** Of keys and values. */
+  /** Total size of keys and values. */
   readonly bytes: number;
 }
 
 export interface KvReadOptions extends KvWriteOptions {
-  /** Default: the client's own, which is `strong` unless openKv was told otherwise. */
+  /** Default: the client's level, which is `strong` unless set in openKv(). */
   readonly consistency?: KvConsistencyLevel | undefined;
 }
 
-/** Which keys a list visits: start is inclusive, end exclusive, a prefix excludes the key that equals it. */
+/** The key range of a list. `start` is inclusive, `end` is exclusive, and `prefix` excludes the key that equals it. */
 export type KvListSelector =
   | { readonly prefix: KvKey }
   | { readonly prefix: KvKey; readonly start: KvKey }
@@ -123,12 +123,12 @@ export type KvListSelector =
   | { readonly start: KvKey; readonly end: KvKey };
 
 export interface KvListOptions extends KvReadOptions {
-  /** Entries after which the list ends. Default: none. */
+  /** Maximum number of entries. Default: no limit. */
   readonly limit?: number | undefined;
-  /** Resumes after the entry at which another list of the same selector stood. */
+  /** Resumes from the cursor of an earlier list with the same selector. */
   readonly cursor?: string | undefined;
   readonly reverse?: boolean | undefined;
-  /** Entries fetched at once, 1..1000; each batch is one snapshot. Default: `limit` or 100, at most 500. */
+  /** Entries per batch, 1..1000. Each batch is read from one snapshot. Default: `limit` or 100, at most 500. */
   readonly batchSize?: number | undefined;
 }
 
@@ -144,7 +144,7 @@ export type KvMutation =
   | KvSumMutation
   | { readonly key: KvKey; readonly type: "min" | "max"; readonly value: KvU64Value };
 
-/** A KvU64, by as much as Deno's class of that name has of it. */
+/** The part of KvU64 that Deno.KvU64 also has. */
 export type KvU64Value = Pick<KvU64, "value">;
 
 /** An absent key becomes the operand. A KvU64 wraps around at 2^64. */
@@ -153,11 +153,11 @@ export type KvSumMutation =
   | {
       readonly key: KvKey;
       readonly type: "sum";
-      /** The value that is there must be of the same type. */
+      /** The stored value must have the same type. */
       readonly value: number | bigint;
-      /** Bounds of the result, of the operand's type: a commit that would pass one fails. Default: none. */
+      /** Bounds of the result, of the operand's type. A commit that would exceed one fails. Default: none. */
       readonly min?: number | bigint | undefined;
       readonly max?: number | bigint | undefined;
-      /** A result beyond a bound becomes the bound instead. Default: false. */
+      /** Clamps the result to the bounds instead of failing. Default: false. */
       readonly clamp?: boolean | undefined;
     };

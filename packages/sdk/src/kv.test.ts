@@ -23,7 +23,7 @@ test("get: an absent key has neither value nor versionstamp, and still a provena
   });
 });
 
-test("get: the empty key names nothing and may be asked for", async () => {
+test("get: the empty key can be read, and has no entry", async () => {
   const { kv } = openMemoryKv();
   expect((await kv.get([])).value).toBe(null);
 });
@@ -38,7 +38,7 @@ test("set: what was set is read back with the versionstamp of its commit", async
   expect(entry.value).toEqual({ name: "Ada", born: new Date(0), tags: new Set(["x"]) });
 });
 
-test("set: bytes, KvU64 and nested typed arrays come back as what they were", async () => {
+test("set: bytes, KvU64 and nested typed arrays round-trip", async () => {
   const { kv } = openMemoryKv();
   const values = [Uint8Array.of(1, 2, 3), new KvU64(7n), { nested: Uint8Array.of(4, 5), big: 1n }, null, undefined];
   for (const [i, value] of values.entries()) {
@@ -55,7 +55,7 @@ test("delete: the key is gone, and deleting it again is no error", async () => {
   await kv.delete(["a"]);
 });
 
-test("getMany: answers in the order of the keys, all of one snapshot and provenance", async () => {
+test("getMany: returns entries in key argument order, with one snapshot and provenance", async () => {
   const { kv, submitter } = openMemoryKv();
   await kv.set(["a"], 1);
   await kv.set(["b"], 2);
@@ -65,13 +65,13 @@ test("getMany: answers in the order of the keys, all of one snapshot and provena
   expect(submitter.operations.filter((operation) => operation.kind === "read")).toHaveLength(1);
 });
 
-test("getMany: more than ten keys are refused in Deno's words", async () => {
+test("getMany: more than ten keys are rejected with Deno's message", async () => {
   const { kv } = openMemoryKv();
   const keys = Array.from({ length: 11 }, (_, i) => [i]);
   await expect(kv.getMany(keys)).rejects.toThrow(new TypeError("Too many ranges (max 10)"));
 });
 
-test("consistency: the client's own unless the call names one, and nothing but the four levels", async () => {
+test("consistency: defaults to the client's, and only the four levels are accepted", async () => {
   const submitter = new MemorySubmitter();
   const kv = new Kv({ submitter, consistency: "eventual", timeoutMs: 5_000 });
   await kv.get(["a"]);
@@ -92,7 +92,7 @@ test("consistency: the client's own unless the call names one, and nothing but t
   }
 });
 
-test("timeoutMs: the client's own unless the call names one, and a whole number of ms", async () => {
+test("timeoutMs: defaults to the client's, and must be an integer", async () => {
   const { kv, submitter } = openMemoryKv();
   await kv.get(["a"], { timeoutMs: 17 });
   await kv.set(["a"], 1);
@@ -102,7 +102,7 @@ test("timeoutMs: the client's own unless the call names one, and a whole number 
   }
 });
 
-test("arguments: what Deno refuses is refused with its TypeErrors", async () => {
+test("arguments: invalid ones are rejected with Deno's TypeErrors", async () => {
   const { kv } = openMemoryKv();
   await expect(kv.set([], 1)).rejects.toThrow(new TypeError("key cannot be empty"));
   await expect(kv.delete([])).rejects.toThrow(new TypeError("key cannot be empty"));
@@ -131,7 +131,7 @@ test("atomic: all mutations share one versionstamp", async () => {
   );
 });
 
-test("atomic: a check that does not hold writes nothing and is an answer, not an error", async () => {
+test("atomic: a failed check writes nothing and is a result, not an error", async () => {
   const { kv } = openMemoryKv();
   const { versionstamp } = await kv.set(["a"], 1);
   expect(
@@ -152,7 +152,7 @@ test("atomic: a check that does not hold writes nothing and is an answer, not an
   expect((await kv.get(["a"])).value).toBe(2);
 });
 
-test("atomic: a value is taken as it is when it is given", async () => {
+test("atomic: a value is serialized when it is added", async () => {
   const { kv } = openMemoryKv();
   const value = { count: 1 };
   const operation = kv.atomic().set(["a"], value);
@@ -161,7 +161,7 @@ test("atomic: a value is taken as it is when it is given", async () => {
   expect((await kv.get(["a"])).value).toEqual({ count: 1 });
 });
 
-test("atomic: malformed checks and mutations are refused in Deno's words, checks by commit()", async () => {
+test("atomic: malformed checks and mutations are rejected with Deno's messages, checks by commit()", async () => {
   const { kv } = openMemoryKv();
   const mutationFrom = (json: string) => () => kv.atomic().mutate(JSON.parse(json));
   const malformed = kv.atomic().check({ key: ["a"], versionstamp: "12" });
@@ -179,7 +179,7 @@ test("atomic: awaiting it without commit is reported", async () => {
   await expect(Promise.resolve(forgotten)).rejects.toThrow("did you forget to call 'commit()'");
 });
 
-test("close: afterwards every call is refused as Deno does, a second close too, disposal not", async () => {
+test("close: later calls and a second close throw as in Deno, but disposal does not", async () => {
   const { kv } = openMemoryKv();
   kv.close();
   await expect(kv.get(["a"])).rejects.toThrow(BadResource);

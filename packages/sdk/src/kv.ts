@@ -1,5 +1,4 @@
-// The Deno.Kv API over a Submitter. It knows keys, values and Deno's rules, and nothing of networks: what carries the
-// operations is behind the port.
+// The Deno.Kv API over a Submitter. It handles keys, values and Deno's rules; the transport is behind the port.
 
 import { assert, type ClientId, type DatacenterId } from "@kvorum/base";
 import { KEY_READ_BYTES_MAX, singleKeyRange, WATCH_KEYS_MAX } from "@kvorum/keyspace";
@@ -30,30 +29,30 @@ import { QueueListener } from "./queue-listener.ts";
 import { createWatchStream } from "./watch-stream.ts";
 
 export interface KvParts extends KvSessionParts {
-  /** Ends what the submitter is part of, when this is closed. Default: the submitter. */
+  /** Called on close to release the submitter's owner. Default: closes the submitter. */
   readonly onClose?: (() => void) | undefined;
 }
 
 export interface KvSessionOptions {
   /** Another session's `bookmark`, to continue from. Default: a new session. */
   readonly bookmark?: string | undefined;
-  /** Of reads that do not name one. Default: session. */
+  /** The default consistency level of reads. Default: session. */
   readonly consistency?: KvConsistencyLevel | undefined;
 }
 
 /**
- * A key-value store as Deno.Kv has it, with provenance on every answer. Made by openKv().
+ * A key-value store with the Deno.Kv API, and provenance on every read result. Created by openKv().
  *
- * Arguments that Deno refuses are refused with its TypeErrors; after close() every call throws BadResource. Apart from
- * those, any call may throw KvorumError deadline_exceeded, unreachable or resource_exhausted (nothing happened), one that
- * writes outcome_unknown (it may have happened), and a session read bookmark_lost (a forced failover left behind what the
+ * Invalid arguments throw the same TypeErrors as in Deno. After close(), every call throws BadResource. Any call may
+ * also throw KvorumError deadline_exceeded, unreachable or resource_exhausted (it had no effect). A write may throw
+ * outcome_unknown (it may have been applied), and a session read bookmark_lost (a forced failover lost writes that the
  * session had seen).
  */
 export class Kv {
   readonly #session: KvSession;
   readonly #onClose: () => void;
 
-  /** @throws TypeError — without parts (Deno's text) */
+  /** @throws TypeError — `parts` is missing (Deno's message) */
   constructor(parts: KvParts) {
     if (typeof parts !== "object") {
       throw new TypeError("Deno.Kv can not be constructed: use Deno.openKv instead");
@@ -62,25 +61,28 @@ export class Kv {
     this.#onClose = parts.onClose ?? (() => parts.submitter.close());
   }
 
-  /** Under which this client's commits are known in the log. */
+  /** Identifies this client's commits in the log. */
   get clientId(): ClientId {
     return this.#session.submitter.clientId;
   }
 
-  /** The nearest datacenter that answers, where eventual reads go; null while none does. */
+  /** The nearest reachable datacenter, which serves eventual reads; null if none is reachable. */
   get connectedDatacenter(): DatacenterId | null {
     return this.#session.submitter.connectedDatacenter;
   }
 
-  /** What this session has seen: another one that is given it reads nothing older, in whatever process or region. Opaque. */
+  /**
+   * An opaque token for what this session has seen. A session created from it, in any process or region, reads nothing
+   * older.
+   */
   get bookmark(): string {
     return this.#session.bookmarks.toString();
   }
 
   /**
-   * The same database as a session of its own: its reads see whatever it has written or read before, from the nearest replica
-   * that has caught up with that. Closing it leaves this one open.
-   * @throws TypeError — a bookmark that is none, or a level that there is not
+   * Creates a session on the same database. Its reads observe its earlier writes and reads, and are served by the
+   * nearest replica that has caught up. Closing the session leaves this Kv open.
+   * @throws TypeError — invalid bookmark or consistency level
    */
   session({ bookmark, consistency = "session" }: KvSessionOptions = {}): Kv {
     this.#session.assertOpen();
@@ -88,8 +90,8 @@ export class Kv {
     return new Kv({ submitter, database, consistency, timeoutMs, bookmark, audit, observer, onClose: () => undefined });
   }
 
-  /** The value under `key` at the promised consistency; null when there is none. */
-  // Two signatures: of a single one, TypeScript infers a T that includes null when it compares this class with Deno.Kv.
+  /** Reads the entry for `key` at the requested consistency. Its value is null if the key does not exist. */
+  // Overloaded: with one signature, TypeScript infers a T that includes null when it compares this class with Deno.Kv.
   get<T = unknown>(key: KvKey): Promise<KvEntryMaybe<T>>;
   get<T = unknown>(key: KvKey, options: KvReadOptions | undefined): Promise<KvEntryMaybe<T>>;
   async get<T>(key: KvKey, options?: KvReadOptions): Promise<KvEntryMaybe<T>> {
@@ -98,7 +100,7 @@ export class Kv {
     return entryOfKey<T>(key, ranges[0]?.[0], provenanceFrom(provenance));
   }
 
-  /** Up to ten keys, read from one snapshot; answers in the order of `keys`. */
+  /** Reads up to ten keys from one snapshot. Returns the entries in the order of `keys`. */
   async getMany<T extends readonly unknown[] = readonly unknown[]>(
     keys: readonly [...{ [Index in keyof T]: KvKey }],
     options?: KvReadOptions,
@@ -109,19 +111,20 @@ export class Kv {
     return keys.map((key, i) => entryOfKey(key, outcome.ranges[i]?.[0], provenance));
   }
 
-  /** Writes one value, whatever was there, and whenever that would have expired. */
+  /** Sets the value of `key`, replacing any existing value and its expiry. */
   async set(key: KvKey, value: unknown, options?: KvSetOptions): Promise<KvCommitResult> {
     return await this.#commit(this.#atomic(this.#session.beginCall("set")).set(key, value, options), options);
   }
 
-  /** Removes a key; nothing happens when it does not exist. Its versionstamp: `atomic().delete(key).commit()`. */
+  /** Deletes `key`, if it exists. To get the versionstamp, use `atomic().delete(key).commit()`. */
   async delete(key: KvKey, options?: KvWriteOptions): Promise<void> {
     await this.#commit(this.#atomic(this.#session.beginCall("delete")).delete(key), options);
   }
 
   /**
-   * Visits a range of keys in order. Each batch is one snapshot; what is wrong with the selector is said by next().
-   * @throws Error — a limit or batchSize that is not a positive integer (Deno's texts)
+   * Iterates over a key range in order. Each batch is read from one snapshot. An invalid selector is reported by
+   * next().
+   * @throws Error — limit or batchSize is not a positive integer (Deno's messages)
    */
   list<T = unknown>(selector: KvListSelector, options: KvListOptions = {}): KvListIterator<T> {
     const batchSize = batchSizeFrom(options);
@@ -145,18 +148,19 @@ export class Kv {
   }
 
   /**
-   * Adds a message to the database's queue. It is handed to a listener at least once, or written under keysIfUndelivered.
-   * @throws TypeError — a delay or backoffSchedule that is none. @throws DataCloneError — a message that cannot be cloned
+   * Adds a message to the database's queue. It is delivered at least once, or written to keysIfUndelivered.
+   * @throws TypeError — invalid delay or backoffSchedule
+   * @throws DataCloneError — the message cannot be cloned
    */
   async enqueue(message: unknown, options?: KvEnqueueOptions & KvWriteOptions): Promise<KvCommitResult> {
     return await this.#commit(this.#atomic(this.#session.beginCall("enqueue")).enqueue(message, options), options);
   }
 
   /**
-   * Hands messages of the database's queue to `handler`, up to 100 at a time, until this is closed: then the promise resolves.
-   * A message is done when its handler returns or resolves. When that throws, or this process dies, it comes again, so a handler
-   * must bear to see one twice. All who listen share the messages.
-   * @throws Error — "Queue already closed": this is closed
+   * Calls `handler` for messages in the database's queue, up to 100 concurrently. Resolves when this Kv is closed.
+   * A message is acknowledged when the handler returns or resolves. If the handler throws or the process dies, the
+   * message is redelivered, so handlers must be idempotent. Messages are distributed among all listeners.
+   * @throws Error — "Queue already closed": this Kv is closed
    */
   // biome-ignore lint/suspicious/noExplicitAny: as in Deno, the handler says what messages it expects
   async listenQueue(handler: (message: any) => Promise<void> | void): Promise<void> {
@@ -167,10 +171,10 @@ export class Kv {
   }
 
   /**
-   * What up to ten keys hold, all of one snapshot: at once, and again whenever one of them has changed. Changes that come faster
-   * than they are read collapse into the newest. It ends when this is closed, and resumes at another datacenter when the one that
-   * it watched is lost.
-   * @throws TypeError — too many keys, one that cannot be encoded, a level that there is not
+   * Watches up to ten keys. Emits their entries from one snapshot immediately, and again whenever one changes. Changes
+   * that arrive faster than they are read are coalesced into the latest. The stream ends when this Kv is closed, and
+   * fails over to another datacenter if its current one is lost.
+   * @throws TypeError — too many keys, an invalid key, or an invalid consistency level
    */
   watch<T extends readonly unknown[] = readonly unknown[]>(
     keys: readonly [...{ [Index in keyof T]: KvKey }],
@@ -196,12 +200,15 @@ export class Kv {
     return this.#atomic(null);
   }
 
-  /** As the last part of a key that is set: the versionstamp of the commit, as a string of 20 hex digits. */
+  /**
+   * A placeholder for the last part of a key passed to set. It becomes the commit's versionstamp, a string of 20 hex
+   * digits.
+   */
   commitVersionstamp(): symbol {
     return COMMIT_VERSIONSTAMP;
   }
 
-  /** The databases of the cluster that were written to and not dropped, by name. */
+  /** Lists the cluster's databases that have been written to and not dropped, by name. */
   async listDatabases(options?: KvWriteOptions): Promise<readonly KvDatabase[]> {
     const timeoutMs = this.#session.timeoutOf(options);
     const outcome = await this.#session.submit(this.#session.beginCall("listDatabases"), {
@@ -215,9 +222,9 @@ export class Kv {
   }
 
   /**
-   * Removes a database with everything in it, messages too; a later write makes it anew. "" empties the default one. When the
-   * answer is lost it is repeated, and so may remove what was written meanwhile.
-   * @throws TypeError — a name that no database may have
+   * Deletes a database, including its queue; a later write recreates it. "" empties the default database. If the
+   * response is lost, the call is retried, and may delete data written in between.
+   * @throws TypeError — invalid database name
    */
   async dropDatabase(database: string, options?: KvWriteOptions): Promise<void> {
     const timeoutMs = this.#session.timeoutOf(options);

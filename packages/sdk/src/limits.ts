@@ -1,14 +1,14 @@
-// Bounds and intervals of the SDK. Limits of keys, values and operations are the keyspace's.
+// Limits and intervals of the SDK. Limits on keys, values and operations are in the keyspace package.
 import { assert } from "@kvorum/base";
 import { QUEUE_BACKOFF_INTERVALS_MAX } from "@kvorum/keyspace";
 import { COMMIT_WINDOW_MAX, QUEUE_LEASE_MS } from "@kvorum/kv";
 
-/** How long an operation may take in ms when nobody says. */
+/** Default timeout of an operation, in ms. */
 export const TIMEOUT_MS_DEFAULT = 5_000;
-/** A day: longer waits are a mistake of unit. */
+/** One day. A longer timeout is a unit mistake. */
 export const TIMEOUT_MS_MAX = 86_400_000;
 
-/** Epochs of which a session keeps what it saw there: each is a forced failover since its last session read. */
+/** Epochs for which a session keeps a bookmark: one per forced failover since its last session read. */
 export const SESSION_EPOCHS_MAX = 8;
 
 /** Stack frames searched for the application, through a data access library. */
@@ -20,82 +20,85 @@ export const APPLICATION_FRAMES_MAX = 2;
 /** Parsed stacks that are kept, about 1 kB each. */
 export const CALL_SITES_CACHED_MAX = 1_000;
 
-/** Operations sent and unanswered, or about to be retried. The node refuses more than its own limit per session. */
+/** Operations in flight or awaiting a retry. The node enforces its own limit per session. */
 export const OPERATIONS_IN_FLIGHT_MAX = 1_024;
 /**
- * Keys and values of the commits among them: what the widest link of the presets holds (17.8 MB/s, 191 ms), so more would only wait on
- * the way, in front of pings and reads. Those behind wait here.
+ * Bytes of keys and values in flight: the largest bandwidth-delay product of the presets (17.8 MB/s, 191 ms). More
+ * would only queue on the link ahead of pings and reads, so further commits wait in the client.
  */
 export const COMMITS_IN_FLIGHT_BYTES_MAX = 4 * 1024 * 1024;
-/** What a client begins with, and keeps however late answers are: a node reads that of fifty clients within a second. */
+/** The initial and minimum commit window. A node can read this much from fifty clients within a second. */
 export const COMMITS_IN_FLIGHT_BYTES_MIN = 512 * 1024;
-/** A commit that took this long, in ms, has waited in a queue: twice the longest round trip of the matrix. */
+/** A commit that takes this long, in ms, was queued: twice the longest round-trip time of the matrix. */
 export const COMMIT_LATE_MS = 800;
-/** Operations that wait for one of the places in flight, about 20 MB of small ones: what a bulk load begins at once, and more. */
+/** Operations waiting for an in-flight slot, about 20 MB of small ones. More than a bulk load starts at once. */
 export const OPERATIONS_QUEUED_MAX = 32_768;
-/** Keys and values of the commits among them: 160 of the largest, or as many small ones as fit the number. */
+/** Bytes of keys and values in queued commits: 160 of the largest, or a full queue of small ones. */
 export const COMMITS_QUEUED_BYTES_MAX = 128 * 1024 * 1024;
 
 /**
- * Watches and queue takes out at once: each waits for most of its life, and takes no place of an operation that is in a hurry.
- * Together with those they stay far below the 8,192 that a node allows one session.
+ * Concurrent watches and queue takes. They mostly wait, so they do not use the slots of ordinary operations. Both
+ * limits together stay far below a node's 8,192 per session.
  */
 export const POLLS_MAX = 1_024;
-/** How long a node holds a watch before it says that nothing has changed: as often the nearest datacenter is chosen anew. */
+/** Long-poll duration of a watch. The nearest datacenter is chosen again for each poll. */
 export const WATCH_POLL_MS = 20_000;
-/** How long the leader holds a take while no message is due. */
+/** Long-poll duration of a queue take while no message is due. */
 export const QUEUE_POLL_MS = 20_000;
-/** How much later than the node's answer the client gives up on a poll: it outlasts a silent session that is replaced. */
+/** Extra time that the client waits for a poll's response. Long enough to replace an unresponsive session. */
 export const POLL_GRACE_MS = 6_000;
-/** Pause before a poll is repeated that failed in spite of its own retries. */
+/** Delay before polling again after a poll has exhausted its own retries. */
 export const POLL_RETRY_MS = 200;
 
-/** Messages of one listener in the hands of its handler (Deno). */
+/** Concurrent handler calls per listener (Deno). */
 export const QUEUE_HANDLERS_MAX = 100;
-/** How often a listener tells that it still works on its messages: twice in the 5 s until they would be taken from it (Deno). */
+/** Interval at which a listener renews its message leases: twice per 5 s lease (Deno). */
 export const QUEUE_KEEP_MS = 2_000;
-/** Pauses after failed attempts when enqueue names none (Deno). */
+/** The default backoff schedule of enqueue (Deno). */
 export const BACKOFF_MS_DEFAULT: readonly number[] = [100, 1_000, 5_000, 30_000, 60_000];
 /** The latest expiry, in ms since 1970: the end of the year 262142, where Deno's calendar ends. */
 export const EXPIRY_WALL_MS_MAX = 8_210_266_876_799_999;
 
 /**
- * A node is given half of the time that is left, the rest is for trying elsewhere: one that is cut off from the leader
- * waits for it as long as it may. Never less than this, or all there is, so that short timeouts are not cut in pieces.
+ * An attempt gets half of the remaining time, leaving the rest for another node: a node partitioned from the leader
+ * uses its whole timeout. It gets at least this much, or all that remains, so that short timeouts are not split.
  */
 export const ATTEMPT_MS_MIN = 1_000;
-/** How long a datacenter that could not reach the leader is the last choice for what the leader must answer. */
+/** How long a datacenter that could not reach the leader is the last choice for requests that need the leader. */
 export const LEADERLESS_MS = 2_000;
 
-/** First pause before a retry; doubles per attempt. */
+/** Initial retry backoff; doubles per attempt. */
 export const RETRY_PAUSE_MS_MIN = 10;
-/** Longest pause before a retry: an election takes 1-3 s, so several attempts fall into it. */
+/** Maximum retry backoff. An election takes 1-3 s, so it spans several attempts. */
 export const RETRY_PAUSE_MS_MAX = 500;
-/** Deadlines are looked after this often: an operation may overrun its own by as much. */
+/** Interval of deadline checks. An operation may overrun its deadline by this much. */
 export const DEADLINE_SWEEP_MS = 50;
-/** A pause between two such looks counts for this much at most, in ms: in a longer one the program computed, and heard nothing. */
+/** The most that the gap between two checks counts, in ms. In a longer gap the event loop was blocked. */
 export const TIME_UNHEARD_MS_MAX = 250;
 
-/** Pings per datacenter when it is measured; the smallest counts, and the first pays for the connection. */
+/** Pings per latency measurement. The minimum counts, because the first includes connection setup. */
 export const MEASURE_PINGS = 3;
-/** How long one ping may take: three times the longest round trip on earth, and room for a busy machine. */
+/** Ping timeout: three times the longest round-trip time on earth, plus a margin for a busy machine. */
 export const PING_TIMEOUT_MS = 2_000;
-/** How long datacenters slower than the first to be measured are waited for when a client opens. */
+/** How long an opening client waits for other datacenters after the first is measured. */
 export const MEASURE_GRACE_MS_MIN = 50;
 /** Round trips closer than this are equal: datacenters of one region are 1 ms apart, regions more than 5 ms. */
 export const RTT_TOLERANCE_MS = 3;
-/** How often a datacenter that is down is asked whether it is back. */
+/** Health check interval for a datacenter that is down. */
 export const RECHECK_MS = 1_000;
-/** The same while none answers, and once right after a failure, which may have been only a broken connection. */
+/** The interval while all are down, and once after a failure, which may have been only a broken connection. */
 export const RECHECK_SOON_MS = 100;
 /** How often all datacenters are measured again. */
 export const REMEASURE_MS = 15_000;
 
-/** A session without operations ends after this long, and with it a program that never calls close(). A new one costs about 1 ms. */
+/** Idle timeout of a session, so that a program that never calls close() can exit. A new session costs about 1 ms. */
 export const SESSION_IDLE_MS = 500;
-/** A session with operations out that says nothing for this long is asked by a ping whether the node lives. */
+/** After this long without a response to operations in flight, the session pings its node. */
 export const SESSION_SILENT_MS = 1_000;
-/** How long that ping may take: four times the longest round trip on earth. A paused node is left after 2 s in all. */
+/**
+ * Timeout of that ping: four times the longest round-trip time on earth. Failover from a paused node takes 2 s in
+ * total.
+ */
 export const PULSE_TIMEOUT_MS = 1_000;
 /** A session that stays silent for this long while its node answers pings is replaced. */
 export const SESSION_STUCK_MS = 4_000;

@@ -1,4 +1,4 @@
-// What kv.list() returns: entries fetched a batch at a time. Each batch is one snapshot; batches are not of one snapshot.
+// The iterator of kv.list(). It fetches entries in batches, each from its own snapshot.
 import { compareBytes, mustExist } from "@kvorum/base";
 import type { KvEntry as StoredEntry } from "@kvorum/kv";
 import { encodeCursor, rangeAfterCursor, rangeAfterKey } from "./cursor.ts";
@@ -23,7 +23,7 @@ export interface ListPlan {
 
 type Position = { readonly at: "start" } | { readonly at: "entry"; readonly key: Uint8Array } | { readonly at: "end" };
 
-/** An async iterator of entries; `cursor` names the last one yielded. Errors of a batch reject the call of next(). */
+/** An async iterator of entries. `cursor` points at the last one yielded. If a batch fails, next() rejects. */
 export class KvListIterator<T> implements AsyncIterableIterator<KvEntry<T>> {
   readonly #plan: ListPlan;
   #range: ListRange | null = null;
@@ -75,7 +75,7 @@ export class KvListIterator<T> implements AsyncIterableIterator<KvEntry<T>> {
     return this;
   }
 
-  /** The batch at hand, if the next entry is in it: most of the time, and then nothing is waited for. */
+  /** The current batch, if it contains the next entry. This common case needs no await. */
   get #readyBatch(): ListBatch | null {
     return this.#batch !== null && this.#batchOffset < this.#batch.entries.length ? this.#batch : null;
   }

@@ -1,4 +1,4 @@
-// From the selector of a list to the range of encoded keys that it visits, with Deno's rules and messages.
+// Converts a list selector to a range of encoded keys, with Deno's rules and messages.
 import { compareBytes } from "@kvorum/base";
 import { prefixRange } from "@kvorum/keyspace";
 import { encodeReadKey } from "./encode-kv-key.ts";
@@ -8,7 +8,7 @@ import type { KvListSelector } from "./kv-types.ts";
 export interface ListRange {
   readonly start: Uint8Array;
   readonly end: Uint8Array;
-  /** What every key of the selector begins with; a cursor leaves it out. */
+  /** The prefix of all selected keys, which a cursor omits. */
   readonly commonPrefix: Uint8Array;
 }
 

@@ -1,4 +1,4 @@
-// Lists against a model: sort all keys, keep those of the selector, turn around, cut.
+// Lists against a model: sort all keys, filter by the selector, reverse, truncate.
 import { fc, test } from "@fast-check/vitest";
 import { compareBytes } from "@kvorum/base";
 import { expect } from "vitest";
@@ -59,7 +59,7 @@ test.prop([keys, selector, fc.boolean(), fc.integer({ min: 1, max: 5 }), fc.inte
     const head = kv.list(wanted, { reverse, batchSize, limit });
     const visited = (await Array.fromAsync(head)).map((entry) => entry.key);
     expect(visited).toEqual(expected.slice(0, limit));
-    // The cursor after a key with which both bounds begin is empty, and an empty one begins anew: as in Deno.
+    // The cursor after a key that is a prefix of both bounds is empty, and an empty cursor restarts, as in Deno.
     if (visited.length === limit && head.cursor !== "") {
       const rest = kv.list(wanted, { reverse, batchSize, cursor: head.cursor });
       expect((await Array.fromAsync(rest)).map((entry) => entry.key)).toEqual(expected.slice(limit));

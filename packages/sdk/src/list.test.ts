@@ -55,7 +55,7 @@ test("list: a batch that comes back short is the last one, a full one is followe
   expect(submitter.operations).toHaveLength(3);
 });
 
-test("list: the batch size is the limit or 100, at most 500 unless it is named", async () => {
+test("list: the default batch size is the limit or 100, at most 500", async () => {
   const { kv, submitter } = await openAlphabet();
   const sizeWith = async (options: KvListOptions): Promise<unknown> => {
     submitter.operations.length = 0;
@@ -80,7 +80,7 @@ test("list: limit and batchSize must be positive integers, and a batch at most 1
   );
 });
 
-test("list: selectors that make no sense are refused in Deno's words", async () => {
+test("list: invalid selectors are rejected with Deno's messages", async () => {
   const { kv } = await openAlphabet();
   const errorOf = (selector: unknown): Promise<unknown> =>
     kv
@@ -110,7 +110,7 @@ test("list: selectors that make no sense are refused in Deno's words", async () 
   expect(await errorOf({ start: b, end: a })).toEqual(new TypeError("Start key is greater than end key"));
 });
 
-test("cursor: it is base64url of the last key without what all keys of the selector share", async () => {
+test("cursor: it is base64url of the last key without the selector's common prefix", async () => {
   const { kv } = await openAlphabet();
   const byPrefix = kv.list({ prefix });
   expect(() => byPrefix.cursor).toThrow("Cannot get cursor before first iteration");
@@ -121,7 +121,7 @@ test("cursor: it is base64url of the last key without what all keys of the selec
   expect(byRange.cursor).toBe("YQA=");
 });
 
-test("cursor: a list resumes after the entry where another one of the same selector stood", async () => {
+test("cursor: a list resumes after the last entry of an earlier list with the same selector", async () => {
   const { kv } = await openAlphabet();
   for (const reverse of [false, true]) {
     const whole = await lettersOf(kv, { prefix }, { reverse });
@@ -142,7 +142,7 @@ test("cursor: after exhaustion it is empty, and an empty one starts from the beg
   expect(await lettersOf(kv, { prefix }, { cursor: "" })).toBe("abcdefghij");
 });
 
-test("cursor: one that cannot be read, or is of another selector, is refused in Deno's words", async () => {
+test("cursor: a malformed one, or one from another selector, is rejected with Deno's messages", async () => {
   const { kv } = await openAlphabet();
   for (const cursor of ["?", "AAA", "A===", "a+b="]) {
     await expect(kv.list({ prefix }, { cursor }).next()).rejects.toThrow(new TypeError("invalid cursor"));

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { openKv } from "./open-kv.ts";
 
-/** The URL of a server of this test's own. */
+/** Starts a server for this test and returns its URL. */
 async function serve(onRequest: RequestListener): Promise<string> {
   const server = createServer(onRequest).listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
@@ -12,14 +12,14 @@ async function serve(onRequest: RequestListener): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-test("openKv: a path is refused with who opens it, and so is a variable that is not set", async () => {
+test("openKv: a path is rejected with the package that opens it, and an unset variable is rejected too", async () => {
   await expect(openKv("./data")).rejects.toThrow(/no storage engine.*package kvorum.*received "\.\/data"$/);
   await expect(openKv(":memory:")).rejects.toThrow(TypeError);
   vi.stubEnv("KVORUM_KV_PATH", undefined);
   await expect(openKv()).rejects.toThrow(/"host:port".*a variable that is not set/);
 });
 
-test("openKv: a KV Connect server that is not kvorum's is refused with the client for it, and shown no token twice", async () => {
+test("openKv: another vendor's KV Connect server is rejected with the client to use, and gets the token only once", async () => {
   const received: unknown[] = [];
   const url = await serve(({ url: path, headers }, response) => {
     received.push([path, headers.authorization]);
@@ -39,7 +39,7 @@ test("openKv: a KV Connect server that is not kvorum's is refused with the clien
   ]);
 });
 
-test("openKv: the token is that of the options, else Deno's, and the error says which is missing", async () => {
+test("openKv: the token comes from the options, else from Deno's variable, and the error says which is missing", async () => {
   const url = await serve((_request, response) => {
     response.statusCode = 401;
     response.end();
@@ -50,19 +50,19 @@ test("openKv: the token is that of the options, else Deno's, and the error says 
   await expect(openKv(url)).rejects.toThrow(/received another one/);
 });
 
-/** Of a node whose database is `shop` and whose gRPC port is this very server, which speaks no gRPC. */
+/** Responds as a node whose database is `shop` and whose gRPC port is this same server, which has no gRPC. */
 const directToItself: RequestListener = ({ headers }, response) => {
   response.setHeader("content-type", "application/vnd.kvorum.directions+json");
   response.end(JSON.stringify({ grpc: [headers.host], region: null, consistency: "strong", database: "shop" }));
 };
 
-test("openKv: two names for one database are a mistake, whichever is meant", async () => {
+test("openKv: conflicting database names are an error", async () => {
   await expect(openKv(await serve(directToItself), { database: "orders" })).rejects.toThrow(
     'the URL names the database "shop", the options "orders"',
   );
 });
 
-test("openKv: where the addresses behind a URL lead nowhere, the error says whose they are and what to do", async () => {
+test("openKv: if the addresses behind a URL are unreachable, the error gives their origin and a fix", async () => {
   const url = await serve(directToItself);
   await expect(openKv(url, { timeoutMs: 500 })).rejects.toMatchObject({
     code: "unreachable",
@@ -70,7 +70,7 @@ test("openKv: where the addresses behind a URL lead nowhere, the error says whos
   });
 });
 
-test("openKv: where nobody answers in time the cluster is unreachable", async () => {
+test("openKv: if no node responds in time, the cluster is unreachable", async () => {
   const url = await serve(() => undefined);
   await expect(openKv(url, { timeoutMs: 50 })).rejects.toMatchObject({
     code: "unreachable",

@@ -1,5 +1,5 @@
-// openKv(): a Kv over whatever the target names. Stores of this process are opened by whoever has a storage engine, which this package
-// has not.
+// openKv(): opens a Kv for a target. This package has no storage engine, so in-process stores are opened by one that
+// has.
 import { KvorumError } from "@kvorum/base";
 import { type ClientAccess, completeAccess } from "@kvorum/protocol/client";
 import { environment, realTime } from "@kvorum/runtime";
@@ -14,29 +14,39 @@ import { findStoreRedirect } from "./store-redirect.ts";
 import type { Submitter } from "./submitter.ts";
 import { type KvTarget, parseTarget, type StoreTarget } from "./target.ts";
 
-/** The same for every target. `region`, `accessToken`, `tls` and the audit mean something to a cluster only; a store ignores them. */
+/**
+ * Options for any target. `region`, `accessToken`, `tls` and the audit options apply only to clusters; a local store
+ * ignores them.
+ */
 export interface OpenKvOptions extends AuditOptions, ClientAccess {
-  /** Where the client is, a region of the link matrix. Default: what the URL says, else beside whichever datacenter it talks to. */
+  /**
+   * The client's region in the link matrix. Default: from the URL, else colocated with the datacenter it connects to.
+   */
   readonly region?: string | undefined;
-  /** Made by its first write. 1 to 64 of A-Z a-z 0-9 . _ : -. Default: what the URL says, else the one without a name. */
+  /**
+   * The database, created by its first write. 1 to 64 of A-Z a-z 0-9 . _ : -. Default: from the URL, else the default
+   * database.
+   */
   readonly database?: string | undefined;
-  /** Of reads that do not name one. Default: what the URL says, else strong. */
+  /** The default consistency level of reads. Default: from the URL, else strong. */
   readonly consistency?: KvConsistencyLevel | undefined;
-  /** How long finding a cluster may take in ms, and a call that does not say, retries included. Default: 5000. */
+  /** Timeout of cluster discovery and default timeout of calls, in ms, including retries. Default: 5000. */
   readonly timeoutMs?: number | undefined;
 }
 
-/** Opens a store of this process. */
+/** Opens an in-process store. */
 export type OpenStore = (store: StoreTarget) => Promise<Submitter>;
 
 /**
- * Opens a cluster from the address of any of its datacenters: finds the others, measures them, and talks to the nearest.
+ * Connects to a cluster through any of its datacenters: discovers the others, measures their latency, and uses the
+ * nearest.
  *
- * @param target "host:port", "kvorum://host:port", several of them, or the KV Connect URL that `kvorum up` prints. Default: what
- * KVORUM_KV_PATH says
- * @throws TypeError — a target or option that makes no sense, or a path, which openKv of the package kvorum opens
- * @throws KvorumError unreachable — no address answered in time, or no datacenter can serve; the message has each one's reason
- * @throws KvorumError unauthenticated — the cluster wants another token or certificate
+ * @param target "host:port", "kvorum://host:port", several of them, or the KV Connect URL that `kvorum up` prints.
+ * Default: KVORUM_KV_PATH
+ * @throws TypeError — invalid target or option, or a path (use openKv of the package kvorum)
+ * @throws KvorumError unreachable — no address responded in time, or no datacenter can serve; the message lists each
+ * reason
+ * @throws KvorumError unauthenticated — the cluster requires a different token or certificate
  * @example
  * await using kv = await openKv("127.0.0.1:4100", { region: "europe-west3" });
  * await kv.set(["user", 1], { name: "Ada" });
@@ -47,9 +57,9 @@ export async function openKv(target?: KvTarget, options: OpenKvOptions = {}): Pr
 }
 
 /**
- * openKv() for a package that has a storage engine. What the arguments refuse is found before anything is opened.
- * @throws TypeError — a target or option that makes no sense
- * @throws KvorumError unreachable, invalid_argument — the cluster; and what `openStore` throws
+ * openKv() for a package that has a storage engine. Arguments are validated before anything is opened.
+ * @throws TypeError — invalid target or option
+ * @throws KvorumError unreachable, invalid_argument — from the cluster; also errors of `openStore`
  */
 export async function openKvWith(
   openStore: OpenStore,
@@ -82,7 +92,7 @@ export async function openKvWith(
   }
 }
 
-/** What the URL says is a default. Only a database must not be another than the one that it names. */
+/** Options override the URL's settings, except that the database must not conflict with the URL's. */
 async function openByUrl(
   url: string,
   options: OpenKvOptions,
@@ -102,7 +112,7 @@ async function openByUrl(
     throw new TypeError(`the URL names the database ${named}, the options ${wanted}: received ${url}`);
   }
   const leftMs = Math.max(1, timeoutMs - (realTime.nowMs() - startedAtMs));
-  // Behind a proxy that ends TLS the cluster itself may have none; who has asked for TLS by name gets nothing less.
+  // Behind a TLS-terminating proxy the cluster may use plaintext. An explicit `tls` option is never downgraded.
   const grpcTls = said.isClearText && options.tls === undefined ? undefined : access.tls;
   const place = { ...access, tls: grpcTls, clientRegion: clientRegionFrom(region), timeoutMs: leftMs };
   try {

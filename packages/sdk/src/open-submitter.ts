@@ -16,19 +16,23 @@ import { type ClusterTarget, parseAddresses } from "./target.ts";
 const CLIENT_ID_BYTES = 16;
 
 export interface OpenSubmitterOptions extends ClientAccess {
-  /** Where the client is, a region of the link matrix. Default: beside whichever datacenter it talks to. */
+  /** The client's region in the link matrix. Default: colocated with the datacenter it connects to. */
   readonly region?: string | undefined;
-  /** It talks only to the datacenters that the target names, as DATACENTER=host:port, and they forward. Default: false. */
+  /**
+   * Connects only to the datacenters that the target names as DATACENTER=host:port, which forward requests. Default:
+   * false.
+   */
   readonly isConfined?: boolean;
-  /** How long opening may take in ms. Default: 5000. */
+  /** Timeout of opening, in ms. Default: 5000. */
   readonly timeoutMs?: number | undefined;
 }
 
 /**
- * For programs that carry keys and values in their encoded form, such as export and import; openKv() is for all others.
- * @param target addresses of a cluster, as openKv takes them
- * @throws TypeError — a target or option that makes no sense
- * @throws KvorumError unreachable — no address answered in time, or no datacenter can serve; the message has each one's reason
+ * For programs that handle encoded keys and values, such as export and import. Others use openKv().
+ * @param target cluster addresses, as for openKv
+ * @throws TypeError — invalid target or option
+ * @throws KvorumError unreachable — no address responded in time, or no datacenter can serve; the message lists each
+ * reason
  */
 export async function openSubmitter(
   target: string | readonly string[],

@@ -8,7 +8,7 @@ import { TIMEOUT_MS_MAX } from "./limits.ts";
 
 const LEVELS_TEXT = `"strong", "session", "eventual" or {level: "bounded", maxStalenessMs: 0..${STALENESS_MS_MAX}}`;
 
-/** @throws TypeError — a level that there is not, or a bound that is no integer in 0..STALENESS_MS_MAX */
+/** @throws TypeError — unknown level, or a bound that is not an integer in 0..STALENESS_MS_MAX */
 export function assertConsistency(level: KvConsistencyLevel): void {
   const known =
     level === "strong" || level === "session" || level === "eventual" || (isObject(level) && level.level === "bounded");
@@ -20,7 +20,9 @@ export function assertConsistency(level: KvConsistencyLevel): void {
   }
 }
 
-/** What a level asks of a read in a session that has seen `bookmark`. @throws TypeError — as assertConsistency */
+/**
+ * The consistency of a read at `level` in a session that has seen `bookmark`. @throws TypeError — as assertConsistency
+ */
 export function consistencyFrom(level: KvConsistencyLevel, bookmark: Bookmark): Consistency {
   assertConsistency(level);
   if (level === "session") {
@@ -29,18 +31,18 @@ export function consistencyFrom(level: KvConsistencyLevel, bookmark: Bookmark): 
   return typeof level === "object" ? { level: level.level, maxStalenessMs: level.maxStalenessMs } : { level };
 }
 
-/** @throws TypeError — a name that no database may have */
+/** @throws TypeError — invalid database name */
 export function assertDatabase(database: string | undefined): void {
   const nothing = { kind: "read", ranges: [], consistency: { level: "eventual" }, timeoutMs: 0 } as const;
   checkingArguments(() => validateOperation(database === undefined ? nothing : { ...nothing, database }));
 }
 
-/** Where a client says that it is; null: nowhere in particular. @throws TypeError — a name that no region may have */
+/** The client's declared region, or null. @throws TypeError — invalid region name */
 export function clientRegionFrom(region: string | undefined): Region | null {
   return region === undefined ? null : checkingArguments(() => parseRegion(region));
 }
 
-/** What a watch promises, of a kv whose reads promise `level`. @throws TypeError — a level that there is not for a watch */
+/** The level of a watch on a Kv whose default is `level`. @throws TypeError — invalid level for a watch */
 export function watchLevelFrom({ consistency }: KvWatchOptions, level: KvConsistencyLevel): KvWatchConsistencyLevel {
   const chosen = consistency ?? (level === "session" ? "session" : "eventual");
   if (chosen !== "strong" && chosen !== "session" && chosen !== "eventual") {

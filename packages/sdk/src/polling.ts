@@ -1,11 +1,11 @@
-// What loops of long polls have in common: which failures pass by themselves, and the wait for that.
+// Helpers for long-poll loops: which failures are transient, and the delay before a retry.
 import { isTransient } from "@kvorum/base";
 import type { Outcome } from "@kvorum/kv";
 import { type ClientClock, createClientClock } from "./remote/client-clock.ts";
 
 /**
- * Whether polling again may help. A client that has too many polls out already does not count as one that will have fewer soon:
- * nobody would learn that its watch never began.
+ * Whether polling again may help. Exceeding the client's poll limit is not transient: otherwise the caller would never
+ * learn that its watch did not start.
  */
 export function isPassing(outcome: Outcome): boolean {
   return outcome.kind === "failed" && isTransient(outcome.code) && outcome.code !== "resource_exhausted";

@@ -11,7 +11,7 @@ afterEach(() => void vi.useRealTimers());
 /** A second client of the same store. */
 const besides = ({ store }: MemorySubmitter) => openMemoryKv({ submitter: new MemorySubmitter(store) });
 
-test("listenQueue: hands out what is enqueued, once each while all goes well", async () => {
+test("listenQueue: delivers each message once when nothing fails", async () => {
   const { kv } = openMemoryKv();
   const seen: unknown[] = [];
   await kv.enqueue("before");
@@ -24,7 +24,7 @@ test("listenQueue: hands out what is enqueued, once each while all goes well", a
   await listening;
 });
 
-test("enqueue: in an atomic write whose check does not hold adds nothing", async () => {
+test("enqueue: adds nothing in an atomic write whose check fails", async () => {
   const { kv } = openMemoryKv();
   const seen: unknown[] = [];
   void kv.listenQueue((message) => void seen.push(message));
@@ -38,7 +38,7 @@ test("enqueue: in an atomic write whose check does not hold adds nothing", async
   kv.close();
 });
 
-test("enqueue: a delayed message comes when its time has come", async () => {
+test("enqueue: a delayed message is delivered when it is due", async () => {
   const { kv } = openMemoryKv();
   const seen: unknown[] = [];
   void kv.listenQueue((message) => void seen.push(message));
@@ -51,7 +51,7 @@ test("enqueue: a delayed message comes when its time has come", async () => {
   kv.close();
 });
 
-test("listenQueue: what a handler throws on is logged, comes again by the schedule, and then goes under keysIfUndelivered", async () => {
+test("listenQueue: a handler's error is logged, and the message is retried on schedule, then written to keysIfUndelivered", async () => {
   const { kv } = openMemoryKv();
   const logged = vi.spyOn(console, "error").mockReturnValue();
   const startMs = Date.now();
@@ -95,7 +95,7 @@ test("listenQueue: a handler that takes long keeps its message", async () => {
   kv.close();
 });
 
-test("listenQueue: a message whose listener is gone comes again, at another client", async () => {
+test("listenQueue: a message whose listener is gone is redelivered to another client", async () => {
   const here = openMemoryKv();
   const there = besides(here.submitter);
   void here.kv.listenQueue(() => new Promise(() => undefined));
@@ -136,7 +136,7 @@ test("listenQueue: at most 100 handlers run at once, and several listeners share
   there.kv.close();
 });
 
-test("listenQueue: waiting for a free handler again and again leaves nothing behind", async () => {
+test("listenQueue: repeatedly waiting for a free handler leaks nothing", async () => {
   const { kv, submitter } = openMemoryKv();
   const releases: (() => void)[] = [];
   for (let message = 0; message < 150; message++) {
@@ -154,7 +154,7 @@ test("listenQueue: waiting for a free handler again and again leaves nothing beh
   kv.close();
 });
 
-test("listenQueue: a message that was handled while the disk was full does not come again", async () => {
+test("listenQueue: a message that was handled while the disk was full is not redelivered", async () => {
   const { kv, submitter } = openMemoryKv();
   await kv.enqueue("once");
   const submit = submitter.submit.bind(submitter);
@@ -183,7 +183,7 @@ test("listenQueue: every database has a queue of its own", async () => {
   kv.close();
 });
 
-test("listenQueue: resolves when the kv closes, and afterwards is refused in Deno's words", async () => {
+test("listenQueue: resolves when the kv closes, and is then rejected with Deno's message", async () => {
   const { kv, submitter } = openMemoryKv();
   const listening = [kv.listenQueue(() => undefined), kv.session().listenQueue(() => undefined)];
   await vi.advanceTimersByTimeAsync(100);
@@ -194,7 +194,7 @@ test("listenQueue: resolves when the kv closes, and afterwards is refused in Den
   expect(vi.getTimerCount()).toBe(0);
 });
 
-test("enqueue: a delay or schedule that is none is refused in Deno's words", async () => {
+test("enqueue: an invalid delay or schedule is rejected with Deno's message", async () => {
   const { kv, submitter } = openMemoryKv();
   const refused: [object, string][] = [
     [{ delay: -1 }, "Delay must be >= 0: received -1"],

@@ -1,8 +1,8 @@
-// kv.listenQueue(): takes messages from the database's queue as they fall due and hands them to a handler, many at a time.
+// kv.listenQueue(): takes due messages from the database's queue and runs a handler on them concurrently.
 //
-// At least once: a message is removed when its handler has ended well and the log says so. Until then the listener keeps telling
-// the leader that it still has the message; when it falls silent, be it by a crash or a partition, the message is delivered
-// again, here or to another listener.
+// Delivery is at least once: a message is removed when its handler has succeeded and the acknowledgement is committed.
+// Until then the listener renews its lease with the leader. If renewals stop, after a crash or partition, the message
+// is redelivered to this or another listener.
 import { assert } from "@kvorum/base";
 import { decodeValue } from "@kvorum/keyspace";
 import type { Delivery, Outcome, QueueStep } from "@kvorum/kv";
@@ -21,7 +21,7 @@ export class QueueListener {
   readonly #call: KvCall;
   readonly #ending: AbortSignal;
   readonly #stopping = new AbortController();
-  /** In the hands of a handler, or finished and not confirmed yet. Invariant: at most QUEUE_HANDLERS_MAX. */
+  /** Being handled, or awaiting confirmation of the result. Invariant: at most QUEUE_HANDLERS_MAX. */
   readonly #held = new Set<Delivery>();
   #onPlaceFree: (() => void) | null = null;
 
@@ -32,7 +32,7 @@ export class QueueListener {
     this.#ending = AbortSignal.any([session.closing, this.#stopping.signal]);
   }
 
-  /** Resolves when the session or its client is closed; rejects with what no retry can heal. */
+  /** Resolves when the session or its client is closed; rejects on a non-retryable error. */
   async run(): Promise<void> {
     const kept = new AbortController();
     const keeping = this.#goOnKeeping(AbortSignal.any([this.#ending, kept.signal]));
@@ -73,11 +73,11 @@ export class QueueListener {
     }
   }
 
-  /** A handler that throws has failed: the message comes again by its backoff schedule. */
+  /** If the handler throws, the message is redelivered according to its backoff schedule. */
   async #deliver(delivery: Delivery): Promise<void> {
     assert(this.#held.size < QUEUE_HANDLERS_MAX, `a handler is free, found ${this.#held.size} busy`);
     this.#held.add(delivery);
-    this.#session.bookmarks.saw(delivery.versionstamp); // what was written along with the message is there for the session, too
+    this.#session.bookmarks.saw(delivery.versionstamp); // the session must see the writes committed with the message
     const ok = await this.#isHandled(delivery);
     await this.#finish(delivery, ok);
     this.#held.delete(delivery);
@@ -92,13 +92,13 @@ export class QueueListener {
       return true;
     } catch (error) {
       if (!observer?.isExpectedFailure?.(error)) {
-        console.error("Exception in queue handler", error); // as Deno does: nobody else is there to be told
+        console.error("Exception in queue handler", error); // as in Deno: there is no caller to report to
       }
       return false;
     }
   }
 
-  /** Tries until the log has it, or until it is for others to deliver the message again. */
+  /** Retries until the result is committed, or the message is left to be redelivered. */
   async #finish({ versionstamp, position, delivery }: Delivery, ok: boolean): Promise<void> {
     const step: QueueStep = { kind: "finish", deliveries: [{ versionstamp, position, delivery, ok }] };
     while (!this.#ending.aborted) {
@@ -111,7 +111,7 @@ export class QueueListener {
     }
   }
 
-  /** One that gets no answer is not repeated: the next one follows soon, and a message that is not kept comes again. */
+  /** A renewal is not retried: the next follows soon, and a message whose lease expires is redelivered. */
   #keep(): void {
     if (this.#held.size > 0 && !this.#ending.aborted) {
       const deliveries = [...this.#held].map(({ versionstamp, position, delivery }) => ({

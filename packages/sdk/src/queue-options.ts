@@ -1,4 +1,4 @@
-// Options of enqueue(), checked with Deno's rules and texts.
+// Validates the options of enqueue(), with Deno's rules and messages.
 import { QUEUE_BACKOFF_INTERVAL_MS_MAX, QUEUE_BACKOFF_INTERVALS_MAX, QUEUE_DELAY_MS_MAX } from "@kvorum/keyspace";
 import { BACKOFF_MS_DEFAULT } from "./limits.ts";
 

@@ -46,14 +46,14 @@ test("SessionBookmarks: a session read answered from a later epoch moves the boo
   expect(bookmarks.unconfirmed).toEqual([]);
 });
 
-test("SessionBookmarks: a commit acknowledged while a session read was under way is not forgotten by its answer", () => {
+test("SessionBookmarks: a commit acknowledged during a session read is not erased by the read's response", () => {
   const bookmarks = new SessionBookmarks("0:10");
   bookmarks.saw(at(0, 11));
   bookmarks.confirmed(mark(0, 10), at(1, 12));
   expect(bookmarks.toString()).toBe("0:11,1:12");
 });
 
-test("SessionBookmarks: goes on from its text elsewhere, and takes no other text", () => {
+test("SessionBookmarks: resumes from its string form, and rejects other strings", () => {
   for (const text of ["0:0", "0:42", "0:100,1:90", "65535:281474976710655"]) {
     expect(new SessionBookmarks(text).toString()).toBe(text);
   }

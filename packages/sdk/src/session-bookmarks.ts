@@ -1,8 +1,9 @@
-// How far a session has seen: what it must never read behind again. As text it continues elsewhere, in another process or region.
+// The log position that a session has seen, and must never read behind. Its string form resumes the session in another
+// process or region.
 //
-// One bookmark would do but for forced failovers: a session that wrote in epoch 0 and then, without reading, in epoch 1 may
-// have lost its first write, and only a replica of epoch 1 can say so. So one bookmark per epoch is kept until a session read
-// has shown that the log of the latest epoch contains it.
+// Forced failovers require more than one bookmark: a session that wrote in epoch 0 and then, without reading, in epoch
+// 1 may have lost its first write, which only a replica of epoch 1 can detect. So one bookmark per epoch is kept until
+// a session read confirms that the latest epoch's log contains it.
 import { createEpoch, createLogIndex, EPOCH_MAX, LOG_INDEX_MAX, mustExist } from "@kvorum/base";
 import { partsOfVersionstamp, type Versionstamp } from "@kvorum/keyspace";
 import type { Bookmark } from "@kvorum/kv";
@@ -15,7 +16,7 @@ export class SessionBookmarks {
   /** Invariant: never empty, epochs ascend, and all before the last are not known to be in its log. */
   #marks: readonly Bookmark[];
 
-  /** @throws TypeError — a text that `toString` does not give */
+  /** @throws TypeError — `text` was not produced by `toString` */
   constructor(text?: string) {
     this.#marks = text === undefined ? [NOTHING_SEEN] : parseMarks(text);
   }
@@ -25,18 +26,18 @@ export class SessionBookmarks {
     return mustExist(this.#marks.at(-1), "a bookmark");
   }
 
-  /** What the leader must be asked about before `latest` stands for all of it; almost always nothing. */
+  /** Bookmarks that the leader must confirm before `latest` covers them; almost always empty. */
   get unconfirmed(): readonly Bookmark[] {
     return this.#marks.slice(0, -1);
   }
 
-  /** A commit was acknowledged, or a read answered from there. */
+  /** Records the versionstamp of an acknowledged commit or of a read. */
   saw(versionstamp: Versionstamp): void {
     const { epoch, index } = partsOfVersionstamp(versionstamp);
     this.#add({ epoch, index });
   }
 
-  /** A session read for `bookmark` was answered from `versionstamp`: the log that leads there contains it. */
+  /** Records that a session read for `bookmark` was served at `versionstamp`, whose log therefore contains it. */
   confirmed(bookmark: Bookmark, versionstamp: Versionstamp): void {
     const reached = partsOfVersionstamp(versionstamp);
     if (reached.epoch > bookmark.epoch) {
@@ -46,7 +47,7 @@ export class SessionBookmarks {
     this.saw(versionstamp);
   }
 
-  /** "epoch:index", several with commas between; opaque to its users. */
+  /** Comma-separated "epoch:index" pairs; opaque to users. */
   toString(): string {
     return this.#marks.map(({ epoch, index }) => `${epoch}:${index}`).join(",");
   }

@@ -37,7 +37,7 @@ test("session: reads of any level move the bookmark, so that later ones are mono
   expect(session.bookmark).toBe("0:3");
 });
 
-test("session: goes on elsewhere from its bookmark", async () => {
+test("session: resumes elsewhere from its bookmark", async () => {
   const here = openMemoryKv();
   const session = here.kv.session();
   await session.set(["a"], 1);
@@ -54,7 +54,7 @@ test("session: a client's own reads at this level are those of one session too",
   expect(levelsOf(submitter)).toEqual([{ level: "session", bookmark: { epoch: 0, index: 2 } }]);
 });
 
-test("session: a bookmark that a forced failover left behind is refused by name", async () => {
+test("session: a bookmark lost in a forced failover is rejected with a specific error", async () => {
   const { kv, submitter } = openMemoryKv();
   const session = kv.session();
   await session.set(["a"], 1);
@@ -73,7 +73,7 @@ test("session: a write lost by a failover is not forgotten over a later write, e
   await expect(session.get(["a"])).rejects.toMatchObject({ code: "bookmark_lost" });
 });
 
-test("session: after a failover that lost nothing of it, one read of nothing confirms that", async () => {
+test("session: after a failover that lost none of its writes, one empty read confirms that", async () => {
   const { kv, submitter } = openMemoryKv();
   const session = kv.session();
   await session.set(["a"], 1);

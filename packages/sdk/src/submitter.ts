@@ -1,35 +1,38 @@
-// The port below the Kv API: something that carries one operation to the data and brings back its outcome.
-// The remote client is one adapter; a store in the same process or a simulated cluster can be others.
+// The port below the Kv API: executes one operation and returns its outcome. The remote client is one adapter; an
+// in-process store or a simulated cluster can be others.
 import type { ClientId, DatacenterId } from "@kvorum/base";
 import type { Operation, Outcome, SequenceRange } from "@kvorum/kv";
 
 export interface Submitter {
-  /** Under which the commits of this client are known in the log. */
+  /** Identifies this client's commits in the log. */
   readonly clientId: ClientId;
-  /** The nearest datacenter that answers; null while none does. */
+  /** The nearest reachable datacenter, or null. */
   readonly connectedDatacenter: DatacenterId | null;
-  /** Commits whose outcome this client knows, ascending; absent: it keeps no account of them, and none is held against a read. */
+  /**
+   * Commits whose outcome this client knows, ascending. If absent, they are not tracked and reads are not checked
+   * against them.
+   */
   readonly acknowledged?: readonly SequenceRange[];
   /**
-   * Carries the operation out once, retries included. A commit comes without a commit id: the submitter draws it, since it
-   * knows when a commit is finished. Never rejects; what went wrong is a `failed` outcome, of the node's code or
+   * Executes the operation once, including retries. The submitter assigns the commit id, since it knows when a commit
+   * is finished. Never rejects: an error is a `failed` outcome with the node's code or one of these:
    *
-   * deadline_exceeded — not answered in time; a commit was certainly not applied
-   * outcome_unknown — a commit was sent, and its answer never came
-   * unreachable — no datacenter answered
-   * resource_exhausted — too many operations wait already
-   * bookmark_lost — a session's bookmark lies on a branch that a forced failover left behind
-   * closed — close() came first, or the signal
+   * deadline_exceeded — timed out; a commit was definitely not applied
+   * outcome_unknown — a commit was sent, but no response arrived
+   * unreachable — no datacenter responded
+   * resource_exhausted — too many operations are queued
+   * bookmark_lost — the session's bookmark is on a branch that a forced failover abandoned
+   * closed — close() was called, or the signal was aborted
    *
-   * A watch or a take waits for something to happen, for `timeoutMs` at the most, and then is answered all the same.
+   * A watch or take waits up to `timeoutMs` for an event, and then returns normally.
    */
   submit(operation: Operation, signal?: AbortSignal): Promise<Outcome>;
   /**
-   * Lets time pass on the clock of whatever is behind this, as `pause` of polling.ts does. Absent: this machine's.
-   * Nothing else waits for it: where time passes only for those who wait, it need not pass for this.
+   * Sleeps on the backend's clock, like `pause` in polling.ts. Default: the system clock. It is a background wait: a
+   * clock that advances on demand need not advance for it.
    */
   pause?(durationMs: number, signal: AbortSignal): Promise<void>;
-  /** What the clock of whatever is behind this shows, in whole ms since 1970: moments of writes are counted from there. Absent: this machine's. */
+  /** The backend's wall time in integer ms since 1970, the base for times in writes. Default: the system clock. */
   wallNowMs?(): number;
   /** Ends everything at once; idempotent. No timer or socket is left. */
   close(): void;

@@ -14,13 +14,13 @@ const other = fc.oneof(
   fc.string().filter((text) => !text.includes("://")),
 );
 
-test.prop([address])("parseTarget: every host:port is a cluster, a path with it is a folder", (text) => {
+test.prop([address])("parseTarget: every host:port is a cluster, and a path containing it is a directory", (text) => {
   expect(parseTarget(text, {})).toMatchObject({ kind: "cluster", seeds: [text] });
   expect(parseTarget(`./${text}`, {})).toEqual({ kind: "folder", directory: `./${text}` });
 });
 
 test.prop([address, other])(
-  "parseTarget: what begins with host:port is a cluster or refused, never a folder",
+  "parseTarget: a string that begins with host:port is a cluster or rejected, never a directory",
   (text, rest) => {
     for (const given of [`${text},${rest}`, `${text}/${rest}`, ` ${text}`]) {
       const kindOf = (): string => parseTarget(given, {}).kind;

@@ -10,7 +10,7 @@ function seedsOf(given: KvTarget): readonly string[] {
   return target.kind === "cluster" ? target.seeds : [];
 }
 
-test("parseTarget: a path is a folder, and so is a file: URL", () => {
+test("parseTarget: a path is a directory, and so is a file: URL", () => {
   for (const directory of ["data", "./:x", "/var/data", "./127.0.0.1:7001", "a=b", "one, two", "C:\\data"]) {
     expect(parse(directory)).toEqual({ kind: "folder", directory });
   }
@@ -39,7 +39,7 @@ test("parseTarget: host:port is a cluster, one or several, with or without the s
   expect(seedsOf(["kvorum://[::1]:65535", "a:1"])).toEqual(["[::1]:65535", "a:1"]);
 });
 
-test("parseTarget: an address may say whose it is", () => {
+test("parseTarget: an address may name its datacenter", () => {
   const target = parse("us-east4-a=127.0.0.1:7410,asia-southeast1-a=kvorum://127.0.0.1:7430,a:1");
   expect(target).toEqual({
     kind: "cluster",
@@ -59,7 +59,7 @@ test("parseTarget: the URL of KV Connect stays as it is", () => {
   ]);
 });
 
-test("parseTarget: what is nothing of all that is refused, in Deno's words where it has some", () => {
+test("parseTarget: anything else is rejected, with Deno's message where there is one", () => {
   expect(() => parse("")).toThrow(new TypeError("Filename cannot be empty"));
   expect(() => parse(":x")).toThrow(new TypeError("Filename cannot start with ':' unless prefixed with './'"));
   expect(() => parse("redis://localhost:6379")).toThrow(/^openKv knows no redis: URLs/);
@@ -72,7 +72,7 @@ test("parseTarget: what is nothing of all that is refused, in Deno's words where
   expect(() => parse([])).toThrow(/^a cluster needs an address/);
 });
 
-test("parseAddresses: a path is none, and nothing is none", () => {
+test("parseAddresses: a path and an empty input are rejected", () => {
   expect(() => parseAddresses("./data")).toThrow('received "./data"');
   expect(() => parseAddresses(" , ")).toThrow("received none");
 });

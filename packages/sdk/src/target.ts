@@ -1,27 +1,26 @@
-// What a program opens, by what it gives to openKv(): Deno's rules for paths, and three ways to write a cluster.
+// Parses the target of openKv(): a path, by Deno's rules, or a cluster in one of three forms.
 //
-// A cluster is "host:port" or "kvorum://host:port", or several of either, comma separated or as a list; "kvorums://" speaks TLS.
-// One with a name before it,
-// "us-east4-a=127.0.0.1:7410", is how that datacenter is reached from here: behind a port mapping the address that the cluster has for
-// it leads nowhere. Or it is the URL that its clients of KV Connect have.
+// A cluster is "host:port" or "kvorum://host:port", or several of either, comma-separated or as a list; "kvorums://"
+// uses TLS. A named address, "us-east4-a=127.0.0.1:7410", overrides that datacenter's advertised address, which is
+// unreachable behind a port mapping. The third form is the cluster's KV Connect URL.
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type DatacenterId, parseDatacenterId } from "@kvorum/base";
 import { checkingArguments } from "./deno-errors.ts";
 
-/** What openKv() takes. */
+/** The target of openKv(): a path or a cluster. */
 export type KvTarget = string | URL | readonly string[];
 
 /** A store in this process. */
 export type StoreTarget =
-  /** One of this call's own, gone when it is closed. */
+  /** Private to this call, and discarded on close. */
   { readonly kind: "memory" } | { readonly kind: "folder"; readonly directory: string };
 
 export interface ClusterTarget {
   readonly kind: "cluster";
-  /** host:port each, named or not: where the cluster is asked for. Never empty. */
+  /** The host:port of each discovery seed, named or not. Never empty. */
   readonly seeds: readonly string[];
-  /** host:port of the named ones, which are taken before what the cluster says. */
+  /** The host:port of named datacenters, which overrides their advertised address. */
   readonly addresses: ReadonlyMap<DatacenterId, string>;
   /** Some address was written with kvorums://. */
   readonly wantsTls?: true;
@@ -29,7 +28,7 @@ export interface ClusterTarget {
 
 export type Target = StoreTarget | ClusterTarget | { readonly kind: "kv_connect"; readonly url: string };
 
-/** Names what is opened by programs that name nothing. */
+/** The environment variable with the default target. */
 const DEFAULT_VARIABLE = "KVORUM_KV_PATH";
 /** Below the working directory, beside the clusters of `kvorum up`. */
 const DEFAULT_DIRECTORY = join(".kvorum", "kv");
@@ -38,14 +37,14 @@ const MEMORY = ":memory:";
 const CLUSTER_SCHEME = /^kvorums?:\/\//;
 /** A single letter before the colon is a drive. */
 const SCHEME_PATTERN = /^([a-z][a-z0-9+.-]+):\/\//i;
-/** What nobody would call a folder: host:port, whatever stands before it, and a URL that has lost its scheme. */
+/** Strings that are not plausible directories: host:port with any prefix, and a URL without its scheme. */
 const ADDRESS_LIKE_PATTERN = /^(?:[^=/]*=)?(?:kvorums?:\/\/)?(?:\[[^\]/]*\]|[A-Za-z0-9._-]+):[0-9]+(?:\/|$)/;
 const ADDRESS_PATTERN = /^(?:\[[0-9a-fA-F:.]+\]|[A-Za-z0-9._-]+):([0-9]{1,5})$/;
 const PORT_MAX = 65_535;
 
 /**
- * @param given undefined takes KVORUM_KV_PATH of `environment`, and without it .kvorum/kv
- * @throws TypeError — what is no path (Deno's texts), no address, or a URL of something else
+ * @param given default: KVORUM_KV_PATH in `environment`, else .kvorum/kv
+ * @throws TypeError — invalid path (Deno's messages), invalid address, or unsupported URL
  */
 export function parseTarget(
   given: KvTarget | undefined,
@@ -55,8 +54,8 @@ export function parseTarget(
 }
 
 /**
- * The addresses of a cluster, each seed once and in order.
- * @throws TypeError — no address at all, one that is not host:port, or a name that is none
+ * Parses cluster addresses, deduplicated and in order.
+ * @throws TypeError — no address, an address that is not host:port, or an invalid name
  */
 export function parseAddresses(given: string | readonly string[]): ClusterTarget {
   const entries = partsOf(given).map(parseEntry);
@@ -71,7 +70,7 @@ export function parseAddresses(given: string | readonly string[]): ClusterTarget
   };
 }
 
-/** A variable that is set to nothing is one that is not set, as with Deno. */
+/** As in Deno, an empty variable counts as unset. */
 function defaultIn(environment: Readonly<Record<string, string | undefined>>): string {
   return environment[DEFAULT_VARIABLE] || DEFAULT_DIRECTORY;
 }

@@ -1,4 +1,5 @@
-// Watches against a model: whatever is written and whenever it is read, what is emitted is a run through the history of states.
+// Watches against a model: for any interleaving of writes and reads, the emissions are a subsequence of the state
+// history.
 import { fc, test } from "@fast-check/vitest";
 import { expect } from "vitest";
 import { Kv } from "./index.ts";
@@ -20,7 +21,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ kind: fc.constant("read") }),
 );
 
-/** What each key holds, and which write put it there: deletes of nothing are no new state. */
+/** Each key's value and the write that set it. Deleting a missing key creates no new state. */
 class History {
   readonly states: string[] = [JSON.stringify([null, null, null])];
   #values: (number | null)[] = [null, null, null];

@@ -13,7 +13,7 @@ async function valuesOf(reader: { read(): Promise<{ value?: readonly { readonly 
   return (await reader.read()).value?.map(({ value }) => value);
 }
 
-test("watch: emits what is there at once, then every change", async () => {
+test("watch: emits the current state immediately, then every change", async () => {
   const { kv } = openMemoryKv();
   await kv.set(["a"], 1);
   const reader = kv.watch<[number, string]>([["a"], ["b"]]).getReader();
@@ -63,7 +63,7 @@ test("watch: changes faster than they are read collapse into the newest, and the
   kv.close();
 });
 
-test("watch: the end of a key's time and the drop of its database are changes", async () => {
+test("watch: key expiry and dropping the database are changes", async () => {
   const { kv, submitter } = openMemoryKv({ database: "tenant" });
   await kv.set(["short"], 1);
   await kv.set(["long"], 2);
@@ -71,7 +71,7 @@ test("watch: the end of a key's time and the drop of its database are changes", 
   expect(await valuesOf(reader)).toEqual([1, 2]);
   await kv.set(["short"], 1, { expireIn: 20 });
   let shown = await valuesOf(reader);
-  // On a busy machine its time is over before the watch has looked.
+  // On a busy machine the key expires before the watch first reads it.
   while (shown?.[0] === 1) {
     shown = await valuesOf(reader);
   }
@@ -81,7 +81,7 @@ test("watch: the end of a key's time and the drop of its database are changes", 
   kv.close();
 });
 
-test("watch: goes to the nearest replica, and after its first answer to none that is behind that", async () => {
+test("watch: uses the nearest replica, and never one behind its first response", async () => {
   const { kv, submitter } = openMemoryKv();
   await kv.set(["a"], 1);
   const reader = kv.watch([["a"]]).getReader();
@@ -97,7 +97,7 @@ test("watch: goes to the nearest replica, and after its first answer to none tha
   kv.close();
 });
 
-test("watch: of a session begins with what that has seen, and adds to it; a strong one asks the leader each time", async () => {
+test("watch: a session watch starts from the session's bookmark and advances it; a strong one always polls the leader", async () => {
   const { kv, submitter } = openMemoryKv();
   const session = kv.session();
   await session.set(["a"], 1);
@@ -114,7 +114,7 @@ test("watch: of a session begins with what that has seen, and adds to it; a stro
   kv.close();
 });
 
-test("watch: after a forced failover it goes on from what is left, unless it promised to see all that its session saw", async () => {
+test("watch: after a forced failover it resumes from the surviving state, unless it is a session watch", async () => {
   const { kv, submitter } = openMemoryKv();
   await kv.set(["a"], 1);
   const reader = kv.watch([["a"]]).getReader();

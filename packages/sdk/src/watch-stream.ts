@@ -1,6 +1,6 @@
-// kv.watch(): a stream of what some keys hold, made of long polls. A poll carries the versionstamps that were emitted last and is
-// answered when one of them has changed, so changes that come faster than they are read collapse into the newest; it carries
-// the place in the log that the last answer stood at, so no replica answers with anything older, whichever is asked.
+// kv.watch(): a stream built on long polls. A poll carries the last emitted versionstamps and returns when one has
+// changed, so changes that arrive faster than they are read are coalesced. It also carries the log position of the last
+// response, so that no replica returns older data.
 import type { Versionstamp } from "@kvorum/keyspace";
 import { type Bookmark, bookmarkOf, type Consistency, isWatchChange, type Outcome, seenIn } from "@kvorum/kv";
 import { errorFromOutcome } from "./deno-errors.ts";
@@ -22,7 +22,9 @@ export interface WatchPlan {
 
 type Entries = readonly KvEntryMaybe<unknown>[];
 
-/** Ends when the session is closed; it errors with what no retry can heal. Nothing is polled while an emission waits to be read. */
+/**
+ * Ends when the session is closed, and errors on a non-retryable failure. Does not poll while an emission is unread.
+ */
 export function createWatchStream(plan: WatchPlan): ReadableStream<Entries> {
   const watch = new Watch(plan);
   return new ReadableStream<Entries>({
@@ -44,7 +46,7 @@ class Watch {
   readonly #ending: AbortSignal;
   /** Per key, as it was emitted last; null before the first answer. */
   #seen: readonly (Versionstamp | null)[] | null = null;
-  /** What the last answer stood at. */
+  /** The log position of the last response. */
   #bookmark: Bookmark | null = null;
 
   constructor(plan: WatchPlan) {
@@ -60,7 +62,7 @@ class Watch {
     this.#cancelling.abort();
   }
 
-  /** What is to be emitted next; null when there is nothing more to come. A watch of no keys never has anything to say. */
+  /** The next emission; null at the end of the stream. A watch of no keys never emits. */
   async next(): Promise<Entries | null> {
     while (!this.#ending.aborted && this.#plan.keys.length > 0) {
       const outcome = await this.#poll();
@@ -104,7 +106,7 @@ class Watch {
     return level === "session" ? await session.sessionConsistency(call, session.timeoutMs) : { level };
   }
 
-  /** Takes note of an answer; whether it says anything new. */
+  /** Records a response, and returns whether anything changed. */
   #advance(answer: ReadOutcome): boolean {
     const isNews = isWatchChange(answer, { seen: this.#seen });
     this.#seen = seenIn(answer);
@@ -119,8 +121,8 @@ class Watch {
   }
 
   /**
-   * Waits before the next poll, if there is to be one. A forced failover may have left behind what was emitted last: a watch that
-   * promises nothing of the sort continues from what there is now.
+   * Waits before the next poll, if any. A forced failover may have lost the last emitted state: a watch without a
+   * guarantee against that resumes from the current state.
    */
   async #recover(outcome: Outcome): Promise<void> {
     if (outcome.kind === "failed" && outcome.code === "bookmark_lost" && this.#plan.level === "eventual") {

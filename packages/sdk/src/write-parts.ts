@@ -19,9 +19,9 @@ export function checkFrom({ key, versionstamp }: AtomicCheck): Check {
 }
 
 /**
- * The value is serialised now: changing it afterwards changes nothing.
- * @throws TypeError — an expireIn that is no duration
- * @throws DataCloneError — a value that cannot be cloned
+ * Serializes the value immediately, so later changes to it have no effect.
+ * @throws TypeError — invalid expireIn
+ * @throws DataCloneError — the value cannot be cloned
  */
 export function gatherSet(
   key: KvKey,
@@ -58,7 +58,7 @@ export function gatherSum(sum: KvSumMutation): Gathered<Mutation> {
   return () => ({ kind: "sum", key: encodeWriteKey(sum.key), operand, ...(bounds === null ? {} : { bounds }) });
 }
 
-/** @throws TypeError — a mutation of unknown type, one without a value that needs one, a delete with one */
+/** @throws TypeError — unknown mutation type, missing value, or a delete with a value */
 export function gatherMutation(mutation: KvMutation, serializer: ValueSerializer): Gathered<Mutation> {
   switch (mutation.type) {
     case "set":
@@ -82,8 +82,9 @@ export function gatherMutation(mutation: KvMutation, serializer: ValueSerializer
 }
 
 /**
- * The message is serialised now.
- * @throws TypeError — a delay or schedule that is none (Deno's texts), a message nested too deep. @throws DataCloneError — it cannot be cloned
+ * Serializes the message immediately.
+ * @throws TypeError — invalid delay or schedule (Deno's messages), or the message is nested too deep
+ * @throws DataCloneError — the message cannot be cloned
  */
 export function gatherEnqueue(
   message: unknown,

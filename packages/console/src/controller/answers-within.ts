@@ -1,7 +1,7 @@
 // Collects the responses that arrive before a timeout on the cluster's clock.
 import type { ClusterClock } from "@kvorum/cluster";
 
-/** What was answered within so many ms; a refusal is no answer. Never rejects. */
+/** The responses received within the timeout, without errors. Never rejects. */
 export async function answersWithin<T>(
   asked: readonly Promise<T>[],
   { clock, waitMs }: { readonly clock: ClusterClock; readonly waitMs: number },
@@ -13,7 +13,7 @@ export async function answersWithin<T>(
       try {
         answers.push(await one);
       } catch {
-        // Who does not answer is left out: that is what this is for.
+        // Nodes that do not respond are omitted by design.
       }
     }),
   );

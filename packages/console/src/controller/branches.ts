@@ -15,7 +15,7 @@ export class Branches {
     this.#onEvent = onEvent;
   }
 
-  /** Only a later epoch can have left anything behind. Never rejects. */
+  /** Only a later epoch can have created a branch. Never rejects. */
   async look({ epoch, atMs }: Scene): Promise<void> {
     if (epoch <= FIRST_EPOCH) {
       return;

@@ -22,12 +22,12 @@ export interface ClientOperationsOptions {
   readonly clients: Clients;
   readonly traces: WriteTracer;
   readonly latencies: Latencies;
-  /** Moments count from here. */
+  /** The origin of reported times. */
   readonly originAtMs: number;
   readonly onEvent: (event: Event) => void;
 }
 
-/** An outcome, and when the client had it. */
+/** An outcome, and when the client received it. */
 export interface EndedAction {
   readonly atMs: number;
   readonly outcome: Outcome;
@@ -100,8 +100,8 @@ export class ClientOperations {
   }
 
   /**
-   * What a strong read finds right afterwards and this one did not, if that had been committed before the answer. Null also when nobody
-   * can say: without a leader, or when the datacenters have forgotten the write.
+   * The version that this read missed: what a strong read returns right afterwards, if it was committed before the
+   * response. Also null if unknown: there is no leader, or the write's trace has been evicted.
    */
   async #missedBy({ key }: ReadAct, seen: KvEntryMaybe<unknown>, answeredAtMs: number): Promise<Missed | null> {
     const { cluster, clients } = this.#options;
@@ -121,7 +121,7 @@ export class ClientOperations {
       : { value: textOfValue(value), versionstamp, committedBeforeMs: answeredAtMs - committedAtMs };
   }
 
-  /** Ends when the client does. */
+  /** Ends when the client closes. */
   async #listen(id: number, act: ListenAct): Promise<EndedAction> {
     const { cluster, originAtMs, onEvent } = this.#options;
     const nowMs = (): number => cluster.clock.nowMs() - originAtMs;
@@ -152,7 +152,7 @@ async function commit(kv: ClusterKv, act: WriteAct): Promise<KvCommitResult> {
   }
 }
 
-/** There and back take equally long: both are half of what the client waited. */
+/** Assumes symmetric latency: each leg is half of the round-trip time. */
 function legsOfRead({
   client,
   datacenter,

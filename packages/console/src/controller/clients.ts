@@ -6,7 +6,7 @@ import { clientRegionsOf, meantPlaceText } from "@kvorum/wan";
 export interface WantedClient {
   readonly name: string;
   readonly region: string;
-  /** Of each of its operations. */
+  /** Timeout of each operation. */
   readonly timeoutMs: number;
 }
 
@@ -25,9 +25,9 @@ export class Clients {
   }
 
   /**
-   * Lets `work` use the client.
-   * @throws KvorumError invalid_argument — no such region; unreachable, deadline_exceeded — no datacenter takes it in
-   * @throws whatever `work` throws
+   * Runs `work` with the client.
+   * @throws KvorumError invalid_argument — no such region; unreachable, deadline_exceeded — it cannot connect
+   * @throws any error of `work`
    */
   async use<T>(wanted: WantedClient, work: (kv: ClusterKv) => Promise<T>): Promise<T> {
     const { name } = wanted;
@@ -68,7 +68,7 @@ export class Clients {
     return client;
   }
 
-  /** The next one may find the cluster in better shape. */
+  /** Drops a client that failed to open, so that the next call retries. */
   async #forgetUnopened(name: string, client: Client): Promise<void> {
     const isOpen = await client.kv.then(
       () => true,
@@ -89,7 +89,7 @@ export class Clients {
   }
 }
 
-/** One that was never opened has nothing to close, and one whose cluster has ended is closed. */
+/** Ignores a client that never opened, or that closed with its cluster. */
 async function closeOne({ kv }: Client): Promise<void> {
   await kv.then((opened) => opened.close()).catch(() => undefined);
 }

@@ -10,7 +10,7 @@ import { ClusterController } from "./cluster-controller.ts";
 const VIRGINIA = "us-east4";
 const SINGAPORE = "asia-southeast1";
 
-/** A cluster on virtual time with a controller, and somebody who listens. */
+/** A cluster on virtual time, with a controller and a subscriber. */
 async function onStage() {
   const topology = findPreset("deploy");
   if (topology === undefined) {
@@ -68,7 +68,7 @@ const get = (region: string, consistency: "strong" | "eventual"): UserAction => 
   consistency,
 });
 
-test("stale read: it says what it missed, and how long before it that was committed", async () => {
+test("stale read: reports the missed write, and how much earlier it was committed", async () => {
   const { outcomeOf } = await onStage();
   await outcomeOf(set("one"));
   const written = await outcomeOf(set("two"));
@@ -80,7 +80,7 @@ test("stale read: it says what it missed, and how long before it that was commit
   expect(read.kind === "read" && read.missed?.committedBeforeMs).toBeGreaterThan(0);
 });
 
-test("strong read: it crosses the ocean, and its legs take as long as the client waited", async () => {
+test("strong read: crosses the WAN, and its legs add up to the client's latency", async () => {
   const { outcomeOf } = await onStage();
   await outcomeOf(set("one"));
   const read = await outcomeOf(get(SINGAPORE, "strong"));
@@ -93,7 +93,7 @@ test("strong read: it crosses the ocean, and its legs take as long as the client
   expect((legs.at(-1)?.arrivedAtMs ?? 0) - (legs[0]?.sentAtMs ?? 0)).toBeGreaterThan(200);
 });
 
-test("write: its legs lead over a second datacenter, and its trace goes on until it is everywhere", async () => {
+test("write: its legs include a second datacenter, and its trace continues until all replicas have it", async () => {
   const { outcomeOf, until, events } = await onStage();
   const written = await outcomeOf(set("one"));
   expect(written.kind === "written" && written.legs.map(({ what }) => what)).toEqual([
@@ -119,7 +119,7 @@ test("watched key: every region shows its own value, first the old one and then 
   await until(() => (valueIn(SINGAPORE) === "two" ? true : undefined));
 });
 
-test("partition: it is told whoever made it, the region falls behind, and healing ends it", async () => {
+test("partition: is reported however it was injected, the region lags, and healing ends it", async () => {
   const { cluster, until, events, scene, inflict } = await onStage();
   await cluster.inflict({ kind: "partition", a: SINGAPORE, b: null, oneWay: false });
   const broken = await until(() => events().find((event) => event.kind === "broken"));
@@ -131,7 +131,7 @@ test("partition: it is told whoever made it, the region falls behind, and healin
   expect(healed).toMatchObject({ id: broken.kind === "broken" && broken.id });
 });
 
-test("forced failover: the page hears who leads, what was lost, and where it is kept", async () => {
+test("forced failover: the page receives the new leader, the lost writes and their branch", async () => {
   const { cluster, until, events, outcomeOf, inflict } = await onStage();
   await outcomeOf(set("kept"));
   await until(() => events().find((event) => event.kind === "story"));
@@ -149,7 +149,7 @@ test("forced failover: the page hears who leads, what was lost, and where it is 
   expect(kept).toMatchObject({ datacenter: expect.stringContaining(VIRGINIA) });
 });
 
-test("queue: a listening client is handed what another one sends", async () => {
+test("queue: a listening client receives another client's message", async () => {
   const { controller, until, events, outcomeOf } = await onStage();
   controller.act({ kind: "listen", client: "b", region: SINGAPORE });
   await outcomeOf({ kind: "enqueue", client: "a", region: VIRGINIA, value: "parcel" });
@@ -177,7 +177,7 @@ expectations:
   );
 });
 
-test("mistakes: a region that there is not, and a scenario that is none, are told in words", async () => {
+test("mistakes: an unknown region and an invalid scenario get error messages", async () => {
   const { outcomeOf } = await onStage();
   expect(await outcomeOf(get("singapore", "strong"))).toMatchObject({
     kind: "failed",

@@ -20,12 +20,12 @@ import { WriteTracer } from "./write-tracer.ts";
 export interface ClusterControllerOptions {
   /** Owned by the caller. */
   readonly cluster: Cluster;
-  /** In the order in which it happened. Moments are ms since the controller was made, by the cluster's clock. */
+  /** Called in event order. Times are in ms since the controller was created, on the cluster's clock. */
   readonly onUpdates: (updates: readonly Update[]) => void;
 }
 
 export class ClusterController {
-  /** What runs on the cluster; a command that runs a scenario itself tells it here. */
+  /** The running scenario. A CLI command that runs its own scenario reports it here. */
   readonly scenarios: ScenarioManager;
   readonly #cluster: Cluster;
   readonly #onUpdates: ClusterControllerOptions["onUpdates"];
@@ -61,23 +61,23 @@ export class ClusterController {
     this.#liveFlows = cluster.mode === "live" ? new LiveFlows(cluster.topology) : null;
   }
 
-  /** Ms since it was made. */
+  /** Time since the controller was created, in ms. */
   get nowMs(): number {
     return this.#cluster.clock.nowMs() - this.#originAtMs;
   }
 
-  /** Looks at the cluster at equal distances of its time until `signal`, then closes what was opened. Never rejects. */
+  /** Polls the cluster at a fixed interval of its clock until `signal`, then closes what it opened. Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, mode } = this.#cluster;
     const everyMs = mode === "live" ? POLL_MS_LIVE : POLL_MS_SIM;
     while (!signal.aborted) {
       const startedAtMs = clock.nowMs();
       await this.#look();
-      // Half of the time at most: an engine of containers takes long to say which of them run.
+      // Poll at most half of the time: a container engine is slow to list its containers.
       const tookMs = clock.nowMs() - startedAtMs;
       await clock.sleepUntil(startedAtMs + Math.max(everyMs, tookMs * 2), signal);
     }
-    // What has happened since the last look is told, too: how a scenario was checked, for one.
+    // A final poll publishes the remaining changes, such as a scenario's check results.
     await this.#look();
     this.scenarios.stop();
     await this.#clients.close();
@@ -90,7 +90,7 @@ export class ClusterController {
     return done;
   }
 
-  /** Begins what was done before. The caller sees to the moment. */
+  /** Replays a recorded action. The caller is responsible for the timing. */
   repeat(done: TimedAction): void {
     this.#lastId = Math.max(this.#lastId, done.id);
     this.#tell({ kind: "acted", ...done });
@@ -129,7 +129,7 @@ export class ClusterController {
   async #look(): Promise<void> {
     const { topology } = this.#cluster;
     const [watched, status, links, slowDisks] = await Promise.all([
-      // A scenario ends once nobody reads any more.
+      // A scenario ends only after all reads have stopped.
       this.scenarios.run?.step === "rest" ? this.#watched.latest : this.#watched.look(),
       this.#cluster.status(),
       this.#cluster.links(),

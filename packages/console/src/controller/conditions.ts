@@ -5,7 +5,7 @@ import type { LinkChange } from "@kvorum/wan";
 import type { Scene, SceneDatacenter } from "../protocol/scene.ts";
 import type { Event } from "../protocol/update.ts";
 
-/** Something that holds for a while. Equal ids are the same thing. */
+/** A state that lasts for some time, identified by its id. */
 interface Condition {
   readonly id: string;
   readonly says: string;
@@ -19,7 +19,7 @@ const DATACENTER_SAYS: Readonly<Partial<Record<SceneDatacenter["state"], string>
   diverged: "has diverged",
 };
 
-/** @param before null: nothing is known of before, and what holds now has just begun */
+/** @param before null: there is no earlier scene, so every current condition has just begun */
 export function eventsBetween(before: Scene | null, now: Scene): readonly Event[] {
   const { atMs } = now;
   const [old, current] = [before === null ? [] : conditionsOf(before), conditionsOf(now)];
@@ -66,7 +66,7 @@ function conditionsAt({ datacenter, state, flushMs }: SceneDatacenter): readonly
   ];
 }
 
-/** A change of links as the fault that makes it. */
+/** The fault that causes a link change. */
 function actionOf({ from, to, bothWays, ...change }: LinkChange): FaultAction {
   const ends = { a: from, b: to };
   if (change.partitioned === true) {

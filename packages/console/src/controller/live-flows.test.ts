@@ -22,7 +22,7 @@ function look(atMs: number, sent: Partial<SentMessages> | null): Look {
   return { atMs, status: { datacenters: [{ datacenter: HERE, node }] } as unknown as ClusterStatus };
 }
 
-test("live flows: what was sent between two looks is spread over the time between them", () => {
+test("live flows: messages sent between two polls are spread over the interval", () => {
   const flows = flowsBetween(look(1_000, { ship: 10 }), look(1_300, { ship: 17 }), () => 80);
   expect(flows).toEqual([
     { kind: "ship", from: HERE, to: "dc-far", messages: 2, sentAtMs: 1_050, arrivesAtMs: 1_130 },
@@ -31,17 +31,17 @@ test("live flows: what was sent between two looks is spread over the time betwee
   ]);
 });
 
-test("live flows: what goes over a link that is cut arrives never", () => {
+test("live flows: messages on a cut link never arrive", () => {
   const flows = flowsBetween(look(0, {}), look(200, { append: 1 }), () => null);
   expect(flows).toMatchObject([{ kind: "append", messages: 1, sentAtMs: 100, arrivesAtMs: null }]);
 });
 
-test("live flows: a process that has started again counts from nothing, one that was silent has told nothing", () => {
+test("live flows: a restarted process counts from zero, and an unresponsive one reports nothing", () => {
   expect(flowsBetween(look(0, { other: 50 }), look(200, { other: 1 }), () => 1)).toMatchObject([{ messages: 1 }]);
   expect(flowsBetween(look(0, null), look(200, { other: 50 }), () => 1)).toEqual([]);
 });
 
-test("live flows: a write crosses the ocean once, to the relay of a region, in the time that the link takes", async () => {
+test("live flows: a write crosses the WAN once, to a region's relay, with the link's latency", async () => {
   const topology = findPreset("deploy") as Topology;
   await using cluster = await createSimCluster({ topology, seed: 7, regionLeaseMs: null });
   const lookNow = async (): Promise<Look> => ({ atMs: cluster.clock.nowMs(), status: await cluster.status() });

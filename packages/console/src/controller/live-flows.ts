@@ -5,7 +5,7 @@ import type { SentMessages } from "@kvorum/protocol";
 import { type Topology, WanModel } from "@kvorum/wan";
 import type { Flow } from "../protocol/update.ts";
 
-/** The cluster as it was at a moment, in ms since the world began. */
+/** The result of one poll. Times are in ms since the start. */
 export interface Look {
   readonly atMs: number;
   readonly status: ClusterStatus;
@@ -16,7 +16,7 @@ export type LinkDelays = (from: string, to: string) => number | null;
 
 const KINDS: readonly FlowKind[] = ["append", "ship", "request", "answer", "heartbeat", "other"];
 
-/** Messages of one kind between two looks are shown as so many that follow each other: more than one, so that it looks like a stream. */
+/** Maximum flows per message kind and poll interval. More than one, so that they look like a stream. */
 const FLOWS_MAX = 3;
 
 export class LiveFlows {
@@ -27,7 +27,7 @@ export class LiveFlows {
     this.#topology = topology;
   }
 
-  /** @returns what was sent since the look before */
+  /** @returns the flows since the previous poll */
   look(now: Look, links: LinksInForce): readonly Flow[] {
     const before = this.#before;
     this.#before = now;
@@ -44,7 +44,7 @@ export function linkDelaysOf(topology: Topology, { enabled, active }: LinksInFor
   };
 }
 
-/** Of a datacenter that was silent at one of the two nobody knows what it sent. */
+/** Skips a datacenter that missed either poll, since its traffic is unknown. */
 export function flowsBetween(before: Look, after: Look, wayTimeMs: LinkDelays): readonly Flow[] {
   return after.status.datacenters.flatMap(({ datacenter, node }) => {
     const nodeBefore = before.status.datacenters.find((one) => one.datacenter === datacenter)?.node ?? null;
@@ -68,13 +68,13 @@ export function flowsBetween(before: Look, after: Look, wayTimeMs: LinkDelays): 
   });
 }
 
-/** A process that has started again counts from nothing. */
+/** A restarted process counts from zero. */
 function newMessages(kind: FlowKind, now: SentMessages, before: SentMessages | undefined): number {
   const known = before?.[kind] ?? 0;
   return now[kind] >= known ? now[kind] - known : now[kind];
 }
 
-/** Spread evenly: when exactly they were sent nobody has noted. */
+/** Spread evenly, since the exact send times are not recorded. */
 function momentsBetween(before: Look, after: Look, messages: number) {
   const count = Math.min(messages, FLOWS_MAX);
   const stepMs = (after.atMs - before.atMs) / count;

@@ -9,11 +9,11 @@ import type { Latencies } from "./latencies.ts";
 export class ScenarioManager {
   readonly #cluster: Cluster;
   readonly #latencies: Latencies;
-  /** As it stands; null: none was run. */
+  /** The current or last run; null if there was none. */
   run: SceneRun | null = null;
-  /** Ends the one that the page started; null: none runs. */
+  /** Aborts the run that the page started; null if none is running. */
   #running: AbortController | null = null;
-  /** Points of the run's own series that were told, by region. */
+  /** Points of the run's series already published, by region. */
   readonly #pointsTold = new Map<string, number>();
 
   constructor(cluster: Cluster, latencies: Latencies) {
@@ -21,7 +21,10 @@ export class ScenarioManager {
     this.#latencies = latencies;
   }
 
-  /** @throws KvorumError invalid_config — no scenario, or one that this cluster has not the regions for; expectation_failed — one runs */
+  /**
+   * @throws KvorumError invalid_config — invalid scenario, or the cluster lacks its regions; expectation_failed — one
+   * is already running
+   */
   async perform(text: string): Promise<Outcome> {
     if (this.#running !== null) {
       throw new KvorumError("expectation_failed", "a scenario is running: stop it first");
@@ -64,7 +67,7 @@ export class ScenarioManager {
       this.run = { ...this.run, step, phase, fraction };
     }
     for (const { region, points } of regions) {
-      // The last stretch is not over yet.
+      // The last interval is incomplete.
       const over = points.slice(this.#pointsTold.get(region) ?? 0, -1);
       this.#pointsTold.set(region, Math.max(0, points.length - 1));
       for (const { writeMsP50, strongReadMsP50, eventualReadMsP50 } of over) {

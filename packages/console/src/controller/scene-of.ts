@@ -8,7 +8,7 @@ export interface PollResult {
   readonly topology: Topology;
   readonly status: ClusterStatus;
   readonly links: Scene["links"];
-  /** How much longer flushes take, in ms, by datacenter. */
+  /** Added flush latency in ms, by datacenter. */
   readonly slowDisks: Readonly<Record<string, number>>;
   readonly watched: Scene["watched"];
   readonly run: Scene["run"];
@@ -22,7 +22,7 @@ export function sceneOf({ atMs, topology, status, links, slowDisks, watched, run
     part: partOf(one, { leader, topology }),
     state: stateOf(one),
     lagEntries: one.lagEntries,
-    // A region that is cut off cannot tell how old its state is: it has what there was when it last heard of the leader.
+    // A partitioned region cannot prove its state's age, so use the time since it last heard from the leader.
     ageMs: one.node?.freshnessAgeMs ?? one.node?.silenceMs ?? null,
     flushMs: slowDisks[one.datacenter] ?? null,
   }));
@@ -67,7 +67,7 @@ function stateOf({ process, node }: DatacenterStatus): SceneDatacenter["state"] 
   return node.catchUp !== null || node.isRecovering ? "catching_up" : "up";
 }
 
-/** As its readers find it who are lucky: its datacenter that is furthest. */
+/** A region is represented by its most up-to-date datacenter. */
 function regionAmong(datacenters: readonly SceneDatacenter[], region: string): SceneRegion {
   const within = datacenters.filter((one) => one.region === region);
   return {

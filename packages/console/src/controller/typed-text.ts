@@ -2,13 +2,13 @@
 import type { KvKey } from "@kvorum/sdk";
 import { SHOWN_CHARACTERS_MAX } from "./limits.ts";
 
-/** A JSON array is a key with its parts; anything else is a key of one part, as it stands. */
+/** A JSON array is parsed as key parts; any other text is a key with one string part. */
 export function keyFromText(text: string): KvKey {
   const typed = valueFromText(text);
   return Array.isArray(typed) ? typed : [text];
 }
 
-/** JSON where it is some, and otherwise the text itself. */
+/** Parses JSON, falling back to the raw text. */
 export function valueFromText(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -17,7 +17,7 @@ export function valueFromText(text: string): unknown {
   }
 }
 
-/** A text as it is, everything else as JSON; what JSON has no word for looks as JavaScript writes it. */
+/** A string as is, other values as JSON, or in JavaScript notation if JSON cannot represent them. */
 export function textOfValue(value: unknown): string {
   const text = typeof value === "string" ? value : (JSON.stringify(value, withoutLoss) ?? String(value));
   const characters = [...text.slice(0, 2 * SHOWN_CHARACTERS_MAX)];

@@ -26,7 +26,7 @@ export class WatchedKey {
     this.#eyes = cluster.topology.regions.map(({ region }) => ({ region, value: unknownAt(region), underWay: null }));
   }
 
-  /** From now on this one, typed as people type it; null: none. */
+  /** Sets the watched key, as the user typed it; null: none. */
   set key(key: string | null) {
     this.#key = key;
     for (const eye of this.#eyes) {
@@ -34,7 +34,7 @@ export class WatchedKey {
     }
   }
 
-  /** Asks every region that has answered the question before. Never rejects. */
+  /** Reads in every region that has no read in flight. Never rejects. */
   async look(): Promise<Scene["watched"]> {
     const key = this.#key;
     if (key === null) {
@@ -50,12 +50,12 @@ export class WatchedKey {
     return this.latest;
   }
 
-  /** As it was found last; asks nobody. */
+  /** The last results, without a new read. */
   get latest(): Scene["watched"] {
     return this.#key === null ? null : { key: this.#key, values: this.#eyes.map(({ value }) => value) };
   }
 
-  /** Never rejects: silence is the answer. */
+  /** Never rejects: a failure marks the region as silent. */
   async #ask(eye: Eye, key: string): Promise<void> {
     const wanted = { name: `eye in ${eye.region}`, region: eye.region, timeoutMs: VALUE_MS_MAX };
     const found = await this.#clients
@@ -67,7 +67,7 @@ export class WatchedKey {
   }
 }
 
-/** A client whose region is down is served by another one: that says nothing of its own. */
+/** A client whose region is down is served by another region, so its result does not count. */
 function valueAt(region: string, found: KvEntryMaybe<unknown> | null): RegionValue {
   if (found === null || found.provenance.region !== region) {
     return { ...unknownAt(region), isSilent: true };

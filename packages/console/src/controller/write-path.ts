@@ -5,7 +5,7 @@ import type { Leg } from "../protocol/update.ts";
 import { answersWithin } from "./answers-within.ts";
 import { TRACE_MS_MAX } from "./limits.ts";
 
-/** What the datacenters that answer remember of the write. Never rejects. */
+/** Collects the write's traces from the datacenters that respond. Never rejects. */
 export async function traceWrite(
   { nodes, clock }: Pick<Cluster, "nodes" | "clock">,
   { versionstamp }: Pick<Acknowledgement, "versionstamp">,
@@ -15,7 +15,7 @@ export async function traceWrite(
   return tracesOf(await answersWithin(asked, { clock, waitMs: TRACE_MS_MAX }), index);
 }
 
-/** Moments count from `originMs`. None when the leader has forgotten the write. */
+/** Times are relative to `originMs`. Empty if the leader no longer has the write's trace. */
 export function legsOfWrite(write: Acknowledgement, traces: readonly PlaceTrace[], originMs: number): readonly Leg[] {
   const leader = traces.find(({ appendedAtMs }) => appendedAtMs !== null);
   if (leader?.appendedAtMs == null || leader.committedAtMs === null) {

@@ -13,7 +13,7 @@ interface Followed {
 
 export interface WriteTracerOptions {
   readonly cluster: Cluster;
-  /** Moments count from here. */
+  /** The origin of reported times. */
   readonly originAtMs: number;
   readonly onEvent: (event: Event) => void;
 }
@@ -26,7 +26,7 @@ export class WriteTracer {
     this.#options = options;
   }
 
-  /** @param id of the act that wrote */
+  /** @param id the id of the write action */
   follow(id: number, write: Acknowledgement): void {
     this.#followed = [...this.#followed, { id, write, isTold: false }].slice(-TRACED_WRITES_MAX);
   }

@@ -17,13 +17,13 @@ export class LiveChannel implements Channel {
   #sent: Promise<void> = Promise.resolve();
   #refusals = 0;
 
-  /** @param address the page's own */
+  /** @param address the page's URL */
   constructor(address: URL) {
     this.#address = address;
     this.#headers = { authorization: `Bearer ${address.hash.slice(1)}` };
   }
 
-  /** In their order: who watches a key and then writes it wants to see the write. */
+  /** Commands are sent in order, so that a watch followed by a write sees the write. */
   send(command: Command): void {
     this.#sent = this.#sent.then(async () => {
       const refusal = await this.#send(command).catch(String);
@@ -33,7 +33,7 @@ export class LiveChannel implements Channel {
     });
   }
 
-  /** While the command cannot be reached, time stands still. */
+  /** The clock is shown as stopped while the server is unreachable. */
   listen(onUpdates: Listener): () => void {
     const ended = new AbortController();
     this.#listeners.add(onUpdates);
@@ -44,7 +44,7 @@ export class LiveChannel implements Channel {
     };
   }
 
-  /** @returns why it was not taken in; null: it was */
+  /** @returns the reason for a rejection; null if accepted */
   async #send(command: Command): Promise<string | null> {
     const answer = await fetch(new URL("api/wishes", this.#address), {
       method: "POST",
@@ -71,7 +71,7 @@ export class LiveChannel implements Channel {
     }
   }
 
-  /** Each time that the command is reached it tells everything from the beginning. */
+  /** The server resends the whole history on each connection. */
   async #follow(onUpdates: Listener, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       for await (const updates of this.#read(signal)) {
@@ -85,7 +85,7 @@ export class LiveChannel implements Channel {
     }
   }
 
-  /** One list for each event, until the command ends. Never throws. */
+  /** Yields one list per event, until the server closes the stream. Never throws. */
   async *#read(signal: AbortSignal): AsyncGenerator<readonly Update[]> {
     try {
       const { ok, body } = await fetch(new URL("api/news", this.#address), { headers: this.#headers, signal });
@@ -96,7 +96,7 @@ export class LiveChannel implements Channel {
         yield* events.map((event) => JSON.parse(event.slice("data: ".length)) as readonly Update[]);
       }
     } catch {
-      // It has ended, or is not there yet.
+      // The server has stopped, or has not started yet.
     }
   }
 }

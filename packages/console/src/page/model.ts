@@ -5,7 +5,7 @@ import type { Scene } from "../protocol/scene.ts";
 import type { Event, Flow, Outcome, Sample, TimeState, Update, World } from "../protocol/update.ts";
 import type { TimedAction, UserAction } from "../protocol/user-action.ts";
 
-/** An act and what came of it. */
+/** An action and its outcome. */
 export interface ActionRecord extends TimedAction {
   /** Null: it is in flight. */
   readonly ended: { readonly atMs: number; readonly outcome: Outcome } | null;
@@ -17,9 +17,9 @@ export class Model {
   readonly scene: ReadonlySignal<Scene | null>;
   readonly samples: ReadonlySignal<readonly Sample[]>;
   readonly events: ReadonlySignal<readonly Event[]>;
-  /** Words for the reader, until they are dismissed. */
+  /** A message for the user, shown until dismissed. */
   readonly notice: Signal<string | null> = signal(null);
-  /** In the order in which they were done. */
+  /** In execution order. */
   readonly records: ReadonlySignal<readonly ActionRecord[]> = computed(() => recordsFrom(this.#events.value));
   readonly #world: Signal<World | null> = signal(null);
   readonly #time: Signal<TimeState | null> = signal(null);
@@ -48,7 +48,7 @@ export class Model {
     this.#channel.send(command);
   }
 
-  /** Flows are drawn as they come; who comes later gets the last ones. @returns ends it */
+  /** Subscribes to flows; a late subscriber gets the most recent ones. @returns a function that unsubscribes */
   onFlows(draw: (flows: readonly Flow[]) => void): () => void {
     this.#onFlows.add(draw);
     draw(this.#lastFlows);

@@ -12,12 +12,12 @@ function flowsOf(spanMs: number): readonly number[] {
   return groups.take().map(({ messages }) => messages);
 }
 
-test("FlowGroups: the faster time passes, the fewer flows there are, and no message is missing", () => {
+test("FlowGroups: a higher speed gives fewer flows, and no message is missing", () => {
   expect(flowsOf(9)).toEqual(Array(100).fill(10));
   expect(flowsOf(499)).toEqual([500, 500]);
 });
 
-test("FlowGroups: what is lost is a flow of its own, and nothing is told twice", () => {
+test("FlowGroups: lost messages form their own flow, and nothing is reported twice", () => {
   const groups = new FlowGroups();
   groups.add(MESSAGE, 0, 44);
   groups.add(MESSAGE, 1, null);

@@ -6,9 +6,9 @@ import { FRAME_MS } from "./limits.ts";
 type OpenFlow = Flow & { messages: number };
 
 export class FlowGroups {
-  /** Messages that leave within so much of each other are one flow, in ms of the cluster: the time of one picture. */
+  /** Messages sent within this span form one flow: one frame, in ms of cluster time. */
   spanMs = FRAME_MS;
-  /** By kind, way and fate: the one that is filled at the moment. */
+  /** The open flow for each kind, path and delivery result. */
   readonly #open = new Map<string, OpenFlow>();
   readonly #all: Flow[] = [];
 
@@ -25,7 +25,7 @@ export class FlowGroups {
     this.#all.push(flow);
   }
 
-  /** All since the last time, and none twice. */
+  /** Returns the flows since the last call, each once. */
   take(): readonly Flow[] {
     this.#open.clear();
     return this.#all.splice(0);

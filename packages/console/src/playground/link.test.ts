@@ -17,7 +17,7 @@ const MOMENT: Moment = {
 };
 const DEPLOY = mustExist(findPreset("deploy"), "the preset");
 
-test("link: whoever opens it has the same moment", async () => {
+test("link: opening it restores the same moment", async () => {
   const fragment = await fragmentOf(MOMENT);
   expect(isMomentFragment(fragment)).toBe(true);
   expect(fragment).toMatch(/^moment=[\w-]+$/);
@@ -25,7 +25,7 @@ test("link: whoever opens it has the same moment", async () => {
   expect(parseMoment(await valueOfFragment(fragment))).toEqual(MOMENT);
 });
 
-test("link: it names a preset, and holds any other topology", async () => {
+test("link: names a preset, and embeds any other topology", async () => {
   const time = { atMs: 5, endMs: 9, speed: 1, isOurs: true, traceHash: null };
   const world = { mode: "sim", topology: DEPLOY, seed: 3 } as const;
   expect(momentOf({ ...world, preset: "deploy" }, time, [])).toEqual({

@@ -7,7 +7,7 @@ import { FRAGMENT_CHARACTERS_MAX, MOMENT_BYTES_MAX } from "./limits.ts";
 
 const PREFIX = "moment=";
 
-/** What the page shows. @param acts all that were done until now */
+/** The page's current state. @param acts all actions so far */
 export function momentOf(
   { preset, topology, seed, settings }: World,
   { atMs }: TimeState,
@@ -22,7 +22,7 @@ export function momentOf(
   };
 }
 
-/** `moment=…`, without the #. @throws KvorumError invalid_argument — the moment is too long a recording for a link */
+/** `moment=…`, without the #. @throws KvorumError invalid_argument — the recording is too long for a link */
 export async function fragmentOf(moment: Moment): Promise<string> {
   const json = new Blob([JSON.stringify(moment)]);
   const bytes = await new Response(json.stream().pipeThrough(new CompressionStream("deflate-raw"))).bytes();
@@ -40,7 +40,7 @@ export function isMomentFragment(fragment: string): boolean {
   return fragment.startsWith(PREFIX);
 }
 
-/** What the fragment holds, whatever that is. @throws KvorumError invalid_argument — cut off, changed on the way, or too large */
+/** Decodes a fragment, without validation. @throws KvorumError invalid_argument — truncated, corrupted or too large */
 export async function valueOfFragment(fragment: string): Promise<unknown> {
   if (fragment.length > FRAGMENT_CHARACTERS_MAX) {
     throw new KvorumError("invalid_argument", `the link is too long: ${describeSizes(fragment.length)}`);
@@ -57,7 +57,7 @@ export async function valueOfFragment(fragment: string): Promise<unknown> {
   }
 }
 
-/** Stops at its bound: a few bytes can unfold to any number. */
+/** Stops at the size limit, since a few bytes can decompress to any size. */
 async function inflate(bytes: Uint8Array<ArrayBuffer>): Promise<string> {
   const unfolded = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate-raw"));
   const decoder = new TextDecoder("utf-8", { fatal: true });

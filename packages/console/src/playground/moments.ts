@@ -6,7 +6,7 @@ export function momentAt(atMs: number): number {
   return Math.round(atMs * MOMENTS_PER_MS) / MOMENTS_PER_MS;
 }
 
-/** The next one. When time stands on it, all that was due at `atMs` has happened. */
+/** Rounds up, so that everything due at `atMs` has happened by the result. */
 export function momentAfter(atMs: number): number {
   return (Math.floor(atMs * MOMENTS_PER_MS) + 1) / MOMENTS_PER_MS;
 }

@@ -31,7 +31,7 @@ timeline:
   - { at: 1s, fault: { kind: loss, a: ${VIRGINIA}, b: ${FRANKFURT}, percent: 10 } }
 `;
 
-/** A scenario, clients, faults of every sort, and a region that is lost: at which moment what is done. */
+/** Timed actions: a scenario, client operations, every kind of fault, and a region loss. */
 const RECORDING: readonly (readonly [number, UserAction])[] = [
   [10, { kind: "run", scenario: SCENARIO }],
   [5_100, { kind: "watch", key: "cart" }],
@@ -75,7 +75,7 @@ async function createMachine(moment: Partial<Moment> = {}) {
     machine.close();
     await running;
   });
-  /** Resolves with the first time that is told from then on and fits. */
+  /** Resolves with the next time update that matches. */
   const until = (isIt: (time: TimeState) => boolean): Promise<TimeState> =>
     new Promise((resolve) => {
       onTime = (time) => {
@@ -94,7 +94,7 @@ async function createMachine(moment: Partial<Moment> = {}) {
   return { machine, told, until, send };
 }
 
-test("playback: a recording is the same to the message, whether told in pictures, in one stretch, or by steps", async () => {
+test("playback: a recording yields identical messages when played by frames, in one seek, or by steps", async () => {
   const { send, until, machine, told } = await createMachine();
   machine.send({ kind: "speed", speed: 1 });
   for (const [atMs, act] of RECORDING) {
@@ -105,7 +105,7 @@ test("playback: a recording is the same to the message, whether told in pictures
   const lived = await send({ kind: "speed", speed: 0 });
   const eventsLived = eventsOf(told);
   expect(failuresIn(told)).toEqual([]);
-  expect(eventsLived.filter(({ kind }) => kind === "ended")).toHaveLength(RECORDING.length - 1); // one listens on
+  expect(eventsLived.filter(({ kind }) => kind === "ended")).toHaveLength(RECORDING.length - 1); // the listen action never ends
 
   await send({ kind: "go", atMs: 0 });
   told.length = 0;
@@ -120,7 +120,7 @@ test("playback: a recording is the same to the message, whether told in pictures
   expect(await send({ kind: "go", atMs: lived.atMs })).toEqual(lived);
 }, 120_000);
 
-test("playback: a moment that was lived through is seen at once, and the cluster follows", async () => {
+test("playback: a visited moment is shown immediately, and the cluster catches up", async () => {
   const { machine, until, send, told } = await createMachine();
   await send({ kind: "act", act: set("cart", "one") });
   const { endMs } = await send({ kind: "go", atMs: 20_000 });
@@ -134,7 +134,7 @@ test("playback: a moment that was lived through is seen at once, and the cluster
   expect(eventsOf(told)).toEqual(eventsThere);
 });
 
-test("playback: on a long way to a moment one sees how far it is", async () => {
+test("playback: a long seek reports its progress", async () => {
   const { machine, until } = await createMachine();
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   onTestFinished(() => void vi.useRealTimers());
@@ -159,14 +159,14 @@ test("playback: a step ends when the next message arrives, and shows it", async 
   expect(hashes.size).toBe(20);
 });
 
-test("playback: who goes back and does something else begins another future", async () => {
+test("playback: a new action after a rewind starts a new timeline", async () => {
   const { send, told } = await createMachine();
   await send({ kind: "go", atMs: 1_000 });
   await send({ kind: "act", act: set("cart", "one") });
   await send({ kind: "go", atMs: 2_000 });
   await send({ kind: "act", act: set("cart", "two") });
   const first = await send({ kind: "go", atMs: 5_000 });
-  // Looking back changes nothing: what was done lies ahead, and is done again.
+  // Rewinding alone changes nothing: the recorded actions are replayed.
   expect(await send({ kind: "go", atMs: 1_500 })).toMatchObject({ atMs: 1_500, endMs: 5_000 });
   expect(await send({ kind: "go", atMs: 5_000 })).toEqual(first);
   await send({ kind: "go", atMs: 1_500 });
@@ -180,7 +180,7 @@ test("playback: who goes back and does something else begins another future", as
   expect(values).toEqual(["another"]);
 });
 
-test("playback: going back is told from a new world on, with what is in flight at that moment", async () => {
+test("playback: a rewind starts with a new world update, and includes in-flight messages", async () => {
   const { send, told } = await createMachine();
   await send({ kind: "go", atMs: 3_000 });
   told.length = 0;
@@ -194,7 +194,7 @@ test("playback: going back is told from a new world on, with what is in flight a
   expect(flows.every(({ arrivesAtMs }) => arrivesAtMs !== null && arrivesAtMs > 2_000)).toBe(true);
 });
 
-test("playback: of jumps that come faster than they can be made the last one counts", async () => {
+test("playback: of several queued seeks only the last is executed", async () => {
   const { machine, until } = await createMachine();
   for (const atMs of [60_000, 30_000, 50_000, 700]) {
     machine.send({ kind: "go", atMs });
@@ -202,7 +202,7 @@ test("playback: of jumps that come faster than they can be made the last one cou
   expect(await until(({ atMs }) => atMs === 700)).toMatchObject({ atMs: 700 });
 });
 
-test("playback: what is done between two jumps is done where the first one leads", async () => {
+test("playback: an action between two seeks runs at the first one's target", async () => {
   const { machine, until, told } = await createMachine();
   machine.send({ kind: "go", atMs: 4_000 });
   machine.send({ kind: "act", act: set("cart", "one") });
@@ -211,7 +211,7 @@ test("playback: what is done between two jumps is done where the first one leads
   expect(eventsOf(told)).toContainEqual(expect.objectContaining({ kind: "acted", atMs: 4_000 }));
 });
 
-test("playback: a moment that cannot be is refused in words, and what was there goes on", async () => {
+test("playback: an invalid moment is rejected with a message, and the current run continues", async () => {
   const { machine, send, told } = await createMachine();
   const atOnce = await send({ kind: "go", atMs: 400 });
   machine.send({ kind: "open", moment: { topology: "moon", seed: 1, acts: [], atMs: 0 } });
@@ -236,7 +236,7 @@ test("flows: messages of clients and datacenters, and null for those that are lo
   expect(cutOff.filter(({ sentAtMs }) => sentAtMs > 0).every(({ arrivesAtMs }) => arrivesAtMs === null)).toBe(true);
 });
 
-/** What counts: before it one is told what is remembered. */
+/** The updates of the replay, without the cached ones that precede them. */
 function toldAnew(told: readonly Update[]): readonly Update[] {
   return told.slice(told.findLastIndex(({ kind }) => kind === "world"));
 }
@@ -249,7 +249,7 @@ function failuresIn(told: readonly Update[]) {
   return eventsOf(told).filter((event) => event.kind === "ended" && event.outcome.kind === "failed");
 }
 
-test("playback: a scenario brings the cluster that it is made for", async () => {
+test("playback: a scenario starts the cluster that it specifies", async () => {
   const { send, told } = await createMachine();
   const workload =
     "{ name: readers, clientRegion: local, keys: { count: 5 }, ratePerSecond: 5, mix: { eventualRead: 100 } }";

@@ -13,7 +13,7 @@ import { UpdateCache } from "./update-cache.ts";
 
 export interface PlaybackOptions {
   readonly onUpdates: (updates: readonly Update[]) => void;
-  /** Resolves when the next picture is due. @returns ms of the day since the last one */
+  /** Resolves when the next frame is due. @returns real time since the last frame, in ms */
   readonly nextFrame: () => Promise<number>;
 }
 
@@ -34,12 +34,12 @@ export class Playback {
   send(command: Command): void {
     this.#commands.push(command);
     if (this.#isJumpNext) {
-      this.#replay?.world.halt(); // wherever it is on the way to, nothing is to happen there
+      this.#replay?.world.halt(); // interrupt any seek in progress
     }
     this.#onCommand?.();
   }
 
-  /** A cluster to which nothing has been done, and whose time passes as ours. */
+  /** Opens the default cluster, with no actions, at real-time speed. */
   openOrdinary(): void {
     this.send({ kind: "open", moment: { topology: "deploy", seed: 1, acts: [], atMs: 0 } });
     this.send({ kind: "speed", speed: 1 });
@@ -75,7 +75,7 @@ export class Playback {
     this.#onCommand?.();
   }
 
-  /** Of jumps that wait one after the other only the last is made. */
+  /** Of consecutive queued seeks, only the last is executed. */
   #nextCommand(): Command | undefined {
     const [command, next] = [this.#commands.shift(), this.#commands[0]];
     const isVain = (command?.kind === "go" && this.#isJumpNext) || (command?.kind === "open" && next?.kind === "open");
@@ -107,11 +107,11 @@ export class Playback {
         break;
     }
     if (!this.#isJumpNext) {
-      this.#tell(); // else it would be seen for a moment only
+      this.#tell(); // skipped before a seek, which would replace it immediately
     }
   }
 
-  /** A scenario begins with a new cluster: what was done to this one would change what comes of it. */
+  /** A scenario starts on a new cluster, since earlier actions would affect its result. */
   async #act(act: UserAction): Promise<void> {
     const wanted = act.kind === "run" ? clusterOf(act.scenario) : null;
     if (wanted !== null) {
@@ -133,7 +133,7 @@ export class Playback {
     this.#tell();
   }
 
-  /** All actions so far, including those after the current time when rewound. */
+  /** Seeks to `atMs`. A cached target is shown immediately, and a rewind replays from the start. */
   async #go(atMs: number): Promise<void> {
     const { world, recording, updates, past } = this.#here;
     const isRemembered = atMs <= recording.cache.untilMs;
@@ -160,7 +160,7 @@ export class Playback {
       ...(settings === undefined ? {} : { settings }),
       seed,
     } as const;
-    this.#options.onUpdates([{ kind: "world", world }]); // its map is there while it starts
+    this.#options.onUpdates([{ kind: "world", world }]); // show the map while the cluster starts
     await this.#begin({ world, acts: inOrder, endMs, cache: new UpdateCache() });
     this.#speed = 0;
     await this.#jumpTo(atMs, { isRemembered: false });
@@ -172,7 +172,9 @@ export class Playback {
     this.#replay = replay;
   }
 
-  /** Of the messages only those are told that are in flight at its end. @param isRemembered its end is seen already */
+  /**
+   * Publishes only the messages in flight at the target. @param isRemembered the target is already shown from the cache
+   */
   async #jumpTo(toMs: number, { isRemembered }: { readonly isRemembered: boolean }): Promise<void> {
     const { world, updates } = this.#here;
     let waitedMs = 0;
@@ -196,7 +198,7 @@ export class Playback {
     updates.add([{ kind: "flows", flows }]);
   }
 
-  /** Everything since the last time. */
+  /** Publishes the buffered updates. */
   #tell(): void {
     const { world, updates } = this.#here;
     updates.add([{ kind: "flows", flows: world.takeFlows() }]);

@@ -3,7 +3,7 @@ import type { Channel, Command } from "../protocol/channel.ts";
 import type { Update } from "../protocol/update.ts";
 import { isMomentFragment } from "./link.ts";
 
-/** What the worker is told. */
+/** The messages sent to the worker. */
 export type PlaygroundCommand =
   | Command
   | { readonly kind: "open_link"; readonly fragment: string }
@@ -32,7 +32,7 @@ export function openPlayground(): Channel {
     listen: (onUpdates) => {
       const take = ({ data }: MessageEvent<readonly Update[]>): void => onUpdates(data);
       worker.removeEventListener("message", keep);
-      onUpdates(early.splice(0)); // what came before anybody listened
+      onUpdates(early.splice(0)); // updates that arrived before the first listener
       worker.addEventListener("message", take);
       return () => worker.removeEventListener("message", take);
     },

@@ -52,12 +52,12 @@ export class Replay {
     };
   }
 
-  /** The recording so far, from which a new replay can start. */
+  /** The world and its cached updates up to the current time. */
   get past(): readonly Update[] {
     return [{ kind: "world", world: this.#recording.world }, ...this.#cache.at(this.world.atMs)];
   }
 
-  /** What lay ahead will not be. */
+  /** Discards the rest of the recording. */
   async act(act: UserAction): Promise<void> {
     const done = await this.world.act(act);
     const acts = [...this.#recording.acts.slice(0, this.#actsSeen), done];
@@ -65,7 +65,7 @@ export class Replay {
     this.#actsSeen += 1;
   }
 
-  /** To the next message that arrives. */
+  /** Advances to the next message arrival. */
   async step(): Promise<void> {
     const untilMs = Math.min(RECORDING_MS_MAX, this.world.atMs + STEP_MS_MAX);
     for (let next = this.#nextAct; next !== undefined && next.atMs <= untilMs; next = this.#nextAct) {

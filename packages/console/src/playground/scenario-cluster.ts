@@ -1,9 +1,9 @@
-// The cluster that a scenario is made for: a new one, as `kvorum run` would start it.
+// The new cluster that a scenario specifies, as `kvorum run` would start it.
 import { loadScenario } from "@kvorum/scenario";
 import { createTopology } from "@kvorum/wan";
 import type { Moment } from "../protocol/channel.ts";
 
-/** Null: the text is no scenario; what is wrong with it is said when it is run. */
+/** Null if the scenario is invalid; the error is reported when it is run. */
 export function clusterOf(scenario: string): Omit<Moment, "acts" | "atMs"> | null {
   try {
     const { topology, seed, regionLeaseMs, operationsOpenMax } = loadScenario(scenario, "scenario");

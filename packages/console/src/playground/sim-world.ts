@@ -55,12 +55,12 @@ export class SimWorld {
     return this.#time.clock.now() - this.#beganAtMs;
   }
 
-  /** Of every message that has arrived. */
+  /** A hash of all delivered messages. */
   get traceHash(): string {
     return this.#traffic.hash.toString();
   }
 
-  /** Messages that have left since the last time. */
+  /** The messages sent since the last call. */
   takeFlows(): readonly Flow[] {
     return this.#traffic.flows.take().map((flow) => ({
       ...flow,
@@ -69,22 +69,22 @@ export class SimWorld {
     }));
   }
 
-  /** So that as many are seen however fast time passes. @param speed cluster time over time of day */
+  /** Groups flows so that their visible number is independent of the speed. @param speed cluster time per real time */
   joinFlows(speed: number): void {
     this.#traffic.flows.spanMs = FRAME_MS * speed;
   }
 
-  /** Lets time pass to a moment; it may be halted before. */
+  /** Advances time to `atMs`, unless halted earlier. */
   async passTo(atMs: number): Promise<void> {
     await this.#time.conduct(this.#beganAtMs + momentAt(atMs));
   }
 
-  /** Time that passes goes no further. */
+  /** Stops the current advance of time. */
   halt(): void {
     this.#time.halt(momentAfter(this.#time.clock.now()));
   }
 
-  /** Lets time pass until a message arrives, but not beyond a moment. @returns whether one did */
+  /** Advances time until a message arrives, at most to `untilMs`. @returns whether one arrived */
   async step(untilMs: number): Promise<boolean> {
     let hasArrived = false;
     this.#traffic.onArrival = () => {
@@ -96,14 +96,14 @@ export class SimWorld {
     return hasArrived;
   }
 
-  /** Does it at this moment. @returns what is noted, to do the same again */
+  /** Performs the action at the current time. @returns the record for a replay */
   async act(act: UserAction): Promise<TimedAction> {
     const done = this.#controller.act(act);
     await this.#settle();
     return done;
   }
 
-  /** Does at this moment what was done at it before. */
+  /** Replays an action that was recorded at the current time. */
   async repeat(done: TimedAction): Promise<void> {
     this.#controller.repeat(done);
     await this.#settle();
@@ -114,7 +114,9 @@ export class SimWorld {
     await this.#cluster.close();
   }
 
-  /** An act has begun as far as it can without time: the next one at this moment finds it so, today as on any other day. */
+  /**
+   * Runs an action as far as it can without advancing time, so that the next one sees the same state in every replay.
+   */
   async #settle(): Promise<void> {
     await this.#time.conduct(this.#time.clock.now());
   }

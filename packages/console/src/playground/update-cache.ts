@@ -8,7 +8,7 @@ export class UpdateCache {
   readonly #events: Event[] = [];
   readonly #samples: Sample[] = [];
   readonly #scenes: Scene[] = [];
-  /** The moment that it reaches to. */
+  /** The latest time that the cache covers. */
   untilMs = 0;
 
   add(updates: readonly Update[]): void {
@@ -26,7 +26,7 @@ export class UpdateCache {
     }
   }
 
-  /** All that was known at a moment. */
+  /** The updates up to `atMs`. */
   at(atMs: number): readonly Update[] {
     const isPast = (one: { readonly atMs: number }): boolean => one.atMs <= atMs;
     const scene = this.#scenes.findLast(isPast);

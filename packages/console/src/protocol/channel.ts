@@ -3,12 +3,12 @@ import type { Topology, TopologyInput } from "@kvorum/wan";
 import type { ClusterSettings, Update } from "./update.ts";
 import type { TimedAction, UserAction } from "./user-action.ts";
 
-/** A moment of a playground, and all that it takes to come there again. It is what a link holds. */
+/** Everything needed to reproduce a playground state. This is the content of a link. */
 export interface Moment {
-  /** The name of a preset, or a topology of one's own. */
+  /** The name of a preset, or a custom topology. */
   readonly topology: string | TopologyInput | Topology;
   readonly seed: number;
-  /** Absent: the usual ones. */
+  /** Absent: the defaults. */
   readonly settings?: ClusterSettings;
   readonly acts: readonly TimedAction[];
   readonly atMs: number;
@@ -16,17 +16,17 @@ export interface Moment {
 
 export type Command =
   | { readonly kind: "act"; readonly act: UserAction }
-  /** The rest is for a playground; a running cluster's time is nobody's. */
+  /** The remaining commands are for the playground: a live cluster's clock cannot be controlled. */
   | { readonly kind: "speed"; readonly speed: number }
-  /** To the next message that arrives. */
+  /** Advances to the next message arrival. */
   | { readonly kind: "step" }
-  /** Back or forward. What is done there begins a new future. */
+  /** Seeks backward or forward. An action there starts a new timeline. */
   | { readonly kind: "go"; readonly atMs: number }
   | { readonly kind: "open"; readonly moment: Moment };
 
 export interface Channel {
   /** The result arrives as updates. */
   send(command: Command): void;
-  /** Begins with all that there is to know until now. @returns ends it */
+  /** Delivers the history first, then new updates. @returns a function that unsubscribes */
   listen(onUpdates: (updates: readonly Update[]) => void): () => void;
 }

@@ -2,7 +2,7 @@
 import type { Check, RunStep } from "@kvorum/scenario";
 import type { LinkChange } from "@kvorum/wan";
 
-/** What a datacenter does for the others. `relay`: the learner that pulls over the ocean for its region. */
+/** A datacenter's role. `relay`: the learner that pulls over the WAN for its region. */
 export type Role = "leader" | "voter" | "relay" | "learner";
 
 export interface SceneDatacenter {
@@ -11,17 +11,17 @@ export interface SceneDatacenter {
   readonly part: Role;
   /** `silent`: its process runs and does not answer. */
   readonly state: "up" | "catching_up" | "paused" | "silent" | "gone" | "diverged";
-  /** Committed by the leader and not applied there; null: nobody knows. */
+  /** Entries committed by the leader but not applied here; null if unknown. */
   readonly lagEntries: number | null;
-  /** How old its state is, or how long it has heard nothing of the leader; null: nobody knows. */
+  /** The age of its state, or the time since it heard from the leader; null if unknown. */
   readonly ageMs: number | null;
-  /** How much longer each flush of its disk takes; null: no longer. */
+  /** Added flush latency; null if none. */
   readonly flushMs: number | null;
 }
 
 export interface SceneRegion {
   readonly region: string;
-  /** Of its datacenter that is furthest; null: nobody knows, or it has clients only. */
+  /** The age of its most up-to-date datacenter; null if unknown, or for a client-only region. */
   readonly ageMs: number | null;
   readonly lagEntries: number | null;
 }
@@ -29,7 +29,7 @@ export interface SceneRegion {
 /** What a region answers to an eventual read of the watched key. */
 export interface RegionValue {
   readonly region: string;
-  /** As text; null: there is none. */
+  /** As text; null if the key does not exist. */
   readonly value: string | null;
   readonly versionstamp: string | null;
   /** The region does not answer. */
@@ -45,7 +45,7 @@ export interface SceneRun {
   readonly fraction: number;
   /** Empty until the run ends. */
   readonly checks: readonly Check[];
-  /** Why it came to nothing; null: it did not. */
+  /** Why the run failed; null if it did not. */
   readonly failure: string | null;
 }
 
@@ -57,7 +57,7 @@ export interface Scene {
   readonly primaryRegion: string;
   readonly datacenters: readonly SceneDatacenter[];
   readonly regions: readonly SceneRegion[];
-  /** Every change in force. */
+  /** All active link changes. */
   readonly links: readonly LinkChange[];
   readonly watched: { readonly key: string; readonly values: readonly RegionValue[] } | null;
   /** Null: none was run. */

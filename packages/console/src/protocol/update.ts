@@ -6,39 +6,39 @@ import type { Topology } from "@kvorum/wan";
 import type { Scene } from "./scene.ts";
 import type { TimedAction } from "./user-action.ts";
 
-/** What a cluster of a playground was started with. */
+/** The settings of a playground cluster. */
 export interface ClusterSettings {
-  /** Null: as `kvorum up` has it. */
+  /** Null: the default of `kvorum up`. */
   readonly regionLeaseMs: number | null;
   readonly operationsOpenMax: number | null;
 }
 
-/** A cluster and where its time begins. */
+/** A cluster and the origin of its clock. */
 export interface World {
   readonly mode: "live" | "sim";
   readonly topology: Topology;
-  /** The name that a link gives the topology; absent: it holds all of it. */
+  /** The preset name used in links; if absent, a link embeds the topology. */
   readonly preset?: string;
-  /** Absent: the usual ones. */
+  /** Absent: the defaults. */
   readonly settings?: ClusterSettings;
-  /** Of a playground; null: a running cluster has no seed that would bring it back. */
+  /** The playground's seed; null for a live cluster, which is not reproducible. */
   readonly seed: number | null;
 }
 
 export type { FlowKind };
 
-/** Messages of one kind that took one way at about the same time. Ends are datacenters, or regions for the clients in them. */
+/** Messages of one kind sent on one path at about the same time. Endpoints are datacenters, or regions for clients. */
 export interface Flow {
   readonly kind: FlowKind;
   readonly from: string;
   readonly to: string;
   readonly messages: number;
   readonly sentAtMs: number;
-  /** Null: they are lost on the way. */
+  /** Null: lost in transit. */
   readonly arrivesAtMs: number | null;
 }
 
-/** A part of the way that an operation took. Ends as of a flow. */
+/** One segment of an operation's path. Endpoints are as in a Flow. */
 export interface Leg {
   readonly from: string;
   readonly to: string;
@@ -52,11 +52,11 @@ export interface Missed {
   /** As text; null: the key had been deleted. */
   readonly value: string | null;
   readonly versionstamp: string;
-  /** Between its commit and the answer. */
+  /** Time from its commit to the read's response. */
   readonly committedBeforeMs: number;
 }
 
-/** What came of an act. */
+/** The result of an action. */
 export type Outcome =
   | {
       readonly kind: "written";
@@ -66,7 +66,7 @@ export type Outcome =
     }
   | {
       readonly kind: "read";
-      /** As text; null: there is none. */
+      /** As text; null if the key does not exist. */
       readonly value: string | null;
       readonly versionstamp: string | null;
       readonly datacenter: string;
@@ -79,19 +79,19 @@ export type Outcome =
   | {
       readonly kind: "failed_over";
       readonly epoch: number;
-      /** Of a forced one. `commits` null: nobody knows. */
+      /** Set for a forced failover. `commits` is null if unknown. */
       readonly lost: { readonly commits: number | null; readonly versionstamps: readonly string[] } | null;
     }
   | { readonly kind: "done" }
   | { readonly kind: "failed"; readonly code: string; readonly message: string };
 
-/** What goes into the history of a world, in its order. */
+/** An entry in the ordered history of a world. */
 export type Event =
   | ({ readonly kind: "acted" } & TimedAction)
   | { readonly kind: "ended"; readonly id: number; readonly atMs: number; readonly outcome: Outcome }
-  /** The way of a write, when it is known as far as it will be. `id` is of the act that wrote. */
+  /** A write's trace. `id` is that of the write action. */
   | { readonly kind: "story"; readonly id: number; readonly atMs: number; readonly spaceTime: SpaceTime }
-  /** A listening client was handed a message. */
+  /** A listening client received a message. */
   | { readonly kind: "delivered"; readonly id: number; readonly atMs: number; readonly value: string }
   /** A fault begins. The `healed` event with the same `id` ends it. */
   | {
@@ -104,7 +104,7 @@ export type Event =
   | { readonly kind: "healed"; readonly id: string; readonly atMs: number }
   | { readonly kind: "elected"; readonly atMs: number; readonly leader: string; readonly term: number }
   | { readonly kind: "new_primary"; readonly atMs: number; readonly region: string; readonly epoch: number }
-  /** A datacenter came back with what a forced failover had cut off, and keeps it for people as a branch. */
+  /** A datacenter returned with writes that a forced failover lost, and quarantined them as a branch. */
   | {
       readonly kind: "branch_kept";
       readonly atMs: number;
@@ -119,7 +119,7 @@ export type OperationKind = "write" | "strong_read" | "eventual_read";
 export interface Sample {
   readonly atMs: number;
   readonly regions: readonly { readonly region: string; readonly ageMs: number | null }[];
-  /** Of the page's own clients and of a scenario that runs; medians. */
+  /** Median latencies of the page's clients and of a running scenario. */
   readonly latencies: readonly {
     readonly region: string;
     readonly operation: OperationKind;
@@ -128,29 +128,29 @@ export interface Sample {
   }[];
 }
 
-/** How time passes; only a playground's can be told to. */
+/** The state of the clock. Only the playground's can be controlled. */
 export interface TimeState {
-  /** Where it stands. */
+  /** The current time. */
   readonly atMs: number;
-  /** The latest moment that there was on this branch of events: one can go forward to it. */
+  /** The latest time reached on this timeline, and the limit for seeking forward. */
   readonly endMs: number;
-  /** The cluster is on its way to a moment, through all that lies before it; the picture may be ahead of it. Absent: it is there. */
+  /** Progress of a seek; the display may be ahead of the replay. Absent when not seeking. */
   readonly way?: { readonly atMs: number; readonly toMs: number };
-  /** Cluster time over time of day; 0: it stands still. */
+  /** Cluster time per real time; 0: paused. */
   readonly speed: number;
-  /** Whether it can be stopped, turned back and made faster. */
+  /** Whether it can be paused, rewound and sped up. */
   readonly isOurs: boolean;
-  /** Fingerprint of every message that arrived until now: equal hashes, equal histories. Null: of a running cluster there is none. */
+  /** A hash of all delivered messages: equal hashes mean equal histories. Null for a live cluster. */
   readonly traceHash: string | null;
 }
 
 export type Update =
-  /** Everything that was told before is void. */
+  /** Invalidates all earlier updates. */
   | { readonly kind: "world"; readonly world: World }
   | { readonly kind: "time"; readonly time: TimeState }
   | { readonly kind: "scene"; readonly scene: Scene }
   | { readonly kind: "sample"; readonly sample: Sample }
   | { readonly kind: "flows"; readonly flows: readonly Flow[] }
   | { readonly kind: "event"; readonly event: Event }
-  /** For the person who looks, and about no act: why a link could not be opened. */
+  /** A message for the user that belongs to no action, such as why a link could not be opened. */
   | { readonly kind: "notice"; readonly message: string };

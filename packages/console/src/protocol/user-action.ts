@@ -1,12 +1,12 @@
 // The user's actions as plain data. They are sent to the server or the worker, and stored in playground links.
 import type { FaultAction } from "@kvorum/cluster";
 
-/** One of the two that stand side by side. */
+/** One of the page's two clients. */
 export type ClientName = "a" | "b";
 
 export type ReadLevel = "strong" | "session" | "eventual";
 
-/** Keys and values are as people type them: JSON, or a plain word that stands for itself. */
+/** Keys and values are as typed: JSON, or a bare string. */
 export type UserAction =
   | {
       readonly kind: "set";
@@ -23,10 +23,10 @@ export type UserAction =
       readonly key: string;
       readonly consistency: ReadLevel;
     }
-  /** A message into the queue; the other client listens to it from `listen` on. */
+  /** Enqueues a message. The other client receives messages after `listen`. */
   | { readonly kind: "enqueue"; readonly client: ClientName; readonly region: string; readonly value: string }
   | { readonly kind: "listen"; readonly client: ClientName; readonly region: string }
-  /** From now on the scene shows what every region has under this key; null: no key. */
+  /** Makes the scene show this key's value in every region; null: no key. */
   | { readonly kind: "watch"; readonly key: string | null }
   /** Also failovers, planned and forced. */
   | { readonly kind: "fault"; readonly action: FaultAction }
@@ -34,7 +34,7 @@ export type UserAction =
   | { readonly kind: "run"; readonly scenario: string }
   | { readonly kind: "stop_run" };
 
-/** An act, and when it was done on the cluster's clock, in ms since the world began. Its number tells it from others. */
+/** An action with a unique id and its time on the cluster's clock, in ms since the start. */
 export interface TimedAction {
   readonly id: number;
   readonly atMs: number;

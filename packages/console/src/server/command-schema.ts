@@ -61,7 +61,7 @@ const command = z.strictObject({
   act,
 });
 
-/** @throws KvorumError invalid_argument — it is none that a running cluster could fulfil */
+/** @throws KvorumError invalid_argument — not a valid command for a live cluster */
 export function parseCommand(body: string): UserAction {
   return parseBody(command, body).act;
 }

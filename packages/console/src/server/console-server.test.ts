@@ -15,7 +15,7 @@ const SINGAPORE = "asia-southeast1";
 const CUT_OFF: UserAction = { kind: "fault", action: { kind: "partition", a: SINGAPORE, b: null, oneWay: false } };
 
 let cluster: Cluster;
-/** How often anybody asked the cluster how it is. */
+/** The number of status requests to the cluster. */
 let looks = 0;
 let shown: RunningConsole;
 
@@ -43,12 +43,12 @@ interface Asked {
   readonly body?: string;
 }
 
-/** As a program asks, which may say whatever it likes of itself. */
+/** Sends a raw request, which unlike a browser's can set any header. */
 async function ask({ path, method = "GET", headers = {}, body }: Asked) {
   const { hash } = new URL(shown.url);
   const asking = request(new URL(path, shown.url), {
     method,
-    // A connection of its own: one on which a command was too long is closed.
+    // A separate connection, since the server closes one after an oversized command.
     agent: false,
     headers: { authorization: `Bearer ${hash.slice(1)}`, ...headers },
   });
@@ -61,7 +61,7 @@ function send(body: string, headers: Readonly<Record<string, string>> = {}) {
   return ask({ path: "/api/wishes", method: "POST", body, headers });
 }
 
-/** A page that is open until the test ends, and all that it was told. */
+/** Opens a page until the test ends, and collects its updates. */
 function openPage(url = shown.url) {
   const channel = new LiveChannel(new URL(url));
   const told: Update[] = [];
@@ -93,11 +93,11 @@ function openPage(url = shown.url) {
   return { channel, told, until };
 }
 
-test("console: while no page is open the cluster is asked nothing", () => {
+test("console: the cluster is not polled while no page is open", () => {
   expect(looks).toBe(0);
 });
 
-test("console: a page sees what another one did before it came", async () => {
+test("console: a page sees another page's earlier actions", async () => {
   const first = openPage();
   first.channel.send({ kind: "act", act: CUT_OFF });
   await first.until("event", ({ event }) => event.kind === "ended");
@@ -136,13 +136,13 @@ test("console: a page that sends an invalid command sees it among its records", 
   expect(event).toMatchObject({ outcome: { kind: "failed", message: expect.stringContaining("percent") } });
 });
 
-test("console: without the token of the address updates and commands are refused", async () => {
+test("console: updates and commands require the URL's token", async () => {
   const headers = { authorization: "Bearer guessed" };
   expect(await ask({ path: "/api/news", headers })).toMatchObject({ status: 401 });
   expect(await send(JSON.stringify({ kind: "act", act: CUT_OFF }), headers)).toMatchObject({ status: 401 });
 });
 
-test("console: another name that leads to this machine is refused, and so is a page of another origin", async () => {
+test("console: a foreign host name for this machine is refused, and so is a page of another origin", async () => {
   const { host, port } = new URL(shown.url);
   const act = JSON.stringify({ kind: "act", act: { kind: "stop_run" } });
   expect(await send(act, { host: `rebound.example:${port}` })).toMatchObject({ status: 403 });
@@ -154,7 +154,7 @@ test("console: another name that leads to this machine is refused, and so is a p
   });
 });
 
-test("console: the page may load and ask nothing but its own server, be framed by nobody, and tells nobody where it is", async () => {
+test("console: the page may contact only its own server, cannot be framed, and sends no referrer", async () => {
   const { headers } = await ask({ path: "/api/news", headers: { authorization: "" } });
   expect(headers["content-security-policy"]).toBe(
     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; worker-src 'self'; " +
@@ -167,7 +167,7 @@ test("console: the page may load and ask nothing but its own server, be framed b
   });
 });
 
-test("console: a taken port is another one's, unless it was asked for", async () => {
+test("console: a busy port falls back to another, unless it was requested explicitly", async () => {
   const second = await startConsole({ cluster, port: null, onMessage: () => {} });
   onTestFinished(() => second[Symbol.asyncDispose]());
   expect(new URL(second.url).port).not.toBe(new URL(shown.url).port);
@@ -175,7 +175,7 @@ test("console: a taken port is another one's, unless it was asked for", async ()
   await expect(startConsole({ cluster, port, onMessage: () => {} })).rejects.toMatchObject({ code: "port_busy" });
 });
 
-test("console: a page is told the results of a scenario of the command, though the command ends with it", async () => {
+test("console: a page receives the results of a CLI scenario, although the command exits with it", async () => {
   const ending = await startConsole({ cluster, port: null, onMessage: () => {} });
   const { until } = openPage(ending.url);
   await until("scene");
@@ -186,7 +186,7 @@ test("console: a page is told the results of a scenario of the command, though t
   expect(scene.run).toMatchObject({ title: "a trace", step: "done", fraction: 1 });
 });
 
-test("console: time stands still on a page whose console has ended", async () => {
+test("console: the clock stops on a page whose console has exited", async () => {
   const ending = await startConsole({ cluster, port: null, onMessage: () => {} });
   const { until } = openPage(ending.url);
   await until("scene");

@@ -20,7 +20,7 @@ import { UpdateHistory } from "./update-history.ts";
 export interface ConsoleOptions extends PageOptions {
   /** Owned by the caller. */
   readonly cluster: Cluster;
-  /** Null: the usual one, or any where that is taken. */
+  /** Null: the default port, or any free port if that is in use. */
   readonly port: number | null;
   /** With it the console opens on the Requests view. */
   readonly profile?: ProfileSource | undefined;
@@ -29,11 +29,11 @@ export interface ConsoleOptions extends PageOptions {
 export interface RunningConsole extends AsyncDisposable {
   /** Contains the token, which gives full access to the cluster. */
   readonly url: string;
-  /** To be told of a scenario that the command itself runs on the cluster. */
+  /** For reporting a scenario that the CLI command itself runs on the cluster. */
   readonly scenarios: Pick<ClusterController["scenarios"], "begin" | "progress" | "end" | "fail">;
 }
 
-/** @throws KvorumError port_busy — the port that was asked for is taken */
+/** @throws KvorumError port_busy — the requested port is in use */
 export async function startConsole(options: ConsoleOptions): Promise<RunningConsole> {
   const { cluster, port } = options;
   const history = new UpdateHistory();
@@ -64,7 +64,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   addPage(app, "live.html", options);
   const server = await listenOnLoopback(app, port);
   return {
-    // What stands behind the # is sent to nobody, and is in no log.
+    // Browsers do not send the fragment, so it appears in no log.
     url: `${server.url}/#${token}`,
     scenarios: controller.scenarios,
     [Symbol.asyncDispose]: async () => {
@@ -83,7 +83,7 @@ function addCommandRoute(app: Hono, controller: ClusterController): void {
   });
 }
 
-/** Nobody can stop it, and it has no end yet. */
+/** A live clock cannot be paused and has no end. */
 function timeOf({ nowMs }: ClusterController): Update {
   return { kind: "time", time: { atMs: nowMs, endMs: nowMs, speed: 1, isOurs: false, traceHash: null } };
 }

@@ -5,7 +5,7 @@ import { secureHeaders } from "hono/secure-headers";
 
 const LOOPBACK_NAMES: readonly string[] = ["localhost", "127.0.0.1", "[::1]"];
 
-/** Refuses what was not asked of this machine by its name, or is asked by a page of another origin. */
+/** Rejects requests with a foreign Host, or from a page of another origin. */
 export const ownPagesOnly: MiddlewareHandler = async (context, next) => {
   const host = context.req.header("host") ?? "";
   const origin = context.req.header("origin") ?? `http://${host}`;
@@ -18,7 +18,7 @@ export const ownPagesOnly: MiddlewareHandler = async (context, next) => {
   return await next();
 };
 
-/** The page runs what it came with and asks nobody else. What a key or a value has in it can start nothing. */
+/** The page runs only its own scripts and contacts only this server, so keys and values cannot inject code. */
 export function strictHeaders(): MiddlewareHandler {
   const own = ["'self'"];
   const nobody = ["'none'"];
@@ -35,7 +35,7 @@ export function strictHeaders(): MiddlewareHandler {
       frameAncestors: nobody,
     },
     xFrameOptions: "DENY",
-    // Without TLS there is nothing to be strict about.
+    // HSTS does not apply without TLS.
     strictTransportSecurity: false,
   });
 }

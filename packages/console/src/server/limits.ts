@@ -1,8 +1,8 @@
 // Limits of the console's server.
 
-/** Where it listens if nobody else does: the same address each time can be forwarded from another machine. */
+/** Used if free. A stable port can be forwarded from another machine. */
 export const CONSOLE_PORT_DEFAULT = 7_700;
-/** Of the token that the page shows, in bytes: nobody guesses 16. */
+/** Size of the page's token, in bytes. 16 cannot be guessed. */
 export const TOKEN_BYTES = 16;
 /** Size of a command: the largest is a hand-written scenario. */
 export const COMMAND_BYTES_MAX = 256 * 1024;
@@ -11,14 +11,14 @@ export const API_BODY_BYTES_MAX = 8 * 1024 * 1024;
 /** Characters of a key or a value that is typed into the page: a value may have 64 KiB. */
 export const TYPED_CHARACTERS_MAX = 65_536;
 
-/** What a page that comes later is told of the time before: the last events, of which a person makes one every few seconds. */
+/** Events kept for pages that connect later. A user causes one every few seconds. */
 export const EVENTS_KEPT_MAX = 2_000;
-/** And the last points of its curves: ten minutes at four a second. */
+/** Samples kept for those pages: ten minutes at four per second. */
 export const SAMPLES_KEPT_MAX = 2_400;
 /** A page with this many unread bytes is disconnected, and reloads the history when it reconnects. Exceeds a full history. */
 export const UNREAD_BYTES_MAX = 32 * 1024 * 1024;
 
-/** How long the cluster is watched after the last page has gone, in ms: a page that is loaded again continues where it was. */
+/** How long polling continues after the last page disconnects, in ms, so that a reload leaves no gap. */
 export const LINGER_MS = 5_000;
-/** What is still on its way to pages when the console ends may take so long, in ms. */
+/** Time allowed for in-flight responses at shutdown, in ms. */
 export const CLOSE_MS_MAX = 500;

@@ -9,15 +9,15 @@ import { CLOSE_MS_MAX, CONSOLE_PORT_DEFAULT } from "./limits.ts";
 
 const HOST = "127.0.0.1";
 
-/** Disposing of it lets answers in flight end within CLOSE_MS_MAX. */
+/** Disposal waits up to CLOSE_MS_MAX for in-flight responses. */
 export interface LoopbackServer extends AsyncDisposable {
   /** Without a path. */
   readonly url: string;
 }
 
 /**
- * @param port null: the usual one, or any where that is taken
- * @throws KvorumError port_busy — the port that was asked for is taken
+ * @param port null: the default port, or any free port if that is in use
+ * @throws KvorumError port_busy — the requested port is in use
  */
 export async function listenOnLoopback(app: Hono, port: number | null): Promise<LoopbackServer> {
   const server = createAdaptorServer({ fetch: app.fetch }) as Server;

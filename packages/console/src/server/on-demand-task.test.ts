@@ -9,7 +9,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-/** What was begun and ended, in its order. */
+/** Records starts and stops, in order. */
 function watched() {
   const steps: string[] = [];
   const task = new OnDemandTask(async (signal) => {
@@ -20,7 +20,7 @@ function watched() {
   return { task, steps };
 }
 
-test("task: it goes on while a page is loaded again, and ends a while after the last one has gone", async () => {
+test("task: keeps running during a page reload, and stops after a grace period once the last page has left", async () => {
   const { task, steps } = watched();
   task.setWanted(true);
   task.setWanted(false);
@@ -33,7 +33,7 @@ test("task: it goes on while a page is loaded again, and ends a while after the 
   expect(steps).toEqual(["begins", "ends"]);
 });
 
-test("task: whoever comes after that finds it going on again", async () => {
+test("task: restarts for a page that connects after that", async () => {
   const { task, steps } = watched();
   task.setWanted(true);
   await vi.advanceTimersByTimeAsync(0);

@@ -3,13 +3,13 @@ import { LINGER_MS } from "./limits.ts";
 
 export class OnDemandTask {
   readonly #run: (signal: AbortSignal) => Promise<void>;
-  /** Of what continues; null: nothing does. */
+  /** Aborts the running task; null if none is running. */
   #running: AbortController | null = null;
-  /** Ends when all that was begun has ended. */
+  /** Resolves when all started runs have ended. */
   #ended: Promise<void> = Promise.resolve();
   #farewell: NodeJS.Timeout | undefined;
 
-  /** @param run continues until its signal; never rejects */
+  /** @param run runs until its signal is aborted; never rejects */
   constructor(run: (signal: AbortSignal) => Promise<void>) {
     this.#run = run;
   }
@@ -25,7 +25,7 @@ export class OnDemandTask {
     }
   }
 
-  /** Resolves when nothing continues any more. */
+  /** Resolves when the task has stopped. */
   async end(): Promise<void> {
     clearTimeout(this.#farewell);
     this.#running?.abort();

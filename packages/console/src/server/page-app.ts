@@ -1,4 +1,4 @@
-// What the console of a running cluster and the playground have in common on the server's side: the built page, behind the guards.
+// Server code shared by the live console and the playground: the built page, behind the guards.
 import { serveStatic } from "@hono/node-server/serve-static";
 import { KvorumError } from "@kvorum/base";
 import { Hono } from "hono";
@@ -7,11 +7,11 @@ import { ownPagesOnly, strictHeaders } from "./guards.ts";
 import { PAGE_FOLDER, preparePage } from "./page-folder.ts";
 
 export interface PageOptions {
-  /** Hears what takes a while. */
+  /** Receives progress messages about slow steps. */
   readonly onMessage: (message: string) => void;
 }
 
-/** Guarded; to be given its own routes, and then the page. */
+/** An app with the guards installed. The caller adds its routes, then the page. */
 export function createGuardedApp(): Hono {
   const app = new Hono();
   app.use(strictHeaders(), ownPagesOnly);

@@ -14,8 +14,8 @@ export const PAGE_FOLDER: string = join(CONSOLE, "dist");
 let building: Promise<void> | null = null;
 
 /**
- * Resolves when the files are there and as new as their sources.
- * @throws KvorumError internal — they cannot be built
+ * Resolves when the built files exist and are up to date.
+ * @throws KvorumError internal — the build failed
  */
 export async function preparePage(onMessage: (message: string) => void): Promise<void> {
   if (building === null && isOutdated()) {
@@ -47,7 +47,7 @@ function filesBelow(folder: string): readonly string[] {
     .map((entry) => join(entry.parentPath, entry.name));
 }
 
-/** Elsewhere first and then in the place of the old files: another command may be serving them. */
+/** Builds in a temporary directory, then replaces the old files, which another command may be serving. */
 async function buildPage(): Promise<void> {
   const modules = join(KVORUM_FOLDER, "node_modules");
   const draft = join(modules, ".cache", "kvorum", `page-${process.pid}`);

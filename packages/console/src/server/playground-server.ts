@@ -3,8 +3,8 @@ import { type LoopbackServer, listenOnLoopback } from "./loopback-server.ts";
 import { addPage, createGuardedApp, type PageOptions } from "./page-app.ts";
 
 /**
- * @param options port null: the usual one, or any where that is taken
- * @throws KvorumError port_busy — the port that was asked for is taken
+ * @param options port null: the default port, or any free port if that is in use
+ * @throws KvorumError port_busy — the requested port is in use
  */
 export async function servePlayground(
   options: PageOptions & { readonly port: number | null },

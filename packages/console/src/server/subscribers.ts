@@ -8,12 +8,12 @@ export class Subscribers {
   readonly #pages = new Set<Page>();
   readonly #onChange: (pages: number) => void;
 
-  /** @param onChange hears how many there are when one comes or goes */
+  /** @param onChange called with the number of pages when one connects or disconnects */
   constructor(onChange: (pages: number) => void) {
     this.#onChange = onChange;
   }
 
-  /** What a page reads from now on; it goes by giving that up. */
+  /** A new page's update stream. Cancelling it disconnects the page. */
   admit(history: readonly Update[]): ReadableStream<Uint8Array> {
     let admitted: Page;
     return new ReadableStream<Uint8Array>(
@@ -45,7 +45,7 @@ export class Subscribers {
     }
   }
 
-  /** They get what they were told before. */
+  /** Closes all streams. Queued updates are still delivered. */
   dismiss(): void {
     for (const page of this.#pages) {
       this.#forget(page);

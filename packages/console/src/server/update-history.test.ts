@@ -17,7 +17,7 @@ test("UpdateHistory: of many events the last ones are kept, in their order", () 
   expect(history.updates.at(-1)).toEqual(healed(`${EVENTS_KEPT_MAX}`));
 });
 
-test("UpdateHistory: flows are over when they are told", () => {
+test("UpdateHistory: flows are not retained", () => {
   const history = new UpdateHistory();
   history.add([{ kind: "flows", flows: [] }]);
   expect(history.updates).toEqual([]);

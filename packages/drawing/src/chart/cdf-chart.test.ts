@@ -10,7 +10,7 @@ function drawn(...series: readonly CdfSeries[]): string {
 
 const ONE = { label: "one", className: "series-1", path: "one", shape: "steps", floorMs: null } as const;
 
-test("CdfChart: a series without points is left out, and a chart without series is nothing", () => {
+test("CdfChart: a series without points is omitted, and a chart without series is null", () => {
   const empty = { ...ONE, points: [] };
   const full = { ...ONE, label: "two", className: "series-2", points: [[10, 1]] as const, floorMs: 5 };
   expect(CdfChart({ description: "x", series: [empty] })).toBeNull();
@@ -25,17 +25,17 @@ const POINTS = [
 ] as const;
 
 // 0..100 ms is drawn from x = 64 to 504, shares from y = 206 (none) to 20 (all).
-test("CdfChart: what was counted rises in steps from the first value to the last", () => {
+test("CdfChart: a measured series rises in steps from the first value to the last", () => {
   const chart = drawn({ ...ONE, points: POINTS });
   expect(chart).toContain('d="M284 206H284V113H504V20"');
 });
 
-test("CdfChart: what was computed goes straight from point to point", () => {
+test("CdfChart: a computed series is drawn as straight lines", () => {
   const chart = drawn({ ...ONE, points: POINTS, shape: "lines" });
   expect(chart).toContain('d="M284 113L504 20H504"');
 });
 
-test("CdfChart: what reaches over many times its smallest value stands on powers of ten", () => {
+test("CdfChart: a wide range of values uses a logarithmic axis", () => {
   const points = [
     [1, 0.5],
     [10, 0.75],

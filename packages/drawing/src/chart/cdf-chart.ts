@@ -1,4 +1,4 @@
-// A chart of distributions: for each series, the share of cases (up) that took at most so many ms (right). Static SVG.
+// A CDF chart: for each series, the fraction of samples (y) at or below a duration in ms (x). Static SVG.
 import { type Markup, markup } from "../markup.ts";
 import { formatNumber } from "../number-format.ts";
 import { linearScale, logarithmicScale, PLOT, type Scale, tickText, xOf, yOf } from "./axis.ts";
@@ -7,17 +7,17 @@ export interface CdfSeries {
   readonly label: string;
   /** Class that sets the colour, and how the line is drawn. */
   readonly className: string;
-  /** Of the array in report.json; null: it is in none. */
+  /** The path of the array in report.json; null if it is not there. */
   readonly path: string | null;
   readonly points: readonly (readonly [ms: number, share: number])[];
-  /** Steps for what was counted, lines for what was computed in between. */
+  /** Steps for measured data, lines for interpolated data. */
   readonly shape: "steps" | "lines";
-  /** A mark on the axis: what physics alone would cost, in ms; null for none. */
+  /** Marks the physical lower bound on the axis, in ms; null for none. */
   readonly floorMs: number | null;
 }
 
 export interface CdfChartOptions {
-  /** For readers who do not see the figure. */
+  /** For screen readers. */
   readonly description: string;
   readonly series: readonly CdfSeries[];
 }
@@ -25,7 +25,7 @@ export interface CdfChartOptions {
 const SHARES = [0, 0.25, 0.5, 0.75, 1];
 /** The axis shows at least this share of every series: one outlier must not flatten the rest. */
 const SHARE_SHOWN = 0.99;
-/** What reaches over so many times its smallest value would be a line along the edge: its axis is logarithmic. */
+/** Above this ratio of largest to smallest value the axis is logarithmic, or the curve would hug the edge. */
 const SPREAD_LINEAR_MAX = 50;
 
 /** Null when no series has points. */
@@ -43,7 +43,7 @@ ${drawn.map((series) => curve(series, scale))}
 </svg>`;
 }
 
-/** What is computed begins at 0, which no logarithmic axis has. */
+/** A computed series starts at 0, which a logarithmic axis cannot show. */
 function scaleOf(series: readonly CdfSeries[]): Scale {
   const smallestMs = Math.min(...series.map(({ points }) => points[0]?.[0] ?? 0));
   const largestMs = Math.max(...series.map(axisEndMs));
@@ -62,7 +62,7 @@ function shareLine(share: number): Markup {
 <text class="tick" x="${PLOT.left - 8}" y="${y + 4}" text-anchor="end">${share * 100}%</text>`;
 }
 
-/** The last one bears the unit, and ends where the chart does. */
+/** The last tick has the unit, and is aligned with the chart's edge. */
 function tickMark(ms: number, { scale, isLast }: { readonly scale: Scale; readonly isLast: boolean }): Markup {
   const x = xOf(scale.shareOf(ms));
   const foot = PLOT.height - PLOT.bottom;
@@ -92,7 +92,7 @@ function steps(points: Drawn): string {
   return `M${points[0]?.[0] ?? xOf(0)} ${yOf(0)}${points.map(([x, y]) => `H${x}V${y}`).join("")}`;
 }
 
-/** From point to point, and on at the height of the last one: what is visible stays so. */
+/** Straight segments, extended horizontally from the last point. */
 function lines(points: Drawn): string {
   return `${points.map(([x, y], i) => `${i === 0 ? "M" : "L"}${x} ${y}`).join("")}H${xOf(1)}`;
 }

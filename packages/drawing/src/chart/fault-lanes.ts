@@ -1,21 +1,21 @@
-// Faults as a chart shows them: a band behind the curves for as long as each was in force, and above the chart a bar with its
-// number, in lanes, so that faults that overlap or follow each other at once can be told apart.
+// Faults on a chart: a band behind the curves for each fault's duration, and a numbered bar above the chart. Bars are
+// placed in lanes, so that overlapping or adjacent faults can be told apart.
 import { roundTo100 } from "../geometry.ts";
 import { type Markup, markup } from "../markup.ts";
 import { PLOT, xOf } from "./axis.ts";
 
-/** Of one lane, with the type that a phone shows. */
+/** Fits the font size on a phone. */
 const LANE_HEIGHT = 22;
 const BAR_HEIGHT = 4;
-/** A number and the room beside it: in one lane no fault begins earlier after another. */
+/** Width of a number with its margin: the minimum distance between fault starts in one lane. */
 const LABEL_WIDTH = 26;
-/** A fault that is over at once is still seen. */
+/** Keeps an instantaneous fault visible. */
 const WIDTH_MIN = 2;
-/** More would leave no space for the chart. What finds no lane has no bar and no number; its band is there. */
+/** More would leave no space for the chart. A fault without a lane has only its band. */
 const LANES_MAX = 5;
 
 export interface FaultBand {
-  /** As in the list that says what each was. */
+  /** Its number in the list of faults. */
   readonly number: number;
   readonly title: string;
   readonly fromMs: number;
@@ -30,7 +30,7 @@ interface PlacedBand extends FaultBand {
 }
 
 export interface FaultLanes {
-  /** What the lanes take above the chart. */
+  /** The height of the lanes above the chart. */
   readonly height: number;
   readonly marks: readonly Markup[];
 }

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { GrowthChart } from "./growth-chart.ts";
 
 // Sizes are drawn from x = 64 to 504, values from y = 206 (none) to 20 (the highest tick).
-test("GrowthChart: a tenfold size is the same way everywhere, and values rise from 0", () => {
+test("GrowthChart: powers of ten are evenly spaced, and values start at 0", () => {
   const points = [
     { size: 10, value: 100 },
     { size: 100, value: 50 },

@@ -1,12 +1,12 @@
-// A chart of one figure against the size of something: sizes stand where their logarithms do, values rise from 0. Static SVG.
+// A chart of one metric against a size: logarithmic x axis, linear y axis from 0. Static SVG.
 import { type Markup, markup } from "../markup.ts";
 import { linearScale, PLOT, tickText, xOf, yOf } from "./axis.ts";
 import { valueLines } from "./value-line.ts";
 
 export interface GrowthChartOptions {
-  /** For readers who do not see the figure. */
+  /** For screen readers. */
   readonly description: string;
-  /** Behind the uppermost value. */
+  /** Appended to the top tick. */
   readonly unit: string;
   /** Ascending sizes, above 0; at least two. */
   readonly points: readonly { readonly size: number; readonly value: number }[];

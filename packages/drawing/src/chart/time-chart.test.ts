@@ -18,7 +18,7 @@ function curveOf(chart: string): string {
   return chart.match(/class="curve[^>]* d="([^"]*)"/)?.[1] ?? "";
 }
 
-test("TimeChart: a value of which nothing is known breaks the line, and one by itself is a dot", () => {
+test("TimeChart: an unknown value breaks the line, and an isolated value is a dot", () => {
   const chart = drawn({
     scale: "linear",
     series: series([
@@ -44,7 +44,7 @@ test("TimeChart: points that are further apart than samples are not joined", () 
   expect(curveOf(chart)).toBe("M64 206h0L174 20M394 113h0");
 });
 
-test("TimeChart: on a logarithmic scale a tenfold is the same way everywhere", () => {
+test("TimeChart: on a logarithmic scale, powers of ten are evenly spaced", () => {
   const points = series([
     [0, 1],
     [5_000, 10],
@@ -54,7 +54,7 @@ test("TimeChart: on a logarithmic scale a tenfold is the same way everywhere", (
   expect(curveOf(chart)).toBe("M64 206h0L284 113L504 20");
 });
 
-test("TimeChart: a fault is a band, and room for its number is made above the chart", () => {
+test("TimeChart: a fault is a band, with space for its number above the chart", () => {
   const bands = [{ number: 1, title: "kill", fromMs: 2_500, toMs: 5_000 }];
   const chart = drawn({ bands, scale: "linear", series: series([[0, 1]]) });
   expect(chart).toContain('viewBox="0 -22 520 262"');

@@ -1,4 +1,4 @@
-// A chart over the time of a run: lines for what was measured, bands for the faults that were on. Static SVG.
+// A time series chart of a run: lines for measurements, bands for active faults. Static SVG.
 import { type Markup, markup } from "../markup.ts";
 import { linearScale, logarithmicScale, PLOT, type Scale, ticksTo, xOf, yOf } from "./axis.ts";
 import { type FaultBand, faultLanes } from "./fault-lanes.ts";
@@ -8,20 +8,20 @@ export interface TimeSeries {
   readonly label: string;
   /** Class that sets the colour, and how the line is drawn. */
   readonly className: string;
-  /** Of the array in report.json; null: it is in none. */
+  /** The path of the array in report.json; null if it is not there. */
   readonly path: string | null;
-  /** Points that are further apart are not joined: in between nobody looked, or nobody knew. */
+  /** Points further apart than this are not joined, since there is no data in between. */
   readonly gapMs?: number;
-  /** Moments ascending; null: unknown then, and the line is broken. */
+  /** Ascending by time. A null value is unknown and breaks the line. */
   readonly points: readonly (readonly [atMs: number, value: number | null])[];
 }
 
 export interface TimeChartOptions {
-  /** For readers who do not see the figure. */
+  /** For screen readers. */
   readonly description: string;
-  /** Behind the uppermost number. */
+  /** Appended to the top tick. */
   readonly unit: string;
-  /** logarithmic: for what can be a hundred times as much during a fault. */
+  /** Use logarithmic for metrics that can grow a hundredfold during a fault. */
   readonly scale: "linear" | "logarithmic";
   /** Where the axis of time ends. */
   readonly endMs: number;
@@ -71,7 +71,7 @@ function timeTicks(endMs: number): readonly Markup[] {
   });
 }
 
-/** Straight from point to point, broken where nothing is known. */
+/** Straight segments, with gaps at unknown values. */
 function line(series: TimeSeries, endMs: number, shareOf: Scale["shareOf"]): Markup {
   const { points, className, label, path, gapMs = Number.POSITIVE_INFINITY } = series;
   let isBroken = true;
@@ -84,7 +84,7 @@ function line(series: TimeSeries, endMs: number, shareOf: Scale["shareOf"]): Mar
       return "";
     }
     const at = `${xOf(atMs / endMs)} ${yOf(shareOf(value))}`;
-    // A step of nothing makes a dot of a point without neighbours.
+    // A zero-length segment draws an isolated point as a dot.
     const step = isBroken ? `M${at}h0` : `L${at}`;
     isBroken = false;
     return step;

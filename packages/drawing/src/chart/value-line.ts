@@ -1,8 +1,8 @@
-// A line across a chart at a round value, with its number beside it. Static SVG.
+// A labelled horizontal grid line. Static SVG.
 import { type Markup, markup } from "../markup.ts";
 import { PLOT, type Scale, tickText, yOf } from "./axis.ts";
 
-/** One for every tick; the uppermost bears the unit. */
+/** One line per tick; the top one has the unit. */
 export function valueLines({ ticks, shareOf }: Scale, unit: string): readonly Markup[] {
   return ticks.map((tick, i) => {
     const y = yOf(shareOf(tick));

@@ -13,7 +13,7 @@ test("layOutMap: west is left of east, north above south", () => {
   expect(pointOf("asia-northeast1").y).toBeLessThan(pointOf("australia-southeast1").y);
 });
 
-test("layOutMap: neighbours stand apart, and all others where they are on earth", () => {
+test("layOutMap: close regions are moved apart, and all others keep their geographic position", () => {
   const regions = ["europe-west2", "europe-west3", "europe-west4", "us-east4"];
   const { frame, regions: placed } = layOutMap(regions, APART);
   const points = [...placed.values()];
@@ -26,7 +26,7 @@ test("layOutMap: neighbours stand apart, and all others where they are on earth"
   expect(frame).toEqual(layOutMap([], APART).frame);
 });
 
-test("layOutMap: regions of one's own stand in rows below the world, each in a place of its own", () => {
+test("layOutMap: custom regions are in rows below the world, without overlap", () => {
   const own = Array.from({ length: 8 }, (_, i) => `own-${i}`);
   const world = layOutMap([], APART).frame;
   const { frame, regions } = layOutMap(["us-east4", ...own], APART);
@@ -35,7 +35,7 @@ test("layOutMap: regions of one's own stand in rows below the world, each in a p
   expect(new Set(points.map((point) => `${point?.x} ${point?.y}`)).size).toBe(own.length);
 });
 
-test("ringAround: one alone stands in the middle, several around it", () => {
+test("ringAround: a single one is at the centre, several around it", () => {
   const middle = { x: 100, y: 100 };
   expect(ringAround(middle, { count: 1, radius: 10 })).toEqual([middle]);
   const three = ringAround(middle, { count: 3, radius: 10 });

@@ -1,4 +1,4 @@
-// Where regions stand on a map: on earth where they are, neighbours a little further apart, and those of somebody's own in rows below.
+// Positions regions on a map: geographically, with close ones moved apart and custom ones in rows below.
 import { findRegionPlace } from "@kvorum/wan";
 import { type Box, type Point, roundTo100 } from "../geometry.ts";
 import { projection, WORLD } from "./projection.ts";
@@ -11,10 +11,10 @@ export interface MapLayout {
 
 const ROW_HEIGHT = 44;
 const ROW_REGIONS_MAX = 6;
-/** Regions push each other away so often at the most; a crowd settles in fewer. */
+/** Maximum iterations of moving regions apart. Even a dense group converges in fewer. */
 const PUSHES_MAX = 50;
 
-/** @param apart how far from each other regions stand at least, in units of the map, of which the world is 720 wide */
+/** @param apart minimum distance between regions, in map units (the world is 720 wide) */
 export function layOutMap(regions: readonly string[], apart: number): MapLayout {
   const onEarth = regions.flatMap((region) => {
     const place = findRegionPlace(region);
@@ -32,7 +32,7 @@ export function layOutMap(regions: readonly string[], apart: number): MapLayout 
   };
 }
 
-/** Datacenters around the middle of their region; one alone stands in it. */
+/** Places datacenters around their region's centre; a single one is at the centre. */
 export function ringAround(
   middle: Point,
   { count, radius }: { readonly count: number; readonly radius: number },
@@ -68,7 +68,7 @@ function pushedApart(points: readonly Point[], apart: number): readonly Point[] 
   return settled.map(({ x, y }) => ({ x: roundTo100(x), y: roundTo100(y) }));
 }
 
-/** Half of what is missing: the other one goes the other half. */
+/** Moves by half of the missing distance; the other point moves by the other half. */
 function awayFrom(point: Point, others: readonly Point[], apart: number): Point {
   return others.reduce((moved, other) => {
     const [dx, dy] = [point.x - other.x, point.y - other.y];

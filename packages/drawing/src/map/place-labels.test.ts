@@ -3,13 +3,13 @@ import { placeLabels } from "./place-labels.ts";
 
 const FRAME = { left: 0, top: 0, width: 720, height: 300 };
 
-test("placeLabels: a name stands to the right of its point", () => {
+test("placeLabels: a label is to the right of its point", () => {
   expect(placeLabels([{ x: 100, y: 100, radius: 5, text: "Iowa" }], FRAME)).toEqual([
     { x: 110, y: 105, text: "Iowa", anchor: "start" },
   ]);
 });
 
-test("placeLabels: at the edge it stands to the left", () => {
+test("placeLabels: at the edge it is to the left", () => {
   expect(placeLabels([{ x: 700, y: 100, radius: 5, text: "Tokyo" }], FRAME)[0]?.anchor).toBe("end");
 });
 

@@ -1,9 +1,9 @@
-// Puts the names of points beside them so that none covers another: the first of four sides that is free. Points that are close
-// together and many may leave none; then the name stands to the right all the same.
+// Places each label on the first free one of its point's four sides. If none is free, as in a dense group, the label
+// goes to the right anyway.
 import type { Box, Point } from "../geometry.ts";
 
 export interface LabelledPoint extends Point {
-  /** Of what is drawn there: the name stands beside it. */
+  /** The radius of the marker that the label is placed beside. */
   readonly radius: number;
   readonly text: string;
 }
@@ -13,10 +13,10 @@ export interface PlacedLabel extends Point {
   readonly anchor: "start" | "middle" | "end";
 }
 
-/** Of the largest type that the page uses for them: on a phone. */
+/** At the largest font size that the page uses, which is on a phone. */
 const CHARACTER_WIDTH = 11;
 const LINE_HEIGHT = 20;
-/** Between what is drawn and its name. */
+/** Between a marker and its label. */
 const GAP = 5;
 
 /** One label per point, in their order; each stays inside the frame. */

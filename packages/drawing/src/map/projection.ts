@@ -1,12 +1,12 @@
-// The world as kvorum draws it: Natural Earth, turned so that its edges run through the Bering Strait and no land is torn apart. What
-// lies further north or south than the map holds no region.
+// The map projection: Natural Earth, rotated so that its edges run through the Bering Strait and split no land. The
+// cropped far north and south contain no region.
 import { type GeoProjection, geoNaturalEarth1 } from "d3-geo";
 
-/** Of the world in the map's units; a region that is nowhere on earth stands below it. */
+/** The world's size in map units. Regions without a geographic position are placed below it. */
 export const WORLD = { width: 720, height: 332 } as const;
 
 const BERING_STRAIT_EAST = -11;
-/** Of the map's middle. */
+/** The latitude of the map's centre. */
 const LATITUDE = 13;
 const SCALE = 138;
 

@@ -18,6 +18,6 @@ test.each([
   expect(wayBetween(a, b).pointAt(0.25)).toEqual(wayBetween(b, a).pointAt(0.75));
 });
 
-test("wayBetween: from a place to itself it stays there", () => {
+test("wayBetween: a path from a point to itself stays at that point", () => {
   expect(wayBetween(WEST, WEST).pointAt(0.5)).toEqual(WEST);
 });

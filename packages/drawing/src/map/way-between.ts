@@ -1,4 +1,5 @@
-// The way between two places of a map: a bent line, so that ways of neighbours can be told apart, and any point on it for what travels.
+// The path between two points of a map, curved so that neighbouring paths can be told apart, and interpolation along
+// it.
 import { type Point, roundTo100 } from "../geometry.ts";
 
 export interface Way {
@@ -8,16 +9,16 @@ export interface Way {
   readonly pointAt: (share: number) => Point;
 }
 
-/** The point that bends the line is twice as far from it as its middle. */
+/** The control point is twice as far from the straight line as the curve's midpoint. */
 const BEND = 1 / 12;
 
 /**
- * There and back it is the same line.
- * @param bendShare how far its middle is beside the straight line, as a share of its length; below 0 it is bent down
+ * The curve is the same in both directions.
+ * @param bendShare the midpoint's offset from the straight line, as a fraction of its length; negative bends down
  */
 export function wayBetween(from: Point, to: Point, bendShare = BEND): Way {
   const [dx, dy] = [to.x - from.x, to.y - from.y];
-  // Upwards; a way straight up or down bends to the right.
+  // Bends upwards; a vertical path bends to the right.
   const side = dx === 0 ? Math.sign(-dy) : Math.sign(dx);
   const bend = {
     x: (from.x + to.x) / 2 + dy * 2 * bendShare * side,

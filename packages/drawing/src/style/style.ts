@@ -1,4 +1,4 @@
-// The look of everything that kvorum draws, as text: a report has it in itself. Who has a bundler imports style.css.
+// The style sheet of all drawings as a string, for inlining in reports. Bundled code imports style.css.
 import style from "./style.json" with { type: "json" };
 
 export const DRAWING_STYLE: string = style.text;

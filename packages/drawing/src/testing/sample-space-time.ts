@@ -1,4 +1,4 @@
-// The way of a write as diagrams of tests draw it.
+// A sample write trace for diagram tests.
 import type { SpaceTime } from "../space-time.ts";
 
 export const SAMPLE_SPACE_TIME: SpaceTime = {

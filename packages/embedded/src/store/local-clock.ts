@@ -1,6 +1,6 @@
-// The clock of a replica that runs inside somebody else's program: the wall clock, but no reason for the program to go on, and
-// turns that come sooner. Nothing ever arrives here from a network, so a turn need not wait for the event loop to look: what
-// was asked for in the same breath is there when microtasks run.
+// The clock of a replica embedded in an application: wall time, with timers that do not keep the process alive. No
+// input comes from a network, so a replica step can run as a microtask without waiting for the event loop: operations
+// submitted in the same tick are already queued by then.
 import { createInstantMs, createWallMs } from "@kvorum/base";
 import type { Clock } from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
@@ -8,8 +8,8 @@ import { createWallClock } from "@kvorum/transport";
 import { MICROTASK_TURNS_MS_MAX } from "../limits.ts";
 
 /**
- * A program that awaits one read after the other would live in microtasks alone, and starve timers and sockets of its own; so
- * every MICROTASK_TURNS_MS_MAX a turn is one of the event loop.
+ * A loop of awaited reads would run entirely in microtasks and starve the program's timers and sockets, so a step
+ * yields to the event loop every MICROTASK_TURNS_MS_MAX.
  */
 export function createLocalClock(): Clock {
   const wall = createWallClock({ keepsAlive: false, now: () => createInstantMs(realTime.nowMs()) });

@@ -1,4 +1,5 @@
-// A store in this process, from its files to its submitter: opened whole or not at all, and closed in the right order.
+// The lifecycle of an in-process store, from files to submitter: opened completely or not at all, and closed in
+// dependency order.
 import { realpathSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { createPrng, KvorumError } from "@kvorum/base";
@@ -14,21 +15,21 @@ import { FOLDER_SETTINGS, MEMORY_SETTINGS, TIMEOUT_MS_DEFAULT } from "../limits.
 import { LOCAL_DATACENTER } from "./local-replica.ts";
 import { SharedReplica } from "./shared-replica.ts";
 
-/** Whose a folder is: it never becomes a datacenter of a cluster, nor the other way round. */
+/** Marks a directory as embedded, so that it is never used as a cluster's datacenter, or vice versa. */
 export const STORE_IDENTITY: DataIdentity = { cluster: "embedded", datacenter: LOCAL_DATACENTER };
 
-/** Folders that this process has open, or is opening, by their real path: whoever opens one again uses the same replica. */
+/** Directories that are open or opening in this process, by real path. Opening one again shares its replica. */
 const open = new Map<string, Promise<SharedReplica>>();
 
 /**
- * Those that it is closing. Closing takes a flush, and close() does not wait: who opens the folder again right away does. The lock in the
- * folder knows processes only, so this belongs to the process as well.
+ * Directories being closed. Closing needs a flush that close() does not await, so a reopen waits for it. The directory
+ * lock is per process, so this map is too.
  */
 const closing = new Map<string, Promise<void>>();
 
 const unclosed = new Set<LmdbStores>();
 
-/** A store that nobody else sees; everything is gone when it is closed. */
+/** Opens a private in-memory store, which is discarded on close. */
 export async function openMemoryStore(): Promise<Submitter> {
   const stores = openMemoryStores(createMemoryDisk({ random: createPrng(0) }));
   const replica = await SharedReplica.open({ stores, settings: MEMORY_SETTINGS, onEnd: () => void stores.close() });
@@ -36,9 +37,9 @@ export async function openMemoryStore(): Promise<Submitter> {
 }
 
 /**
- * A store in a folder, made when it is missing. Whoever opens it in this process has the same one.
+ * Opens a store in a directory, creating it if missing. All callers in this process share it.
  * @throws KvorumError data_locked — it is open in another process
- * @throws KvorumError data_mismatch — the folder holds a datacenter of a cluster, or something else
+ * @throws KvorumError data_mismatch — the directory holds a cluster's datacenter, or other data
  * @throws KvorumError data_corrupt, disk_full, disk_failed
  */
 export async function openFolderStore(directory: string): Promise<Submitter> {
@@ -56,7 +57,7 @@ export async function openFolderReplica(
     if (open.get(path) === opening) {
       return { submitter: await joinWhenRecovered(replica), replica };
     }
-    // Whoever had it open has closed it in this very moment.
+    // Its last user has just closed it.
   }
 }
 
@@ -75,7 +76,7 @@ async function openReplicaIn(path: string): Promise<SharedReplica> {
     open.delete(path);
     const closed = stores
       .close()
-      // Every acknowledged commit is in the log: what could not be flushed is made again from there. So nobody need wait for this.
+      // Every acknowledged commit is in the log, and unflushed state is rebuilt from it, so callers need not wait.
       .catch((error: unknown) => process.emitWarning(KvorumError.from(error)))
       .finally(() => closing.delete(path));
     closing.set(path, closed);
@@ -119,7 +120,7 @@ async function joinWhenRecovered(replica: SharedReplica): Promise<Submitter> {
 async function realPathOf(directory: string): Promise<string> {
   try {
     await mkdir(directory, { recursive: true });
-    // The native one also says how the file system writes a name that it finds in any case.
+    // The native version also returns the canonical case on a case-insensitive file system.
     return realpathSync.native(directory);
   } catch (error) {
     throw new KvorumError("disk_failed", `open ${directory}: ${KvorumError.from(error).message}`, { cause: error });

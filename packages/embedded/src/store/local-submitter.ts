@@ -1,8 +1,8 @@
-// The Kv API's port over a replica in the same process: a call, not a message. Nothing between the two can lose an answer, so
-// nothing is ever sent twice, and a commit needs no commit id to be applied once; its record in the log stays out.
+// The Kv API's port over an in-process replica. A direct call cannot lose a response, so nothing is retried, and a
+// commit needs no commit id or deduplication record in the log.
 //
-// It keeps the process alive while something is in flight, and only then: a program that has nothing left to do ends, closed or
-// not, as with Deno.
+// It keeps the process alive only while an operation is in flight: as in Deno, an idle program exits even without
+// close().
 
 import { type ClientId, type DatacenterId, type ErrorCode, KvorumError } from "@kvorum/base";
 import type { Gateway, Operation, Outcome } from "@kvorum/kv";
@@ -24,7 +24,7 @@ interface Open {
   readonly answer: (outcome: Outcome) => void;
 }
 
-/** Why nothing is taken any more. */
+/** Why operations are no longer accepted. */
 interface End {
   readonly code: ErrorCode;
   readonly message: string;
@@ -69,7 +69,7 @@ export class LocalSubmitter implements Submitter {
     return pause(durationMs, signal, SYSTEM_CLOCK);
   }
 
-  /** The replica has stopped by itself and answers nothing any more. */
+  /** Called when the replica has stopped on a fatal error. */
   fail(error: unknown): void {
     const { code, message } = KvorumError.from(error);
     this.#giveUp({ code, message });
@@ -98,7 +98,7 @@ export class LocalSubmitter implements Submitter {
     open.answer(outcome);
   }
 
-  /** What was in flight and changes something may be in the log, and found there at the next start. */
+  /** In-flight writes may be in the log, and reappear at the next start. */
   #giveUp(end: End): void {
     this.#end ??= end;
     for (const open of [...this.#open]) {

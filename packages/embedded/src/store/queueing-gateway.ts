@@ -9,7 +9,7 @@ export function createQueueingGateway(replica: Gateway): Gateway {
   const queue = new WaitingLine(IN_FLIGHT_BYTES_MAX);
   return {
     submit(operation, context, onOutcome) {
-      // Long polls would hold their place, and a lease must be renewed in time.
+      // Long polls would occupy a slot, and a lease must be renewed in time.
       if (operation.kind === "watch" || operation.kind === "queue") {
         replica.submit(operation, context, onOutcome);
         return;

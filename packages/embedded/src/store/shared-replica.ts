@@ -1,4 +1,4 @@
-// The replica of a store, and all who use it in this process: it ends with the last of them.
+// A store's replica, reference-counted among its users in this process.
 
 import { randomBytes } from "node:crypto";
 import { bytesToHex, KvorumError, parseClientId } from "@kvorum/base";
@@ -16,7 +16,7 @@ export interface SharedReplicaOptions {
   /** Closed by `onEnd`, or when the replica does not open. */
   readonly stores: Stores;
   readonly settings: ReplicaSettings;
-  /** Called once, when nobody uses it any more. */
+  /** Called once, when the last user has closed it. */
   readonly onEnd: () => void;
 }
 
@@ -27,7 +27,7 @@ export class SharedReplica {
   readonly #gateway: Gateway;
   readonly #onEnd: () => void;
   readonly #users = new Set<LocalSubmitter>();
-  /** Why it has stopped by itself; null: it runs. */
+  /** The fatal error that stopped it; null while it runs. */
   #failure: KvorumError | null = null;
 
   /** @throws KvorumError data_corrupt, disk_full, disk_failed */

@@ -1,8 +1,8 @@
-// A program of its own for the tests of openKv(): `node program.ts PATH MODE`. It says a number for every commit that was
-// acknowledged, and ends by itself or not at all, without ever calling close().
+// A child program for the tests of openKv(): `node program.ts PATH MODE`. It prints a number for each acknowledged
+// commit, and never calls close().
 import { openKv } from "../open-kv.ts";
 
-/** Commits in flight at once in `many`: an entry of the log holds several of them. */
+/** Concurrent commits in `many` mode, so that one log entry holds several. */
 const WRITERS = 8;
 const COMMITS = 20;
 

@@ -1,4 +1,4 @@
-// Whether a client is audited: as openKv() is told, else as the environment says, so that an application need not be changed.
+// Audit settings, from the options of openKv() or else the environment, so that an application needs no code change.
 import { AUDIT_CLIENT_NAME_LENGTH_MAX } from "@kvorum/kv";
 import type { KvAudit } from "./session-audit.ts";
 
@@ -7,15 +7,15 @@ const NAME = "KVORUM_AUDIT_NAME";
 
 export interface AuditOptions {
   /**
-   * Eventual reads tell the nodes where in the program they stand and what this client knows, so that `kvorum audit report` can name
-   * them. Costs a stack trace and some 100 bytes per read. Default: the environment's KVORUM_AUDIT=1.
+   * Sends the call site and what this client has observed with each eventual read, so that `kvorum audit report` can
+   * identify it. Costs a stack trace and about 100 bytes per read. Default: true if KVORUM_AUDIT=1.
    */
   readonly audit?: boolean | undefined;
-  /** What the report calls this client. At most 64 characters. Default: the environment's KVORUM_AUDIT_NAME, or nothing. */
+  /** This client's name in the report, at most 64 characters. Default: KVORUM_AUDIT_NAME, or none. */
   readonly auditName?: string | undefined;
 }
 
-/** Undefined: it is not audited. @throws TypeError — a name that is too long */
+/** Returns undefined if the audit is off. @throws TypeError — the name is too long */
 export function auditFrom(
   { audit, auditName }: AuditOptions,
   environment: Readonly<Record<string, string | undefined>>,

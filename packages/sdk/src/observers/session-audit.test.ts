@@ -13,7 +13,7 @@ function wordsSentBy({ operations }: MemorySubmitter): readonly (AuditMetadata |
   return operations.flatMap((operation) => (operation.kind === "read" ? [operation.audit] : []));
 }
 
-test("audit: a client that is not audited says nothing", async () => {
+test("audit: a client that is not audited sends no annotations", async () => {
   const { kv, submitter } = open();
   await kv.get(["a"]);
   await Array.fromAsync(kv.list({ prefix: ["a"] }));
@@ -21,7 +21,7 @@ test("audit: a client that is not audited says nothing", async () => {
   kv.close();
 });
 
-test("audit: eventual reads say who reads and what the session has read before, others say nothing", async () => {
+test("audit: only eventual reads carry the reader and the session's earlier reads", async () => {
   const { kv, submitter } = open({ clientName: "shop" });
   await kv.set(["a"], 1);
   await kv.get(["a"]);
@@ -34,14 +34,14 @@ test("audit: eventual reads say who reads and what the session has read before, 
   kv.close();
 });
 
-test("audit: a session that goes on from a bookmark has seen what is before it", async () => {
+test("audit: a session resumed from a bookmark has seen everything before it", async () => {
   const { kv, submitter } = open({ clientName: "" });
   await kv.session({ bookmark: "0:42", consistency: "eventual" }).get(["a"]);
   expect(wordsSentBy(submitter)[0]?.seen).toEqual({ epoch: 0, index: 42 });
   kv.close();
 });
 
-test("audit: a watch says who watches and what the session has read, and the session has seen what it showed", async () => {
+test("audit: a watch carries the watcher and the session's reads, and its emissions count as seen", async () => {
   const { kv, submitter } = open({ clientName: "shop" });
   await kv.set(["a"], 1);
   const reader = kv.watch([["a"]]).getReader();
@@ -59,7 +59,7 @@ test("audit: a watch says who watches and what the session has read, and the ses
   kv.close();
 });
 
-test("audit: an older answer does not take back what the session has seen", async () => {
+test("audit: an older response does not regress what the session has seen", async () => {
   const { kv, submitter } = open({ clientName: "" });
   const session = kv.session({ bookmark: "1:2", consistency: "eventual" });
   await session.get(["a"]);
@@ -68,7 +68,7 @@ test("audit: an older answer does not take back what the session has seen", asyn
   kv.close();
 });
 
-test("auditFrom: the option counts before the environment", () => {
+test("auditFrom: the option overrides the environment", () => {
   expect(auditFrom({}, {})).toBeUndefined();
   expect(auditFrom({}, { KVORUM_AUDIT: "0" })).toBeUndefined();
   expect(auditFrom({}, { KVORUM_AUDIT: "1", KVORUM_AUDIT_NAME: "shop" })).toEqual({ clientName: "shop" });

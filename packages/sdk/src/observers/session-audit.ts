@@ -11,11 +11,11 @@ import {
 import type { Submitter } from "../submitter.ts";
 import type { KvCall, KvObserver, SendOperation } from "./observer.ts";
 
-/** How a client is audited. */
+/** A client's audit settings. */
 export interface KvAudit {
-  /** By which the report knows it; "": its call sites and client id must do. At most 64 characters. */
+  /** The client's name in the report, at most 64 characters. If "", only call sites and the client id identify it. */
   readonly clientName: string;
-  /** Whether each read says where in the program it stands, which costs a look at the stack. Default: true. */
+  /** Whether each read reports its call site, which costs a stack trace. Default: true. */
   readonly callSites?: boolean | undefined;
 }
 

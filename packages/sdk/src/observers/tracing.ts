@@ -31,7 +31,7 @@ function roundTrip(operation: Operation, _call: KvCall, send: SendOperation): Pr
   const span = provider
     .getTracer("kvorum")
     .startSpan(label, { kind: CLIENT, attributes: attributesOfOperation(label) });
-  // One that is not sampled travels too, or the node would begin a trace of its own.
+  // An unsampled span is propagated too, or the node would start its own trace.
   return send({ ...operation, trace: span.spanContext() }).then((outcome) => {
     span.setAttributes(attributesOfOutcome(outcome));
     if (outcome.kind === "failed") {

@@ -1,14 +1,13 @@
-// What was tried for one operation and how it failed: where not to go again at once, and the part of an error message that
-// says where to look.
+// The failed attempts of one operation: which datacenters to avoid, and the details for the error message.
 import type { DatacenterId, ErrorCode, KvorumError } from "@kvorum/base";
 
 /** A dozen datacenters with one reason each; what exceeds it adds nothing to the diagnosis. */
 const LINES_MAX = 12;
 
-/** Made at the first failure of an operation. Repeated failures are counted: a retry loop cannot grow it. */
+/** Created at an operation's first failure. Identical failures are counted, so a retry loop cannot grow it. */
 export class Attempts {
   readonly #avoided = new Set<DatacenterId>();
-  /** By datacenter and code: the last message, and how often. */
+  /** The last message and the count, by datacenter and code. */
   readonly #failures = new Map<string, { readonly text: string; readonly count: number }>();
   #count = 0;
   #lastCode: ErrorCode | null = null;
@@ -23,7 +22,7 @@ export class Attempts {
     return this.#lastCode;
   }
 
-  /** Datacenters that could not carry the operation out; others are asked first. */
+  /** Datacenters that failed the operation; others are tried first. */
   get avoided(): ReadonlySet<DatacenterId> {
     return this.#avoided;
   }

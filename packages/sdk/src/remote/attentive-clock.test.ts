@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { DEADLINE_SWEEP_MS, TIME_UNHEARD_MS_MAX } from "../limits.ts";
 import { AttentiveClock } from "./attentive-clock.ts";
 
-test("AttentiveClock: goes with the real one while the process listens, and stands while it computes", () => {
+test("AttentiveClock: follows real time while the event loop runs, and stops while it is blocked", () => {
   let realMs = 1_000;
   const clock = new AttentiveClock(() => realMs);
   for (let looks = 0; looks < 20; looks++) {

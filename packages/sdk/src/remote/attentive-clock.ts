@@ -1,8 +1,8 @@
-// The time in which this process could have heard an answer.
+// A clock that excludes time during which the event loop was blocked.
 //
-// A program that computes for seconds in one go hears nothing meanwhile: what came waits in its sockets, and the timers that are overdue
-// ring before it is read. So deadlines and silence are not measured by the wall, but by looks that come often as long as the process
-// listens: whatever lies between two of them counts for TIME_UNHEARD_MS_MAX at most.
+// While a program computes for seconds, responses wait in its sockets, and overdue timers fire before they are read. So
+// deadlines and silence are measured by frequent ticks instead of wall time: the gap between two ticks counts for at
+// most TIME_UNHEARD_MS_MAX.
 import { TIME_UNHEARD_MS_MAX } from "../limits.ts";
 
 export class AttentiveClock {
@@ -15,12 +15,12 @@ export class AttentiveClock {
     this.#lookedAtRealMs = realNowMs();
   }
 
-  /** In ms; never goes back. */
+  /** In ms; monotonic. */
   now(): number {
     return this.#lookedAtMs + Math.min(this.#realNowMs() - this.#lookedAtRealMs, TIME_UNHEARD_MS_MAX);
   }
 
-  /** To be called every DEADLINE_SWEEP_MS while an answer is waited for. */
+  /** Call every DEADLINE_SWEEP_MS while a response is pending. */
   look(): void {
     this.#lookedAtMs = this.now();
     this.#lookedAtRealMs = this.#realNowMs();

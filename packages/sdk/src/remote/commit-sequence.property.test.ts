@@ -3,13 +3,13 @@ import { includesSequence, type Outcome } from "@kvorum/kv";
 import { expect } from "vitest";
 import { CommitSequence } from "./commit-sequence.ts";
 
-/** Even numbers draw, odd ones finish some unfinished sequence. */
+/** Even numbers allocate a sequence, odd ones finish an unfinished one. */
 const choices = fc.array(fc.nat(), { maxLength: 60 });
 const KNOWN: Outcome = { kind: "check_failed", failedChecks: [0] };
 const UNKNOWN: Outcome = { kind: "failed", code: "outcome_unknown", message: "", leader: null };
 
 test.prop([choices])(
-  "CommitSequence: finishedBelow is the oldest unfinished sequence, or the next one to be drawn",
+  "CommitSequence: finishedBelow is the oldest unfinished sequence, or the next to be allocated",
   (script) => {
     const sequence = new CommitSequence();
     const unfinished: number[] = [];

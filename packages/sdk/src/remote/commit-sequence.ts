@@ -1,13 +1,13 @@
-// The numbers under which the commits of one client are applied exactly once.
+// The sequence numbers that deduplicate a client's commits.
 import { broken } from "@kvorum/base";
 import { type Outcome, type SequenceRange, SequenceRanges } from "@kvorum/kv";
 
-/** Draws sequences from 1 and knows below which of them everything is finished. */
+/** Allocates sequences from 1, and tracks the watermark below which all are finished. */
 export class CommitSequence {
   #next = 1;
   /** Invariant: 1 ≤ #finishedBelow ≤ #next; every sequence below it is finished. */
   #finishedBelow = 1;
-  /** Finished ones that an older, unfinished one holds up. Invariant: all within (#finishedBelow, #next). */
+  /** Finished sequences above the oldest unfinished one. Invariant: all within (#finishedBelow, #next). */
   readonly #finishedAbove = new Set<number>();
   readonly #acknowledged = new SequenceRanges();
 
@@ -20,7 +20,7 @@ export class CommitSequence {
     return this.#next - this.#finishedBelow;
   }
 
-  /** Those whose client was told what became of them. */
+  /** The sequences whose outcome the client has received. */
   get acknowledged(): readonly SequenceRange[] {
     return this.#acknowledged.ranges;
   }

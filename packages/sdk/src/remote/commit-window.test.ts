@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { COMMIT_LATE_MS, COMMITS_IN_FLIGHT_BYTES_MIN } from "../limits.ts";
 import { CommitWindow } from "./commit-window.ts";
 
-test("commit window: doubles with each round of quick answers up to its bound, and halves with each of late ones", () => {
+test("commit window: doubles per round of fast responses up to its limit, and halves per round of late ones", () => {
   const sizeBytes = COMMITS_IN_FLIGHT_BYTES_MIN / 8;
   const window = new CommitWindow();
   let inFlight = 0;

@@ -1,5 +1,6 @@
-// How many bytes of commits a client has in flight. A node can refuse only what it has read: when many clients send more than it reads
-// within their timeouts, nobody learns any outcome. So each sends more while answers come soon, and less when they come late.
+// Congestion window for commit bytes in flight. A node can reject only requests that it has read: if clients send more
+// than it reads within their timeouts, every outcome is unknown. So the window grows on fast responses and shrinks on
+// late ones.
 import { COMMIT_LATE_MS, COMMITS_IN_FLIGHT_BYTES_MAX, COMMITS_IN_FLIGHT_BYTES_MIN } from "../limits.ts";
 
 export class CommitWindow {
@@ -14,7 +15,7 @@ export class CommitWindow {
     this.#inFlightBytes += sizeBytes;
   }
 
-  /** A whole window of answers doubles it, or halves it. One that is not used has shown nothing, and does not grow. */
+  /** A full window of responses doubles or halves it. An underused window does not grow. */
   settled({ sizeBytes, tookMs }: { readonly sizeBytes: number; readonly tookMs: number }): void {
     if (tookMs >= COMMIT_LATE_MS) {
       this.#limitBytes = Math.max(COMMITS_IN_FLIGHT_BYTES_MIN, this.#limitBytes - sizeBytes / 2);

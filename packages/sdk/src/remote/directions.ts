@@ -1,5 +1,5 @@
-// From the URL that clients of KV Connect have to the cluster behind it. A node that is asked in this media type, where KV Connect asks
-// for a database's metadata, says instead where the datacenters' gRPC ports are, and what the URL stands for.
+// Resolves a KV Connect URL to its cluster. When the metadata request uses this media type, a node responds with the
+// datacenters' gRPC addresses and the settings that the URL implies.
 
 import type { IncomingMessage } from "node:http";
 import { text as readText } from "node:stream/consumers";
@@ -8,7 +8,7 @@ import { DIRECTIONS_TYPE } from "@kvorum/kv";
 import type { ClientAccess } from "@kvorum/protocol";
 import { type ClusterTarget, parseAddresses } from "../target.ts";
 
-/** Of an answer that is no directions, in characters: enough for the sentence of a server, too little for its page. */
+/** Characters quoted from an unexpected response: enough for an error message, but not an HTML page. */
 const REASON_LENGTH_MAX = 300;
 const ELSEWHERE = "databases of Deno Deploy and denokv are opened by openKv of @deno/kv";
 
@@ -16,7 +16,7 @@ export interface Directions {
   readonly cluster: ClusterTarget;
   /** Its gRPC ports have no TLS. */
   readonly isClearText: boolean;
-  /** null: beside the datacenter that answers there. */
+  /** Null: colocated with the datacenter that serves the URL. */
   readonly region: string | null;
   readonly consistency: "strong" | "eventual";
   /** "": the default one. */
@@ -29,8 +29,8 @@ export interface DirectionsOptions extends ClientAccess {
 }
 
 /**
- * @throws KvorumError unreachable — nobody answers there in time
- * @throws KvorumError invalid_argument — the token or the path is refused, or it is somebody else's server
+ * @throws KvorumError unreachable — no response in time
+ * @throws KvorumError invalid_argument — the token or path is rejected, or the server is not kvorum
  */
 export async function askForDirections(options: DirectionsOptions): Promise<Directions> {
   const { url } = options;
@@ -56,7 +56,7 @@ function refusalFrom({ accessToken }: DirectionsOptions, status: number, text: s
     : `it answers ${status}: ${text.trim().slice(0, REASON_LENGTH_MAX)}`;
 }
 
-/** A redirection is not followed: the token is for this server. Not `fetch`, which takes no authority of one's own. */
+/** Does not follow redirects: the token is for this server. Avoids `fetch`, which accepts no custom CA. */
 async function post({
   url,
   accessToken,
@@ -86,7 +86,7 @@ function directionsFrom(text: string): Directions {
   return { cluster: parseAddresses(grpc), isClearText: tls !== true, region, consistency, database };
 }
 
-/** A request that was aborted says why in its cause. */
+/** An aborted request has the reason in its cause. */
 function causeOf(error: unknown): string {
   const { message, cause } = KvorumError.from(error);
   const inner = isError(cause) && isError(cause.cause) ? cause.cause.message : "";

@@ -18,13 +18,13 @@ function discover(failures: Readonly<Record<string, KvorumError>>): Promise<unkn
   return discoverCluster({ seeds, clientRegion: null, timeoutMs: 1_000, connect: failing(failures) });
 }
 
-test("discoverCluster: a cluster that refuses the client is no cluster that is missing", async () => {
+test("discoverCluster: a cluster that rejects the client is not reported as unreachable", async () => {
   const refusal = new KvorumError("invalid_argument", "no link from mars");
   const silence = new KvorumError("unreachable", "connection refused");
   await expect(discover({ "a:1": silence, "b:1": refusal })).rejects.toBe(refusal);
 });
 
-test("discoverCluster: where nobody answers, the error has what each seed said", async () => {
+test("discoverCluster: if no seed responds, the error lists each seed's failure", async () => {
   const failures = {
     "a:1": new KvorumError("unreachable", "connection refused"),
     "b:1": new KvorumError("deadline_exceeded", "no answer"),

@@ -1,4 +1,4 @@
-// Finding the cluster: any seed that answers knows all of it.
+// Cluster discovery: any seed that responds returns the whole membership.
 import { KvorumError, type Region } from "@kvorum/base";
 import type { ClusterView, KvConnection, KvConnectionOptions } from "@kvorum/protocol";
 
@@ -19,10 +19,10 @@ export interface Discovery {
 }
 
 /**
- * Asks all seeds at once.
- * @throws KvorumError unreachable — none answered; the message has each seed's reason
- * @throws KvorumError invalid_argument — the cluster refuses this client: it has no such region
- * @throws KvorumError unauthenticated — it wants another token or certificate
+ * Queries all seeds concurrently.
+ * @throws KvorumError unreachable — none responded; the message lists each seed's reason
+ * @throws KvorumError invalid_argument — the cluster does not know the client's region
+ * @throws KvorumError unauthenticated — the cluster requires a different token or certificate
  */
 export async function discoverCluster(options: DiscoveryOptions): Promise<Discovery> {
   const { seeds, clientRegion, timeoutMs, connect } = options;

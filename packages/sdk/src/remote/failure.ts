@@ -1,13 +1,12 @@
-// What a failure means for an operation: whether a retry may help, whether a commit may have been applied, and what to
-// tell the caller in the end.
+// Classifies failures: whether to retry, whether a commit may have been applied, and which error the caller gets.
 import { type ErrorCode, isTransient } from "@kvorum/base";
 import type { Outcome } from "@kvorum/kv";
 import { changesData, nameOfOperation, type PendingOperation } from "./pending-operation.ts";
 
-/** After these from a node a commit may be in the log all the same; after any other it certainly is not. */
+/** After these errors from a node, a commit may still be in the log; after any other it is not. */
 const OUTCOME_UNKNOWN_CODES: ReadonlySet<ErrorCode> = new Set(["outcome_unknown", "internal"]);
 
-/** These lie with the datacenter that was asked: another one may be able to. */
+/** These errors are specific to one datacenter, so another may succeed. */
 const ELSEWHERE_CODES: ReadonlySet<ErrorCode> = new Set([
   "no_leader",
   "not_leader",
@@ -34,9 +33,9 @@ export function failedOutcome(code: ErrorCode, message: string): Outcome {
 }
 
 /**
- * The outcome of an operation that is given up because of `why`. A change that may have been applied is `outcome_unknown`
- * whatever the reason; an operation that no datacenter took is `unreachable` rather than late, and one that was refused to the end
- * because the cluster was full says so: `resource_exhausted`.
+ * The outcome of an operation that is abandoned because of `why`. A write that may have been applied is always
+ * `outcome_unknown`. An operation that no datacenter accepted is `unreachable` rather than timed out, and one that was
+ * rejected for overload until the end is `resource_exhausted`.
  */
 export function givenUpOutcome(
   pending: PendingOperation,

@@ -1,9 +1,9 @@
-// Operations that wait for a place in flight, first come first served among commits and among the others: a commit that holds
-// the window of sequences shut does not hold up reads.
+// Operations waiting for an in-flight slot. Commits and other operations have separate FIFO queues, so that a full
+// sequence window does not block reads.
 import { Fifo } from "@kvorum/base";
 import type { PendingOperation } from "./pending-operation.ts";
 
-/** Operations that are settled while they wait (a deadline) are skipped when their turn comes. */
+/** Operations that settle while queued (by deadline) are skipped on dequeue. */
 export class OperationQueue {
   readonly #others = new Lane();
   readonly #commits = new Lane();
@@ -12,7 +12,7 @@ export class OperationQueue {
     return this.#others.length + this.#commits.length;
   }
 
-  /** Keys and values of the commits that wait. */
+  /** Bytes of keys and values in queued commits. */
   get commitBytes(): number {
     return this.#commits.sizeBytes;
   }
@@ -22,7 +22,7 @@ export class OperationQueue {
     lane.push(pending);
   }
 
-  /** The next one to go; undefined when nothing waits but what may not go. */
+  /** The next operation to send; undefined if none is eligible. */
   take(commitsMayGo: boolean): PendingOperation | undefined {
     return this.#others.take() ?? (commitsMayGo ? this.#commits.take() : undefined);
   }

@@ -1,4 +1,4 @@
-// An operation on its way: from submit() until it is answered or given up.
+// An operation from submit() until it is answered or abandoned.
 import type { AtomicWrite, Mutation, Operation, Outcome } from "@kvorum/kv";
 import type { Attempts } from "./attempts.ts";
 import type { CancelTimer } from "./client-clock.ts";
@@ -7,22 +7,22 @@ import type { Session } from "./session.ts";
 /** Mutable; owned by the RemoteSubmitter that made it. */
 export class PendingOperation {
   readonly operation: Operation;
-  /** Means nothing yet while it is queued: its time begins with its place in flight. */
+  /** Not meaningful while queued: the timeout starts when the operation gets an in-flight slot. */
   deadlineAtMs: number;
   readonly resolve: (outcome: Outcome) => void;
-  /** Of the keys and values that a commit writes; 0 for anything else. */
+  /** Bytes of keys and values that a commit writes; 0 for other operations. */
   readonly sizeBytes: number;
-  /** It waits for something to happen, so that silence says nothing of the node. */
+  /** A long poll: the lack of a response says nothing about the node's health. */
   readonly poll: boolean;
 
-  /** Waiting for a place in flight; having one; over. Only ever moves on. */
+  /** Only advances, in this order. */
   status: "queued" | "in_flight" | "settled" = "queued";
   /** Place in the client's sequence of commits; null for anything else, and while a commit is queued. */
   sequence: number | null = null;
-  /** Where it was sent and not answered yet, and under which number there. */
+  /** The session on which it awaits a response, and its id there. */
   session: Session | null = null;
   requestId = 0;
-  /** What changes data and may have been applied already although nothing said so. */
+  /** A write that may have been applied without an acknowledgement. */
   outcomeUnknown = false;
   attempts: Attempts | null = null;
   cancelRetry: CancelTimer | null = null;
@@ -40,12 +40,12 @@ export class PendingOperation {
   }
 }
 
-/** A watch or a take is answered when something has happened, or at the end of its time. */
+/** Watches and takes are long polls: they return on an event or at their timeout. */
 export function isPoll(operation: Operation): boolean {
   return operation.kind === "watch" || (operation.kind === "queue" && operation.step.kind === "take");
 }
 
-/** Whether it matters to the caller that an operation which was given up may have been carried out. */
+/** Whether the caller must know that an abandoned operation may have been applied. */
 export function changesData(operation: Operation): boolean {
   return operation.kind === "commit" || operation.kind === "drop_database";
 }

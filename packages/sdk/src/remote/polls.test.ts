@@ -1,5 +1,5 @@
-// Watches and queue listeners of the remote client against a cluster of fakes, on virtual time: where they wait, what silence
-// means while they do, and what becomes of them when a datacenter is lost.
+// Watches and queue listeners of the remote client against a fake cluster, on virtual time: routing, failure detection
+// during a long poll, and failover.
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Kv } from "../index.ts";
 import { POLL_GRACE_MS, POLLS_MAX, QUEUE_POLL_MS, WATCH_POLL_MS } from "../limits.ts";
@@ -45,7 +45,7 @@ function follow(kv: Kv, consistency?: "strong"): { readonly seen: unknown[]; rea
   return { seen, ended: run() };
 }
 
-test("watch: waits at the nearest datacenter, a strong one at the leader, for all of their time", async () => {
+test("watch: polls the nearest datacenter, or the leader if strong, for the full poll duration", async () => {
   const cluster = createLedFromAmerica();
   const kv = await openMeasured(cluster);
   const near = follow(kv);
@@ -67,7 +67,7 @@ test("watch: waits at the nearest datacenter, a strong one at the leader, for al
   await Promise.all([near.ended, strong.ended]);
 });
 
-test("watch: goes on elsewhere when its datacenter dies, with what changed meanwhile and nothing older", async () => {
+test("watch: resumes elsewhere when its datacenter dies, with the changes since and nothing older", async () => {
   const cluster = createLedFromAmerica();
   const kv = await openMeasured(cluster);
   const watch = follow(kv);
@@ -94,7 +94,7 @@ test("watch: leaves a datacenter that is silent and answers no pings", async () 
   kv.close();
 });
 
-test("watch: a quiet one stays where it is, and comes back to the nearest datacenter when it is asked anew", async () => {
+test("watch: an idle one stays at its datacenter, and returns to the nearest with the next poll", async () => {
   const cluster = createLedFromAmerica();
   cluster.at("asia-southeast1-a").health = "not_ready";
   const kv = await openMeasured(cluster);
@@ -111,7 +111,7 @@ test("watch: a quiet one stays where it is, and comes back to the nearest datace
   kv.close();
 });
 
-test("watch: an ordinary operation beside it is waited for from when it was sent, however long the watch was quiet", async () => {
+test("watch: a concurrent operation is timed from when it was sent, however long the watch was idle", async () => {
   const cluster = createThreeRegions();
   const kv = await openMeasured(cluster);
   const watch = follow(kv);
@@ -123,7 +123,7 @@ test("watch: an ordinary operation beside it is waited for from when it was sent
   kv.close();
 });
 
-test("watch: a stream that swallows it is replaced once its time is over, although the node lives", async () => {
+test("watch: a stream that drops it is replaced after its timeout, although the node is alive", async () => {
   const cluster = createThreeRegions();
   const kv = await openMeasured(cluster);
   cluster.at("asia-southeast1-a").streamsStuck = true;
@@ -138,7 +138,7 @@ test("watch: a stream that swallows it is replaced once its time is over, althou
   kv.close();
 });
 
-test("polls: take no places of ordinary operations, have a bound of their own, and give their places back", async () => {
+test("polls: use no slots of ordinary operations, have their own limit, and release their slots", async () => {
   const cluster = createThreeRegions();
   const kv = await openMeasured(cluster);
   const streams = Array.from({ length: POLLS_MAX }, (_, i) => kv.watch([[i]]));
@@ -161,7 +161,7 @@ test("polls: take no places of ordinary operations, have a bound of their own, a
   kv.close();
 });
 
-test("listenQueue: takes from the leader, and goes on with the next one when it dies", async () => {
+test("listenQueue: takes from the leader, and continues with the next leader when it dies", async () => {
   const cluster = createLedFromAmerica();
   const kv = await openMeasured(cluster);
   const seen: unknown[] = [];
@@ -181,7 +181,7 @@ test("listenQueue: takes from the leader, and goes on with the next one when it 
   await listening;
 });
 
-test("listenQueue: a message whose hand-out was lost on the way comes again", async () => {
+test("listenQueue: a message whose delivery was lost in transit is redelivered", async () => {
   const cluster = createThreeRegions();
   const kv = await openMeasured(cluster);
   await passing(kv.enqueue("again"));

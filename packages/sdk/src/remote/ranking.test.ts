@@ -15,7 +15,7 @@ function namesOf(candidates: readonly RankedDatacenter[], region: string | null 
   );
 }
 
-test("rankDatacenters: nearest first, however they are given", () => {
+test("rankDatacenters: nearest first, in any input order", () => {
   const candidates = [place("us-east4-a", 220), place("asia-southeast1-a", 36), place("europe-west3-a", 180)];
   const expected = ["asia-southeast1-a", "europe-west3-a", "us-east4-a"];
   expect(namesOf(candidates)).toEqual(expected);
@@ -29,7 +29,7 @@ test("rankDatacenters: among equally near ones the client's own region wins, the
   expect(namesOf(candidates, "europe-west4")[0]).toBe("asia-southeast1-a");
 });
 
-test("rankDatacenters: clients of a region spread over its datacenters, each always in the same way", () => {
+test("rankDatacenters: clients of a region spread over its datacenters, each deterministically", () => {
   const candidates = [place("us-east4-a", 1), place("us-east4-b", 1.5), place("us-east4-c", 2)];
   const chosenBy = (digits: string) =>
     rankDatacenters(candidates, { region: parseRegion("us-east4"), clientId: parseClientId(digits.repeat(16)) })[0];

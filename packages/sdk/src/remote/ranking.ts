@@ -1,4 +1,4 @@
-// Which datacenter a client should use: the nearest, and among equally near ones the one that is meant.
+// Ranks datacenters for a client: by latency, with ties broken by preference.
 import { type ClientId, crc32Of, type DatacenterId, type Region } from "@kvorum/base";
 import { RTT_TOLERANCE_MS } from "../limits.ts";
 
@@ -11,14 +11,15 @@ export interface RankedDatacenter {
 }
 
 export interface ClientPlace {
-  /** Where the client says it is; null: nowhere in particular. */
+  /** The client's declared region, or null. */
   readonly region: Region | null;
   readonly clientId: ClientId;
 }
 
 /**
- * Nearest first. Those within RTT_TOLERANCE_MS of the fastest are equally near: then the client's own region wins, then an
- * address it was opened with, then a draw that spreads clients over a region's datacenters and is stable for each client.
+ * Nearest first. Datacenters within RTT_TOLERANCE_MS of the fastest tie. Ties go to the client's region, then to an
+ * address it was opened with, then to a pseudo-random order that is stable per client and spreads clients over a
+ * region.
  */
 export function rankDatacenters<T extends RankedDatacenter>(
   candidates: readonly T[],

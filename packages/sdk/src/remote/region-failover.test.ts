@@ -28,7 +28,7 @@ function createLedFromAmerica(): FakeCluster {
   return cluster;
 }
 
-/** A client that knows how far away everything is. */
+/** Opens a client that has measured every datacenter. */
 async function openMeasured(cluster: FakeCluster): Promise<Kv> {
   const kv = await open(cluster);
   await vi.advanceTimersByTimeAsync(1_000);
@@ -69,7 +69,7 @@ test("region failover: later operations go straight to the new leader, although 
   kv.close();
 });
 
-test("region lease: what a fenced region refuses is asked again until it holds its lease, or the deadline", async () => {
+test("region lease: an operation that a fenced region rejects is retried until it holds the lease, or the deadline", async () => {
   const cluster = createLedFromAmerica();
   const kv = await openMeasured(cluster);
   for (const place of cluster.datacenters) {
@@ -88,7 +88,7 @@ test("region lease: what a fenced region refuses is asked again until it holds i
   kv.close();
 });
 
-test("region lease: a leader that was fenced for a moment is gone back to as soon as it has served something", async () => {
+test("region lease: a briefly fenced leader is used again as soon as it has served a request", async () => {
   const cluster = createLedFromAmerica();
   const kv = await openMeasured(cluster);
   cluster.at("us-east4-a").refuses = "region_fenced";
@@ -128,7 +128,7 @@ test("discovery: a datacenter that joined while the client lives is found when i
   kv.close();
 });
 
-test("discovery: a datacenter that joined nearer by serves reads within a quarter of a minute", async () => {
+test("discovery: a nearer datacenter that joins serves reads within 15 seconds", async () => {
   const cluster = createLedFromAmerica();
   const kv = await openMeasured(cluster);
   cluster.join({ datacenter: "asia-east2-a", rttMs: 2 });
@@ -147,7 +147,7 @@ test("routing: session and bounded reads go to the nearest datacenter", async ()
   kv.close();
 });
 
-test("routing: whether a bookmark survived a failover is asked of the leader", async () => {
+test("routing: the leader checks whether a bookmark survived a failover", async () => {
   const cluster = createLedFromAmerica();
   const kv = await openMeasured(cluster);
   await passing(kv.set(["a"], 1));

@@ -1,4 +1,4 @@
-// The remote client against a cluster of fakes, on virtual time: packing, retries, deadlines, the end.
+// The remote client against a fake cluster, on virtual time: batching, retries, deadlines and close.
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { BadResource } from "../index.ts";
 import {
@@ -23,7 +23,7 @@ afterEach(() => {
 /** Thousands of operations through the state machine take seconds on a busy machine. */
 const MANY_OPERATIONS_TIMEOUT_MS = 30_000;
 
-test("packing: operations of one turn leave in one frame, a lone one at once", async () => {
+test("packing: operations of one tick share a frame, and a single one is sent immediately", async () => {
   const cluster = createThreeRegions();
   const kv = await open(cluster);
   const { tookMs } = await passing(kv.get(["a"]));
@@ -45,7 +45,7 @@ test("admission: at most 1024 operations are in flight, the others follow, and n
   kv.close();
 });
 
-test("admission: large commits are sent as the link takes them, and a read passes those that wait", async () => {
+test("admission: large commits are paced to the link, and a read overtakes the queued ones", async () => {
   const cluster = createThreeRegions();
   const kv = await open(cluster);
   const value = new Uint8Array(60_000);
@@ -59,7 +59,7 @@ test("admission: large commits are sent as the link takes them, and a read passe
   kv.close();
 });
 
-test("admission: the time of an operation begins with its place in flight, so that those behind many others succeed", {
+test("admission: the timeout starts with the in-flight slot, so operations behind a long queue succeed", {
   timeout: MANY_OPERATIONS_TIMEOUT_MS,
 }, async () => {
   const cluster = createThreeRegions();
@@ -101,7 +101,7 @@ test("admission: commits that wait are bounded by their bytes too, and refused a
   await Promise.all(sets);
 });
 
-test("fallback: when the nearest dies, operations under way and later ones go outward", async () => {
+test("fallback: when the nearest dies, in-flight and later operations go to the next nearest", async () => {
   const cluster = createThreeRegions();
   const kv = await open(cluster);
   const writing = kv.set(["a"], 1);
@@ -198,7 +198,7 @@ test("streams: one on which operations only ever time out is replaced", async ()
   kv.close();
 });
 
-test("streams: one that nobody uses ends, for it keeps the process alive, and the next operation has another", async () => {
+test("streams: an idle one closes so that the process can exit, and the next operation opens another", async () => {
   const cluster = createThreeRegions();
   const kv = await open(cluster);
   await passing(kv.set(["a"], 1));
@@ -209,7 +209,7 @@ test("streams: one that nobody uses ends, for it keeps the process alive, and th
   kv.close();
 });
 
-test("exactly once: a commit whose answer was lost is retried under its own number and applied once", async () => {
+test("exactly once: a commit whose response was lost is retried with the same sequence and applied once", async () => {
   const cluster = createThreeRegions();
   const kv = await open(cluster);
   cluster.at("asia-southeast1-a").answersToLose = 1;
@@ -246,7 +246,7 @@ test("exactly once: finishedBelow follows the oldest unfinished commit", async (
   kv.close();
 });
 
-test("deadline: a read that nobody answers ends in time, and the error says what was tried", async () => {
+test("deadline: an unanswered read fails on time, and the error lists the attempts", async () => {
   const cluster = createThreeRegions();
   const kv = await open(cluster, { timeoutMs: 1_000 });
   for (const place of cluster.datacenters) {
@@ -262,7 +262,7 @@ test("deadline: a read that nobody answers ends in time, and the error says what
   kv.close();
 });
 
-test("deadline: who is refused to the end by a full cluster is told that it is full, reader and writer alike", async () => {
+test("deadline: reads and writes that an overloaded cluster keeps rejecting report the overload", async () => {
   const cluster = createThreeRegions();
   const kv = await open(cluster, { timeoutMs: 1_000 });
   for (const place of cluster.datacenters) {
@@ -303,7 +303,7 @@ test("deadline: a commit that was sent and never answered is outcome_unknown, on
   kv.close();
 });
 
-test("deadline: a node may take half of what is left, so that time remains to try elsewhere", async () => {
+test("deadline: an attempt gets half of the remaining time, leaving time to try elsewhere", async () => {
   const cluster = createThreeRegions();
   const kv = await open(cluster, { timeoutMs: 10_000 });
   await vi.advanceTimersByTimeAsync(1_000);
@@ -339,7 +339,7 @@ test("fallback: a datacenter that could not reach the leader is the last choice 
   kv.close();
 });
 
-test("refusals: what a retry cannot mend is not retried", async () => {
+test("refusals: non-retryable errors are not retried", async () => {
   const cluster = createThreeRegions();
   const kv = await open(cluster);
   cluster.at("asia-southeast1-a").refuses = "data_corrupt";
@@ -348,7 +348,7 @@ test("refusals: what a retry cannot mend is not retried", async () => {
   kv.close();
 });
 
-test("close: operations under way end at once, a sent commit with an unknown outcome, and no timer is left", async () => {
+test("close: in-flight operations end immediately, a sent commit with an unknown outcome, and no timer is left", async () => {
   const cluster = createThreeRegions();
   const kv = await open(cluster);
   const results = Promise.allSettled([kv.get(["a"]), kv.set(["a"], 1)]);

@@ -1,4 +1,4 @@
-// One datacenter as the client sees it: how to reach it, how far away it is, whether it answers.
+// The client's view of one datacenter: its address, latency and health.
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import type { KvConnection } from "@kvorum/protocol";
 import { PING_TIMEOUT_MS } from "../limits.ts";
@@ -37,8 +37,8 @@ export class RemoteDatacenter {
   }
 
   /**
-   * Pings it, the smallest round trip counts; afterwards it is live or down. One that was never measured is live from the
-   * first answer on. Does nothing while it is being measured.
+   * Measures the minimum round-trip time, and marks the datacenter live or down. On the first measurement it is live
+   * from the first response. No-op while a measurement is in progress.
    */
   async measure(pings: number): Promise<void> {
     if (this.#measuring) {

@@ -1,11 +1,10 @@
-// Carries operations to a cluster: admits a bounded number at once, sends each where the router says, retries what a retry
-// may heal, and gives up at the deadline.
+// Submits operations to a cluster: bounds the number in flight, sends each where the router says, retries retryable
+// errors, and fails at the deadline.
 //
-// Exactly once: a commit is given its sequence when it is admitted and keeps it through every retry, so however often it
-// is sent it is applied once. Anything else may be carried out twice without harm, or with harm that its caller
-// is told of.
+// Exactly once: a commit gets its sequence on admission and keeps it across retries, so it is applied once. Other
+// operations are idempotent, or document the effect of a retry.
 //
-// A poll, which waits at a node for something to happen, takes none of the places of operations that are to be answered soon.
+// Long polls do not use the in-flight slots of ordinary operations.
 
 import { assert, type ClientId, type DatacenterId, KvorumError, renewed } from "@kvorum/base";
 import { COMMIT_WINDOW_MAX, isForLeader, type Operation, type Outcome, type SequenceRange } from "@kvorum/kv";
@@ -41,7 +40,7 @@ export interface RemoteSubmitterOptions {
   /** Owned by the submitter from here on. */
   readonly router: Router;
   readonly clock: ClientClock;
-  /** Uniform in [0, 1): spreads retries. */
+  /** Uniform in [0, 1), for retry jitter. */
   readonly random: () => number;
 }
 
@@ -213,7 +212,9 @@ export class RemoteSubmitter implements Submitter {
     return session;
   }
 
-  /** As it continues the wire now: with the time that the node may take, and for a commit what is finished by now. */
+  /**
+   * The operation as sent in this attempt: with the node's timeout and, for a commit, the current finished sequences.
+   */
   #operationOf({ operation, sequence, deadlineAtMs, poll }: PendingOperation): Operation {
     const leftMs = deadlineAtMs - this.#clock.now();
     const timeoutMs = poll ? Math.max(1, Math.floor(leftMs - POLL_GRACE_MS)) : attemptMsOf(leftMs);
@@ -312,7 +313,7 @@ export class RemoteSubmitter implements Submitter {
     }
   }
 
-  /** An open stream keeps the process alive. A program that has nothing left to do ends, closed or not, as with Deno. */
+  /** An open stream keeps the process alive. As in Deno, an idle program exits even without close(). */
   #closeSessions(): void {
     this.#cancelIdleTimer?.();
     for (const session of this.#sessions.values()) {
@@ -332,7 +333,7 @@ export class RemoteSubmitter implements Submitter {
     this.#settle(pending, outcome);
   }
 
-  /** Answers the operation and gives its place to the next one. */
+  /** Resolves the operation and releases its slot to the next one. */
   #settle(pending: PendingOperation, outcome: Outcome): void {
     pending.cancelRetry?.();
     this.#pending.delete(pending);
@@ -352,7 +353,7 @@ export class RemoteSubmitter implements Submitter {
   }
 }
 
-/** How long a node may take for an operation that has `leftMs` left. */
+/** The timeout of one attempt, for an operation with `leftMs` remaining. */
 function attemptMsOf(leftMs: number): number {
   return Math.max(1, Math.ceil(Math.max(leftMs / 2, Math.min(leftMs, ATTEMPT_MS_MIN))));
 }

@@ -1,12 +1,11 @@
-// Where operations go: the nearest datacenter that answers. It measures all of them, falls back outward when one dies and
-// returns when a nearer one is back.
+// Routes operations to the nearest reachable datacenter. It measures all of them, fails over to the next nearest, and
+// fails back when a nearer one recovers.
 //
-// What the leader must answer goes straight to the leader, as far as it is known: any other datacenter would have to
-// forward it. Without a leader that answers, the nearest datacenter of the primary region is next, then the others outward:
-// the way through another region is never shorter (Hong Kong to Virginia 202 ms, by way of Singapore 257). Who leads is
-// learned from what nodes say, and none of it is more than a hint: a node that does not lead forwards. After a failure, and
-// every now and then, the cluster is discovered anew: a region failover moves the leader to another region, and datacenters
-// are added while a client lives.
+// Requests that need the leader go directly to it, if known, to avoid forwarding. If it is unreachable, the nearest
+// datacenter of the primary region is next, then the others by distance: a path through another region is never shorter
+// (Hong Kong to Virginia 202 ms, via Singapore 257). The leader is learned from responses and is only a hint, since
+// other nodes forward. Discovery runs again after a failure and periodically, because a region failover moves the
+// leader and datacenters can be added.
 import { type ClientId, type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import type { ClusterView, DatacenterAddress } from "@kvorum/protocol";
 import {
@@ -26,11 +25,11 @@ import { type Reach, RemoteDatacenter } from "./remote-datacenter.ts";
 export interface RouterOptions {
   /** host:port each. */
   readonly seeds: readonly string[];
-  /** host:port of datacenters that are reached from here by another address than the cluster has for them. */
+  /** host:port overrides for datacenters whose advertised address is not the one to use from here. */
   readonly addresses: ReadonlyMap<DatacenterId, string>;
   readonly clientId: ClientId;
   readonly clientRegion: Region | null;
-  /** For finding the cluster and the first datacenter that answers. */
+  /** Timeout of discovery and the first response from a datacenter. */
   readonly timeoutMs: number;
   readonly connect: Connect;
   readonly clock: ClientClock;
@@ -41,25 +40,25 @@ const NOWHERE: ReadonlySet<DatacenterId> = new Set();
 export class Router {
   readonly #options: RouterOptions;
   readonly #datacenters: RemoteDatacenter[];
-  /** Where the leader is or was last: in one of this region's datacenters the next one is looked for first. */
+  /** The region of the last known leader, where the next one is looked for first. */
   #primaryRegion: Region;
   /** Live ones, nearest first. */
   #ranked: readonly RemoteDatacenter[] = [];
   /** The same with those of the primary region before all others, and the leader before those. */
   #rankedForLeader: readonly RemoteDatacenter[] = [];
-  /** Who leads, by the latest news; null: nobody knows. */
+  /** The last reported leader; null if unknown. */
   #leader: DatacenterId | null;
-  /** Something for the leader was sent since it was last asked who leads. */
+  /** Whether a request for the leader was sent since the last leader lookup. */
   #leaderUsed = false;
   #askingWhoLeads = false;
-  /** Something failed, or a datacenter was named that is not known here. */
+  /** Set after a failure, or when a response names an unknown datacenter. */
   #viewDoubtful = false;
   #refreshing = false;
   #remeasureAtMs: number;
   #cancelRecheck: CancelTimer | null = null;
   #recheckAtMs = Number.POSITIVE_INFINITY;
   #closed = false;
-  /** Those who wait for a datacenter to answer. Invariant: empty while #ranked is not. */
+  /** Callers waiting for a reachable datacenter. Invariant: empty while #ranked is not. */
   #waiting: (() => void)[] = [];
 
   /** @throws KvorumError unreachable — within the timeout no seed answers, or no datacenter is found able to serve */
@@ -95,14 +94,14 @@ export class Router {
     this.#remeasureAtMs = options.clock.nowMs() + REMEASURE_MS;
   }
 
-  /** The nearest datacenter that answers; null while none does. */
+  /** The nearest reachable datacenter, or null. */
   get nearest(): RemoteDatacenter | null {
     return this.#ranked[0] ?? null;
   }
 
   /**
-   * The first choice that is not to be avoided, or the first choice if all are; null while none answers.
-   * @param route `leader` for what only the leader may answer, `any` for what every replica may
+   * The best datacenter not in `avoided`, or the best overall if all are; null if none is reachable.
+   * @param route `leader` for requests that need the leader, `any` for those that any replica can serve
    */
   pick(route: "leader" | "any", avoided: ReadonlySet<DatacenterId>): RemoteDatacenter | null {
     if (route === "any") {
@@ -122,7 +121,7 @@ export class Router {
     }
   }
 
-  /** Takes note of who leads, as a node said it. */
+  /** Records a leader hint from a node. */
   reportLeader(leader: DatacenterId): void {
     if (this.#leader !== leader) {
       this.#leader = leader;
@@ -133,7 +132,7 @@ export class Router {
     }
   }
 
-  /** Takes note of who leads, since something that only a leader can do was done there: it is no longer avoided. */
+  /** Records the leader after it served a leader-only request, and stops avoiding it. */
   confirmLeader(leader: DatacenterId): void {
     const known = this.#datacenters.find(({ datacenter }) => datacenter === leader);
     if (known !== undefined) {
@@ -142,7 +141,7 @@ export class Router {
     this.reportLeader(leader);
   }
 
-  /** Takes note that a datacenter could do what another one could not: it knows who leads now. */
+  /** Records that a datacenter served a request that another could not, so it knows the current leader. */
   reportServed(datacenter: RemoteDatacenter): void {
     void this.#askWhoLeads(datacenter, (leader) => this.confirmLeader(leader));
   }
@@ -156,7 +155,7 @@ export class Router {
     }
   }
 
-  /** Takes a datacenter out until it answers pings again. */
+  /** Marks a datacenter down until it responds to pings again. */
   reportDown(datacenter: RemoteDatacenter, error: KvorumError): void {
     datacenter.markDown(error);
     // Its whole region may be gone: check the siblings in parallel, rather than wait for a timeout at each in turn.
@@ -171,7 +170,7 @@ export class Router {
     this.#scheduleRecheck(error.code === "replica_diverged" ? RECHECK_MS : RECHECK_SOON_MS);
   }
 
-  /** Datacenters that do not answer, by the reason: "A and B (connection refused), C (…)". */
+  /** The unreachable datacenters, grouped by reason: "A and B (connection refused), C (…)". */
   describeDown(): string {
     const down = this.#datacenters.flatMap(({ datacenter, reach }) =>
       reach.status === "down" ? [{ datacenter, reason: reach.error.details.reason ?? reach.error.message }] : [],
@@ -189,7 +188,9 @@ export class Router {
     }
   }
 
-  /** The seed that answered is kept as it was reached: behind a port mapping its own idea of its address may not work. */
+  /**
+   * The responding seed keeps the address that was dialed: behind a port mapping its advertised address may not work.
+   */
   #datacenterFrom({ datacenter, region, grpc }: DatacenterAddress, discovery: Discovery | null): RemoteDatacenter {
     const { seeds, addresses, connect, clientRegion } = this.#options;
     const answered = discovery !== null && datacenter === discovery.view.answeredBy;
@@ -211,8 +212,8 @@ export class Router {
   }
 
   /**
-   * Measures all at once, and waits until one is measured and as long again for others: what takes more than twice as
-   * long is not the nearest. The rest continues in the background. At the deadline whatever has answered at all will do.
+   * Measures all concurrently, and waits twice as long as the first takes: anything slower is not the nearest. The rest
+   * continues in the background. At the deadline, any datacenter that has responded is accepted.
    */
   async #measureFirst(deadlineAtMs: number): Promise<void> {
     const startedAtMs = this.#options.clock.nowMs();
@@ -294,7 +295,10 @@ export class Router {
     this.#scheduleRecheck();
   }
 
-  /** Asks where the leader's work goes now: so a change of leader is known within RECHECK_MS, even if it only forwards. */
+  /**
+   * Asks the current target for the leader, so that a leader change is noticed within RECHECK_MS even if the target
+   * forwards.
+   */
   async #askWhoLeads(asked: RemoteDatacenter, onLeader: (leader: DatacenterId) => void): Promise<void> {
     if (this.#askingWhoLeads) {
       return;
@@ -303,7 +307,7 @@ export class Router {
     const pong = await asked.connection.ping(PING_TIMEOUT_MS).catch(() => null);
     this.#askingWhoLeads = false;
     if (this.#closed || pong === null) {
-      return; // whether it lives is for its session to find out
+      return; // its session detects whether it is down
     }
     if (!pong.ready) {
       this.reportLeaderless(asked);
@@ -312,7 +316,7 @@ export class Router {
     }
   }
 
-  /** What is new in the view of whoever can be reached; datacenters that are gone stay, as ones that do not answer. */
+  /** Merges the view of any reachable datacenter. Removed datacenters stay in the list as unreachable. */
   async #refreshView(): Promise<void> {
     const asked = this.#pickForLeader(NOWHERE);
     if (this.#refreshing || asked === null) {
@@ -341,7 +345,7 @@ export class Router {
   }
 }
 
-/** Resolves with the cluster as that datacenter knows it; null when it does not say. */
+/** Resolves with that datacenter's view of the cluster; null if it returns none. */
 async function viewOf(asked: RemoteDatacenter): Promise<ClusterView | null> {
   return await asked.connection.discover(PING_TIMEOUT_MS).catch(() => null);
 }

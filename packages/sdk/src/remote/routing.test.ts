@@ -1,4 +1,4 @@
-// Where the remote client sends what, against a cluster of fakes, on virtual time.
+// Routing of the remote client, against a fake cluster, on virtual time.
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { FakeCluster } from "../testing/fake-cluster.ts";
 import { openFakeKv } from "../testing/open-fake-kv.ts";
@@ -60,7 +60,7 @@ test("open: without a live seed the error names each one and its reason", async 
   expect(error.message).toContain("elsewhere:1 (connection refused)");
 });
 
-test("open: a datacenter that is not ready is passed over", async () => {
+test("open: a datacenter that is not ready is skipped", async () => {
   const cluster = createThreeRegions();
   cluster.at("asia-southeast1-a").health = "not_ready";
   const kv = await open(cluster);
@@ -100,7 +100,7 @@ test("open: a cluster that becomes ready in time is waited for", async () => {
   kv.close();
 });
 
-test("routing: eventual reads go to the nearest datacenter, what the leader must answer straight to the primary region", async () => {
+test("routing: eventual reads go to the nearest datacenter, leader requests directly to the primary region", async () => {
   const cluster = createThreeRegions("us-east4");
   const kv = await open(cluster);
   await vi.advanceTimersByTimeAsync(1_000);
@@ -126,7 +126,7 @@ test("routing: without a live datacenter in the primary region the nearest one i
   kv.close();
 });
 
-test("leader: what it must answer goes straight to it from the first operation on", async () => {
+test("leader: its requests go directly to it from the first operation", async () => {
   for (const [leader, expected] of [
     ["us-east4-a", [2, 0]],
     ["us-east4-b", [0, 2]],
@@ -149,7 +149,7 @@ test("leader: eventual reads go to the nearest datacenter all the same", async (
   kv.close();
 });
 
-test("leader: the answer to a strong read that was forwarded says where to go from then on", async () => {
+test("leader: the response to a forwarded strong read redirects later requests", async () => {
   const cluster = createLedFrom("us-east4-a");
   const kv = await open(cluster);
   await vi.advanceTimersByTimeAsync(1_000);
@@ -160,7 +160,7 @@ test("leader: the answer to a strong read that was forwarded says where to go fr
   kv.close();
 });
 
-test("leader: one that writes only follows a new leader within a second and a ping", async () => {
+test("leader: a write-only client follows a new leader within a second and a ping", async () => {
   const cluster = createLedFrom("us-east4-a");
   const kv = await open(cluster);
   await vi.advanceTimersByTimeAsync(1_000);
@@ -174,7 +174,7 @@ test("leader: one that writes only follows a new leader within a second and a pi
   kv.close();
 });
 
-test("leader: a client with nothing for it does not ask who leads", async () => {
+test("leader: a client without leader requests does not look it up", async () => {
   const cluster = createLedFrom("us-east4-a");
   const kv = await open(cluster);
   await vi.advanceTimersByTimeAsync(1_000);
@@ -208,7 +208,7 @@ test("leader: when it dies its work goes to the next datacenter of its region at
   kv.close();
 });
 
-test("leader: one that says that it knows no leader is left for its neighbour, which may", async () => {
+test("leader: a node that knows no leader is skipped for its neighbour", async () => {
   const cluster = createLedFrom("us-east4-a");
   const kv = await open(cluster);
   await vi.advanceTimersByTimeAsync(1_000);

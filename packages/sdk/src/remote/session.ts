@@ -1,8 +1,8 @@
-// One packed stream to one datacenter: operations that come up in the same turn of the event loop leave in one frame, and
-// answers find their operation by number.
+// One batched stream to a datacenter. Operations submitted in the same event loop iteration share a frame, and
+// responses are matched by id.
 //
-// That makes packing adaptive without a timer: a lone operation leaves at once, and the busier the process is the longer
-// its turns are and the more a frame holds.
+// Batching adapts without a timer: a single operation is sent immediately, and a busier process has longer iterations
+// and larger frames.
 import { type DatacenterId, KvorumError, renewed } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { KvConnection, SessionStream } from "@kvorum/protocol";
@@ -24,7 +24,7 @@ export interface SessionHandlers {
   onEnd(end: SessionEnd): void;
 }
 
-/** What is known of a node whose stream is silent: nothing, a ping is out, or it answered one. */
+/** The probe state of a silent stream's node: not probed, ping in flight, or ping answered. */
 type Pulse =
   | { readonly status: "unknown" }
   | { readonly status: "asked" }
@@ -37,14 +37,14 @@ export class Session {
   readonly #clock: Pick<ClientClock, "nowMs" | "callSoon">;
   readonly #stream: SessionStream;
   #unanswered = new Map<number, PendingOperation>();
-  /** How many of those are no polls: the node is to answer them soon. */
+  /** How many of those are not long polls, and so expect a prompt response. */
   #unansweredSoon = 0;
   #unsent: { readonly requestId: number; readonly operation: Operation }[] = [];
   #requestIdNext = 1;
   #ended = false;
-  /** The last sign of life, or the moment since which one is waited for. */
+  /** When the node was last heard from, or when the wait for it began. */
   #heardAtMs = 0;
-  /** Operations were given up on since then: the silence counts on while nothing is asked. */
+  /** Operations have timed out since then, so the silence keeps counting while nothing is in flight. */
   #owesAnswers = false;
   #pulse: Pulse = { status: "unknown" };
 
@@ -64,7 +64,7 @@ export class Session {
     });
   }
 
-  /** Sends `operation` for `pending` with whatever else comes up in this turn. */
+  /** Sends `operation` for `pending`, batched with the others of this event loop iteration. */
   send(pending: PendingOperation, operation: Operation): void {
     const owedAnyway = this.#owesAnswers || (pending.poll ? this.#unanswered.size : this.#unansweredSoon) > 0;
     if (!owedAnyway) {
@@ -81,15 +81,15 @@ export class Session {
     }
   }
 
-  /** Gives up on an operation, whose answer is `overdue` or not wanted any more: one that still comes is ignored. */
+  /** Abandons an operation that is `overdue` or cancelled. A late response is ignored. */
   forget(pending: PendingOperation, { overdue }: { readonly overdue: boolean }): void {
     this.#owesAnswers ||= overdue;
     this.#drop(pending);
   }
 
   /**
-   * To be called every now and then. A session with operations out that has been silent is asked by a ping: a node that
-   * does not answer ends it, and so does a node that lives while its stream owes an answer and has said nothing for too long.
+   * Call periodically. Pings the node if the session is silent with operations in flight. The session ends if the ping
+   * fails, or if the node is alive but the stream has owed a response for too long.
    */
   checkPulse(): void {
     this.#unanswered = renewed(this.#unanswered);
@@ -110,13 +110,13 @@ export class Session {
     }
   }
 
-  /** Ends the stream without a word to the handlers. */
+  /** Closes the stream without calling the handlers. */
   close(): void {
     this.#ended = true;
     this.#stream.close();
   }
 
-  /** What the stream says meanwhile makes the answer void. */
+  /** A message on the stream in the meantime invalidates the ping's result. */
   async #askForPulse(): Promise<void> {
     const asked: Pulse = { status: "asked" };
     this.#pulse = asked;

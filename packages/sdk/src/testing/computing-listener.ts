@@ -1,5 +1,5 @@
-// A program whose handler keeps the event loop to itself for as long as the process lives. Says "began" with its first message, and
-// "computing" once that has taken longer than a lease.
+// A program whose queue handler blocks the event loop forever. Prints "began" on its first message, and "computing"
+// once that has outlasted a lease.
 //
 // Usage: node computing-listener.ts ADDRESS
 import { writeSync } from "node:fs";

@@ -1,6 +1,6 @@
-// A cluster for tests of the remote client: several datacenters over one replica, each at its own distance, each able to
-// die, to go silent, to refuse. Connections have the delays of a network on whatever timers the test has (vitest's fake
-// ones), so a test decides when anything arrives.
+// A fake cluster for tests of the remote client: several datacenters over one replica, each with its own latency, that
+// can crash, hang or reject requests. Network delays use the test's timers (vitest's fake ones), so the test controls
+// delivery.
 import {
   type DatacenterId,
   type ErrorCode,
@@ -19,18 +19,18 @@ export interface FakeDatacenter {
   readonly datacenter: DatacenterId;
   readonly region: Region;
   readonly address: string;
-  /** What the cluster says its address is. */
+  /** Its advertised address. */
   addressAnnounced: string;
   rttMs: number;
   /** dead: connections are refused. paused: nothing is answered. not_ready: pings say so. */
   health: "up" | "dead" | "paused" | "not_ready";
   /** Operations are refused with this code, without effect. */
   refuses: ErrorCode | null;
-  /** Who leads, as it believes and says; null: as the cluster. */
+  /** The leader that it reports; null: the cluster's. */
   leaderBelieved: DatacenterId | null;
   /** Operations on streams are swallowed, pings are answered. */
   streamsStuck: boolean;
-  /** This many next operations are carried out, and the stream is cut instead of an answer. */
+  /** The next this many operations are executed, but the stream breaks before the response. */
   answersToLose: number;
   /** Operations per frame, of every frame received. */
   readonly frameSizes: number[];
@@ -53,7 +53,7 @@ export class FakeCluster {
   /** Of all commits; a deduplicated retry adds none. */
   readonly versionstamps = new Set<string>();
   datacenters: readonly FakeDatacenter[];
-  /** Who carries out what needs the leader, as every datacenter says; null: each does, and names nobody. */
+  /** The leader that every datacenter reports; null: each serves leader requests itself and reports none. */
   leader: DatacenterId | null = null;
   /** Streams that were ever opened. */
   sessionsOpened = 0;
@@ -278,7 +278,7 @@ function call<T>(
   });
 }
 
-/** Like a socket that nothing waits for, a message in flight keeps no process alive. */
+/** Like an unreferenced socket, a message in flight does not keep the process alive. */
 function after(delayMs: number, callback: () => void): void {
   setTimeout(callback, delayMs).unref();
 }

@@ -11,7 +11,7 @@ export interface FakeKvOptions {
   readonly seeds?: readonly string[];
   readonly region?: string;
   readonly timeoutMs?: number;
-  /** Two hex digits: clients with different ones draw differently. */
+  /** Two hex digits. Clients with different digits make different random choices. */
   readonly clientDigits?: string;
 }
 

@@ -15,7 +15,7 @@ export function createThreeRegions(primaryRegion = "asia-southeast1"): FakeClust
   ]);
 }
 
-/** Lets virtual time pass until the promise is settled, and says how long that took. */
+/** Advances virtual time until the promise settles, and reports the elapsed time. */
 export async function passing<T>(
   promise: Promise<T>,
 ): Promise<{ readonly result: T | KvorumError; readonly tookMs: number }> {

@@ -1,4 +1,4 @@
-// What is nested deeper than V8 reads it comes back whole; nothing so deep is written.
+// Values nested deeper than V8 can read are read completely, but never written.
 import { deserialize, Serializer } from "node:v8";
 import { decodeValue, VALUE_DEPTH_MAX } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
@@ -20,7 +20,7 @@ function nested(levels: number): unknown {
   return value;
 }
 
-/** The bytes of Sets in each other, as no serializer writes them for want of stack. */
+/** The bytes of nested Sets, deeper than a serializer's stack allows. */
 function setsInSets(levels: number): Uint8Array {
   return Buffer.concat([
     Buffer.from([0xff, 15]),
@@ -30,7 +30,7 @@ function setsInSets(levels: number): Uint8Array {
   ]);
 }
 
-test("values: every kind of value is what V8 makes of it", () => {
+test("values: every kind of value decodes as in V8", () => {
   const buffer = new ArrayBuffer(16);
   const shared = { name: "twice" };
   const value: Record<string, unknown> = {

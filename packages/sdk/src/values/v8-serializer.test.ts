@@ -30,7 +30,7 @@ const VALUES: readonly unknown[] = [
   loop,
 ];
 
-test("values: come back as they were", async () => {
+test("values: round-trip unchanged", async () => {
   const { kv } = openMemoryKv();
   for (const [i, value] of VALUES.entries()) {
     await kv.set(["value", i], value);

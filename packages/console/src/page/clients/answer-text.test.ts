@@ -20,7 +20,7 @@ function wordsOf(outcome: Outcome) {
   return answerText({ id: 1, atMs: 100, act: GET, ended: { atMs: 101.2, outcome } });
 }
 
-test("answer: a stale one says what it missed, and when that was committed", () => {
+test("answer: a stale one shows the missed write and its commit time", () => {
   const missed = { value: "v2", versionstamp: "00000000000000020000", committedBeforeMs: 86.3 };
   expect(wordsOf({ ...READ, missed })).toMatchObject({
     mood: "old",
@@ -30,7 +30,7 @@ test("answer: a stale one says what it missed, and when that was committed", () 
   });
 });
 
-test("answer: it says who served it, and what that one knew of its age", () => {
+test("answer: shows the serving node and the age of its state", () => {
   const agesMs = [0, 40, null];
   expect(agesMs.map((ageMs) => wordsOf({ ...READ, ageMs }).lines)).toEqual([
     ["asia-southeast1-a in Singapore answered. It had applied every commit known to it."],
@@ -39,7 +39,7 @@ test("answer: it says who served it, and what that one knew of its age", () => {
   ]);
 });
 
-test("answer: a failure is told as the cluster worded it", () => {
+test("answer: a failure shows the cluster's error message", () => {
   expect(wordsOf({ kind: "failed", code: "unreachable", message: "nobody answers" })).toMatchObject({
     mood: "failed",
     lines: ["nobody answers"],

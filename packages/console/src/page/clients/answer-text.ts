@@ -6,13 +6,13 @@ import type { ActionRecord } from "../model.ts";
 import { formatDuration } from "./format.ts";
 
 export interface AnswerText {
-  /** `old`: true once, and no more. */
+  /** `old`: a stale value. */
   readonly mood: "waiting" | "good" | "old" | "failed";
   readonly headline: string;
-  /** What was read, to stand out; undefined: nothing was read. Null: there is nothing under the key. */
+  /** The value read, for highlighting. Undefined: not a read. Null: the key does not exist. */
   readonly value?: string | null;
   readonly lines: readonly string[];
-  /** What a stale answer did not show. */
+  /** The write that a stale read missed. */
   readonly missed: string | null;
 }
 
@@ -65,7 +65,7 @@ function readWords(read: Extract<Outcome, { kind: "read" }>, tookMs: number): An
   };
 }
 
-/** How old the state was that the answer came from, as far as the datacenter itself could tell. */
+/** The age of the state that served the read, as its datacenter reported it. */
 function formatAge({ ageMs, isStrong }: Extract<Outcome, { kind: "read" }>): string {
   if (isStrong) {
     return "This was the latest committed value.";

@@ -41,7 +41,7 @@ interface LegsProps {
   readonly tookMs: number;
 }
 
-/** Each where it lies in the time that the whole took. */
+/** Draws each leg at its position within the total duration. */
 function Legs({ legs, fromMs, tookMs }: LegsProps) {
   const share = (durationMs: number): string => `${Math.min(100, (100 * durationMs) / Math.max(tookMs, 0.01))}%`;
   return (

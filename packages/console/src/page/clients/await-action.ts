@@ -3,7 +3,7 @@ import { effect } from "@preact/signals";
 import type { UserAction } from "../../protocol/user-action.ts";
 import type { ActionRecord, Model } from "../model.ts";
 
-/** Resolves with the first thing that `look` finds, and looks again whenever a signal that it read has changed. */
+/** Resolves with the first non-null result of `look`, which runs again whenever a signal that it read changes. */
 export function found<T>(look: () => T | null, signal: AbortSignal): Promise<T> {
   const { promise, resolve, reject } = Promise.withResolvers<T>();
   const looking = new AbortController();
@@ -37,12 +37,12 @@ export function begin(model: Model, act: UserAction, signal: AbortSignal): Promi
   return noted.then(({ id }) => id);
 }
 
-/** Null: it was never done, or time was turned back to before it. */
+/** Null if the action never ran, or time was rewound to before it. */
 export function findRecord(model: Model, id: number): ActionRecord | null {
   return model.records.value.find((record) => record.id === id) ?? null;
 }
 
-/** Equal for equal acts: one that travelled may have its fields in another order. */
+/** A canonical form for comparison: serialization may reorder an action's fields. */
 function sameText(act: UserAction): string {
   return JSON.stringify(act, (_, value: unknown) =>
     typeof value === "object" && value !== null && !Array.isArray(value)

@@ -1,19 +1,19 @@
-// One of the two clients: where it is, what it writes, and how it reads.
+// The card of one client: its region, the value to write, and its read options.
 import { clientRegionsOf, placeOf, type Topology } from "@kvorum/wan";
 import type { Signal } from "@preact/signals";
 import type { ClientName, ReadLevel } from "../../protocol/user-action.ts";
 import type { ActionRecord } from "../model.ts";
 import { Answer } from "./answer.tsx";
 
-/** What is chosen on the card. */
+/** The card's settings. */
 export interface ClientChoice {
   readonly name: ClientName;
-  /** Null: where it is by itself. */
+  /** Null: the default region. */
   readonly region: Signal<string | null>;
-  /** Null: what is proposed. */
+  /** Null: the suggested value. */
   readonly value: Signal<string | null>;
   readonly consistency: Signal<ReadLevel>;
-  /** Reads as soon as the other one has written. */
+  /** Whether it reads as soon as the other client has written. */
   readonly follows: Signal<boolean>;
 }
 

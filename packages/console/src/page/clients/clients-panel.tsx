@@ -10,7 +10,7 @@ import { ClientCard, type ClientChoice } from "./client-card.tsx";
 import { WatchedRow } from "./watched-row.tsx";
 
 const KEY_DEFAULT = "greeting";
-/** Proposed one after the other, so that each click on "Write" brings something to see. */
+/** Suggested in sequence, so that each click on "Write" changes the value. */
 const GREETINGS = ["hello", "bonjour", "hola", "ciao", "ahoj", "namaste", "merhaba", "hei"];
 
 export function ClientsPanel({ model }: { readonly model: Model }) {
@@ -109,7 +109,7 @@ function KeyField({ typedKey, value, onEnter }: KeyFieldProps) {
   );
 }
 
-/** By itself a is in the primary region and b in the last of the others, which is far away. */
+/** By default, a is in the primary region and b in the last other region, which is far away. */
 function regionFor({ name, region }: ClientChoice, topology: Topology, primaryRegion: string): string {
   const regions = clientRegionsOf(topology);
   const chosen = regions.find((one) => one === region.value);

@@ -14,14 +14,14 @@ export function formatDuration(durationMs: number): string {
     : `${Math.round(durationMs / 60_000)} min`;
 }
 
-/** A moment since the world began: 0:07.25. */
+/** Time since the start: 0:07.25. */
 export function formatTime(atMs: number): string {
   const hundredths = Math.floor(atMs / 10);
   const minutes = Math.floor(hundredths / 6_000);
   return `${minutes}:${((hundredths % 6_000) / 100).toFixed(2).padStart(5, "0")}`;
 }
 
-/** Regions in a text of the cluster, by what people call them. Datacenters keep their names, which stand on the map. */
+/** Replaces region ids in a message with display names. Datacenters keep their ids, as on the map. */
 export function formatPlaces(text: string, { regions }: Pick<Topology, "regions">): string {
   return regions.reduce(
     (said, { region }) => said.replaceAll(new RegExp(`\\b${region}\\b(?!-)`, "g"), placeOf(region)),

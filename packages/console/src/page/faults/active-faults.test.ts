@@ -9,24 +9,24 @@ function change(name: string, changed: Partial<SceneDatacenter>): Scene["datacen
   return SCENE.datacenters.map((one) => (one.datacenter === name ? { ...one, ...changed } : one));
 }
 
-test("activeFaults: nothing, where all is well", () => {
+test("activeFaults: empty for a healthy cluster", () => {
   expect(activeFaults(SCENE)).toEqual([]);
 });
 
-test("activeFaults: a region that is cut off is said in words, and healed where it was cut", () => {
+test("activeFaults: a partitioned region is described, and healed at the same place", () => {
   const [broken] = activeFaults({ ...SCENE, links: [CUT_OFF] });
   expect(broken?.says).toBe("Singapore is cut off");
   expect(broken?.remedy?.action).toEqual({ kind: "heal", a: "asia-southeast1", b: null });
 });
 
-test("activeFaults: a link that is slow and lossy is one thing, with both settings", () => {
+test("activeFaults: a slow and lossy link is one fault with both settings", () => {
   const links = [{ from: "us-east4", to: "europe-west3", bothWays: true, rttMs: 1_000, lossPercent: 20 }];
   expect(activeFaults({ ...SCENE, links }).map(({ says }) => says)).toEqual([
     "Virginia – Frankfurt: 1 s round trip, 20 % of packets lost",
   ]);
 });
 
-test("healAll: links and disks heal in one, processes are started and resumed", () => {
+test("healAll: one action heals links and disks, and processes are started and resumed", () => {
   const gone = change("us-east4-c", { state: "gone", flushMs: 20 });
   const broken = activeFaults({ ...SCENE, links: [CUT_OFF], datacenters: gone });
   expect(healAll(broken)).toEqual([
@@ -35,7 +35,7 @@ test("healAll: links and disks heal in one, processes are started and resumed", 
   ]);
 });
 
-test("healAll: a datacenter that differs from the others is not wiped by the way", () => {
+test("healAll: a diverged datacenter is not wiped as a side effect", () => {
   const broken = activeFaults({ ...SCENE, datacenters: change("us-east4-c", { state: "diverged" }) });
   expect(broken).toHaveLength(1);
   expect(healAll(broken)).toEqual([]);

@@ -6,7 +6,7 @@ import type { Scene, SceneDatacenter } from "../../protocol/scene.ts";
 import { durationText } from "../labels/place-labels.ts";
 
 export interface ActiveFault {
-  /** The same as long as it is broken in the same way. */
+  /** Stable while the fault is unchanged. */
   readonly id: string;
   readonly says: string;
   /** Null: the fix deletes data, so only the datacenter's own menu offers it. */

@@ -23,7 +23,7 @@ export function FaultCard({ target, opener, scene, topology, inflict, onClose }:
     return () => opener.focus();
   }, [opener]);
   useLayoutEffect(() => placeBeside(card.current, opener));
-  // The first thing that can be done, and after a question the way back.
+  // Focuses the first action, or the cancel button of a confirmation.
   useEffect(() => card.current?.querySelector("button")?.focus(), [opener, isAsking]);
   const choose = (choice: Choice): void => {
     if (choice.warning !== null && asked !== choice) {
@@ -67,7 +67,7 @@ export function FaultCard({ target, opener, scene, topology, inflict, onClose }:
   );
 }
 
-/** What can be done in one way only is a button as wide as the card. */
+/** An entry with a single choice is a full-width button. */
 function Entry({ entry, choose }: { readonly entry: MenuEntry; readonly choose: (choice: Choice) => void }) {
   const { title, hint, choices } = entry;
   const only = choices.length === 1 ? choices[0] : undefined;
@@ -106,7 +106,7 @@ function Entry({ entry, choose }: { readonly entry: MenuEntry; readonly choose: 
 
 const GAP_PX = 8;
 
-/** At the side of the opener that has more space, or else below or above it; never over the edge of the window. */
+/** On the side of the opener with more space, else below or above it, and always inside the window. */
 function placeBeside(card: HTMLElement | null, opener: HTMLElement): void {
   if (card === null) {
     return;

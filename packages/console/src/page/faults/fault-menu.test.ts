@@ -15,23 +15,23 @@ function titles(target: Target, scene: Scene): readonly string[] {
   return menuOf(target, scene, TOPOLOGY).map(({ title }) => title);
 }
 
-test("menuOf: a leader can hand over, another voter can be given the lead, a learner neither", () => {
+test("menuOf: a leader can transfer leadership, another voter can receive it, a learner neither", () => {
   expect(titles(datacenter("us-east4-a"), SCENE)).toContain("Transfer leadership");
   expect(titles(datacenter("us-east4-b"), SCENE)).toContain("Make leader");
   expect(titles(datacenter("europe-west3-a"), SCENE).filter((title) => title.includes("lead"))).toEqual([]);
 });
 
-test("menuOf: what is gone can be started, and not be killed again", () => {
+test("menuOf: a killed node can be started, but not killed again", () => {
   const offered = titles(datacenter("us-east4-c"), sceneWith("us-east4-c", "gone"));
   expect(offered).toContain("Start");
   expect(offered).not.toContain("Kill");
 });
 
-test("menuOf: what is paused can go on", () => {
+test("menuOf: a paused node can be resumed", () => {
   expect(titles(datacenter("us-east4-c"), sceneWith("us-east4-c", "paused"))).toContain("Resume");
 });
 
-test("menuOf: moving the writes by force asks first, and says what may be lost", () => {
+test("menuOf: a forced failover asks for confirmation, and says what may be lost", () => {
   const regions = SCENE.regions.map((one) => (one.region === frankfurt ? { ...one, lagEntries: 3 } : one));
   const menu = menuOf({ kind: "region", region: frankfurt }, { ...SCENE, regions }, TOPOLOGY);
   const [planned, forced] = menu.find(({ title }) => title === "Fail over to Frankfurt")?.choices ?? [];
@@ -42,11 +42,11 @@ test("menuOf: moving the writes by force asks first, and says what may be lost",
   );
 });
 
-test("menuOf: the region that takes the writes is not offered them", () => {
+test("menuOf: the primary region is not offered as a failover target", () => {
   expect(titles({ kind: "region", region: virginia }, SCENE).filter((title) => title.startsWith("Move"))).toEqual([]);
 });
 
-test("menuOf: a link can be cut in each of its ways", () => {
+test("menuOf: a link can be cut in either direction", () => {
   const [cut] = menuOf({ kind: "link", a: virginia, b: frankfurt }, SCENE, TOPOLOGY);
   expect(cut?.choices.map(({ label, action }) => [label, action])).toEqual([
     ["Both ways", { kind: "partition", a: virginia, b: frankfurt, oneWay: false }],

@@ -14,14 +14,14 @@ export type Target =
 export interface Choice {
   readonly label: string;
   readonly action: FaultAction;
-  /** Asked before it is done; null: it can be undone. */
+  /** The confirmation text; null if the action is reversible. */
   readonly warning: string | null;
 }
 
-/** Choices that differ in how much, or in which way. */
+/** Variants of one action, by degree or direction. */
 export interface MenuEntry {
   readonly title: string;
-  /** What it means for somebody who has never done it. */
+  /** An explanation for new users. */
   readonly hint: string;
   readonly choices: readonly Choice[];
 }
@@ -46,7 +46,7 @@ export function targetName(target: Target): string {
   }
 }
 
-/** What it is at this moment. */
+/** Describes the target's current state. */
 export function aboutTarget(target: Target, scene: Scene): string {
   if (target.kind !== "datacenter") {
     return target.kind === "region" ? behindOf(scene, target.region).says : "";
@@ -142,7 +142,7 @@ function linkEntries(a: string, b: string | null): readonly MenuEntry[] {
   ];
 }
 
-/** What fits those that run, are frozen, or are gone. */
+/** The entries for running, paused and killed processes. */
 function processEntries(
   datacenters: readonly DatacenterId[],
   states: readonly Scene["datacenters"][number]["state"][],

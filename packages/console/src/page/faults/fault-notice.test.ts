@@ -6,7 +6,7 @@ import { faultNotice } from "./fault-notice.ts";
 
 const FORCED = { kind: "failover", to: parseRegion("europe-west3"), force: true } as const;
 
-test("faultNotice: what a forced failover lost is counted, and where it is kept is said once it is known", () => {
+test("faultNotice: counts the writes that a forced failover lost, and names their branch once it is known", () => {
   const lost = { commits: 2, versionstamps: ["0001", "0002"] };
   const record = faultRecord(FORCED, { kind: "failed_over", epoch: 2, lost });
   const kept = { kind: "branch_kept", atMs: 9_000, datacenter: "us-east4-a", branch: "epoch-1", entries: 2 } as const;
@@ -29,7 +29,7 @@ test("faultNotice: what a forced failover lost is counted, and where it is kept 
   });
 });
 
-test("faultNotice: what was lost is still said when somebody has healed the links", () => {
+test("faultNotice: lost writes are still shown after the links are healed", () => {
   const lost = { commits: 1, versionstamps: ["0001"] };
   const failover = faultRecord(FORCED, { kind: "failed_over", epoch: 2, lost });
   const healed = faultRecord({ kind: "heal", a: null, b: null }, { kind: "done" });
@@ -41,7 +41,7 @@ test("faultNotice: a planned failover loses nothing", () => {
   expect(faultNotice([record], [])?.says).toBe("Frankfurt takes the writes. Nothing was lost.");
 });
 
-test("faultNotice: a fault that came to nothing says why", () => {
+test("faultNotice: a failed fault shows its error", () => {
   const record = faultRecord(FORCED, {
     kind: "failed",
     code: "unavailable",
@@ -50,6 +50,6 @@ test("faultNotice: a fault that came to nothing says why", () => {
   expect(faultNotice([record], [])).toMatchObject({ mood: "bad", says: "no majority of regions promised" });
 });
 
-test("faultNotice: a fault that is seen on the map needs no words", () => {
+test("faultNotice: a fault that is visible on the map has no notice", () => {
   expect(faultNotice([faultRecord({ kind: "heal", a: null, b: null }, { kind: "done" })], [])).toBeNull();
 });

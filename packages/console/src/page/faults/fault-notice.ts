@@ -5,22 +5,22 @@ import type { ActionRecord } from "../model.ts";
 
 export interface LostWrite {
   readonly versionstamp: string;
-  /** Of a client of this page: what it wrote. Null: somebody else's. */
+  /** The written value, if a client of this page wrote it; otherwise null. */
   readonly wrote: string | null;
 }
 
 export interface FaultNotice {
-  /** Of the act that it is about. */
+  /** The id of the action. */
   readonly id: number;
   readonly mood: "waiting" | "good" | "bad";
   readonly says: string;
   /** What a forced failover lost. */
   readonly lostWrites: readonly LostWrite[];
-  /** Where what was lost is kept aside. */
+  /** The quarantined branches that hold the lost writes. */
   readonly branches: readonly string[];
 }
 
-/** Null: there is nothing to say, the map shows it. What a forced failover cost is said until the next one. */
+/** Null if the map already shows the result. The losses of a forced failover are shown until the next one. */
 export function faultNotice(records: readonly ActionRecord[], events: readonly Event[]): FaultNotice | null {
   const faults = records.filter(({ act }) => act.kind === "fault");
   const latest = noticeOf(faults.at(-1), records, events);

@@ -10,21 +10,21 @@ function singaporeAged(ageMs: number | null): Scene {
   };
 }
 
-test("headlineOf: who takes the writes, and who follows", () => {
+test("headlineOf: names the primary region and its followers", () => {
   expect(headlineOf(SCENE)).toBe("Virginia takes the writes, Frankfurt and Singapore follow.");
 });
 
-test("headlineOf: a region that is old falls behind", () => {
+test("headlineOf: a stale region is shown as lagging", () => {
   expect(headlineOf(singaporeAged(8_000))).toBe(
     "Virginia takes the writes, Frankfurt follows. Singapore falls behind.",
   );
 });
 
-test("headlineOf: without a leader nobody takes writes", () => {
+test("headlineOf: without a leader, writes are unavailable", () => {
   expect(headlineOf({ ...SCENE, leader: null })).toBe("Writes are unavailable: Virginia has no leader.");
 });
 
-test("behindOf: a region that nobody hears of is lag unknown", () => {
+test("behindOf: the lag of an unreachable region is unknown", () => {
   expect(behindOf(singaporeAged(null), "asia-southeast1")).toEqual({ says: "lag unknown", isMuch: true });
 });
 

@@ -9,7 +9,7 @@ export const ROLE_LABELS: Readonly<Record<Role, string>> = {
   learner: "learner",
 };
 
-/** What each part does, for somebody who has never seen it. */
+/** Explains each role to new users. */
 export const ROLE_HINTS: Readonly<Record<Role, string>> = {
   leader: "takes the writes",
   voter: "votes on commits and elections",
@@ -26,7 +26,7 @@ export const STATE_LABELS: Readonly<Record<SceneDatacenter["state"], string>> = 
   diverged: "diverged",
 };
 
-/** From here on a region is called out for being old. */
+/** Lag above which a region is highlighted. */
 const BEHIND_MS_MUCH = 2_000;
 
 export interface Behind {
@@ -66,7 +66,7 @@ export function durationText(ms: number): string {
   return ms < 60_000 ? `${Number(seconds.toFixed(ms < 10_000 ? 1 : 0))} s` : `${Math.floor(seconds / 60)} min`;
 }
 
-/** One sentence about the whole cluster: who takes the writes, and who follows. */
+/** A one-sentence summary of the cluster: the primary region and its followers. */
 export function headlineOf(scene: Scene): string {
   const primary = placeOf(scene.primaryRegion);
   if (scene.leader === null) {

@@ -47,7 +47,7 @@ function cut({ cast: { home, far } }: Observations): Step {
     tells: (seen) => {
       const [beforeMs, afterMs] = [seen.tookMs("before"), seen.tookMs("after")];
       const isWritten = seen.outcome("after", "written") !== null;
-      // Writes next door differ by a few ms by themselves.
+      // The latency of local writes varies by a few ms anyway.
       const isAsQuick = afterMs < 3 * beforeMs + 10;
       return {
         isTrue: isWritten ? (isAsQuick ? 2 : 1) : 0,

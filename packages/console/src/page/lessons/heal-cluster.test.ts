@@ -6,7 +6,7 @@ function datacenter(name: string, state: SceneDatacenter["state"], flushMs: numb
   return { datacenter: name, region: "local", part: "voter", state, lagEntries: 0, ageMs: 0, flushMs };
 }
 
-test("healing: each thing that is broken is undone in its own way", () => {
+test("healing: each fault is undone by the matching action", () => {
   const scene = {
     datacenters: [datacenter("local-a", "up", 80), datacenter("local-b", "paused"), datacenter("local-c", "gone")],
     links: [],
@@ -20,7 +20,7 @@ test("healing: each thing that is broken is undone in its own way", () => {
   ]);
 });
 
-test("healing: nothing is done to a cluster that is whole", () => {
+test("healing: a healthy cluster needs no action", () => {
   const scene = { datacenters: [datacenter("local-a", "up")], links: [], leader: "local-a" };
   expect(isHealthy(scene)).toBe(true);
   expect(healingActions(scene)).toEqual([]);

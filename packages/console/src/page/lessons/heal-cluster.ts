@@ -5,7 +5,7 @@ import type { Scene, SceneDatacenter } from "../../protocol/scene.ts";
 import { begin, found } from "../clients/await-action.ts";
 import type { Model } from "../model.ts";
 
-/** Nothing for a cluster that is whole. */
+/** Empty for a healthy cluster. */
 export function healingActions({ datacenters, links }: Pick<Scene, "datacenters" | "links">): readonly FaultAction[] {
   const those = (state: SceneDatacenter["state"]) =>
     datacenters.filter((one) => one.state === state).map(({ datacenter }) => parseDatacenterId(datacenter));
@@ -27,7 +27,7 @@ export function isHealthy({ datacenters, links, leader }: Pick<Scene, "datacente
   return leader !== null && links.length === 0 && datacenters.every(({ state }) => state === "up");
 }
 
-/** Undoes what is broken at this moment; it takes the cluster a while. */
+/** Starts healing the current faults; recovery takes some time. */
 export function healCluster(model: Model): void {
   const scene = model.scene.peek();
   for (const action of scene === null ? [] : healingActions(scene)) {
@@ -35,7 +35,7 @@ export function healCluster(model: Model): void {
   }
 }
 
-/** Moves leadership to a region as soon as everything is whole; nothing to do where it has it. */
+/** Moves leadership to `home` once the cluster is healthy, unless it is already there. */
 export async function restorePrimary(model: Model, home: string): Promise<void> {
   const { signal } = new AbortController();
   const isMoving = (): boolean =>

@@ -3,14 +3,14 @@ import { placeOf, type Topology } from "@kvorum/wan";
 
 export interface LessonRegion {
   readonly region: string;
-  /** What people call it. */
+  /** The display name. */
   readonly name: string;
 }
 
 export interface LessonRegions {
   /** The primary region: it takes all writes. */
   readonly home: LessonRegion;
-  /** Two others with copies, the same one where there is no third. */
+  /** Two other regions with replicas; the same one if there is no third. */
   readonly near: LessonRegion;
   readonly far: LessonRegion;
 }

@@ -12,7 +12,7 @@ const TIMEOUT_MS = 20_000;
 
 type StageOf<K extends Stage["kind"]> = Extract<Stage, { kind: K }>;
 
-/** @returns the next stage at which it is the reader's turn, or the end */
+/** @returns the next stage that waits for the user, or the end */
 async function readersTurn(
   play: LessonRunner,
   after: Stage | null,
@@ -23,7 +23,7 @@ async function readersTurn(
   }, AbortSignal.timeout(TIMEOUT_MS));
 }
 
-/** Always makes the first choice. @returns which choices came true, and how it ended */
+/** Always picks the first choice. @returns the correct choices, and how the lesson ended */
 async function playThrough(
   play: LessonRunner,
 ): Promise<{ readonly came: readonly (number | null)[]; readonly end: Stage }> {
@@ -39,7 +39,7 @@ async function playThrough(
   return { came, end: stage };
 }
 
-test("lessons: an ordinary cluster answers as each of them teaches", async () => {
+test("lessons: a default cluster behaves as each lesson says", async () => {
   await using channel = await openTestChannel("deploy");
   const model = new Model(channel);
   const answers = [];
@@ -87,7 +87,7 @@ test("lesson: a user who leaves after a forced failover finds the primary region
   expect(model.scene.value).toMatchObject({ primaryRegion: "us-east4", links: [] });
 });
 
-test("lesson: when time is turned back under it, it says so instead of explaining what did not happen", async () => {
+test("lesson: after a rewind it reports the rewind instead of explaining undone actions", async () => {
   await using channel = await openTestChannel("deploy");
   const play = new LessonRunner(STALE_READ, new Model(channel));
   const question = await readersTurn(play, null);
@@ -102,7 +102,7 @@ test("lesson: when time is turned back under it, it says so instead of explainin
   expect(end).toMatchObject({ kind: "stuck", why: expect.stringContaining("was rewound") });
 });
 
-test("lesson: a cluster of one region cannot play it, and the reader is told why", async () => {
+test("lesson: cannot run on a single-region cluster, and says why", async () => {
   await using channel = await openTestChannel("local");
   const { end } = await playThrough(new LessonRunner(STALE_READ, new Model(channel)));
   expect(end).toMatchObject({ kind: "stuck", why: expect.stringContaining("two regions") });

@@ -8,13 +8,13 @@ import type { Explanation, Lesson, Move, Step } from "./lesson.ts";
 import { lessonRegionsOf } from "./lesson-regions.ts";
 import { Observations, StuckError, TIME_TURNED } from "./observations.ts";
 
-/** A cluster in which everything broke is whole again within seconds. */
+/** A cluster recovers from any faults within seconds. */
 const HEALING_MS_MAX = 30_000;
-/** What is shown in slow motion takes a tenth of a second; where it takes longer, something is in its way. */
+/** Slow-motion steps take about 100 ms; a longer one is blocked. */
 const SLOW_MOTION_MS_MAX = 300;
 
 export type Stage =
-  /** The cluster is put in order. */
+  /** The cluster is being healed. */
   | { readonly kind: "preparing" }
   | { readonly kind: "asking"; readonly step: Step }
   | { readonly kind: "acting"; readonly step: Step; readonly chosen: number | null; readonly says: string }
@@ -29,23 +29,23 @@ export type Stage =
 
 export class LessonRunner {
   readonly lesson: Lesson;
-  /** Which of its steps, from 0. */
+  /** The zero-based index of the current step. */
   readonly position: ReadonlySignal<number>;
   readonly stage: ReadonlySignal<Stage>;
   readonly #position = signal(0);
   readonly #stage = signal<Stage>({ kind: "preparing" });
-  /** What the reader has answered to the stage that is shown. */
+  /** The user's answer to the current stage. */
   readonly #answer = signal<{ readonly chosen: number | null } | null>(null);
   readonly #model: Model;
   readonly #left = new AbortController();
-  /** As the reader had it when the lesson began. */
+  /** The playback speed when the lesson began. */
   readonly #speed: number;
-  /** The primary region that the lesson found; null: it has not begun. */
+  /** The primary region when the lesson began; null before that. */
   #home: string | null = null;
-  /** Where time stood when the last step was over. */
+  /** The cluster time at the end of the last step. */
   #toldAtMs = 0;
 
-  /** @param inOrder once it is so, the lesson begins */
+  /** @param inOrder the lesson begins when it resolves */
   constructor(lesson: Lesson, model: Model, inOrder: Promise<void> = Promise.resolve()) {
     this.lesson = lesson;
     this.#model = model;
@@ -55,7 +55,7 @@ export class LessonRunner {
     void this.#play(inOrder);
   }
 
-  /** @param chosen the position of a choice; null: there was nothing to predict, or nothing more to read */
+  /** @param chosen the index of a choice; null if the stage has no question */
   answer(chosen: number | null): void {
     this.#answer.value = { chosen };
   }
@@ -112,7 +112,7 @@ export class LessonRunner {
     return new Observations(this.#model, cast);
   }
 
-  /** @returns what the reader says to it */
+  /** @returns the user's answer */
   async #show(stage: Stage): Promise<{ readonly chosen: number | null }> {
     this.#answer.value = null;
     this.#stage.value = stage;
@@ -136,7 +136,7 @@ export class LessonRunner {
     this.#toldAtMs = seen.nowMs;
   }
 
-  /** Nobody wants to watch in slow motion how somebody waits. */
+  /** Ends slow motion if the step is only waiting. */
   #endSlowMotionInTime(): () => void {
     let slowSinceMs: number | null = null;
     return effect(() => {
@@ -150,7 +150,7 @@ export class LessonRunner {
     });
   }
 
-  /** The reader may have turned time back meanwhile, to look at something again. */
+  /** The user may have rewound in the meantime. */
   async #returnToRecording(seen: Observations): Promise<void> {
     const { time } = this.#model;
     const atMs = this.#toldAtMs;
@@ -182,7 +182,7 @@ export class LessonRunner {
     }
   }
 
-  /** @returns whether it came to it within that much of the cluster's time */
+  /** @returns whether the condition became true within `withinMs` of cluster time */
   async #until(isSo: (scene: Scene) => boolean, withinMs: number): Promise<boolean> {
     const { time, scene } = this.#model;
     const fromMs = time.peek()?.atMs ?? 0;
@@ -193,7 +193,7 @@ export class LessonRunner {
     }, this.#left.signal);
   }
 
-  /** A running cluster's time is nobody's, and passes. */
+  /** A live cluster's clock cannot be controlled. */
   #runTime(speed = this.#speed): void {
     const time = this.#model.time.peek();
     if (time?.isOurs === true && time.speed !== speed) {

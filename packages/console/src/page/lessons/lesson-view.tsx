@@ -51,7 +51,7 @@ export function LessonView({ play, model, next, onBegin, onLeave }: LessonViewPr
   );
 }
 
-/** What was clicked is gone: the focus goes to what is to be read or clicked next, and the page with it. Nobody is called away from elsewhere. */
+/** The clicked element is gone, so focus and scroll to the next one, without stealing the focus from elsewhere. */
 function followReader(article: HTMLElement | null): void {
   const { activeElement, body } = document;
   if (article !== null && (activeElement === body || article.contains(activeElement))) {
@@ -100,7 +100,7 @@ function StageView({ play, stage }: { readonly play: LessonRunner; readonly stag
 
 interface ChoicesProps {
   readonly step: Step;
-  /** Undefined: nothing yet. Null: there was nothing to choose. */
+  /** Undefined: not answered yet. Null: there was no choice. */
   readonly chosen: number | null | undefined;
   readonly play: LessonRunner;
 }
@@ -163,7 +163,7 @@ function Told({ step: { asks }, chosen, explanation: { isTrue, says } }: ToldPro
 
 interface WordsProps {
   readonly says: readonly string[];
-  /** They are what the reader has to read next. */
+  /** Whether the user should read these next. */
   readonly isTurn?: boolean;
 }
 
@@ -177,7 +177,7 @@ function Words({ says, isTurn = false }: WordsProps) {
   );
 }
 
-/** What stands between *stars*. */
+/** Emphasizes text between *asterisks*. */
 function emphasized(sentence: string): ComponentChildren {
   return sentence.split("*").map((part, i) => (i % 2 === 1 ? <strong key={part}>{part}</strong> : part));
 }

@@ -4,12 +4,12 @@ import type { UserAction } from "../../protocol/user-action.ts";
 import type { Observations } from "./observations.ts";
 
 export interface Lesson {
-  /** What it writes under, of its own on a cluster that others use; null: it writes no key. */
+  /** The key that it writes, chosen not to collide on a shared cluster; null if it writes none. */
   readonly key: string | null;
   readonly title: string;
-  /** What one will know afterwards, as a question. */
+  /** The question that the lesson answers. */
   readonly about: string;
-  /** What it does that others on a running cluster would notice; null: nothing. */
+  /** Its impact on other users of a live cluster; null if none. */
   readonly risk: string | null;
   readonly steps: readonly ((seen: Observations) => Step)[];
   readonly closing: (seen: Observations) => readonly string[];
@@ -19,11 +19,11 @@ export interface Step {
   readonly says: readonly string[];
   /** Text of a button where there is nothing to predict. */
   readonly asks: Question | string;
-  /** Done one after the other, once the reader has answered. */
+  /** Run in order, once the user has answered. */
   readonly moves: readonly Move[];
-  /** Cluster time over time of day meanwhile, where it can be told to. Default: as the reader has it. */
+  /** Playback speed during the step, in the playground. Default: the user's setting. */
   readonly speed?: number;
-  /** Time stands still afterwards, where it can be told to, so that one can look at that very moment. */
+  /** Pauses the playground after the step, so that the user can inspect that state. */
   readonly isStopped?: boolean;
   readonly tells: (seen: Observations) => Explanation;
 }
@@ -35,19 +35,19 @@ export interface Question {
 
 export interface Choice {
   readonly text: string;
-  /** For who chose it and was wrong: what speaks for it, and what against. */
+  /** Shown if this choice was wrong: why it is plausible, and why it is incorrect. */
   readonly otherwise: string;
 }
 
 /** What really happened. */
 export interface Explanation {
-  /** Which choice came true; null: none of them, or there was none. */
+  /** The correct choice; null if none was, or there was no question. */
   readonly isTrue: number | null;
   readonly says: readonly string[];
 }
 
 export type Move =
-  /** Waits for what comes of it, unless `isAwaited` is false. */
+  /** Waits for the outcome, unless `isAwaited` is false. */
   | {
       readonly kind: "act";
       readonly name: string;
@@ -55,7 +55,7 @@ export type Move =
       readonly act: UserAction;
       readonly isAwaited?: boolean;
     }
-  /** Waits for a state of the cluster, and no longer than `withinMs` of its time. */
+  /** Waits for a cluster state, for at most `withinMs` of cluster time. */
   | {
       readonly kind: "until";
       readonly name: string;

@@ -10,7 +10,7 @@ import "./lessons.css";
 
 export function LessonsPanel({ model }: { readonly model: Model }) {
   const play = useSignal<LessonRunner | null>(null);
-  /** Until the cluster is as the lesson before had found it. */
+  /** Resolves when the previous lesson has restored the cluster. */
   const inOrder = useRef(Promise.resolve());
   const leave = (): void => {
     inOrder.current = play.peek()?.leave() ?? inOrder.current;

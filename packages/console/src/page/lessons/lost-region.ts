@@ -6,7 +6,7 @@ import { failOver, inflict, read, switchOff, switchOn, until, untilEverywhere, w
 import type { Observations } from "./observations.ts";
 
 const KEY = "lesson-order";
-/** A region that comes back has to find out first that the others have gone on. */
+/** A returning region must first discover the new epoch. */
 const RETURN_MS_MAX = 30_000;
 
 export const LOST_REGION: Lesson = {

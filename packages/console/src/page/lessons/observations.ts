@@ -8,7 +8,7 @@ import type { LessonRegions } from "./lesson-regions.ts";
 type EndedRecord = ActionRecord & { readonly ended: NonNullable<ActionRecord["ended"]> };
 type OutcomeOf<K extends Outcome["kind"]> = Extract<Outcome, { kind: K }>;
 
-/** A lesson cannot go on; the message tells its reader why. */
+/** The lesson cannot continue; the message tells the user why. */
 export class StuckError extends Error {
   override readonly name = "StuckError";
 }
@@ -33,7 +33,7 @@ export class Observations {
     return this.#model.time.value?.atMs ?? 0;
   }
 
-  /** Whether one can stop time here, and turn it back. */
+  /** Whether time can be paused and rewound. */
   get isTimeOurs(): boolean {
     return this.#model.time.value?.isOurs ?? false;
   }
@@ -51,7 +51,7 @@ export class Observations {
     return this.#model.events.value.filter(({ atMs }) => atMs >= this.#sinceMs);
   }
 
-  /** What an eventual read of the lesson's key finds there at this moment; null: nothing, or nobody answers. */
+  /** The current result of an eventual read of the lesson's key in a region; null if absent or unreachable. */
   valueIn({ region }: { readonly region: string }): string | null {
     return this.#model.scene.value?.watched?.values.find((one) => one.region === region)?.value ?? null;
   }
@@ -65,7 +65,7 @@ export class Observations {
     this.#records.set(name, id);
   }
 
-  /** That it came to what was waited for; `isSo` false: it did not, in time. */
+  /** Records the result of a wait; `isSo` is false on timeout. */
   noteWait(name: string, isSo: boolean): void {
     this.#reached.set(name, isSo ? (this.#model.scene.value?.atMs ?? null) : null);
   }
@@ -76,7 +76,7 @@ export class Observations {
     return reachedAtMs === null ? null : Math.max(0, reachedAtMs - this.record(actionName).ended.atMs);
   }
 
-  /** @throws StuckError — time was turned back to before its end */
+  /** @throws StuckError — time was rewound to before the action ended */
   record(name: string): EndedRecord {
     const record = this.#model.records.value.find(({ id }) => id === this.#records.get(name));
     if (record === undefined || record.ended === null) {
@@ -85,7 +85,7 @@ export class Observations {
     return { ...record, ended: record.ended };
   }
 
-  /** Whether all that was done has still happened; it has not where time was turned back to before it. */
+  /** False if a rewind has undone any of the lesson's actions. */
   get isRemembered(): boolean {
     const known = new Set(this.#model.records.value.map(({ id }) => id));
     return [...this.#records.values()].every((id) => known.has(id));
@@ -100,7 +100,7 @@ export class Observations {
     return ended.atMs - atMs;
   }
 
-  /** Null: it came to something else. */
+  /** Null if the outcome is of another kind. */
   outcome<K extends Outcome["kind"]>(name: string, kind: K): OutcomeOf<K> | null {
     const { outcome } = this.record(name).ended;
     return isOfKind(outcome, kind) ? outcome : null;

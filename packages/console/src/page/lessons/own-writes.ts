@@ -6,7 +6,7 @@ import { inflict, read, untilEverywhere, write } from "./moves.ts";
 import type { Observations } from "./observations.ts";
 
 const KEY = "lesson-profile";
-/** Of the slow link, there and back: long enough to be noticed by people, too. */
+/** Round-trip time of the slow link: long enough for a user to notice. */
 const SLOW_RTT_MS = 1_000;
 
 export const OWN_WRITES: Lesson = {
@@ -109,7 +109,7 @@ function session({ cast: { near } }: Observations): Step {
         },
       ],
     },
-    // However fast the reader has it: what is asked at once must come before the news.
+    // Regardless of the user's speed, the immediate read must arrive before the write replicates.
     speed: 1,
     moves: [
       write("third", "draft 3", { client: "a", at: near, key: KEY }),

@@ -33,7 +33,7 @@ function deliveriesOf(seen: Observations, value: string): readonly { readonly at
   return seen.events.filter((event) => event.kind === "delivered" && event.value === value);
 }
 
-/** How often it came, and how long after it had been sent. */
+/** Describes the number of deliveries, and the latency since the enqueue. */
 function sayDelivery(seen: Observations, name: string, value: string): string {
   const deliveries = deliveriesOf(seen, value);
   const [first] = deliveries;

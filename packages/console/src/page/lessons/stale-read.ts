@@ -28,7 +28,7 @@ function copies({ cast: { home, far } }: Observations): Step {
     moves: [
       write("blue", "blue", { client: "a", at: home, key: KEY }),
       untilEverywhere("blue"),
-      // Its first question costs a connection, which is not what the next step is about.
+      // Warm-up: the first read includes connection setup, which would distort the next step.
       read("acquainted", "eventual", { client: "b", at: far, key: KEY }),
     ],
     tells: (seen) => {
@@ -68,7 +68,7 @@ function race({ cast: { home, far } }: Observations): Step {
     moves: [
       write("green", "green", { client: "a", at: home, key: KEY }),
       read("race", "eventual", { client: "b", at: far, key: KEY }),
-      // What regions have is looked at now and then: time stops once that shows green, too, and before it has crossed an ocean.
+      // Regions are polled, so pause once the poll shows green at home, before it has crossed the WAN.
       until("green at home", "green is being replicated", (seen) => seen.valueIn(home) === "green", 60),
     ],
     tells: tellRace,

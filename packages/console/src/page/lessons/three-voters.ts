@@ -68,7 +68,7 @@ function loseTwo({ cast: { home }, datacenters, leader }: Observations): Step {
     .filter(({ part, state }) => part === "voter" && state === "up")
     .map((one) => one.datacenter);
   const voters = votersIn(datacenters);
-  // As many more as it takes until those that are left are no majority.
+  // Just enough further voters to lose the quorum.
   const victims = alive.filter((one) => one !== leader).slice(0, Math.ceil(voters / 2) - 1);
   return {
     says: [`${victims.join(" and ")} goes, too. *${leader ?? "One"}* is left, healthy, with all the data.`],

@@ -6,9 +6,9 @@ import { type Box, coveredOf, freestOf, spotsAround } from "./free-space.ts";
 import type { PlacedRegion } from "./map-layout.ts";
 
 export interface ClientRegion extends PlacedRegion {
-  /** Where its name stands. */
+  /** The side of its label. */
   readonly side: "left" | "right";
-  /** Whether the name is always seen; else it would cover something. */
+  /** Whether the label is always visible; false if it would overlap something. */
   readonly isNamed: boolean;
 }
 
@@ -22,11 +22,11 @@ const RADIUS = 4;
 const TARGET = 24;
 const NAME_HEIGHT = 18;
 const CHARACTER_WIDTH = 7;
-/** On a wide map its lower left corner tells what is broken. */
+/** On a wide map, the lower left corner lists the active faults. */
 const CORNER: Box = { x: 170, y: 0, width: 340, height: 64 };
 const CORNER_WIDTH_MIN = 500;
 
-/** @param spots where they are in the world, in the order of the regions @param taken by everything else */
+/** @param spots geographic positions, in the order of the regions @param taken boxes already occupied */
 export function placeClientRegions(
   regions: readonly Region[],
   spots: readonly Point[],
@@ -73,7 +73,7 @@ function targetAt({ x, y }: Point): Box {
   return { x, y, width: TARGET, height: TARGET };
 }
 
-/** Where it is in the world, or at the edge that is nearest to it; and then further and further away from there. */
+/** Candidate boxes: the geographic position, clamped to the map, and then positions at increasing distance. */
 function targetsAround(spot: Point, size: MapSize): readonly Box[] {
   const nearest = inside(spot, size);
   return [nearest, ...spotsAround(nearest).map((at) => inside(at, size))].map(targetAt);

@@ -1,20 +1,20 @@
 import { expect, test } from "vitest";
 import { ClusterClock } from "./cluster-clock.ts";
 
-test("ClusterClock: between two updates it goes on at the speed that it was told", () => {
+test("ClusterClock: advances at the reported speed between two updates", () => {
   const clock = new ClusterClock();
   clock.hear({ atMs: 5_000, speed: 0.1 }, 100);
   expect(clock.at(1_100)).toBe(5_100);
 });
 
-test("ClusterClock: stopped, it stands still", () => {
+test("ClusterClock: does not advance while paused", () => {
   const clock = new ClusterClock();
   clock.hear({ atMs: 5_000, speed: 0 }, 100);
   expect(clock.at(9_000)).toBe(5_000);
   expect(clock.isRunning).toBe(false);
 });
 
-test("ClusterClock: it waits for a cluster that is slower than it should be, and goes back with another time only", () => {
+test("ClusterClock: waits for a slow cluster, and goes back only after a restart", () => {
   const clock = new ClusterClock();
   clock.hear({ atMs: 1_000, speed: 1 }, 0);
   expect(clock.at(100)).toBe(1_100);

@@ -10,7 +10,7 @@ export class ClusterClock {
   #heardAtMs = 0;
   #shownMs = Number.NEGATIVE_INFINITY;
 
-  /** Another time begins, earlier perhaps. */
+  /** Starts a new timeline, possibly at an earlier time. */
   restart(): void {
     this.#shownMs = Number.NEGATIVE_INFINITY;
   }
@@ -18,13 +18,13 @@ export class ClusterClock {
   /** @param pageMs of the page's own clock, as for `at` */
   hear(updates: ClockUpdate, pageMs: number): void {
     if (updates.speed === 0) {
-      this.restart(); // it stands exactly there
+      this.restart(); // paused at exactly that time
     }
     this.#heard = updates;
     this.#heardAtMs = pageMs;
   }
 
-  /** While time runs it waits rather than going back: updates may be late, and a busy cluster slower than it should be. */
+  /** Monotonic while running: updates may be late, and a busy cluster may be slower than its nominal speed. */
   at(pageMs: number): number {
     const nowMs = this.#heard.atMs + (pageMs - this.#heardAtMs) * this.#heard.speed;
     this.#shownMs = Math.max(this.#shownMs, nowMs);

@@ -1,11 +1,11 @@
-// Dots onto a canvas: one path per kind, so that thousands of them cost a few calls.
+// Draws dots on a canvas, with one path per kind, so that thousands cost only a few calls.
 import type { Way } from "@kvorum/drawing";
 import type { FlowKind } from "../../protocol/update.ts";
 import type { Dot } from "./flow-field.ts";
 
-/** What a dot leaves behind it. */
+/** Length of a dot's tail. */
 const TAIL_PX = 13;
-/** The share of the way by which its direction is told. */
+/** The fraction of the path used to compute the direction. */
 const STEP = 0.02;
 const TAIL_ALPHA = 0.35;
 const RADIUS_PX = 2.1;

@@ -18,12 +18,12 @@ test("findPath: it begins at one datacenter and ends at the other", () => {
   }
 });
 
-test("findPath: who goes there and who comes back do not meet on the link", () => {
+test("findPath: opposite directions use separate lanes of the link", () => {
   const [there, back] = [findPath(LAYOUT, "us-east4", "europe-west3"), findPath(LAYOUT, "europe-west3", "us-east4")];
   const [a, b] = [there?.pointAt(0.4), back?.pointAt(0.6)];
   expect(Math.hypot((a?.x ?? 0) - (b?.x ?? 0), (a?.y ?? 0) - (b?.y ?? 0))).toBeCloseTo(7, 0);
 });
 
-test("findPath: none to a place that the map does not have", () => {
+test("findPath: null for a place that is not on the map", () => {
   expect(findPath(LAYOUT, "us-east4", "elsewhere")).toBeNull();
 });

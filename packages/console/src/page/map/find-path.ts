@@ -24,7 +24,7 @@ export function findPath(layout: MapLayout, from: string, to: string): Way | nul
   return inLane(alongLink((share) => link.way.pointAt(isThere ? share : 1 - share), source, target));
 }
 
-/** The region in which an end of a message is. */
+/** The region of a message's endpoint. */
 export function findRegion({ regions, clientRegions }: MapLayout, place: string): PlacedRegion | null {
   const isIn = ({ region, datacenters }: PlacedRegion): boolean =>
     region === place || datacenters.some(({ datacenter }) => datacenter === place);
@@ -40,7 +40,7 @@ function findEnd(layout: MapLayout, place: string): End | null {
 
 type PointAt = Way["pointAt"];
 
-/** The share of the way within which a message comes onto the link. */
+/** The fraction of the path over which a message merges onto the link. */
 const RAMP = 0.3;
 
 function alongLink(linkAt: PointAt, { region: a, spot: from }: End, { region: b, spot: to }: End): PointAt {
@@ -55,10 +55,10 @@ function alongLink(linkAt: PointAt, { region: a, spot: from }: End, { region: b,
 }
 
 const LANE_PX = 3.5;
-/** A way is looked up for each dot in each frame: it is a row of points, with straight lines between them. */
+/** A path is evaluated per dot and frame, so it is precomputed as a polyline. */
 const WAY_POINTS = 48;
 
-/** What goes there and what comes back keep to their own side, like traffic on a road; they meet at both ends. */
+/** Offsets each direction into its own lane; the lanes meet at both ends. */
 function inLane(middleAt: PointAt): Way {
   const points = Array.from({ length: WAY_POINTS + 1 }, (_, i): Point => {
     const share = i / WAY_POINTS;

@@ -33,7 +33,7 @@ interface Animation {
   readonly hidden: ReadonlySet<FlowKind>;
 }
 
-/** @returns ends it */
+/** @returns a function that stops the animation */
 function animate({ context, model, layout, hidden }: Animation): () => void {
   const [field, clock] = [new FlowField(), new ClusterClock()];
   const { canvas } = context;
@@ -43,7 +43,7 @@ function animate({ context, model, layout, hidden }: Animation): () => void {
   const ways = rememberWays(layout);
   let frame: number | null = null;
   let drawnAtMs = 0;
-  /** Told and not yet drawn: by the next frame the clock has been told, too. */
+  /** Received but not drawn yet: by the next frame the clock is updated too. */
   let waiting: Flow[] = [];
   const draw = (pageMs: number): void => {
     const now = { atMs: clock.at(pageMs), isRunning: clock.isRunning };
@@ -78,7 +78,7 @@ function animate({ context, model, layout, hidden }: Animation): () => void {
     }
   });
   const endFlows = model.onFlows((flows) => {
-    // A page that nobody looks at draws nothing, and would have it all at once when somebody comes back.
+    // A hidden page does not draw, and would show the whole backlog when it becomes visible.
     if (!document.hidden) {
       waiting.push(...flows.filter(({ kind }) => !hidden.has(kind)));
       wake();
@@ -102,7 +102,7 @@ function rememberWays(layout: MapLayout): (from: string, to: string) => Way | nu
   };
 }
 
-/** Colours are those of the style sheet, which knows whether the page is dark. */
+/** Colours come from the style sheet, which handles dark mode. */
 function dotLooks(canvas: HTMLCanvasElement): readonly DotLook[] {
   const style = getComputedStyle(canvas);
   return FLOW_LOOKS.map(({ kinds, color }) => ({ kinds, color: style.getPropertyValue(color) }));

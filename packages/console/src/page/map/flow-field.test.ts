@@ -15,7 +15,7 @@ const SHIPPED: Flow = {
   arrivesAtMs: 100,
 };
 
-/** Frame by frame, with the cluster's clock at `speed`. @returns after how much of the page's time the last dot was gone */
+/** Draws frames with the cluster's clock at `speed`. @returns the page time until the last dot disappeared */
 function drawUntilEmpty(field: FlowField, speed: number): number {
   let pageMs = 0;
   while (field.dots.length > 0) {
@@ -31,19 +31,19 @@ test("FlowField: in slow motion a dot arrives when its message does", () => {
   expect(drawUntilEmpty(field, 0.1)).toBeCloseTo(1_000, -2);
 });
 
-test("FlowField: however fast time passes, a dot can be followed with the eye", () => {
+test("FlowField: a dot's speed is capped at any playback speed", () => {
   const field = new FlowField();
   field.take([SHIPPED], RUNS);
   expect(drawUntilEmpty(field, 50)).toBeGreaterThan(700);
 });
 
-test("FlowField: a moment that is opened shows what is in flight in it, exactly where it is", () => {
+test("FlowField: opening a moment shows in-flight messages at their exact positions", () => {
   const field = new FlowField();
   field.take([SHIPPED, { ...SHIPPED, arrivesAtMs: 60 }], { atMs: 70, isRunning: false });
   expect(field.dots.map(({ travelled }) => travelled)).toEqual([0.7]);
 });
 
-test("FlowField: while time stands still, a step takes each dot as far as its message came", () => {
+test("FlowField: while paused, a step moves each dot to its message's position", () => {
   const field = new FlowField();
   field.take([SHIPPED], STANDS);
   field.advance({ atMs: 40, isRunning: false }, FRAME_MS);
@@ -52,7 +52,7 @@ test("FlowField: while time stands still, a step takes each dot as far as its me
   expect(field.dots.map(({ travelled }) => travelled)).toEqual([0.4]);
 });
 
-test("FlowField: a message that is lost does not come further than half its way", () => {
+test("FlowField: a lost message travels at most halfway", () => {
   const field = new FlowField();
   field.take([{ ...SHIPPED, arrivesAtMs: null }], STANDS);
   field.advance({ atMs: 40, isRunning: false }, FRAME_MS);
@@ -61,7 +61,7 @@ test("FlowField: a message that is lost does not come further than half its way"
   expect(field.dots).toEqual([]);
 });
 
-test("FlowField: what is in flight stays when the clock is a little late", () => {
+test("FlowField: in-flight dots remain when the clock is slightly late", () => {
   const field = new FlowField();
   field.take([SHIPPED], STANDS);
   field.advance({ atMs: 40, isRunning: false }, FRAME_MS);
@@ -69,7 +69,7 @@ test("FlowField: what is in flight stays when the clock is a little late", () =>
   expect(field.dots).toHaveLength(1);
 });
 
-test("FlowField: a flood of messages has an end", () => {
+test("FlowField: the number of dots is bounded", () => {
   const field = new FlowField();
   field.take(
     Array.from({ length: 10_000 }, () => SHIPPED),

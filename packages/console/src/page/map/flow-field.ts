@@ -8,11 +8,11 @@ export interface Dot {
   readonly to: string;
   readonly messages: number;
   readonly isLost: boolean;
-  /** Share of its way, 0..1. */
+  /** Fraction of its path, 0..1. */
   readonly travelled: number;
 }
 
-/** The cluster's. While it stands still it is moved on message by message. */
+/** The cluster's clock. While paused, it is stepped message by message. */
 export interface FieldClock {
   readonly atMs: number;
   readonly isRunning: boolean;
@@ -24,13 +24,13 @@ interface OperationPath extends Dot {
   travelled: number;
 }
 
-/** Cluster time per time of the page, at most: 100 ms over an ocean take 0.8 s. */
+/** Maximum ratio of cluster time to page time: 100 ms over an ocean take 0.8 s. */
 const SPEED_MAX = 0.12;
-/** Within a region a message is there at once; its dot is seen for a moment. */
+/** Minimum flight time, so that a message within a region is visible. */
 const FLIGHT_MS_MIN = 25;
-/** Of a message that is lost: nobody knows when it would have arrived. */
+/** Flight time of a lost message, which has no arrival time. */
 const FLIGHT_MS_LOST = 90;
-/** A lost one goes so far. */
+/** The fraction of its path that a lost message travels. */
 const LOST_AT = 0.5;
 /** More than this many cannot be told apart anyway. */
 const DOTS_MAX = 1_500;
@@ -44,7 +44,7 @@ export class FlowField {
   #delayMs = 0;
   #clockMs = 0;
 
-  /** While time stands still each is exactly where it is. */
+  /** While paused, dots are placed at their exact positions. */
   take(flows: readonly Flow[], { atMs, isRunning }: FieldClock): void {
     const latestMs = isRunning ? Math.max(0, ...flows.map(({ sentAtMs }) => atMs - sentAtMs)) : 0;
     this.#delayMs = isRunning ? Math.min(DELAY_MS_MAX, Math.max(latestMs, this.#delayMs * DELAY_KEPT)) : 0;
@@ -59,7 +59,7 @@ export class FlowField {
     }
   }
 
-  /** @param elapsedMs on the page since the last time */
+  /** @param elapsedMs page time since the last call */
   advance(clock: FieldClock, elapsedMs: number): void {
     const passedMs = Math.max(0, clock.atMs - this.#clockMs);
     this.#clockMs = clock.atMs;
@@ -72,7 +72,7 @@ export class FlowField {
     this.#journeys = this.#journeys.filter(({ travelled, isLost }) => travelled < (isLost ? LOST_AT : 1));
   }
 
-  /** Another time begins, in which nothing is in flight yet. */
+  /** Removes all dots, for a new timeline. */
   clear(): void {
     this.#journeys = [];
     this.#delayMs = 0;

@@ -5,7 +5,7 @@ export interface FlowLook {
   readonly name: string;
   readonly hint: string;
   readonly kinds: readonly FlowKind[];
-  /** The property of map.css that has its colour. */
+  /** Its colour's custom property in map.css. */
   readonly color: string;
 }
 
@@ -23,7 +23,7 @@ export const FLOW_LOOKS: readonly FlowLook[] = [
   HEARTBEATS,
 ];
 
-/** They never stop and say little. */
+/** Heartbeats are constant and uninformative. */
 export const HIDDEN_AT_FIRST: ReadonlySet<FlowLook> = new Set([HEARTBEATS]);
 
 export function hiddenKinds(hidden: ReadonlySet<FlowLook>): ReadonlySet<FlowKind> {

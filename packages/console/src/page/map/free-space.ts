@@ -1,13 +1,13 @@
 // Bounding boxes and their overlap, for finding free space on the map.
 import { type Point, ringAround } from "@kvorum/drawing";
 
-/** Around its middle, in pixels. */
+/** Positioned by its centre, in pixels. */
 export interface Box extends Point {
   readonly width: number;
   readonly height: number;
 }
 
-/** In square pixels. 0: it stands free. */
+/** The overlapped area in square pixels. */
 export function coveredOf(box: Box, others: readonly Box[]): number {
   return others.reduce((covered, other) => {
     const width = (box.width + other.width) / 2 - Math.abs(box.x - other.x);
@@ -16,13 +16,13 @@ export function coveredOf(box: Box, others: readonly Box[]): number {
   }, 0);
 }
 
-/** The first that stands free; if there is none, the one that is covered least. Undefined: of none. */
+/** The first box without overlap, else the least overlapped. Undefined if `boxes` is empty. */
 export function freestOf(boxes: readonly Box[], others: readonly Box[]): Box | undefined {
   const covered = boxes.map((box) => coveredOf(box, others));
   return boxes[covered.indexOf(Math.min(...covered))];
 }
 
-/** How far away from where it belongs something is moved at most, and in which steps. */
+/** The maximum displacement from the ideal position, and its steps. */
 const [RINGS, RING_PX, RING_SPOTS] = [14, 8, 12];
 
 /** Nearer ones first. */

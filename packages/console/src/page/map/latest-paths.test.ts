@@ -18,14 +18,14 @@ function written(id: number, client: ClientName, legs: readonly Leg[]): ActionRe
   return { id, atMs: 1_000, act, ended: { atMs: 1_230, outcome } };
 }
 
-test("latestPaths: of each client the last operation whose way is known", () => {
+test("latestPaths: each client's last operation with a known path", () => {
   const underWay = { ...written(4, "a", LEGS), ended: null };
   const records = [written(1, "b", LEGS), written(2, "a", LEGS), written(3, "a", []), underWay];
   expect(latestPaths(records).map(({ id }) => id)).toEqual([2, 1]);
   expect(latestPaths([])).toEqual([]);
 });
 
-test("showLegs: each leg is drawn in its turn, and an ocean says how long it took and which way", () => {
+test("showLegs: legs are drawn in sequence, and a WAN leg shows its duration and direction", () => {
   const shown = showLegs(LEGS, layoutMap(TOPOLOGY, { width: 940, height: 440 }));
   expect(shown.map(({ label }) => label?.text ?? null)).toEqual([null, "← 110 ms", "110 ms →"]);
   const [, there, back] = shown;

@@ -8,7 +8,7 @@ import { findPath, findRegion } from "./find-path.ts";
 import type { MapLayout } from "./map-layout.ts";
 
 export interface OperationPath {
-  /** Of the act. */
+  /** The id of the action. */
   readonly id: number;
   readonly client: ClientName;
   readonly legs: readonly Leg[];
@@ -16,7 +16,7 @@ export interface OperationPath {
 
 export interface ShownLeg {
   readonly way: Way;
-  /** Drawn when its turn comes, in slow motion. */
+  /** Animation delay, in slow motion. */
   readonly beginsAfterMs: number;
   readonly lastsMs: number;
   /** Null: within a region, too short for a label. */
@@ -25,7 +25,7 @@ export interface ShownLeg {
 
 const CLIENTS: readonly ClientName[] = ["a", "b"];
 
-/** One of each client that has done something whose way is known. */
+/** One path per client that has an operation with a known path. */
 export function latestPaths(records: readonly ActionRecord[]): readonly OperationPath[] {
   return CLIENTS.flatMap((client) => {
     const last = records.findLast(
@@ -40,9 +40,9 @@ function legsOf({ ended }: ActionRecord): readonly Leg[] {
   return outcome?.kind === "read" || outcome?.kind === "written" ? outcome.legs : [];
 }
 
-/** Labels stand nearer to where a leg begins, so that there and back do not cover each other. */
+/** Labels are near the start of a leg, so that those of request and response do not overlap. */
 const LABEL_AT = 0.28;
-/** So long the whole is drawn, however long it took; but nothing is drawn slower than this many times. */
+/** Duration of the whole animation, and the maximum slowdown factor. */
 const DRAWN_MS = 1_800;
 const SLOWER_MAX = 10;
 

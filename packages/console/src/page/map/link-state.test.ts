@@ -9,7 +9,7 @@ const wordsFor = (...changes: readonly LinkChange[]): string =>
     b: { name: "Singapore" },
   });
 
-test("linkStateOf: a link that nobody changed has nothing to say", () => {
+test("linkStateOf: an unchanged link has no label", () => {
   expect(wordsFor({ from: "us-east4", to: "europe-west3", bothWays: true, partitioned: true })).toBe("");
 });
 
@@ -17,7 +17,7 @@ test("linkStateOf: a region that is cut off has lost each of its links", () => {
   expect(wordsFor({ from: "asia-southeast1", to: null, bothWays: true, partitioned: true })).toBe("cut");
 });
 
-test("linkStateOf: cut one way it says where nothing arrives; cut the other way, too, it is cut", () => {
+test("linkStateOf: a one-way cut shows its direction, and two of them are a full cut", () => {
   const there: LinkChange = { from: "us-east4", to: "asia-southeast1", bothWays: false, partitioned: true };
   const back: LinkChange = { from: "asia-southeast1", to: "us-east4", bothWays: false, partitioned: true };
   expect(wordsFor(there)).toBe("cut → Singapore");
@@ -25,11 +25,11 @@ test("linkStateOf: cut one way it says where nothing arrives; cut the other way,
   expect(wordsFor(there, back)).toBe("cut");
 });
 
-test("linkStateOf: a datacenter without its links cuts its region's partly", () => {
+test("linkStateOf: an isolated datacenter partly cuts its region's links", () => {
   expect(wordsFor({ from: "us-east4-a", to: null, bothWays: true, partitioned: true })).toBe("partly cut");
 });
 
-test("linkStateOf: slow, lossy and narrow are told together", () => {
+test("linkStateOf: latency, loss and a bandwidth limit are shown together", () => {
   const link = { from: "us-east4", to: "asia-southeast1", bothWays: true };
   expect(wordsFor({ ...link, rttMs: 1_000 }, { ...link, lossPercent: 5, bandwidthBytesPerSecond: 10_000 })).toBe(
     "1 s, 5 % lost, 10 kB/s",

@@ -2,19 +2,19 @@
 import type { LinkChange, Topology } from "@kvorum/wan";
 
 export interface LinkState {
-  /** Which way nothing gets through. */
+  /** The blocked direction. */
   readonly cut: "no" | "there" | "back" | "both";
-  /** Null: as the topology has it. */
+  /** Null: the topology's value. */
   readonly rttMs: number | null;
   readonly lossPercent: number | null;
   readonly bytesPerSecond: number | null;
-  /** It concerns some datacenters of the two regions and not all. */
+  /** Whether it affects only some datacenters of the two regions. */
   readonly isPartly: boolean;
 }
 
 const WHOLE: LinkState = { cut: "no", rttMs: null, lossPercent: null, bytesPerSecond: null, isPartly: false };
 
-/** @param ends in the order in which `there` and `back` are meant */
+/** @param ends their order defines `there` and `back` */
 export function linkStateOf(
   changes: readonly LinkChange[],
   topology: Topology,
@@ -50,7 +50,7 @@ interface Named {
   readonly name: string;
 }
 
-/** Empty: nothing is wrong with it. @param ends as for `linkStateOf` */
+/** Empty for a healthy link. @param ends as for `linkStateOf` */
 export function linkStateWords(
   { cut, rttMs, lossPercent, bytesPerSecond, isPartly }: LinkState,
   { a, b }: { readonly a: Named; readonly b: Named },

@@ -14,7 +14,7 @@ interface MapGroundProps {
 
 export function MapBackground({ layout, topology, scene, seriesOf }: MapGroundProps) {
   const { width, height, view, regions } = layout;
-  // A region that is nowhere in the world is called by what it is.
+  // A region without a geographic position has no display name other than its id.
   const isInWorld = regions.some(({ region, name }) => name !== region);
   return (
     <svg class="map-ground" viewBox={`0 0 ${width} ${height}`} aria-hidden="true">

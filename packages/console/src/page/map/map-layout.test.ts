@@ -8,7 +8,7 @@ const SIZES = [
   { width: 940, height: 440 },
   { width: 1_500, height: 600 },
 ];
-/** Of a region's name below its circle. */
+/** Height of a region's label below its circle. */
 const NAME_HEIGHT = 36;
 
 const NEIGHBOURS = createTopology(
@@ -56,7 +56,7 @@ function linkFrom(topology: Topology, a: string, b: string): readonly { readonly
   return Array.from({ length: 21 }, (_, i) => link?.way.pointAt(i / 20) ?? { x: 0, y: 0 });
 }
 
-test("layoutMap: the link from Virginia to Singapore passes by Frankfurt", () => {
+test("layoutMap: the link from Virginia to Singapore avoids Frankfurt", () => {
   const topology = mustFindPreset("deploy");
   const frankfurt = layoutMap(topology, { width: 940, height: 440 }).regions.find(({ name }) => name === "Frankfurt");
   const distances = linkFrom(topology, "us-east4", "asia-southeast1").map(({ x, y }) =>
@@ -65,10 +65,10 @@ test("layoutMap: the link from Virginia to Singapore passes by Frankfurt", () =>
   expect(Math.min(...distances)).toBeGreaterThan((frankfurt?.radius ?? 0) + NAME_HEIGHT);
 });
 
-/** Half of what is written on a link, at the least. */
+/** Half of the minimum size of a link's label. */
 const LABEL_HALF = { width: 24, height: 12 };
 
-test.each(cases)("layoutMap: $name on $width px: what is written on a link covers no region", ({ topology, size }) => {
+test.each(cases)("layoutMap: $name on $width px: no link label covers a region", ({ topology, size }) => {
   const { links, regions } = layoutMap(topology, size);
   for (const { a, b, label } of links) {
     for (const { x, y, radius, name } of regions) {
@@ -80,7 +80,7 @@ test.each(cases)("layoutMap: $name on $width px: what is written on a link cover
   }
 });
 
-test.each(cases)("layoutMap: $name on $width px: regions of clients stand beside everything", ({ topology, size }) => {
+test.each(cases)("layoutMap: $name on $width px: client regions overlap nothing", ({ topology, size }) => {
   const { clientRegions, regions, links } = layoutMap(topology, size);
   for (const [i, one] of clientRegions.entries()) {
     const others = [...regions, ...clientRegions.slice(i + 1), ...links.map(({ label }) => ({ ...label, radius: 8 }))];

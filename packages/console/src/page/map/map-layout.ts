@@ -8,13 +8,13 @@ import { type Extent, spreadApart } from "./spread-apart.ts";
 
 export interface PlacedDatacenter extends Point {
   readonly datacenter: DatacenterId;
-  /** What tells it from the others of its region, such as `a`. */
+  /** Identifies it within its region, such as `a`. */
   readonly letter: string;
 }
 
 export interface PlacedRegion extends Point {
   readonly region: Region;
-  /** What people call it. */
+  /** The display name. */
   readonly name: string;
   /** Of the circle around its datacenters. */
   readonly radius: number;
@@ -26,7 +26,7 @@ export interface PlacedLink {
   readonly a: PlacedRegion;
   readonly b: PlacedRegion;
   readonly way: Way;
-  /** The middle of what is written on it. */
+  /** The centre of its label. */
   readonly label: Point;
 }
 
@@ -37,7 +37,7 @@ export interface MapLayout {
   readonly regions: readonly PlacedRegion[];
   readonly clientRegions: readonly ClientRegion[];
   readonly links: readonly PlacedLink[];
-  /** From the units of the world to pixels: first larger, then moved. */
+  /** Transform from world units to pixels: scale, then translate. */
   readonly view: { readonly scale: number; readonly x: number; readonly y: number };
 }
 
@@ -51,13 +51,13 @@ const LABEL_HEIGHT = 42;
 const LABEL_WIDTH = 108;
 /** A map of one region still shows where in the world it is: the world is 720 units wide. */
 const UNITS_SHOWN_MIN = 240;
-/** Of what is written on a link: more on a wide map, where it says what somebody did to it. */
+/** Size of a link's label. It is wider on a wide map, where it describes the link's faults. */
 const LINK_LABEL = { widthMin: 50, widthMax: 120, height: 26 };
 /** A datacenter with the space around it. */
 const DATACENTER_WIDTH = 31;
 const GAP = 8;
 
-/** Regions with datacenters decide which part of the world is seen; those with clients only stand at its edge if they are not in it. */
+/** Regions with datacenters determine the viewport. Client-only regions outside it are placed at its edge. */
 export function layoutMap(topology: Topology, size: MapSize): MapLayout {
   const rings = topology.regions.map(({ datacenters }) => ringOf(datacenters.length, size));
   const circles = rings.map((ring) => ring + DATACENTER_WIDTH / 2);
@@ -108,7 +108,7 @@ function boxOfLabel({ x, y }: Point, { width }: MapSize): Box {
   return { x, y, width: Math.min(widthMax, Math.max(widthMin, width / 8)), height };
 }
 
-/** At the middle of a link, or as near to it as there is space. */
+/** Candidate label positions, from the middle of a link outwards. */
 const LABEL_SHARES = Array.from({ length: 17 }, (_, i) => 0.5 + (i % 2 === 0 ? 1 : -1) * Math.ceil(i / 2) * 0.025);
 
 function labelled(
@@ -126,7 +126,7 @@ function labelled(
   });
 }
 
-/** The radius on which datacenters stand around the clients of their region. */
+/** The radius of the ring of datacenters around a region's clients. */
 function ringOf(datacenters: number, { width }: MapSize): number {
   const ring = Math.min(26, Math.max(21, width / 38));
   return datacenters === 1 ? DATACENTER_WIDTH / 4 : Math.max(ring, (datacenters * DATACENTER_WIDTH) / (2 * Math.PI));
@@ -137,7 +137,7 @@ function extentOf(radius: number): Extent {
   return { left: aside, right: aside, above: radius + GAP, below: radius + LABEL_HEIGHT };
 }
 
-/** As near as can be with every region and its label inside. */
+/** The closest zoom that contains every region and its label. */
 function viewOf(spots: readonly Point[], { width, height }: MapSize, radius: number): MapLayout["view"] {
   const [xs, ys] = [spots.map(({ x }) => x), spots.map(({ y }) => y)];
   const [left, right, top, bottom] = [Math.min(...xs), Math.max(...xs), Math.min(...ys), Math.max(...ys)];
@@ -162,10 +162,10 @@ function linksBetween(regions: readonly PlacedRegion[]): readonly Omit<PlacedLin
     }),
   );
 }
-/** Upwards a little, downwards, or more. */
+/** Candidate curvatures: slightly up, slightly down, then stronger. */
 const BENDS = [1 / 12, -1 / 12, 1 / 6, -1 / 6, -1 / 4];
 
-/** The first bend that passes by the circles and names of all other regions; if there is none, the one that comes nearest to it. */
+/** The first curve that avoids the circles and labels of all other regions, or else the best one. */
 function clearWay(a: Point, b: Point, others: readonly PlacedRegion[]): Way {
   const ways = BENDS.map((bend) => {
     const way = wayBetween(a, b, bend);

@@ -1,4 +1,4 @@
-// What the colours and shapes of the map mean. A kind of message that is not wanted can be switched off.
+// The map's legend, with a toggle for each message kind.
 
 import type { Role } from "../../protocol/scene.ts";
 import { ROLE_HINTS, ROLE_LABELS } from "../labels/place-labels.ts";

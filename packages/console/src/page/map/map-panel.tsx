@@ -24,11 +24,11 @@ interface MapPanelProps {
   readonly topology: Topology;
   readonly scene: Scene;
   readonly openMenu: OpenMenu;
-  /** Stands right below the map. */
+  /** Rendered directly below the map. */
   readonly children: ComponentChildren;
 }
 
-/** Until the page has measured itself. */
+/** Used until the element is measured. */
 const SIZE_FIRST = { width: 720, height: 400 };
 
 export function MapPanel({ model, topology, scene, openMenu, children }: MapPanelProps) {

@@ -17,7 +17,7 @@ export function MapPaths({ model, layout }: { readonly model: Model; readonly la
   );
 }
 
-/** Both may be in one region. */
+/** Offsets, since both clients may be in one region. */
 const CLIENT_ASIDE_PX: Readonly<Record<ClientName, number>> = { a: -5, b: 5 };
 
 function Way({ journey, layout }: { readonly journey: OperationPath; readonly layout: MapLayout }) {

@@ -105,7 +105,7 @@ interface ClientRegionButtonProps {
   readonly openMenu: OpenMenu;
 }
 
-/** A region of clients. Where its name finds no space it is seen when somebody points at it. */
+/** A client-only region. If its label does not fit, it is shown on hover. */
 function ClientRegionButton({
   placed: { region, name, x, y, side, isNamed },
   scene,
@@ -129,7 +129,7 @@ function ClientRegionButton({
 
 interface LinkButtonProps {
   readonly link: PlacedLink;
-  /** As the topology has it; null: unknown. */
+  /** The topology's value; null if unknown. */
   readonly rttMs: number | null;
   readonly topology: Topology;
   readonly scene: Scene;

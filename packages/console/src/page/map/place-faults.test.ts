@@ -15,7 +15,7 @@ test("linkFaultAt: slow or lossy links are weak", () => {
   expect(linkFaultAt({ links: [{ ...ALONE, lossPercent: 20 }] }, "us-east4-b")).toBe("weak");
 });
 
-test("conditionWords: a slow disk and degraded links are said beside the state", () => {
+test("conditionWords: a slow disk and degraded links are listed after the state", () => {
   const [, voter] = SCENE.datacenters;
   const scene = { links: [{ ...ALONE, rttMs: 300 }] };
   expect(voter && conditionWords({ ...voter, flushMs: 200 }, scene)).toBe("up, degraded links, slow disk");

@@ -2,10 +2,10 @@
 import type { Scene, SceneDatacenter } from "../../protocol/scene.ts";
 import { STATE_LABELS } from "../labels/place-labels.ts";
 
-/** `weak`: slow, lossy or narrow. */
+/** `weak`: slow, lossy or bandwidth-limited. */
 export type LinkFault = "cut" | "weak" | null;
 
-/** Of a datacenter, or of a region that has none, by itself: what was done to the link of two regions is seen on that link. */
+/** Faults of a single datacenter or client-only region. Faults between two regions are shown on their link. */
 export function linkFaultAt({ links }: Pick<Scene, "links">, place: string): LinkFault {
   const own = links.filter(({ from, to }) => from === place || to === place);
   if (own.length === 0) {
@@ -16,7 +16,7 @@ export function linkFaultAt({ links }: Pick<Scene, "links">, place: string): Lin
 
 const FAULT_LABELS = { cut: "cut off", weak: "degraded links" } as const;
 
-/** Everything that holds for a datacenter at this moment, such as "up, slow disk". */
+/** A datacenter's current conditions, such as "up, slow disk". */
 export function conditionWords({ datacenter, state, flushMs }: SceneDatacenter, scene: Pick<Scene, "links">): string {
   const fault = linkFaultAt(scene, datacenter);
   return [

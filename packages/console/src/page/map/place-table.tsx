@@ -11,7 +11,7 @@ interface PlaceTableProps {
   readonly layout: MapLayout;
   readonly topology: Topology;
   readonly scene: Scene;
-  /** Unseen it has no buttons: the focus would go where nobody sees it. */
+  /** While hidden it has no buttons, which would take the focus invisibly. */
   readonly isSeen: boolean;
   readonly openMenu: OpenMenu;
 }

@@ -1,7 +1,7 @@
-// Moves things that would cover each other apart, as little as that takes, and keeps them inside of a frame.
+// Separates overlapping items with minimal movement, and keeps them inside a frame.
 import type { Point } from "@kvorum/drawing";
 
-/** What a thing takes up around its point. */
+/** The space that an item occupies around its point. */
 export interface Extent {
   readonly left: number;
   readonly right: number;
@@ -16,7 +16,7 @@ export interface Thing extends Point {
 /** A layout converges in fewer iterations, or never if there is no space. */
 const ROUNDS_MAX = 200;
 
-/** In the order of the things. */
+/** Returns the positions in input order. */
 export function spreadApart(
   things: readonly Thing[],
   frame: { readonly width: number; readonly height: number },
@@ -43,7 +43,7 @@ export function spreadApart(
   return spots;
 }
 
-/** The shorter way out, half of it for each. Null: they do not touch. */
+/** The shortest separating move, half for each item. Null if they do not overlap. */
 function pushBetween(one: Point, a: Extent, other: Point, b: Extent): Point | null {
   const isRight = other.x >= one.x;
   const isBelow = other.y >= one.y;

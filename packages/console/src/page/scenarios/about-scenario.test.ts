@@ -5,7 +5,7 @@ import { aboutScenario } from "./about-scenario.ts";
 
 const FOLDER = join(import.meta.dirname, "../../../../../scenarios");
 
-test("scenario: its title, its description and what to look at are read from the file as people wrote it", () => {
+test("scenario: its title, description and points are read from the file as written", () => {
   const yaml = `# yaml-language-server: $schema=./schema.json
 #
 # A headline.

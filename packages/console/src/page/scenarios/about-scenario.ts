@@ -3,11 +3,11 @@
 export interface ScenarioAbout {
   readonly name: string;
   readonly title: string;
-  /** Why one would run it. */
+  /** The scenario's purpose. */
   readonly description: string;
-  /** What to look at, a point each. */
+  /** Things to observe. */
   readonly points: readonly string[];
-  /** What it would have its cluster started with, as its lines say it: another cluster may not come to what it expects. */
+  /** The lines of its cluster settings. A cluster with other settings may fail its expectations. */
   readonly settings: readonly string[];
 }
 

@@ -15,7 +15,7 @@ const STEPS: Readonly<Record<RunStep, string>> = {
   done: "done",
 };
 
-/** Of a mistake in a scenario, at the beginning of what is said of it. */
+/** The position prefix of a scenario error message. */
 const PLACE = /^scenario:(\d+):\d+: /gm;
 
 const OUTCOMES = {
@@ -29,7 +29,7 @@ export function RunView({ model, canRun }: { readonly model: Model; readonly can
   const run = scene?.run ?? null;
   const last = model.records.value.findLast(({ act }) => act.kind === "run");
   const isRunning = last !== undefined && last.ended === null;
-  // A playground begins anew for it.
+  // The playground starts a new cluster for it.
   const isLive = model.world.value?.mode === "live";
   const isBroken = isLive && scene !== null && !isRunning && healingActions(scene).length > 0;
   const refusal = last?.ended?.outcome.kind === "failed" ? last.ended.outcome.message : null;
@@ -106,13 +106,13 @@ function Checks({ checks }: { readonly checks: readonly Check[] }) {
   );
 }
 
-/** What did not hold comes first. */
+/** Failed checks come first. */
 function byOutcome(a: Check, b: Check): number {
   const order = ["failed", "not_judged", "holds"];
   return order.indexOf(outcomeOf(a)) - order.indexOf(outcomeOf(b));
 }
 
-/** As @kvorum/scenario has it, whose runner a page would have to load along with it. */
+/** Duplicated from @kvorum/scenario, since importing it would load the runner into the page. */
 function outcomeOf({ ok, notJudged }: Check): keyof typeof OUTCOMES {
   return notJudged === undefined ? (ok ? "holds" : "failed") : "not_judged";
 }

@@ -1,4 +1,4 @@
-// Scenarios: the ones that come with kvorum, and one's own, run on the cluster that the page shows.
+// Runs bundled and custom scenarios on the page's cluster.
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
@@ -8,7 +8,7 @@ import { aboutScenario, type ScenarioAbout } from "./about-scenario.ts";
 import { RunView } from "./run-view.tsx";
 import "./scenarios.css";
 
-/** Short, with an accident that everybody understands. */
+/** Short, with a fault that is easy to understand. */
 const FIRST_SHOWN = "leader-crash";
 const OWN = "";
 
@@ -109,7 +109,7 @@ function About({ scenario, world, onEdit }: AboutProps) {
   );
 }
 
-/** What stands between `backticks` is a name of the scenario. */
+/** Renders text between `backticks` as code. */
 function withCode(text: string): ComponentChildren {
   return text.split("`").map((part, i) => (i % 2 === 1 ? <code key={part}>{part}</code> : part));
 }

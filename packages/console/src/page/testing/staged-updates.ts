@@ -36,7 +36,7 @@ export const SCENE: Scene = {
   run: null,
 };
 
-/** One write on its way: to the voters, to the relays, and from them to their siblings. */
+/** The flows of one write: to the voters, to the relays, and from them to their siblings. */
 export function flowsOfWrite(atMs: number): readonly Flow[] {
   const flow = (kind: Flow["kind"], from: string, to: string, sentAtMs: number, flightMs: number): Flow => ({
     kind,

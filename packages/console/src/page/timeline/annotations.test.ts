@@ -5,7 +5,7 @@ import { bandsOf, marksOf } from "./annotations.ts";
 const broken = (id: string, atMs: number): Event => ({ kind: "broken", id, atMs, says: `${id} is broken`, places: [] });
 const healed = (id: string, atMs: number): Event => ({ kind: "healed", id, atMs });
 
-test("bands: faults of the same time have lanes of their own, and a free lane is used again", () => {
+test("bands: concurrent faults get separate lanes, and a free lane is reused", () => {
   const bands = bandsOf([broken("a", 0), broken("b", 10), healed("a", 20), broken("c", 30), healed("b", 40)], {
     fromMs: 0,
     toMs: 50,
@@ -17,13 +17,13 @@ test("bands: faults of the same time have lanes of their own, and a free lane is
   ]);
 });
 
-test("bands: short faults that follow each other leave room for each other's labels", () => {
+test("bands: consecutive short faults leave space for each other's labels", () => {
   const short = [broken("a", 0), healed("a", 10), broken("b", 20), healed("b", 30), broken("c", 980)];
   const bands = bandsOf(short, { fromMs: 0, toMs: 1_000 });
   expect(bands.map(({ lane }) => lane)).toEqual([0, 1, 0]);
 });
 
-test("bands: what breaks twice has two", () => {
+test("bands: a fault that occurs twice has two", () => {
   const bands = bandsOf([broken("a", 0), healed("a", 20), broken("a", 30)], { fromMs: 0, toMs: 50 });
   expect(bands.map(({ fromMs, toMs }) => [fromMs, toMs])).toEqual([
     [0, 20],

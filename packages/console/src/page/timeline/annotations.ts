@@ -7,7 +7,7 @@ export interface Band {
   readonly id: string;
   readonly says: string;
   readonly fromMs: number;
-  /** Null: it holds still. */
+  /** Null: still active. */
   readonly toMs: number | null;
   /** 0 is the uppermost. Bands of one lane do not touch, nor do their labels. */
   readonly lane: number;
@@ -31,7 +31,7 @@ export function bandsOf(events: readonly Event[], axis: TimeRange): readonly Ban
     }
     const healed = events.slice(i).find((later) => later.kind === "healed" && later.id === event.id);
     const toMs = healed?.atMs ?? null;
-    // A label that would leave the axis ends with it.
+    // A label that would overflow the axis is aligned with its end.
     const labelFromMs = Math.min(event.atMs, axis.toMs - labelMs);
     const free = freeFromMs.findIndex((atMs) => atMs <= labelFromMs);
     const lane = free === -1 ? freeFromMs.length : free;

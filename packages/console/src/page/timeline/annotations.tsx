@@ -6,7 +6,7 @@ import type { Model } from "../model.ts";
 import { type Band, bandsOf, LABEL_SHARE, marksOf } from "./annotations.ts";
 import { shareOf, type TimeRange } from "./time-range.ts";
 
-/** More would push the curves away. What finds no lane of its own still has its band behind the curves. */
+/** More would displace the curves. A fault without a lane still has its band behind them. */
 const LANES_MAX = 5;
 const LANE_HEIGHT_REM = 1.4;
 

@@ -6,7 +6,7 @@ import type { Model } from "../model.ts";
 
 type Said =
   | { readonly kind: "copied" }
-  /** The browser refused, or has no clipboard for a page that came unencrypted: people copy it by hand. */
+  /** The browser refused, or has no clipboard API without HTTPS, so the user copies it manually. */
   | { readonly kind: "to_copy"; readonly link: string }
   | { readonly kind: "failed"; readonly why: string };
 

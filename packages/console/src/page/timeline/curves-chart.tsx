@@ -11,9 +11,9 @@ const HEIGHT = 130;
 const SCALE_WIDTH = 52;
 /** Half of the last moment's label, right of the plot; timeline.css has the same. */
 const EDGE_WIDTH = 16;
-/** Between two labels on the axis, in ms: steps in which people count time. */
+/** Candidate intervals between axis labels, in ms. */
 const AXIS_STEPS_MS = [100, 200, 500, 1_000, 2_000, 5_000, 10_000, 15_000, 30_000, 60_000, 120_000, 300_000];
-/** Moments of one chart that the mouse points at are pointed at in the other. */
+/** Synchronizes the cursor between the charts. */
 const CURSOR = uPlot.sync("timeline");
 
 interface CurvesChartProps {

@@ -4,7 +4,7 @@ import { ageCurves, latencyCurves, thinned } from "./curves.ts";
 
 const sample = (atMs: number, more: Partial<Sample> = {}): Sample => ({ atMs, regions: [], latencies: [], ...more });
 
-test("age curves: a region that says nothing for a while has a gap there", () => {
+test("age curves: a region that is unresponsive for a while has a gap", () => {
   const { atMs, curves } = ageCurves([
     sample(100, { regions: [{ region: "asia-southeast1", ageMs: 110 }] }),
     sample(200),
@@ -16,7 +16,7 @@ test("age curves: a region that says nothing for a while has a gap there", () =>
   ]);
 });
 
-test("latency curves: moments at which nobody read or wrote are left out", () => {
+test("latency curves: samples without operations are omitted", () => {
   const write = { region: "us-east4", operation: "write", count: 1, medianMs: 3 } as const;
   const read = { region: "us-east4", operation: "eventual_read", count: 2, medianMs: 1 } as const;
   const { atMs, curves } = latencyCurves([
@@ -31,7 +31,7 @@ test("latency curves: moments at which nobody read or wrote are left out", () =>
   ]);
 });
 
-test("thinned curves: no more than asked for, and the latest is there", () => {
+test("thinned curves: at most the requested points, including the latest", () => {
   const samples = Array.from({ length: 1_001 }, (_, i) => sample(i, { regions: [{ region: "local", ageMs: i }] }));
   const { atMs, curves } = thinned(ageCurves(samples), 50);
   expect(atMs.length).toBeLessThanOrEqual(50);

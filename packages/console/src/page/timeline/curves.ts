@@ -23,7 +23,7 @@ const OPERATIONS: Readonly<Record<OperationKind, { readonly name: string; readon
   eventual_read: { name: "eventual reads", dash: [2, 3] },
 };
 
-/** How far each region is behind. */
+/** The lag of each region. */
 export function ageCurves(samples: readonly Sample[]): Curves {
   const regions = new Set(samples.flatMap((sample) => sample.regions.map(({ region }) => region)));
   return {
@@ -38,7 +38,7 @@ export function ageCurves(samples: readonly Sample[]): Curves {
   };
 }
 
-/** How long reads and writes took, by where the client was. */
+/** Read and write latency, by client region. */
 export function latencyCurves(samples: readonly Sample[]): Curves {
   const measured = samples.filter(({ latencies }) => latencies.length > 0);
   const rows = new Map(
@@ -59,7 +59,7 @@ export function latencyCurves(samples: readonly Sample[]): Curves {
   };
 }
 
-/** Every `n`th moment, so that no more than `most` are left; the last one is among them. */
+/** Downsamples to at most `most` points, including the last. */
 export function thinned({ atMs, curves }: Curves, most: number): Curves {
   const every = Math.max(1, Math.ceil(atMs.length / most));
   const isKept = (_: unknown, i: number): boolean => (atMs.length - 1 - i) % every === 0;

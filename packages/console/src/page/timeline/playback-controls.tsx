@@ -9,7 +9,7 @@ import { shareOf, type TimeRange } from "./time-range.ts";
 const SPEEDS = [0.1, 0.25, 0.5, 1, 2, 5, 10, 50];
 const ARROW_MS = 100;
 const PAGE_MS = 1_000;
-/** Enough to see that two are different. */
+/** Enough to tell two hashes apart. */
 const HASH_CHARACTERS = 8;
 
 interface TimeMachineProps {
@@ -18,7 +18,7 @@ interface TimeMachineProps {
 }
 
 export function PlaybackControls({ model, timeRange }: TimeMachineProps) {
-  /** How fast it goes when it continues. */
+  /** The speed at which playback resumes. */
   const speed = useSignal(1);
   const time = model.time.value;
   if (time === null) {
@@ -75,7 +75,7 @@ interface SliderProps extends TimeMachineProps {
 }
 
 function Slider({ model, time, timeRange, onTurn }: SliderProps) {
-  /** Where somebody drags it to; null: it shows where time stands. */
+  /** The slider's position during a drag; null: it shows the current time. */
   const draggedMs = useSignal<number | null>(null);
   const atMs = draggedMs.value ?? time.atMs;
   const go = (toMs: number): void => {

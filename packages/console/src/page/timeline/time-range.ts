@@ -6,12 +6,17 @@ export interface TimeRange {
   readonly toMs: number;
 }
 
-/** At the beginning the axis is this long already. */
+/** The initial length of the axis. */
 const LENGTH_MS_MIN = 10_000;
-/** The axis grows by steps, so that curves stand still in between: of this length at first, and of a tenth of the whole later. */
+/**
+ * The axis grows in steps so that curves do not move in between: by this much at first, later by a tenth of its length.
+ */
 const STEP_MS_MIN = 5_000;
 const STEPS_MAX = 10;
-/** Of a running cluster, which may be days old. One's own time is shown whole, since one can go back to any moment of it. */
+/**
+ * The window for a live cluster, which may be days old. The playground shows everything, since it can rewind to any
+ * time.
+ */
 const RUNNING_MS_MAX = 300_000;
 
 /** Where the axis ends. */
@@ -25,7 +30,7 @@ export function timeRangeTo(reachMs: number, { isOurs }: Pick<TimeState, "isOurs
   return { fromMs: isOurs ? 0 : Math.max(0, reachMs - RUNNING_MS_MAX), toMs: reachMs };
 }
 
-/** Where a moment lies, 0..1; what is outside lies at the nearer end. */
+/** A time's position on the axis, clamped to 0..1. */
 export function shareOf(atMs: number, { fromMs, toMs }: TimeRange): number {
   return Math.min(1, Math.max(0, (atMs - fromMs) / (toMs - fromMs)));
 }

@@ -14,7 +14,7 @@ import "./timeline.css";
 
 /** Numbers that change more often cannot be read. */
 const REDRAWN_MS_MIN = 250;
-/** Nobody listens to more. */
+/** More rows are impractical with a screen reader. */
 const TABLE_ROWS_MAX = 40;
 
 export function TimelinePanel({ model }: { readonly model: Model }) {

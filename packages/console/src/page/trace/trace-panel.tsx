@@ -10,7 +10,7 @@ import { tracesOf, type WriteTrace } from "./write-traces.ts";
 import "./trace.css";
 
 export function TracePanel({ model }: { readonly model: Model }) {
-  /** Null: the latest whose way is known. */
+  /** Null: the latest write with a known trace. */
   const chosen = useSignal<number | null>(null);
   const world = model.world.value;
   const traces = tracesOf(model.records.value, model.events.value);
@@ -68,7 +68,7 @@ function WriteName({ record, spaceTime, isLost }: WriteTrace) {
   );
 }
 
-/** Of a write, what it does. */
+/** Describes a write action. */
 function nameOf(act: UserAction): string {
   switch (act.kind) {
     case "set":
@@ -88,7 +88,7 @@ interface DiagramProps {
   readonly topology: Topology;
 }
 
-/** Scrolls where it stands; there is a larger one for who wants to see the whole. */
+/** Scrolls in place; a larger view shows the whole diagram. */
 function Diagram({ name, spaceTime, topology }: DiagramProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const isLarge = useSignal(false);
@@ -128,7 +128,7 @@ function Diagram({ name, spaceTime, topology }: DiagramProps) {
   );
 }
 
-/** The words at the points of the diagram, in the order in which they come. */
+/** The diagram's step labels and their meanings, in order. */
 const WORDS: readonly (readonly [word: string, means: string])[] = [
   ["appended", "the leader added it to its log"],
   ["flushed", "it is on disk there"],

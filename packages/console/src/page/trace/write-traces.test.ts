@@ -12,12 +12,12 @@ function told(atMs: number, title: string): Event {
   return { kind: "story", id: 1, atMs, spaceTime: { title, sentence: "", places: [], steps: [], arrows: [] } };
 }
 
-test("traces: of a write that is told twice, the later one counts", () => {
+test("traces: of two traces of a write, the later one is used", () => {
   const [trace] = tracesOf([WRITE], [told(100, "as far as it got"), told(200, "everywhere")]);
   expect(trace).toMatchObject({ spaceTime: { title: "everywhere" }, isLost: false });
 });
 
-test("traces: a write that a forced failover lost is not told with the way of the one in its place", () => {
+test("traces: a write lost in a forced failover does not get the trace of its replacement", () => {
   const lost = { commits: 1, versionstamps: [VERSIONSTAMP] };
   const failover: ActionRecord = {
     id: 2,

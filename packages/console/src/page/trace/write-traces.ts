@@ -3,14 +3,14 @@ import type { SpaceTime } from "@kvorum/drawing";
 import type { Event } from "../../protocol/update.ts";
 import type { ActionRecord } from "../model.ts";
 
-/** The latest ones: more would be a list to scroll through. */
+/** Only the latest writes, so that the list needs no scrolling. */
 const WRITES_MAX = 8;
 
 export interface WriteTrace {
   readonly record: ActionRecord;
-  /** Null: its way is not known as far as it will be. */
+  /** Null: its trace is not available yet. */
   readonly spaceTime: SpaceTime | null;
-  /** It was saved, and a forced failover continued without it. */
+  /** It was committed, then lost in a forced failover. */
   readonly isLost: boolean;
 }
 
@@ -24,7 +24,7 @@ export function tracesOf(records: readonly ActionRecord[], events: readonly Even
     .map((record) => {
       const outcome = record.ended?.outcome;
       const untilMs = outcome?.kind === "written" ? lostAtMs.get(outcome.versionstamp) : undefined;
-      // Another write has taken the place of a lost one in the log: what is told later is the way of that one.
+      // Another write has replaced a lost one in the log, so later traces belong to the replacement.
       const told = events.findLast(
         (event) =>
           event.kind === "story" && event.id === record.id && event.atMs < (untilMs ?? Number.POSITIVE_INFINITY),
@@ -33,7 +33,7 @@ export function tracesOf(records: readonly ActionRecord[], events: readonly Even
     });
 }
 
-/** When the failover began that each of them did not survive, by versionstamp. */
+/** The start time of the failover that lost each write, by versionstamp. */
 function lossesOf(records: readonly ActionRecord[]): ReadonlyMap<string, number> {
   return new Map(
     records.flatMap(({ atMs, ended }) =>

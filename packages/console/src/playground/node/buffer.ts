@@ -1,4 +1,4 @@
-// Node's global Buffer for a browser: as much of it as the client library and the histograms use, texts to and from bytes.
+// A browser shim for Node's Buffer: only the string conversions that the SDK and the histograms use.
 type Encoding = "latin1" | "utf16le" | "base64" | "base64url";
 
 class BrowserBuffer extends Uint8Array<ArrayBuffer> {

@@ -1,4 +1,4 @@
 // node:process for a browser.
 
-/** A report says which Node it was made with: here it was none. */
+/** Reports include the Node version, which is empty in a browser. */
 export const versions = { node: "" };

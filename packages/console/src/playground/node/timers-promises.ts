@@ -3,7 +3,7 @@ const { port1: here, port2: there } = new MessageChannel();
 const waiting: (() => void)[] = [];
 here.onmessage = () => waiting.shift()?.();
 
-/** In another turn of the event loop, at once: browsers hold back timers. */
+/** Resolves in the next event loop iteration, without a timer, since browsers throttle timers. */
 export function setImmediate(): Promise<void> {
   return new Promise((resolve) => {
     waiting.push(resolve);

@@ -7,11 +7,11 @@ import type { Channel } from "../../../protocol/channel.ts";
 import type { Update } from "../../../protocol/update.ts";
 
 export interface TestChannel extends Channel, AsyncDisposable {
-  /** What was told is void, as when somebody turns time back to the beginning. */
+  /** Discards all updates, like a rewind to the start. */
   forget(): void;
 }
 
-/** Time passes as fast as the machine allows, and nobody can stop it. */
+/** Time runs as fast as the machine allows, and cannot be paused. */
 export async function openTestChannel(preset: string): Promise<TestChannel> {
   const topology = mustExist(findPreset(preset), preset);
   const cluster = await createSimCluster({ topology, seed: 1, regionLeaseMs: null });
