@@ -34,7 +34,7 @@ const report = floorsReport(
   },
 );
 
-test("floorsReport: every figure stands beside the floor at the same number in flight", () => {
+test("floorsReport: every result is compared with the baseline at the same concurrency", () => {
   expect(report.rows.find(({ name }) => name === "writes, 64 in flight")).toEqual({
     name: "writes, 64 in flight",
     unit: "per s",
@@ -54,7 +54,7 @@ test("floorsReport: every figure stands beside the floor at the same number in f
   });
 });
 
-test("floorsReport: names are unique, and the floors are rows of their own without a ratio", () => {
+test("floorsReport: names are unique, and baselines are separate rows without a ratio", () => {
   const names = report.rows.map(({ name }) => name);
   expect(new Set(names).size).toBe(names.length);
   expect(names).toHaveLength(27 + 1 + 12);

@@ -1,4 +1,5 @@
-// The report of `kvorum bench` where nothing but the machine itself can stand beside the cluster: each figure beside its floor.
+// The report of `kvorum bench` when there is no peer to compare with: each result against this machine's baseline
+// (floor).
 import { mustExist } from "@kvorum/base";
 import { type BenchReport, type BenchRow, comparedRows, rateRow } from "./bench-row.ts";
 import type { Rate } from "./closed-loop.ts";
@@ -14,8 +15,8 @@ export interface Floors {
 }
 
 /**
- * Rates first, each with its p50 and p99, then the floors as they were measured. Writes stand beside LMDB alone, reads beside
- * the echo of the same answers through the library's codec; raw bytes show what is left to a codec of one's own.
+ * Rates first, each with its p50 and p99, then the measured baselines. Writes are compared with plain LMDB, and reads
+ * with an echo of the same responses through the library's codec. The raw echo shows what a custom codec could gain.
  */
 export function floorsReport(
   rounds: readonly SideRounds[],

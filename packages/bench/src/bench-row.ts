@@ -1,4 +1,4 @@
-// One line of a report: what was measured, and what stands beside it.
+// One row of a report: a result and its baseline.
 import { mustExist } from "@kvorum/base";
 import type { Rate } from "./closed-loop.ts";
 
@@ -6,21 +6,21 @@ export interface BenchRow {
   readonly name: string;
   readonly unit: "per s" | "ms";
   readonly value: number;
-  /** The floor, or the peer, for the same load in the same run and unit; null on a row that is one itself, or has none. */
+  /** The baseline or peer result for the same load, run and unit; null if the row is a baseline or has none. */
   readonly floor: number | null;
   /** value / floor. */
   readonly ratio: number | null;
 }
 
 export interface BenchReport {
-  /** What `floor` is in the rows: another program with its version, or the floor of this machine. */
+  /** What `floor` refers to in the rows: another program with its version, or this machine's baseline. */
   readonly beside: string;
   readonly rows: readonly BenchRow[];
   /** Sentences: what could not be measured on this machine, and why. */
   readonly skipped: readonly string[];
 }
 
-/** A rate and its p50 and p99 per level, in order. @param floors null: there is nothing to stand beside them */
+/** A rate with its p50 and p99 per level, in order. @param floors null if there is no baseline */
 export function comparedRows(options: {
   readonly what: string;
   readonly levels: readonly number[];

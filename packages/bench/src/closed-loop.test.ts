@@ -40,7 +40,7 @@ test("measureClosedLoop: operations that end after the window are not counted", 
   expect(perSecond).toBe(0);
 });
 
-test("measureClosedLoop: goes on after the window until so many operations were started", async () => {
+test("measureClosedLoop: continues after the window until the minimum number of operations has started", async () => {
   const numbers = new Set<number>();
   const operation = async (number: number): Promise<void> => {
     numbers.add(number);

@@ -1,4 +1,5 @@
-// N workers, each starting its next operation when the last one is answered: what "N in flight" means in this report.
+// A closed loop: N workers, each starting its next operation when the last one completes. Reports call this "N in
+// flight".
 import { build, type Histogram } from "hdr-histogram-js";
 
 /** One measured window. */
@@ -18,9 +19,10 @@ const US_PER_MS = 1_000;
 const MS_PER_SECOND = 1_000;
 
 /**
- * Runs `operation` with `inFlight` workers for `durationMs`; operations in flight at the end are awaited and not counted.
- * @param operation given a running number, different for every call
- * @param operationsMin so many are started, however long that takes
+ * Runs `operation` with `inFlight` workers for `durationMs`; operations in flight at the end are awaited and not
+ * counted.
+ * @param operation receives a unique sequence number
+ * @param operationsMin the minimum number to start, even if that exceeds the duration
  */
 export async function measureClosedLoop(options: {
   readonly inFlight: number;

@@ -1,5 +1,5 @@
-// One run of `kvorum bench`: one client of a real cluster, interleaved with one of etcd where etcd is installed, else beside the floors
-// of this machine.
+// One run of `kvorum bench`: one client of a real cluster, interleaved with an etcd client if etcd is installed, and
+// otherwise compared with this machine's baselines.
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -31,8 +31,8 @@ const NO_ETCD =
 
 /**
  * Measures three voters with one client.
- * @throws KvorumError — of what a cluster, etcd or a measuring process failed with
- * @throws the signal's reason — when it was aborted; nothing is left running
+ * @throws KvorumError — the error of a cluster, etcd or a benchmark process
+ * @throws the signal's reason — on abort; no process is left running
  */
 export async function runBench(options: BenchOptions): Promise<BenchReport> {
   const { signal } = options.interruption;

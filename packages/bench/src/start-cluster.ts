@@ -1,12 +1,12 @@
-// A cluster of node processes for the length of one run, with the WAN off: what the software costs by itself.
+// A cluster of node processes for one run. The WAN emulation is off, to measure the software's own overhead.
 import { TemporaryCluster, type TemporaryClusterOptions } from "@kvorum/cluster";
 import { createTopology } from "@kvorum/wan";
 
-/** What every part of the benchmark is told. */
+/** Options common to all benchmarks. */
 export interface BenchOptions {
-  /** Shorter windows: rougher figures. */
+  /** Shorter windows and less precise results. */
   readonly quick: boolean;
-  /** Its signal ends the run; nothing that was started is left then. */
+  /** Its signal aborts the run and stops everything that was started. */
   readonly interruption: TemporaryClusterOptions["interruption"];
   readonly onProgress: (message: string) => void;
 }

@@ -1,15 +1,15 @@
-// Bounded staleness: a read with bound b shows everything that had been acknowledged b before it was asked.
+// Bounded staleness: a read with bound b sees every write acknowledged at least b before its invocation.
 import { type CommittedHistory, decidableReads } from "./committed-history.ts";
 import { type CompletedOperation, describeOperation } from "./completed-operation.ts";
 import { countWhile } from "./count-while.ts";
 import { type Verdict, VerdictBuilder } from "./verdict.ts";
 
 export interface BoundedStalenessOptions {
-  /** How far the history's clock may be off between two clients, in ms: 0 where there is only one. */
+  /** The maximum clock skew between two clients, in ms: 0 with a single clock. */
   readonly clockErrorMs: number;
 }
 
-/** Checks every bounded read that says its bound. */
+/** Checks every bounded read that records its bound. */
 export function checkBoundedStaleness(history: CommittedHistory, { clockErrorMs }: BoundedStalenessOptions): Verdict {
   const builder = new VerdictBuilder("bounded-staleness");
   const acknowledged = new Acknowledgements(history);
@@ -51,7 +51,7 @@ interface Acknowledgement {
   readonly commit: CompletedOperation;
 }
 
-/** The newest state that anybody had been told of, at any time. */
+/** The newest acknowledged state at any given time. */
 class Acknowledgements {
   /** By time of acknowledgement; each with the highest position so far. */
   readonly #newest: Acknowledgement[] = [];

@@ -1,6 +1,6 @@
-// Consistent prefix: whatever a read saw is the state of the log at one place, and one replica never goes backwards.
+// Consistent prefix: every read sees the state at some log position, and a replica never goes backwards.
 //
-// Since all replicas are held to the order of one log, no two of them can show two writes in different orders.
+// All replicas are checked against the same log, so no two can show two writes in different orders.
 import { type CommittedHistory, decidableReads } from "./committed-history.ts";
 import { type CompletedOperation, describeOperation } from "./completed-operation.ts";
 import type { KeyObservation } from "./history.ts";
@@ -8,8 +8,8 @@ import { sweepInRealTime } from "./real-time-sweep.ts";
 import { type Verdict, VerdictBuilder } from "./verdict.ts";
 
 /**
- * Checks every answered read: against the state at the versionstamp that it says it was served at, in the lineage of
- * that versionstamp; a weak read that does not say it, against all states there ever were.
+ * Checks every successful read against the state at its reported versionstamp, in that versionstamp's lineage. A weak
+ * read that reports none is checked against all states.
  */
 export function checkConsistentPrefix(history: CommittedHistory): Verdict {
   const builder = new VerdictBuilder("consistent-prefix");

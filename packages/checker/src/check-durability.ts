@@ -1,6 +1,6 @@
-// Durability: what was acknowledged is in the log, what was refused is not, and the log itself is in order.
+// Durability: acknowledged commits are in the log, rejected ones are not, and the log is ordered.
 //
-// Only the certificate of a forced failover excuses a loss, and a certificate that names what was not lost is wrong too.
+// A loss is allowed only if a lost-write certificate lists it. Listing a write that was not lost is also a violation.
 import type { CommittedHistory } from "./committed-history.ts";
 import { describeOperation } from "./completed-operation.ts";
 import type { MutationRecord } from "./history.ts";
@@ -10,7 +10,7 @@ import { type Verdict, VerdictBuilder } from "./verdict.ts";
 
 export interface DurabilitySubject {
   readonly history: CommittedHistory;
-  /** The log of the cluster in the end. */
+  /** The cluster's final log. */
   readonly log: ReplicatedLog;
   /** Versionstamps on the lost-write certificates of all forced failovers. */
   readonly certificate: ReadonlySet<string>;
@@ -88,7 +88,7 @@ function checkRefused(commit: LogicalCommit, traces: LogTraces, builder: Verdict
   }
 }
 
-/** Finds a commit in the log by its id, or by mutations that nobody else asked for. */
+/** Finds a commit in the log by its id, or by mutations that are unique to it. */
 class LogTraces {
   readonly #byId = new Map<string, string>();
   readonly #bySignature = new Map<string, string>();
@@ -117,7 +117,7 @@ class LogTraces {
     return byId ?? (this.#isUnmistakable(commit) ? this.#bySignature.get(signatureOf(commit.mutations)) : undefined);
   }
 
-  /** It set something, and no other commit of the history set just the same. */
+  /** It sets a key, and no other commit in the history has the same mutations. */
   #isUnmistakable({ mutations }: LogicalCommit): boolean {
     const isSetting = mutations.some(({ kind }) => kind === "set");
     return isSetting && this.#askedBySignature.get(signatureOf(mutations)) === 1;

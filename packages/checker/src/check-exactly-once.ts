@@ -1,4 +1,4 @@
-// Exactly once: however often a client retries a commit, the log has it once, and every attempt is told the same.
+// Exactly once: however often a client retries a commit, the log has it once, and every attempt gets the same result.
 
 import { signatureOf } from "./check-durability.ts";
 import { type CommittedHistory, commitsOf } from "./committed-history.ts";
@@ -8,8 +8,8 @@ import { commitIdToText, findBranch, type ReplicatedLog } from "./replicated-log
 import { type Verdict, VerdictBuilder } from "./verdict.ts";
 
 /**
- * Checks every commit that may have taken effect: its id, and where it has none what it wrote, stands in the log (as
- * given, or as far as the history shows it) at most as often as it was asked for.
+ * Checks every commit that may have taken effect: its id, or without one its mutations, must appear in the log (given
+ * or inferred) at most as often as it was submitted.
  */
 export function checkExactlyOnce(history: CommittedHistory): Verdict {
   const builder = new VerdictBuilder("exactly-once");
@@ -21,7 +21,7 @@ export function checkExactlyOnce(history: CommittedHistory): Verdict {
   return builder.verdict();
 }
 
-/** All attempts that were told an outcome were told the same one. */
+/** All attempts with a known outcome have the same one. */
 function checkAnswers({ attempts, operation }: LogicalCommit, log: ReplicatedLog, builder: VerdictBuilder): void {
   for (const attempt of attempts) {
     const isTold = attempt.outcome === "ok" || attempt.outcome === "check_failed";

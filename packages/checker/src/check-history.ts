@@ -1,6 +1,6 @@
-// All checkers over one history: what each found, and which had nothing to check.
+// Runs all checkers over one history.
 //
-// A checker without a subject has proved nothing: it is reported as skipped, with the reason, and never as passed.
+// A checker with nothing to check has proved nothing: it is reported as skipped, with the reason, and never as passed.
 
 import { checkBoundedStaleness } from "./check-bounded-staleness.ts";
 import { checkConsistentPrefix } from "./check-consistent-prefix.ts";
@@ -16,11 +16,11 @@ import type { CheckerName, Verdict, Violation } from "./verdict.ts";
 
 /** What is known besides the history itself. */
 export interface CheckContext {
-  /** The log of the cluster in the end; null when nobody could read it. */
+  /** The cluster's final log; null if it could not be read. */
   readonly log: ReplicatedLog | null;
   /** Versionstamps on the lost-write certificates of all forced failovers. */
   readonly certificate: ReadonlySet<string>;
-  /** How far the history's clock may be off between two clients, in ms: 0 where there is only one. */
+  /** The maximum clock skew between two clients, in ms: 0 with a single clock. */
   readonly clockErrorMs: number;
 }
 
@@ -42,14 +42,14 @@ export interface CheckResult {
 }
 
 /**
- * Checks a history by everything that applies to it.
+ * Runs every applicable checker on a history.
  * @throws KvorumError invalid_argument — the events do not pair up (see pairOperations)
  */
 export function checkHistory(events: readonly HistoryEvent[], context: CheckContext): CheckResult {
   return checkCommitted(createCommittedHistory(pairOperations(events), context.log), context);
 }
 
-/** The same for a history that has been put beside its log already. */
+/** The same for a history that is already combined with its log. */
 export function checkCommitted(history: CommittedHistory, context: CheckContext): CheckResult {
   const { log, certificate, clockErrorMs } = context;
   const cases: readonly { readonly checker: CheckerName; readonly result: Verdict | string }[] = [

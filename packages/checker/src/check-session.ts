@@ -1,4 +1,4 @@
-// The promises of a session: it reads its own writes, and what it reads never becomes older.
+// Session guarantees: read-your-writes and monotonic reads.
 import { createEpoch, createLogIndex } from "@kvorum/base";
 import { createVersionstamp, versionstampToHex } from "@kvorum/keyspace";
 import { type CommittedHistory, decidableReads } from "./committed-history.ts";
@@ -9,8 +9,8 @@ import { findBranch } from "./replicated-log.ts";
 import { type Verdict, VerdictBuilder } from "./verdict.ts";
 
 /**
- * Checks every session read that says its session or its bookmark: against the commits, strong reads and session reads
- * that its session had completed before it, by the state it was served from, or else by what it saw.
+ * Checks every session read that records a session or bookmark against the commits, strong reads and session reads that
+ * its session completed earlier. It uses the state that served the read if known, and otherwise the values read.
  */
 export function checkSessions(history: CommittedHistory): Verdict {
   const builder = new VerdictBuilder("session");
@@ -64,7 +64,7 @@ function checkBookmark(operation: CompletedOperation, history: CommittedHistory,
   }
 }
 
-/** The lowest versionstamp of the entry that a bookmark names: nobody serves from the middle of an entry. */
+/** The lowest versionstamp of a bookmark's entry: no replica serves from the middle of an entry. */
 function firstVersionstampOf({ epoch, index }: BookmarkRecord): string {
   const first = createVersionstamp({ epoch: createEpoch(epoch), index: createLogIndex(index), position: 0 });
   return versionstampToHex(first);
@@ -118,7 +118,7 @@ class SessionChecker {
     }
   }
 
-  /** Null when no state from the floor on shows what it saw. */
+  /** Null if no state at or after the floor matches the read. */
   #positionOf(operation: CompletedOperation): number | null {
     const { kind, level, versionstamp, provenance } = operation;
     const { timeline } = this.#history;

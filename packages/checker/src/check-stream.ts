@@ -176,7 +176,7 @@ class WindowChecker {
   }
 }
 
-/** Where it was committed or served; "" if the history does not say. */
+/** The versionstamp at which it was committed or served; "" if not recorded. */
 function positionOf({ versionstamp, provenance }: CompletedOperation): string {
   return versionstamp ?? provenance?.versionstamp ?? "";
 }

@@ -8,7 +8,7 @@ const checker = (lines: readonly Line[], log: ReplicatedLog | null = null) =>
 const messages = (lines: readonly Line[], log: ReplicatedLog | null = null): readonly string[] =>
   checker(lines, log).violations.map(({ message }) => message);
 
-test("strict serializability: overlapping operations may stand in either order", () => {
+test("strict serializability: concurrent operations may take effect in either order", () => {
   const lines: readonly Line[] = [
     { by: "a", ms: [0, 10], wrote: { x: "1" }, end: 1 },
     { by: "b", ms: [20, 40], wrote: { x: "2" }, end: 2 },
@@ -44,7 +44,7 @@ test("strict serializability: a value cannot be read before it was written", () 
   expect(messages(lines)[0]).toMatch(/commit #1 of w .* before what ok read #0 of a/);
 });
 
-test("strict serializability: a value that nobody wrote is no value", () => {
+test("strict serializability: a value that was never written cannot be read", () => {
   expect(messages([{ by: "a", ms: [0, 10], saw: { x: ["1", 1] } }])[0]).toMatch(/no commit of the history can have/);
   const other = messages([
     { by: "w", ms: [0, 10], wrote: { x: "1" }, end: 1 },
@@ -61,7 +61,7 @@ test("strict serializability: the versionstamps of commits follow real time", ()
   expect(messages(lines)[0]).toMatch(/commit #1 of b .* before what ok commit #0 of a/);
 });
 
-test("strict serializability: a deposed leader that still answers reads is found out", () => {
+test("strict serializability: a deposed leader that still serves reads is detected", () => {
   const lines: readonly Line[] = [
     { by: "a", ms: [0, 10], wrote: { x: "old" }, end: 1 },
     { by: "b", ms: [20, 30], wrote: { x: "new" }, end: 2 },
@@ -71,7 +71,7 @@ test("strict serializability: a deposed leader that still answers reads is found
   expect(messages(lines)).toHaveLength(1);
 });
 
-test("strict serializability: a read of several keys is of one moment", () => {
+test("strict serializability: a read of several keys sees one snapshot", () => {
   const writes: readonly Line[] = [
     { by: "a", ms: [0, 100], wrote: { x: "1", y: "1" }, end: 1 },
     { by: "b", ms: [0, 100], wrote: { x: "2", y: "2" }, end: 2 },
@@ -81,7 +81,7 @@ test("strict serializability: a read of several keys is of one moment", () => {
   expect(messages([...writes, { by: "c", ms: [10, 90], saw: { x: ["1", 1], y: ["1", 1] } }])).toEqual([]);
 });
 
-test("strict serializability: a lost update is a commit on a check that no longer held", () => {
+test("strict serializability: a lost update is a commit whose check should have failed", () => {
   const lines: readonly Line[] = [
     { by: "a", ms: [0, 10], wrote: { x: "0" }, end: 1 },
     { by: "a", ms: [20, 40], wrote: { x: "a" }, checks: { x: 1 }, end: 2 },
@@ -90,7 +90,7 @@ test("strict serializability: a lost update is a commit on a check that no longe
   expect(messages(lines)[0]).toMatch(/commit #2 of b .* check that x is at 0+1\d{4}, but it was at/);
 });
 
-test("strict serializability: write skew through checks of both keys is found out", () => {
+test("strict serializability: write skew despite checks of both keys is detected", () => {
   const lines: readonly Line[] = [
     { by: "s", ms: [0, 10], wrote: { x: "1", y: "1" }, end: 1 },
     { by: "a", ms: [20, 40], wrote: { x: "0" }, checks: { x: 1, y: 1 }, end: 2 },
@@ -99,7 +99,7 @@ test("strict serializability: write skew through checks of both keys is found ou
   expect(messages(lines)).toHaveLength(1);
 });
 
-test("strict serializability: a check is refused only where it failed", () => {
+test("strict serializability: a check is reported as failed only if it failed", () => {
   const setup: Line = { by: "s", ms: [0, 10], wrote: { x: "1" }, end: 1 };
   const refusal = { by: "a", ms: [20, 30], wrote: { x: "2" }, end: "check_failed", failedChecks: [0] } as const;
   expect(messages([setup, { ...refusal, checks: { x: null } }])).toEqual([]);
@@ -117,7 +117,7 @@ test("strict serializability: the list of failed checks is exact", () => {
   expect(messages(lines([0, 1]))).toHaveLength(1);
 });
 
-test("strict serializability: an unknown outcome may take effect late, or never, but not before it was asked", () => {
+test("strict serializability: an unknown outcome may take effect late, or never, but not before its invocation", () => {
   const unknown: Line = { by: "w", ms: [20, 30], wrote: { x: "1" }, end: "unknown" };
   expect(messages([unknown, { by: "a", ms: [40, 50], saw: { x: null } }])).toEqual([]);
   const late: readonly Line[] = [

@@ -1,10 +1,10 @@
-// Strict serializability of the strong operations: one order explains everything that clients were told, and whoever
-// was answered before another asked stands before it.
+// Strict serializability of the strong operations: one order explains all responses, and an operation that completed
+// before another was invoked comes first.
 //
-// The order need not be searched for: commits stand in the order of their versionstamps, and only reads and failed
-// checks are free to stand anywhere among the states that they agree with. Going through the history in real time,
-// each takes the earliest such position that is not before anything that had already completed. If a placement exists
-// at all, this one is it: positions only ever bound later operations from below, so a smaller one never hurts.
+// No search is needed: commits are ordered by versionstamp, and only reads and failed checks may be placed at any state
+// that they match. In real-time order, each takes the earliest such position that does not precede a completed
+// operation. This greedy placement succeeds if any does: a position is only a lower bound for later operations, so a
+// smaller one never hurts.
 import { type CommittedHistory, decidableReads, mayHaveChanged } from "./committed-history.ts";
 import { type CompletedOperation, describeOperation } from "./completed-operation.ts";
 import type { CheckRecord, KeyObservation } from "./history.ts";
@@ -50,7 +50,7 @@ function subjectsOf({ operations, commitByVersionstamp, commits }: CommittedHist
   return [...reads, ...placed];
 }
 
-/** The highest position that anybody was told of so far, and who was. */
+/** The highest position returned so far, and the operation that returned it. */
 interface Floor {
   readonly position: number;
   readonly owner: CompletedOperation | null;
@@ -82,7 +82,7 @@ class StrictSerializabilityChecker {
     return this.#builder.verdict();
   }
 
-  /** Finds the position of an operation at its invocation, when all that must stand before it is known. */
+  /** Places an operation at its invocation, when all that must precede it is known. */
   place(subject: Subject): void {
     if (subject.kind === "read") {
       this.#placeRead(subject.operation);
@@ -120,7 +120,7 @@ class StrictSerializabilityChecker {
     this.#verifyChecks(commit, position - 1);
   }
 
-  /** The checks of a commit that took place held in the very state that it changed. */
+  /** The checks of an applied commit must pass in the state that it changed. */
   #verifyChecks({ checks, operation }: LogicalCommit, position: number): void {
     for (const { key, versionstamp } of checks) {
       const found = this.#timeline.versionAt(key, position).versionstamp;
@@ -165,7 +165,7 @@ class StrictSerializabilityChecker {
     );
   }
 
-  /** The first position from the floor on at which exactly the failed checks do not hold. */
+  /** The first position at or after the floor at which exactly the reported checks fail. */
   #earliestFailure({ checks, failedChecks }: LogicalCommit): number | null {
     const isFailure = (position: number): boolean => {
       const failed = checks.map((check) => !this.#holds(check, position));

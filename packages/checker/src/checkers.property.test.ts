@@ -81,7 +81,7 @@ test("checkLinearizability: a correct history is accepted", () => {
   );
 });
 
-/** A single corruption of a correct history: null where the history offers no place for it. */
+/** A single corruption of a correct history: null if it cannot be applied to the history. */
 interface Corruption {
   readonly name: string;
   readonly checker: CheckerName;
@@ -115,7 +115,7 @@ function readsOf({ events }: RandomHistory, level: string): readonly CompletedOp
   return pairOperations(events).filter(({ reads, level: own }) => own === level && reads.length > 0);
 }
 
-/** A strong read of a key whose last change was acknowledged before the read was asked, taken back to before that change. */
+/** Makes a strong read miss a write that was acknowledged before the read's invocation. */
 function takeReadToThePast(history: RandomHistory, pick: Picker): RandomHistory | null {
   const { commits, timeline } = committed(history.events, history.log);
   const candidates = readsOf(history, "strong").flatMap((read) =>
@@ -170,7 +170,7 @@ function admitRefused(history: RandomHistory, pick: Picker): RandomHistory | nul
   return { ...history, log: { ...history.log, commits: [...history.log.commits, commit] } };
 }
 
-/** Two commits of which one was acknowledged before the other was asked for change places. */
+/** Swaps two commits of which one was acknowledged before the other was invoked. */
 function swapCommits(history: RandomHistory, pick: Picker): RandomHistory | null {
   const commits = committed(history.events).commits.filter(({ outcome }) => outcome === "ok");
   const second = pick(
@@ -188,7 +188,7 @@ function swapCommits(history: RandomHistory, pick: Picker): RandomHistory | null
   return { ...history, events };
 }
 
-/** A session read says that it was served from before its own session's last write. */
+/** Makes a session read report a position before its session's last write. */
 function serveSessionFromThePast(history: RandomHistory, pick: Picker): RandomHistory | null {
   const all = pairOperations(history.events);
   const candidates = readsOf(history, "session").flatMap((read) => {
@@ -244,7 +244,7 @@ const CORRUPTIONS: readonly Corruption[] = [
   { name: "a bound is not kept", checker: "bounded-staleness", corrupt: serveBoundedFromThePast },
 ];
 
-test.each(CORRUPTIONS)("checkers: caught is every history in which $name", ({ checker, corrupt }) => {
+test.each(CORRUPTIONS)("checkers: rejects every history in which $name", ({ checker, corrupt }) => {
   let corrupted = 0;
   fc.assert(
     fc.property(withoutFailover({ operations: 80 }), (chosen) => {
@@ -308,7 +308,7 @@ const ORDERED_MODEL: SequentialModel<OrderedState, OrderedItem> = {
   },
 };
 
-/** Gives a strong read what another read or commit of the same key has seen or written: often, but not always, wrong. */
+/** Gives a strong read the value of another read or commit of the same key: often, but not always, a violation. */
 function mixUpReads(history: RandomHistory, pick: Picker): RandomHistory {
   const victim = pick(readsOf(history, "strong"));
   if (victim === null) {

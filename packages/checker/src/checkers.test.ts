@@ -42,7 +42,7 @@ test("durability: versionstamps increase along the log", () => {
   expect(durability([], { commits, branches: [] })).toHaveLength(2);
 });
 
-test("exactly once: a commit stands in the log once, by its id or by what it wrote", () => {
+test("exactly once: a commit is in the log once, identified by its id or its mutations", () => {
   const lines: readonly Line[] = [
     { by: "a", ms: [0, 10], wrote: { x: "1" }, end: "unknown", id: "a" },
     { by: "b", ms: [20, 30], wrote: { x: "1" }, end: 2, id: "a" },
@@ -59,7 +59,7 @@ test("exactly once: a commit stands in the log once, by its id or by what it wro
   );
 });
 
-test("exactly once: all attempts of a commit are told the same", () => {
+test("exactly once: all attempts of a commit get the same result", () => {
   const lines: readonly Line[] = [
     { by: "a", ms: [0, 10], wrote: { x: "1" }, end: 1, id: "a" },
     { by: "b", ms: [20, 30], wrote: { x: "1" }, end: 2, id: "a" },
@@ -87,7 +87,7 @@ test("session: what it reads never becomes older", () => {
   expect(sessions(lines(2))[0]).toMatch(/older than what it had read/);
 });
 
-test("session: a bookmark is reached, or refused if its branch was left behind", () => {
+test("session: a bookmark is reached, or rejected if its branch was abandoned", () => {
   const read = { by: "a", ms: [0, 10], saw: { x: ["1", 1] }, level: "session", bookmark: 3 } as const;
   expect(sessions([{ ...read, at: 2 }])[0]).toMatch(/carried bookmark/);
   expect(sessions([{ ...read, saw: { x: ["2", 3] }, at: 3 }])).toEqual([]);
@@ -104,7 +104,7 @@ const FORKED: ReplicatedLog = {
   branches: [BRANCH],
 };
 
-test("session: one that has seen a lost branch is not moved off it in silence", () => {
+test("session: one that has seen a lost branch is not silently moved off it", () => {
   const lines: readonly Line[] = [
     { by: "a", ms: [0, 10], wrote: { x: "lost" }, end: 2, session: "s" },
     { by: "a", ms: [20, 30], saw: { x: ["1", 1] }, level: "session", session: "s", at: 3, epoch: 1 },
@@ -124,7 +124,7 @@ test("consistent prefix: a read is the state at the versionstamp that it was ser
   expect(prefix([{ ...eventual("a", [0, 10]), saw: { y: ["1", 2] }, at: 4 }])[0]).toMatch(/where the log has y absent/);
 });
 
-test("consistent prefix: a read that does not say its versionstamp is some prefix", () => {
+test("consistent prefix: a read without a versionstamp must match some prefix", () => {
   expect(prefix([{ ...eventual("a", [0, 10]), saw: { x: ["1", 1], y: null } }])).toEqual([]);
   expect(prefix([{ ...eventual("a", [0, 10]), saw: { x: ["2", 3], y: ["1", 2] } }])).toEqual([]);
   expect(prefix([{ ...eventual("a", [0, 10]), saw: { x: null, y: ["1", 2] } }])[0]).toMatch(/no prefix of the log/);
@@ -200,7 +200,7 @@ test("linearizability: a register is checked by its values alone", () => {
   expect(messages(linearizability(both))[0]).toMatch(/no order of 4 operations explains the answer of ok read #3 of d/);
 });
 
-test("linearizability: an unknown write may happen late or never, and groups of keys are checked apart", () => {
+test("linearizability: an unknown write may happen late or never, and groups of keys are checked separately", () => {
   const unknown: Line = { by: "w", ms: [0, 10], wrote: { x: "1" }, end: "unknown" };
   const absent: Line = { by: "a", ms: [20, 30], saw: { x: null } };
   const present: Line = { by: "a", ms: [40, 50], saw: { x: ["1", 1] } };
@@ -211,7 +211,7 @@ test("linearizability: an unknown write may happen late or never, and groups of 
   expect(linearizability(back)).toMatchObject({ checked: 4, violationsFound: 1 });
 });
 
-test("linearizability: a search that is cut off decides nothing", () => {
+test("linearizability: a search that hits its limit is inconclusive", () => {
   const lines = Array.from(
     { length: 20 },
     (_, i): Line => ({ by: `w${i}`, ms: [0, 10], wrote: { x: `${i}` }, end: i + 1 }),
@@ -222,7 +222,7 @@ test("linearizability: a search that is cut off decides nothing", () => {
 
 const CONTEXT: CheckContext = { log: null, certificate: new Set(), clockErrorMs: 0 };
 
-test("checkHistory: a checker without a subject is skipped with the reason, and never passes", () => {
+test("checkHistory: a checker with nothing to check is skipped with the reason, and never passes", () => {
   const { ok, reports } = checkHistory(eventsOf([OWN_WRITE]), CONTEXT);
   expect(ok).toBe(true);
   const statuses = reports.map(({ checker, status, checked }) => [checker, status, checked]);

@@ -1,4 +1,4 @@
-// A history beside the log that it is checked against: the same for every checker, computed once.
+// A history combined with the log that it is checked against. Computed once and shared by all checkers.
 import type { CompletedOperation } from "./completed-operation.ts";
 import type { KeyObservation, MutationRecord } from "./history.ts";
 import { type InferredLog, inferLog } from "./inferred-log.ts";
@@ -12,12 +12,12 @@ export interface CommittedHistory {
   readonly commits: readonly LogicalCommit[];
   /** The log as the cluster has it; null when only the history is known. */
   readonly givenLog: ReplicatedLog | null;
-  /** The given log, and whatever else the history says was committed. */
+  /** The given log, plus any other commits that the history shows. */
   readonly log: ReplicatedLog;
   readonly timeline: Timeline;
-  /** Which commit of the history has a versionstamp. */
+  /** The history's commits by versionstamp. */
   readonly commitByVersionstamp: ReadonlyMap<string, LogicalCommit>;
-  /** Commits that may have happened at an unknown place: empty when the log is given, since it shows them. */
+  /** Commits that may have been applied at an unknown position: empty when the log is given, since it shows them. */
   readonly unplaced: readonly LogicalCommit[];
   /** The same by each key that they would change. */
   readonly unplacedByKey: ReadonlyMap<string, readonly LogicalCommit[]>;
@@ -55,7 +55,7 @@ export function createCommittedHistory(
   return { ...base, log, timeline: new Timeline(log), unplaced: [], unplacedByKey: new Map(), unexplained: [] };
 }
 
-/** Whether a commit at an unknown place may have changed a key, or done so in one way, before an operation completed. */
+/** Whether an unplaced commit may have changed a key, optionally in a given way, before an operation completed. */
 export function mayHaveChanged(
   { unplacedByKey }: CommittedHistory,
   { completedOrder }: CompletedOperation,
@@ -70,7 +70,7 @@ export function mayHaveChanged(
   );
 }
 
-/** What a read saw, without absences that a delete at an unknown place may explain. */
+/** A read's observations, without absences that an unplaced delete may explain. */
 export function decidableReads(history: CommittedHistory, operation: CompletedOperation): readonly KeyObservation[] {
   return history.unplacedByKey.size === 0
     ? operation.reads
@@ -118,8 +118,8 @@ export function commitsOf(log: ReplicatedLog): readonly LogCommit[] {
 }
 
 /**
- * An acknowledged commit that the log has lost was part of what clients may rely on: it stands at its versionstamp.
- * Where the log does not say when something was committed, its acknowledgement was the latest moment.
+ * Adds acknowledged commits that the log has lost, at their versionstamps, since clients may rely on them. If the log
+ * has no commit time, the acknowledgement is its upper bound.
  */
 function withAcknowledged(log: ReplicatedLog, commitByVersionstamp: ReadonlyMap<string, LogicalCommit>): ReplicatedLog {
   const dated = log.commits.map((commit) => {

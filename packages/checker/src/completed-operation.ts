@@ -1,4 +1,4 @@
-// An operation as checkers see it: the invocation and the completion of one process, put together.
+// An operation as checkers see it: an invocation paired with its completion.
 import { assertNever, KvorumError } from "@kvorum/base";
 import type {
   BookmarkRecord,
@@ -13,7 +13,7 @@ import type {
 
 export type OperationOutcome =
   | "ok"
-  /** A commit whose checks did not hold: it had no effect, but it was decided at one point of the order. */
+  /** A commit with a failed check: it had no effect, but has a position in the serial order. */
   | "check_failed"
   /** It certainly had no effect, and says nothing about the state. */
   | "refused"
@@ -31,17 +31,19 @@ export interface CompletedOperation {
   readonly invokedAtNs: number;
   /** Infinity while the outcome is unknown. */
   readonly completedAtNs: number;
-  /** Places of the two events in the history, by time and then as recorded: of two operations, the one whose
-   * `completedOrder` is below the other's `invokedOrder` went before it in real time. Infinity while unknown. */
+  /**
+   * Positions of the two events in the history, by time and then by recording order. An operation precedes another in
+   * real time if its `completedOrder` is below the other's `invokedOrder`. Infinity while unknown.
+   */
   readonly invokedOrder: number;
   readonly completedOrder: number;
   /** What a read saw, of one snapshot; empty unless `ok`. */
   readonly reads: readonly KeyObservation[];
   readonly checks: readonly CheckRecord[];
   readonly mutations: readonly MutationRecord[];
-  /** Null when the history does not say which of the checks did not hold. */
+  /** Null if the history does not record which checks failed. */
   readonly failedChecks: readonly number[] | null;
-  /** Of an acknowledged commit, where the history says it. */
+  /** Set for an acknowledged commit, if the history records it. */
   readonly versionstamp: string | null;
   readonly commitId: CommitIdRecord | null;
   readonly session: string | null;
@@ -62,7 +64,7 @@ interface Placed {
 
 /**
  * Pairs every invocation with its completion. An invocation without one counts as unknown.
- * @param history events of one clock; events of equal time stand in the order in which they happened
+ * @param history events of one clock; events with equal times are in the order in which they happened
  * @returns in the order of invocation
  * @throws KvorumError invalid_argument — a completion without an invocation, or an invocation by a process that is busy
  */

@@ -1,4 +1,4 @@
-// Binary search in a list that a condition splits in two.
+// Binary search in a list that is partitioned by a predicate.
 
 /** How many elements at the front satisfy a condition that never becomes true again once it is false. */
 export function countWhile<T>(list: readonly T[], holds: (element: T) => boolean): number {

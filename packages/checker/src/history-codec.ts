@@ -1,7 +1,7 @@
-// A history as text: one JSON line per event, so that it can be written while it happens and read by other checkers.
+// A history as JSON Lines, one event per line, so that it can be streamed and read by other checkers.
 //
-// Fields are checked by hand, since this package has no library: a line that another tool has damaged is refused with
-// its number, and is never checked.
+// Fields are validated by hand, since this package has no dependencies for it. A malformed line is rejected with its
+// line number.
 import { KvorumError } from "@kvorum/base";
 import type { HistoryEvent } from "./history.ts";
 
@@ -87,7 +87,7 @@ export function decodeHistoryEvent(line: string, lineNumber: number): HistoryEve
 }
 
 /**
- * Reads a whole file of events; empty lines are passed over.
+ * Decodes a whole file of events, skipping empty lines.
  * @throws KvorumError invalid_argument — as decodeHistoryEvent
  */
 export function decodeHistory(text: string): readonly HistoryEvent[] {

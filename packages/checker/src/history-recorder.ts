@@ -1,7 +1,7 @@
-// Writes a history while it happens: one call per invocation, one per completion.
+// Records a history: one call per invocation, one per completion.
 //
-// The recorder keeps the rules of the form by itself: a client with several operations in flight appears as several
-// processes, and a process is never heard of again after an outcome that stayed unknown.
+// The recorder enforces the format's rules: a client with several operations in flight appears as several processes,
+// and a process is retired after an unknown outcome.
 import { assert } from "@kvorum/base";
 import type {
   BookmarkRecord,
@@ -15,7 +15,7 @@ import type {
 } from "./history.ts";
 
 interface OperationInputBase {
-  /** Whoever asks; it may ask again before it was answered. */
+  /** The calling client; it may have several operations in flight. */
   readonly client: string;
   readonly session?: string;
   readonly clientRegion?: string;
@@ -45,7 +45,7 @@ export type OperationResult =
     }
   | { readonly f: "commit"; readonly versionstamp: string };
 
-/** A failed check; which, where the client was told. Or an error. */
+/** A failed check, with the indexes if the client received them; or an error. */
 export type OperationRefusal = { readonly failedChecks?: readonly number[] } | { readonly error: string };
 
 /** An operation in flight. Exactly one of its three calls is made, once; one that is never completed counts as unknown. */
@@ -151,7 +151,7 @@ function invocationOf(input: OperationInput, process: string, timeNs: number): H
   };
 }
 
-/** What a completion repeats of its invocation. */
+/** The fields that a completion copies from its invocation. */
 function headOf(invocation: HistoryEvent): HistoryEvent {
   const { process, type, f, key, value, versionstamp, timeNs, consistency } = invocation;
   return { process, type, f, key, value, versionstamp, timeNs, consistency };

@@ -19,7 +19,7 @@ function record(script: (recorder: HistoryRecorder, at: (nowNs: number) => void)
 
 const write = (client: string) => ({ client, f: "write", mutations: [{ kind: "set", key: "k", value: "1" }] }) as const;
 
-test("recorder: a write of one key is the eight fields that outside checkers take", () => {
+test("recorder: a write of one key has the eight fields that external checkers read", () => {
   const events = record((recorder, at) => {
     at(5);
     const open = recorder.invoke(write("c"));

@@ -1,12 +1,11 @@
-// A history: what clients asked and what they were told, as events in the order in which one observer saw them.
+// A history: clients' requests and responses, as events in the order in which one observer saw them.
 //
-// The first eight fields of an event are the form that outside checkers take. The optional ones are what
-// kvorum's own checkers use on top. Keys and values are texts (JSON, typed where JSON cannot carry a value): the writer
-// of the history formats them, and the checkers only compare them. A history whose written values are all different
-// can be checked most sharply.
+// The first eight fields of an event are the format that external checkers read. The optional ones are for kvorum's own
+// checkers. Keys and values are strings (JSON, typed where JSON cannot represent a value): the recorder formats them,
+// and the checkers only compare them. Checking is most precise when all written values are unique.
 //
 // A process is a strictly sequential client: it has at most one operation in flight, and invokes nothing after an
-// operation whose outcome stayed unknown.
+// operation with an unknown outcome.
 
 /**
  * invoke: the client sent it; ok: it was acknowledged; fail: it certainly had no effect; info: its outcome is unknown,
@@ -40,19 +39,19 @@ export interface CommitIdRecord {
   readonly sequence: number;
 }
 
-/** Who served a read, and from which state. */
+/** The replica that served a read, and its state. */
 export interface ProvenanceRecord {
   readonly region: string;
   readonly datacenter: string;
-  /** Raised whenever the replica lost its disk: only within one incarnation it never goes backwards. */
+  /** Incremented whenever the replica loses its disk: its state is monotonic only within one incarnation. */
   readonly incarnation: number;
   /** The applied versionstamp that the read was served at: 20 hex digits. */
   readonly versionstamp: string;
-  /** What the replica said of its own age; null when it did not know. */
+  /** The staleness that the replica reported; null if unknown. */
   readonly ageMs: number | null;
 }
 
-/** The place in the log that a session had seen when it asked. */
+/** The log position that a session had seen at the invocation. */
 export interface BookmarkRecord {
   readonly epoch: number;
   readonly index: number;
@@ -65,7 +64,7 @@ export interface HistoryEvent {
   readonly f: string;
   /** The key, where the operation has exactly one. */
   readonly key: string | null;
-  /** What was written to or read from `key`; null stands for a delete or an absent key. */
+  /** The value written to or read from `key`; null for a delete or an absent key. */
   readonly value: string | null;
   /** Of the commit, or of the value read: 20 hex digits. */
   readonly versionstamp: string | null;
@@ -82,12 +81,12 @@ export interface HistoryEvent {
    */
   readonly reads?: readonly KeyObservation[];
   readonly checks?: readonly CheckRecord[];
-  /** All mutations of a commit with none or several; with exactly one, `key` and `value` say it. */
+  /** The mutations of a commit with none or several; a single one is in `key` and `value`. */
   readonly mutations?: readonly MutationRecord[];
-  /** Of a commit that failed: the indexes of all checks that did not hold. */
+  /** For a failed commit: the indexes of all failed checks. */
   readonly failedChecks?: readonly number[];
   readonly commitId?: CommitIdRecord;
-  /** Operations that share a session are promised read-your-writes and monotonic reads. */
+  /** Operations that share a session are guaranteed read-your-writes and monotonic reads. */
   readonly session?: string;
   readonly bookmark?: BookmarkRecord;
   readonly maxStalenessMs?: number;

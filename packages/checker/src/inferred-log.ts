@@ -1,9 +1,9 @@
-// The log as far as a history itself tells it, for when nobody could read the log of the cluster.
+// Infers the log from a history, for when the cluster's log cannot be read.
 //
-// Acknowledged commits say their versionstamps. A commit with an unknown outcome took place if somebody saw it: a
-// versionstamp that was read, or a check that held, and that no acknowledged commit has, belongs to the earliest
-// commit of unknown outcome that wrote just this. Where written values are all different there is no second choice. A
-// versionstamp that only a check has named, and that several commits may have, stays open.
+// Acknowledged commits have versionstamps. A commit with an unknown outcome was applied if it was observed: a
+// versionstamp from a read or a passed check that no acknowledged commit has is assigned to the earliest such commit
+// with matching writes. With unique values there is only one candidate. A versionstamp that appears only in a check and
+// has several candidates stays unassigned.
 import type { CompletedOperation } from "./completed-operation.ts";
 import type { MutationRecord } from "./history.ts";
 import { type LogicalCommit, logCommitOf } from "./logical-commit.ts";
@@ -20,12 +20,12 @@ export interface InferredLog {
   readonly log: ReplicatedLog;
   /** Commits of unknown outcome by the versionstamp that they turned out to have. */
   readonly placed: ReadonlyMap<string, LogicalCommit>;
-  /** Commits of unknown outcome that nobody saw: they may have happened anywhere after their invocation, or never. */
+  /** Commits of unknown outcome that were never observed: applied at any time after their invocation, or never. */
   readonly unplaced: readonly LogicalCommit[];
   readonly unexplained: readonly UnexplainedObservation[];
 }
 
-/** Everything that was seen of one versionstamp. */
+/** All observations of one versionstamp. */
 interface Observation {
   readonly versionstamp: string;
   readonly seenBy: CompletedOperation;
@@ -82,7 +82,9 @@ function areInterchangeable(commits: readonly LogicalCommit[]): boolean {
   return new Set(commits.map(({ checks, mutations }) => JSON.stringify([checks, mutations]))).size === 1;
 }
 
-/** What was seen of versionstamps that no acknowledged commit has: those with a value first, since they tell most. */
+/**
+ * Observations of versionstamps that no acknowledged commit has. Those with a value come first, as the most specific.
+ */
 function observationsOf(
   operations: readonly CompletedOperation[],
   known: ReadonlyMap<string, LogCommit>,

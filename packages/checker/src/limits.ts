@@ -1,9 +1,9 @@
 // Bounds of the checkers.
 
-/** Violations that a verdict tells in full: a broken system breaks everything after, and the first ones explain it. */
+/** Violations that a verdict reports in full: later ones usually follow from the first. */
 export const VIOLATIONS_REPORTED_MAX = 50;
 
-/** Keys that one sentence names before it says how many more there are. */
+/** Keys that a message lists before it gives a count of the rest. */
 export const KEYS_REPORTED_MAX = 5;
 
 /** Events, plus the keys of those with several, that are checked at once: about 50 MB. */

@@ -1,5 +1,5 @@
-// A commit with all its attempts: a client that does not know the outcome asks again with the same commit id, and
-// whatever it is told in the end holds for all attempts together.
+// A commit with all its attempts: a client that does not know the outcome retries with the same commit id, and the
+// final result applies to all attempts.
 import { mustExist } from "@kvorum/base";
 import type { CompletedOperation, OperationOutcome } from "./completed-operation.ts";
 import type { CheckRecord, MutationRecord } from "./history.ts";
@@ -8,22 +8,22 @@ import { commitIdToText, type LogCommit } from "./replicated-log.ts";
 export interface LogicalCommit {
   /** In the order of invocation; at least one. */
   readonly attempts: readonly CompletedOperation[];
-  /** The attempt that says most about the outcome. */
+  /** The attempt with the most definite outcome. */
   readonly operation: CompletedOperation;
   readonly outcome: OperationOutcome;
   readonly versionstamp: string | null;
   readonly checks: readonly CheckRecord[];
   readonly mutations: readonly MutationRecord[];
   readonly failedChecks: readonly number[] | null;
-  /** Of the first attempt: from here on it may have taken effect. */
+  /** Of the first attempt: the earliest that it may have taken effect. */
   readonly invokedOrder: number;
   readonly invokedAtNs: number;
-  /** Of the first attempt that was told the outcome; Infinity when none was. */
+  /** Of the first attempt with a known outcome; Infinity if there is none. */
   readonly completedOrder: number;
   readonly completedAtNs: number;
 }
 
-/** What counts more: an acknowledgement, else a failed check, else that one attempt may have had its effect. */
+/** Precedence of outcomes: an acknowledgement, then a failed check, then an unknown outcome. */
 const OUTCOMES_BY_WEIGHT: readonly OperationOutcome[] = ["ok", "check_failed", "unknown", "refused"];
 
 /** The commits of a history, in the order of their first invocation. */
@@ -55,7 +55,7 @@ export function logCommitOf(commit: LogicalCommit, versionstamp: string): LogCom
   return { versionstamp, mutations, commitId: operation.commitId, committedAtNs: acknowledgedAtNs(commit) };
 }
 
-/** Null when nobody acknowledged it. */
+/** Null if it was never acknowledged. */
 export function acknowledgedAtNs({ completedAtNs }: LogicalCommit): number | null {
   return Number.isFinite(completedAtNs) ? completedAtNs : null;
 }

@@ -1,13 +1,13 @@
-// The log that a history is checked against: what was really committed, in every lineage.
+// The log that a history is checked against: everything that was committed, in every lineage.
 //
-// Versionstamps order everything: a branch that a forced failover left behind lies between the shared prefix and the
-// first commit of the next epoch, since its entries carry the old epoch and higher indexes.
+// Versionstamps give a total order: a branch abandoned by a forced failover sorts between the shared prefix and the
+// first commit of the next epoch, since its entries have the old epoch and higher indexes.
 import type { CommitIdRecord, MutationRecord } from "./history.ts";
 
 export interface LogCommit {
   /** 20 hex digits. */
   readonly versionstamp: string;
-  /** What it really did: empty for a commit of checks only. */
+  /** The applied mutations: empty for a commit with only checks. */
   readonly mutations: readonly MutationRecord[];
   readonly commitId: CommitIdRecord | null;
   /** On the history's clock; null where it is not known. */
@@ -16,7 +16,7 @@ export interface LogCommit {
   readonly isPartial?: boolean;
 }
 
-/** What a forced failover left behind of an older lineage. */
+/** The part of an older lineage that a forced failover abandoned. */
 export interface LogBranch {
   /** The last versionstamp (its entry's index counts) that the branch shares with the log that continued. */
   readonly after: string;
@@ -27,12 +27,12 @@ export interface LogBranch {
 }
 
 export interface ReplicatedLog {
-  /** Every commit of the lineage that is alive, ascending by versionstamp. A commit whose checks failed is none. */
+  /** Every commit of the surviving lineage, ascending by versionstamp. Excludes commits whose checks failed. */
   readonly commits: readonly LogCommit[];
   readonly branches: readonly LogBranch[];
 }
 
-/** The branch that a versionstamp lies on; null for the living lineage. */
+/** The branch that a versionstamp is on; null for the surviving lineage. */
 export function findBranch<Branch extends Pick<LogBranch, "after" | "until">>(
   log: { readonly branches: readonly Branch[] },
   versionstamp: string,

@@ -1,8 +1,7 @@
-// A replicated log with its branches as one sequence of steps, in the order of versionstamps.
+// A replicated log with its branches as one sequence of steps, in versionstamp order.
 //
-// As long as there is one lineage, every commit is one step. Where a branch ends, or a commit of another lineage than
-// the last one's follows, a turn stands between: it gives each key that the two lineages disagree on the value that it
-// has in the lineage that is entered.
+// Within one lineage, every commit is one step. Where a branch ends, or the next commit is of another lineage, a
+// lineage switch is inserted: it sets each key on which the two lineages differ to its value in the new one.
 import type { MutationRecord } from "./history.ts";
 import type { LogBranch, LogCommit, ReplicatedLog } from "./replicated-log.ts";
 
@@ -14,15 +13,15 @@ interface KeyChange {
 }
 
 export interface TimelineStep {
-  /** Whoever has applied this versionstamp, or a higher one, has taken the step. */
+  /** A replica that has applied this versionstamp, or a higher one, has taken the step. */
   readonly bound: string;
-  /** Of the commit; null for a turn. */
+  /** The commit's; null for a lineage switch. */
   readonly versionstamp: string | null;
   readonly committedAtNs: number | null;
   readonly changes: readonly KeyChange[];
 }
 
-/** Sorts behind a versionstamp and before the next higher one. */
+/** Sorts after a versionstamp and before the next higher one. */
 const BEHIND = "~";
 
 export function timelineStepsOf(log: ReplicatedLog): readonly TimelineStep[] {
@@ -47,7 +46,7 @@ interface Milestone {
   readonly bound: string;
   /** Null where a branch ends. */
   readonly commit: LogCommit | null;
-  /** The lineage that stands from here on. */
+  /** The current lineage from here on. */
   readonly owner: LogBranch | null;
 }
 
@@ -83,7 +82,7 @@ function turn(log: ReplicatedLog, { from, to, bound }: Turn): TimelineStep {
   return { bound, versionstamp: null, committedAtNs: null, changes };
 }
 
-/** What a key is in a lineage before `bound`. */
+/** A key's state in a lineage before `bound`. */
 function stateOf(key: string, branch: LogBranch | null, log: ReplicatedLog, bound: string): KeyChange {
   const shared = branch === null ? log.commits : log.commits.filter(({ versionstamp }) => versionstamp <= branch.after);
   const commits = [...shared, ...(branch?.commits ?? [])];

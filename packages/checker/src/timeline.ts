@@ -1,23 +1,23 @@
-// Every state that the store ever had, one after the other, and the question that most checkers ask of it: at which
-// positions can a reader have seen this?
+// Every state of the store in order, indexed for the query that most checkers need: at which positions could a read
+// have seen this?
 //
-// Position 0 is the empty store, and each step leads to the next position: a commit, or a turn to another lineage, at
-// which what the left lineage alone had done is undone. A key's versions are the stretches of positions between the
-// steps that changed it. All lookups are binary searches.
+// Position 0 is the empty store, and each step leads to the next position. A step is a commit, or a lineage switch that
+// undoes the writes unique to the previous lineage. A key's versions are the ranges of positions between the steps that
+// changed it. All lookups are binary searches.
 import { mustExist } from "@kvorum/base";
 import { countWhile } from "./count-while.ts";
 import type { KeyObservation } from "./history.ts";
 import type { ReplicatedLog } from "./replicated-log.ts";
 import { type TimelineStep, timelineStepsOf } from "./timeline-steps.ts";
 
-/** One stretch of positions during which a key did not change. */
+/** A range of positions in which a key did not change. */
 export interface KeyVersion {
-  /** The first position of the stretch; it lasts until the next version's. */
+  /** The first position of the range; it ends at the next version's. */
   readonly position: number;
   /** Both null while the key is absent. */
   readonly value: string | null;
   readonly versionstamp: string | null;
-  /** When the commit that began the stretch was committed; null where it is not known. */
+  /** The time of the commit that began the range; null if unknown. */
   readonly committedAtNs: number | null;
 }
 

@@ -1,4 +1,4 @@
-// What a checker says: how much it checked, what it could not decide, and every violation as a sentence.
+// A checker's result: how much it checked, how much was inconclusive, and a message per violation.
 import type { CompletedOperation } from "./completed-operation.ts";
 import type { HistoryEvent } from "./history.ts";
 import { VIOLATIONS_REPORTED_MAX } from "./limits.ts";
@@ -16,7 +16,7 @@ export interface Violation {
   readonly checker: CheckerName;
   /** One sentence, with the numbers. */
   readonly message: string;
-  /** Whoever is involved; the first is the one that should not have been answered as it was. */
+  /** The operations involved; the first is the one with the wrong result. */
   readonly operations: readonly CompletedOperation[];
   /** Their events, in the order of time. */
   readonly events: readonly HistoryEvent[];
@@ -26,7 +26,7 @@ export interface Verdict {
   readonly checker: CheckerName;
   /** What was checked: operations, commits or reads, as the checker's own docstring says. With 0 it has proved nothing. */
   readonly checked: number;
-  /** What the history leaves open; never part of `checked`. */
+  /** Cases that the history cannot decide; never part of `checked`. */
   readonly inconclusive: number;
   readonly violationsFound: number;
   /** The first VIOLATIONS_REPORTED_MAX of them. */

@@ -15,7 +15,7 @@ export const PAIR_ANOMALIES_MAX = 12;
 
 /** After this many steps a run becomes fair: calls are answered in order, with the newest state. */
 export const CHOICE_STEPS_MAX = 1_000;
-/** An actor that repeats a call this often while nothing is written is polling, and the run becomes fair as well. */
+/** An actor that makes the same call this often without any write is polling, and the run becomes fair as well. */
 export const REPEATS_MAX = 100;
 /** Virtual time per step once polling makes no progress, so that deadlines pass and locks expire. */
 export const POLL_STEP_MS = 100;

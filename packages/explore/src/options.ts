@@ -8,7 +8,7 @@ import type { Failure } from "./run/trace.ts";
 export interface CommonOptions {
   /** The most schedules to run. Default: 1,000 for explore(), and 200 per pair for findRaces(). */
   readonly runs?: number | undefined;
-  /** Of the random schedules. Default: 1. */
+  /** The seed of the random schedules. Default: 1. */
   readonly seed?: number | undefined;
   /** Real time without progress after which a run is stuck. Default: 2,000. */
   readonly stuckAfterMs?: number | undefined;

@@ -1,21 +1,21 @@
-// Pieces that many parts of a scenario file are made of: durations, names, places.
+// Schemas shared by many parts of a scenario file: durations, names, places.
 import { DURATION_PATTERN, findDurationMs } from "@kvorum/base";
 import { z } from "zod";
 import { DURATION_MS_MAX } from "./limits.ts";
 
 const DURATION_RULE = "a duration is a number and its unit, such as 30s, 250ms or 1m30s";
 
-/** A length of time with its unit, such as 30s, 250ms or 1m30s; its output is in ms. */
+/** A duration with its unit, such as 30s, 250ms or 1m30s; its output is in ms. */
 export const durationText = z
   .string(DURATION_RULE)
   .regex(DURATION_PATTERN, DURATION_RULE)
   .transform((text) => findDurationMs(text) ?? 0)
   .refine((durationMs) => durationMs <= DURATION_MS_MAX, `a duration is at most ${DURATION_MS_MAX / 60_000}m`);
 
-/** The same, for what takes some time. */
+/** A duration above zero. */
 export const positiveDurationText = durationText.refine((durationMs) => durationMs > 0, "it lasts longer than 0s");
 
-/** What a phase, a workload or a fault is called, in expectations and in the report. */
+/** The name of a phase, a workload or a fault, used in expectations and in the report. */
 export const nameText = z
   .string()
   .regex(/^[a-z][a-z0-9-]{0,62}$/, "a name has lower-case letters, digits and hyphens, letter first");
@@ -24,7 +24,7 @@ export const regionText = z.string().describe("a region of the link matrix");
 
 export const percentNumber = z.number().min(0).max(100);
 
-/** A list that is counted before its members are looked at: one that is far too long is refused at once. */
+/** A list whose length is checked before its elements, so that an oversized one is rejected at once. */
 export function listUpTo<Member extends z.ZodType>(
   countMax: number,
   member: Member,
@@ -36,6 +36,6 @@ export function listUpTo<Member extends z.ZodType>(
     }
     return value;
   }, list);
-  // What goes in is a list, whatever the type of a preprocessed schema says.
+  // The input is a list, although a preprocessed schema's type does not say so.
   return counted as z.ZodType<readonly z.output<Member>[], readonly z.input<Member>[]>;
 }

@@ -1,18 +1,21 @@
 // Every bound of a scenario and of its run, with unit and reason.
 import { assert } from "@kvorum/base";
 
-/** Longest measured time or warm-up, in ms: an hour, past which a scenario is a service and not a story. */
+/** Longest measured time or warm-up, in ms: an hour. */
 export const DURATION_MS_MAX = 3_600_000;
-/** Operations per second of one workload, with the load of its phase: one event loop keeps an open-loop schedule honest up to about here. */
+/**
+ * Operations per second of one workload, including its phase's load factor: about the most that one event loop can
+ * start on schedule.
+ */
 export const RATE_PER_SECOND_MAX = 20_000;
 /** Operations that one scenario may plan: every acknowledged versionstamp is kept until the log has been compared. */
 export const OPERATIONS_MAX = 2_000_000;
 /** SDK clients of one workload: each holds a stream and two timers. */
 export const CLIENTS_PER_WORKLOAD_MAX = 64;
 export const WORKLOADS_MAX = 32;
-/** Phases of a run: each has figures of its own in the report. */
+/** Phases of a run: each has its own metrics in the report. */
 export const PHASES_MAX = 16;
-/** Steps of a timeline, and what one of them may come to: a person has to read them as bands of one picture. */
+/** Steps of a timeline, and the faults that one step may expand to: they must stay readable as bands in one chart. */
 export const TIMELINE_STEPS_MAX = 64;
 export const FAULT_REPEATS_MAX = 100;
 export const RANDOM_FAULTS_MAX = 50;
@@ -22,14 +25,14 @@ export const RAMP_POINTS_MAX = 100;
 export const BANK_ACCOUNTS_MAX = 10;
 /** Entries of a page. */
 export const LIST_LIMIT_MAX = 500;
-/** The shortest interval of availability probes, in ms: an outage is known to this grain. */
+/** The shortest interval of availability probes, in ms: the resolution of outage measurements. */
 export const AVAILABILITY_PROBE_MS_MIN = 10;
-/** How often a write under a check is tried: past that a key is contended beyond what its rate can serve. */
+/** Attempts of a checked write: beyond that, the key is too contended for its rate. */
 export const CHECKED_WRITE_TRIES_MAX = 50;
 /** Keys, and bytes of values, that a ycsb workload writes before the load: enough for every rank that zipf draws often. */
 export const PRELOADED_KEYS_MAX = 10_000;
 export const PRELOADED_BYTES_MAX = 8 * 1024 * 1024;
-/** Of one atomic write while loading: well within what the store takes, with the longest keys. */
+/** Per atomic write while preloading: well within the store's limits, even with the longest keys. */
 export const PRELOAD_BATCH_KEYS_MAX = 250;
 export const PRELOAD_BATCH_BYTES_MAX = 400_000;
 /** How long a workload's final check waits: a listener or watcher whose long poll was lost has polled again by then. */
@@ -48,19 +51,22 @@ export const IN_FLIGHT_MAX = 10_000;
 
 /** Round trips measured per link; the median of fifteen survives seven spikes. */
 export const LINK_SAMPLES = 15;
-/** Time for one datacenter to measure all its links, in ms: fifteen round trips of the longest link (0.36 s), and room. */
+/**
+ * Timeout for one datacenter to measure all its links, in ms: fifteen round trips of the longest link (0.36 s), plus a
+ * margin.
+ */
 export const LINK_TIMEOUT_MS = 8_000;
 /** On the wire during one round trip: ping, pong, and a heartbeat ahead of each. */
 export const LINK_ROUND_TRIP_BYTES = 400;
-/** Less time for those bytes is part of the tolerance. */
+/** A shorter transmission time for those bytes is covered by the tolerance. */
 export const LINK_TRANSMISSION_MS_MIN = 0.1;
-/** A busy machine can spoil one measurement; three spoiled ones are a fact. */
+/** A busy machine can distort one measurement; three bad ones are not noise. */
 export const LINK_ATTEMPTS_MAX = 3;
 /** Pause before a link is measured again, in ms: what disturbed it may have passed. */
 export const LINK_RETRY_PAUSE_MS = 500;
 /**
- * Between the starts of two datacenters' measurements, in ms: their first pings, over cold code, do not meet
- * on the cores that they share.
+ * Delay between the starts of two datacenters' measurements, in ms, so that their first pings, on cold code, do not
+ * compete for CPU.
  */
 export const LINK_STAGGER_MS = 100;
 /** A link is as configured when the median is within max(1 ms, 2 %) of it. */
@@ -77,19 +83,19 @@ export const SATURATION_RULES = [
   { utilizationPercentMin: 90, riseMsMin: 750 },
 ] as const;
 
-/** Between two looks at how late this machine wakes a sleeper, in ms: twenty a second cost it nothing. */
+/** Sampling interval for this machine's scheduling delay, in ms: twenty samples a second cost next to nothing. */
 export const WAKE_INTERVAL_MS = 50;
 /**
- * A machine is busy when so many of the sleepers, in percent, are woken so late, in ms. Clients and datacenters wake each other about
- * ten times for one write, so it then loses this much. The demo has 1.8 ms at a tenth of its wakes where it comes before everything
- * else, and 16 ms and more beside ten processes per core, where it misses what it expects.
+ * A machine is busy when this percentage of wake-ups is this late, in ms. A write takes about ten wake-ups of clients
+ * and datacenters, so it is then delayed by this much. A tenth of the demo's wake-ups are 1.8 ms late at top priority,
+ * and 16 ms or more with ten competing processes per core, where its expectations fail.
  */
 export const BUSY_WAKES_PERCENT = 10;
 export const BUSY_WAKE_DELAY_MS = 3;
 
 /** How long the replicas may take to apply the last commit before the run is marked, in ms. */
 export const QUIESCE_TIMEOUT_MS = 15_000;
-/** Pause between two looks at the replicas' applied indexes, in ms. */
+/** Polling interval for the replicas' applied indexes, in ms. */
 export const QUIESCE_POLL_MS = 50;
 
 /** A probe gives up on a region after this long, in ms, and counts as unseen. */
@@ -110,13 +116,13 @@ export const LOG_TAIL_STALL_MS_MAX = 4 * MONITOR_INTERVAL_MS;
 /** Later violations mostly follow from the first. */
 export const REPORTED_VIOLATIONS_MAX = 10;
 
-/** Pause after a probe's read that failed, in ms: a client that refuses at once must not make a busy loop. */
+/** Backoff after a probe's failed read, in ms: a client that fails immediately must not cause a busy loop. */
 export const PROBE_RETRY_MS = 100;
 /** First part of the keys that probes write. */
 export const PROBE_KEY_PART = "kvorum-probe";
 /** The group that reads of those keys are in (keyPrefixOf of keyspace). */
 export const PROBE_KEY_PREFIX = JSON.stringify(PROBE_KEY_PART);
-/** Probes per second: each polls in every region as fast as the answers come, so many of them would be a load. */
+/** Probes per second: each polls every region as fast as responses arrive, so more would add significant load. */
 export const PROBE_RATE_PER_SECOND_MAX = 20;
 
 /** Between two progress reports, in ms: four a second is smooth enough and costs nothing. */
@@ -124,49 +130,56 @@ export const PROGRESS_INTERVAL_MS = 250;
 /** Points of a drawn CDF: one per percent. */
 export const CDF_POINTS = 100;
 
-/** Between two looks at the datacenters while a step of the timeline waits for its condition, in ms: a fifth of the shortest election. */
+/** Polling interval while a timeline step waits for its condition, in ms: a fifth of the shortest election. */
 export const CONDITION_POLL_MS = 50;
-/** A region has caught up when it has applied what was committed so long ago, in ms: under load nobody has everything. */
+/**
+ * A region has caught up when it has applied what was committed this long ago, in ms: under load no replica is fully
+ * current.
+ */
 export const CAUGHT_UP_WITHIN_MS = 1_000;
 
 /**
- * A strong write that probes availability may take so many round trips to the primary region, and so much longer, in ms, before it
- * has failed: one there and back is what it needs, another covers a commit and its queue, the third the weather.
+ * The timeout of an availability probe's write: this many round trips to the primary region, plus a margin in ms. The
+ * write needs one round trip, the second covers the commit and queueing, and the third covers jitter.
  */
 export const AVAILABILITY_ROUND_TRIPS = 3;
 export const AVAILABILITY_MARGIN_MS = 50;
-/** The least that it may take, in ms: twice the longest spikes of the links that it crosses, there and back. */
+/** The minimum of that timeout, in ms: twice the longest latency spikes of its links, over a round trip. */
 export const AVAILABILITY_TIMEOUT_MS_MIN = 100;
-/** Writes that succeed for so long end an outage, in ms: while one falters, single writes slip through between two failures. */
+/** An outage ends once writes succeed for this long, in ms: single writes can succeed between two failures. */
 export const OUTAGE_CALM_MS = 500;
-/** A fault so long before the first failure is not its cause any more, in ms: the longest region lease, and an election after it. */
+/** A fault this long before the first failure is not its cause, in ms: the longest region lease plus an election. */
 export const OUTAGE_CAUSE_MS_MAX = 20_000;
-/** From the start of one read of a visibility probe to the next at least, in ms: faster ones would be a load on the reader's datacenter. */
+/**
+ * Minimum interval between the reads of a visibility probe, in ms: faster polling would load the reader's datacenter.
+ */
 export const PROBE_POLL_MS_MIN = 1;
 
-/** Between two looks of the sampler, in ms. Over sockets they cost something; on virtual time a longest link is seen twice over. */
+/**
+ * Sampling interval, in ms. Samples over sockets have a cost; on virtual time the longest link delay spans two samples.
+ */
 export const SAMPLE_MS_LIVE = 250;
 export const SAMPLE_MS_SIM = 100;
 
-/** Writes that a prediction of visibility draws: the share of one in a thousand is known to a tenth of a percent. */
+/** Writes sampled for a visibility prediction: a fraction of one in a thousand is then accurate to 0.1 %. */
 export const PREDICTED_DRAWS = 4_000;
-/** Between two draws, in ms: past how long jitter lasts, so that they are independent. */
+/** Interval between two samples, in ms: longer than jitter is correlated, so that they are independent. */
 export const PREDICTED_DRAW_INTERVAL_MS = 1_000;
-/** What a probe's write takes on a link, in bytes: an entry with its frame and envelope. */
+/** The size of a probe's write on a link, in bytes: an entry with its frame and envelope. */
 export const PREDICTED_MESSAGE_BYTES = 200;
 /** Points of P(visible after t) in a report. */
 export const VISIBILITY_POINTS = 60;
 /** Steps in which its measured share grows. */
 export const VISIBILITY_MEASURED_STEPS = 1_000;
-/** Stale reads that broke no promise and of which the report draws a diagram, the worst. */
+/** The worst stale reads that violated no guarantee get a diagram in the report, up to this many. */
 export const STALE_SPACE_TIMES_MAX = 2;
-/** Violations of which it draws one: nodes keep one of each kind per group of keys and region, and nobody looks at more. */
+/** Violations that get a diagram: nodes keep one of each kind per key group and region, and more would not be read. */
 export const VIOLATION_SPACE_TIMES_MAX = 12;
 /** Examples of stale reads per group of a report. */
 export const STALE_EXAMPLES_MAX = 5;
-/** Writes that are looked at when one is chosen to be drawn, from all over the run: the best remembered of them is. */
+/** Candidate writes for the diagram, from the whole run: the one with the most complete trace is drawn. */
 export const SPACE_TIME_CANDIDATES = 32;
-/** Newest entries among which it is chosen: half of what a node remembers the steps of. */
+/** Candidates come from this many newest entries: half of the traces that a node keeps. */
 export const SPACE_TIME_RECENT_ENTRIES = 4_000;
 
 /** Points of a series: what a phone can show, and a person follow. */
@@ -185,11 +198,14 @@ export const AUDIT_EXAMPLES_MAX = 20;
 assert(LINK_SAMPLES % 2 === 1, "an odd number of samples has a median that was measured");
 assert(OPERATION_TIMEOUT_MS <= QUIESCE_TIMEOUT_MS, "a quiesce outlasts the slowest operation");
 /**
- * Samples of a run with faults that are nearer together than this count as one when two runs are compared, in ms: of pairs of seeds
- * of the library's scenarios, this leaves one in twenty that are said to differ.
+ * When runs with faults are compared, samples closer than this count as one, in ms. With this value, one in twenty
+ * pairs of seeds of the library's scenarios is reported as different.
  */
 export const DISTURBANCE_MS = 200;
-/** Samples that only one of two runs has make a difference from here on: by chance all six are in one of them once in 32 times. */
+/**
+ * A metric that only one of two runs has is a difference from this many samples on: all six fall in one run by chance
+ * once in 32 times.
+ */
 export const COMPARED_SAMPLES_MIN = 6;
 
 /** Points of a sweep: a grid of 20 by 20, which takes about an hour on two cores. */

@@ -1,4 +1,4 @@
-// What runs in Node: the same program as in Deno, on the embedded store in the folder that it is given.
+// The Node benchmark program: the same as in Deno, on the embedded store in the given directory.
 import { openKv } from "@kvorum/embedded";
 import { runStoreProgram } from "../workload/store-program.ts";
 

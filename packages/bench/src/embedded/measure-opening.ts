@@ -1,5 +1,5 @@
-// How long a program waits for the embedded store that an earlier one left. It stays open: who kills this process leaves the next one
-// the same log.
+// Measures the time to reopen an embedded store. The store stays open, so killing this process leaves the same log for
+// the next one.
 import { openKv } from "@kvorum/embedded";
 
 /** @returns ms until the first read was answered */

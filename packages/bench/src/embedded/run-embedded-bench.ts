@@ -19,9 +19,9 @@ const OPERATIONS = [
 const NO_DENO = "Deno's own store: Deno is not installed here (npm install deno)";
 
 /**
- * Measures the embedded store, interleaved with Deno's own store where Deno is installed.
- * @throws KvorumError internal — a program that measures ended
- * @throws the signal's reason — when it was aborted; nothing is left running
+ * Measures the embedded store, interleaved with Deno's own store if Deno is installed.
+ * @throws KvorumError internal — a benchmark process exited
+ * @throws the signal's reason — on abort; no process is left running
  */
 export async function runEmbeddedBench({ quick, interruption, onProgress }: BenchOptions): Promise<BenchReport> {
   const { signal } = interruption;

@@ -1,5 +1,5 @@
-// A client of etcd that costs little: unary gRPC calls over node:http2, on one connection, answers not decoded. What it saves goes to
-// etcd, which shares the machine with it.
+// A lightweight etcd client: unary gRPC calls over one node:http2 connection, without decoding responses. This leaves
+// more CPU for etcd, which runs on the same machine.
 import { type ClientHttp2Session, connect, constants } from "node:http2";
 import { KvorumError } from "@kvorum/base";
 import { putRequest, rangeRequest } from "./etcd-messages.ts";
@@ -12,7 +12,7 @@ export class EtcdClient implements Disposable {
   /** @param url of a node: http://host:port */
   constructor(url: string) {
     this.#session = connect(url);
-    // Every call that is in flight then fails by itself, and says why.
+    // Each call in flight fails with its own error.
     this.#session.on("error", () => {});
   }
 
@@ -20,7 +20,7 @@ export class EtcdClient implements Disposable {
     await this.#call("/etcdserverpb.KV/Put", putRequest(Buffer.from(key), value));
   }
 
-  /** @returns the bytes of the answer, which hold the value where there is one */
+  /** @returns the size in bytes of the response, which includes the value if there is one */
   get(key: string, options: { readonly serializable: boolean }): Promise<number> {
     return this.#call("/etcdserverpb.KV/Range", rangeRequest(Buffer.from(key), options));
   }
@@ -29,7 +29,7 @@ export class EtcdClient implements Disposable {
     this.#session.destroy();
   }
 
-  /** @throws KvorumError internal — etcd refuses, or the connection is gone */
+  /** @throws KvorumError internal — etcd rejects the call, or the connection is lost */
   #call(path: string, request: Buffer): Promise<number> {
     return new Promise((resolve, reject) => {
       const stream = this.#session.request({
@@ -43,7 +43,7 @@ export class EtcdClient implements Disposable {
       const readStatus = (headers: Readonly<Record<string, unknown>>): void => {
         status = headers["grpc-status"] ?? status;
       };
-      // A refusal without an answer has its status in the first headers.
+      // A trailers-only error response has its status in the first headers.
       stream.on("response", readStatus);
       stream.on("trailers", readStatus);
       stream.on("data", (chunk: Buffer) => {

@@ -3,13 +3,13 @@ import { putRequest, rangeRequest } from "./etcd-messages.ts";
 
 const key = Buffer.from("k1");
 
-test("putRequest: key and value as protobuf fields 1 and 2, behind the length of both", () => {
+test("putRequest: key and value are protobuf fields 1 and 2, after the length prefix", () => {
   expect(putRequest(key, Buffer.from("abc"))).toEqual(
     Buffer.concat([Buffer.of(0, 0, 0, 0, 9), Buffer.from("\x0a\x02k1"), Buffer.from("\x12\x03abc")]),
   );
 });
 
-test("rangeRequest: field 7 is there only when any node's state will do", () => {
+test("rangeRequest: field 7 is present only for a serializable read", () => {
   const linearizable = Buffer.from("\x0a\x02k1");
   expect(rangeRequest(key, { serializable: false })).toEqual(Buffer.concat([Buffer.of(0, 0, 0, 0, 4), linearizable]));
   expect(rangeRequest(key, { serializable: true })).toEqual(

@@ -1,13 +1,13 @@
-// The two requests to etcd that are measured, as gRPC has them on the wire: etcdserverpb.PutRequest and RangeRequest behind a
-// frame's head. They are written by hand, since a general codec would cost the client more than the rest of a call.
+// The gRPC wire encoding of the two benchmarked requests, etcdserverpb.PutRequest and RangeRequest. They are encoded by
+// hand, since a generic codec would cost the client more than the rest of the call.
 import { assert } from "@kvorum/base";
 
-/** A frame's head: not compressed, then the length of what follows. */
+/** The frame header: the compression flag (off), then the message length. */
 const HEAD_BYTES = 5;
-/** Up to here a length is one byte of a protobuf message. */
+/** The largest length that protobuf encodes in one byte. */
 const FIELD_BYTES_MAX = 127;
 
-/** Numbers of fields, with the wire type: 2 for bytes, 0 for a number. */
+/** Field numbers with their wire type: 2 for bytes, 0 for a varint. */
 const KEY = (1 << 3) | 2;
 const VALUE = (2 << 3) | 2;
 const SERIALIZABLE = (7 << 3) | 0;
@@ -16,7 +16,7 @@ export function putRequest(key: Buffer, value: Buffer): Buffer {
   return frame([...bytesField(KEY, key), ...bytesField(VALUE, value)]);
 }
 
-/** Of one key. @param serializable whatever the asked node has; else linearizable */
+/** Reads one key. @param serializable read the node's local state; otherwise the read is linearizable */
 export function rangeRequest(key: Buffer, { serializable }: { readonly serializable: boolean }): Buffer {
   return frame([...bytesField(KEY, key), ...(serializable ? [Buffer.of(SERIALIZABLE, 1)] : [])]);
 }

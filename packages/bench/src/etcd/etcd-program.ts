@@ -1,4 +1,4 @@
-// What runs beside the client of a cluster: the same tasks, on the etcd node that it is given.
+// The etcd benchmark program: runs the same tasks as the cluster client, against the given etcd node.
 import { KvorumError } from "@kvorum/base";
 import { measureClosedLoop } from "../closed-loop.ts";
 import { answerTasks } from "../workload/answer-tasks.ts";

@@ -12,11 +12,11 @@ const NAMES = ["etcd-a", "etcd-b", "etcd-c"] as const;
 const POLL_MS = 100;
 
 export interface EtcdCluster extends AsyncDisposable {
-  /** Of the leader, which answers without asking another node where to go. */
+  /** The leader's URL, so that requests are not forwarded. */
   readonly url: string;
 }
 
-/** Which version is on the PATH; null: none. */
+/** The etcd version on the PATH; null if there is none. */
 export function findEtcd(): string | null {
   const { stdout } = spawnSync("etcd", ["--version"], { encoding: "utf8" });
   return /^etcd Version: (\S+)/.exec(stdout ?? "")?.[1] ?? null;
@@ -24,7 +24,7 @@ export function findEtcd(): string | null {
 
 /**
  * @param folder on the disk to be measured
- * @throws KvorumError deadline_exceeded — they elect no leader
+ * @throws KvorumError deadline_exceeded — no leader is elected
  * @throws the signal's reason, when it is aborted
  */
 export async function startEtcd(folder: string, signal: AbortSignal): Promise<EtcdCluster> {
@@ -39,7 +39,7 @@ export async function startEtcd(folder: string, signal: AbortSignal): Promise<Et
   }));
   const peers = nodes.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
   const processes = nodes.map((node) => startNode(node, { folder, peers }));
-  // A run that is ended in haste leaves none behind either.
+  // Leaves no process behind, even on an abrupt exit.
   const killAll = (): void => processes.forEach((node) => void node.kill("SIGKILL"));
   process.once("exit", killAll);
   const stop = async (): Promise<void> => {

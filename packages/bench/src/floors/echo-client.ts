@@ -70,10 +70,10 @@ function unaryEcho(client: ReturnType<typeof createEchoClient>): Echo {
     });
 }
 
-/** Packs as the SDK's session does: what comes up in one turn of the event loop leaves in one message. */
+/** Batches like the SDK's session: the operations of one event loop iteration share a message. */
 class PackedEcho implements Disposable {
   readonly #stream: ClientDuplexStream<Buffer, Buffer>;
-  /** Who waits for which message: they come back in the order in which they were sent. */
+  /** The callbacks of each message in flight. Responses arrive in the order sent. */
   readonly #sent: (readonly (() => void)[])[] = [];
   #unsent: (() => void)[] = [];
 
@@ -85,7 +85,7 @@ class PackedEcho implements Disposable {
         resolve();
       }
     });
-    // Cancelling the stream at the end is reported as an error; what waits by then is not measured.
+    // Cancelling the stream at the end raises an error; pending operations are not measured.
     this.#stream.on("error", () => {});
   }
 

@@ -1,8 +1,8 @@
-// The floor below every call: a gRPC service that gives back what it gets and does no work. Three forms:
+// The baseline for every call: a gRPC echo service that does no work. Three forms:
 //   unary     raw bytes, one call per operation
-//   packed    raw bytes, one stream on which the operations of a turn share a message, as the SDK does it
-//   messages  the answers to many reads as one protobuf message, built and parsed by proto-loader on both sides: what a
-//             packed protocol costs when it leaves its codec to the library
+//   packed    raw bytes on one stream; the operations of an event loop iteration share a message, as in the SDK
+//   messages  many read responses in one protobuf message, encoded and decoded by proto-loader on both sides: the
+//             cost of a batched protocol that uses the library's codec
 import {
   credentials,
   type handleBidiStreamingCall,

@@ -1,4 +1,4 @@
-// The floor below every durable write: one page appended and flushed, by one writer, with nothing else in the way.
+// The baseline for a durable write: a single writer appends one page and flushes it.
 import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { measureClosedLoop, type Rate } from "../closed-loop.ts";

@@ -1,4 +1,4 @@
-// The floor below a durable write of the store: LMDB alone, random keys, each put awaited until it is flushed.
+// The baseline for a durable write to the store: plain LMDB with random keys, each put awaited until it is flushed.
 import { join } from "node:path";
 import { open } from "lmdb";
 import { measureClosedLoop, type Rate } from "../closed-loop.ts";
@@ -6,7 +6,7 @@ import { KEYS, SETTLE_MS, VALUE_BYTES } from "../limits.ts";
 import { pause } from "../pause.ts";
 import { spreadOver } from "../workload/spread-keys.ts";
 
-/** As the store's environments have it. */
+/** The same as in the store's environments. */
 const LMDB_PAGE_BYTES = 8_192;
 
 /** One rate per level, in order. @param folder on the disk to be measured */

@@ -1,5 +1,5 @@
-// The floor that a packed protocol has when its codec is the library's: one stream, answers to up to 64 reads in a message,
-// as many messages in flight as the level asks for. It is the echo that the project's targets name.
+// The baseline for a batched protocol with the library's codec: one stream, up to 64 read responses per message, and as
+// many messages in flight as the level requires. The project's performance targets refer to this echo.
 
 import { type Client, type ClientDuplexStream, Metadata } from "@grpc/grpc-js";
 import { measureClosedLoop, type Rate } from "../closed-loop.ts";
@@ -12,16 +12,16 @@ type AnswersReceived = ReturnType<typeof responseDeserialize>;
 
 const VERSIONSTAMP_BYTES = 10;
 
-/** Operations per second with `inFlight` of them in flight; times are those of a message. */
+/** Operations per second with `inFlight` in flight; latencies are per message. */
 export class MessageEcho implements Disposable {
   readonly #stream: ClientDuplexStream<Answers, AnswersReceived>;
-  /** Who waits for which message: they come back in the order in which they were sent. */
+  /** The callback of each message in flight. Responses arrive in the order sent. */
   readonly #sent: (() => void)[] = [];
 
   constructor(client: Client) {
     this.#stream = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, new Metadata());
     this.#stream.on("data", () => this.#sent.shift()?.());
-    // Cancelling the stream at the end is reported as an error; what waits by then is not measured.
+    // Cancelling the stream at the end raises an error; pending operations are not measured.
     this.#stream.on("error", () => {});
   }
 
@@ -44,7 +44,7 @@ export class MessageEcho implements Disposable {
   }
 }
 
-/** Made anew for every message, as by a program that has answers to send. */
+/** Allocated for every message, as a real server would. */
 function answersTo(operations: number): Answers {
   return {
     keys: Array.from({ length: operations }, () => ({

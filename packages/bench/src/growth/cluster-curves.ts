@@ -1,4 +1,5 @@
-// What more datacenters cost: writes against voters, and the lag of a region against its learners. Each size is a cluster of its own.
+// Scaling with datacenters: writes by number of voters, and a region's lag by number of learners. Each size gets its
+// own cluster.
 import { addressesOf, LiveCluster, type TemporaryCluster } from "@kvorum/cluster";
 import { DurationHistogram } from "@kvorum/measurements";
 import { GROWTH_FULL_PLAN, GROWTH_QUICK_PLAN, KEYS, LEARNERS, VALUE_BYTES, VOTERS } from "../limits.ts";
@@ -7,7 +8,7 @@ import { type BenchOptions, startCluster } from "../start-cluster.ts";
 import type { GrowthCurve, GrowthPoint } from "./growth-curve.ts";
 import { medianWindow } from "./median-window.ts";
 
-/** Enough for the leader to be busy, whatever its followers are. */
+/** Enough to saturate the leader with any number of followers. */
 const BUSY_IN_FLIGHT = 64;
 
 export async function measureVoters(options: BenchOptions): Promise<GrowthCurve> {
@@ -47,7 +48,7 @@ function startClient({ record }: TemporaryCluster, { interruption }: BenchOption
   return startClusterProgram(addressesOf(record.datacenters).join(), interruption.signal);
 }
 
-/** Of all entries since the last time. */
+/** The lag of all entries since the last call. */
 async function takeLag({ record }: TemporaryCluster): Promise<DurationHistogram> {
   await using cluster = new LiveCluster(record);
   const lag = new DurationHistogram();

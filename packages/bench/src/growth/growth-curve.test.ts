@@ -12,7 +12,7 @@ const CURVE = {
   ],
 } as const;
 
-test("growthReport: every point stands beside the smallest size of its curve", () => {
+test("growthReport: every point is compared with the smallest size of its curve", () => {
   const { rows } = growthReport([CURVE]);
   expect(rows).toEqual([
     { name: "writes, keys: 10,000", unit: "per s", value: 2_000, floor: null, ratio: null },
@@ -20,7 +20,7 @@ test("growthReport: every point stands beside the smallest size of its curve", (
   ]);
 });
 
-test("growthPage: a chart for each curve, and its figures for who does not see it", () => {
+test("growthPage: each curve has a chart, and its values as a text alternative", () => {
   const page = growthPage([CURVE, { ...CURVE, name: "reads" }]);
   expect(page.match(/<svg/g)).toHaveLength(2);
   expect(page).toContain("reads, against keys");

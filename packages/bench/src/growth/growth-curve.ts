@@ -1,4 +1,4 @@
-// How one figure grows with the size of something, and the rows of a report that say so.
+// How one metric scales with a size, and its rows in a report.
 import type { BenchReport } from "../bench-row.ts";
 import { rowOf } from "../bench-row.ts";
 
@@ -8,7 +8,7 @@ export interface GrowthCurve {
   /** What grows: "voters". */
   readonly against: string;
   readonly unit: "per s" | "ms";
-  /** From the smallest size on. */
+  /** In ascending order of size. */
   readonly points: readonly GrowthPoint[];
 }
 
@@ -17,7 +17,7 @@ export interface GrowthPoint {
   readonly value: number;
 }
 
-/** Every point stands beside the first of its curve. */
+/** Every point is compared with the first of its curve. */
 export function growthReport(curves: readonly GrowthCurve[]): BenchReport {
   return {
     beside: "smallest",

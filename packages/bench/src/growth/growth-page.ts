@@ -1,4 +1,4 @@
-// The curves as one HTML file that asks nothing of any network.
+// The curves as one self-contained HTML file.
 import { DRAWING_STYLE, GrowthChart, markup } from "@kvorum/drawing";
 import { renderToString } from "preact-render-to-string";
 import type { GrowthCurve } from "./growth-curve.ts";

@@ -1,4 +1,4 @@
-// One figure of a curve: the median of some short windows after a warm-up.
+// One point of a curve: the median of several short windows after a warm-up.
 import type { Rate } from "../closed-loop.ts";
 import { GROWTH_FULL_PLAN, GROWTH_QUICK_PLAN, SETTLE_MS, VALUE_BYTES } from "../limits.ts";
 import { pause } from "../pause.ts";

@@ -1,4 +1,4 @@
-// One run of `kvorum bench growth`: how the figures change as a cluster, its data and its log grow.
+// One run of `kvorum bench growth`: how the results change as a cluster, its data and its log grow.
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -14,8 +14,8 @@ export interface GrowthBenchOptions extends BenchOptions {
 }
 
 /**
- * @throws KvorumError — of what a cluster or a measuring process failed with
- * @throws the signal's reason — when it was aborted; nothing is left running
+ * @throws KvorumError — the error of a cluster or a benchmark process
+ * @throws the signal's reason — on abort; no process is left running
  */
 export async function runGrowthBench(options: GrowthBenchOptions): Promise<readonly GrowthCurve[]> {
   const folder = await mkdtemp(join(tmpdir(), "kvorum-bench-"));

@@ -1,5 +1,5 @@
-// What more data costs one replica, measured on the embedded store, which is one: reads and writes against keys, and the time of a
-// restart against the log that it finds.
+// How one replica scales with data, measured on the embedded store: reads and writes by number of keys, and restart
+// time by log length.
 import { join } from "node:path";
 import { mustExist } from "@kvorum/base";
 import { medianOf } from "@kvorum/measurements";
@@ -40,7 +40,7 @@ export async function measureKeys(
   ];
 }
 
-/** After the process was killed: from opening the folder until the first read is answered. */
+/** Recovery time after a kill: from opening the directory until the first read returns. */
 export async function measureRestarts(folder: string, options: BenchOptions): Promise<GrowthCurve> {
   const { signal } = options.interruption;
   const points: GrowthPoint[] = [];

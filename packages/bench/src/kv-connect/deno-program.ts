@@ -1,5 +1,5 @@
-// What runs in Deno: an unmodified program that opens its database as any Deno program does: what its environment names, a URL
-// or a file.
+// The Deno benchmark program. It opens its database like any unmodified Deno program: the URL or file named by its
+// environment.
 import { runStoreProgram, type StoreKv } from "../workload/store-program.ts";
 
 const { Deno } = globalThis as unknown as { readonly Deno: { openKv(): Promise<StoreKv> } };

@@ -3,10 +3,10 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 
-/** The reference engine of Deno KV as npm has it for this kind of machine. */
+/** The npm package of the Deno KV reference engine for this platform. */
 export const REFERENCE_PACKAGE = "@deno/kv-linux-x64-gnu";
 
-/** The program file; null: not installed. */
+/** The path of the executable; null if it is not installed. */
 export function findDeno(): string | null {
   const manifest = findInstalled("deno/package.json");
   const program = manifest === null ? null : join(dirname(manifest), "..", ".bin", "deno");

@@ -1,6 +1,5 @@
-// What KV Connect is measured beside: the reference engine of Deno KV, on a file, behind the least that makes a KV Connect
-// server of it: HTTP/2 without TLS, no token, no check of what comes in. The engine takes and gives the bytes of the data
-// path as they are.
+// The baseline for KV Connect: the Deno KV reference engine on a file, behind a minimal KV Connect server (HTTP/2
+// without TLS, authentication or input validation). Data path bytes pass to and from the engine unchanged.
 
 import { createServer, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
 import { createRequire } from "node:module";
@@ -16,7 +15,7 @@ interface ReferenceEngine {
 
 type Call = (request: Uint8Array) => Promise<Uint8Array>;
 
-/** For as long as the process lives: longer than a client asks for. */
+/** Outlasts the process, so that a client never has to refresh. */
 const VALID_UNTIL = "2999-01-01T00:00:00Z";
 
 /** Serves on a free port of loopback for as long as the process lives. @returns the URL to open */
@@ -44,7 +43,7 @@ async function answer(
   headers: IncomingHttpHeaders,
   calls: Readonly<Record<string, Call>>,
 ): Promise<void> {
-  // A client that has gone is told nothing.
+  // Ignores errors of disconnected clients.
   stream.on("error", () => {});
   const path = headers[":path"]?.toString() ?? "";
   const chunks: Buffer[] = [];

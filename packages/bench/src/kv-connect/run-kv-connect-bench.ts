@@ -1,5 +1,5 @@
-// One run of `kvorum bench kv-connect`: two Deno programs, one for a datacenter of ours and one for the reference engine,
-// which take turns window by window, so that both see the same machine.
+// One run of `kvorum bench kv-connect`: two Deno programs, one against a kvorum datacenter and one against the
+// reference engine. Their windows are interleaved, so both see the same machine conditions.
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -23,9 +23,9 @@ const NO_DENO = "KV Connect: Deno is not installed here (npm install deno)";
 const NO_REFERENCE = `the reference engine: ${REFERENCE_PACKAGE} is not installed here, or is not for this kind of machine`;
 
 /**
- * Measures what a Deno program sees. What is not installed here is left out, and the report says so.
- * @throws KvorumError — of what the datacenter or a measuring process failed with
- * @throws the signal's reason — when it was aborted; nothing is left running
+ * Measures from a Deno program. Anything that is not installed is skipped, and the report says so.
+ * @throws KvorumError — the error of the datacenter or a benchmark process
+ * @throws the signal's reason — on abort; no process is left running
  */
 export async function runKvConnectBench(options: BenchOptions): Promise<BenchReport> {
   const deno = findDeno();

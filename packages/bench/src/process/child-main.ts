@@ -1,4 +1,4 @@
-// Entry of a measuring process: takes one task over IPC, answers it, and ends when its parent lets go of it.
+// Entry point of a benchmark process: receives one task over IPC, responds, and exits when its parent disconnects.
 import { KvorumError } from "@kvorum/base";
 import { measureOpening } from "../embedded/measure-opening.ts";
 import { measureEcho } from "../floors/echo-client.ts";

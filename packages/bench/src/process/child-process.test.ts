@@ -12,7 +12,7 @@ const timeoutMs = 60_000;
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test("measure: every floor comes back with a rate per level", { timeout: timeoutMs }, async () => {
+test("measure: every baseline returns a rate per level", { timeout: timeoutMs }, async () => {
   const { signal } = new AbortController();
   const fdatasync = await measure({ kind: "fdatasync", folder, windowMs: 50 }, signal);
   const puts = await measure({ kind: "lmdb_puts", folder, ...windows }, signal);
@@ -30,7 +30,7 @@ test("measure: every floor comes back with a rate per level", { timeout: timeout
   }
 });
 
-test("measure: what fails in the child fails here, with its code", { timeout: timeoutMs }, async () => {
+test("measure: an error in the child is rethrown with its code", { timeout: timeoutMs }, async () => {
   const { signal } = new AbortController();
   const task = { kind: "fdatasync", folder: join(folder, "missing"), windowMs: 50 } as const;
   await expect(measure(task, signal)).rejects.toMatchObject({

@@ -1,5 +1,5 @@
-// The parent's side of a measuring process: one task, one answer. Every measurement has a process of its own, so that no
-// floor inherits another's heap, JIT state or garbage.
+// The parent's side of a benchmark process: one task, one result. Every measurement gets its own process, so that none
+// inherits another's heap, JIT state or garbage.
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
@@ -15,9 +15,9 @@ export interface FinishedChild<Kind extends Task["kind"]> extends AsyncDisposabl
 }
 
 /**
- * Has `task` carried out in a new process.
- * @throws KvorumError of the code that the child failed with; internal — it died; deadline_exceeded — it hangs
- * @throws the signal's reason, when it is aborted; the process is killed then
+ * Runs `task` in a new process.
+ * @throws KvorumError with the child's error code; internal — it died; deadline_exceeded — it hangs
+ * @throws the signal's reason, when it is aborted; the process is then killed
  */
 export async function startTask<Kind extends Task["kind"]>(
   task: Extract<Task, { kind: Kind }>,
@@ -77,5 +77,5 @@ function answerOf<Kind extends Task["kind"]>(child: ChildProcess, task: Task): P
   });
 }
 
-/** The end of what a child printed is where its error stands. */
+/** The error is at the end of a child's output. */
 const COMPLAINT_CHARACTERS = 2_000;

@@ -12,18 +12,18 @@ const DENO_PROGRAM = fileURLToPath(new URL("../kv-connect/deno-program.ts", impo
 const CLUSTER_PROGRAM = fileURLToPath(new URL("../workload/cluster-program.ts", import.meta.url));
 const ETCD_PROGRAM = fileURLToPath(new URL("../etcd/etcd-program.ts", import.meta.url));
 const EMBEDDED_PROGRAM = fileURLToPath(new URL("../embedded/embedded-program.ts", import.meta.url));
-/** The end of what a program printed is where its error stands. */
+/** The error is at the end of a program's output. */
 const COMPLAINT_CHARACTERS = 2_000;
 
-/** What a Deno program opens when it names nothing. */
+/** The database that a Deno program opens by default. */
 export interface DenoDatabase {
   /** The URL of a KV Connect server, or a file. */
   readonly path: string;
-  /** What opens a URL. */
+  /** Required for a URL. */
   readonly accessToken?: string;
 }
 
-/** @param deno the program file of Deno */
+/** @param deno the path of the Deno executable */
 export function startDenoProgram(
   deno: string,
   { path, accessToken = "" }: DenoDatabase,
@@ -73,13 +73,13 @@ export class ProgramClient implements Disposable {
       killSignal: "SIGKILL",
     });
     this.#process.on("error", (error) => this.#complain(error.message));
-    // A program that has ended takes no more tasks, which its exit says better.
+    // A write to an exited program fails; its exit reports the better error.
     this.#process.stdin.on("error", () => {});
     this.#process.stderr.on("data", (text: Buffer) => this.#complain(`${text}`));
     this.#lines = createInterface({ input: this.#process.stdout });
   }
 
-  /** @throws KvorumError internal — the program has ended, with what it complained of */
+  /** @throws KvorumError internal — the program has exited; includes its error output */
   measure(task: StoreTask): Promise<Rate> {
     return new Promise((resolve, reject) => {
       const onEnd = (): void => {
@@ -94,7 +94,7 @@ export class ProgramClient implements Disposable {
     });
   }
 
-  /** Returns when the process is gone, and with it its hold on what it had open. */
+  /** Resolves when the process has exited and released its database. */
   async kill(): Promise<void> {
     const ended = once(this.#process, "exit");
     this.#process.kill("SIGKILL");

@@ -11,12 +11,12 @@ interface Windows {
 export type Task =
   | { readonly kind: "fdatasync"; readonly folder: string; readonly windowMs: number }
   | ({ readonly kind: "lmdb_puts"; readonly folder: string } & Windows)
-  /** Goes on serving after it has answered. */
+  /** Keeps serving after it has responded. */
   | { readonly kind: "echo_server" }
   /** The same. */
   | { readonly kind: "reference_server"; readonly folder: string }
   | ({ readonly kind: "echo"; readonly address: string } & Windows)
-  /** The embedded store that somebody left there. */
+  /** Opens the existing embedded store in the directory. */
   | { readonly kind: "open_store"; readonly folder: string };
 
 /** The answer to each kind of task. */

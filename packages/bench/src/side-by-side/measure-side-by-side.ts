@@ -1,4 +1,4 @@
-// Two programs with the same tasks, ours and a peer's, which take turns window by window, so that both see the same machine.
+// Runs the same tasks on kvorum and on a peer. Their windows are interleaved, so both see the same machine conditions.
 import type { Rate } from "../closed-loop.ts";
 import { KEYS, SETTLE_MS, type SideBySidePlan, VALUE_BYTES } from "../limits.ts";
 import { pause } from "../pause.ts";
@@ -11,7 +11,7 @@ interface NamedOperation {
   readonly name: string;
 }
 
-/** Of one operation: for every level what its rounds gave, in order. */
+/** The results of one operation: the rounds of each level, in order. */
 export interface SideRounds extends NamedOperation {
   readonly levels: readonly number[];
   readonly kvorum: readonly (readonly Rate[])[];
@@ -20,7 +20,7 @@ export interface SideRounds extends NamedOperation {
 }
 
 export interface SideBySide {
-  /** Sets come first: the first warm-up writes every key, so that what reads finds something. */
+  /** Sets come first: the first warm-up writes every key, so that reads find a value. */
   readonly operations: readonly NamedOperation[];
   /** Operations in flight at which each is measured. */
   readonly levels: readonly number[];

@@ -25,7 +25,7 @@ test("sideBySideReport: the median round of either side, whatever the order of t
   expect(report.rows[3]).toMatchObject({ name: "set, 16 in flight", value: 4_000, floor: 2_000, ratio: 2 });
 });
 
-test("sideBySideReport: without the peer a figure stands alone, and the report says why", () => {
+test("sideBySideReport: without the peer a result has no baseline, and the report says why", () => {
   const rounds = [
     { operation: "get", name: "get", levels, kvorum: [roundsOf(1_000), roundsOf(5_000)], peer: null },
   ] as const;

@@ -1,10 +1,10 @@
-// The report of two programs that took turns: each figure of ours beside the peer's.
+// The report of two interleaved programs: each kvorum result next to the peer's.
 import { assert, mustExist } from "@kvorum/base";
 import { type BenchReport, comparedRows } from "../bench-row.ts";
 import type { Rate } from "../closed-loop.ts";
 import type { SideRounds } from "./measure-side-by-side.ts";
 
-/** Of every operation and level the round with the median rate, on either side. */
+/** Reports each side's median round for every operation and level. */
 export function sideBySideReport(
   rounds: readonly SideRounds[],
   { beside, skipped }: Pick<BenchReport, "beside" | "skipped">,

@@ -1,5 +1,5 @@
-// The loop of a program that measures a store which it has open: tasks come as lines on standard input, rates leave as lines on
-// standard output; it ends with its input. It runs in Deno and in Node.
+// The main loop of a benchmark program, in Deno or Node: reads tasks as lines from standard input, writes rates as
+// lines to standard output, and exits at the end of its input.
 import process from "node:process";
 import { createInterface } from "node:readline";
 import type { Rate } from "../closed-loop.ts";

@@ -1,5 +1,5 @@
-// What an application sees: one SDK client of a real cluster, in a process of its own, with many concurrent callers that know nothing
-// of each other: the client packs what they ask for, and finds the leader by itself.
+// An application's view: one SDK client of a real cluster, in its own process, with many independent concurrent
+// callers. The client batches their requests and discovers the leader.
 import { openKv } from "@kvorum/sdk";
 import { runStoreProgram } from "./store-program.ts";
 

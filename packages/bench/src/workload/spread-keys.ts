@@ -1,6 +1,6 @@
-// Which key an operation touches: running numbers, spread over all keys.
+// Maps sequence numbers to keys, spread over the whole key range.
 
-/** Prime to the numbers of keys that are measured, so that as many operations as there are keys touch each once. */
+/** Coprime to every key count in use, so that n operations touch each of n keys once. */
 const KEY_STRIDE = 7_919;
 
 /** 0 to keys - 1. */

@@ -20,7 +20,7 @@ interface StoreAtomic {
 
 type StoreKey = readonly [string, number];
 
-/** A key that one operation at a time writes, with what its last write left. */
+/** A key with one writer at a time, and the result of its last write. */
 interface OwnKey {
   readonly key: StoreKey;
   readonly versionstamp: string | null;
@@ -87,7 +87,7 @@ function setTogether(
   return atomic.commit();
 }
 
-/** As many keys as operations in flight, so that no two meet: every check is of what the last commit of its key gave. */
+/** One key per operation in flight, so that none conflict: each checks the versionstamp of its key's last commit. */
 function checkAndSet(
   kv: StoreKv,
   { value, inFlight, ownKeys }: { readonly value: Uint8Array; readonly inFlight: number; readonly ownKeys: OwnKey[] },

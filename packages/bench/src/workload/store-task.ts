@@ -1,8 +1,8 @@
 // What a program that has a Kv open may be asked to measure: the same in Deno and in Node.
 
 /**
- * `check_and_set`: an atomic write that checks what it replaces. `list`: pages of LIST_PAGE_ROWS, counted in rows. `fill`: atomic
- * writes of FILL_KEYS keys each, one after the other, for a store that is to have many.
+ * `check_and_set`: an atomic write that checks the value it replaces. `list`: pages of LIST_PAGE_ROWS, counted in rows.
+ * `fill`: sequential atomic writes of FILL_KEYS keys each, to populate a large store.
  */
 export type StoreOperation = "set" | "get" | "get_eventual" | "check_and_set" | "list" | "fill";
 
@@ -13,7 +13,7 @@ export interface StoreTask {
   readonly operation: StoreOperation;
   readonly inFlight: number;
   readonly durationMs: number;
-  /** So many are started, however long that takes: as many as there are keys set them all. */
+  /** The minimum number to start, even if that exceeds the duration. One per key sets every key. */
   readonly operationsMin: number;
   /** Distinct keys that are set and got. */
   readonly keys: number;

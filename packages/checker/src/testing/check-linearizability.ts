@@ -1,9 +1,9 @@
-// Linearizability of the strong operations by what they saw alone, without trusting any versionstamp: the tests'
-// oracle for small histories. Exponential at worst, and therefore bounded.
+// Checks linearizability of the strong operations from their values alone, without trusting versionstamps: the tests'
+// oracle for small histories. The search is exponential in the worst case, and therefore bounded.
 //
-// Keys that no operation uses together are independent, and each group of keys is searched by itself (linearizability
-// is local). Checks name versionstamps: one holds if the key was last written by the commit that was told this
-// versionstamp, or by one that was never told any.
+// Keys that no operation uses together are independent, so each group of keys is searched separately (linearizability
+// is local). A check passes if the key was last written by the commit that returned its versionstamp, or by one that
+// returned none.
 import type { CommittedHistory } from "../committed-history.ts";
 import { type CompletedOperation, describeOperation } from "../completed-operation.ts";
 import type { CheckRecord } from "../history.ts";
@@ -92,7 +92,7 @@ function keysOf({ operation }: Item): readonly string[] {
 
 interface Cell {
   readonly value: string;
-  /** Null where the commit was never told its versionstamp. */
+  /** Null if the commit returned no versionstamp. */
   readonly versionstamp: string | null;
 }
 

@@ -1,5 +1,5 @@
-// Correct histories at random: overlapping operations on a sequential store, each of which takes effect at one point
-// between its invocation and its completion. What checkers must accept, and what corruptions start from.
+// Generates random correct histories: concurrent operations on a sequential store, each taking effect at one point
+// between its invocation and its completion. Checkers must accept them, and corruptions start from them.
 import { createPrng, type Prng } from "@kvorum/base";
 import type {
   CheckRecord,
@@ -18,7 +18,7 @@ export interface RandomHistoryOptions {
   readonly operations: number;
   readonly clients: number;
   readonly keys: number;
-  /** Share of the commits whose answer is lost: 0..1. */
+  /** Fraction of the commits whose response is lost: 0..1. */
   readonly unknownShare: number;
   /** Half-way, the newest commits are lost to a forced failover. */
   readonly hasFailover: boolean;
@@ -233,7 +233,7 @@ class World {
     });
   }
 
-  /** The newest commits are lost, and every session that may have seen one of them begins anew. */
+  /** Loses the newest commits, and restarts every session that may have seen one. */
   #failOver(): void {
     this.#store.failOver(LOST_COMMITS);
     for (const client of this.#clients) {

@@ -1,16 +1,15 @@
-// The search for a linearization: Wing and Gong's depth-first walk through the history, with Lowe's memory of the
-// configurations that have been tried ("Testing for linearizability", 2017).
+// Searches for a linearization: Wing and Gong's depth-first search, with Lowe's memoization of visited configurations
+// ("Testing for linearizability", 2017).
 //
-// Calls and returns stand in one list. Whatever was called before the first return that is left may come next: it is
-// taken out with its return, if the model allows it, and the walk continues from there; when nothing is left to try, it
-// goes back to the last choice. A configuration is the set of operations taken out, and the state that they lead to.
-// The set is written as the highest operation taken out and the gaps below it, of which there are never more than
-// operations that overlap.
+// Calls and returns are in one list. Any call before the first remaining return may come next: if the model allows it,
+// it is removed with its return and the search continues; with nothing left to try, the search backtracks. A
+// configuration is the set of removed operations and the resulting state. The set is encoded as the highest removed
+// operation and the gaps below it, whose number is bounded by the concurrency.
 //
-// Three rules keep it short. What must be answered first is tried first, and what may never have happened last. An
-// operation that leaves the state as it is may be taken at once, without ever trying anything else in its place: in any
-// order that explains the rest, it can stand here. And a configuration is as hopeless as one that differs from it only
-// in having used fewer of the operations that may never have happened.
+// Three rules shorten the search. The operation that returns first is tried first, and those of unknown outcome last.
+// An operation that leaves the state unchanged is taken without trying alternatives, since any valid order of the rest
+// allows it here. And a configuration is pruned if a visited one differs only in having used fewer operations of
+// unknown outcome.
 
 import { mustExist } from "@kvorum/base";
 
@@ -24,8 +23,8 @@ export interface SearchItem {
 export interface SequentialModel<State, Item> {
   readonly initial: State;
   /**
-   * The state after it, or null where it cannot have been answered as it was. Must not change `state`, and returns it
-   * itself where nothing changes.
+   * The next state, or null if the item's result is impossible. Must not mutate `state`, and returns the same object if
+   * nothing changes.
    */
   readonly step: (state: State, item: Item) => State | null;
   /** Equal for equal states only. */
@@ -34,13 +33,13 @@ export interface SequentialModel<State, Item> {
 
 export type SearchResult<Item> = { readonly steps: number } & (
   | { readonly kind: "linearizable" }
-  /** `stuckAt` had to be answered before anything that was still left could make its answer right. */
+  /** `stuckAt` returned before any remaining operation could explain its result. */
   | { readonly kind: "impossible"; readonly stuckAt: Item }
-  /** The limit of steps was reached: neither found nor excluded. */
+  /** The step limit was reached: inconclusive. */
   | { readonly kind: "unknown" }
 );
 
-/** One place of the walk: what may come next here, and what has been taken. */
+/** One frame of the search: the candidates here, and the one that was taken. */
 interface Place<State, Item> {
   readonly state: State;
   readonly candidates: readonly Call<Item>[];
@@ -112,7 +111,9 @@ function rank<Item extends SearchItem>({ item }: Call<Item>): number {
   return Math.min(item.completedOrder, Number.MAX_SAFE_INTEGER);
 }
 
-/** What has been tried: by what was certainly done and the state, which of the uncertain operations had been used. */
+/**
+ * Visited configurations: the sets of unknown-outcome operations used, keyed by the completed operations and the state.
+ */
 class KnownConfigurations {
   readonly #unknownByName = new Map<string, ReadonlySet<number>[]>();
 

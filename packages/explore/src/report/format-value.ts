@@ -35,7 +35,7 @@ export function formatValue(value: unknown, leaf: MapLeaf = (text) => text, pare
   if (value instanceof URL || value instanceof RegExp) {
     return format(String(value));
   }
-  // The provenance of an SDK entry says who served it, which is not part of a result.
+  // The provenance of an SDK entry names the serving replica, which is not part of a result.
   const fields = Object.entries(value).filter(([name]) => name !== "provenance" || !("versionstamp" in value));
   return `{${fields
     .map(([name, inner]) => `${leaf(JSON.stringify(name)).replace(/^"(\w+)"$/, "$1")}: ${format(inner)}`)

@@ -1,4 +1,4 @@
-// Connects an application to one run after another. Globals and Deno.openKv() are shared, so searches take turns.
+// Connects an application to one run after another. Globals and Deno.openKv() are shared, so searches are serialized.
 import { KvorumError, parseClientId } from "@kvorum/base";
 import { interceptOpenKv } from "@kvorum/embedded/routing";
 import { Kv, type KvCall, type KvObserver, type KvParts, QUEUE_KEEP_MS, type Submitter } from "@kvorum/sdk";

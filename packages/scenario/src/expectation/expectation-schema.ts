@@ -1,4 +1,4 @@
-// What a scenario expects of a figure: which one, where, in which phase, at which percentile, within which bounds.
+// An expectation: a metric, with its region, phase, percentile and bounds.
 import { ERROR_CODES } from "@kvorum/base";
 import { z } from "zod";
 import { durationText, nameText } from "../common-schema.ts";
@@ -126,7 +126,7 @@ const runExpectation = z
   })
   .readonly();
 
-/** One expectation. Which fields it needs depends on its figure. */
+/** One expectation. Its required fields depend on the metric. */
 export const expectationSchema = z
   .discriminatedUnion("figure", [
     distributionExpectation,

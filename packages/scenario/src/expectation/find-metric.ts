@@ -1,4 +1,4 @@
-// Where the figure of an expectation stands in a report.
+// Looks up the metric of an expectation in a report.
 import {
   distributionOf,
   EXPOSURE_FIGURES,
@@ -14,7 +14,7 @@ import type { LinkRow, LinkTraffic, Report } from "../report/report.ts";
 import type { ExposurePoint } from "../report/series-schema.ts";
 import type { Expectation } from "./expectation-schema.ts";
 
-/** The parts of a report that figures are taken from. */
+/** The parts of a report that metrics are read from. */
 export type CheckedReport = Pick<
   Report,
   | "regions"
@@ -32,7 +32,7 @@ export type CheckedReport = Pick<
 
 type ExpectationAbout<Figure> = Extract<Expectation, { readonly figure: Figure }>;
 
-/** The number meant; null when nothing was measured. */
+/** The metric's value; null if it was not measured. */
 export function findFigure(expectation: Expectation, report: CheckedReport): number | null {
   if ("percentile" in expectation) {
     return percentileIn(rowOf(expectation, report), expectation);
@@ -67,7 +67,7 @@ export function findFigure(expectation: Expectation, report: CheckedReport): num
   }
 }
 
-/** Whether its figure is one of the table. */
+/** Whether its metric is in the table. */
 function isAbout<Figure extends string>(
   table: Readonly<Record<Figure, unknown>>,
   expectation: Expectation,
@@ -92,7 +92,7 @@ function percentileIn(
   return percentile === "count" || isMeasured(distribution) ? (distribution?.[percentile] ?? null) : null;
 }
 
-/** Of the points of P(visible after t) the last at or before t; of all probes, also of those that were never seen. */
+/** The last point of P(visible after t) at or before t. It counts all probes, including those never seen. */
 function visibleShare({ region, after }: ExpectationAbout<"visibleShare">, report: CheckedReport): number | null {
   const row = report.regions.find((candidate) => candidate.region === region);
   const seen = row?.timeToVisibleMs?.count ?? 0;

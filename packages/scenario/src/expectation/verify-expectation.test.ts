@@ -16,7 +16,7 @@ function judge(expectation: unknown): ReturnType<typeof verifyExpectation> {
 
 const ASIA = { region: "asia-southeast1", percentile: "p50" } as const;
 
-test("verifyExpectation: a bound that holds says what was found", () => {
+test("verifyExpectation: a passing check reports the measured value", () => {
   expect(judge({ ...ASIA, figure: "eventualReadMs", below: 10 })).toEqual({
     name: "asia-southeast1 eventualReadMs p50 < 10 ms",
     ok: true,
@@ -69,7 +69,7 @@ test("verifyExpectation: counts have no unit", () => {
   });
 });
 
-test("verifyExpectation: durability is of the whole run", () => {
+test("verifyExpectation: durability covers the whole run", () => {
   expect(judge({ figure: "durability.lost", equals: SAMPLE_REPORT.durability.lost }).ok).toBe(true);
   expect(judge({ figure: "durability.datacentersDurableAtAckMin", atLeast: 3 })).toMatchObject({
     ok: false,
@@ -77,14 +77,14 @@ test("verifyExpectation: durability is of the whole run", () => {
   });
 });
 
-test("verifyExpectation: a figure that was not measured fails", () => {
+test("verifyExpectation: a metric that was not measured fails", () => {
   const lag = { figure: "replicationLagMs", region: "us-east4", percentile: "p50", below: 1_000 };
   expect(judge(lag)).toMatchObject({ ok: false, detail: "nothing was measured" });
   const staleness = { figure: "staleReads.stalenessMs", region: "us-east4", percentile: "max", below: 1_000 };
   expect(judge(staleness)).toMatchObject({ ok: false, detail: "nothing was measured" });
 });
 
-test("verifyExpectation: an outage that did not end misses any bound, by no number", () => {
+test("verifyExpectation: an outage that did not end fails any bound, without a margin", () => {
   const outages = SAMPLE_REPORT.outages.map((outage) => ({ ...outage, rtoMs: null }));
   const expectation = expectationSchema.parse({ figure: "outages.rtoMs", below: 6_000 });
   expect(verifyExpectation(expectation, { ...FIGURES, report: { ...SAMPLE_REPORT, outages } })).toMatchObject({
@@ -161,7 +161,7 @@ const BUSY = "this machine was busy";
 test.for([
   [{ ...ASIA, figure: "eventualReadMs", below: 1 }, true],
   [{ figure: "staleReads.percent", region: "asia-southeast1", below: 1 }, true],
-  [{ figure: "outages.rtoMs", below: 1 }, false], // one of them never ended: that is not late
+  [{ figure: "outages.rtoMs", below: 1 }, false], // one of them never ended, which a busy machine cannot explain
   [{ figure: "staleReads.stale", region: "asia-southeast1", equals: 0 }, false],
   [{ figure: "staleReads.readYourWrites", region: "asia-southeast1", below: 1 }, false],
   [{ figure: "durability.lost", equals: 0 }, false],
@@ -176,7 +176,7 @@ test.for([
   },
 );
 
-test("verifyExpectation: what holds on a busy machine holds", () => {
+test("verifyExpectation: a check that passes on a busy machine still counts as passed", () => {
   const expectation = expectationSchema.parse({ ...ASIA, figure: "eventualReadMs", below: 10 });
   const check = verifyExpectation(expectation, { ...FIGURES, busy: BUSY });
   expect(check).toEqual(verifyExpectation(expectation, FIGURES));

@@ -1,4 +1,4 @@
-// An expectation held against what was found: a verdict with a sentence that says by how much it was missed.
+// Checks an expectation against the results. A failure's message says by how much the bound was missed.
 
 import { formatMs } from "@kvorum/drawing";
 import { type Check, leaveUnchecked } from "../report/report.ts";
@@ -10,17 +10,20 @@ export interface CheckedMetrics {
   readonly report: CheckedReport;
   /** Configured round trip between a client region and another region, in ms. */
   readonly rttMs: (clientRegion: string, region: string) => number;
-  /** Why times that were measured are not the cluster's own; null: they are. */
+  /** Why measured latencies are unreliable; null if they are reliable. */
   readonly busy: string | null;
 }
 
-/** The expectation as a line for people: where, which figure, within which bounds. */
+/** The expectation as one readable line: region, metric and bounds. */
 export function formatExpectation(expectation: Expectation): string {
   const bounds = boundsOf(expectation, 1).map(({ text }) => text);
   return `${nameOf(expectation)} ${bounds.join(" and ")}${unitTextOf(expectation)}`;
 }
 
-/** One check per expectation; a figure that was not measured fails it. One that a busy machine may have spoilt is not checked. */
+/**
+ * One check per expectation. It fails if the metric was not measured, and is inconclusive if a busy machine may explain
+ * the failure.
+ */
 export function verifyExpectation(expectation: Expectation, figures: CheckedMetrics): Check {
   const unit = unitOf(expectation, figures);
   const bounds = boundsOf(expectation, unit.factor);
@@ -41,7 +44,7 @@ export function verifyExpectation(expectation: Expectation, figures: CheckedMetr
   return figures.busy !== null && followsDelays(expectation) ? leaveUnchecked(check, figures.busy) : check;
 }
 
-/** What is counted, and is more or less where everything takes longer. */
+/** Counts that change when everything is slower. */
 const COUNTS_OF_DELAYS: readonly string[] = [
   "staleReads.stale",
   "staleReads.percent",
@@ -51,13 +54,13 @@ const COUNTS_OF_DELAYS: readonly string[] = [
   "rpoExposure.bytes",
 ];
 
-/** Whether a machine without time spoils it. A count that must be exactly so is a promise, and kept however long that takes. */
+/** Whether a busy machine affects it. An exact count is a guarantee, which must hold at any speed. */
 function followsDelays(expectation: Expectation): boolean {
   const isCountOfDelays = COUNTS_OF_DELAYS.includes(expectation.figure) && expectation.equals === undefined;
   return isDuration(expectation) || isCountOfDelays;
 }
 
-/** What a bound is a multiple of, and how the figure is written. */
+/** The unit of a bound, and how the metric is formatted. */
 interface Unit {
   readonly factor: number;
   readonly format: (found: number) => string;
@@ -65,7 +68,7 @@ interface Unit {
 
 interface Bound {
   readonly text: string;
-  /** What the figure had to reach, in its own unit; where there are two, the one that it is beyond. */
+  /** The bound in the metric's own unit; of two bounds, the one that was violated. */
   readonly limit: (found: number) => number;
   readonly holds: (found: number) => boolean;
 }
@@ -121,7 +124,7 @@ function unitOf(expectation: Expectation, figures: CheckedMetrics): Unit {
   };
 }
 
-/** Behind the bounds. */
+/** The suffix after the bounds. */
 function unitTextOf(expectation: Expectation): string {
   if (!isDuration(expectation)) {
     return "";
@@ -144,7 +147,7 @@ function nameOf(expectation: Expectation): string {
   return parts.filter((part) => part !== undefined).join(" ");
 }
 
-/** Whether the figure is in ms: its name says so, unless its samples are counted. */
+/** Whether the metric is in ms: its name says so, unless its samples are counted. */
 function isDuration(expectation: Expectation): boolean {
   const isCounted = "percentile" in expectation && expectation.percentile === "count";
   return !isCounted && /Ms(\.|$)/.test(expectation.figure);

@@ -1,15 +1,16 @@
-// Whether a simulated figure can be trusted: the same scenario on processes and on virtual time, distribution against distribution.
+// Validates the simulation: compares the distributions of one scenario run on processes and on virtual time.
 //
-// Two distances are told. Kolmogorov-Smirnov (the largest gap between the two curves) is 1 for two narrow distributions that are
-// a millisecond apart, which is what processes cost and no user minds; so the verdict is by the mean distance in ms (Wasserstein):
-// a figure is faithful when that is within FIDELITY_TOLERANCE_MS, or FIDELITY_TOLERANCE_FRACTION of the live median if that is more.
+// Two distances are reported. Kolmogorov-Smirnov (the largest gap between the CDFs) is 1 for two narrow distributions a
+// millisecond apart, which is harmless process overhead. So the verdict uses the mean distance in ms (Wasserstein): a
+// metric passes if that is within FIDELITY_TOLERANCE_MS, or FIDELITY_TOLERANCE_FRACTION of the live median if that is
+// more.
 
 import { FIDELITY_TOLERANCE_FRACTION, FIDELITY_TOLERANCE_MS } from "../limits.ts";
 import type { Cdf } from "../report/distribution-schema.ts";
 import type { Report } from "../report/report.ts";
 import { twoSampleDistance } from "../report/two-sample-distance.ts";
 
-/** One figure of one client region, on both clocks. */
+/** One metric of one client region, live and simulated. */
 export interface FidelityRow {
   readonly region: string;
   readonly figure: string;
@@ -34,7 +35,7 @@ export interface Fidelity {
   readonly rows: readonly FidelityRow[];
 }
 
-/** Lag and latency of every region that has both; figures that one side lacks are left out. */
+/** Compares lag and latency for each region in both reports; metrics that one side lacks are omitted. */
 export function verifyFidelity(live: Report, sim: Report): Fidelity {
   const rows = live.regions.flatMap((row) => {
     const other = sim.regions.find(({ region }) => region === row.region);

@@ -1,4 +1,4 @@
-// What all nodes measured in some windows, put together: per region the lag of every entry, per client region the verdicts.
+// Aggregates the nodes' measurements over some windows: entry lag per region, and stale-read results per client region.
 import type { Region } from "@kvorum/base";
 import { type Distribution, DurationHistogram } from "@kvorum/measurements";
 import type { EncodedHistogram, NodeFigures } from "@kvorum/protocol";
@@ -11,7 +11,7 @@ export interface StaleReads {
   readonly versionsMissedMax: number;
 }
 
-/** Which lag: to received, to flushed, to applied. */
+/** The end point of the lag: received, flushed or applied. */
 export type LagKind = "shipLag" | "durableLag" | "replicationLag";
 
 /** Lag of every entry at every datacenter of a region; null when none of them recorded any, as in the primary region. */
@@ -20,12 +20,12 @@ export function lagOf(figures: readonly NodeFigures[], kind: LagKind, region: Re
   return lag.count === 0 ? null : lag;
 }
 
-/** Append to durable in two datacenters, at all who led. */
+/** Time from append until durable in two datacenters, over all leaders. */
 export function quorumOf(figures: readonly NodeFigures[]): DurationHistogram {
   return sumOf(figures.map(({ quorum }) => quorum));
 }
 
-/** Verdicts on the eventual reads of clients in a region, whichever datacenter served them; those of probes are left out. */
+/** Stale-read results for the eventual reads of a region's clients, at any datacenter; excludes probes. */
 export function staleReadsOf(figures: readonly NodeFigures[], clientRegion: Region): StaleReads {
   const judged = figures
     .flatMap((node) => node.staleReads)

@@ -1,8 +1,7 @@
-// How far every replica is behind, and what would be lost if the primary region vanished, over time: looks at the datacenters at
-// equal distances for as long as the load lasts, and keeps the worst of every stretch of the run.
+// Samples replica lag and exposure at a fixed interval during the load, and keeps the worst value of each time bucket.
 //
-// The exposure of a region is what is committed and not known to be on a disk there (remembered-exposure.ts). Nothing is noted while
-// nobody leads: then nobody knows what is committed.
+// A region's exposure is what would be lost with the primary region: entries that are committed and not known to be
+// durable there (remembered-exposure.ts). It is not recorded without a leader, since the commit index is then unknown.
 import type { DatacenterId, Region } from "@kvorum/base";
 import { type Cluster, ClusterPoller, type LookedAt, type PolledStatus } from "@kvorum/cluster";
 import { SAMPLE_MS_LIVE, SAMPLE_MS_SIM } from "../limits.ts";
@@ -37,7 +36,7 @@ export class ClusterSampler {
     return [...this.#replicas].map(([datacenter, { points }]) => ({ datacenter, points }));
   }
 
-  /** Of each region while it was not the primary one. */
+  /** Per region, while it was not the primary. */
   get exposure(): Series["exposure"] {
     return [...this.#exposure].map(([region, { points }]) => ({ region, points }));
   }
@@ -69,7 +68,7 @@ export class ClusterSampler {
   }
 }
 
-/** Behind what the leader has committed; while nobody leads, behind what the replica itself knows of. */
+/** Lag behind the leader's commit index; without a leader, behind the replica's own. */
 function replicaPoint({ statuses, leader }: PolledStatus, datacenter: DatacenterId, atMs: number): ReplicaPoint {
   const status = statuses.get(datacenter);
   if (status === undefined) {
@@ -79,7 +78,7 @@ function replicaPoint({ statuses, leader }: PolledStatus, datacenter: Datacenter
   return { atMs, lagEntries, freshnessAgeMs: status.freshnessAgeMs, role: status.role };
 }
 
-/** Of its roles the last: what it was before stands in the point before. */
+/** Keeps the latest role: the previous point has the earlier one. */
 function worstReplica(earlier: ReplicaPoint, later: ReplicaPoint): ReplicaPoint {
   return {
     atMs: earlier.atMs,

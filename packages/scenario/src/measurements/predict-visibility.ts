@@ -1,16 +1,16 @@
-// P(visible after t) as the links alone make it: what a topology promises before a cluster runs.
+// Predicts P(visible after t) from a topology's links alone, without running a cluster.
 //
-// A leader commits a write at an instant C. From there two things go on at once. The acknowledgement travels from the leader to the
-// datacenter that the writer talks to (its nearest), which takes the time to answer that the topology says, and on to the writer:
-// it arrives at C + ack. The entry travels to the relay of the region of the reader's nearest datacenter, and from there to that
-// datacenter if it is another one: it is visible there from C + ship on. A read issued t after the acknowledgement reaches that
+// A leader commits a write at time C, and two messages leave in parallel. The acknowledgement travels from the leader
+// to the writer's nearest datacenter, which adds the topology's response time, and on to the writer: it arrives at C +
+// ack. The entry travels to the relay in the region of the reader's nearest datacenter, and then to that datacenter if
+// it is not the relay: it is visible there at C + ship. A read issued t after the acknowledgement reaches that
 // datacenter at C + ack + t + request. It returns the write if that is no earlier:
 //
 //   ack + t + request >= ship,   so   P(visible after t) = P(ship - ack - request <= t)
 //
-// and C is gone. Each leg is a draw of the model that delays the messages of a cluster, at an instant of its own, since jitter
-// lasts. Not in it: disks, processors, queues, and whatever is broken. So what is measured lies to the right of what is predicted,
-// and the distance is what kvorum and the machine add.
+// and C cancels out. Each leg is sampled from the cluster's delay model at its own time, since jitter is correlated.
+// Disks, CPUs, queues and faults are not modelled, so the measured curve lies to the right of the prediction. The gap
+// is the overhead of kvorum and the machine.
 import { type DatacenterId, mustExist, parseRegion, type Region } from "@kvorum/base";
 import {
   createLatencyMatrix,
@@ -30,14 +30,14 @@ export interface PredictionOptions {
   readonly seed: number;
   /** Where the writer is. */
   readonly writerRegion: string;
-  /** Who leads; null: the first voter. */
+  /** The leader; null for the first voter. */
   readonly leader: DatacenterId | null;
 }
 
 /** Says for a client region how likely a read issued `afterMs` after an acknowledgement returns the write, 0..1. */
 export type Prediction = (readerRegion: Region) => VisibilityCurve;
 
-/** Sorted: at which time after the acknowledgement each drawn write is visible; 0 for those that were before. */
+/** Sorted times from acknowledgement to visibility, one per sampled write; 0 if it was visible earlier. */
 export type VisibilityCurve = readonly number[];
 
 export function createPrediction(options: PredictionOptions): Prediction {
@@ -51,7 +51,7 @@ export function createPrediction(options: PredictionOptions): Prediction {
     const readerAt = nearest(readerRegion);
     const ship = shipRoute({ topology, leader, readerAt });
     const request = [{ from: readerRegion, to: readerAt }];
-    // One for each region: a link has a past, and here every region begins at the same instant.
+    // One per region: links are stateful, and every region starts at the same time here.
     const model = new WanModel({ topology, seed, enabled: true });
     const draws = Array.from({ length: PREDICTED_DRAWS }, (_, i) => {
       const draw = (route: readonly LinkEnds[]): number => drawMs(model, route, i * PREDICTED_DRAW_INTERVAL_MS);
@@ -70,7 +70,9 @@ export function visibleShareAfter(curve: VisibilityCurve, afterMs: number): numb
   return curve.length === 0 ? 0 : seen / curve.length;
 }
 
-/** The datacenter that clients of a region talk to: by the round trip, of equal ones the first of the topology. */
+/**
+ * The datacenter that a region's clients connect to: the lowest round-trip time, with ties broken by topology order.
+ */
 function createNearest(topology: Topology): (region: Region) => DatacenterId {
   const matrix = createLatencyMatrix(topology);
   return (region) => {
@@ -87,7 +89,7 @@ interface ShipParts {
   readonly readerAt: DatacenterId;
 }
 
-/** A voter hears of a commit from the leader; a learner through the relay of its region. */
+/** A voter receives a commit from the leader, and a learner through its region's relay. */
 function shipRoute({ topology, leader, readerAt }: ShipParts): readonly LinkEnds[] {
   if (votersOf(topology).includes(readerAt)) {
     return hop(leader, readerAt);
@@ -100,7 +102,7 @@ function hop(from: DatacenterId, to: DatacenterId): readonly LinkEnds[] {
   return from === to ? [] : [{ from, to }];
 }
 
-/** A message that is lost for good takes for ever: without an acknowledgement, or a request, there is nothing to be seen. */
+/** A lost message has infinite delay: without the acknowledgement or the request, the write is not seen. */
 function drawMs(model: WanModel, route: readonly LinkEnds[], sentAtMs: number): number {
   return route.reduce((atMs, ends) => {
     const sent = model.link(ends).transmit({ sentAtMs, sizeBytes: PREDICTED_MESSAGE_BYTES }, createLinkFlow());

@@ -1,4 +1,4 @@
-// The rows of a report that are about client regions, from what recorders and nodes found.
+// Builds a report's client region rows from the recorders' and nodes' measurements.
 import { DurationHistogram } from "@kvorum/measurements";
 import type { NodeFigures } from "@kvorum/protocol";
 import { CDF_POINTS } from "../limits.ts";
@@ -7,7 +7,7 @@ import type { Cdf } from "../report/distribution-schema.ts";
 import type { RegionFigures, RegionRow, Visibility } from "../report/region-schema.ts";
 import { lagOf, staleReadsOf } from "./cluster-measurements.ts";
 
-/** Session guarantees that reads of a region broke, as the audit found. */
+/** Violations of session guarantees that the audit found in a region's reads. */
 export interface SessionBreaches {
   readonly readYourWrites: number;
   readonly monotonicReads: number;
@@ -15,11 +15,11 @@ export interface SessionBreaches {
 
 export interface RegionFindings {
   readonly recorder: RegionRecorder;
-  /** Of the windows meant. */
+  /** From the selected windows. */
   readonly figures: readonly NodeFigures[];
 }
 
-/** Of one stretch of time. */
+/** The metrics of one time interval. */
 export function regionFigures(findings: RegionFindings): RegionFigures {
   const { recorder, figures } = findings;
   const { region, latency, timeToVisible } = recorder;
@@ -44,7 +44,7 @@ export function regionFigures(findings: RegionFindings): RegionFigures {
   };
 }
 
-/** Of the whole run. */
+/** The metrics of the whole run. */
 export function regionRow(
   findings: RegionFindings,
   { breaches, visibility }: { readonly breaches: SessionBreaches; readonly visibility: Visibility },

@@ -6,7 +6,7 @@ import type { Report } from "../report/report.ts";
 import { loadScenario } from "../run/load-scenario.ts";
 import { runScenario } from "../run/run-scenario.ts";
 
-/** Singapore is cut off; then whoever leads, which is who feeds it, dies and does not come back before the end. */
+/** Singapore is partitioned; then the leader, which is its source, dies and stays down. */
 const SCENARIO = loadScenario(`
 name: nobody-knows
 duration: 4s
@@ -30,7 +30,7 @@ async function runOnce(): Promise<Report> {
   return await runScenario({ scenario: SCENARIO, cluster, command: "kvorum run x.yaml", version: "0.0.0" });
 }
 
-/** A busy machine takes its time for five seconds of virtual time. */
+/** Five seconds of virtual time can take long on a busy machine. */
 const TIMEOUT_MS = 60_000;
 
 let report: Report;
@@ -46,7 +46,7 @@ function pointsOf(region: string, fromMs: number): Report["series"]["exposure"][
   return points.filter(({ atMs }) => atMs >= fromMs && atMs < 3_900);
 }
 
-test("RememberedExposure: of a region that is cut off it is told also after the voter that fed it has died", () => {
+test("RememberedExposure: a partitioned region's exposure is still reported after its source voter has died", () => {
   const points = pointsOf("asia-southeast1", 1_300);
   const [firstBound] = points.filter(({ bytes }) => bytes === null);
   expect(firstBound?.atMs).toBeGreaterThan(1_500);
@@ -54,12 +54,12 @@ test("RememberedExposure: of a region that is cut off it is told also after the 
   for (const [i, point] of points.slice(1).entries()) {
     const before = mustExist(points[i], "a point before");
     expect(point.entries).toBeGreaterThanOrEqual(before.entries);
-    // What it lacks first stays the same, and grows old with the clock.
+    // Its oldest missing entry stays the same, and ages with the clock.
     expect((point.ageMs ?? 0) - (before.ageMs ?? 0)).toBeCloseTo(point.atMs - before.atMs, 0);
   }
 });
 
-test("RememberedExposure: of a region that pulls from another voter, what that one knows is told", () => {
+test("RememberedExposure: a region that pulls from another voter is reported with that voter's data", () => {
   const points = pointsOf("europe-west3", 3_500);
   expect(points.length).toBeGreaterThan(2);
   expect(points.every(({ bytes, entries }) => bytes !== null && entries < 20)).toBe(true);

@@ -1,16 +1,16 @@
-// What every other region would lose if the primary region vanished at that moment, also while nobody knows it any more.
+// What each other region would lose if the primary region were lost now, even when no live voter tracks that region.
 //
-// How far a region has the log is known to the voter that feeds it. When that voter dies, or loses its leadership, the others know nothing
-// until the region pulls from one of them; which it cannot while it is cut off, and that is when the figure matters most. But what
-// was on a disk there is there still, so what was known last continues as a bound: the region lacks no more than what has been
-// committed since. It is exact for a region that receives nothing meanwhile. How many bytes that is nobody has counted.
+// Only a region's source voter knows its position in the log. If that voter dies or loses leadership, the others learn
+// nothing until the region pulls from them. A partitioned region cannot, and that is when the metric matters most.
+// Durable entries stay durable, so the last known position is a bound: the region lacks at most what was committed
+// since. The bound is exact if the region receives nothing meanwhile. The size in bytes is unknown.
 import type { Region } from "@kvorum/base";
 import type { PolledStatus } from "@kvorum/cluster";
 import { rpoExposureOf } from "@kvorum/measurements";
 import type { ExposurePoint } from "../report/series-schema.ts";
 
 interface LastKnown {
-  /** Up to where the region has the log on disk, at least. */
+  /** A lower bound of the region's durable index. */
   readonly durableIndex: number;
   /** When the entry after that was committed, or the earliest that it can have been; null: unknown. */
   readonly oldestAtMs: number | null;
@@ -20,14 +20,14 @@ export class RememberedExposure {
   readonly #lastKnown = new Map<Region, LastKnown>();
   #epoch = 0;
 
-  /** Of every region that is not the primary one and of which anything was ever known; none while nobody leads. */
+  /** For every non-primary region that was ever observed; empty without a leader. */
   note({ statuses, leader, primaryRegion }: PolledStatus, atMs: number): ReadonlyMap<Region, ExposurePoint> {
     const points = new Map<Region, ExposurePoint>();
     if (leader === null) {
       return points;
     }
     if (leader.epoch !== this.#epoch) {
-      // Another log: what a region had of the old one may not be in it.
+      // A different log: it may not contain what a region had of the old one.
       this.#lastKnown.clear();
       this.#epoch = leader.epoch;
     }

@@ -5,7 +5,7 @@ import { visibilityOf } from "./visibility.ts";
 
 const SINGAPORE = parseRegion("asia-southeast1");
 
-/** Probes that were seen after so many ms, and so many that never were. */
+/** Probes with the given times to visibility, plus a number that were never seen. */
 function measured(seenAfterMs: readonly number[], probesUnseen: number): Parameters<typeof visibilityOf>[0] {
   const timeToVisible = new DurationHistogram();
   for (const ms of seenAfterMs) {
@@ -14,7 +14,7 @@ function measured(seenAfterMs: readonly number[], probesUnseen: number): Paramet
   return { region: SINGAPORE, timeToVisible, probesUnseen };
 }
 
-test("visibilityOf: the share of all probes that were visible by then, beside what is predicted for the same moment", () => {
+test("visibilityOf: gives the fraction of all probes visible by each time, with the prediction for that time", () => {
   const points = visibilityOf(measured([10, 20, 30, 40], 1), () => [0, 20, 40, 60]);
   const at = (ms: number) => points.findLast(({ afterMs }) => afterMs <= ms);
   expect(at(15)).toMatchObject({ measured: 0.2, predicted: 0.25 });

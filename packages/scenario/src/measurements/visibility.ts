@@ -1,10 +1,10 @@
-// P(visible after t) of a client region, as probes measured it and as the links promise it, at the same moments.
+// P(visible after t) of a client region, as measured by probes and as predicted from the links, at the same times.
 import { VISIBILITY_MEASURED_STEPS, VISIBILITY_POINTS } from "../limits.ts";
 import type { RegionRecorder } from "../recording/region-recorder.ts";
 import type { Visibility } from "../report/region-schema.ts";
 import { type Prediction, visibleShareAfter } from "./predict-visibility.ts";
 
-/** From the acknowledgement on, up to where all but the last of a thousand writes are visible. A probe that was never seen counts. */
+/** From the acknowledgement until 99.9 % of the writes are visible. Probes that were never seen count. */
 export function visibilityOf(
   { region, timeToVisible: measured, probesUnseen }: Pick<RegionRecorder, "region" | "timeToVisible" | "probesUnseen">,
   predict: Prediction,

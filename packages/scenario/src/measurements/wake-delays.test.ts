@@ -4,7 +4,7 @@ import { WakeDelays } from "./wake-delays.ts";
 
 const WAKES = 100;
 
-/** What is said of a machine that wakes every sleeper in time, but one in so many late. */
+/** The reason reported for a machine on which one in `oneIn` wake-ups is late. */
 async function reasonOf(lateMs: number, oneIn: number): Promise<string | null> {
   const over = new AbortController();
   let nowMs = 0;
@@ -26,7 +26,7 @@ async function reasonOf(lateMs: number, oneIn: number): Promise<string | null> {
   return delays.reason;
 }
 
-test("WakeDelays: a machine is busy when it is often late, not when it is late once or by little", async () => {
+test("WakeDelays: a machine is busy when it is often late, not when it is late once or slightly", async () => {
   expect(await reasonOf(20, 5)).toBe("this machine was busy (10 % of its timers were 20.0 ms late or more)");
   expect(await reasonOf(500, 50)).toBeNull();
   expect(await reasonOf(1, 1)).toBeNull();

@@ -1,5 +1,5 @@
-// How late this machine lets a process run that has slept: the time that every client and every datacenter of a live run loses in
-// addition, at each step of an operation. Nobody but the machine is to blame for it.
+// Measures this machine's scheduling delay: how late a sleeping process wakes. In a live run it adds to every step of
+// an operation, in every client and datacenter, and is not caused by the cluster.
 import type { ClusterClock } from "@kvorum/cluster";
 import { formatMs } from "@kvorum/drawing";
 import { DurationHistogram } from "@kvorum/measurements";
@@ -14,7 +14,7 @@ export class WakeDelays {
     this.#clock = clock;
   }
 
-  /** Why times that were measured meanwhile are not the cluster's own; null: the machine had time for it. */
+  /** Why latencies measured meanwhile are unreliable; null if the machine was not busy. */
   get reason(): string | null {
     const delayMs = this.#delays.percentileMs(100 - BUSY_WAKES_PERCENT);
     if (delayMs < BUSY_WAKE_DELAY_MS) {

@@ -47,7 +47,7 @@ test("worst points: a run of an hour has no more of them than one of a minute, a
   }
 });
 
-test("worst points: the largest of the run and of every phase is the largest of all looks", () => {
+test("worst points: the maximum of the run and of every phase is the maximum of its samples", () => {
   const phaseMs = fc.integer({ min: 1, max: 300 }).map((tenths) => tenths * 130);
   fc.assert(
     fc.property(fc.array(phaseMs, { minLength: 1, maxLength: 16 }), fc.integer(), (durationsMs, salt) => {

@@ -1,15 +1,15 @@
-// A series of what was looked at often: a point for each stretch of the run, with the worst that was seen in it. So what a series
-// takes does not grow with the length of the run, and its largest value is the largest of all looks.
+// A downsampled series: one point per time bucket, holding its worst sample. Memory does not grow with the length of
+// the run, and the maximum is preserved.
 import { SERIES_POINTS_MAX } from "../limits.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
 
 export class WorstPoints<Point extends { readonly atMs: number }> {
   readonly #plan: RunPlan;
   readonly #worstOf: (earlier: Point, later: Point) => Point;
-  /** By the start of their stretch, ascending. Invariant: SERIES_POINTS_MAX at most. */
+  /** By bucket start, ascending. Invariant: at most SERIES_POINTS_MAX. */
   readonly #points = new Map<number, Point>();
 
-  /** @param worstOf of two looks in one stretch */
+  /** @param worstOf merges two samples of one bucket */
   constructor(plan: RunPlan, worstOf: (earlier: Point, later: Point) => Point) {
     this.#plan = plan;
     this.#worstOf = worstOf;
@@ -27,14 +27,14 @@ export class WorstPoints<Point extends { readonly atMs: number }> {
   }
 }
 
-/** Stretches are as long as the buckets of the run, and end with its phases: what is in one belongs to one phase. */
+/** Buckets are cut at phase boundaries, so each belongs to one phase. */
 function startOfStretch(atMs: number, { bucketMs, phases, totalMs }: RunPlan): number {
   const number = Math.min(Math.floor(atMs / bucketMs), SERIES_POINTS_MAX - phases.length - 1);
   const phaseFromMs = atMs >= totalMs ? totalMs : (phases.findLast(({ fromMs }) => fromMs <= atMs)?.fromMs ?? 0);
   return Math.max(number * bucketMs, phaseFromMs);
 }
 
-/** Of two figures of which either may be unknown. */
+/** The larger of two values, either of which may be unknown. */
 export function largerOf(one: number | null, other: number | null): number | null {
   return one === null || other === null ? (one ?? other) : Math.max(one, other);
 }

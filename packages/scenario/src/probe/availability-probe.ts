@@ -1,7 +1,7 @@
-// Whether one could write, every so often: strong writes on a schedule, each with a short deadline, none tried again by the probe.
+// Probes write availability: strong writes at a fixed interval, each with a short timeout and no retry by the probe.
 //
-// Its samples are what outages are found in. The deadline is short, so that a write that hangs while nobody leads has failed soon and
-// the outage is known to the grain of the schedule; and long enough that no healthy write misses it.
+// Outages are derived from its samples. The timeout is short enough that a write without a leader fails quickly, which
+// resolves an outage to the probe interval, and long enough that no healthy write exceeds it.
 import { type ErrorCode, KvorumError, parseRegion, type Region } from "@kvorum/base";
 import { type ClusterKv, ClusterPoller, type LookedAt } from "@kvorum/cluster";
 import { createLatencyMatrix, relayOrder } from "@kvorum/wan";
@@ -14,7 +14,7 @@ import {
 import type { WorkloadContext } from "../workload/workload-driver.ts";
 import { type ProbeSchedule, runProbes } from "./probe-schedule.ts";
 
-/** One strong write. Moments are ms since the start of the load. */
+/** One strong write. Times are ms since the start of the load. */
 export interface AvailabilitySample {
   readonly issuedAtMs: number;
   readonly endedAtMs: number;
@@ -26,7 +26,7 @@ export interface AvailabilityProbeOptions {
   /** Default: the primary region. */
   readonly clientRegion?: string | undefined;
   readonly everyMs: number;
-  /** After that a write has failed. Null: as soon as no healthy write takes so long. */
+  /** The timeout of a write. Null: the shortest that no healthy write exceeds. */
   readonly timeoutMs: number | null;
 }
 
@@ -106,7 +106,7 @@ export class AvailabilityProbe {
     this.#samples.push({ issuedAtMs: issuedAtMs - this.#originAtMs, endedAtMs, code });
   }
 
-  /** Another region may have become the primary one: then a write takes another time. */
+  /** The primary region may have moved, which changes the write latency. */
   async #look(): Promise<void> {
     if (!this.#isLooking) {
       this.#isLooking = true;

@@ -1,9 +1,9 @@
-// Probes start on a schedule of their own, open loop: at equal distances within those phases in which they are wanted.
+// Starts probes open loop, at a fixed interval within the selected phases.
 
 import type { ClusterClock } from "@kvorum/cluster";
 import type { PlacedPhase } from "../schema/run-plan.ts";
 
-/** The load that probes run beside. */
+/** The load during which probes run. */
 export interface ProbeSchedule {
   readonly plan: { readonly phases: readonly PlacedPhase[] };
   /** Its start, by the clock. */

@@ -18,7 +18,7 @@ import { AvailabilityProbe } from "./availability-probe.ts";
 import { VisibilityProbe } from "./visibility-probe.ts";
 
 const DEPLOY = mustExist(findPreset("deploy"), "the preset");
-/** Of one test: a second of work, on a machine that has other things to do. */
+/** Per test: a second of work, on a busy machine. */
 const WAIT_TIMEOUT_MS = 30_000;
 const NEVER = new AbortController().signal;
 const clusters: Cluster[] = [];
@@ -33,7 +33,7 @@ interface Setup {
   readonly load: { readonly plan: RunPlan; readonly originAtMs: number };
 }
 
-/** A cluster, and what a run gives to a probe, for a load of one phase. */
+/** A cluster and a probe's context, for a load of one phase. */
 async function setUp(durationMs: number): Promise<Setup> {
   const cluster = await createSimCluster({ topology: DEPLOY, seed: 7, regionLeaseMs: null });
   clusters.push(cluster);
@@ -54,10 +54,10 @@ async function setUp(durationMs: number): Promise<Setup> {
   return { cluster, context, load: { plan, originAtMs } };
 }
 
-// Beyond the links: a flush at the learner, one more hop if the SDK reads at the sibling of the relay,
-// and half of the distance between two reads.
+// Overhead beyond the links: a flush at the learner, one more hop if the SDK reads from the relay's sibling, and half
+// of the polling interval.
 test(
-  "visibility: what probes measure on a cluster at rest is what the links promise, within 3 ms",
+  "visibility: probes on an idle cluster match the prediction from the links, within 3 ms",
   async () => {
     const { context, load, cluster } = await setUp(5_000);
     const { recorder } = context;
@@ -83,7 +83,7 @@ test(
 );
 
 test(
-  "availability: a crash of the leader is one outage, split by the election, and put down to the crash",
+  "availability: a crash of the leader is one outage, split by the election, and attributed to the crash",
   async () => {
     const { context, load, cluster } = await setUp(8_000);
     const probe = new AvailabilityProbe({ everyMs: 50, timeoutMs: null }, context, cluster);
@@ -111,7 +111,7 @@ test(
 );
 
 test(
-  "availability: after a failover to a region far away, writes have the time that they need from there",
+  "availability: after a failover to a distant region, the write timeout adapts to it",
   async () => {
     const { context, load, cluster } = await setUp(15_000);
     const probe = new AvailabilityProbe({ everyMs: 50, timeoutMs: null }, context, cluster);
@@ -129,7 +129,7 @@ test(
 );
 
 test(
-  "availability: a write that is late has failed, unless its timeout says how long it may take",
+  "availability: a slow write fails, unless an explicit timeout allows it",
   async () => {
     const { context, load, cluster } = await setUp(10_000);
     const patient = new AvailabilityProbe(
@@ -156,7 +156,7 @@ test(
 );
 
 test(
-  "sampler: a region that is cut off falls behind, and what it would lose grows",
+  "sampler: a partitioned region falls behind, and its exposure grows",
   async () => {
     const { context, load, cluster } = await setUp(10_000);
     const probe = new AvailabilityProbe({ everyMs: 50, timeoutMs: null }, context, cluster);
@@ -191,7 +191,7 @@ test(
 );
 
 test(
-  "stories: a write is drawn from its client through the leader to every region, and once for each region that missed it",
+  "traces: a write is drawn from its client through the leader to every region, and once for each region that missed it",
   async () => {
     const { context, load, cluster } = await setUp(5_000);
     const probe = new AvailabilityProbe({ everyMs: 100, timeoutMs: null }, context, cluster);

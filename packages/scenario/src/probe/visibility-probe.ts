@@ -1,9 +1,9 @@
-// Time to visible, from outside: a client writes a fresh key; from the acknowledgement on, a client in each region reads it
-// at `eventual` until a read returns that write.
+// Measures time to visibility from outside: a client writes a new key, and after the acknowledgement a client in each
+// region polls it at `eventual` until it sees the write.
 //
-// The figure of a region is (issue of the first read that returns the write) - (acknowledgement), so that its CDF is
-// P(a read issued t after the acknowledgement returns the write). Its grain is one local read, or PROBE_POLL_MS_MIN if that takes
-// longer; a region that had the write before it was acknowledged shows 0.
+// A region's metric is (start of the first read that returns the write) - (acknowledgement), so its CDF is P(a read
+// issued t after the acknowledgement returns the write). The resolution is one local read, or PROBE_POLL_MS_MIN if that
+// is longer. A region that had the write before the acknowledgement shows 0.
 import { KvorumError, parseRegion, type Region } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
 import { PROBE_KEY_PART, PROBE_POLL_MS_MIN, PROBE_RETRY_MS, PROBE_TIMEOUT_MS } from "../limits.ts";
@@ -109,7 +109,7 @@ export class VisibilityProbe {
     }
   }
 
-  /** A read that fails has not returned the write; after a pause the next one may. */
+  /** A failed read counts as not visible, and is retried after a pause. */
   async #isVisible(client: ClusterKv, target: Target): Promise<boolean> {
     const { clock, signal } = this.#context;
     try {

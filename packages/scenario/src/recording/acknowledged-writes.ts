@@ -1,11 +1,10 @@
-// Every write that a client was told is durable, to be looked up in the leader's log when the run is over. An acknowledged
-// write that is not there, or that another client made, is lost: it must never happen, but for what the certificate of a forced
-// failover names.
+// Every acknowledged write, to be looked up in the leader's log after the run. A write that is missing there, or that
+// belongs to another client, is lost. That is a violation unless a lost-write certificate lists it.
 import type { ClientId, LogIndex, Region } from "@kvorum/base";
 import { parseVersionstampHex, partsOfVersionstamp } from "@kvorum/keyspace";
 import type { CommitRecord } from "@kvorum/protocol";
 
-/** An acknowledgement as a client got it. Moments are by the run's clock. */
+/** An acknowledgement as the client received it. Times are on the run's clock. */
 export interface Acknowledgement {
   /** 20 hex digits. */
   readonly versionstamp: string;
@@ -66,8 +65,8 @@ export class AcknowledgedWrites {
   }
 
   /**
-   * Versionstamps of the acknowledged writes that the log does not hold; one that was acknowledged twice cannot be
-   * true both times and counts once more.
+   * Versionstamps of the acknowledged writes that are not in the log. A versionstamp acknowledged twice can belong to
+   * only one write, so the other counts as lost.
    * @throws KvorumError unreachable, deadline_exceeded
    */
   async findLost(log: FinalLog): Promise<MissingWrites> {

@@ -64,7 +64,7 @@ function createBucket(): Bucket {
   return { succeeded: 0, failed: 0, durationsMs: { write: [], strongRead: [], eventualRead: [] } };
 }
 
-/** Of the sorted values the one at the fraction; null of none. Rounded to a microsecond. */
+/** The quantile of the sorted values, rounded to a microsecond; null if there are none. */
 function quantileOf(values: readonly number[], fraction: number): number | null {
   const sorted = values.toSorted((a, b) => a - b);
   const found = sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * fraction))];

@@ -86,7 +86,7 @@ export class ClusterMonitor {
     for (const { epoch, startIndex } of status.lineage.filter((later) => later.epoch > this.#epoch)) {
       [this.#epoch, this.#nextIndex] = [epoch, Math.min(this.#nextIndex, startIndex)];
     }
-    // The leader is read as a rule. The others step in while it is down or has compacted what comes next.
+    // Normally the leader is read. Other nodes are read while it is down or has compacted the next entries.
     const stalledMs = this.#clock.nowMs() - this.#readAtMs;
     const isLeader = status.role === "leader";
     const isDue =

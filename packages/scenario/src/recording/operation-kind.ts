@@ -1,4 +1,4 @@
-// The kinds of operation whose latency has a figure of its own, and the figure's name.
+// The kinds of operation that have their own latency metric, and the metric's name.
 
 export const OPERATION_KINDS = [
   "write",
@@ -12,5 +12,5 @@ export const OPERATION_KINDS = [
   "watch",
 ] as const;
 
-/** `transaction`: reads and a checked write that belong together, with all repetitions. */
+/** `transaction`: reads and a checked write that belong together, including all retries. */
 export type OperationKind = (typeof OPERATION_KINDS)[number];

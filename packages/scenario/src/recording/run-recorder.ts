@@ -1,18 +1,18 @@
-// What all clients of a run see, put where it belongs: into its region, its phase, its bucket of time.
+// Records the results of all clients by region, phase and time bucket.
 import { type ErrorCode, mustExist, type Region } from "@kvorum/base";
 import { ClientSeries } from "./client-series.ts";
 import type { OperationKind } from "./operation-kind.ts";
 import { RegionRecorder } from "./region-recorder.ts";
 
-/** A part of the run, from so many ms after the start of the load to the next. */
+/** A phase of the run, with its bounds in ms since the start of the load. */
 export interface RecordedPhase {
   readonly name: string;
   readonly fromMs: number;
-  /** Whether what happens in it counts. */
+  /** Whether its operations are measured. */
   readonly recorded: boolean;
 }
 
-/** An operation that succeeded. Moments are by the run's clock. */
+/** A successful operation. Times are on the run's clock. */
 export interface OperationSample {
   readonly region: Region;
   readonly kind: OperationKind;
@@ -22,11 +22,11 @@ export interface OperationSample {
 
 export interface RunRecorderOptions {
   readonly phases: readonly RecordedPhase[];
-  /** What the points of the series are counted over. */
+  /** The bucket width of the series. */
   readonly bucketMs: number;
 }
 
-/** Mutable, written by whoever acts in the run. */
+/** Mutable; written by the run's workloads and probes. */
 export class RunRecorder {
   readonly #phases: readonly RecordedPhase[];
   readonly #bucketMs: number;
@@ -41,7 +41,7 @@ export class RunRecorder {
     this.#byPhase = new Map(phases.map(({ name }) => [name, new Map()]));
   }
 
-  /** The load starts: moments count from here. */
+  /** Marks the start of the load, which times are relative to. */
   begin(originAtMs: number): void {
     this.#originAtMs = originAtMs;
   }
@@ -102,7 +102,7 @@ export class RunRecorder {
     }
   }
 
-  /** Those of the phase that the moment is in and of the whole run; none while warming up. */
+  /** The recorders of the phase at that time and of the whole run; none during warm-up. */
   #recordersOf(region: Region, atMs: number): readonly RegionRecorder[] {
     const sinceStartMs = atMs - this.#originAtMs;
     const phase = this.#phases.findLast(({ fromMs }) => fromMs <= sinceStartMs);

@@ -1,13 +1,14 @@
-// What a percentile or a share of so many samples may be by chance.
+// Confidence intervals for percentiles and proportions.
 //
-// A percentile of n samples is the sample of a certain rank, and the number of samples below the true percentile is binomial: with
-// 95 % probability it lies within n·p ± 1.96·√(n·p·(1-p)). The values at those two ranks, read from the report's own points and
-// straight between them, bound the percentile; a rank past the last sample bounds nothing, so a p99 of ten samples may be anything
-// above them. A share is bounded by Wilson's interval, which holds for few samples and for none of many too.
+// A percentile of n samples is the sample of a certain rank, and the number of samples below the true percentile is
+// binomial: with 95 % probability it lies within n·p ± 1.96·√(n·p·(1-p)). The values at those two ranks, interpolated
+// linearly between the report's points, bound the percentile. A rank past the last sample gives no bound, so a p99 of
+// ten samples has no upper limit. Proportions use Wilson's interval, which is also valid for few samples and for a
+// count of zero.
 import type { Distribution } from "@kvorum/measurements";
 import type { Cdf } from "./distribution-schema.ts";
 
-/** A value, and what it may be by chance. */
+/** A value and its confidence interval. */
 export interface Bounds {
   readonly value: number;
   readonly low: number;
@@ -18,7 +19,7 @@ export interface Bounds {
 export interface Curve {
   readonly distribution: Distribution;
   readonly cdf: Cdf;
-  /** Independent ones, at least one. */
+  /** The number of independent samples, at least one. */
   readonly samples: number;
 }
 
@@ -48,7 +49,7 @@ export function wilsonBounds(value: number, samples: number): Bounds {
   return { value, low: (middle - spread) / scale, high: (middle + spread) / scale };
 }
 
-/** Straight between two points; 0 < share < 1, which the first and the last point enclose. */
+/** Linear interpolation; 0 < share < 1, which the first and the last point enclose. */
 function valueAt(knots: Cdf, share: number): number {
   const next = Math.max(
     1,

@@ -1,4 +1,4 @@
-// What stands in a cell of a table of figures, on a terminal and in Markdown.
+// Formats the cells of a metrics table, for the terminal and for Markdown.
 import { formatNumber, formatPercent } from "@kvorum/drawing";
 import type { Distribution } from "@kvorum/measurements";
 import { isMeasured } from "./metrics.ts";

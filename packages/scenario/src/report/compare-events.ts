@@ -1,5 +1,5 @@
-// What happens a few times in a run, or not at all: told side by side, and never said to be beyond the noise, since nobody knows the
-// noise of one outage. What it may cost is for an expectation to say.
+// Compares rare events side by side. They are never marked significant, since the variance of a single outage is
+// unknown. Use an expectation to bound them.
 import { formatMs } from "@kvorum/drawing";
 import type { Report } from "./report.ts";
 
@@ -39,7 +39,7 @@ function exposedRegions(a: Report, b: Report): readonly string[] {
   return [...new Set([...a.series.exposure, ...b.series.exposure].map(({ region }) => region))].sort();
 }
 
-/** At the worst moment; while nobody knows an age, nothing is said of it. */
+/** At the worst sample; the age is omitted if it is unknown. */
 function exposureText({ series }: Report, wanted: string): string {
   const points = series.exposure.find(({ region }) => region === wanted)?.points ?? [];
   const worstMs = Math.max(0, ...points.map(({ ageMs }) => ageMs ?? 0));

@@ -43,7 +43,7 @@ test("compareReports: two draws of one distribution seldom differ by more than t
   expect(alarms.length).toBeLessThanOrEqual(1);
 });
 
-test("compareReports: half as much again is more than noise, and the distance says how far apart they are", () => {
+test("compareReports: a 50 % increase is significant, and the distance quantifies it", () => {
   const found = writesOf(
     reportWith({ seed: 1, count: 2_000, meanMs: 5 }),
     reportWith({ seed: 2, count: 2_000, meanMs: 7.5 }),
@@ -64,14 +64,14 @@ test("compareReports: with faults, what happens within a fifth of a second is on
   expect([long?.p50?.beyondNoise, long?.p99?.beyondNoise]).toEqual([true, true]);
 });
 
-test("compareReports: what the links of two sound runs may differ by is no difference", () => {
+test("compareReports: a difference within the link tolerance is not significant", () => {
   const a = reportWith({ seed: 1, count: 20_000, meanMs: 1 });
   const found = writesOf(a, reportWith({ seed: 2, count: 20_000, meanMs: 1.3 }));
   expect(found?.distance?.ks).toBeGreaterThan(0.05);
   expect([found?.p50, found?.distance].map((difference) => difference?.beyondNoise)).toEqual([false, false]);
 });
 
-test("compareReports: a figure that one run has a few samples of is no difference, and one of many is", () => {
+test("compareReports: a metric that only one run has is a difference with many samples, but not with few", () => {
   const withSamples = (count: number): Report => {
     const row = { ...SINGAPORE, listMs: { ...SINGAPORE.writeMs, count } };
     return { ...SAMPLE_REPORT, regions: [VIRGINIA, row] };
@@ -80,7 +80,7 @@ test("compareReports: a figure that one run has a few samples of is no differenc
   expect(compareReports(SAMPLE_REPORT, withSamples(6)).isDifferent).toBe(true);
 });
 
-test("compareReports: of ten samples nothing can be said", () => {
+test("compareReports: ten samples are too few for a significant difference", () => {
   const found = writesOf(
     reportWith({ seed: 1, count: 10, meanMs: 5 }),
     reportWith({ seed: 2, count: 10, meanMs: 7.5 }),
@@ -88,7 +88,7 @@ test("compareReports: of ten samples nothing can be said", () => {
   expect([found?.p50?.beyondNoise, found?.p99?.beyondNoise]).toEqual([false, false]);
 });
 
-test("compareReports: a share differs when its intervals do not meet", () => {
+test("compareReports: a proportion differs when its intervals do not overlap", () => {
   const staleReads = { ...SINGAPORE.staleReads, stale: 60 };
   const other = { ...SAMPLE_REPORT, regions: [VIRGINIA, { ...SINGAPORE, staleReads }] };
   const { shares, isDifferent } = compareReports(SAMPLE_REPORT, other);
@@ -103,7 +103,7 @@ test("compareReports: a share differs when its intervals do not meet", () => {
   expect(isDifferent).toBe(true);
 });
 
-test("compareReports: what happens a few times is told and not judged", () => {
+test("compareReports: rare events are reported without a verdict", () => {
   const calm = { ...SAMPLE_REPORT, outages: [], durability: { ...SAMPLE_REPORT.durability, lost: 0 } };
   const { events, isDifferent } = compareReports(SAMPLE_REPORT, calm);
   expect(events).toEqual([
@@ -116,7 +116,7 @@ test("compareReports: what happens a few times is told and not judged", () => {
   expect(compareReports(still, still).events).toEqual([]);
 });
 
-test("compareReports: another topology, seed or mode is said, and so is a region that only one knows", () => {
+test("compareReports: warns of a different topology, seed or mode, and of a region that only one run has", () => {
   const other: Report = { ...SAMPLE_REPORT, seed: 8, mode: "sim", regions: [VIRGINIA] };
   expect(compareReports(SAMPLE_REPORT, other).cautions).toEqual([
     "mode: live in A, sim in B",
@@ -125,14 +125,14 @@ test("compareReports: another topology, seed or mode is said, and so is a region
   ]);
 });
 
-test("compareReports: a check that one run could not judge has no other verdict there", () => {
+test("compareReports: a check that is inconclusive in one run has not changed its verdict", () => {
   const checks = SAMPLE_REPORT.checks.map((check) =>
     check.ok ? check : leaveUnchecked(check, "this machine was busy"),
   );
   expect(compareReports(SAMPLE_REPORT, { ...SAMPLE_REPORT, checks }).checksChanged).toEqual([]);
 });
 
-test("compareReports: checks with another verdict, and those that one run does not know", () => {
+test("compareReports: lists checks whose verdict changed, and those that only one run has", () => {
   const [first, second] = SAMPLE_REPORT.checks;
   const changed = {
     ...SAMPLE_REPORT,

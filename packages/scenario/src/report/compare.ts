@@ -1,12 +1,13 @@
-// Two reports, side by side: what differs between two runs, and by more than chance.
+// Compares two reports for statistically significant differences.
 //
-// Two percentiles or shares differ beyond the noise when the intervals of both (bounds.ts) do not meet, which is stricter than a test
-// of 95 %. Whole curves are held against the Kolmogorov-Smirnov test at 99 %, and the grain of their points.
+// Two percentiles or proportions differ if their intervals (bounds.ts) do not overlap, which is stricter than a 95 %
+// test. Whole CDFs are compared with the Kolmogorov-Smirnov test at 99 %, allowing for their resolution.
 //
-// Two things make that too strict by itself. Samples of a run with faults are not independent, since one election delays whatever
-// is due meanwhile: there n is no more than one sample per DISTURBANCE_MS of recorded time. And the links of two runs may be as far
-// apart as a link check lets pass (LINK_TOLERANCE): a smaller difference in ms says nothing of the store. docs/guides/run-a-scenario.md
-// says how often the rule is wrong. It knows no busy machine, which slows all samples: repeat a live run before believing it.
+// Two corrections apply. Samples of a run with faults are not independent, since one election delays everything due
+// meanwhile: there n is capped at one sample per DISTURBANCE_MS of recorded time. And the links of two runs may differ
+// by the link check's tolerance (LINK_TOLERANCE), so a smaller difference in ms is ignored.
+// docs/guides/run-a-scenario.md gives the error rate. A busy machine, which slows all samples, is not accounted for:
+// confirm a live result with a second run.
 
 import { COMPARED_SAMPLES_MIN, DISTURBANCE_MS, LINK_TOLERANCE_FRACTION, LINK_TOLERANCE_MS } from "../limits.ts";
 import { type Bounds, boundsOf, type Curve, wilsonBounds } from "./bounds.ts";
@@ -51,14 +52,16 @@ export interface CheckComparison {
 }
 
 export interface Comparison {
-  /** What makes the two hard to compare: each a sentence. */
+  /** Warnings about what makes the runs hard to compare, one sentence each. */
   readonly cautions: readonly string[];
   readonly figures: readonly FigureComparison[];
   readonly shares: readonly ShareComparison[];
   readonly events: readonly EventComparison[];
-  /** Those with another verdict, or known to one run only. */
+  /** Checks whose verdict changed, or that only one run has. */
   readonly checksChanged: readonly CheckComparison[];
-  /** Whether a figure or a share differs beyond the noise, one is missing in a run that should have had it, or a verdict is another. */
+  /**
+   * Whether a metric or proportion differs significantly, an expected one is missing in a run, or a verdict changed.
+   */
   readonly isDifferent: boolean;
 }
 
@@ -83,7 +86,7 @@ export function compareReports(a: Report, b: Report): Comparison {
 /** A region in one of the runs. */
 interface Side {
   readonly row: RegionRow;
-  /** How many of so many samples are independent. */
+  /** The effective number of independent samples. */
   readonly independentOf: (count: number) => number;
 }
 
@@ -94,7 +97,7 @@ function sideOf({ faults, durationMs }: Report, row: RegionRow): Side {
   return { row, independentOf: (count) => Math.min(count, countMax) };
 }
 
-/** What only one run measured differs if it did so more often than chance makes of a thing that the other just missed. */
+/** A metric that only one run has is a difference if it has too many samples for chance. */
 function isFigureDifferent({ countA, countB, p50, p99, distance }: FigureComparison): boolean {
   return p50 === null
     ? Math.max(countA, countB) >= COMPARED_SAMPLES_MIN
@@ -108,7 +111,7 @@ function regionPairs(a: Report, b: Report): readonly (readonly [RegionRow, Regio
   });
 }
 
-/** Said before any number. */
+/** Printed before the results. */
 function cautionsOf(a: Report, b: Report): readonly string[] {
   const differing = (what: string, inA: string | number, inB: string | number): readonly string[] =>
     inA === inB ? [] : [`${what}: ${inA} in A, ${inB} in B`];
@@ -130,7 +133,7 @@ function cautionsOf(a: Report, b: Report): readonly string[] {
   ];
 }
 
-/** Who leads when a run ends is chance: roles are left out. */
+/** Omits roles, since the leader at the end of a run is arbitrary. */
 function topologyText({ topology }: Report): string {
   const regions = topology.regions.map(({ region, datacenters }) => `${region} ×${datacenters.length}`);
   return `${topology.name} (${regions.join(", ")}; primary ${topology.primaryRegion})`;
@@ -169,7 +172,7 @@ function distanceOf(a: Curve, b: Curve): FigureComparison["distance"] {
   return { ...distance, beyondNoise: isFelt && distance.ks > noise };
 }
 
-/** What the links of two runs that pass their check may differ by. */
+/** The largest difference between two runs whose links pass their check. */
 function linkToleranceMs(a: number, b: number): number {
   return Math.max(LINK_TOLERANCE_MS, LINK_TOLERANCE_FRACTION * Math.max(a, b));
 }

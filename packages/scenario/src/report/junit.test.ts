@@ -14,7 +14,7 @@ test("renderJunit: a suite per scenario, a case per check, the failed ones with 
   expect(XML).toContain('<failure message="1 of 3 are off"');
 });
 
-test("renderJunit: what was not judged is skipped, and no failure", () => {
+test("renderJunit: an inconclusive check is skipped, not failed", () => {
   const checks = SAMPLE_REPORT.checks.map((check) =>
     check.ok ? check : leaveUnchecked(check, "this machine was busy"),
   );

@@ -48,7 +48,7 @@ function testCase(check: Check, scenario: string): string {
   }
 }
 
-/** Also leaves out what XML 1.0 cannot hold at all: control characters and halves of pairs. */
+/** Also drops what XML 1.0 cannot represent: control characters and lone surrogates. */
 function escapeXml(text: string): string {
   return [...text.toWellFormed()]
     .filter((character) => character >= " " || /[\t\n\r]/.test(character))

@@ -1,4 +1,4 @@
-// Every directed link between datacenters, measured through the real data path before anything else is.
+// Measures every directed link between datacenters through the real data path, before any other measurement.
 
 import { type ClusterClock, type ClusterNode, liveClock } from "@kvorum/cluster";
 import type { LinkMeasurement } from "@kvorum/protocol";
@@ -27,12 +27,12 @@ export function isLinkReal({ configuredRttMs }: LinkRow): boolean {
   return configuredRttMs === 0;
 }
 
-/** The round trip that a link stands for, in ms: as configured, of a real one as measured. */
+/** A link's round-trip time in ms: as configured, or as measured for a real link. */
 export function rttMsOf(link: LinkRow): number | null {
   return isLinkReal(link) ? link.measuredRttMs : link.configuredRttMs;
 }
 
-/** Whether a link was measured and is what it is configured to be. A real one only has to answer. */
+/** Whether a link's measurement matches its configuration. A real link only has to respond. */
 export function isLinkTrue(link: LinkRow): boolean {
   const { configuredRttMs, measuredRttMs, transmissionMs = 0 } = link;
   if (measuredRttMs === null) {
@@ -42,14 +42,14 @@ export function isLinkTrue(link: LinkRow): boolean {
   return isLinkReal(link) || (excessMs >= -toleranceMs && excessMs <= toleranceMs + transmissionMs);
 }
 
-/** Who can measure: a node of a cluster, or an operator's connection. */
+/** A cluster node or an operator's connection. */
 type Measurer = Pick<ClusterNode, "measureLinks">;
 
 /**
- * One row per ordered pair of datacenters, sorted. A datacenter with a link that is off is measured again, a few times: the
- * machine may have been busy. What stays off is returned as it is, for the caller to mark.
+ * One row per ordered pair of datacenters, sorted. A datacenter with a link out of tolerance is retried a few times,
+ * since the machine may have been busy. Links that stay out of tolerance are returned for the caller to flag.
  * @param options.clock real time by default
- * @param options.retry false where nothing says what a link should be (the WAN is off): once is enough
+ * @param options.retry false if links have no expected value (the WAN is off)
  * @throws KvorumError unreachable, deadline_exceeded
  */
 export async function measureLinks(
@@ -151,12 +151,12 @@ function isSchedulingNoise(link: LinkRow, isBusy: boolean): boolean {
   return fastestRttMs - configuredRttMs <= linkToleranceMs(configuredRttMs) + transmissionMs + noiseMs;
 }
 
-/** A link that carries nothing is further off than any other. */
+/** A link that delivers nothing ranks as the worst. */
 function distanceMsOf({ configuredRttMs, measuredRttMs }: LinkRow): number {
   return measuredRttMs === null ? Number.POSITIVE_INFINITY : Math.abs(measuredRttMs - configuredRttMs);
 }
 
-/** Keeps a row that was true before; else takes the new measurement. */
+/** Keeps a row that was within tolerance; otherwise takes the new measurement. */
 function settleRow(rows: Map<string, LinkRow>, link: LinkMeasurement, topology: Topology): LinkRow {
   const key = keyOf(link);
   const before = rows.get(key);

@@ -4,7 +4,7 @@ import { renderMarkdown } from "./markdown.ts";
 
 const TEXT = renderMarkdown(SAMPLE_REPORT);
 
-test("renderMarkdown: verdict first, then what clients live with, then what failed", () => {
+test("renderMarkdown: verdict first, then client results, then failures", () => {
   expect(TEXT.split("\n")[0]).toBe("## ❌ Lag & \\<staleness\\>: 1 of 2 checks failed.");
   expect(TEXT.indexOf("became visible in Singapore")).toBeLessThan(TEXT.indexOf("**Failed**"));
   expect(TEXT).toContain("- links: every median within max(1 ms, 2 %) of its configuration: 1 of 3 are off");
@@ -21,7 +21,7 @@ test("renderMarkdown: a row per region with what was measured anywhere", () => {
   expect(rows[3]).toContain("| 15.0% of 80 | 3 |");
 });
 
-test("renderMarkdown: outages, failovers, stale keys, and the command that repeats it", () => {
+test("renderMarkdown: outages, failovers, stale keys, and the command that reproduces the run", () => {
   expect(TEXT).toContain(
     "- no write for 4170 ms from 9.13 s (kill us-east4-a, seen from us-west2): detect 1210 ms, elect 322 ms, first commit 2638 ms",
   );

@@ -1,4 +1,5 @@
-// A run as Markdown, short enough for the summary of a CI job or a comment: verdict, figures, what failed, how to do it again.
+// A run as Markdown, short enough for a CI job summary or a comment: verdict, metrics, failures, and how to reproduce
+// it.
 import { percentilesCell, staleCell } from "./cells.ts";
 import { columnsFor, distributionOf } from "./metrics.ts";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "./report.ts";
@@ -56,7 +57,7 @@ function figuresTable({ regions }: Report): string {
   return `${lines.map((cells) => `| ${cells.map(escapeText).join(" | ")} |`).join("\n")}\n\np50 / p99 in ms`;
 }
 
-/** What a scenario says is text, not Markdown and not HTML. */
+/** Escapes Markdown and HTML in a scenario's text. */
 function escapeText(text: string): string {
   return text.replace(/[\\`*_[\]<>|#]/g, (character) => `\\${character}`).replaceAll("\n", " ");
 }

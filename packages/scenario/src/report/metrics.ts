@@ -1,12 +1,12 @@
-// Every figure of a run, told once: what it is called, how it is taken from a report, and the words for it. The tables, the page, the
-// comparison of runs and expectations read it here. Almost every name is the place in report.json; docs/reference/measurements.md defines each.
+// Defines every metric once: its name, how to read it from a report, and its labels. Tables, the page, run comparisons
+// and expectations use it. Almost every name is its path in report.json; docs/reference/measurements.md defines each.
 import type { Distribution } from "@kvorum/measurements";
 import type { RegionFigures, RegionRow } from "./region-schema.ts";
 import type { LinkRow, LinkTraffic, Report } from "./report.ts";
 import type { ExposurePoint } from "./series-schema.ts";
 import type { Outage } from "./trace-schema.ts";
 
-/** The fields of a region's row that are distributions, and the one that stands deeper. */
+/** The distribution fields of a region's row, and one nested field. */
 type RegionFigureName =
   | {
       [Name in keyof RegionFigures]: RegionFigures[Name] extends Distribution | null ? Name : never;
@@ -15,13 +15,13 @@ type RegionFigureName =
 
 export interface RegionFigure {
   readonly name: RegionFigureName;
-  /** What it cannot do without: clients at work in the region, the probe for visibility, or nothing but replicas. */
+  /** What it requires: active clients in the region, the visibility probe, or only replicas. */
   readonly measuredBy: "clients" | "probe" | "replicas";
   /** On the page and in tables; two lines on a terminal, broken where the space is. */
   readonly heading: string;
-  /** From what to what. */
+  /** The start and end of the measured interval. */
   readonly meaning: string;
-  /** It explains the others, once one looks closer: where there is no space for all, it is left out. */
+  /** A detail metric, omitted where space is limited. */
   readonly isDetail?: true;
 }
 
@@ -121,7 +121,7 @@ export function distributionOf(row: RegionFigures, name: RegionFigureName): Dist
   return name === "staleReads.stalenessMs" ? row.staleReads.stalenessMs : row[name];
 }
 
-/** Whether there is a sample to speak of. */
+/** Whether it has any samples. */
 export function isMeasured(distribution: Distribution | null): distribution is Distribution {
   return distribution !== null && distribution.count > 0;
 }
@@ -133,10 +133,10 @@ export function columnsFor(rows: readonly RegionFigures[]): readonly RegionFigur
   );
 }
 
-/** What the audit of sessions adds is of the whole run, and missing in the row of a phase. */
+/** The session audit's counts cover the whole run, and are absent from a phase's row. */
 type CountedRow = RegionFigures & { readonly staleReads: Partial<RegionRow["staleReads"]> };
 
-/** One number of a client region. */
+/** Scalar metrics of a client region. */
 export const REGION_COUNTS = {
   "staleReads.reads": ({ staleReads }) => staleReads.reads,
   "staleReads.stale": ({ staleReads }) => staleReads.stale,
@@ -149,7 +149,7 @@ export const REGION_COUNTS = {
   probesUnseen: ({ probesUnseen }) => probesUnseen,
 } satisfies Readonly<Record<string, (row: CountedRow) => number | null>>;
 
-/** What would have been lost had the primary region vanished, per region that it is shipped to; of several moments the worst. */
+/** What would be lost with the primary region, per destination region: the worst sample. */
 export const EXPOSURE_FIGURES = {
   "rpoExposure.entries": ({ entries }) => entries,
   "rpoExposure.bytes": ({ bytes }) => bytes,
@@ -163,7 +163,7 @@ export const LINK_FIGURES = {
   "link.utilizationPercent": (links) => largest(links.map(({ utilizationPercent = 0 }) => utilizationPercent)),
 } satisfies Readonly<Record<string, (links: readonly (LinkRow | LinkTraffic)[]) => number | null>>;
 
-/** How long nobody could write: of several outages the worst. One that never ended is as long as any bound can be. */
+/** Write unavailability: the worst outage. One that never ended exceeds any bound. */
 export const OUTAGE_FIGURES = {
   "outages.count": (outages) => outages.length,
   "outages.rtoMs": (outages) => largest(outages.map(({ rtoMs }) => rtoMs ?? Number.POSITIVE_INFINITY)),
@@ -172,7 +172,7 @@ export const OUTAGE_FIGURES = {
   "outages.firstCommitMs": (outages) => largest(outages.map(({ firstCommitMs }) => firstCommitMs)),
 } satisfies Readonly<Record<string, (outages: readonly Outage[]) => number | null>>;
 
-/** One number of the whole run. */
+/** Scalar metrics of the whole run. */
 export const RUN_FIGURES = {
   "durability.acknowledged": ({ durability }) => durability.acknowledged,
   "durability.lost": ({ durability }) => durability.lost,
@@ -191,7 +191,7 @@ export const RUN_FIGURES = {
   Record<string, (run: Pick<Report, "durability" | "failovers" | "quorumMs" | "saturation">) => number | null>
 >;
 
-/** Of what is known; null when nothing is. */
+/** The largest known value; null if there is none. */
 export function largest(values: readonly (number | null)[]): number | null {
   const known = values.filter((value) => value !== null);
   return known.length === 0 ? null : Math.max(...known);

@@ -1,6 +1,6 @@
 // How every table of kvorum looks in a terminal: columns and spaces, no lines.
 
-/** The `chars` of cli-table3, all of them empty; set `middle` to what stands between two columns. */
+/** The `chars` of cli-table3, all empty; set `middle` to the column separator. */
 export const NO_FRAME = {
   top: "",
   "top-mid": "",

@@ -7,7 +7,7 @@ const staleReadFields = { reads: countOf, stale: countOf, stalenessMs: distribut
 /** Reads that missed what their own client had written, or had seen before: audited over the whole run. */
 const breachFields = { readYourWrites: countOf, monotonicReads: countOf };
 
-/** Figures of a client region in some stretch of time. */
+/** The metrics of a client region over some interval. */
 const figureFields = {
   writeMs: distributionSchema,
   strongReadMs: distributionSchema,
@@ -15,11 +15,11 @@ const figureFields = {
   sessionReadMs: distributionSchema,
   boundedReadMs: distributionSchema,
   listMs: distributionSchema,
-  /** Reads and a checked write that belong together, with all repetitions. */
+  /** Reads and a checked write that belong together, including all retries. */
   transactionMs: distributionSchema,
   /** From the acknowledgement of an enqueue, or its due time, to a listener's handler. */
   queueDeliveryMs: distributionSchema,
-  /** From the acknowledgement of a write to the watcher that is told. */
+  /** From the acknowledgement of a write to the watcher's notification. */
   watchMs: distributionSchema,
   /** Every entry, at the datacenters of this region; null where there is no learner. */
   replicationLagMs: distributionSchema.nullable(),
@@ -28,7 +28,7 @@ const figureFields = {
   /** Null without probes. */
   timeToVisibleMs: distributionSchema.nullable(),
   staleReads: z.strictObject(staleReadFields).readonly(),
-  /** Operations that were answered and that failed, and why: count by error code. */
+  /** Successful and failed operations, with failures counted by error code. */
   operations: z
     .strictObject({ succeeded: countOf, failed: countOf, errors: z.record(z.string(), countOf).readonly() })
     .readonly(),
@@ -60,7 +60,7 @@ export const regionSchema = z
     region: z.string(),
     ...figureFields,
     staleReads: z.strictObject({ ...staleReadFields, ...breachFields }).readonly(),
-    /** By the name of the figure; those without a sample are left out. */
+    /** By metric name; those without a sample are omitted. */
     cdf: z.record(z.string(), cdfSchema).readonly(),
     visibility: visibilitySchema,
   })

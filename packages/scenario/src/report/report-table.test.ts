@@ -4,7 +4,7 @@ import { formatReportTable, formatVerdict } from "./report-table.ts";
 
 const PLAIN = formatReportTable(SAMPLE_REPORT, { color: false, width: 100, details: true });
 
-test("formatReportTable: one row per client region, p50 / p99 of every figure and the stale share", () => {
+test("formatReportTable: one row per client region, with p50 / p99 of every metric and the stale-read rate", () => {
   const rows = PLAIN.split("\n").filter((line) => line.startsWith("asia-southeast1 "));
   const cells = rows.flatMap((row) => row.split(/ {2,}/).slice(1));
   expect(cells).toEqual(
@@ -22,17 +22,17 @@ test("formatReportTable: phases, outages, failovers, stale keys and workloads ar
   expect(text).toContain("1,234 acknowledged writes, 3 lost, 0 of them in no certificate");
 });
 
-test("formatReportTable: a figure that was not measured is a dash", () => {
+test("formatReportTable: a metric that was not measured is a dash", () => {
   expect(PLAIN.split("\n").find((line) => line.startsWith("us-east4 "))).toMatch(/–/);
 });
 
-test("formatReportTable: a sentence says what a client in the other region lives with", () => {
+test("formatReportTable: a sentence summarizes the results of a client in the other region", () => {
   expect(PLAIN.replaceAll("\n", " ")).toContain(
     "A write acknowledged in the primary region became visible in Singapore after 118 ms (p50), 121 ms (p99).",
   );
 });
 
-test("formatReportTable: failures, unseen probes and every check are told", () => {
+test("formatReportTable: failures, unseen probes and every check are reported", () => {
   expect(PLAIN).toContain("asia-southeast1: 3 operations failed (deadline_exceeded 2, unreachable 1)");
   expect(PLAIN).toContain("asia-southeast1: 1 probe not seen in time");
   expect(PLAIN).toContain("✓ asia-southeast1 eventualReadMs p50 < 10 ms: found 3.7 ms");
@@ -40,11 +40,11 @@ test("formatReportTable: failures, unseen probes and every check are told", () =
   expect(formatVerdict(SAMPLE_REPORT, { color: false })).toBe("1 of 2 checks failed.");
 });
 
-test("formatReportTable: what clients live with comes before the checks", () => {
+test("formatReportTable: client results come before the checks", () => {
   expect(PLAIN.indexOf("became visible in Singapore")).toBeLessThan(PLAIN.indexOf("✓ "));
 });
 
-test("formatReportTable: without details it fits a screen, and says what happened all the same", () => {
+test("formatReportTable: without details it fits a screen, and still reports the events", () => {
   const brief = formatReportTable(SAMPLE_REPORT, { color: false, width: 100, details: false });
   expect(brief).toContain("outage    no write for 4170 ms");
   expect(brief).not.toContain("workload");

@@ -29,9 +29,9 @@ export interface ReportTableOptions {
 }
 
 const WRAP_COLUMNS_MIN = 40;
-/** Figures beside each other: with a region's name in front, 100 columns hold so many. The others stand in a second table. */
+/** Metric columns that fit in 100 characters after the region's name. The rest go in a second table. */
 const TABLE_FIGURES_MAX = 5;
-/** Those that a phase has space for. */
+/** The metrics that fit in a phase's row. */
 const PHASE_FIGURES: readonly string[] = ["writeMs", "strongReadMs", "eventualReadMs", "replicationLagMs"];
 /** A phase's name keeps to this many columns. */
 const PHASE_NAME_COLUMNS = 16;
@@ -40,7 +40,7 @@ const STALE_GROUPS_MAX = 5;
 
 type Paint = (style: "bold" | "dim" | "green" | "red" | "yellow", text: string) => string;
 
-/** The answer first, then the checks: several lines, without a line break at the end. The verdict is told apart, as the last thing. */
+/** The results, then the checks, without a trailing line break. The verdict is printed separately, last. */
 export function formatReportTable(report: Report, options: ReportTableOptions): string {
   const paint = paintFor(options);
   const columns = Math.max(WRAP_COLUMNS_MIN, options.width);

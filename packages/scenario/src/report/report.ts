@@ -1,5 +1,4 @@
-// The report of a run: the contract of report.json, as a schema. Fields beyond the contract are for report.html
-// and for people; a reader of the contract need not know them.
+// The schema of report.json. Fields beyond the contract are for report.html and for people; consumers may ignore them.
 import { z } from "zod";
 import { countOf, distributionSchema, ms } from "./distribution-schema.ts";
 import { regionFiguresSchema, regionSchema } from "./region-schema.ts";
@@ -35,9 +34,9 @@ const linkSchema = z
     from: z.string(),
     to: z.string(),
     configuredRttMs: ms,
-    /** Median; null: nothing came back. */
+    /** The median; null if there was no response. */
     measuredRttMs: ms.nullable(),
-    /** Of a link with little bandwidth: how much longer a round trip may take for its bytes. */
+    /** For a low-bandwidth link: the transmission time that a round trip may add. */
     transmissionMs: ms.optional(),
     /** Of a link whose median is off: its fastest round trip in any attempt. */
     fastestRttMs: ms.optional(),
@@ -50,24 +49,27 @@ export type LinkRow = z.output<typeof linkSchema>;
 const checkSchema = z
   .strictObject({
     name: z.string(),
-    /** False: it failed. True: it did not; it holds, or nobody can say, and then `notJudged` is there. */
+    /** False if it failed. True if it passed or is inconclusive, in which case `notJudged` is set. */
     ok: z.boolean(),
     detail: z.string(),
-    /** Why nobody can say. */
+    /** Why the check is inconclusive. */
     notJudged: z.string().optional(),
   })
   .readonly();
-/** One verdict: a figure against what was expected of it. */
+/** The result of checking one metric against its expectation. */
 export type Check = z.output<typeof checkSchema>;
 
-/** What has become of a check. */
+/** The outcome of a check. */
 export type CheckOutcome = "holds" | "failed" | "not_judged";
 
 export function outcomeOf({ ok, notJudged }: Check): CheckOutcome {
   return notJudged === undefined ? (ok ? "holds" : "failed") : "not_judged";
 }
 
-/** A check that fails for a reason that lies outside of the cluster. Readers that know `ok` and `detail` alone are told too. */
+/**
+ * Marks a check that failed for a reason outside the cluster as inconclusive, also for consumers that read only `ok`
+ * and `detail`.
+ */
 export function leaveUnchecked(check: Check, reason: string): Check {
   return { ...check, ok: true, detail: `not judged: ${check.detail}`, notJudged: reason };
 }
@@ -118,7 +120,7 @@ const phaseSchema = z
     fromMs: ms,
     toMs: ms,
     recorded: z.boolean(),
-    /** Empty when it was not recorded. Verdicts on reads count in the phase in which they were reached. */
+    /** Empty if it was not recorded. A stale-read result counts in the phase in which it was determined. */
     regions: z.array(regionFiguresSchema).readonly(),
     links: z.array(linkTrafficSchema.readonly()).readonly().optional(),
   })
@@ -133,16 +135,16 @@ export const reportSchema = z
     description: z.string(),
     seed: countOf,
     mode: z.enum(["live", "sim"]),
-    /** Time that counts: the sum of the recorded phases. */
+    /** The measured time: the sum of the recorded phases. */
     durationMs: ms,
-    /** Of the machine's clock, also where time was virtual. */
+    /** Wall-clock time, even for a run on virtual time. */
     startedAt: z.iso.datetime(),
-    /** Whether the run was stopped before its end; its figures cover what was done. */
+    /** Whether the run was stopped early; its metrics cover the completed part. */
     aborted: z.boolean(),
-    /** Why times measured in this run are not the cluster's own: its machine was busy. Left out: they are. */
+    /** Set if the machine was busy: why this run's latencies are unreliable. */
     busy: z.string().optional(),
     versions: z.strictObject({ kvorum: z.string(), node: z.string() }).readonly(),
-    /** What repeats this run. */
+    /** The command that reproduces this run. */
     command: z.string(),
     topology: topologySchema,
     links: z.array(linkSchema).readonly(),
@@ -155,9 +157,9 @@ export const reportSchema = z
     durability: z
       .strictObject({
         acknowledged: countOf,
-        /** Acknowledged and not in the log that continues. */
+        /** Acknowledged, but not in the surviving log. */
         lost: countOf,
-        /** Of those, what no certificate of a forced failover names. */
+        /** The lost writes that no lost-write certificate lists. */
         lostUncertified: countOf,
         datacentersDurableAtAckMin: countOf,
       })
@@ -175,7 +177,7 @@ export const reportSchema = z
   })
   .readonly();
 
-/** Everything that a run found out. */
+/** All results of a run. */
 export type Report = z.output<typeof reportSchema>;
 
 /** Whether no check failed. */

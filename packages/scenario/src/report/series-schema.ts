@@ -1,6 +1,6 @@
-// What continued over time, a point for each stretch of it. Moments are ms since the start of the load. The points of replicas and of
-// exposure hold the worst of their stretch, and no stretch reaches from one phase into the next: their largest value, also of a phase,
-// is the largest that was seen.
+// Time series, one point per bucket. Times are ms since the start of the load. Replica and exposure points hold the
+// worst sample of their bucket, and no bucket spans two phases, so the maximum of the run and of each phase is
+// preserved.
 import { z } from "zod";
 import { countOf, ms } from "./distribution-schema.ts";
 
@@ -37,9 +37,9 @@ const exposurePoint = z
     atMs: ms,
     /** Committed, and not known to be on a disk of the region. */
     entries: countOf,
-    /** Null: not counted, since whoever knew of the region is gone. */
+    /** Null if unknown, because the voter that tracked the region is gone. */
     bytes: countOf.nullable(),
-    /** Since the oldest of it was committed, at most; null: unknown. */
+    /** An upper bound of the age of its oldest entry; null if unknown. */
     ageMs: ms.nullable(),
   })
   .readonly();
@@ -47,7 +47,10 @@ export type ExposurePoint = z.output<typeof exposurePoint>;
 
 export const seriesSchema = z
   .strictObject({
-    /** How long a stretch is, in ms; its point stands at its start. The end of a phase cuts those of replicas and exposure short. */
+    /**
+     * The bucket width in ms; a point is at its bucket's start. Replica and exposure buckets are cut at the end of a
+     * phase.
+     */
     bucketMs: ms,
     clients: z
       .array(z.strictObject({ region: z.string(), points: z.array(clientPoint).readonly() }).readonly())

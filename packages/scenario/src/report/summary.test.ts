@@ -11,7 +11,7 @@ test("regionSentence: a primary region without clients is not said to write in 0
   expect(regionSentence({ ...VIRGINIA, writeMs: NOTHING }, SAMPLE_REPORT)).toBe("");
 });
 
-test("regionSentence: after a failover nobody is said to hold the primary region, or to be the source of all entries", () => {
+test("regionSentence: after a failover no region is called the primary, or the source of all entries", () => {
   expect(SAMPLE_REPORT.failovers.length).toBeGreaterThan(0);
   expect(regionSentence(VIRGINIA, SAMPLE_REPORT)).toContain("Virginia held the primary region in the beginning");
   expect(regionSentence(SINGAPORE, SAMPLE_REPORT)).toContain("A write acknowledged in the primary region became");
@@ -30,7 +30,7 @@ test("formatReportTable: a region with nothing to say leaves no empty lines", ()
   expect(text).not.toContain("\n\n\n");
 });
 
-test("verdictOf: what was not judged is told with its reason, beside what holds or has failed", () => {
+test("verdictOf: inconclusive checks are reported with their reason, next to passed and failed ones", () => {
   const [holds, fails] = SAMPLE_REPORT.checks;
   const verdictWith = (...checks: readonly (Report["checks"][number] | undefined)[]): string =>
     verdictOf({ ...SAMPLE_REPORT, checks: checks.filter((check) => check !== undefined) });
@@ -40,7 +40,7 @@ test("verdictOf: what was not judged is told with its reason, beside what holds 
   expect(verdictWith(holds, fails, unjudged)).toBe("1 of 3 checks failed, 1 not judged: this machine was busy.");
 });
 
-test("durabilityLine: without a single acknowledged write there is nothing that datacenters hold", () => {
+test("durabilityLine: without an acknowledged write it reports no replica count", () => {
   const durability = { acknowledged: 0, lost: 0, lostUncertified: 0, datacentersDurableAtAckMin: 0 };
   expect(durabilityLine({ ...SAMPLE_REPORT, durability })).toBe("no write of a workload or a probe was acknowledged");
 });

@@ -1,4 +1,4 @@
-// The findings as sentences that a person understands at once: what the table and the page say in words.
+// The results as plain sentences, for the terminal report and the page.
 
 import { formatBytes, formatCount, formatMoment, formatMs, formatNumber, formatPercent } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
@@ -20,7 +20,7 @@ export function verdictOf({ checks }: Report): string {
   return `${judged}, ${notJudged.length} not judged: ${first.notJudged}.`;
 }
 
-/** Stands before every result: without a steady state, lag depends on the length of the run. Empty when there is one. */
+/** Precedes all results: without a steady state, lag depends on the length of the run. Empty if there is one. */
 export function saturationWarning({ saturation = [], phases }: Report): string {
   const [worst, ...others] = saturation;
   if (worst === undefined) {
@@ -46,7 +46,7 @@ export function busiestLinkLine({ links }: Report): string {
     : `busiest ${link.from} → ${link.to}: ${formatPercent(utilizationPercent, 100)} utilized, ${formatBytes(bytesPerSecond)}/s, ${formatBytes(bytes)} in all`;
 }
 
-/** What a client of this region lives with, compared with the primary region; empty when nobody measured anything there. */
+/** Summarizes this region's client results against the primary region; empty if nothing was measured there. */
 export function regionSentence(row: RegionFigures, report: Report): string {
   if (row.region === report.topology.primaryRegion) {
     return isMeasured(row.writeMs) ? primarySentence(row, report) : "";
@@ -100,7 +100,7 @@ function stalenessOf(row: RegionFigures): string {
     : `${formatPercent(stale, reads)} of its eventual reads returned what had already been overwritten, for up to ${formatMs(stalenessMs.max)}.`;
 }
 
-/** One line per outage: how long, since when, what it went into. */
+/** One line per outage: its duration, start and breakdown. */
 export function outageLine({ region, atMs, rtoMs, detectMs, electMs, firstCommitMs, fault }: Outage): string {
   const cause = ` (${fault === null ? "" : `${fault}, `}seen from ${region})`;
   if (rtoMs === null) {
@@ -138,7 +138,7 @@ export function workloadLine({ name, kind, region, counts }: WorkloadRow): strin
   return `${name} (${kind}, ${region})${numbers.length === 0 ? "" : `: ${numbers.join(", ")}`}`;
 }
 
-/** What was promised, and whether it was kept. */
+/** The durability guarantee, and whether it was met. */
 export function durabilityLine({ durability }: Report): string {
   const { acknowledged, lost, lostUncertified, datacentersDurableAtAckMin } = durability;
   if (acknowledged === 0) {

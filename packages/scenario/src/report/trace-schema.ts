@@ -1,5 +1,5 @@
-// What happened in a run that has a beginning and an end: faults, outages, failovers, the way of a write, reads that were stale.
-// Moments are ms since the start of the load.
+// The events of a run: faults, outages, failovers, write traces and stale reads. Times are ms since the start of the
+// load.
 import type { SpaceTime } from "@kvorum/drawing";
 import { z } from "zod";
 import { countOf, ms } from "./distribution-schema.ts";
@@ -9,13 +9,13 @@ export const faultSchema = z
   .strictObject({
     atMs: ms,
     kind: z.string(),
-    /** Who was meant, resolved: a place, or two with an arrow between. */
+    /** The resolved target: a place, or two joined by an arrow. */
     target: z.string(),
     name: z.string().nullable(),
-    /** When it was undone, or done where nothing is left to undo; null: it is in force to the end, or it failed. */
+    /** When it was healed, or completed if it needs no healing; null if it stayed active or failed. */
     endedAtMs: ms.nullable(),
     detail: z.string(),
-    /** Why it could not be done; null: it was. */
+    /** Why the injection failed; null if it succeeded. */
     failure: z.string().nullable(),
   })
   .readonly();
@@ -23,17 +23,20 @@ export type FaultRow = z.output<typeof faultSchema>;
 
 export const outageSchema = z
   .strictObject({
-    /** Where the client is that probed: how long an outage is depends on how far away one sees it from. */
+    /** The region of the probing client: the length of an outage depends on the client's distance. */
     region: z.string(),
     /** When the first strong write that failed was issued. */
     atMs: ms,
     /** To the acknowledgement of the first that succeeded; null: none did until the end. */
     rtoMs: ms.nullable(),
-    /** Its parts: until somebody stood for election, until one led, until a write was acknowledged; null where there was no election. */
+    /**
+     * The breakdown: until a voter campaigned, until a leader was elected, until a write was acknowledged; null without
+     * an election.
+     */
     detectMs: ms.nullable(),
     electMs: ms.nullable(),
     firstCommitMs: ms.nullable(),
-    /** The fault that it is put down to; null: none was near. */
+    /** The fault that it is attributed to; null if none was close in time. */
     fault: z.string().nullable(),
   })
   .readonly();
@@ -79,7 +82,7 @@ const stepSchema = z
   })
   .readonly();
 
-/** One write, or a violation, with everybody whom it concerns, as it is drawn. */
+/** The diagram of one write or violation, with all its participants. */
 export const spaceTimeSchema = z
   .strictObject({
     title: z.string(),
@@ -101,7 +104,7 @@ const staleExampleSchema = z
     readAtVersionstamp: z.string(),
     newerVersionstamp: z.string(),
     committedAtMs: ms,
-    /** Who wrote that; null: unknown. */
+    /** The client that wrote it; null if unknown. */
     writer: z.string().nullable(),
     stalenessMs: ms,
     versionsMissed: countOf,

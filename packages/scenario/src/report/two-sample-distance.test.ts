@@ -11,11 +11,11 @@ function cdfOf(quantileMs: (share: number) => number): Cdf {
 const uniform = (from: number, to: number): Cdf => cdfOf((share) => from + share * (to - from));
 const exponential = (meanMs: number): Cdf => cdfOf((share) => -meanMs * Math.log(1 - Math.min(share, 0.9999)));
 
-test("twoSampleDistance: equal curves are nowhere apart", () => {
+test("twoSampleDistance: equal curves have distance zero", () => {
   expect(twoSampleDistance(uniform(0, 100), uniform(0, 100))).toEqual({ ks: 0, wassersteinMs: 0 });
 });
 
-test("twoSampleDistance: two constants are wholly apart, by their difference", () => {
+test("twoSampleDistance: two constants have the maximum KS distance, and are their difference apart", () => {
   expect(twoSampleDistance([[10, 1]], [[13, 1]])).toEqual({ ks: 1, wassersteinMs: 3 });
 });
 
@@ -44,7 +44,7 @@ test("twoSampleDistance: values that occur more than once count with their last 
   expect(twoSampleDistance(a, [[5, 1]])).toEqual({ ks: 0, wassersteinMs: 0 });
 });
 
-test("twoSampleDistance: the curves of histograms serve, to their three digits", () => {
+test("twoSampleDistance: histogram CDFs work, to their three significant digits", () => {
   const [a, b] = [new DurationHistogram(), new DurationHistogram()];
   for (let ms = 1; ms <= 1_000; ms++) {
     a.record(ms);

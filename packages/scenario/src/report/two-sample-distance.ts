@@ -1,19 +1,19 @@
-// How far apart two distributions are, from their curves alone. Two answers, since neither tells all: the largest difference of
-// the shares (Kolmogorov-Smirnov), which knows no unit and sees a shift of a narrow distribution as total, and the mean shift in
-// ms (Wasserstein), which says whether anybody would notice.
+// The distance between two distributions, from their CDFs. Neither of the two measures suffices alone. The largest CDF
+// difference (Kolmogorov-Smirnov) is unitless, and maximal for any shift of a narrow distribution. The mean shift in ms
+// (Wasserstein) shows whether the difference matters.
 //
-// A curve with n points knows shares to 1/n only, so a distance below that is none.
+// A CDF with n points has a resolution of 1/n, so a smaller distance is meaningless.
 import { assert } from "@kvorum/base";
 import type { Cdf } from "./distribution-schema.ts";
 
 export interface TwoSampleDistance {
   /** Largest difference of the shares at or below any value, 0..1. */
   readonly ks: number;
-  /** Area between the curves: by how many ms a case of one would have to move, on average, to give the other. */
+  /** The area between the CDFs: the mean shift in ms that turns one distribution into the other. */
   readonly wassersteinMs: number;
 }
 
-/** Both curves have points: a distance to nothing is not a number. Symmetric; 0 and 0 for equal curves. */
+/** Precondition: both curves have points. Symmetric; both distances are 0 for equal curves. */
 export function twoSampleDistance(a: Cdf, b: Cdf): TwoSampleDistance {
   assert(a.length > 0, "the first curve has no points");
   assert(b.length > 0, "the second curve has no points");
@@ -30,7 +30,7 @@ export function twoSampleDistance(a: Cdf, b: Cdf): TwoSampleDistance {
   return { ks, wassersteinMs };
 }
 
-/** The share at or below a value. To be asked for ascending values: it walks the curve once. */
+/** Evaluates the CDF. Must be called with ascending values, since it scans the curve once. */
 function createShareReader(cdf: Cdf): (ms: number) => number {
   let next = 0;
   let share = 0;

@@ -8,7 +8,7 @@ import { renderJunit } from "./junit.ts";
 import { renderMarkdown } from "./markdown.ts";
 import { writeReport } from "./write-report.ts";
 
-test("writeReport: one report in four forms, in a folder that is made", async () => {
+test("writeReport: writes a report in four formats, and creates the directory", async () => {
   const folder = await mkdtemp(join(tmpdir(), "kvorum-report-"));
   try {
     const paths = await writeReport(SAMPLE_REPORT, join(folder, "new"));

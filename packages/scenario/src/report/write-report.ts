@@ -13,7 +13,7 @@ export interface ReportPaths {
   readonly markdown: string;
 }
 
-/** Where the files of a report lie in its folder. */
+/** The paths of a report's files in its directory. */
 export function reportPathsIn(directory: string): ReportPaths {
   return {
     json: join(directory, "report.json"),
@@ -23,7 +23,7 @@ export function reportPathsIn(directory: string): ReportPaths {
   };
 }
 
-/** Writes all files into the folder, which is made if need be; existing ones are replaced. */
+/** Writes all files, creating the directory if needed and replacing existing files. */
 export async function writeReport(report: Report, directory: string): Promise<ReportPaths> {
   const paths = reportPathsIn(directory);
   await mkdir(directory, { recursive: true });

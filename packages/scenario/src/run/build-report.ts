@@ -1,4 +1,4 @@
-// From what a run found to the report: pure, so that the same findings always give the same report.
+// Builds the report from a run's results. Pure: the same results always give the same report.
 import { versions } from "node:process";
 import { formatCount } from "@kvorum/drawing";
 import type { NodeFigures } from "@kvorum/protocol";
@@ -55,7 +55,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
   };
 }
 
-/** Everything that expectations are about. */
+/** The parts of a report that expectations refer to. */
 type Figured = Pick<
   Report,
   | "topology"
@@ -120,7 +120,7 @@ function figuresOf({ scenario, cluster }: ReportSubject, findings: Findings): Fi
   };
 }
 
-/** What the nodes measured in the recorded phases that are meant. */
+/** The nodes' measurements in the selected recorded phases. */
 function windowsOf({ windows, plan }: Findings, isMeant: (phase: string) => boolean): readonly NodeFigures[] {
   const recorded = new Set(plan.phases.filter((phase) => phase.recorded).map(({ name }) => name));
   return windows.filter(({ phase }) => recorded.has(phase) && isMeant(phase)).flatMap(({ figures }) => figures);

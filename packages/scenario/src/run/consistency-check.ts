@@ -20,7 +20,7 @@ export interface CheckedRun {
 }
 
 const NS_PER_MS = 1e6;
-/** The SDK promises that a commit which fails with one of these has not reached the log. */
+/** The SDK guarantees that a commit which fails with one of these has not reached the log. */
 const NOT_APPLIED_CODES: readonly unknown[] = ["deadline_exceeded", "unreachable"];
 
 export class ConsistencyCheck {
@@ -86,7 +86,7 @@ export class ConsistencyCheck {
     }
   }
 
-  /** The first copy of a commit counts, unless its client had given it up by then. */
+  /** The first copy of a commit counts, unless its client had abandoned it by then. */
   async #locateTimedOut(log: FinalLog): Promise<void> {
     const floors = new Map<string | null, number>();
     for await (const { clientId, sequence, finishedBelow, versionstamp } of log) {

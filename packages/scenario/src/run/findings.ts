@@ -1,4 +1,4 @@
-// What a run found out, before it is put into a report.
+// The raw results of a run, from which the report is built.
 
 import type { ClusterNodeStatus } from "@kvorum/cluster";
 import type { ClusterSampler } from "../measurements/cluster-sampler.ts";
@@ -19,7 +19,7 @@ export interface Findings {
   readonly seed: number;
   readonly mode: "live" | "sim";
   readonly aborted: boolean;
-  /** Why times measured in this run are not the cluster's own; null: they are. */
+  /** Why this run's latencies are unreliable; null if they are reliable. */
   readonly busy: string | null;
   readonly plan: RunPlan;
   /** Before the load. */
@@ -28,13 +28,13 @@ export interface Findings {
   readonly linkIntervals: readonly LinkInterval[];
   readonly recorder: RunRecorder;
   readonly windows: readonly FigureWindow[];
-  /** What kept the cluster from coming to rest, and what could not be healed. */
+  /** What kept the cluster from quiescing, and what could not be healed. */
   readonly unrest: readonly string[];
   readonly writes: AcknowledgedWrites;
   readonly lost: MissingWrites;
   readonly consistency: ConsistencyRow;
   readonly drivers: readonly WorkloadDriver[];
-  /** Null: nobody probed. */
+  /** Null without an availability probe. */
   readonly availability: readonly AvailabilitySample[] | null;
   readonly faults: readonly FaultRow[];
   readonly failovers: readonly FailoverRow[];

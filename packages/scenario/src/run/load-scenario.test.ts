@@ -46,7 +46,7 @@ test.for([
   expect(loadScenario(MINIMAL.replace("10s", text)).phases[0]?.durationMs).toBe(durationMs);
 });
 
-test("loadScenario: too many workloads are counted and not looked at one by one", () => {
+test("loadScenario: too many workloads are rejected by their count, without validating each", () => {
   const wrong = "  - { nonsense: 1 }\n".repeat(WORKLOADS_MAX + 1);
   expect(problemsOf(`name: big\nduration: 1s\nworkloads:\n${wrong}`)).toEqual([
     `x.yaml:4:3: workloads: at most ${WORKLOADS_MAX} of them, found ${WORKLOADS_MAX + 1}`,
@@ -65,13 +65,13 @@ test("loadScenario: warm-up, phases and the probes' window follow each other", (
   ]);
 });
 
-test("loadScenario: a duration and phases contradict each other, and neither is too little", () => {
+test("loadScenario: exactly one of a duration and phases is required", () => {
   const both = MINIMAL.replace("workloads:", "phases: [{ name: calm, duration: 2s }]\nworkloads:");
   expect(problemsOf(both)).toEqual(["x.yaml:3:9: phases: a scenario has a duration or phases, found both"]);
   expect(problemsOf(MINIMAL.replace("duration: 10s\n", ""))[0]).toMatch(/found neither/);
 });
 
-test("loadScenario: steps of a timeline are timed, conditional or drawn", () => {
+test("loadScenario: steps of a timeline are timed, conditional or random", () => {
   const timeline = `timeline:
   - { at: 2s, fault: { kind: kill, target: leader }, for: 3s }
   - { when: leader-elected, after: 500ms, fault: { kind: partition, a: us-east4 } }
@@ -91,7 +91,7 @@ test("loadScenario: steps of a timeline are timed, conditional or drawn", () => 
   ]);
 });
 
-test("loadScenario: names that nobody has are refused where they stand, with those that there are", () => {
+test("loadScenario: unknown names are rejected with their location and the valid names", () => {
   const about = (expectation: string): string => `${MINIMAL}expectations:\n  - ${expectation}\n`;
   const late = "{ figure: writeMs, region: us-east4, phase: late, percentile: p50, below: 9 }";
   expect(problemsOf(about(late))[0]).toMatch(/^x\.yaml:9:49: .*no recorded phase "late"; there are measure$/);
@@ -109,14 +109,14 @@ test("loadScenario: bad YAML is an error with line and column", () => {
   expect(problemsOf("name: [1\nduration: 2s\n")[0]).toMatch(/^x\.yaml:2:1: /);
 });
 
-test("loadScenario: a misspelt field is named where it stands, and so is what is missing then", () => {
+test("loadScenario: a misspelt field is reported with its location, as is the field that is then missing", () => {
   expect(problemsOf(MINIMAL.replace("ratePerSecond", "ratePerSecnd"))).toEqual([
     "x.yaml:5:5: unknown field workloads[0].ratePerSecnd",
     "x.yaml:4:5: workloads[0]: a workload has a ratePerSecond or a ramp",
   ]);
 });
 
-test("loadScenario: a value of the wrong type is named where it stands", () => {
+test("loadScenario: a value of the wrong type is reported with its location", () => {
   expect(problemsOf(MINIMAL.replace("ratePerSecond: 10", "ratePerSecond: many"))[0]).toMatch(
     /^x\.yaml:5:20: workloads\[0\]\.ratePerSecond: .*expected a number/,
   );
@@ -154,11 +154,11 @@ test("loadScenario: an empty file is refused", () => {
   expect(problemsOf("")[0]).toMatch(/^x\.yaml:1:1: the file/);
 });
 
-test("schema.json: what editors read is what the code checks; npm run generate -w @kvorum/scenario writes it", () => {
+test("schema.json: matches the schema in the code; npm run generate -w @kvorum/scenario writes it", () => {
   expect(JSON.parse(readFileSync(new URL("schema.json", SCENARIOS), "utf8"))).toEqual(scenarioJsonSchema());
 });
 
-test("loadScenario: a typo in a step of the timeline is said where it stands, with what was meant", () => {
+test("loadScenario: a typo in a timeline step is reported with its location and a suggestion", () => {
   const steps = `timeline:
   - at: 1s
     fault: { kind: kill, taget: leader }
@@ -176,7 +176,7 @@ expectations:
   ]);
 });
 
-test("scenario: a play acts without workloads, wherever it likes, and what it counts is expected of the workload play", () => {
+test("scenario: a play needs no workloads, may use any region, and its counts belong to the workload play", () => {
   const expectations = [
     { figure: "workload", workload: "play", count: "carts", above: 0 },
     { figure: "transactionMs", region: "asia-east2", percentile: "p50", below: 500 },

@@ -1,4 +1,4 @@
-// From what a person wrote to a validated scenario, or to an error that says where what is wrong.
+// Parses and validates a scenario. Errors give the location of each problem.
 import { KvorumError } from "@kvorum/base";
 import { parseYamlFile, schemaProblems } from "@kvorum/wan";
 import type { ScenarioInput } from "../schema/scenario-fields.ts";
@@ -6,10 +6,10 @@ import { playedScenarioSchema, type Scenario, scenarioSchema } from "../schema/s
 import type { Stage } from "./stage.ts";
 
 /**
- * Reads a scenario in YAML.
- * @param fileName stands before line and column in errors
- * @throws KvorumError invalid_config — bad YAML, an unknown field, a wrong type, or fields that contradict each other;
- *   one line per problem, each `file:line:column: path: what is wrong`
+ * Parses a YAML scenario.
+ * @param fileName the prefix of line and column in errors
+ * @throws KvorumError invalid_config — invalid YAML, an unknown field, a wrong type, or conflicting fields;
+ *   one line per problem, each `file:line:column: path: message`
  */
 export function loadScenario(text: string, fileName = "scenario.yaml"): Scenario {
   const file = parseYamlFile(text, fileName);
@@ -20,16 +20,16 @@ export function loadScenario(text: string, fileName = "scenario.yaml"): Scenario
   return parsed.data;
 }
 
-/** A scenario in TypeScript: what YAML says, and what it cannot. */
+/** A TypeScript scenario: the same fields as in YAML, plus a `play` function. */
 export interface PlayedScenario {
   readonly scenario: Scenario;
-  /** As it was written: what a sweep varies. */
+  /** The input as written, which a sweep varies. */
   readonly input: ScenarioInput;
   readonly play: (stage: Stage) => Promise<void>;
 }
 
 /**
- * What a file in scenarios/ exports as `scenario` when it is written in TypeScript.
+ * Defines a TypeScript scenario. A file in scenarios/ exports the result as `scenario`.
  * @throws KvorumError invalid_config — as loadScenario, without line and column
  * @example
  * export const scenario = defineScenario({ name: "two-writers", duration: "10s" }, async (stage) => {

@@ -1,10 +1,10 @@
-// What the nodes measured, phase by phase: taken and reset at each boundary.
+// The nodes' measurements per phase: collected and reset at each boundary.
 
 import type { ClusterNode } from "@kvorum/cluster";
 import type { NodeFigures } from "@kvorum/protocol";
 
 export interface FigureWindow {
-  /** The phase that it is of. */
+  /** The phase that it covers. */
   readonly phase: string;
   readonly figures: readonly NodeFigures[];
 }
@@ -21,18 +21,18 @@ export class FigureWindows {
     return this.#windows;
   }
 
-  /** What was measured until now is nobody's. */
+  /** Discards the measurements so far. */
   async reset(): Promise<void> {
     await takeFigures(this.#nodes);
   }
 
-  /** What was measured since the last time belongs to this phase. */
+  /** Assigns the measurements since the last call to this phase. */
   async close(phase: string): Promise<void> {
     this.#windows.push({ phase, figures: await takeFigures(this.#nodes) });
   }
 }
 
-/** A node that does not answer has none: what it had measured died with it, or comes later. */
+/** Skips a node that does not respond: its measurements are lost, or collected later. */
 async function takeFigures(nodes: readonly ClusterNode[]): Promise<readonly NodeFigures[]> {
   const taken = await Promise.allSettled(nodes.map((node) => node.takeFigures({ reset: true })));
   return taken.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));

@@ -1,8 +1,8 @@
-// How a node of the cluster is, or which one it is that does not say.
+// Fetches a node's status, with errors that name the datacenter.
 import { KvorumError } from "@kvorum/base";
 import type { ClusterNode } from "@kvorum/cluster";
 
-/** @throws KvorumError as the node's own, by the name of the datacenter: an address tells nobody anything */
+/** @throws KvorumError the node's error, with the datacenter's name instead of its address */
 export async function statusOf(node: ClusterNode): ReturnType<ClusterNode["status"]> {
   try {
     return await node.status();

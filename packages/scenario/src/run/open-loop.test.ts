@@ -5,7 +5,7 @@ import { runOpenLoop } from "./open-loop.ts";
 const EVERY_TEN_MS = Array.from({ length: 5 }, (_, i) => ({ atMs: i * 10 }));
 const never = new AbortController().signal;
 
-test("runOpenLoop: operations start when they are due although none was answered", async () => {
+test("runOpenLoop: operations start when they are due, even if none has completed", async () => {
   await using time = await createSimTime();
   const startAtMs = time.clock.nowMs() + 100;
   const startedAtMs: number[] = [];
@@ -25,7 +25,7 @@ test("runOpenLoop: operations start when they are due although none was answered
   expect(time.clock.nowMs() - startAtMs).toBe(1_040);
 });
 
-test("runOpenLoop: past the bound operations are refused and not queued", async () => {
+test("runOpenLoop: beyond the in-flight limit operations are rejected, not queued", async () => {
   await using time = await createSimTime();
   const executed: number[] = [];
   const refused: number[] = [];
@@ -64,7 +64,7 @@ test("runOpenLoop: an operation that is late keeps its intended start", async ()
   expect(intendedAtMs).toEqual([0, 10, 20, 30, 40]);
 });
 
-test("runOpenLoop: after an abort nothing starts, and what is under way is awaited", async () => {
+test("runOpenLoop: after an abort nothing starts, and operations in flight are awaited", async () => {
   await using time = await createSimTime();
   const abort = new AbortController();
   let ended = 0;

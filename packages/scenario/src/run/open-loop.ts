@@ -1,5 +1,5 @@
-// Starts operations on their schedule, whether or not earlier ones were answered. A slow cluster therefore shows as latency
-// and not as a gentler load (no coordinated omission).
+// Starts operations on schedule, whether or not earlier ones have completed. A slow cluster therefore shows as higher
+// latency, not as lower load (no coordinated omission).
 import type { ClusterClock } from "@kvorum/cluster";
 
 export interface OpenLoopOptions<Operation extends { readonly atMs: number }> {

@@ -1,5 +1,4 @@
-// Everybody who acts in a run: the drivers of the workloads with their clients, and the probes with theirs. Opened together, closed
-// together.
+// The workload drivers and probes of a run, with their clients. They are opened and closed together.
 import { type ClientId, createPrng, parseRegion } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
 import { OPERATION_TIMEOUT_MS } from "../limits.ts";
@@ -52,7 +51,9 @@ export class Participants {
       availability === undefined ? null : new AvailabilityProbe(availability, context, options.cluster);
   }
 
-  /** @throws KvorumError unreachable, deadline_exceeded — no datacenter takes a client in, or what must be there first cannot be written */
+  /**
+   * @throws KvorumError unreachable, deadline_exceeded — a client cannot connect, or the initial data cannot be written
+   */
   async prepare(): Promise<void> {
     await Promise.all([
       ...this.drivers.map((driver) => driver.prepare()),
@@ -61,12 +62,12 @@ export class Participants {
     ]);
   }
 
-  /** What a client of the run is called, and where it was opened. */
+  /** The name of a client of the run, including where it was opened. */
   clientNameOf(id: ClientId): string | undefined {
     return this.#namesById.get(id);
   }
 
-  /** A client for something of its own, as a scenario in TypeScript opens it. */
+  /** Opens an additional client, as a TypeScript scenario does. */
   async open(request: ClientRequest): Promise<ClusterKv> {
     const { cluster, history } = this.#options;
     const client = await history.record(request, (observer) =>
@@ -80,7 +81,7 @@ export class Participants {
     return client;
   }
 
-  /** A client that is still being opened is closed as soon as it is there. */
+  /** A client that is still connecting is closed once it has connected. */
   close(): void {
     if (!this.#closed) {
       this.#closed = true;

@@ -1,4 +1,4 @@
-// Turns the steps of a run into a fraction that only grows, told a few times a second.
+// Turns the steps of a run into a monotonic progress fraction, reported a few times a second.
 
 import type { ClusterClock } from "@kvorum/cluster";
 import { PROGRESS_INTERVAL_MS } from "../limits.ts";
@@ -8,7 +8,7 @@ export interface ProgressTickerOptions {
   /** Of the load. */
   readonly totalMs: number;
   readonly clock: ClusterClock;
-  /** What the run has found so far. */
+  /** The results so far. */
   readonly snapshot: () => Omit<Progress, "step" | "fraction">;
   readonly onProgress: (progress: Progress) => void;
 }
@@ -46,7 +46,7 @@ export class ProgressTicker {
     this.#tell();
   }
 
-  /** Tells until `stop`. */
+  /** Reports progress until `stop`. */
   async run(): Promise<void> {
     const { clock } = this.#options;
     const { signal } = this.#stopped;

@@ -1,11 +1,11 @@
-// What a run tells while it continues, for a live view or plain lines.
+// The progress of a run, for a live view or plain log lines.
 import type { RegionRecorder } from "../recording/region-recorder.ts";
 import type { ClientPoint } from "../report/series-schema.ts";
 
 /** The steps of a run, in order. */
 export type RunStep = "links" | "clients" | "load" | "rest" | "collect" | "done";
 
-/** Numbers of one client region so far. */
+/** The metrics of one client region so far. */
 export interface LiveRegion {
   readonly region: string;
   readonly succeeded: number;
@@ -27,7 +27,7 @@ export interface Progress {
   /** Since the start of the load, in ms; 0 before. */
   readonly loadMs: number;
   readonly acknowledgedWrites: number;
-  /** In force now. */
+  /** The active faults. */
   readonly faults: readonly string[];
   readonly regions: readonly LiveRegion[];
 }

@@ -1,5 +1,5 @@
-// Waits until the cluster has come to rest: every replica has applied the last commit, and no eventual read waits for its verdict.
-// Figures taken then are complete.
+// Waits until the cluster is quiescent: every replica has applied the last commit, and no stale-read check is pending.
+// Measurements taken then are complete.
 import { KvorumError } from "@kvorum/base";
 import type { ClusterClock, ClusterNode } from "@kvorum/cluster";
 import { QUIESCE_POLL_MS, QUIESCE_TIMEOUT_MS } from "../limits.ts";
@@ -16,7 +16,7 @@ export type QuiesceResult =
   | { readonly ok: true; readonly tookMs: number }
   | { readonly ok: false; readonly reason: string };
 
-/** Never throws: a replica that does not answer is a reason, since a scenario may have killed it. */
+/** Never throws: an unresponsive replica is reported as a reason, since the scenario may have killed it. */
 export async function quiesce(options: QuiesceOptions): Promise<QuiesceResult> {
   const { clock } = options;
   const startedAtMs = clock.nowMs();
@@ -37,7 +37,7 @@ export async function quiesce(options: QuiesceOptions): Promise<QuiesceResult> {
 async function unrestReason({ nodes, throughIndex }: QuiesceOptions): Promise<string | null> {
   try {
     const statuses = await Promise.all(nodes.map(statusOf));
-    // A branch that a forced failover left behind counts for nothing.
+    // Progress on a branch abandoned by a forced failover does not count.
     const epoch = Math.max(...statuses.map((status) => status.epoch));
     const current = statuses.filter((status) => status.epoch === epoch);
     const lastIndex = Math.max(epoch === 0 ? throughIndex : 0, ...current.map((status) => status.commitIndex));

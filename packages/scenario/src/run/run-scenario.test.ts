@@ -32,7 +32,7 @@ expectations:
   - { figure: durability.datacentersDurableAtAckMin, atLeast: 2 }
 `);
 
-/** Less of it, for what needs a run of its own. */
+/** A shorter scenario, for tests that need their own run. */
 const SHORT = loadScenario(`
 name: short
 duration: 1500ms
@@ -65,7 +65,7 @@ async function runSim({ lies = {}, ...options }: Setup = {}): Promise<{ report: 
   return { report, openClients: lying.openClients };
 }
 
-/** A run without faults, shared by the tests that only look at it. */
+/** A run without faults, shared by the tests that only read it. */
 const soundRun = runSim({ scenario: SCENARIO });
 
 function rowOf(report: Report, region: string): Report["regions"][number] {
@@ -79,7 +79,7 @@ function checkOf(report: Report, name: string): Report["checks"][number] | undef
   return report.checks.find((check) => check.name.startsWith(name));
 }
 
-test("runScenario: a run on a sound cluster gives a report of the contract in which every check holds", async () => {
+test("runScenario: a run on a healthy cluster gives a valid report in which every check passes", async () => {
   const { report, openClients } = await soundRun;
   expect(reportSchema.parse(report)).toEqual(report);
   expect(report.checks.filter((check) => !check.ok)).toEqual([]);
@@ -116,7 +116,7 @@ test("runScenario: time to visible is about the one-way delay where the write ha
   expect(late.predicted).toBeGreaterThan(0.99);
 });
 
-test("runScenario: stale reads are those of the workload alone, every one judged", async () => {
+test("runScenario: stale reads count only the workload's reads, and every one is checked", async () => {
   const { report } = await soundRun;
   const { staleReads } = rowOf(report, "asia-southeast1");
   expect(staleReads.stale).toBeGreaterThan(0);
@@ -126,7 +126,7 @@ test("runScenario: stale reads are those of the workload alone, every one judged
   expect(examples.flatMap((group) => group.examples).length).toBeGreaterThan(0);
 });
 
-test("runScenario: every phase has its own figures, and an expectation may be about one", async () => {
+test("runScenario: every phase has its own metrics, and an expectation may refer to one", async () => {
   const { report } = await soundRun;
   expect(report.phases.map(({ name, recorded }) => [name, recorded])).toEqual([
     ["warm-up", false],
@@ -138,7 +138,7 @@ test("runScenario: every phase has its own figures, and an expectation may be ab
   expect((measure?.writeMs.count ?? 0) + (probe?.writeMs.count ?? 0)).toBe(total.writeMs.count);
 });
 
-test("runScenario: the way of a write is drawn from the client's request to the last replica", async () => {
+test("runScenario: a write is traced from the client's request to the last replica", async () => {
   const { report } = await soundRun;
   const drawn = mustExist(report.spaceTimes[0], "a space-time diagram");
   const whats = drawn.steps.map(({ what }) => what);
@@ -167,26 +167,26 @@ test("runScenario: a write that was acknowledged and is not in the log is lost, 
   expect(checkOf(report, "durability:")).toMatchObject({ ok: false });
 });
 
-test("runScenario: links that are off once are measured again", async () => {
+test("runScenario: links that are out of tolerance once are measured again", async () => {
   const { report } = await runSim({ lies: { linkErrorMs: 9, linkErrorTimes: 1 } });
   expect(checkOf(report, "links:")).toMatchObject({ ok: true, detail: "42 directed links measured" });
 });
 
-test("runScenario: links that stay off mark the run", async () => {
+test("runScenario: links that stay out of tolerance flag the run", async () => {
   const { report } = await runSim({ lies: { linkErrorMs: 9 } });
   const check = checkOf(report, "links:");
   expect(check?.ok).toBe(false);
   expect(check?.detail).toContain("42 of 42 are off");
 });
 
-test("runScenario: a replica that does not catch up marks the run and is named", async () => {
+test("runScenario: a replica that does not catch up flags the run and is named", async () => {
   const { report } = await runSim({ lies: { stuckDatacenter: "europe-west3-b" } });
   const check = checkOf(report, "replicas:");
   expect(check?.ok).toBe(false);
   expect(check?.detail).toContain("europe-west3-b has applied index 0");
 });
 
-test("runScenario: a replica that does not answer marks the run and is named, not its address", async () => {
+test("runScenario: an unresponsive replica flags the run and is identified by name, not by address", async () => {
   const { report } = await runSim({ lies: { silencedDatacenter: "europe-west3-b" } });
   expect(checkOf(report, "replicas:")?.detail).toContain("europe-west3-b does not answer (unreachable)");
 });
@@ -223,7 +223,7 @@ test("runScenario: progress goes through every step and only grows", async () =>
   expect(told.length).toBeGreaterThan(8);
 });
 
-test("runScenario: a play acts beside the workloads, and what it measures and checks is in the report", async () => {
+test("runScenario: a play runs alongside the workloads, and its measurements and checks are in the report", async () => {
   const play: RunOptions["play"] = async (stage) => {
     const kv = await stage.openClient("asia-southeast1");
     await stage.until(500);
@@ -238,7 +238,7 @@ test("runScenario: a play acts beside the workloads, and what it measures and ch
   expect(checkOf(report, "play:")).toMatchObject({ ok: true });
 });
 
-test("runScenario: a play that throws ends the run, and nothing stays broken", async () => {
+test("runScenario: a play that throws ends the run, and all faults are healed", async () => {
   const topology = mustExist(findPreset("deploy"), "the preset deploy");
   await using cluster = await createSimCluster({ topology, seed: 1, regionLeaseMs: null });
   const [node] = cluster.nodes;
@@ -253,7 +253,7 @@ test("runScenario: a play that throws ends the run, and nothing stays broken", a
   expect((await mustExist(node, "a node").status()).datacenter).toBe(datacenter);
 });
 
-test("runScenario: a fault of the timeline strikes at its time since the start of the load, and its row says so", async () => {
+test("runScenario: a timeline fault is injected at its time since the start of the load, which its row records", async () => {
   const { timeline } = loadScenario(`
 name: cut-off
 duration: 1s

@@ -1,5 +1,5 @@
-// Runs a scenario in a cluster, from checked links to a report. The order is fixed: nothing is measured before every link is what it
-// claims to be, and no figure is final before the faults are healed and the replicas are at rest.
+// Runs a scenario on a cluster and builds its report. The order is fixed: links are verified before anything is
+// measured, and no metric is final until the faults are healed and the replicas are quiescent.
 import { createPrng, KvorumError } from "@kvorum/base";
 import type { HistoryEvent } from "@kvorum/checker";
 import type { Cluster, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
@@ -33,25 +33,26 @@ export interface RunOptions {
   readonly scenario: Scenario;
   /** Owned by the caller. */
   readonly cluster: Cluster;
-  /** Replaces the scenario's own. */
+  /** Overrides the scenario's seed. */
   readonly seed?: number;
-  /** What repeats the run, for the report: `npx kvorum run scenarios/x.yaml --seed 7`. */
+  /** The command that reproduces the run, for the report: `npx kvorum run scenarios/x.yaml --seed 7`. */
   readonly command: string;
-  /** Of kvorum, for the report. */
+  /** The kvorum version, for the report. */
   readonly version: string;
-  /** Stops the run early: faults are healed, and a report of what was done is still made. */
+  /** Stops the run early: faults are healed, and the completed part is still reported. */
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: Progress) => void;
-  /** Takes every client operation as it is asked and as it is answered. */
+  /** Receives the invocation and the completion of every client operation. */
   readonly onHistoryEvent?: (event: HistoryEvent) => void;
-  /** What a scenario in TypeScript does beside its workloads, from the start of the load on. */
+  /** The code of a TypeScript scenario. It runs alongside the workloads from the start of the load. */
   readonly play?: (stage: Stage) => Promise<void>;
 }
 
 /**
- * Runs the scenario and reports. Whether expectations hold stands in the report (`isReportOk`), it is not thrown.
- * @throws KvorumError unreachable, deadline_exceeded — a datacenter does not answer before the load starts, or no log can
- *   be read afterwards; invalid_config — a client region that the topology does not know
+ * Runs the scenario and returns its report. Failed expectations do not throw: see `isReportOk`.
+ * @throws KvorumError unreachable, deadline_exceeded — a datacenter does not respond before the load starts, or no log
+ * can
+ *   be read afterwards; invalid_config — a client region is not in the topology
  */
 export async function runScenario(options: RunOptions): Promise<Report> {
   checkScenarioRegions(options.scenario, options.cluster.topology);
@@ -59,12 +60,12 @@ export async function runScenario(options: RunOptions): Promise<Report> {
   return await run.execute();
 }
 
-/** Everything of one run. */
+/** The state of one run. */
 class Run {
   readonly #options: RunOptions;
   readonly #cluster: Cluster;
   readonly #seed: number;
-  /** Aborted when a part of the load throws: the others are to end. */
+  /** Aborted when a part of the load throws, to stop the others. */
   readonly #broken = new AbortController();
   readonly #signal: AbortSignal;
   readonly #plan: RunPlan;
@@ -148,7 +149,7 @@ class Run {
     const log = this.#monitor.finalLog(node, end);
     const hasAdversary =
       this.#options.scenario.adversaryMs !== null || statuses.some(({ adversaryBoundMs }) => adversaryBoundMs !== null);
-    // Warm code and another moment: what delayed the first measurements may have passed.
+    // Retries on warm code: whatever delayed the first measurements may have passed.
     const links = await remeasureLinks(nodes, { topology, clock, signal: this.#signal, links: linksBefore });
     const { writes, drivers, availability } = this.#participants;
     return {
@@ -182,7 +183,7 @@ class Run {
     };
   }
 
-  /** Everything that clients do. @returns what kept the cluster from settling */
+  /** Runs all client activity. @returns what kept the cluster from settling */
   async #exercise(start: ClusterNodeStatus): Promise<readonly string[]> {
     const over = new AbortController();
     const monitoring = this.#monitor.run(this.#cluster.nodes, start, over.signal);
@@ -197,7 +198,7 @@ class Run {
     }
   }
 
-  /** From the first operation that is due to the answer of the last. */
+  /** From the first scheduled operation to the last response. */
   async #load(): Promise<void> {
     const { scenario, play } = this.#options;
     const { clock } = this.#cluster;
@@ -231,13 +232,13 @@ class Run {
     }
   }
 
-  /** After a run that broke off: nothing stays broken. Never rejects. */
+  /** Heals all faults after a failed run. Never rejects. */
   async #undo(): Promise<void> {
     await this.#timeline.healAll();
-    await this.#cluster.setAdversary(null).catch(() => {}); // why the run broke off is what is told
+    await this.#cluster.setAdversary(null).catch(() => {}); // the run's original error is the one to report
   }
 
-  /** Which reads were stale, and which broke what their session may expect; at the nodes that answer now. */
+  /** Starts the audit of stale reads and session violations on the nodes that respond. */
   async #startAudit(): Promise<void> {
     const plan = { auditId: `scenario-${this.#seed}`, prefixParts: 1, examplesMax: AUDIT_EXAMPLES_MAX };
     await Promise.allSettled(this.#cluster.nodes.map((node) => node.startAudit(plan)));
@@ -264,7 +265,7 @@ class Run {
     );
   }
 
-  /** Closes each phase's window of figures when it is over; the last one is closed at rest. */
+  /** Closes each phase's measurement window when it ends; the last one is closed once the cluster is quiescent. */
   async #passPhases(originAtMs: number): Promise<void> {
     const firstRecorded = this.#plan.phases.find(({ recorded }) => recorded);
     for (const [position, phase] of this.#plan.phases.entries()) {
@@ -296,7 +297,10 @@ class Run {
     }
   }
 
-  /** Heals what is broken, waits for the replicas, runs the workloads' final checks. @returns what kept it from rest */
+  /**
+   * Heals faults, waits for the replicas, and runs the workloads' final checks. @returns what kept the cluster from
+   * quiescing
+   */
   async #comeToRest(): Promise<readonly string[]> {
     const { nodes, clock } = this.#cluster;
     const { writes, drivers } = this.#participants;
@@ -315,7 +319,7 @@ class Run {
     return phase?.name ?? "";
   }
 
-  /** The leader, or where none answers the replica that has applied most. */
+  /** The leader, or if none responds, the replica with the highest applied index. */
   async #findLog(): Promise<{ readonly node: ClusterNode; readonly status: ClusterNodeStatus }> {
     const answers = await Promise.allSettled(
       this.#cluster.nodes.map(async (node) => ({ node, status: await node.status() })),

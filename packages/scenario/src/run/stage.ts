@@ -1,5 +1,5 @@
-// What a scenario in TypeScript does for itself: it has the stage to itself beside the workloads, from the start of the load on, and
-// what it measures, counts and checks stands in the same report.
+// The API of a TypeScript scenario's `play` function. It runs alongside the workloads from the start of the load, and
+// its measurements, counts and checks go into the same report.
 import { createPrng, KvorumError, type Prng, parseRegion } from "@kvorum/base";
 import type { Cluster, ClusterKv, ClusterNodeStatus, FaultAction, FaultEffect } from "@kvorum/cluster";
 import type { Topology } from "@kvorum/wan";
@@ -9,31 +9,33 @@ import type { Check } from "../report/report.ts";
 import type { Timeline } from "../timeline/timeline.ts";
 import type { Participants } from "./participants.ts";
 
-/** Given to the `play` of a scenario. Moments are ms since the start of the load. */
+/** Passed to a scenario's `play` function. Times are ms since the start of the load. */
 export interface Stage {
   readonly topology: Topology;
-  /** A stream of the seed: draw from nothing else, and a run on virtual time can be repeated. */
+  /** A seeded random stream. Use no other randomness, so that a run on virtual time is reproducible. */
   readonly random: Prng;
-  /** Aborted when the run is to end early. */
+  /** Aborted when the run stops early. */
   readonly signal: AbortSignal;
   nowMs(): number;
-  /** Resolves at that moment, or when the run is to end. */
+  /** Resolves at that time, or when the run stops early. */
   until(atMs: number): Promise<void>;
-  /** Closed with the run. `bookmark`: the session to continue. */
+  /** Opens a client that is closed with the run. `bookmark`: the session to resume. */
   openClient(region: string, bookmark?: string): Promise<ClusterKv>;
-  /** Of those that answer. */
+  /** The statuses of the nodes that respond. */
   statuses(): Promise<readonly ClusterNodeStatus[]>;
-  /** As the timeline would; healed when the load is over. */
+  /** Injects a fault like a timeline step. It is healed when the load ends. */
   inflict(action: FaultAction): Promise<FaultEffect>;
-  /** Counts how long the work took among the region's operations; what it throws counts as failed, and is not thrown on. */
+  /**
+   * Records the latency of `work` as an operation of the region. An exception counts as a failure and is not rethrown.
+   */
   measure<T>(region: string, kind: OperationKind, work: () => Promise<T>): Promise<T | null>;
   /** Adds to a count of the workload `play`. */
   count(name: string, by: number): void;
-  /** One more line among the expectations. */
+  /** Adds a check to the report's expectations. */
   check(check: Check): void;
 }
 
-/** What a play said. Mutable, written by its stage. */
+/** What a play recorded. Mutable; written by its stage. */
 export class StageNotes {
   readonly #counts = new Map<string, number>();
   readonly #checks: Check[] = [];

@@ -1,24 +1,24 @@
-// What the checks of a scenario share: what they look names up in, and how they complain.
+// Shared by the validators of a scenario: name lookup and error reporting.
 import type { RunPlan } from "./run-plan.ts";
 import type { ScenarioFields } from "./scenario-fields.ts";
 
-/** Says what is wrong at a path, which begins where the checked part stands. */
+/** Reports a problem at a path relative to the validated part. */
 export type Complain = (path: readonly (string | number)[], message: string) => void;
 
-/** What a check looks things up in. */
+/** The context of a validator. */
 export interface CheckedScenario {
   readonly scenario: ScenarioFields;
   readonly plan: RunPlan;
-  /** It has a play, which acts beside the workloads or without any, wherever it likes. */
+  /** It has a play, which may use any region and needs no workloads. */
   readonly isPlayed: boolean;
 }
 
-/** Names that workloads have, given or by default. */
+/** The workloads' names, explicit or default. */
 export function workloadNamesOf(scenario: Pick<ScenarioFields, "workloads">): readonly string[] {
   return scenario.workloads.map(({ name, kind }, i) => name ?? `${kind}-${i + 1}`);
 }
 
-/** Complains, with what there is, unless there is one of that name. */
+/** Reports an unknown name, listing the valid ones. */
 export function requireOneOf(
   names: readonly string[],
   { name, what }: { readonly name: string; readonly what: string },
@@ -29,7 +29,7 @@ export function requireOneOf(
   }
 }
 
-/** What steps are called, for expectations and conditions to name. */
+/** The names of the steps, which expectations and conditions refer to. */
 export function faultNamesOf({ timeline }: Pick<ScenarioFields, "timeline">): readonly string[] {
   return timeline.flatMap((step) => (step.kind !== "random" && step.name !== undefined ? [step.name] : []));
 }

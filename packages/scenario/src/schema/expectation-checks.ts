@@ -1,4 +1,5 @@
-// Whether what an expectation names is there: its phase, clients in its region, its workload and count, its fault, its probe.
+// Validates an expectation's references: its phase, clients in its region, its workload and count, its fault, its
+// probe.
 
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { REGION_COUNTS, REGION_FIGURES, type RegionFigure } from "../report/metrics.ts";
@@ -13,10 +14,10 @@ import {
 import type { ScenarioFields } from "./scenario-fields.ts";
 import { regionsOfWorkload } from "./scenario-regions.ts";
 
-/** What the play of a scenario in TypeScript counts is a workload of this name. */
+/** The workload name under which a TypeScript scenario's play records its counts. */
 export const PLAY = "play";
 
-/** @param complain of paths in the expectation */
+/** @param complain takes paths relative to the expectation */
 export function checkExpectation(expectation: Expectation, checked: CheckedScenario, complain: Complain): void {
   const { scenario, plan, isPlayed } = checked;
   if ("phase" in expectation && expectation.phase !== undefined) {
@@ -37,7 +38,7 @@ export function checkExpectation(expectation: Expectation, checked: CheckedScena
   checkBounds(expectation, complain);
 }
 
-/** Figures that need a probe, or that are not of a phase. */
+/** Validates metrics that need a probe, or that are not per phase. */
 function checkFigure(expectation: Expectation, { probes }: ScenarioFields, complain: Complain): void {
   const { figure } = expectation;
   const isOfTheAudit = figure === "staleReads.readYourWrites" || figure === "staleReads.monotonicReads";
@@ -52,7 +53,7 @@ function checkFigure(expectation: Expectation, { probes }: ScenarioFields, compl
   }
 }
 
-/** No figure is below 0. A percentile that holds anyway still asks for samples, a number holds whatever happens. */
+/** No metric is negative. A trivial bound on a percentile still requires samples; on a scalar it can never fail. */
 function checkBounds(expectation: Expectation, complain: Complain): void {
   const { above, atLeast, below, atMost, equals, near } = expectation;
   const isOpenAbove = [below, atMost, equals, near].every((bound) => bound === undefined);
@@ -63,7 +64,7 @@ function checkBounds(expectation: Expectation, complain: Complain): void {
   }
 }
 
-/** What a play counts is known when it has played. */
+/** A play's counts are known only after it has run. */
 function checkCount(
   { workload, count }: Extract<Expectation, { readonly figure: "workload" }>,
   { scenario, isPlayed }: CheckedScenario,
@@ -86,7 +87,7 @@ function requireNamed(
   requireOneOf(names, wanted, (message) => complain([field], message));
 }
 
-/** Undefined: it is not of a client region. How far a region is behind shows without clients there; what they see does not. */
+/** Undefined if it is not per client region. Replication lag needs no clients in the region; client metrics do. */
 function measuredByOf({ figure }: Expectation): RegionFigure["measuredBy"] | undefined {
   if (figure === "visibleShare" || figure === "probesUnseen") {
     return "probe";

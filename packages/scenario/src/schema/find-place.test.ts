@@ -6,7 +6,7 @@ import { findPlace } from "./find-place.ts";
 
 const topology = mustExist(findPreset("deploy"), "the preset");
 
-/** The cluster as it starts, with us-east4-b leading; `down` do not answer. */
+/** The initial cluster, with us-east4-b as leader; the nodes in `down` do not respond. */
 function find(
   name: string,
   { down = [], seed = 1 }: { readonly down?: readonly string[]; seed?: number } = {},
@@ -20,7 +20,7 @@ function find(
         epoch: 0,
         term: 3,
         primaryRegion: topology.primaryRegion,
-        // The first of Frankfurt pulls from its sibling.
+        // Frankfurt's first datacenter pulls from its sibling.
         shipSource: parseDatacenterId(datacenter === "europe-west3-a" ? "europe-west3-b" : "us-east4-b"),
         configuration: { voters: topology.regions[0]?.datacenters ?? [], outgoing: [], learners: [] },
       }) as Partial<ClusterNodeStatus> as ClusterNodeStatus,
@@ -29,7 +29,7 @@ function find(
   return findPlace(name, { topology, sight, random: createPrng(seed) });
 }
 
-test("findPlace: regions, datacenters and regions of clients go by their names", () => {
+test("findPlace: regions, datacenters and client regions are found by name", () => {
   expect(["europe-west3", "us-east4-c", "us-west2"].map((name) => find(name))).toEqual([
     "europe-west3",
     "us-east4-c",
@@ -38,7 +38,7 @@ test("findPlace: regions, datacenters and regions of clients go by their names",
   expect(() => find("atlantis")).toThrow(/"atlantis" is no place: there are us-east4, /);
 });
 
-test("findPlace: roles are those of the moment", () => {
+test("findPlace: roles resolve to their current holder", () => {
   expect(find("leader")).toBe("us-east4-b");
   expect(find("follower")).toBe("us-east4-a");
   expect(find("follower", { down: ["us-east4-a"] })).toBe("us-east4-c");
@@ -46,14 +46,14 @@ test("findPlace: roles are those of the moment", () => {
   expect(() => find("leader", { down: ["us-east4-b"] })).toThrow(/nobody leads/);
 });
 
-test("findPlace: a relay is who pulls from another region, and who would when nobody does", () => {
+test("findPlace: a relay is the replica that pulls from another region, or the next candidate if none does", () => {
   expect(find("relay:europe-west3")).toBe("europe-west3-b");
   expect(find("relay:europe-west3", { down: ["europe-west3-b"] })).toBe("europe-west3-a");
   expect(() => find("relay:us-west2")).toThrow(/no datacenter is in region us-west2/);
   expect(() => find("relay:europe-west3", { down: ["europe-west3-a", "europe-west3-b"] })).toThrow(/has no relay/);
 });
 
-test("findPlace: drawn places are those that are up, and the seed fixes them", () => {
+test("findPlace: random places are up, and determined by the seed", () => {
   const seeds = Array.from({ length: 50 }, (_, seed) => seed);
   const learners = new Set(seeds.map((seed) => find("random-learner", { seed, down: ["asia-southeast1-a"] })));
   expect([...learners].toSorted()).toEqual(["asia-southeast1-b", "europe-west3-a", "europe-west3-b"]);

@@ -1,19 +1,20 @@
-// Places as a scenario names them: a region, a datacenter, or whoever plays a role at the moment.
+// Resolves a place named in a scenario: a region, a datacenter, or the current holder of a role.
 import { type DatacenterId, KvorumError, mustExist, type Prng } from "@kvorum/base";
 import { datacentersIn, type Place, type Places, type PolledStatus } from "@kvorum/cluster";
 import { clientRegionsOf, datacentersOf, regionOf, relayOrder, type Topology } from "@kvorum/wan";
 
-/** What places are looked up in. */
+/** The context for resolving places. */
 export interface PlaceContext {
   readonly topology: Topology;
   readonly sight: PolledStatus;
-  /** Of the places that are drawn. */
+  /** For random places. */
   readonly random: Prng;
 }
 
 /**
- * Who is meant, now: a region or a datacenter.
- * @throws KvorumError invalid_argument — no such place; no_leader — nobody leads; unreachable — nobody plays that role now
+ * Resolves a name to a region or a datacenter, in the cluster's current state.
+ * @throws KvorumError invalid_argument — no such place; no_leader — there is no leader; unreachable — no node has that
+ * role
  */
 export function findPlace(name: string, context: PlaceContext): Place {
   const { topology, sight, random } = context;
@@ -60,7 +61,7 @@ export function placesIn(context: PlaceContext): Places {
 const RELAY = "relay:";
 const ROLES = ["leader", "follower", "primary-region", "random", "random-learner", "random-region"];
 
-/** The names that can mean somebody in a topology. */
+/** The valid place names in a topology. */
 export function placeNamesOf(topology: Topology): readonly string[] {
   const regions = topology.regions.map(({ region }) => region);
   return [
@@ -87,7 +88,7 @@ function leaderOf({ leader }: PolledStatus): DatacenterId {
   return leader.datacenter;
 }
 
-/** The first voter in the order of the configuration that is up and does not lead. */
+/** The first voter in configuration order that is up and is not the leader. */
 function followerOf({ voters, leader, statuses }: PolledStatus): DatacenterId {
   const found = voters.find((voter) => statuses.has(voter) && voter !== leader?.datacenter);
   if (found === undefined) {
@@ -96,7 +97,7 @@ function followerOf({ voters, leader, statuses }: PolledStatus): DatacenterId {
   return found;
 }
 
-/** Who pulls from another region; while nobody does, the first in relay order that is up. */
+/** The replica that pulls from another region; if none does, the first in relay order that is up. */
 function relayOf(name: string, { topology, sight }: PlaceContext): Place {
   const placement = topology.regions.find((candidate) => candidate.region === name);
   if (placement === undefined) {

@@ -1,5 +1,4 @@
-// The phases of a scenario, from what the file says of them: a warm-up, the measured time in one piece or in several, a window for the
-// probes.
+// Derives a scenario's phases from its file: a warm-up, one or more measured phases, and a window for the probes.
 import type { ScenarioFields } from "./scenario-fields.ts";
 
 /** A part of a run. `probe`: the window of the visibility probes. */
@@ -9,11 +8,11 @@ export interface ScenarioPhase {
   readonly durationMs: number;
   /** Every rate is multiplied by this. */
   readonly load: number;
-  /** Whether what happens in it counts. */
+  /** Whether its operations are measured. */
   readonly recorded: boolean;
 }
 
-/** In the order of time; none that takes no time. Built-in ones are called warm-up, measure and probe. */
+/** In time order, without empty phases. The built-in ones are named warm-up, measure and probe. */
 export function phasesOf({
   duration,
   phases,

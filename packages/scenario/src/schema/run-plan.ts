@@ -1,4 +1,4 @@
-// When each phase of a run begins, and how finely its series are drawn.
+// The start of each phase of a run, and the resolution of its series.
 import { SERIES_BUCKET_MS_MIN, SERIES_POINTS_MAX } from "../limits.ts";
 import type { ScenarioPhase } from "./phases.ts";
 
@@ -8,11 +8,11 @@ export interface PlacedPhase extends ScenarioPhase {
 }
 
 export interface RunPlan {
-  /** One after the other from 0 on, ms since the start of the load. */
+  /** Consecutive, starting at 0, in ms since the start of the load. */
   readonly phases: readonly PlacedPhase[];
   /** Of the load, warm-up included. */
   readonly totalMs: number;
-  /** A round figure that makes at most SERIES_POINTS_MAX points, with one more for each phase and for what comes after the last. */
+  /** A round number that gives at most SERIES_POINTS_MAX points, with one more per phase and one after the last. */
   readonly bucketMs: number;
 }
 

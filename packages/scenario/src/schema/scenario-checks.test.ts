@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { loadScenario } from "../run/load-scenario.ts";
 import { MINIMAL, problemsOf } from "../testing/minimal-scenario.ts";
 
-/** The workload of MINIMAL with another line in place of one of its own. */
+/** The workload of MINIMAL with one line replaced. */
 function workloadBut(line: string, instead: string): string {
   return MINIMAL.replace(line, instead);
 }
@@ -46,7 +46,7 @@ test.for([
   expect(problemsOf(text)).toEqual([expect.stringContaining(message)]);
 });
 
-test("checkScenario: a workload counts for the phases that it is at work in, a ramp for the area below it", () => {
+test("checkScenario: a workload counts for the phases in which it is active, and a ramp by its integral", () => {
   const phases = "phases: [{ name: long, duration: 50m }, { name: short, duration: 10s }]";
   const text = MINIMAL.replace("duration: 10s", phases).replace(
     "ratePerSecond: 10",
@@ -114,7 +114,7 @@ test.for([
   expect(problemsOf(expecting(expectation))).toEqual([`x.yaml:${message}`]);
 });
 
-test("checkExpectation: of a phase that is not recorded nothing can be expected", () => {
+test("checkExpectation: an expectation on an unrecorded phase is rejected", () => {
   const expectation = "{ figure: writeMs, region: us-east4, phase: warm-up, percentile: p50, below: 9 }";
   expect(problemsOf(`${expecting(expectation)}warmup: 1s\n`)).toEqual([
     'x.yaml:9:49: expectations[0].phase: there is no recorded phase "warm-up"; there are measure',

@@ -1,4 +1,4 @@
-// What the fields of a scenario must agree on among themselves: each problem is said at the field that has it.
+// Cross-field validation of a scenario. Each problem is reported at its field.
 import type { z } from "zod";
 import { DURATION_MS_MAX, OPERATIONS_MAX, RATE_PER_SECOND_MAX } from "../limits.ts";
 import { expectedArrivals } from "../workload/arrivals.ts";

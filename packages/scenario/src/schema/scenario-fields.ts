@@ -104,8 +104,8 @@ export const scenarioFields = z.strictObject({
   expectations: listUpTo(EXPECTATIONS_MAX, expectationSchema).default([]),
 });
 
-/** What is checked across fields, before the output is put into its final form. */
+/** The input of cross-field validation, before the final transformation. */
 export type ScenarioFields = z.output<typeof scenarioFields>;
 
-/** What a person writes, as an object: the input of a scenario in YAML or TypeScript. */
+/** A scenario as written in YAML or TypeScript. */
 export type ScenarioInput = z.input<typeof scenarioFields>;

@@ -1,4 +1,4 @@
-// Whether the regions and places that a scenario names exist in its topology: the one thing that the file alone cannot tell.
+// Validates a scenario's regions and places against its topology, which the file alone does not allow.
 import { KvorumError } from "@kvorum/base";
 import type { PlannedFault } from "@kvorum/cluster";
 import { type ConfigProblem, clientRegionsOf, datacentersOf, nearestName, type Topology } from "@kvorum/wan";
@@ -11,13 +11,15 @@ import type { TimelineStep } from "./timeline-schema.ts";
 type Scenario = Pick<ScenarioFields, "name" | "workloads" | "probes" | "expectations" | "timeline">;
 type Path = ConfigProblem["path"];
 
-/** A name as it stands somewhere in the file. */
+/** A name and its location in the file. */
 interface Named {
   readonly name: string;
   readonly path: Path;
 }
 
-/** @throws KvorumError invalid_config — a client, a probe, a fault or an expectation is where the topology has nothing */
+/**
+ * @throws KvorumError invalid_config — a client, probe, fault or expectation names a place that is not in the topology
+ */
 export function checkScenarioRegions(scenario: Scenario, topology: Topology): void {
   const problems = findRegionProblems(scenario, topology);
   if (problems.length > 0) {
@@ -102,7 +104,7 @@ function faultPlacesIn({ timeline }: Scenario, placesOf: (fault: PlannedFault) =
   );
 }
 
-/** Where its clients are, or come to be. */
+/** The regions that its clients start in or move to. */
 export function regionsOfWorkload(workload: Workload): readonly Named[] {
   const others = WORKLOAD_KINDS[workload.kind].otherRegions?.(workload) ?? [];
   return [
@@ -122,7 +124,7 @@ function regionsOfStep(step: TimelineStep): readonly Named[] {
   return [...awaited, ...next];
 }
 
-/** Whose links it is about: anybody has some. */
+/** The places whose links it affects: any place has links. */
 function endsOf(fault: PlannedFault): readonly Named[] {
   return [
     ...("a" in fault ? [...named(fault.a, "a"), ...named(fault.b, "b")] : []),
@@ -130,7 +132,7 @@ function endsOf(fault: PlannedFault): readonly Named[] {
   ];
 }
 
-/** Whose processes it is about. */
+/** The places whose processes it affects. */
 function targetsOf(fault: PlannedFault): readonly Named[] {
   if (fault.kind === "transfer-leadership") {
     return named(fault.to, "to");

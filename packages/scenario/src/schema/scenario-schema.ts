@@ -9,7 +9,7 @@ export const scenarioSchema = scenarioFields
   .superRefine((fields, context) => checkScenario(fields, context, false))
   .transform(scenarioFrom);
 
-/** The same beside a play in TypeScript. */
+/** The same for a TypeScript scenario with a play. */
 export const playedScenarioSchema = scenarioFields
   .superRefine((fields, context) => checkScenario(fields, context, true))
   .transform(scenarioFrom);

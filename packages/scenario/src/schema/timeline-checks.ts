@@ -1,4 +1,4 @@
-// Whether every step of a timeline can happen: within the load, to somebody, and for as long as it says.
+// Validates that every timeline step can run: within the load, on an existing target, and for its full duration.
 
 import { isLasting } from "@kvorum/cluster";
 import { FAULT_REPEATS_MAX } from "../limits.ts";

@@ -77,7 +77,7 @@ const randomStep = z.strictObject({
     .describe("drawn from the seed, one datacenter of the primary region at a time"),
 });
 
-/** A step of the timeline: at a time, on a condition, or drawn from the seed. */
+/** A step of the timeline: timed, conditional or random. */
 export const timelineStepSchema = z.union([
   timedStep.transform(({ at, every, times, for: duration, ...rest }) => ({
     kind: "timed" as const,

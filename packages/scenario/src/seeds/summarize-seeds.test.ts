@@ -6,7 +6,7 @@ import { type SeedSummary, summarizeSeeds } from "./summarize-seeds.ts";
 
 const OUTAGE = mustExist(SAMPLE_REPORT.outages[0], "the outage of the sample");
 
-/** The sample under another seed, with a lag and an outage of its own, and whether it held. */
+/** The sample report with another seed, lag, outage and verdict. */
 function reportOf(
   seed: number,
   { lagMs = 118, rtoMs = 1_000, ok = true }: { lagMs?: number; rtoMs?: number | null; ok?: boolean } = {},
@@ -25,20 +25,20 @@ function rangeIn({ figures }: SeedSummary, figure: string) {
   return figures.find((range) => range.figure === figure);
 }
 
-test("summarizeSeeds: a figure ranges over the seeds, and the largest is said to be of its seed", () => {
+test("summarizeSeeds: gives each metric's range over the seeds, and the seed of its maximum", () => {
   const summary = summarizeSeeds([reportOf(1, { lagMs: 10 }), reportOf(2, { lagMs: 30 }), reportOf(3, { lagMs: 20 })]);
   const range = { region: "asia-southeast1", min: 10, median: 20, max: 30, maxSeed: 2 };
   expect(rangeIn(summary, "replicationLagMs.p99")).toEqual({ ...range, figure: "replicationLagMs.p99" });
   expect(summary).toMatchObject({ ok: true, runs: 3, failed: [], worstSeed: 2 });
 });
 
-test("summarizeSeeds: the worst seed is the one that failed, whatever the lag of the others, and it says what failed", () => {
+test("summarizeSeeds: the worst seed is the one that failed, regardless of lag, and its failure is named", () => {
   const summary = summarizeSeeds([reportOf(4, { lagMs: 900 }), reportOf(5, { ok: false })]);
   expect(summary).toMatchObject({ ok: false, worstSeed: 5 });
   expect(summary.failed).toEqual([{ seed: 5, checks: [{ name: "the lag is small", detail: "found 118 ms" }] }]);
 });
 
-test("summarizeSeeds: how long nobody could write ranges over the seeds; an outage without an end has no number", () => {
+test("summarizeSeeds: gives the range of outage durations; an outage that never ended has no value", () => {
   const summary = summarizeSeeds([
     reportOf(1, { rtoMs: 700 }),
     reportOf(2, { rtoMs: null, ok: false }),
@@ -54,7 +54,7 @@ test("summarizeSeeds: how long nobody could write ranges over the seeds; an outa
   });
 });
 
-test("summarizeSeeds: what nobody measured has no range", () => {
+test("summarizeSeeds: an unmeasured metric has no range", () => {
   const summary = summarizeSeeds([{ ...reportOf(1), outages: [] }]);
   expect(rangeIn(summary, "boundedReadMs.p50")).toBeUndefined();
   expect(rangeIn(summary, "outages.count")).toBeUndefined();

@@ -1,19 +1,19 @@
-// One scenario under many seeds: how each figure varies, which seeds failed, which was the worst. On virtual time only: there a seed
-// fixes everything, and the worst one can be looked at again.
+// Summarizes one scenario over many seeds: each metric's range, the failed seeds, and the worst one. Virtual time only:
+// there a seed determines the run, so the worst one can be replayed.
 import { findFigure } from "../expectation/find-metric.ts";
 import { REGION_FIGURES } from "../report/metrics.ts";
 import { isReportOk, type Report } from "../report/report.ts";
 
-/** A figure over all seeds: the smallest, the middle and the largest of the seeds' own. */
+/** A metric's minimum, median and maximum over all seeds. */
 export interface SeedRange {
-  /** Empty: the figure is of the whole run. */
+  /** Empty for a metric of the whole run. */
   readonly region: string;
   /** Such as replicationLagMs.p99, or outages.rtoMs. */
   readonly figure: string;
   readonly min: number;
   readonly median: number;
   readonly max: number;
-  /** Which seed the largest is of. */
+  /** The seed of the maximum. */
   readonly maxSeed: number;
 }
 
@@ -27,7 +27,7 @@ export interface SeedSummary {
   readonly ok: boolean;
   readonly runs: number;
   readonly failed: readonly FailedSeed[];
-  /** With the most failed checks; of equals the one with the longest replication lag at p99, anywhere. */
+  /** The seed with the most failed checks; ties go to the highest p99 replication lag in any region. */
   readonly worstSeed: number;
   readonly figures: readonly SeedRange[];
 }
@@ -99,7 +99,7 @@ function runRanges(reports: readonly Report[]): readonly SeedRange[] {
   });
 }
 
-/** Null: no seed has measured it. An outage that never ended is no number and is left out: its seed has failed. */
+/** Null if no seed measured it. An outage that never ended has no value and is omitted: its seed has failed. */
 function rangeOf(
   reports: readonly Report[],
   { region, figure, valueIn }: Pick<SeedRange, "region" | "figure"> & { valueIn: (report: Report) => number | null },

@@ -21,7 +21,7 @@ export interface SweepPoint {
   readonly seeds: readonly number[];
   /** Every check that failed under any seed; the detail is that of the first. */
   readonly failures: readonly { readonly name: string; readonly detail: string; readonly seeds: readonly number[] }[];
-  /** Why a run on processes measured more than the cluster; null: none did. */
+  /** Why the latencies of a run on processes are unreliable; null if all are reliable. */
   readonly busy: string | null;
   readonly metrics: readonly PointMetric[];
   /** The seed with the median lag. The remaining fields are from its report. */

@@ -12,7 +12,7 @@ export interface Sweep {
   readonly scenario: string;
   readonly title: string;
   readonly mode: "live" | "sim";
-  /** Repeats the sweep. */
+  /** The command that reproduces the sweep. */
   readonly command: string;
   /** One or two; `values` are in the order of the axis. */
   readonly settings: readonly { readonly path: string; readonly values: readonly SettingValue[] }[];
@@ -22,7 +22,7 @@ export interface Sweep {
   readonly wallMs: number;
   /** In the order of the settings; of a placement sweep, the best first. */
   readonly points: readonly SweepPoint[];
-  /** Of a search that came to its end. */
+  /** Set if a search completed. */
   readonly boundary: Boundary | null;
 }
 

@@ -1,4 +1,4 @@
-// A cluster some of whose answers are wrong, so that a test sees what the run makes of it. What lies is the answer; the cluster is real.
+// Wraps a real cluster and falsifies some responses, to test how a run handles them.
 import { KvorumError } from "@kvorum/base";
 import type { Cluster, ClusterKv, ClusterNode } from "@kvorum/cluster";
 import { partsOfVersionstamp } from "@kvorum/keyspace";
@@ -12,16 +12,16 @@ export interface Lies {
   readonly tamper?: Tamper;
   /** No log shows the commits of this entry. */
   readonly hiddenIndex?: number;
-  /** What is added to every round trip that is measured, so many times per node; then the truth. */
+  /** Added to every measured round trip, a given number of times per node. */
   readonly linkErrorMs?: number;
   readonly linkErrorTimes?: number;
-  /** Says for ever that it has applied nothing. */
+  /** Always reports that it has applied nothing. */
   readonly stuckDatacenter?: string;
-  /** Says once how it is, and then nothing more. */
+  /** Reports its status once, then stops responding. */
   readonly silencedDatacenter?: string;
-  /** Every so many-th read or write of any client fails. */
+  /** Every nth read or write of any client fails. */
   readonly failEvery?: number;
-  /** Nobody can open a client there. */
+  /** Opening a client in this region fails. */
   readonly refusedRegion?: string;
 }
 

@@ -1,8 +1,8 @@
-// The shortest scenario, and what is said of it once something in it is wrong.
+// A minimal scenario, and the validation errors of its variants.
 import { assert, KvorumError } from "@kvorum/base";
 import { loadScenario } from "../run/load-scenario.ts";
 
-/** Nothing in it is wrong; what a test adds to it may be. */
+/** Valid by itself; tests add invalid parts. */
 export const MINIMAL = `name: minimal
 duration: 10s
 workloads:
@@ -12,7 +12,7 @@ workloads:
     keys: { count: 10 }
 `;
 
-/** What is wrong with a scenario, line by line as it is told; nothing: it is sound. */
+/** A scenario's validation errors, one per line; empty if it is valid. */
 export function problemsOf(text: string): readonly string[] {
   try {
     loadScenario(text, "x.yaml");

@@ -1,4 +1,4 @@
-// What continued over time in the sample report: 22 seconds, with four in which nobody answered.
+// The time series of the sample report: 22 seconds, with a four-second outage.
 import type { ClientPoint, Series } from "../report/series-schema.ts";
 
 const BUCKET_MS = 1_000;

@@ -1,4 +1,4 @@
-// What happened in the sample report: a leader that died, a region that took over, reads that came too early.
+// The events of the sample report: a leader crash, a failover and stale reads.
 import { SAMPLE_SPACE_TIME } from "@kvorum/drawing/testing/sample-space-time";
 import type { Report } from "../report/report.ts";
 

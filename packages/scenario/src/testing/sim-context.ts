@@ -1,5 +1,5 @@
-// A workload's context on an emulated cluster: the replicas of production on virtual time, a recorder with one phase, and room for a
-// fault in what a client does.
+// A workload context on a simulated cluster: production replicas on virtual time, a recorder with one phase, and a hook
+// to inject client faults.
 import { createPrng, parseRegion, type Region } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
 import { createCluster, type EmulatedCluster } from "@kvorum/cluster/emulated";
@@ -10,11 +10,11 @@ import type { WorkloadContext, WorkloadDriver } from "../workload/workload-drive
 import { WORKLOAD_KINDS, type Workload, workloadSchema } from "../workload/workload-schema.ts";
 
 export interface SimOptions {
-  /** What the file would say. */
+  /** The workload as written in a scenario file. */
   readonly workload: Record<string, unknown>;
   readonly durationMs?: number;
   readonly seed?: number;
-  /** What the clients are replaced by: one that lies, for example. */
+  /** Replaces the clients, for example with one that returns wrong results. */
   readonly disturb?: (client: ClusterKv, region: Region) => ClusterKv;
 }
 
@@ -24,13 +24,13 @@ export interface SimRun extends AsyncDisposable {
   readonly recorder: RunRecorder;
   readonly writes: AcknowledgedWrites;
   readonly driver: WorkloadDriver;
-  /** Prepares, carries out the plan, finishes. `meanwhile` acts beside the load. */
+  /** Prepares, executes the plan and finishes. `meanwhile` runs concurrently with the load. */
   play(meanwhile?: () => Promise<void>): Promise<void>;
   /** Samples of a kind in a region. */
   countOf(region: string, kind: keyof RunRecorder["regions"][number]["latency"]): number;
 }
 
-/** One workload, called as its kind is. */
+/** One workload, named after its kind. */
 export async function startSim({ workload, durationMs = 3_000, seed = 1, disturb }: SimOptions): Promise<SimRun> {
   const cluster = await createCluster("deploy", { seed });
   const phases = [placedPhase({ durationMs })];
@@ -73,12 +73,12 @@ export function parseWorkload(workload: Record<string, unknown>): Workload {
   return workloadSchema.parse({ clientRegion: "us-east4", ...workload });
 }
 
-/** One that is measured, from the start of the load. */
+/** A recorded phase that begins with the load. */
 export function placedPhase(phase: Partial<PlacedPhase>): PlacedPhase {
   return { name: "measure", kind: "measure", fromMs: 0, durationMs: 1_000, load: 1, recorded: true, ...phase };
 }
 
-/** Proxies all of a client but some methods. */
+/** Proxies a client, overriding some methods. */
 export function withMethods(client: ClusterKv, methods: Partial<ClusterKv>): ClusterKv {
   return new Proxy(client, {
     get: (target, name) => {

@@ -1,4 +1,5 @@
-// Virtual time for tests of what only needs a clock: that of a small emulated cluster, which is a clock that ships.
+// Virtual time for tests that need only a clock. It comes from a small simulated cluster, so it is the clock that
+// ships.
 import { mustExist } from "@kvorum/base";
 import type { ClusterClock } from "@kvorum/cluster";
 import { createSimCluster } from "@kvorum/cluster/emulated";

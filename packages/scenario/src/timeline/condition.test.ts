@@ -15,7 +15,7 @@ interface Seen {
   readonly applied?: Readonly<Record<string, number>>;
 }
 
-/** What condition.ts looks at; `term` null: nobody leads. */
+/** The status that condition.ts reads; `term` is null without a leader. */
 function seen({ atMs = 0, term = 1, committed = 0, applied = {} }: Seen): PolledStatus {
   const statuses = Object.entries(applied).map(
     ([datacenter, appliedIndex]) => [parseDatacenterId(datacenter), { appliedIndex } as ClusterNodeStatus] as const,
@@ -38,7 +38,7 @@ test("condition: leader-elected means a later election than the one before, or a
   expect(after(seen({ term: 5 }))).toBe(true);
 });
 
-test("condition: leader-lost also holds when the next leader was elected between two looks", () => {
+test("condition: leader-lost is also met when the next leader was elected between two polls", () => {
   const lost = conditionOf({ event: "leader-lost" });
   expect(lost(seen({ term: 4 }))).toBe(false);
   expect(lost(seen({ term: 4 }))).toBe(false);
@@ -61,7 +61,7 @@ test("condition: a region is behind by what its furthest datacenter lacks", () =
   expect(behind(seen({ term: null, applied: FRANKFURT }))).toBe(false);
 });
 
-test("condition: fault-ended asks for the fault by its name", () => {
+test("condition: fault-ended identifies the fault by name", () => {
   expect(conditionOf({ event: "fault-ended", fault: "ended" })(seen({}))).toBe(true);
   expect(conditionOf({ event: "fault-ended", fault: "other" })(seen({}))).toBe(false);
 });

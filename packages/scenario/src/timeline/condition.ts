@@ -1,4 +1,4 @@
-// Whether what a step of the timeline waits for has come: checked by looks at the datacenters, one after the other.
+// Evaluates the condition of a timeline step against successive polls of the datacenters.
 import type { DatacenterId } from "@kvorum/base";
 import type { PolledStatus } from "@kvorum/cluster";
 import { datacentersOf, type Topology } from "@kvorum/wan";
@@ -8,7 +8,7 @@ import type { Condition } from "../schema/timeline-schema.ts";
 export interface ConditionOptions {
   readonly condition: Condition;
   readonly topology: Topology;
-  /** What was seen when the step before struck; null: there is none, or it did not. */
+  /** The status when the previous step injected its fault; null if there is no such step or injection. */
   readonly before: PolledStatus | null;
   readonly hasFaultEnded: (name: string) => boolean;
 }
@@ -30,12 +30,12 @@ export function describeCondition(condition: Condition): string {
 }
 
 /**
- * What says of each look whether the condition holds.
+ * Returns a predicate that is called with each polled status.
  *
- * leader-elected: somebody leads by a later election than the one seen before; without a step before, anybody. leader-lost: who led
- * before does not any more. caught-up: every datacenter of the region, or every learner, answers and has applied what was committed
- * CAUGHT_UP_WITHIN_MS ago, or when the waiting began. behind: the furthest datacenter of the region, or the one that is furthest
- * behind of all learners, lacks so many entries of what is committed.
+ * leader-elected: there is a leader from a later election than the previous one; without a previous step, any leader.
+ * leader-lost: the previous leader has lost leadership. caught-up: every datacenter of the region, or every learner,
+ * responds and has applied what was committed CAUGHT_UP_WITHIN_MS ago, or when the wait began. behind: the most lagging
+ * datacenter of the region, or of all learners, lacks the given number of committed entries.
  */
 export function createCondition(options: ConditionOptions): (sight: PolledStatus) => boolean {
   const { condition, topology, hasFaultEnded } = options;
@@ -87,7 +87,7 @@ function meantBy(
     : (topology.regions.find((placement) => placement.region === region)?.datacenters ?? []);
 }
 
-/** -1: it does not answer, so it is behind by everything. */
+/** -1 if it does not respond, which counts as fully behind. */
 function appliedAt({ statuses }: PolledStatus, id: DatacenterId): number {
   return statuses.get(id)?.appliedIndex ?? -1;
 }

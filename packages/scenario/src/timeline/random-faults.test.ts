@@ -37,7 +37,7 @@ test("targetsOf: while a voter is down, affected or without its state, only lear
   expect(targets("transfer-leadership", { affected: ["us-east4-c"] })).toEqual([]);
 });
 
-test("targetsOf: who is affected is not targeted again", () => {
+test("targetsOf: an affected datacenter is not targeted again", () => {
   expect(targets("kill", { affected: ["europe-west3-a"] })).not.toContain("europe-west3-a");
   expect(targets("transfer-leadership", { affected: ["europe-west3-a"] })).toEqual(voters);
 });

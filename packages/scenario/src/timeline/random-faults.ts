@@ -18,7 +18,7 @@ type RandomStep = Extract<TimelineStep, { kind: "random" }>;
 export interface DrawnFault {
   readonly atMs: number;
   readonly kind: RandomStep["kinds"][number];
-  /** 0..1: how bad, from the least to the worst of its kind. */
+  /** 0..1: from the mildest to the most severe of its kind. */
   readonly severity: number;
   /** 0..1: selects among the possible targets. */
   readonly pick: number;

@@ -8,7 +8,7 @@ import { timelineStepSchema } from "../schema/timeline-schema.ts";
 import { Timeline } from "./timeline.ts";
 
 const DEPLOY = mustExist(findPreset("deploy"), "the preset");
-/** Of one test: a second of work, on a machine that has other things to do. */
+/** Per test: a second of work, on a busy machine. */
 const TIMEOUT_MS = 30_000;
 const clusters: Cluster[] = [];
 
@@ -21,7 +21,7 @@ interface Ran {
   readonly timeline: Timeline;
 }
 
-/** The steps on a fresh cluster, for so long of its time. */
+/** Runs the steps on a fresh cluster for the given virtual time. */
 async function run(
   steps: readonly z.input<typeof timelineStepSchema>[],
   { forMs = 10_000, seed = 1, onChange }: { forMs?: number; seed?: number; onChange?: (ran: Ran) => void } = {},
@@ -80,7 +80,7 @@ test(
 );
 
 test(
-  "timeline: the leader is who leads when the fault is injected, and a later election is what leader-elected waits for",
+  "timeline: leader resolves at injection time, and leader-elected waits for a later election",
   async () => {
     const ran = await run([
       { at: "500ms", fault: { kind: "kill", target: "leader" } },
@@ -99,7 +99,7 @@ test(
 );
 
 test(
-  "timeline: a condition is waited for as often as is asked, each time for another leader, and one fault at a time",
+  "timeline: a repeated condition waits for a new leader each time, with one fault at a time",
   async () => {
     const fault = { kind: "kill", target: "leader" } as const;
     const ran = await run([{ when: "leader-elected", after: "200ms", times: 3, fault, for: "1500ms" }], {
@@ -116,7 +116,7 @@ test(
 );
 
 test(
-  "timeline: a condition that comes less often than is asked is a row that says so",
+  "timeline: a condition that is met fewer times than requested is reported in a row",
   async () => {
     const fault = { kind: "slow-disk", target: "leader", flushMs: 1 } as const;
     const ran = await run([{ when: "leader-elected", times: 2, fault, for: "100ms" }], { forMs: 3_000 });
@@ -129,7 +129,7 @@ test(
 );
 
 test(
-  "timeline: every without times goes on until the load is over",
+  "timeline: every without times continues until the load is over",
   async () => {
     const fault = { kind: "slow-disk", target: "leader", flushMs: 1 } as const;
     const ran = await run([{ at: "500ms", every: "1s", fault, for: "100ms" }], { forMs: 4_000 });
@@ -139,7 +139,7 @@ test(
 );
 
 test(
-  "timeline: healAll starts what was killed, and can be repeated",
+  "timeline: healAll restarts killed nodes, and is idempotent",
   async () => {
     const ran = await run([
       { at: "0s", fault: { kind: "kill", target: "europe-west3" } },
@@ -162,7 +162,7 @@ test(
 );
 
 test(
-  "timeline: what cannot be done is said in its row, and the rest goes on",
+  "timeline: a failed injection is reported in its row, and the other steps continue",
   async () => {
     const { timeline } = await run([
       { at: "1s", fault: { kind: "kill", target: "us-west2" } },
@@ -178,7 +178,7 @@ test(
 );
 
 test(
-  "timeline: a fault that ends leaves those in force that concern the same",
+  "timeline: a fault that ends leaves other faults on the same target active",
   async () => {
     const ran = await run([
       { at: "0s", for: "1s", fault: { kind: "kill", target: "europe-west3" } },
@@ -193,7 +193,7 @@ test(
 );
 
 test(
-  "timeline: a heal ends what is in force at its place",
+  "timeline: a heal ends the active faults at its place",
   async () => {
     const ran = await run([
       { at: "0s", fault: { kind: "kill", target: "relay:europe-west3" } },
@@ -206,7 +206,7 @@ test(
 );
 
 test(
-  "timeline: what a later step has undone is over, and what was done halfway is undone all the same",
+  "timeline: a fault undone by a later step has ended, and a partial injection is still undone",
   async () => {
     const ran = await run([
       { at: "0s", name: "down", fault: { kind: "kill", target: "europe-west3" } },
@@ -230,7 +230,7 @@ test(
 );
 
 test(
-  "timeline: a link that is healed for one fault suffers the others again",
+  "timeline: healing one fault on a link reapplies the others",
   async () => {
     const { cluster } = await run([
       { at: "0s", fault: { kind: "slow-link", a: "us-east4", b: "europe-west3", rttMs: 300 } },
@@ -243,7 +243,7 @@ test(
 );
 
 test(
-  "timeline: a fault repeats, each time at whoever is meant then",
+  "timeline: a repeated fault resolves its target each time",
   async () => {
     const { timeline } = await run(
       [{ at: "1s", every: "5s", times: 3, fault: { kind: "restart", target: "leader" } }],
@@ -261,7 +261,7 @@ test(
 );
 
 test(
-  "timeline: a failover is told with its epoch, and a forced one with its certificate",
+  "timeline: a failover is reported with its epoch, and a forced one with its certificate",
   async () => {
     const { timeline } = await run(
       [

@@ -98,9 +98,9 @@ export class Timeline {
   }
 
   /**
-   * Undoes everything that is active and starts every process that a fault ended. To be called when `run` has ended; harmless when
-   * repeated; never rejects.
-   * @returns what could not be healed, in a sentence each
+   * Heals all active faults and restarts every process that a fault stopped. Call it after `run` has ended. Idempotent;
+   * never rejects.
+   * @returns a message for each fault that could not be healed
    */
   async healAll(): Promise<readonly string[]> {
     return await this.#runner.healAll();
@@ -148,7 +148,9 @@ export class Timeline {
     }
   }
 
-  /** @param wait.before what was seen before the last injection. @returns whether it came before the signal */
+  /**
+   * @param wait.before the status before the last injection. @returns whether the condition was met before the signal
+   */
   async #awaitCondition(
     condition: Condition,
     { before, signal }: { readonly before: PolledStatus | null; readonly signal: AbortSignal },
@@ -263,7 +265,10 @@ type RandomStep = Extract<TimelineStep, { kind: "random" }>;
 interface StepContext {
   readonly signal: AbortSignal;
   readonly random: Prng;
-  /** When the step before has injected for the first time: what was seen before that. Null: there is none, or it did not. */
+  /**
+   * Resolves at the previous step's first injection, with the status before it; null if there is no such step or
+   * injection.
+   */
   readonly before: Promise<PolledStatus | null>;
   readonly onInjected: (sight: PolledStatus) => void;
 }

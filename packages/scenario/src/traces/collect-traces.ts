@@ -1,5 +1,6 @@
-// What a run has to tell beside its figures: the way of a write, and what stale reads missed. The nodes are asked when the load is
-// over and they are at rest, since verdicts come late, and soon enough that they remember the steps of recent entries.
+// Collects a run's traces: the path of a write, and the writes that stale reads missed. Nodes are queried once they are
+// quiescent after the load: late enough for pending stale-read checks, and early enough that they still have the traces
+// of recent entries.
 
 import { type Cluster, ClusterPoller } from "@kvorum/cluster";
 import type { SpaceTime } from "@kvorum/drawing";
@@ -27,7 +28,7 @@ import {
 import { staleSpaceTimeOf } from "./stale-space-time.ts";
 
 export interface Stories {
-  /** A write like most, then what every kind of violation missed, then the worst of the other stale reads. */
+  /** A typical write, then the write missed by each kind of violation, then the worst other stale reads. */
   readonly spaceTimes: readonly SpaceTime[];
   readonly staleGroups: readonly StaleGroup[];
   readonly breaches: readonly RegionBreaches[];
@@ -41,7 +42,7 @@ export interface StoriesOptions {
   readonly clientNameOf: StaleReadsOptions["clientNameOf"];
 }
 
-/** Of those nodes that answer. Never rejects. */
+/** Queries the nodes that respond. Never rejects. */
 export async function collectTraces(cluster: Cluster, options: StoriesOptions): Promise<Stories> {
   const { clock, nodes, topology } = cluster;
   const { originAtMs, clientNameOf } = options;
@@ -60,7 +61,7 @@ export async function collectTraces(cluster: Cluster, options: StoriesOptions): 
   };
 }
 
-/** The best remembered of the ordinary ones; none when nobody remembers any. */
+/** The typical write with the most complete trace; none if no node has one. */
 async function ordinaryWrite(
   { nodes }: Cluster,
   options: StoriesOptions,
@@ -76,7 +77,10 @@ async function ordinaryWrite(
   return best === null || stepsKnown(best.traces) === 0 ? [] : [spaceTimeOf(best, context)];
 }
 
-/** What violations missed, and the worst stale reads, as far as a client of the run wrote it and somebody remembers it. */
+/**
+ * The writes missed by violations and the worst stale reads, if a client of the run made them and a node has their
+ * trace.
+ */
 async function missedWrites(
   { nodes }: Cluster,
   { writes, staleGroups }: StoriesOptions & { readonly staleGroups: readonly StaleGroup[] },

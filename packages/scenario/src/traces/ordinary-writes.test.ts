@@ -30,7 +30,7 @@ function ordinaryOf(all: readonly Acknowledgement[]): readonly number[] {
   );
 }
 
-test("ordinaryWrites: the nearest to the median comes first, and what was not recorded does not come", () => {
+test("ordinaryWrites: the nearest to the median comes first, and unrecorded writes are excluded", () => {
   const all = Array.from({ length: 105 }, (_, i) => write(i, i < 100 ? 2 : 1 + (i - 100)));
   // Recorded are latencies of 1, 2, 3, 4 and 5 ms.
   expect(ordinaryOf(all)).toEqual([102, 101, 103, 100, 104]);

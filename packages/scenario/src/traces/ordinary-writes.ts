@@ -1,7 +1,7 @@
-// Which writes are worth asking the nodes about, when one is drawn that stands for all: those of ordinary latency.
+// Selects writes of typical latency as candidates for the diagram of a representative write.
 //
-// They are taken from all over the run. What a leader remembers of its entries dies with it, and after its last death come writes of
-// which everything is known, ordinary or not.
+// They are taken from the whole run. A leader's traces are lost when it crashes, so the writes after the last crash
+// have complete traces whether or not they are typical.
 import { SPACE_TIME_CANDIDATES, SPACE_TIME_RECENT_ENTRIES } from "../limits.ts";
 import { type AcknowledgedWrites, type Acknowledgement, indexOf } from "../recording/acknowledged-writes.ts";
 import type { PlacedPhase } from "../schema/run-plan.ts";
@@ -13,7 +13,10 @@ export interface OrdinaryWritesOptions {
   readonly originAtMs: number;
 }
 
-/** Of the recorded time that nodes remember, cut into equal numbers of writes, the one of each whose latency is nearest to the median of all; the nearest first. */
+/**
+ * Splits the recorded writes that nodes still have traces of into equal groups, and takes from each the one closest to
+ * the overall median latency. The closest comes first.
+ */
 export function ordinaryWrites({ writes, plan, originAtMs }: OrdinaryWritesOptions): readonly Acknowledgement[] {
   const recorded = writes.all.filter(({ ackedAtMs }) => isRecorded(plan.phases, ackedAtMs - originAtMs));
   const latencies = recorded.map(latencyMsOf).sort((a, b) => a - b);

@@ -5,7 +5,7 @@ import { outagesFrom, type TimedEvent } from "./outages.ts";
 
 const EVERY_MS = 50;
 
-/** A write every 50 ms that takes 2 ms; those whose number the text has as "x" failed after 100 ms. */
+/** A write every 50 ms that takes 2 ms; those marked "x" in the text failed after 100 ms. */
 function samplesOf(text: string): readonly AvailabilitySample[] {
   return [...text].map((letter, i) => ({
     issuedAtMs: i * EVERY_MS,
@@ -32,7 +32,7 @@ test("outagesFrom: an outage goes from the issue of the first failed write to th
   ]);
 });
 
-test("outagesFrom: single writes that slip through do not split an outage, a calm stretch does", () => {
+test("outagesFrom: isolated successes do not split an outage, but a stable period does", () => {
   expect(outagesFrom(samplesOf(`.x.x..x.xx${ok(20)}`), NOTHING)).toMatchObject([{ atMs: 50, rtoMs: 452 }]);
   expect(outagesFrom(samplesOf(`.x${ok(12)}x${ok(12)}`), NOTHING)).toMatchObject([{ atMs: 50 }, { atMs: 700 }]);
 });
@@ -53,7 +53,7 @@ test("outagesFrom: the parts are those of the election, and add up", () => {
   expect(outage).toMatchObject({ rtoMs: 152, detectMs: 80, electMs: 30, firstCommitMs: 42 });
 });
 
-test("outagesFrom: who had campaigned before the first write failed had detected it at once", () => {
+test("outagesFrom: detection takes no time if a voter campaigned before the first write failed", () => {
   const events = [
     { atMs: 90, name: "campaign_begun" },
     { atMs: 120, name: "leadership_won" },
@@ -62,7 +62,7 @@ test("outagesFrom: who had campaigned before the first write failed had detected
   expect(outage).toMatchObject({ detectMs: 0, electMs: 20, firstCommitMs: 132 });
 });
 
-test("outagesFrom: it is put down to what struck between the last sound write and the end of the failed one", () => {
+test("outagesFrom: it is attributed to the fault injected between the last successful write and the end of the failed one", () => {
   const faults = [fault(20), fault(150, { name: "crash" }), fault(160, { failure: "no_leader" }), fault(400)];
   const [outage] = outagesFrom(samplesOf(`..xxx${ok(20)}`), { region: "us-east4", events: [], faults });
   expect(outage?.fault).toBe("crash");
@@ -73,7 +73,7 @@ test("outagesFrom: of two faults the first is the cause, since the second found 
   expect(outagesFrom(samplesOf(`..xxx${ok(20)}`), { region: "us-east4", events: [], faults })[0]?.fault).toBe("cut");
 });
 
-test("outagesFrom: a forced failover has elected when somebody leads the new epoch, not when it begins", () => {
+test("outagesFrom: a forced failover's election ends when the new epoch has a leader, not when the epoch begins", () => {
   const events = [
     { atMs: 120, name: "epoch_claim" },
     { atMs: 150, name: "epoch_begun" },

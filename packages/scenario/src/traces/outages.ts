@@ -1,14 +1,14 @@
-// For how long nobody could write, and why: from the samples of the availability probe, what the replicas told, and the faults.
+// Finds write outages and their causes, from the availability probe's samples, the replicas' events and the faults.
 //
-// An outage begins when the first write that failed was issued. It ends at the acknowledgement of the first write issued after that
-// which succeeded and after which none failed for OUTAGE_CALM_MS: while a cluster falters single writes slip through, and what a
-// person would call one outage is counted as one. Its length is rtoMs, and the three parts add up to it.
+// An outage begins when the first failed write was issued. It ends at the acknowledgement of the first later write that
+// succeeded and was followed by no failure for OUTAGE_CALM_MS, so that isolated successes do not split it. Its duration
+// is rtoMs, and the three parts add up to it.
 import type { NodeFigures } from "@kvorum/protocol";
 import { OUTAGE_CALM_MS, OUTAGE_CAUSE_MS_MAX } from "../limits.ts";
 import type { AvailabilitySample } from "../probe/availability-probe.ts";
 import type { FaultRow, Outage } from "../report/trace-schema.ts";
 
-/** What happened meanwhile. Moments are ms since the start of the load. */
+/** The events of the run. Times are ms since the start of the load. */
 export interface OutageContext {
   /** Where the probe's client is. */
   readonly region: string;
@@ -47,7 +47,7 @@ export function outagesFrom(
   return outages;
 }
 
-/** What the nodes told in these figures, since the start of the load. */
+/** The events in the nodes' measurements, with times since the start of the load. */
 export function eventsOf(figures: readonly NodeFigures[], originAtMs: number): readonly TimedEvent[] {
   return figures
     .flatMap((node) => node.events)
@@ -72,7 +72,7 @@ function isCalmAfter(samples: readonly AvailabilitySample[], index: number): boo
 const DETECTED = new Set(["campaign_begun", "epoch_claim"]);
 const ELECTED = "leadership_won";
 
-/** Who stood for election before the first write failed had noticed before the client did: that part is 0 then. */
+/** Detection time is 0 if a voter campaigned before the first write failed. */
 function partsOf(
   atMs: number,
   endedAtMs: number | null,
@@ -97,8 +97,8 @@ function partsOf(
 }
 
 /**
- * The first that struck after the last sound write had been issued and before the failed one was over: what came later found the
- * cluster down already. Else the last before that, if that was not too long ago or it was still in force.
+ * The first fault injected between the start of the last successful write and the end of the failed one: later faults
+ * found the cluster already down. Otherwise the last earlier fault, if it was recent or still active.
  */
 function causeOf(
   { firstFailed, lastSoundAtMs }: { readonly firstFailed: AvailabilitySample; readonly lastSoundAtMs: number },

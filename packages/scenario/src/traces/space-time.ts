@@ -1,5 +1,5 @@
-// The way of one write through the cluster: who took which step when, and which step led to which. A column per place, time
-// downwards, an arrow per message.
+// The space-time diagram of one write: its steps at each place and their causal order. One column per place, time
+// downwards, and an arrow per message.
 
 import { type DatacenterId, mustExist } from "@kvorum/base";
 import type { SpaceTime, SpaceTimeStep } from "@kvorum/drawing";
@@ -7,14 +7,14 @@ import type { EntryTrace, NodeTraces } from "@kvorum/protocol";
 import { regionOf, type Topology } from "@kvorum/wan";
 import type { Acknowledgement } from "../recording/acknowledged-writes.ts";
 
-/** What one datacenter remembers of an entry. Instants are by the cluster's clock. */
+/** One datacenter's trace of an entry. Times are on the cluster's clock. */
 export interface PlaceTrace extends EntryTrace {
   readonly datacenter: DatacenterId;
 }
 
 export interface DrawnWrite {
   readonly write: Acknowledgement;
-  /** Of its entry, from whoever remembers it. */
+  /** The traces of its entry, from the nodes that have one. */
   readonly traces: readonly PlaceTrace[];
 }
 
@@ -25,19 +25,19 @@ export interface SpaceTimeContext {
   readonly originAtMs: number;
 }
 
-/** What every node remembers of the entry. */
+/** Every node's trace of the entry. */
 export function tracesOf(nodes: readonly NodeTraces[], index: number): readonly PlaceTrace[] {
   return nodes.flatMap(({ datacenter, traces }) =>
     traces.filter((trace) => trace.index === index).map((trace) => ({ ...trace, datacenter })),
   );
 }
 
-/** Steps that are remembered, of the five that there are per datacenter. */
+/** The number of recorded steps, out of five per datacenter. */
 export function stepsKnown(traces: readonly EntryTrace[]): number {
   return traces.flatMap(instantsOf).filter((atMs) => atMs !== null).length;
 }
 
-/** Whether a write can be drawn better than another one: without its leader it has no middle. */
+/** Whether one write's trace is more complete than another's. Without the leader's steps, the diagram has a gap. */
 export function isBetterKnown(traces: readonly EntryTrace[], others: readonly EntryTrace[]): boolean {
   const isLed = traces.some(({ appendedAtMs }) => appendedAtMs !== null);
   const isOtherLed = others.some(({ appendedAtMs }) => appendedAtMs !== null);
@@ -60,7 +60,7 @@ export function spaceTimeOf({ write, traces }: DrawnWrite, context: SpaceTimeCon
   };
 }
 
-/** A moment as the diagram has it: to the microsecond. */
+/** Rounds a time to the diagram's microsecond precision. */
 export function roundedMs(atMs: number): number {
   return Math.round(atMs * 1_000) / 1_000;
 }
@@ -70,7 +70,7 @@ function instantsOf(trace: EntryTrace): readonly (number | null)[] {
   return [appendedAtMs, receivedAtMs, flushedAtMs, committedAtMs, appliedAtMs];
 }
 
-/** The leader, the other voters, then region by region: first who received it first there, which is the relay. */
+/** The leader, the other voters, then each region, starting with its relay: the first to receive the entry. */
 function columnsOf(traces: readonly PlaceTrace[], { topology, voters }: SpaceTimeContext): readonly PlaceTrace[] {
   const regions = topology.regions.map(({ region }) => region);
   const rank = (trace: PlaceTrace): number => {
@@ -100,7 +100,7 @@ interface ArrowContext {
   readonly context: SpaceTimeContext;
 }
 
-/** Messages between places. What follows within a place needs no arrow: it stands below. */
+/** Messages between places. Steps within a place need no arrow, since they share a column. */
 function arrowsBetween(
   steps: readonly SpaceTimeStep[],
   { client, columns, context }: ArrowContext,
@@ -132,7 +132,7 @@ function arrowsBetween(
         : ([at(relayOf(learner), "received"), at(learner, "received")] as const),
     ),
   ];
-  // What is not remembered has no arrow, and no effect comes before its cause: a follower that heard of it otherwise has none.
+  // Omits arrows to unrecorded steps and arrows backwards in time, as for a follower that got the entry another way.
   return arrows.filter(([from, to]) => from !== -1 && to !== -1 && from < to);
 }
 

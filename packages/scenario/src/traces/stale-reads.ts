@@ -1,4 +1,4 @@
-// Stale reads as a report tells them: by the first part of the key and the region of the reader, with the worst ones told in full.
+// Groups stale reads for a report by first key part and reader region, with the worst examples in full.
 import type { ClientId } from "@kvorum/base";
 import { createVersionstamp, versionstampToHex } from "@kvorum/keyspace";
 import { DurationHistogram } from "@kvorum/measurements";
@@ -15,9 +15,9 @@ export interface RegionBreaches extends SessionBreaches {
 export interface StaleReadsOptions {
   /** Of one audit, from every node that answered. */
   readonly audits: readonly NodeAudit[];
-  /** The start of the load, by the time of day that audits date with. */
+  /** The start of the load in wall-clock time, which audits use. */
   readonly originWallMs: number;
-  /** What a client of the run is called; undefined: it is none of the run's. */
+  /** The name of a client; undefined if it does not belong to the run. */
   readonly clientNameOf: (id: ClientId) => string | undefined;
 }
 
@@ -44,7 +44,7 @@ function groupsOf(audits: readonly NodeAudit[]): readonly AuditGroupFigures[] {
   return audits.flatMap(({ groups }) => groups).filter(({ group }) => !isProbe(group));
 }
 
-/** Reads of several kinds of keys are none of a probe's. */
+/** A read of several key groups is never a probe's. */
 function isProbe({ keyPrefix }: { readonly keyPrefix: string }): boolean {
   return keyPrefix === JSON.stringify([PROBE_KEY_PART]);
 }
@@ -77,7 +77,7 @@ function staleGroup(parts: readonly AuditGroupFigures[], options: StaleReadsOpti
   };
 }
 
-/** A broken promise is worse than an old value. */
+/** A violated guarantee ranks above an old value. */
 export function worstFirst(a: StaleExample, b: StaleExample): number {
   const rank = ({ violation }: StaleExample): number => (violation === null ? 1 : 0);
   return rank(a) - rank(b) || b.stalenessMs - a.stalenessMs;

@@ -1,15 +1,15 @@
-// A stale read against the write that it missed: what was on its way when somebody looked.
+// The diagram of a stale read and the in-flight write that it missed.
 import type { SpaceTime, SpaceTimeStep } from "@kvorum/drawing";
 import type { StaleExample } from "../report/trace-schema.ts";
 import { type DrawnWrite, roundedMs, type SpaceTimeContext, spaceTimeOf } from "./space-time.ts";
 
-/** The way of the newer write, with the read in it. */
+/** The trace of the missed write, with the read added. */
 export function staleSpaceTimeOf(example: StaleExample, missed: DrawnWrite, context: SpaceTimeContext): SpaceTime {
   const way = spaceTimeOf(missed, context);
   const reader = `reader in ${example.clientRegion}: ${example.reader}`;
   const read: SpaceTimeStep = { place: example.datacenter, what: "read", atMs: roundedMs(example.readAtMs) };
   const answered: SpaceTimeStep = { place: reader, what: "answered", atMs: roundedMs(example.readAtMs) };
-  // At the end, so that the arrows of the write still say which steps they join.
+  // Appended, so that the step indexes in the write's arrows stay valid.
   const steps = [...way.steps, read, answered];
   return {
     title: titleOf(example),

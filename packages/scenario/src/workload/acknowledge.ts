@@ -1,4 +1,4 @@
-// A commit of a client, noted down when it was acknowledged: the run looks for it in the leader's log in the end.
+// Records a client's acknowledged commit, which the run looks up in the leader's log at the end.
 import type { Region } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
 import type { KvCommitError, KvCommitResult } from "@kvorum/sdk";
@@ -7,11 +7,11 @@ import type { WorkloadContext } from "./workload-driver.ts";
 
 export interface Writer {
   readonly client: ClusterKv;
-  /** Where it is. */
+  /** The client's region. */
   readonly region: Region;
 }
 
-/** @returns null: a check did not hold. @throws whatever `commit` throws */
+/** @returns null if a check failed. @throws whatever `commit` throws */
 export function acknowledge(
   context: Pick<WorkloadContext, "clock" | "writes">,
   writer: Writer,

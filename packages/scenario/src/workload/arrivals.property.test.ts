@@ -49,7 +49,7 @@ const phasesArbitrary: fc.Arbitrary<readonly LoadPhase[]> = fc
     });
   });
 
-/** By adding up many short steps: another way than the code's. */
+/** Numerical integration, independent of the implementation's method. */
 function expectedCount(rate: ArrivalRate, phases: readonly LoadPhase[]): number {
   const steps = 2_000;
   let sum = 0;
@@ -93,12 +93,13 @@ test("createArrivals: they ascend, within the phases that are asked for, and a s
   );
 });
 
-test("createArrivals: there are as many as rate, ramp and load come to", () => {
+test("createArrivals: their number matches rate, ramp and load", () => {
   fc.assert(
     fc.property(rateArbitrary, phasesArbitrary, fc.nat(), (rate, phases, seed) => {
       const expected = expectedCount(rate, phases);
       const found = [...createArrivals(rate, phases, createPrng(seed))].length;
-      // Fixed: exact but for the ends. Poisson: six standard deviations; the steps of a piecewise sum add a hair.
+      // Fixed: exact except at the ends. Poisson: six standard deviations. The numerical integration adds a small
+      // error.
       const tolerance = (rate.arrivals === "fixed" ? 2 : 6 * Math.sqrt(expected) + 4) + expected * 0.002;
       expect(Math.abs(found - expected)).toBeLessThanOrEqual(tolerance);
     }),
@@ -106,7 +107,7 @@ test("createArrivals: there are as many as rate, ramp and load come to", () => {
   );
 });
 
-test("createArrivals: on a ramp they come ever closer", () => {
+test("createArrivals: on a rising ramp the intervals shrink", () => {
   const ramp = [
     { atMs: 0, ratePerSecond: 0 },
     { atMs: 10_000, ratePerSecond: 100 },

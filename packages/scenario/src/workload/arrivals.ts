@@ -1,8 +1,8 @@
-// When operations start: an open-loop clock that does not wait for answers.
+// Generates open-loop arrival times, independent of responses.
 //
-// The rate is a line in pieces: bent where a ramp has a point, and stepped where a phase with another load begins. Arrivals are
-// found by inverting its integral, which is exact: in a Poisson process of any rate the expected number of arrivals between two
-// of them is exponential with mean one, and with fixed arrivals it is one.
+// The rate is piecewise linear, with a bend at each ramp point and a step where a phase changes the load. Arrivals are
+// found by inverting its integral, which is exact: in a Poisson process of any rate, the integral between two arrivals
+// is exponential with mean one, and with fixed arrivals it is one.
 import type { Prng } from "@kvorum/base";
 import type { RampPoint } from "./load-schema.ts";
 
@@ -16,12 +16,12 @@ export interface LoadPhase {
 }
 
 export interface ArrivalRate {
-  /** One of the two is there. */
+  /** Exactly one of the two is set. */
   readonly ratePerSecond?: number | undefined;
   readonly ramp?: readonly RampPoint[] | undefined;
   /** poisson: exponential gaps, as independent users make them. fixed: equal gaps after a random first one. */
   readonly arrivals: "poisson" | "fixed";
-  /** Names of those with arrivals; all, if undefined. */
+  /** The phases that have arrivals; all if undefined. */
   readonly phases?: readonly string[] | undefined;
 }
 
@@ -32,7 +32,7 @@ export function* createArrivals(
   random: Prng,
 ): Generator<number, void, void> {
   const nextGap = rate.arrivals === "poisson" ? () => -Math.log(1 - random.float()) : () => 1;
-  /** What must still come together, in expected arrivals, before the next one. */
+  /** The integral of the rate that remains until the next arrival. */
   let due = rate.arrivals === "poisson" ? nextGap() : random.float();
   for (const piece of phases.flatMap((phase) => piecesOf(rate, phase))) {
     let passed = 0;
@@ -44,7 +44,7 @@ export function* createArrivals(
   }
 }
 
-/** How many there are on average, and how many per second at the busiest moment. */
+/** The expected number of arrivals, and the peak rate per second. */
 export function expectedArrivals(
   rate: ArrivalRate,
   phases: readonly LoadPhase[],
@@ -56,7 +56,7 @@ export function expectedArrivals(
   };
 }
 
-/** A stretch of time over which the rate changes evenly; rates are per ms. */
+/** An interval in which the rate is linear; rates are per ms. */
 interface Piece {
   readonly fromMs: number;
   readonly toMs: number;
@@ -78,7 +78,7 @@ function piecesOf(rate: ArrivalRate, phase: LoadPhase): readonly Piece[] {
   });
 }
 
-/** Level before the first point and after the last one. */
+/** Constant before the first point and after the last. */
 function perSecondAt({ ratePerSecond = 0, ramp }: ArrivalRate, atMs: number): number {
   if (ramp === undefined) {
     return ratePerSecond;
@@ -97,7 +97,10 @@ function areaOf({ fromMs, toMs, fromRate, toRate }: Piece): number {
   return ((toMs - fromMs) * (fromRate + toRate)) / 2;
 }
 
-/** When so many arrivals were to be expected: the root of a quadratic, in the form that holds for a level rate, too. */
+/**
+ * The time at which the expected count is reached: the root of a quadratic, in a form that is valid for a constant rate
+ * too.
+ */
 function momentOf({ fromMs, toMs, fromRate, toRate }: Piece, expected: number): number {
   const slope = (toRate - fromRate) / (toMs - fromMs);
   const root = Math.sqrt(Math.max(0, fromRate * fromRate + 2 * slope * expected));

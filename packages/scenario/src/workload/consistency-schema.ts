@@ -1,4 +1,4 @@
-// What a read asks for, as it stands in a scenario.
+// The consistency level of a read in a scenario file.
 import { type KvConsistencyLevel, STALENESS_MS_MAX } from "@kvorum/sdk";
 import { z } from "zod";
 import { durationText } from "../common-schema.ts";

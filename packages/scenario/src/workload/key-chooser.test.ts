@@ -31,7 +31,7 @@ test.each(["zipf", "latest"] as const)(
   },
 );
 
-test("createKeyChooser: uniform draws all keys alike", () => {
+test("createKeyChooser: uniform draws all keys equally often", () => {
   const counts = countDraws({ distribution: "uniform" });
   const expected = DRAWS / KEYS.count;
   expect(Math.max(...counts.map((count) => Math.abs(count - expected)))).toBeLessThan(6 * Math.sqrt(expected));

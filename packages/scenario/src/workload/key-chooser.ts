@@ -1,11 +1,10 @@
-// Which key an operation touches: all alike, a few hot ones (zipf, hot-spot), or those written last (latest), drawn from a seeded
-// stream.
+// Chooses an operation's key from a seeded stream: uniform, skewed (zipf, hot-spot), or recently written (latest).
 import { assertNever, type Prng } from "@kvorum/base";
 import type { Keys } from "./keys-schema.ts";
 
 /**
- * Draws the number of a key, 0..count-1; 0 is the hottest under zipf and hot-spot. Under latest it draws how many keys were
- * written after the one that is meant: what is a key then, a KeyRing knows.
+ * Draws a key number in 0..count-1; 0 is the hottest under zipf and hot-spot. Under latest it draws a recency rank,
+ * which a KeyRing maps to a key.
  */
 export type KeyChooser = () => number;
 

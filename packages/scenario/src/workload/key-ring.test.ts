@@ -11,13 +11,13 @@ test("KeyRing: the newest is the last that was acknowledged, not the last that w
   expect(ring.recent(1)).toBe(0);
 });
 
-test("KeyRing: of a short past, every rank is a key that was written", () => {
+test("KeyRing: after few writes, every rank maps to a written key", () => {
   const ring = new KeyRing(10, 3);
   expect([0, 1, 2, 3, 4].map((rank) => ring.recent(rank))).toEqual([2, 1, 0, 2, 1]);
   expect(new KeyRing(10, 0).recent(4)).toBe(0);
 });
 
-test("KeyRing: it goes round, so that there are never more keys than its count", () => {
+test("KeyRing: wraps around, so that there are never more keys than its count", () => {
   const ring = new KeyRing(3, 3);
   for (const expected of [0, 1, 2, 0]) {
     const drawn = ring.draw();

@@ -1,5 +1,5 @@
-// The keys of a workload that writes them one after the other, round and round, so that there are never more than its count: which
-// one is written next, and which one was written last but so many.
+// A ring of keys that a workload writes sequentially, wrapping around at its count. Tracks the next key to write and
+// the most recently written ones.
 import { assert } from "@kvorum/base";
 
 export class KeyRing {
@@ -9,7 +9,7 @@ export class KeyRing {
   /** The latest that was acknowledged; -1: none. */
   #newest: number;
 
-  /** @param written keys that are there already, from 0 on */
+  /** @param written the number of existing keys, counted from 0 */
   constructor(count: number, written: number) {
     assert(written <= count, `a ring of ${count} keys holds no more, found ${written}`);
     this.#count = count;
@@ -35,7 +35,7 @@ export class KeyRing {
     return drawn % this.#count;
   }
 
-  /** The key that was written `rank` writes before the newest; of a short past, one that is in it. */
+  /** The key written `rank` writes before the newest; if there were fewer writes, one of the written keys. */
   recent(rank: number): number {
     return this.#newest < 0 ? 0 : this.keyOf(this.#newest - (rank % (this.#newest + 1)));
   }

@@ -32,10 +32,10 @@ export const keysSchema = z
 
 export type Distribution = z.output<typeof distributionSchema>;
 
-/** As a person writes them. */
+/** As written in the file. */
 type WrittenKeys = z.output<typeof keysSchema>;
 
-/** What would have no effect, or none that was meant, under this distribution. */
+/** Reports settings that have no effect, or an unintended one, under this distribution. */
 export function problemsOfKeys(
   keys: WrittenKeys,
   distribution: Distribution,

@@ -1,5 +1,4 @@
-// What every workload says: who its clients are, where, when they are at work, and how much they do: a steady rate, or a line through
-// points.
+// The fields common to all workloads: their clients, region, active phases, and a constant or ramped rate.
 import { z } from "zod";
 import { durationText, nameText, regionText } from "../common-schema.ts";
 import { CLIENTS_PER_WORKLOAD_MAX, RAMP_POINTS_MAX, RATE_PER_SECOND_MAX } from "../limits.ts";
@@ -47,7 +46,7 @@ export const loadFields = {
     .describe("intervals between operations: exponentially distributed, or constant"),
 };
 
-/** What every workload is refined by, and what it says then. */
+/** The refinement that every workload gets, with its error message. */
 export const ONE_RATE = [
   (fields: { readonly ratePerSecond?: number | undefined; readonly ramp?: unknown }): boolean =>
     (fields.ratePerSecond === undefined) !== (fields.ramp === undefined),

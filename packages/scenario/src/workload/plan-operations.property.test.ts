@@ -21,7 +21,7 @@ const PHASES = [
   placedPhase({ name: "rush", fromMs: 1_000, durationMs: 2_000, load: 3 }),
 ];
 
-test("plan: of every kind of workload it is in the order of time, and the same whenever it is asked for", async () => {
+test("plan: for every kind of workload it is in time order and deterministic", async () => {
   await using sim = await startSim({ workload: { kind: "bank", ratePerSecond: 1 } });
   fc.assert(
     fc.property(fc.constantFrom(...WORKLOADS), fc.integer({ min: 1, max: 5 }), fc.nat(), (workload, clients, seed) => {

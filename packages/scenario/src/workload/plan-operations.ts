@@ -1,15 +1,15 @@
-// The plan of a workload: what starts when, by which client. A seed fixes it to the last operation, whatever the cluster does
-// meanwhile: each choice draws from a stream of its own.
+// The plan of a workload: each operation's start time and client. The seed determines it completely, whatever the
+// cluster does: each choice has its own random stream.
 import type { Prng } from "@kvorum/base";
 import { type ArrivalRate, createArrivals, type LoadPhase } from "./arrivals.ts";
 import type { PlannedOperation } from "./workload-driver.ts";
 
 export interface ClientOperation extends PlannedOperation {
-  /** 0..clients-1: they take turns. */
+  /** 0..clients-1, assigned round-robin. */
   readonly clientNumber: number;
 }
 
-/** @param choose what else an operation says: called once for each, in the order of time */
+/** @param choose generates the remaining fields: called once per operation, in time order */
 export function* planOperations<Choice extends object>(
   workload: ArrivalRate & { readonly clients: number },
   {

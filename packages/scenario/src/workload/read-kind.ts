@@ -1,4 +1,4 @@
-// Under which figure a read counts: that of the level it asked for.
+// The metric under which a read is recorded: that of its requested level.
 
 import type { OperationKind } from "../recording/operation-kind.ts";
 import type { Level } from "./consistency-schema.ts";

@@ -1,4 +1,4 @@
-// One operation of a client, from the moment it was due: how long it took, or why it failed, is a figure of its region.
+// Records a client operation in its region's metrics: its latency from the due time, or its error.
 import { KvorumError, type Region } from "@kvorum/base";
 import type { OperationKind } from "../recording/operation-kind.ts";
 import type { WorkloadContext } from "./workload-driver.ts";

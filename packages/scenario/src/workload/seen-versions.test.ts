@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { SeenVersions } from "./seen-versions.ts";
 
-test("SeenVersions: a read owes the reader's own last write", () => {
+test("SeenVersions: a read must see the reader's own last write", () => {
   const seen = new SeenVersions();
   seen.wrote(1, "05");
   const owed = seen.owedTo(1);
@@ -10,14 +10,14 @@ test("SeenVersions: a read owes the reader's own last write", () => {
   expect(seen.read(1, "06", owed)).toEqual({ readYourWrites: true, monotonicReads: true });
 });
 
-test("SeenVersions: a read does not go back behind an earlier one of the same key", () => {
+test("SeenVersions: a read must not be older than an earlier one of the same key", () => {
   const seen = new SeenVersions();
   seen.read(1, "05", seen.owedTo(1));
   expect(seen.read(1, "04", seen.owedTo(1)).monotonicReads).toBe(false);
   expect(seen.read(2, "04", seen.owedTo(2)).monotonicReads).toBe(true);
 });
 
-test("SeenVersions: what was learnt while a read was under way is not owed to it", () => {
+test("SeenVersions: a read need not see what was learned while it was in flight", () => {
   const seen = new SeenVersions();
   const owed = seen.owedTo(1);
   seen.wrote(1, "05");
@@ -25,7 +25,7 @@ test("SeenVersions: what was learnt while a read was under way is not owed to it
   expect(seen.read(1, "04", owed)).toEqual({ readYourWrites: true, monotonicReads: true });
 });
 
-test("SeenVersions: nothing is owed of what the cluster has said is gone", () => {
+test("SeenVersions: a read need not see what the cluster has reported as lost", () => {
   const seen = new SeenVersions();
   seen.wrote(1, "05");
   seen.forget();

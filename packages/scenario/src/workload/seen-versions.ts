@@ -1,7 +1,7 @@
-// What one person has seen and written, key by key, and so what a session owes them: reads of their own key show their last write,
-// and no read of any key goes back behind an earlier one.
+// The versions that one user has read and written, per key, for checking session guarantees: read-your-writes and
+// monotonic reads.
 //
-// Checked by versionstamps, whose order is that of the commits. What a read owes is what was known when it began.
+// Versions are compared by versionstamp, which follows commit order. A read must reflect what was known when it began.
 
 /** By key; null: nothing. 20 hex digits. */
 interface Debt {
@@ -22,12 +22,12 @@ export class SeenVersions {
     raise(this.#written, key, versionstamp);
   }
 
-  /** To be asked before a read begins. */
+  /** Call before a read begins. */
   owedTo(key: number): Debt {
     return { written: this.#written.get(key) ?? null, seen: this.#seen.get(key) ?? null };
   }
 
-  /** @returns which promises the read kept */
+  /** @returns which guarantees the read met */
   read(key: number, versionstamp: string | null, owed: Debt): Verdict {
     if (versionstamp !== null) {
       raise(this.#seen, key, versionstamp);
@@ -36,7 +36,7 @@ export class SeenVersions {
     return { readYourWrites: found >= (owed.written ?? ""), monotonicReads: found >= (owed.seen ?? "") };
   }
 
-  /** The cluster has said that what this session saw is gone, as after a forced failover. */
+  /** Call when the cluster reports that the session's state was lost, as after a forced failover. */
   forget(): void {
     this.#written.clear();
     this.#seen.clear();

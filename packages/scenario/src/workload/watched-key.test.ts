@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { WatchedKey } from "./watched-key.ts";
 
-test("WatchedKey: a notice tells of all versions up to it", () => {
+test("WatchedKey: a notification covers all versions up to its own", () => {
   const key = new WatchedKey();
   key.acknowledged({ versionstamp: "01", atMs: 10 });
   key.acknowledged({ versionstamp: "02", atMs: 20 });
@@ -16,7 +16,7 @@ test("WatchedKey: a notice tells of all versions up to it", () => {
   expect(key.isBehind()).toBe(true);
 });
 
-test("WatchedKey: what was noticed before its acknowledgement took no time", () => {
+test("WatchedKey: a notification before the acknowledgement has zero latency", () => {
   const key = new WatchedKey();
   expect(key.noticed({ versionstamp: "02", atMs: 5 }).notices).toEqual([]);
   expect(key.acknowledged({ versionstamp: "02", atMs: 10 })).toEqual([{ ackedAtMs: 10, noticedAtMs: 10 }]);
@@ -24,7 +24,7 @@ test("WatchedKey: what was noticed before its acknowledgement took no time", () 
   expect(key.isBehind()).toBe(false);
 });
 
-test("WatchedKey: an older version, or none, after a newer one goes back", () => {
+test("WatchedKey: an older version, or none, after a newer one counts as going backwards", () => {
   const key = new WatchedKey();
   expect(key.noticed({ versionstamp: null, atMs: 1 }).wentBack).toBe(false);
   key.noticed({ versionstamp: "02", atMs: 2 });

@@ -1,26 +1,29 @@
-// What one watcher was told of one key, against what its writer was told: how long each write took to be noticed, whether notices
-// went back in time, whether the last version came. Versions are versionstamps, whose order is that of the commits.
+// Compares one watcher's notifications for a key with the writer's acknowledgements: the latency of each write, whether
+// notifications went backwards, and whether the last version arrived. Versions are versionstamps, which follow commit
+// order.
 
-/** Moments are by the run's clock. */
+/** Times are on the run's clock. */
 interface Version {
   readonly versionstamp: string;
   readonly atMs: number;
 }
 
-/** From an acknowledgement to the first notice of that version or a newer one. */
+/** From an acknowledgement to the first notification of that version or a newer one. */
 export interface Notice {
   readonly ackedAtMs: number;
-  /** Never before ackedAtMs: a notice may come sooner than the acknowledgement, and has then taken no time. */
+  /** Never before ackedAtMs: a notification that precedes the acknowledgement has zero latency. */
   readonly noticedAtMs: number;
 }
 
 export class WatchedKey {
-  /** Acknowledged and not noticed. */
+  /** Acknowledged, but not yet notified. */
   #open: Version[] = [];
-  /** Versionstamp of the last notice; "" before the first. */
+  /** The versionstamp of the last notification; "" before the first. */
   #noticed = "";
 
-  /** Whether an acknowledged version has not come, or the last notice shows one that a forced failover lost. */
+  /**
+   * Whether an acknowledged version has not arrived, or the last notification shows one that a forced failover lost.
+   */
   isBehind(isLost: (versionstamp: string) => boolean = () => false): boolean {
     return (
       this.#open.some(({ versionstamp }) => !isLost(versionstamp)) || (this.#noticed !== "" && isLost(this.#noticed))

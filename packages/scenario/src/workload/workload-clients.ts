@@ -6,7 +6,7 @@ import type { ClientRequest, WorkloadContext } from "./workload-driver.ts";
 export class WorkloadClients {
   #clients: readonly ClusterKv[] = [];
 
-  /** Does nothing if they are open. @throws KvorumError unreachable, deadline_exceeded — no datacenter takes a client in */
+  /** Does nothing if they are open. @throws KvorumError unreachable, deadline_exceeded — a client cannot connect */
   async open(context: Pick<WorkloadContext, "openClient">, count: number, request: ClientRequest): Promise<void> {
     this.#clients = await Promise.all(
       Array.from({ length: count }, (_, i) => this.#clients[i] ?? context.openClient(request)),

@@ -1,7 +1,9 @@
-// What one workload of a scenario is to the run: clients that carry out planned operations, and what they make of it in the end.
+// The interface between a run and a workload: its clients execute planned operations, and it reports counts and checks
+// at the end.
 //
-// The run owns the schedule's clock, the drivers own what an operation does. A driver is made before the load, prepared (clients
-// opened, first data written), asked to execute operations, and finished when the cluster is whole and at rest again.
+// The run owns the schedule, and the driver defines the operations. A driver is created before the load, prepared
+// (clients opened, initial data written), called to execute operations, and finished once the cluster is healed and
+// quiescent.
 import { type Prng, parseRegion, type Region } from "@kvorum/base";
 import type { ClientOptions, ClusterClock, ClusterKv } from "@kvorum/cluster";
 import type { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
@@ -10,7 +12,7 @@ import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { Check } from "../report/report.ts";
 import type { LoadPhase } from "./arrivals.ts";
 
-/** Something that is due at a moment. What else it says is the driver's own. */
+/** An operation with a due time. Drivers add their own fields. */
 export interface PlannedOperation {
   /** Ms since the start of the load; ascending. Latency counts from here. */
   readonly atMs: number;
@@ -20,18 +22,18 @@ export interface WorkloadContext {
   readonly clock: ClusterClock;
   readonly recorder: RunRecorder;
   readonly writes: AcknowledgedWrites;
-  /** A stream of the seed for this workload alone. */
+  /** This workload's own seeded random stream. */
   readonly random: Prng;
   readonly primaryRegion: Region;
-  /** Aborted when the run is to end early. */
+  /** Aborted when the run stops early. */
   readonly signal: AbortSignal;
-  /** Opened for the run, which closes what its driver has not closed. @throws KvorumError unreachable, deadline_exceeded */
+  /** The run closes any client that the driver leaves open. @throws KvorumError unreachable, deadline_exceeded */
   readonly openClient: (request: ClientRequest) => Promise<ClusterKv>;
   /** Blocks a client's event loop, as a long computation does. Only the simulator can. */
   readonly blockClient?: (client: ClusterKv, durationMs: number) => void;
 }
 
-/** A client as a driver asks for it; how long its operations may take is the run's to say. */
+/** A driver's options for a client; the run sets the timeout. */
 export type ClientRequest = Omit<ClientOptions, "timeoutMs" | "observer"> & Pick<RecordedClient, "session">;
 
 /** Whether a forced failover removed this commit from the log. The durability check verifies that the loss was reported. */
@@ -43,12 +45,12 @@ export abstract class WorkloadDriver<
 > {
   readonly name: string;
   readonly kind: string;
-  /** Where its clients are, or begin. */
+  /** The region that its clients are in, or start in. */
   readonly region: Region;
   protected readonly workload: Workload;
   protected readonly context: WorkloadContext;
 
-  /** @param name what the workload is called in expectations and in the report */
+  /** @param name the workload's name in expectations and in the report */
   constructor(workload: Workload, name: string, context: WorkloadContext) {
     this.name = name;
     this.kind = workload.kind;
@@ -57,22 +59,25 @@ export abstract class WorkloadDriver<
     this.context = context;
   }
 
-  /** By name; what `figure: workload` expects of. Complete after `finish`. */
+  /** The counts that `figure: workload` expectations refer to, by name. Complete after `finish`. */
   abstract get counts(): Readonly<Record<string, number>>;
 
-  /** What must hold of this workload in any run. Complete after `finish`. */
+  /** The checks that must pass in any run. Complete after `finish`. */
   abstract get checks(): readonly Check[];
 
-  /** Opens clients and writes what must be there first. The simulator retries it. @throws KvorumError unreachable, deadline_exceeded, … */
+  /**
+   * Opens clients and writes the initial data. The simulator retries it. @throws KvorumError unreachable,
+   * deadline_exceeded, …
+   */
   abstract prepare(): Promise<void>;
 
-  /** Everything that is due, of all phases, in the order of time. A seed fixes it, whatever the cluster does. */
+  /** The operations of all phases, in time order. The seed determines them, whatever the cluster does. */
   abstract plan(phases: readonly LoadPhase[]): Iterable<Operation>;
 
   /** Never rejects: a failure is recorded. `intendedAtMs` is by the clock. */
   abstract execute(operation: Operation, intendedAtMs: number): Promise<void>;
 
-  /** It was due and is not started, since too many are in flight. */
+  /** Records a due operation that was rejected because too many are in flight. */
   refuse(operation: Operation, intendedAtMs: number): void {
     this.context.recorder.failed(this.regionOf(operation), "resource_exhausted", intendedAtMs);
   }

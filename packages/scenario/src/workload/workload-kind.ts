@@ -1,26 +1,26 @@
-// What there is to know of a kind of workload: a file in kinds/ has all of it, and workload-schema.ts lists them.
+// The definition of a workload kind. Each has a file in kinds/, and workload-schema.ts lists them.
 import type { Prng } from "@kvorum/base";
 import type { z } from "zod";
 import type { WorkloadContext, WorkloadDriver } from "./workload-driver.ts";
 
-/** Its methods are only asked about workloads of the kind. */
+/** Its methods are called only with workloads of this kind. */
 export interface WorkloadKind<Workload> {
-  /** What stands in a scenario file, and what becomes of it. */
+  /** Parses the workload in a scenario file. */
   readonly schema: z.ZodType<Workload>;
-  /** What its driver counts: the names stand in the report, and expectations take them from here. */
+  /** The names of its driver's counts, used in the report and in expectations. */
   readonly counts: readonly string[];
-  /** Where it has clients beside those in clientRegion, and at which fields the file says so. */
+  /** The regions of its clients other than clientRegion, with the fields that name them. */
   otherRegions?(workload: Workload): readonly RegionField[];
-  /** What its clients do, in words for people. */
+  /** A human-readable description of what its clients do. */
   describe(workload: Workload): string;
   /** The fields of each workload of this kind that the simulator may add to a seed. Region and rate are drawn for it. */
   draw?(random: Prng, regions: readonly string[]): readonly Readonly<Record<string, unknown>>[];
-  /** @param name what the workload is called in expectations and in the report */
+  /** @param name the workload's name in expectations and in the report */
   createDriver(workload: Workload, name: string, context: WorkloadContext): WorkloadDriver;
 }
 
 export interface RegionField {
-  /** Undefined: the file leaves it to the default. */
+  /** Undefined if the file uses the default. */
   readonly region: string | undefined;
   readonly path: readonly (string | number)[];
 }

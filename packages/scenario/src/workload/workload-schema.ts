@@ -1,4 +1,4 @@
-// Every kind of workload that there is.
+// All workload kinds.
 import { z } from "zod";
 import { bankKind } from "./kinds/bank.ts";
 import { counterKind } from "./kinds/counter.ts";

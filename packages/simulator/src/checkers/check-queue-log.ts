@@ -1,5 +1,5 @@
-// What the log says of messages: when they were handed out and finished. A message that its listener finished, while it was
-// certainly his, is never handed out again.
+// Checks queue deliveries in the log: a message that its listener finished while certainly holding the lease is never
+// redelivered.
 import { versionstampToHex } from "@kvorum/keyspace";
 import { type DeliveryId, QUEUE_LEASE_MS, type QueueStep } from "@kvorum/kv";
 import type { Probes } from "../trace/probes.ts";
@@ -7,13 +7,13 @@ import type { ReplayedEntry } from "./replay.ts";
 
 interface Message {
   delivery: number;
-  /** Leader time of the hand-out, or of the last word that the listener was still at work. */
+  /** Leader time of the delivery, or of the last lease renewal. */
   heldSinceMs: number;
   isFinished: boolean;
   hasFailed: boolean;
 }
 
-/** @returns what is wrong, a sentence each */
+/** @returns a message per violation */
 export function checkQueueLog(entries: readonly ReplayedEntry[], probes: Probes): readonly string[] {
   const messages = new Map<string, Message>();
   const wrong: string[] = [];

@@ -1,5 +1,5 @@
-// The log as the world knows it: every entry that some replica has applied, once and for all. Any replica that applies
-// something else at the same index of the same epoch breaks log matching, or has lost what was committed (Raft §5.3, §5.4.3).
+// The simulator's record of every entry that any replica has applied. A replica that applies a different entry at the
+// same index and epoch violates log matching, or has lost a committed entry (Raft §5.3, §5.4.3).
 import { createLogIndex, type DatacenterId, type Epoch } from "@kvorum/base";
 import type { Entry } from "@kvorum/raft";
 import type { Lineage, LogStore } from "@kvorum/replica";
@@ -7,11 +7,11 @@ import type { OnViolation } from "../trace/violation.ts";
 
 interface Seen {
   readonly entry: Entry;
-  /** Who applied it first, as far as the inspections saw. */
+  /** The first replica that was seen to apply it. */
   readonly by: DatacenterId;
 }
 
-/** How far a replica has been looked at, in the lineage that it was on. */
+/** How far a replica has been inspected, in its lineage at the time. */
 interface Inspected {
   readonly epoch: Epoch;
   readonly throughIndex: number;
@@ -28,7 +28,7 @@ export class CommittedLog {
   }
 
   /**
-   * The entries of a lineage from index 1 through `lastIndex`; null if some were compacted before anybody looked.
+   * The entries of a lineage from index 1 through `lastIndex`; null if some were compacted before they were inspected.
    */
   entries(lineage: Lineage, lastIndex: number): readonly Entry[] | null {
     const entries = lineage.flatMap(({ epoch, startIndex }, i) => {
@@ -40,14 +40,14 @@ export class CommittedLog {
     return present.length === lastIndex ? present : null;
   }
 
-  /** Entries from..to of an epoch; none that were compacted before anybody looked. */
+  /** Entries from..to of an epoch, except those compacted before they were inspected. */
   between(epoch: Epoch, from: number, to: number): readonly Entry[] {
     const seen = this.#seen.get(epoch);
     const entries = Array.from({ length: Math.max(0, to - from + 1) }, (_, at) => seen?.get(from + at)?.entry);
     return entries.filter((entry) => entry !== undefined);
   }
 
-  /** Looks at what a replica has applied since the last time. */
+  /** Inspects what a replica has applied since the last call. */
   inspect(by: DatacenterId, epoch: Epoch, log: LogStore, appliedIndex: number): void {
     const before = this.#inspected.get(by);
     const from = before?.epoch === epoch ? before.throughIndex : 0;
@@ -60,7 +60,7 @@ export class CommittedLog {
     this.#inspected.set(by, { epoch, throughIndex: Math.max(from, appliedIndex) });
   }
 
-  /** The datacenter lost its disk: what it applies anew is looked at anew. */
+  /** The datacenter lost its disk: entries that it reapplies are inspected again. */
   forget(by: DatacenterId): void {
     this.#inspected.delete(by);
   }

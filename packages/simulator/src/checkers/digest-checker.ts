@@ -1,4 +1,5 @@
-// State digests are equal at equal index: replicas that applied the same entries to another effect differ.
+// Checks that state digests are equal at equal indexes, which detects replicas that applied the same entries
+// differently.
 import type { DatacenterId } from "@kvorum/base";
 import type { OnViolation } from "../trace/violation.ts";
 

@@ -1,5 +1,5 @@
-// What forced failovers left behind: the branches that the old voters quarantined, and the certificate of what was lost, made
-// from them as the command line makes it from the disks of a dead region.
+// The branches that old voters quarantined after forced failovers, and the lost-write certificate built from them, as
+// the CLI builds it from the disks of a lost region.
 import { createLogIndex, createWallMs, type DatacenterId, type Epoch, type LogIndex } from "@kvorum/base";
 import type { LogBranch } from "@kvorum/checker";
 import { createVersionstamp, POSITION_MAX, versionstampToHex } from "@kvorum/keyspace";
@@ -14,7 +14,7 @@ export interface LostBranch {
   readonly certified: readonly string[];
 }
 
-/** What the disk of an old voter says of the epoch that ended. */
+/** An old voter's stored data of the previous epoch. */
 export interface VoterStores {
   readonly log: LogStore;
   readonly branches: Pick<BranchStore, "list" | "entries">;
@@ -56,7 +56,7 @@ export function lostBranch(
   const left = replay([...prefix, ...gap, ...suffix], history).commits.filter(
     ({ versionstamp }) => versionstamp > after,
   );
-  // What no log holds any more cannot be listed; a certificate that is not exact says so.
+  // Entries that no log retains cannot be listed; the certificate is then marked inexact.
   const unlisted = exact ? [] : left.filter(({ versionstamp }) => versionstamp <= positionAfter(failover, gapEnd));
   const certified = [...versionstamps.map(versionstampToHex), ...unlisted.map(({ versionstamp }) => versionstamp)];
   const commits = left.filter(
@@ -66,7 +66,9 @@ export function lostBranch(
   return { branch: { after, until, commits }, certified };
 }
 
-/** A voter that has heard of the later epoch has a branch, if it had anything after the fork; one that has not still has its log. */
+/**
+ * A voter that has joined the later epoch has a branch, if it had entries after the fork; any other still has its log.
+ */
 function voterLogOf(
   datacenter: DatacenterId,
   { oldEpoch, forkIndex }: ForcedFailover,
@@ -81,7 +83,7 @@ function voterLogOf(
     const reader = { firstIndex, lastIndex, termAt: log.termAt.bind(log), slice: log.slice.bind(log) };
     return { datacenter, commitIndex: hardState.commitIndex, log: reader };
   }
-  // One that gave its vote up for the next epoch kept what it held from before the fork on.
+  // A voter that gave up its voting role for the next epoch kept its entries, starting before the fork.
   const branch = stores?.branches
     .list()
     .filter((candidate) => candidate.epoch === oldEpoch && candidate.lastIndex > forkIndex)

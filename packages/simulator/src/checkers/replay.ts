@@ -1,4 +1,4 @@
-// What a log's entries do, found by applying them once more, apart from every replica of the run.
+// Replays a log's entries independently of the run's replicas, to determine their effects.
 import { createPrng, mustExist } from "@kvorum/base";
 import type { LogCommit } from "@kvorum/checker";
 import { singleKeyRange, versionstampToHex } from "@kvorum/keyspace";

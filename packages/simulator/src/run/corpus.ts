@@ -1,6 +1,6 @@
-// Many seeds in a row, and what they met together.
+// Runs many seeds, and aggregates their coverage.
 
-/** Rare situations that a corpus must have met: those of the world, and those that the replica names by its events. */
+/** Rare situations that a corpus must cover: the simulator's probes, and the replica's events. */
 export const CORPUS_PROBES: readonly string[] = [
   "branch_quarantined",
   "change_voter_done",
@@ -69,5 +69,5 @@ export const CORPUS_PROBES: readonly string[] = [
   "watch_moved",
 ];
 
-/** A range of fewer seeds is no corpus: it may well miss a rare situation. */
+/** A smaller range is not treated as a corpus, since it may miss a rare situation. */
 export const CORPUS_SEEDS_MIN = 100;

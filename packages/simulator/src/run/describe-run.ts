@@ -1,9 +1,9 @@
-// A run in words: one line when all was well, and a sentence when it was not.
+// Describes a run: one line for a success, and a sentence for a failure.
 import { mustExist } from "@kvorum/base";
 import { type Topology, votersOf } from "@kvorum/wan";
 import type { RunResult } from "./run.ts";
 
-/** What broke, when, and in which world; null after a good run. */
+/** What failed, when, and in which configuration; null for a successful run. */
 export function describeFailure(result: RunResult): string | null {
   const { plan, outcome, phase, violations, virtualMs } = result;
   const when = `seed ${plan.seed}, ${(virtualMs / 1000).toFixed(3)} s of virtual time, ${phase} phase`;

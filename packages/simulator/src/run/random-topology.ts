@@ -1,14 +1,14 @@
-// A topology for a seed that was not told one: often a preset, else one drawn from the measured regions.
+// The topology of a seed that was given none: often a preset, otherwise drawn from the measured regions.
 import { mustExist, type Prng } from "@kvorum/base";
 import { createTopology, findPreset, PRESET_NAMES, type Topology } from "@kvorum/wan";
 import { DATACENTERS_MAX, REGIONS_MAX } from "../limits.ts";
 
 const PRESET_SHARE = 0.5;
-/** Voters: one has no quorum to lose, two bear nothing, five bear two. */
+/** Voter counts: one has no quorum to lose, two tolerate no failure, five tolerate two. */
 const VOTERS: readonly number[] = [1, 2, 3, 3, 3, 3, 4, 5];
 const LEARNERS_PER_REGION_MAX = 3;
 const LETTERS = "abcdefghij";
-/** Regions of the measured table that all have figures to each other. */
+/** Regions in the measured table with a latency for every pair. */
 const REGIONS: readonly string[] = [
   "us-east4",
   "us-central1",

@@ -1,4 +1,4 @@
-// What every seed draws, within the bounds that the world relies on.
+// Every seed's plan stays within the bounds that the simulator relies on.
 import { datacentersOf, votersOf, WanModel } from "@kvorum/wan";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -19,7 +19,7 @@ test("run plan: equal seeds draw equal plans", () => {
   );
 });
 
-test("run plan: topologies stay within the issue's bounds and have a figure for every link", () => {
+test("run plan: topologies stay within the limits and have a latency for every link", () => {
   fc.assert(
     fc.property(seeds, (seed) => {
       const { topology } = drawRunPlan({ seed, safetyMs: SAFETY_MS });
@@ -56,7 +56,7 @@ test("run plan: seeds differ in which kinds of faults they have", () => {
   expect(new Set(kinds).size).toBeGreaterThan(10);
 });
 
-test("regression: a plan survives its file", () => {
+test("regression: a plan round-trips through its file", () => {
   fc.assert(
     fc.property(seeds, (seed) => {
       const regression = { found: "a sentence", judge: "session", plan: drawRunPlan({ seed, safetyMs: SAFETY_MS }) };
@@ -66,7 +66,7 @@ test("regression: a plan survives its file", () => {
   );
 });
 
-test("regression: a damaged file is refused by its name", () => {
+test("regression: a malformed file is rejected with its name", () => {
   expect(() => decodeRegression("{", "a.json")).toThrow(/^a\.json: /);
   expect(() => decodeRegression('{"found":"","judge":"session","plan":{}}', "b.json")).toThrow(/^b\.json: /);
 });

@@ -1,7 +1,7 @@
-// Everything that a seed decides about a run, as data: what a regression file holds and what the shrinker takes pieces from.
+// Everything that a seed determines about a run, as data: what a regression file stores and the shrinker reduces.
 //
-// Each part is drawn from a stream of its own, and each client and datacenter draws from its own while the run continues, so
-// that leaving one out changes the others' draws as little as possible.
+// Each part of the plan has its own random stream, as does each client and datacenter during the run, so that removing
+// one changes the others as little as possible.
 import { createPrng, type Prng } from "@kvorum/base";
 import type { ClockSettings } from "@kvorum/cluster/emulated";
 import { OPERATIONS_OPEN_MAX, REGION_LEASE_DURATION_MS, type ReplicaSettings } from "@kvorum/replica";
@@ -14,13 +14,13 @@ import { drawTopology } from "./random-topology.ts";
 
 export interface RunPlan extends LoadPlan {
   readonly topology: Topology;
-  /** How long anything may fail, virtual ms; then the world heals and must make progress. */
+  /** How long faults may occur, in virtual ms; then they are healed and the cluster must make progress. */
   readonly safetyMs: number;
   readonly clocks: Readonly<Record<string, ClockSettings>>;
   readonly settings: ReplicaSettings;
   /** Eventual reads are held back by up to this much, in ms; absent: they are not. */
   readonly adversaryBoundMs?: number;
-  /** By the instants at which they begin. */
+  /** Ordered by start time. */
   readonly faults: readonly TimedFault[];
 }
 
@@ -31,15 +31,15 @@ export interface DrawOptions {
   readonly topology?: Topology;
 }
 
-/** What replicas with lease reads assume of clocks; true here. */
+/** The clock drift bound that replicas with lease reads assume; the simulated clocks respect it. */
 const CLOCK_DRIFT_SHARE_ASSUMED = 0.01;
 const REGION_LEASE_MS_SHORT = 2000;
-/** A few dozen entries, so that whoever was away needs a snapshot; and as good as without a bound. */
+/** A few dozen entries, so that a replica that was down needs a snapshot; and practically unbounded. */
 const LOG_KEPT_BYTES_SMALL = 8 * 1024;
 const LOG_KEPT_BYTES_LARGE = 256 * 1024 * 1024;
 const CHECKPOINT_INTERVAL_MS_SHORT = 1000;
 const CHECKPOINT_INTERVAL_MS = 5000;
-/** The few keys of a world make several chunks. */
+/** Small enough that a run's few keys span several chunks. */
 const SNAPSHOT_CHUNK_BYTES = 512;
 const WALL_SKEW_MS_MAX = 2000;
 const MONOTONIC_OFFSET_MS_MAX = 10_000_000;
@@ -77,7 +77,7 @@ function drawSettings(random: Prng): ReplicaSettings {
   };
 }
 
-/** Each of the three ways to be wrong is there in half of the worlds. */
+/** Each of the three kinds of clock error occurs in half of the runs. */
 function drawClocks(topology: Topology, random: Prng): Readonly<Record<string, ClockSettings>> {
   const [hasSkew, hasOffset, drifts] = [random.float() < 0.5, random.float() < 0.5, random.float() < 0.5];
   const within = (max: number, enabled: boolean): number => (enabled ? (2 * random.float() - 1) * max : 0);

@@ -21,14 +21,14 @@ function planOf(seed: number): RunPlan {
 
 const runs = new Map<number, ReturnType<typeof run>>();
 
-/** Shared by the tests that only look at it. */
+/** Shared by the tests that only read it. */
 function runOf(seed: number): ReturnType<typeof run> {
   const started = runs.get(seed) ?? run(planOf(seed));
   runs.set(seed, started);
   return started;
 }
 
-test("run: one seed is one run, to the last event", async () => {
+test("run: a seed reproduces its run, event for event", async () => {
   const [first, again, other] = [await runOf(3), await run(planOf(3)), await runOf(4)];
   expect(again.traceHash).toBe(first.traceHash);
   expect(again.history).toEqual(first.history);
@@ -37,7 +37,7 @@ test("run: one seed is one run, to the last event", async () => {
 });
 
 test.each(SEEDS.map((seed) => ({ seed })))(
-  "run: seed $seed keeps every promise (replay: run(planOf($seed)) of this file)",
+  "run: seed $seed violates no guarantee (replay: run(planOf($seed)) of this file)",
   async ({ seed }) => {
     const result = await runOf(seed);
     expect(describeFailure(result)).toBeNull();
@@ -46,7 +46,7 @@ test.each(SEEDS.map((seed) => ({ seed })))(
   },
 );
 
-test("run: a quiet world of the default topology meets no failure, and every client level is judged", async () => {
+test("run: the default topology without faults has no failures, and every consistency level is checked", async () => {
   const topology = mustExist(findPreset("deploy"), "deploy");
   const plan = drawRunPlan({ seed: 1, safetyMs: SAFETY_MS, topology });
   const result = await run({ ...plan, faults: [], clocks: {} });
@@ -54,12 +54,12 @@ test("run: a quiet world of the default topology meets no failure, and every cli
   expect(result.history.filter(({ type }) => type === "info")).toEqual([]);
 });
 
-test("run: the history survives its text", async () => {
+test("run: the history round-trips through its encoding", async () => {
   const result = await runOf(2);
   expect(decodeHistory(encodeHistory(result))).toEqual(result.history);
 });
 
-/** All that is read is read at eventual: a strong read shows more than an adversary does, at the same replica too. */
+/** All reads are eventual: a strong read would show newer state than the adversary does, even at the same replica. */
 function withAdversary({ workloads, ...plan }: RunPlan): RunPlan {
   const registers = workloads.filter(({ kind }) => kind === "register");
   const readers = registers.map((workload) => ({ ...workload, clients: 2, ratePerSecond: 20, levels: ["eventual"] }));
@@ -67,7 +67,7 @@ function withAdversary({ workloads, ...plan }: RunPlan): RunPlan {
 }
 
 test.each([2, 3, 5, 11])(
-  "run: seed %i keeps every promise while an adversary holds eventual reads back (replay: withAdversary of this file)",
+  "run: seed %i violates no guarantee while an adversary holds eventual reads back (replay: withAdversary of this file)",
   async (seed) => {
     const result = await run(withAdversary(planOf(seed)));
     expect(describeFailure(result)).toBeNull();
@@ -76,13 +76,13 @@ test.each([2, 3, 5, 11])(
   },
 );
 
-test("run: who watches at a region that is lost for good after everything else was healed is woken elsewhere", async () => {
+test("run: a watcher in a region that is permanently lost after all other faults were healed is woken by another region", async () => {
   const topology = mustExist(findPreset("deploy"), "deploy");
   const plan = drawRunPlan({ seed: 1, safetyMs: SAFETY_MS, topology });
   const region = parseRegion("asia-southeast1");
   const workloads = [{ name: "watch", kind: "watch", clientRegion: region, ratePerSecond: 10, wakeUpWithin: "5s" }];
   const faults: RunPlan["faults"] = [
-    // Until it is back nobody loses a region for good.
+    // No region is permanently lost until this node is back.
     { kind: "lose-disk", datacenters: [parseDatacenterId("us-east4-b")], atMs: 5_000, durationMs: SAFETY_MS },
     {
       kind: "lose-region",

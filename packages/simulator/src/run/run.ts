@@ -24,8 +24,8 @@ import { World } from "../world/world.ts";
 import type { RunPlan } from "./run-plan.ts";
 
 /**
- * `wrong`: a promise was broken. `stuck`: nothing was, and yet the healed cluster did not get on. `crashed`: an assertion or
- * an exception stopped a replica or the run.
+ * `wrong`: a safety violation. `stuck`: no violation, but the healed cluster made no progress. `crashed`: an assertion
+ * or an exception stopped a replica or the run.
  */
 export type RunOutcome = "ok" | "wrong" | "stuck" | "crashed";
 export type RunPhase = "safety" | "drain" | "progress" | "agreement" | "judgement";
@@ -118,7 +118,7 @@ class Run {
     }
     this.#phase = isLive ? "judgement" : this.#phase;
     if (!isLive && this.#faults.hasLostPrimary) {
-      // What was lost is known only once the old primary has given it up.
+      // The lost writes are known only once the old primary has quarantined them.
       return "stuck";
     }
     this.#inspectAll();
@@ -150,7 +150,7 @@ class Run {
     return this.#violations.length > 0 || this.#crashes.length > 0;
   }
 
-  /** Whether it came to pass in time. */
+  /** Whether the condition was met in time. */
   async #until(phase: RunPhase, isDone: () => boolean): Promise<boolean> {
     if (this.#isOver) {
       return false;
@@ -167,7 +167,10 @@ class Run {
     this.#workloadViolations = await this.#workloads.finish((versionstamp) => isAbandoned(lineage, versionstamp));
   }
 
-  /** One leads in the latest epoch, which has begun for good with its first entry, and every replica has applied all that it has committed, to the same effect. */
+  /**
+   * The latest epoch has a leader and is established by its first entry, and every replica has applied all of the
+   * leader's commits with the same result.
+   */
   #agree(): boolean {
     const statuses = this.#world.cluster.replicas.map(({ status }) => status);
     const epoch = Math.max(...statuses.map((status) => status.epoch));
@@ -213,7 +216,7 @@ class Run {
     }
   }
 
-  /** What the replicas have come to agree on, and what they have quarantined; null if nobody has seen all of it. */
+  /** The converged log and the quarantined branches; null if some entries were never inspected. */
   #finalLog(): FinalLog | null {
     const newest = this.#world.cluster.replicas
       .map(({ status }) => status)
@@ -247,7 +250,7 @@ class Run {
     return true;
   }
 
-  /** A process that its disk has failed is gone, as the operating system has it; any other stop is a crash of the run. */
+  /** A process that exits on a disk failure is expected; any other stop crashes the run. */
   #stopped(id: DatacenterId, error: unknown): void {
     const datacenter = this.#world.cluster.datacenter(id);
     const { code } = KvorumError.from(error);

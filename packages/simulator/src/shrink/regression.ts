@@ -1,4 +1,4 @@
-// A failing run as a file: the plan that no seed draws any more, and how it failed when it was found.
+// A failing run as a file: its plan, independent of any seed, and the original failure.
 import { KvorumError } from "@kvorum/base";
 import { OPERATIONS_OPEN_MAX } from "@kvorum/replica";
 import { createTopology } from "@kvorum/wan";
@@ -9,7 +9,7 @@ import type { RunPlan } from "../run/run-plan.ts";
 import { upgradeWorkloads, workloadFields } from "../workloads/replay-workloads.ts";
 
 export interface Regression {
-  /** The sentence of the failure, for people. */
+  /** The human-readable failure message. */
   readonly found: string;
   /** The checker that found it. */
   readonly judge: string;
@@ -50,7 +50,7 @@ export function encodeRegression(regression: Regression): string {
   return `${JSON.stringify(regression, null, 2)}\n`;
 }
 
-/** @throws KvorumError invalid_config — no JSON, or not what encodeRegression writes */
+/** @throws KvorumError invalid_config — not JSON, or not in the format of encodeRegression */
 export function decodeRegression(text: string, fileName: string): Regression {
   try {
     const { plan, ...failure } = regressionSchema.parse(JSON.parse(text));

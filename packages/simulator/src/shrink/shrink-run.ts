@@ -1,4 +1,4 @@
-// From a failing run to the regression file's contents: the shortest story that fails by the same checker.
+// Shrinks a failing run to the smallest reproduction that fails the same checker, for a regression file.
 import { describeFailure } from "../run/describe-run.ts";
 import { type RunResult, run } from "../run/run.ts";
 import type { Regression } from "./regression.ts";
@@ -10,7 +10,7 @@ export interface ShrunkRun {
   readonly result: RunResult;
   /** Runs that it took. */
   readonly runs: number;
-  /** Whether it was ended before every step had been tried. */
+  /** Whether it was stopped before every step was tried. */
   readonly isCutShort: boolean;
 }
 
@@ -31,7 +31,7 @@ export async function shrinkRun(failed: RunResult, { mayGoOn }: Pick<ShrinkOptio
   return { regression: { found: describeFailure(smallest) ?? "", judge, plan }, result: smallest, runs, isCutShort };
 }
 
-/** What broke, without the numbers. */
+/** The kind of failure, without its numbers. */
 export function checkerOf({ outcome, violations, phase }: RunResult): string {
   return violations[0]?.judge ?? (outcome === "ok" ? "none" : `${outcome} in the ${phase} phase`);
 }

@@ -1,4 +1,4 @@
-// The shrinker on toy failures, whose smallest stories are known.
+// The shrinker on toy failures, whose minimal reproductions are known.
 
 import { mustExist } from "@kvorum/base";
 import { minimalList } from "@kvorum/runtime";
@@ -53,7 +53,7 @@ test("shrink: no plan is run twice", async () => {
   expect(new Set([JSON.stringify(PLAN), ...plans]).size).toBe(plans.length + 1);
 });
 
-test("shrink: makes no more runs than it may", async () => {
+test("shrink: stays within its run budget", async () => {
   let runs = 0;
   const failsLikewise = async (): Promise<boolean> => {
     runs += 1;
@@ -63,7 +63,7 @@ test("shrink: makes no more runs than it may", async () => {
   expect([runs, shrunk.runs, shrunk.plan, shrunk.isCutShort]).toEqual([7, 7, PLAN, true]);
 });
 
-test("shrink: told to end, it has the smallest plan so far", async () => {
+test("shrink: when stopped, returns the smallest plan so far", async () => {
   const failing: RunPlan[] = [];
   const { plan, runs, isCutShort } = await shrink({
     plan: PLAN,

@@ -1,5 +1,5 @@
-// Makes the story of a failing run as short as it gets, by running ever smaller plans that must fail in the same way. Large
-// pieces go first: each makes all later runs faster.
+// Minimizes a failing run by trying ever smaller plans that must fail in the same way. Large parts are removed first,
+// since that speeds up all later runs.
 
 import { minimalList } from "@kvorum/runtime";
 import { SHRINK_RUNS_MAX } from "../limits.ts";
@@ -10,7 +10,7 @@ export interface ShrinkOptions {
   readonly plan: RunPlan;
   /** Whether a smaller plan fails in the same way. */
   readonly failsLikewise: (plan: RunPlan) => Promise<boolean>;
-  /** Asked before every run, with what there is so far; with false the shrinking ends. */
+  /** Called before every run with the best plan so far; false stops the shrinking. */
   readonly mayGoOn: (soFar: ShrunkPlan) => Promise<boolean>;
   readonly runsMax?: number;
 }
@@ -18,11 +18,11 @@ export interface ShrinkOptions {
 export interface ShrunkPlan {
   readonly plan: RunPlan;
   readonly runs: number;
-  /** Whether it was ended before every step had been tried. */
+  /** Whether it was stopped before every step was tried. */
   readonly isCutShort: boolean;
 }
 
-/** Not the smallest plan that fails likewise, but one that no single step makes smaller, unless it was cut short. */
+/** Returns a local minimum: a failing plan that no single step can shrink, unless it was stopped early. */
 export async function shrink(options: ShrinkOptions): Promise<ShrunkPlan> {
   const shrinker = new Shrinker(options);
   await shrinker.shrink();
@@ -31,7 +31,7 @@ export async function shrink(options: ShrinkOptions): Promise<ShrunkPlan> {
 
 class Shrinker {
   readonly #options: ShrinkOptions;
-  /** As text. A plan that was run before is no smaller one, and would fail or not as it did then. */
+  /** Serialized plans that were already run: they are no smaller, and would give the same result. */
   readonly #known: Set<string>;
   plan: RunPlan;
   runs = 0;
@@ -56,7 +56,7 @@ class Shrinker {
     } while (this.plan !== before);
   }
 
-  /** Takes one smaller plan after another; what did not fail is tried again in the next round only. */
+  /** Tries each smaller plan in order; one that did not fail is retried only in the next round. */
   async #descend(smaller: (plan: RunPlan) => readonly RunPlan[]): Promise<void> {
     let candidates = smaller(this.plan);
     for (let at = 0; at < candidates.length; ) {

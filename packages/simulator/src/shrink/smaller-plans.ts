@@ -8,8 +8,8 @@ import type { RunPlan } from "../run/run-plan.ts";
 const SHARES_KEPT: readonly number[] = [0.5, 0.75, 0.9, 0.97];
 
 /**
- * Everything is healed earlier, and nothing of the plan begins later than that. It may well show the failure sooner too: when the
- * replicas must agree, checks see what had gone wrong unseen.
+ * Shortens the safety phase and drops whatever starts after it. The failure may also show sooner: once the replicas
+ * must converge, checks find errors that were latent.
  */
 export function endingEarlier(plan: RunPlan): readonly RunPlan[] {
   return SHARES_KEPT.map((share) => {
@@ -18,7 +18,7 @@ export function endingEarlier(plan: RunPlan): readonly RunPlan[] {
   });
 }
 
-/** Each without one region's datacenters, or without one datacenter, with what concerned them; never without the last voter. */
+/** Plans without one region or one datacenter, and without what refers to it. The last voter is never removed. */
 export function withoutPlaces(plan: RunPlan): readonly RunPlan[] {
   const regions = plan.topology.regions.map(({ datacenters }) => datacenters);
   const single = datacentersOf(plan.topology).map((datacenter) => [datacenter]);
@@ -28,7 +28,7 @@ export function withoutPlaces(plan: RunPlan): readonly RunPlan[] {
   });
 }
 
-/** Every clock is right, or clients make fewer operations, or a fault is half as long. */
+/** Plans with exact clocks, fewer client operations, or one fault half as long. */
 export function simplified(plan: RunPlan): readonly RunPlan[] {
   const rightClocks = Object.keys(plan.clocks).length === 0 ? [] : [{ ...plan, clocks: {} }];
   const shorterFaults = plan.faults.flatMap((fault, at) =>

@@ -1,4 +1,4 @@
-// Probes: named rare situations, counted. A corpus that never meets one of those it promises has stopped testing it.
+// Probes: counters of named rare situations. A corpus that never hits a required probe has lost that coverage.
 
 export class Probes {
   readonly #hits = new Map<string, number>();

@@ -10,7 +10,7 @@ function hashOf(...events: readonly (readonly [number, string, string, string])[
   return trace.hash;
 }
 
-test("trace: the hash tells any difference of time, place, kind, detail or order", () => {
+test("trace: the hash changes with any difference in time, place, kind, detail or order", () => {
   const a = [1, "us-east4-a", "append", "us-east4-b"] as const;
   const b = [1, "us-east4-b", "append", "us-east4-a"] as const;
   const others = [
@@ -25,7 +25,7 @@ test("trace: the hash tells any difference of time, place, kind, detail or order
   expect(new Set([hashOf(a, b), ...others.map((events) => hashOf(...events))]).size).toBe(others.length + 1);
 });
 
-test("trace: the last events are kept in order, and no more of them", () => {
+test("trace: only the last events are kept, in order", () => {
   const trace = new Trace();
   trace.record(0, "world", "first", "");
   expect(trace.last.map(({ what }) => what)).toEqual(["first"]);

@@ -1,6 +1,6 @@
-// What happened, in order: a running hash over every event, always on, and the last events in words for a failure.
+// The event trace: an always-on running hash of all events, and the last events as text for failure reports.
 //
-// Two runs of one seed are the same run exactly if their hashes are equal.
+// Two runs of one seed are identical if and only if their hashes are equal.
 import { RunningHash } from "@kvorum/base";
 import { LAST_EVENTS_SHOWN } from "../limits.ts";
 

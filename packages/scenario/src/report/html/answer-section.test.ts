@@ -14,7 +14,7 @@ const CALM: Report = {
   durability: { ...SAMPLE_REPORT.durability, lost: 0, lostUncertified: 0 },
 };
 
-/** What is read, a line each: the sentence, then each region with its bars. */
+/** The section's text by line: the sentence, then each region with its bars. */
 function linesOf(report: Report): readonly string[] {
   return renderToString(markup`${answerSection(report)}`)
     .replace(/<\/dt>/g, " ")
@@ -41,7 +41,7 @@ test("answerSection: strong, eventual, lag and stale of every region, the farthe
   ]);
 });
 
-test("answerSection: an outage and what was lost come before what is usual", () => {
+test("answerSection: outages and lost writes come before the typical results", () => {
   const [sentence] = linesOf(SAMPLE_REPORT);
   expect(sentence).toMatch(
     /^Nobody could write from 16.02 s until the end. 3 acknowledged writes were lost, named by a certificate. From Singapore/,
@@ -50,7 +50,7 @@ test("answerSection: an outage and what was lost come before what is usual", () 
   expect(ended).toMatch(/^Nobody could write for 4170 ms. From Singapore/);
 });
 
-test("answerSection: where nobody read, the answer is what a write takes, or a transaction", () => {
+test("answerSection: without reads, the summary is the latency of a write or a transaction", () => {
   const writer = { ...SINGAPORE, strongReadMs: NONE, eventualReadMs: NONE, staleReads: { ...NO_READS } };
   expect(linesOf(runOf(writer))[0]).toBe("From Singapore, a write takes 231 ms.");
   const bank = { ...VIRGINIA, strongReadMs: NONE, writeMs: NONE, eventualReadMs: NONE, staleReads: NO_READS };

@@ -1,5 +1,5 @@
-// The answer, before anything else: what a client waits for in each region, how far its region is behind, and how much of what it
-// reads is stale. The farthest region comes first, since it is the one that people remember.
+// The summary at the top: each region's latency, replication lag and stale-read rate. The farthest region comes first,
+// since it is the most memorable.
 import { formatMs, formatPercent, type Markup, markup, regionClass } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
 import { isMeasured } from "../metrics.ts";
@@ -8,13 +8,13 @@ import type { Report } from "../report.ts";
 import { coloredRegions } from "./colored-regions.ts";
 import { count, duration, moment } from "./metric.ts";
 
-/** A figure as the picture calls it; all that it shows are medians. */
+/** A metric with its label in the chart, which shows only medians. */
 interface AnswerFigure {
   readonly name: "strongReadMs" | "writeMs" | "transactionMs" | "eventualReadMs" | "replicationLagMs";
   readonly label: string;
 }
 
-/** What the leader answers. One of them stands for all, so that regions are compared by the same thing. */
+/** Operations served by the leader. One is chosen for all regions, so that they are comparable. */
 const LEADER_FIGURES = [
   { name: "strongReadMs", label: "strong read" },
   { name: "writeMs", label: "write" },
@@ -25,10 +25,10 @@ type LeaderFigure = (typeof LEADER_FIGURES)[number];
 const EVENTUAL_READ: AnswerFigure = { name: "eventualReadMs", label: "eventual read" };
 const REPLICATION_LAG: AnswerFigure = { name: "replicationLagMs", label: "replication lag" };
 
-/** More would not be seen at a glance; the table of figures has them all. */
+/** More could not be read at a glance; the metrics table has them all. */
 const REGIONS_MAX = 6;
 
-/** A client region, with where it stands in report.json. */
+/** A client region, with its path in report.json. */
 interface PlacedRegion {
   readonly row: RegionRow;
   readonly path: string;
@@ -64,7 +64,7 @@ function leaderFigureOf({ regions }: Report): LeaderFigure {
   );
 }
 
-/** Of the longest; one that never ended is longer than any other. */
+/** Describes the longest outage; one that never ended is longer than any other. */
 function outageSentence({ outages }: Report): readonly Markup[] {
   const [longest] = outages
     .map(({ atMs, rtoMs }, i) => ({ atMs, rtoMs, path: `outages[${i}]` }))

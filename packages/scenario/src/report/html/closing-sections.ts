@@ -1,10 +1,10 @@
-// What stands at the end of the page: what was promised and kept, what each workload counted, and how to do it all again.
+// The last sections of the page: durability, workload counts, and how to reproduce the run.
 import { formatMs, type Markup, markup } from "@kvorum/drawing";
 import type { Report } from "../report.ts";
 import type { WorkloadRow } from "../trace-schema.ts";
 import { count, figure, member } from "./metric.ts";
 
-/** What was promised, and whether it was kept. */
+/** The durability guarantee, and whether it was met. */
 export function durabilitySection({ durability }: Report): Markup {
   const { acknowledged, lost, lostUncertified, datacentersDurableAtAckMin } = durability;
   return markup`<p class="note">After the run, every write that a client had been told is durable was looked up in the leader's log. What a forced failover gave up is lost, and named by its certificate.</p>
@@ -31,7 +31,7 @@ function workloadItem({ name, kind, region, counts }: WorkloadRow, path: string)
   return markup`<li><strong>${name}</strong> <small>${kind}, in ${region}</small><dl class="counts">${numbers}</dl></li>`;
 }
 
-/** How to do it again. */
+/** How to reproduce the run. */
 export function repeatSection(report: Report): Markup {
   return markup`<pre>${report.command}</pre>
 <p class="note">Seed ${figure({ path: "seed", value: report.seed, text: String(report.seed) })} fixes the schedule, the keys and the emulated links; ${report.mode === "live" ? "real processes add their own timing" : "virtual time repeats exactly"}.</p>`;

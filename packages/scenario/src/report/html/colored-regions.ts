@@ -1,4 +1,4 @@
-// The regions of a report as their colours are given out: first those with clients, in the order of the tables.
+// The regions of a report in the order in which colours are assigned: first those with clients, in table order.
 import type { ColoredRegion } from "@kvorum/drawing";
 import type { Report } from "../report.ts";
 

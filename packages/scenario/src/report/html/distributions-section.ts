@@ -1,5 +1,5 @@
-// The distributions, drawn: one chart per figure, one curve per client region. And the chance that a write is visible after t, as
-// it was measured and as the links alone predict it.
+// Charts of the distributions: one per metric, with a curve per client region. Also P(visible after t), as measured and
+// as predicted from the links.
 
 import { CdfChart, type CdfSeries, type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";

@@ -1,10 +1,10 @@
-// The faults of a run as bands behind its charts, numbered, and as the list that says what each number was.
+// The faults of a run as numbered bands behind its charts, and their legend.
 import { type FaultBand, formatMoment, type Markup, markup } from "@kvorum/drawing";
 import type { Report } from "../report.ts";
 import type { FaultRow } from "../trace-schema.ts";
 import { moment } from "./metric.ts";
 
-/** When the last thing happened that the charts show. */
+/** The time of the last event in the charts. */
 export function endOfRunMs({ phases, faults, series }: Report): number {
   const pointsOf = (rows: readonly { readonly points: readonly { readonly atMs: number }[] }[]): readonly number[] =>
     rows.map(({ points }) => points.at(-1)?.atMs ?? 0);
@@ -18,7 +18,7 @@ export function endOfRunMs({ phases, faults, series }: Report): number {
   );
 }
 
-/** What could not be done has no band; what was never undone, or over at once, is a line. */
+/** A failed injection has no band; an instantaneous or never healed fault is a line. */
 export function faultBands(report: Report): readonly FaultBand[] {
   return report.faults.flatMap((fault, i) =>
     fault.failure === null

@@ -1,4 +1,4 @@
-// Where it all happened: the regions on a map of the world.
+// The regions on a world map.
 
 import {
   type ColoredRegion,
@@ -20,7 +20,7 @@ import { coloredRegions } from "./colored-regions.ts";
 
 /** Of the dots for datacenters and clients. */
 const DOT_RADIUS = 3.8;
-/** On which the datacenters of a region stand, and the line around those of the primary region. */
+/** The ring of a region's datacenters, and the outline around those of the primary region. */
 const RING_RADIUS = 5;
 const PRIMARY_RADIUS = 12;
 const APART = 24;
@@ -53,7 +53,7 @@ ${placeLabels(points, frame).map(({ x, y, anchor, text }) => markup`<text class=
 </svg>`;
 }
 
-/** What people call a region, and how far it is from the primary region. */
+/** A region's common name, and its distance from the primary region. */
 function labelOf(report: Report, region: string): string {
   const rttMs = rttToPrimaryMs(report, region);
   return rttMs === null ? placeOf(region) : `${placeOf(region)} ${formatMs(rttMs)}`;

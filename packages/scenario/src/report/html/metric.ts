@@ -1,13 +1,13 @@
-// A number of report.json as it stands on the page: it says where it is from, so that a test can hold the page against the file.
+// A number from report.json on the page. It carries its path, so that a test can compare the page with the file.
 import { formatMoment, formatMs, formatNumber, type Markup, markup } from "@kvorum/drawing";
 import type { Distribution } from "@kvorum/measurements";
 import { isMeasured } from "../metrics.ts";
 
 export interface FigureOptions {
-  /** Where it stands in report.json, as JavaScript would reach it: regions[0].writeMs.p50. */
+  /** Its path in report.json, in JavaScript syntax: regions[0].writeMs.p50. */
   readonly path: string;
   readonly value: number;
-  /** What is read instead of the plain number. */
+  /** Displayed instead of the plain number. */
   readonly text?: string;
 }
 
@@ -20,7 +20,7 @@ export function duration(path: string, valueMs: number): Markup {
   return figure({ path, value: valueMs, text: formatMs(valueMs) });
 }
 
-/** A moment since the start of the load. */
+/** A time since the start of the load. */
 export function moment(path: string, atMs: number): Markup {
   return figure({ path, value: atMs, text: formatMoment(atMs) });
 }
@@ -29,7 +29,7 @@ export function count(path: string, value: number): Markup {
   return figure({ path, value, text: value.toLocaleString("en-US") });
 }
 
-/** p50 and p99 as two cells of a table, with the words that stand before them on a narrow screen; dashes when nothing was measured. */
+/** p50 and p99 as two table cells, with labels for narrow screens; dashes if nothing was measured. */
 export function percentileCells(
   { path, heading }: { readonly path: string; readonly heading: string },
   distribution: Distribution | null,
@@ -41,7 +41,7 @@ export function percentileCells(
   return markup`<td class="p50" data-label="${heading}">${figure({ path: `${path}.p50`, value: p50 })}</td><td class="p99">${figure({ path: `${path}.p99`, value: p99 })}</td>`;
 }
 
-/** A field of an object whose names are not ours, as part of a path. */
+/** Appends a property with an arbitrary name to a path. */
 export function member(path: string, name: string): string {
   return /^[A-Za-z_]\w*$/.test(name) ? `${path}.${name}` : `${path}[${JSON.stringify(name)}]`;
 }

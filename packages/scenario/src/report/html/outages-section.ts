@@ -1,4 +1,4 @@
-// Outages: how long nobody could write, and what that time went into. And the failovers, with what each of them cost.
+// Write outages with a breakdown of their duration, and failovers with their cost.
 import { type Markup, markup } from "@kvorum/drawing";
 import type { Report } from "../report.ts";
 import type { FailoverRow, Outage } from "../trace-schema.ts";
@@ -14,7 +14,7 @@ const PARTS = [
   { name: "firstCommitMs", className: "part-3", what: "until a write was acknowledged" },
 ] as const;
 
-/** Null when a write could be made all the time. */
+/** Null if there was no outage. */
 export function outagesSection({ outages }: Report): Markup | null {
   if (outages.length === 0) {
     return null;

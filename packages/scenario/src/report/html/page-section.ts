@@ -1,25 +1,25 @@
-// A section of the page under its heading: it stands open, or it is folded and says in a few words what is in it.
+// A section of the page with its heading: expanded, or collapsed with a short description.
 import { type Markup, markup } from "@kvorum/drawing";
 import type { Report } from "../report.ts";
 
 export interface PageSection {
-  /** By which the page finds it. */
+  /** The anchor id. */
   readonly id: string;
-  /** In the list of contents. */
+  /** The label in the table of contents. */
   readonly word: string;
   readonly title: string;
-  /** What stands under the heading; null when there is nothing to show. */
+  /** The body; null if there is nothing to show. */
   readonly render: (report: Report) => Markup | null;
-  /** Absent: it cannot be folded. */
+  /** Absent if it cannot be collapsed. */
   readonly fold?: {
-    /** For who wonders whether to open it. */
+    /** Describes the content while it is collapsed. */
     readonly about: string;
-    /** Whether this run makes it worth a look at once. */
+    /** Whether it starts expanded for this run. */
     readonly isOpen: (report: Report) => boolean;
   };
 }
 
-/** A browser that goes to the id of what is folded unfolds it: so the id is within. */
+/** Browsers expand a collapsed element when navigating to an id inside it, so the id goes inside. */
 export function sectionMarkup({ id, title, fold }: PageSection, body: Markup, report: Report): Markup {
   return fold === undefined
     ? markup`<section id="${id}">

@@ -1,10 +1,10 @@
-// The same figures, phase by phase: what a fault changed, and whether it came back afterwards.
+// The same metrics per phase: the effect of a fault, and the recovery.
 import { type Markup, markup } from "@kvorum/drawing";
 import type { PhaseRow, Report } from "../report.ts";
 import { moment } from "./metric.ts";
 import { figuresTable } from "./regions-section.ts";
 
-/** Null when one phase is all that there was: its figures are those of the run. */
+/** Null for a single phase, whose metrics are those of the run. */
 export function phasesSection(report: Report): Markup | null {
   if (report.phases.filter(({ recorded }) => recorded).length < 2) {
     return null;

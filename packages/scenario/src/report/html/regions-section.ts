@@ -1,4 +1,4 @@
-// Every figure, region by region.
+// Every metric, by region.
 import { formatPercent, type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
 import type { Distribution } from "@kvorum/measurements";
 import { columnsFor, distributionOf, isMeasured, REGION_FIGURES } from "../metrics.ts";
@@ -20,19 +20,20 @@ ${percentilesTable(report)}
 }
 
 interface FiguresTable {
-  /** Of its own on the page. */
+  /** Unique on the page. */
   readonly name: string;
   readonly rows: readonly RegionFigures[];
-  /** Of the array of rows in report.json. */
+  /** The path of the array of rows in report.json. */
   readonly path: string;
 }
 
-/** Figures that fit on a sheet of paper side by side. */
+/** Metric columns that fit on a printed page. */
 const COLUMNS_ON_PAPER_MAX = 4;
 
 /**
- * p50 and p99 of whatever was measured, and how many of the eventual reads were stale; a row per client region, which is a list of
- * its own on a narrow screen, and on paper where there are many (style.ts). Details are left to the table of every percentile.
+ * p50 and p99 of each measured metric, and the stale-read rate, with a row per client region. Rows become lists on a
+ * narrow screen, and in print if there are many columns (style.ts). Detail metrics appear only in the full percentile
+ * table.
  */
 export function figuresTable(report: Report, { name, rows, path }: FiguresTable): Markup {
   const columns = columnsFor(rows);

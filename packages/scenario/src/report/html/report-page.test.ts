@@ -6,7 +6,7 @@ import { renderReportPage } from "./report-page.ts";
 
 const PAGE = renderReportPage(SAMPLE_REPORT);
 
-/** Every number on the page that says where it is from. */
+/** Every number on the page that carries a path. */
 function figuresOf(page: string): readonly (readonly [path: string, value: number])[] {
   return [...page.matchAll(/data-path="([^"]*)" data-value="([^"]*)"/g)].map((match) => [
     (match[1] ?? "").replaceAll("&quot;", '"'),
@@ -14,7 +14,7 @@ function figuresOf(page: string): readonly (readonly [path: string, value: numbe
   ]);
 }
 
-/** Of those that are folded the id is within. */
+/** The id of a collapsed section is inside it. */
 function sectionsOf(page: string): readonly string[] {
   return [...page.matchAll(/<(?:section|div) id="([^"]*)"/g)].map((match) => match[1] ?? "");
 }
@@ -30,7 +30,7 @@ test("renderReportPage: every number on it is that of report.json", () => {
   expect(figures.filter(([path, value]) => valueAt(path) !== value)).toEqual([]);
 });
 
-test("renderReportPage: every percentile of every region stands on it", () => {
+test("renderReportPage: shows every percentile of every region", () => {
   const paths = new Set(figuresOf(PAGE).map(([path]) => path));
   const missing = SAMPLE_REPORT.regions.flatMap((row, i) =>
     REGION_FIGURES.filter(({ name }) => isMeasured(distributionOf(row, name)))
@@ -40,7 +40,7 @@ test("renderReportPage: every percentile of every region stands on it", () => {
   expect(missing).toEqual([]);
 });
 
-test("renderReportPage: the sections stand in the order in which a reader asks", () => {
+test("renderReportPage: the sections are in reading order", () => {
   expect(sectionsOf(PAGE)).toEqual([
     "answer",
     "checks",
@@ -61,26 +61,26 @@ test("renderReportPage: the sections stand in the order in which a reader asks",
   ]);
 });
 
-test("renderReportPage: what the list of contents names is there", () => {
+test("renderReportPage: every entry in the table of contents has a target", () => {
   const named = [...PAGE.matchAll(/href="#([^"]*)"/g)].map((match) => match[1] ?? "");
   expect(named.length).toBeGreaterThan(10);
   expect(named.filter((id) => !PAGE.includes(` id="${id}"`))).toEqual([]);
 });
 
-test("renderReportPage: what explains is folded, except what faults changed and a link that is off", () => {
+test("renderReportPage: details are collapsed, except the effects of faults and a link out of tolerance", () => {
   const openIn = (report: Report): readonly string[] =>
     [...renderReportPage(report).matchAll(/<details open>\s*<summary><h2>([^<]*)/g)].map((match) => match[1] ?? "");
   expect(openIn(SAMPLE_REPORT)).toEqual(["Phase by phase", "Over time", "Links"]);
   expect(openIn({ ...SAMPLE_REPORT, faults: [], links: SAMPLE_REPORT.links.slice(0, 2) })).toEqual([]);
 });
 
-test("renderReportPage: verdict, failed check and the command that repeats the run are there", () => {
+test("renderReportPage: shows the verdict, the failed check and the command that reproduces the run", () => {
   expect(PAGE).toContain("1 of 2 checks failed.");
   expect(PAGE).toContain("1 of 3 are off");
   expect(PAGE).toContain(SAMPLE_REPORT.command);
 });
 
-test("renderReportPage: a check that nobody could judge is neither good nor bad", () => {
+test("renderReportPage: an inconclusive check is shown as neither passed nor failed", () => {
   const checks = SAMPLE_REPORT.checks.map((check) =>
     check.ok ? check : leaveUnchecked(check, "this machine was busy"),
   );
@@ -89,7 +89,7 @@ test("renderReportPage: a check that nobody could judge is neither good nor bad"
   expect(page).not.toContain('aria-label="failed"');
 });
 
-test("renderReportPage: what did not happen takes no room", () => {
+test("renderReportPage: empty sections are omitted", () => {
   const quiet = renderReportPage({
     ...SAMPLE_REPORT,
     phases: [],
@@ -114,7 +114,7 @@ test("renderReportPage: what did not happen takes no room", () => {
   ]);
 });
 
-test("renderReportPage: a curve over time is told in figures too: least, median, most, and when", () => {
+test("renderReportPage: a time series has a text alternative: minimum, median, maximum, and when", () => {
   const rows = [...PAGE.matchAll(/<tr><th scope="row">asia-southeast1<\/th>(.*?)<\/tr>/g)].map((match) =>
     (match[1] ?? "")
       .replace(/<[^>]*>/g, " ")
@@ -125,7 +125,7 @@ test("renderReportPage: a curve over time is told in figures too: least, median,
   expect(rows).toContain("2.0 3.0 14.0 10.00 s");
 });
 
-test("renderReportPage: a stale read is told as a sentence", () => {
+test("renderReportPage: a stale read is described in a sentence", () => {
   const text = PAGE.replace(/<[^>]*>/g, "");
   expect(text).toContain("At 6.21 s, shoppers 2 in asia-southeast1 read [&quot;cart&quot;,17] from asia-southeast1-a");
   expect(text).toContain("shoppers 1 had written 00010000000002a40000, committed at 6.13 s");

@@ -1,5 +1,5 @@
-// report.html: one file that asks nothing of any network, without a script; verdict, answer and expectations on top, readable on
-// a phone, printable. What explains the answer is folded. Every number on it says where in report.json it stands (metric.ts).
+// report.html: one self-contained file without scripts, readable on a phone and printable. Verdict, summary and
+// expectations come first, and details are collapsed. Every number carries its path in report.json (metric.ts).
 import { DRAWING_STYLE, type Markup, markup, STATIC_PAGE_POLICY } from "@kvorum/drawing";
 import { Fragment, h } from "preact";
 import { renderToString } from "preact-render-to-string";
@@ -23,7 +23,7 @@ import { checksSection, headerSection } from "./verdict-section.ts";
 const hasFaults = ({ faults }: Report): boolean => faults.length > 0;
 const never = (): boolean => false;
 
-/** Below answer and checks, in the order in which a reader asks. */
+/** The sections below the summary and checks, in reading order. */
 const SECTIONS: readonly PageSection[] = [
   { id: "regions", word: "figures", title: "Figures, region by region", render: regionsSection },
   {
@@ -115,7 +115,7 @@ ${footer(report)}
 </html>`)}\n`;
 }
 
-/** Styles are no text: what stands for a character in text does not in them. */
+/** CSS must not be HTML-escaped: entities are not decoded in a style element. */
 function style(): Markup {
   return h(Fragment, null, h("style", { dangerouslySetInnerHTML: { __html: `${DRAWING_STYLE}${REPORT_STYLE}` } }));
 }

@@ -1,5 +1,4 @@
-// The run over time, with its faults as bands: what clients waited, what they got through, how far the replicas were behind, what
-// would have been lost.
+// Time series of the run, with faults as bands: latency, throughput, replication lag and exposure.
 import {
   datacenterClass,
   formatMoment,
@@ -25,7 +24,7 @@ const LATENCIES = [
   { heading: "Eventual reads", p50: "eventualReadMsP50", p99: "eventualReadMsP99" },
 ] as const;
 
-/** A look that comes a little late is no gap. */
+/** A slightly late sample is not a gap. */
 const EXPOSURE_GAP_SAMPLES = 3;
 
 /** How a p99 is drawn; the legend names the p50 beside it, of the same colour. */
@@ -59,7 +58,7 @@ ${unseenTable(drawn.series, drawn.unit)}
 </figure>`;
 }
 
-/** What a curve shows, for who does not see it: where it lies, and where it peaks. */
+/** The text alternative of a chart: each curve's range and peak. */
 function unseenTable(series: readonly TimeSeries[], unit: string): Markup {
   return markup`<div class="unseen"><table>
 <thead><tr><th>Curve, in ${unit}</th><th>least</th><th>median</th><th>most</th><th>most at</th></tr></thead>
@@ -122,7 +121,7 @@ function clientCharts(report: Report): readonly Chart[] {
 }
 
 interface ClientSeriesOptions {
-  /** Behind the region's name. */
+  /** Follows the region's name. */
   readonly what: string;
   readonly line: string;
   readonly pointValue: (point: ClientPoint) => number | null;

@@ -11,7 +11,7 @@ const missedRead = (title: string): SpaceTime => ({
   steps: [...WRITE.steps, { place: "asia-southeast1-a", what: "read", atMs: 3_050 }],
 });
 
-/** The titles that are read without unfolding anything, and those that are folded. */
+/** The titles that are visible at first, and those that are collapsed. */
 function titlesOf(spaceTimes: readonly SpaceTime[]): { readonly shown: string[]; readonly folded: string[] } {
   const section = renderToString(markup`${spaceTimeSection({ ...SAMPLE_REPORT, spaceTimes })}`);
   const titlesAfter = (tag: string): string[] =>

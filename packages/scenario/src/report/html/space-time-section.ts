@@ -1,4 +1,4 @@
-// The way of single writes and reads through the cluster, drawn: the one that matters most, and the others folded.
+// Space-time diagrams of single writes and reads: the most important one, with the others collapsed.
 import { type Markup, markup, type SpaceTime, SpaceTimeDiagram } from "@kvorum/drawing";
 import type { Report } from "../report.ts";
 
@@ -30,8 +30,8 @@ ${diagram}
 }
 
 /**
- * The first with a read that missed something. Broken promises come before other stale reads in a report, and of each the oldest
- * read first. Where every read was fresh it is an ordinary write.
+ * The first diagram with a stale read. A report lists violations before other stale reads, each with the stalest first.
+ * If no read was stale, it is a typical write.
  */
 function mainPosition(spaceTimes: readonly SpaceTime[]): number {
   return Math.max(

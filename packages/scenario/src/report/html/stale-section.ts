@@ -1,4 +1,4 @@
-// Stale reads: under which keys, seen from where, how old; and the worst of them, told one by one.
+// Stale reads by key prefix and region, with their age, and the worst examples.
 import { formatPercent, type Markup, markup, ScrollArea } from "@kvorum/drawing";
 import type { Report } from "../report.ts";
 import type { StaleExample, StaleGroup } from "../trace-schema.ts";

@@ -1,6 +1,6 @@
-// How a report looks beyond what kvorum draws everywhere (DRAWING_STYLE): its sections, on a screen, a phone and paper.
+// The report's CSS on top of DRAWING_STYLE, for desktop, phone and print.
 
-/** Turns tables of figures into lists, one per region, side by side where there is space: for what is narrower than the table. */
+/** Turns metrics tables into one list per region, side by side if there is space. For media narrower than the table. */
 function regionLists(table: string): string {
   return `
   ${table} { display: block; }

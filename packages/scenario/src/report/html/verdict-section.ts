@@ -1,10 +1,10 @@
-// The top of the page: what the run was, whether it did what was expected of it, and each expectation with what was found.
+// The top of the page: the run, its verdict, and each expectation with its result.
 import { formatMs, type Markup, markup } from "@kvorum/drawing";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "../report.ts";
 import { saturationWarning, verdictOf } from "../summary.ts";
 import { figure } from "./metric.ts";
 
-/** As each is shown and read aloud, in this order. */
+/** The visible and screen-reader labels of each outcome, in display order. */
 const OUTCOMES: Readonly<
   Record<CheckOutcome, { readonly mark: string; readonly tone: string; readonly spoken: string }>
 > = {
@@ -13,7 +13,7 @@ const OUTCOMES: Readonly<
   holds: { mark: "✓", tone: "good", spoken: "holds" },
 };
 
-/** Title, verdict, story, and in a line what kind of run it was. */
+/** Title, verdict, description, and one line on the kind of run. */
 export function headerSection(report: Report): Markup {
   const ok = isReportOk(report);
   const warning = saturationWarning(report);
@@ -28,7 +28,7 @@ ${report.aborted ? markup`<p class="note">The run was stopped early; its figures
 </header>`;
 }
 
-/** What was expected, and what was found. What does not hold comes first. */
+/** Each expectation and its result, failures first. */
 export function checksSection(report: Report): Markup {
   const order = Object.keys(OUTCOMES);
   const rankOf = (check: Check): number => order.indexOf(outcomeOf(check));

@@ -3,7 +3,7 @@ import { startSim, withMethods } from "../../testing/sim-context.ts";
 
 const BANK = { kind: "bank", clientRegion: "europe-west3", ratePerSecond: 30, clients: 4, accounts: 4 };
 
-test("bank: money moves, and every snapshot of a replica far away adds up", async () => {
+test("bank: transfers succeed, and every snapshot of a distant replica has the right total", async () => {
   await using sim = await startSim({ workload: BANK });
   await sim.play();
   const { counts, checks } = sim.driver;

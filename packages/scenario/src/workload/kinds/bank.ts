@@ -1,5 +1,5 @@
-// Money moves between accounts, and never comes into being or is lost: a transfer reads two accounts and writes both under checks,
-// so the sum of all of them is the same in every state that a replica is ever in. Every snapshot, however old, must add up.
+// Transfers money between accounts. A transfer reads two accounts and writes both with checks, so the total is the same
+// in every state of every replica. Every snapshot, however stale, must have that total.
 
 import type { ClusterKv } from "@kvorum/cluster";
 import type { KvKey } from "@kvorum/sdk";
@@ -59,7 +59,7 @@ class BankDriver extends WorkloadDriver<BankOperation, BankWorkload> {
   readonly #clients = new WorkloadClients();
   readonly #accounts = Array.from({ length: this.workload.accounts }, (_, number) => this.#keyOf(number));
   readonly #counts = { transfers: 0, snapshots: 0, early: 0, brokenSums: 0, retries: 0 };
-  /** What the first snapshot said that did not add up. */
+  /** Describes the first snapshot with a wrong total. */
   #firstBroken: string | null = null;
 
   /** `early`: snapshots of a replica that did not have the accounts yet. `brokenSums` must be 0. */
@@ -117,7 +117,7 @@ class BankDriver extends WorkloadDriver<BankOperation, BankWorkload> {
     return this.workload.accounts * this.workload.initialBalance;
   }
 
-  /** No account is overdrawn: of a larger amount, what is there is moved. */
+  /** No account is overdrawn: the amount is capped at the balance. */
   async #transfer(
     client: ClusterKv,
     { from, to, amount }: Extract<BankOperation, { readonly action: "transfer" }>,

@@ -4,7 +4,7 @@ import { startSim, withMethods } from "../../testing/sim-context.ts";
 
 const COUNTER = { kind: "counter", counters: 2, ratePerSecond: 40, clients: 4 };
 
-test.each(["sum", "read-modify-write"])("counter: what was added by %s is there, once", async (method) => {
+test.each(["sum", "read-modify-write"])("counter: increments by %s are applied exactly once", async (method) => {
   await using sim = await startSim({ workload: { ...COUNTER, method } });
   await sim.play();
   const { acknowledged } = sim.driver.counts;
@@ -21,7 +21,7 @@ test("counter: what counters held before the run is not counted", async () => {
   expect(sim.driver.checks).toMatchObject([{ ok: true }]);
 });
 
-test("counter: an addition whose answer was lost may be there or not", async () => {
+test("counter: an increment whose response was lost may or may not be applied", async () => {
   await using sim = await startSim({ workload: COUNTER });
   await sim.play(async () => {
     await sim.cluster.advance(1_000);
@@ -37,7 +37,7 @@ test("counter: an addition whose answer was lost may be there or not", async () 
   expect(sim.driver.checks).toMatchObject([{ ok: true }]);
 });
 
-test("counter: an acknowledged addition that is not there is caught", async () => {
+test("counter: a missing acknowledged increment is detected", async () => {
   let sums = 0;
   await using sim = await startSim({
     workload: { ...COUNTER, clients: 1 },
@@ -55,7 +55,7 @@ test("counter: an acknowledged addition that is not there is caught", async () =
   expect(sim.driver.checks).toMatchObject([{ ok: false }]);
 });
 
-test("counter: an addition that was made twice is caught", async () => {
+test("counter: an increment that was applied twice is detected", async () => {
   let sums = 0;
   await using sim = await startSim({
     workload: { ...COUNTER, clients: 1 },
@@ -72,7 +72,7 @@ test("counter: an addition that was made twice is caught", async () => {
   expect(sim.driver.checks).toMatchObject([{ ok: false }]);
 });
 
-test("counter: counters that nobody can read in the end are no success", async () => {
+test("counter: the check does not pass if the final read fails", async () => {
   let isOver = false;
   await using sim = await startSim({
     workload: COUNTER,

@@ -39,7 +39,7 @@ interface CounterOperation extends ClientOperation {
   readonly counter: number;
 }
 
-/** What the counters came to, beyond what they had been before; or why they could not be read. */
+/** The counters' total increase, or why they could not be read. */
 type FinalRead =
   | { readonly kind: "open" }
   | { readonly kind: "seen"; readonly final: number }
@@ -88,7 +88,7 @@ class CounterDriver extends WorkloadDriver<CounterOperation, CounterWorkload> {
     ];
   }
 
-  /** Notes where the counters stand: a cluster that was there before may have them. */
+  /** Records the initial values: an existing cluster may already have the counters. */
   async prepare(): Promise<void> {
     await this.#clients.open(this.context, this.workload.clients, { region: this.region, name: this.name });
     this.#before = await this.#readSum();
@@ -155,7 +155,10 @@ class CounterDriver extends WorkloadDriver<CounterOperation, CounterWorkload> {
     this.#versionstamps.push(versionstamp);
   }
 
-  /** Of all counters, at strong; they are read a batch at a time, so only at rest it is the sum of one state. */
+  /**
+   * The sum of all counters, by strong reads. They are read in batches, so it is consistent only on a quiescent
+   * cluster.
+   */
   async #readSum(): Promise<number> {
     let sum = 0;
     for await (const { value } of this.#clients.at(0).list<KvU64>({ prefix: [this.name] }, { consistency: "strong" })) {
@@ -164,7 +167,7 @@ class CounterDriver extends WorkloadDriver<CounterOperation, CounterWorkload> {
     return sum;
   }
 
-  /** By how much what is there lies outside of what it may be. */
+  /** How far the final value is outside the allowed range. */
   #driftOf(final: number): number {
     const certain = this.#counts.acknowledged - this.#lost;
     return Math.max(0, certain - final, final - certain - this.#counts.unknown);

@@ -1,4 +1,4 @@
-// What the operations of a kv workload are, and in which shares: written out as a mix, or one of the core workloads of YCSB
+// The operation mix of a kv workload: explicit, or one of the YCSB core workloads
 // (https://github.com/brianfrankcooper/YCSB/wiki/Core-Workloads).
 import { z } from "zod";
 import { percentNumber } from "../../common-schema.ts";
@@ -29,7 +29,7 @@ export const mixSchema = z
     error: `${Object.keys(mixShape).join(", ")} are percentages and add up to 100`,
   });
 
-/** Under which figure an action counts. */
+/** The metric under which each action is recorded. */
 export const ACTION_KIND = {
   write: "write",
   delete: "write",
@@ -63,7 +63,7 @@ const YCSB_SHARES: Readonly<Record<Ycsb, YcsbShares>> = {
   f: { read: 50, readModifyWrite: 50 },
 };
 
-/** Percentages of the actions that there are. */
+/** The percentage of each action in the mix. */
 export type KvShares = Readonly<Partial<Record<KvAction, number>>>;
 
 export function sharesOf({
@@ -82,7 +82,7 @@ export function sharesOf({
   return { ...others, ...(read === undefined ? {} : { [READ_KIND[readConsistency]]: read }) };
 }
 
-/** How the keys are drawn when the file does not say. */
+/** The default key distribution. */
 export function keyDistributionOf(ycsb: Ycsb | undefined): Distribution {
   if (ycsb === undefined) {
     return "uniform";
@@ -90,7 +90,7 @@ export function keyDistributionOf(ycsb: Ycsb | undefined): Distribution {
   return ycsb === "d" ? "latest" : "zipf";
 }
 
-/** The action at a percentage in [0, 100), when they stand beside each other. */
+/** The action at a point in [0, 100) of the cumulative shares. */
 export function actionAt(shares: KvShares, percent: number): KvAction {
   let above = percent;
   let last: KvAction = "eventualRead";
@@ -102,7 +102,7 @@ export function actionAt(shares: KvShares, percent: number): KvAction {
     above -= share;
     last = share > 0 ? action : last;
   }
-  return last; // the shares add up to a hair less than 100
+  return last; // rounding left the shares just below 100
 }
 const ACTIONS: readonly KvAction[] = [
   "write",

@@ -5,7 +5,7 @@ import { startSim, withMethods } from "../../testing/sim-context.ts";
 
 const KEYS = { count: 20, prefix: "kv" };
 
-test("kv: every kind of operation of a mix is carried out and counted under its figure", async () => {
+test("kv: every kind of operation in a mix is executed and recorded under its metric", async () => {
   const mix = {
     write: 20,
     delete: 10,
@@ -58,7 +58,7 @@ test("kv: the reads of a ycsb workload are at its readConsistency, and bounded o
   );
 });
 
-test("kv: an acknowledged write says who made it, where and when", async () => {
+test("kv: an acknowledged write records its client, region and time", async () => {
   await using sim = await startSim({
     workload: { clientRegion: "europe-west3", keys: KEYS, mix: { write: 100 }, ratePerSecond: 5 },
   });
@@ -68,7 +68,7 @@ test("kv: an acknowledged write says who made it, where and when", async () => {
   expect(mustExist(write, "a write").ackedAtMs - mustExist(write, "a write").sentAtMs).toBeGreaterThan(80);
 });
 
-test("kv: read-modify-writes of one key by many are all made, some at the second try", async () => {
+test("kv: concurrent read-modify-writes of one key all succeed, some after a retry", async () => {
   await using sim = await startSim({
     workload: { keys: { count: 1 }, mix: { readModifyWrite: 100 }, ratePerSecond: 100, clients: 8 },
     durationMs: 500,
@@ -124,11 +124,11 @@ test("kv: latest reads what was written last", async () => {
       }),
   });
   await sim.play();
-  // Written one after the other; what is read moves on with them.
+  // Keys are written sequentially, and the reads follow them.
   expect(read.at(-1)).toBeGreaterThan((sim.driver.counts.writes ?? 0) * 0.8);
 });
 
-test("kv: what cannot be answered is a failure of its region", async () => {
+test("kv: a failed operation is recorded for its region", async () => {
   await using sim = await startSim({
     workload: { clientRegion: "europe-west3", keys: KEYS, mix: { strongRead: 100 }, ratePerSecond: 10 },
     durationMs: 1_000,
@@ -143,7 +143,7 @@ test("kv: what cannot be answered is a failure of its region", async () => {
   expect(Object.keys(row?.errors ?? {})).not.toContain("internal");
 });
 
-test("kv: a refused operation is a failure that says that too much was under way", async () => {
+test("kv: a rejected operation fails with an error for too many operations in flight", async () => {
   await using sim = await startSim({ workload: { keys: KEYS, mix: { write: 100 }, ratePerSecond: 10 } });
   const [operation] = sim.driver.plan([]);
   expect(operation).toBeUndefined();

@@ -1,5 +1,5 @@
-// Reads and writes of single keys, pages of keys, and read-modify-writes: the load that most scenarios are made of. It checks
-// nothing itself; how stale its reads were, the replicas know.
+// Single-key reads and writes, range reads and read-modify-writes: the load of most scenarios. It has no checks of its
+// own; the replicas measure the staleness of its reads.
 
 import type { ClusterKv } from "@kvorum/cluster";
 import { formatCount } from "@kvorum/drawing";
@@ -155,7 +155,7 @@ class KvDriver extends WorkloadDriver<KvOperation, KvWorkload> {
     this.#counts.reads += 1;
   }
 
-  /** From the key on, as many as there are, a page at the most. */
+  /** Reads at most one page, starting at the key. */
   async #readPage(client: ClusterKv, start: KvKey): Promise<void> {
     const { keys, listLimit: limit, listConsistency } = this.workload;
     const consistency = consistencyOf(listConsistency, this.workload);

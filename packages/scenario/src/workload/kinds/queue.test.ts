@@ -13,7 +13,7 @@ function listening(deliver: (handler: Handler, message: { message: number }) => 
     });
 }
 
-test("queue: every message comes to a listener in another region, in about the way there", async () => {
+test("queue: every message reaches a listener in another region, in about the one-way delay", async () => {
   await using sim = await startSim({ workload: { ...QUEUE, listenerRegion: "europe-west3", listeners: 2 } });
   await sim.play();
   const { enqueued } = sim.driver.counts;
@@ -24,7 +24,7 @@ test("queue: every message comes to a listener in another region, in about the w
   expect(sim.driver.checks).toMatchObject([{ ok: true }]);
 });
 
-test("queue: a delivery that overtakes its acknowledgement took no time", async () => {
+test("queue: a delivery before its acknowledgement has zero latency", async () => {
   await using sim = await startSim({
     workload: { ...QUEUE, clientRegion: "asia-southeast1", listenerRegion: "us-east4" },
   });
@@ -42,7 +42,7 @@ test("queue: messages of an earlier run in the same database are not counted", a
   expect(sim.driver.counts.delivered).toBe(sim.driver.counts.enqueued);
 });
 
-test("queue: a message that never comes is caught", async () => {
+test("queue: an undelivered message is detected", async () => {
   await using sim = await startSim({
     workload: QUEUE,
     disturb: listening(async (handler, message) => {
@@ -56,7 +56,7 @@ test("queue: a message that never comes is caught", async () => {
   expect(sim.driver.checks).toMatchObject([{ ok: false }]);
 });
 
-test("queue: a message that comes twice is counted, and allowed", async () => {
+test("queue: a duplicate delivery is counted, and allowed", async () => {
   await using sim = await startSim({
     workload: QUEUE,
     disturb: listening(async (handler, message) => {

@@ -1,7 +1,7 @@
-// Producers enqueue, listeners handle: every message whose enqueue was acknowledged must come to a handler, once at least.
+// Producers enqueue and listeners handle: every acknowledged message must be delivered at least once.
 //
-// A database has one queue, so each workload has a database of its own. Messages say which run they are of: in a cluster that was
-// there before, an earlier run's may still be waiting.
+// A database has one queue, so each workload has its own database. Messages carry a run id, since an existing cluster
+// may still have messages from an earlier run.
 import { KvorumError, parseRegion } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
 import { formatCount } from "@kvorum/drawing";
@@ -77,7 +77,7 @@ class QueueDriver extends WorkloadDriver<QueueOperation, QueueWorkload> {
   readonly #producers = new WorkloadClients();
   readonly #listenerRequest = { region: this.#listenerRegion, name: this.name, database: this.name };
   #listeners: ClusterKv[] = [];
-  /** Messages whose enqueue was acknowledged, and when; and those that came to a handler, and when they did first. */
+  /** The time of each message's acknowledgement, and of its first delivery. */
   readonly #ackedAtMs = new Map<number, number>();
   readonly #deliveredAtMs = new Map<number, number>();
   /** Versionstamps of acknowledged messages that were not handled yet. */
@@ -91,7 +91,10 @@ class QueueDriver extends WorkloadDriver<QueueOperation, QueueWorkload> {
   /** Why a listener ended before it was closed. */
   #listenerFailure: KvorumError | null = null;
 
-  /** `enqueued`: acknowledged ones. `delivered`: different ones. `duplicates`: deliveries after a message's first. `undelivered` must be 0. */
+  /**
+   * `enqueued`: acknowledged messages. `delivered`: distinct messages. `duplicates`: redeliveries. `undelivered` must
+   * be 0.
+   */
   get counts(): CountsOf<typeof COUNTS> {
     return {
       enqueued: this.#ackedAtMs.size,
@@ -141,7 +144,7 @@ class QueueDriver extends WorkloadDriver<QueueOperation, QueueWorkload> {
     });
   }
 
-  /** Waits for what has not come yet, then ends the listeners. */
+  /** Waits for outstanding messages, then stops the listeners. */
   override async finish(isLost: IsLost): Promise<void> {
     for (const [message] of [...this.#outstanding].filter(([, versionstamp]) => isLost(versionstamp))) {
       this.#outstanding.delete(message);
@@ -238,7 +241,7 @@ class QueueDriver extends WorkloadDriver<QueueOperation, QueueWorkload> {
     }
   }
 
-  /** Once both are known. A message may come before its producer hears that it is in the queue: that took no time. */
+  /** Records once both times are known. A delivery before the acknowledgement has zero latency. */
   #recordDelivery(message: number): void {
     const ackedAtMs = this.#ackedAtMs.get(message);
     const deliveredAtMs = this.#deliveredAtMs.get(message);
@@ -255,7 +258,7 @@ class QueueDriver extends WorkloadDriver<QueueOperation, QueueWorkload> {
     }
   }
 
-  /** Of all clients of all runs, no two have the same id. */
+  /** Client ids are unique across runs. */
   get #run(): string {
     return this.#producers.at(0).clientId;
   }

@@ -9,7 +9,7 @@ const TRAVELLER = {
   stay: "1s",
 };
 
-/** The last stop of the itinerary gets nothing new. */
+/** The last region of the itinerary receives no new entries. */
 function withoutShipping({ cluster }: SimRun): () => Promise<void> {
   return () => {
     cluster.pauseShipping("asia-southeast1");
@@ -17,7 +17,7 @@ function withoutShipping({ cluster }: SimRun): () => Promise<void> {
   };
 }
 
-test("traveller: a session goes along, so nobody reads behind what they wrote or read", async () => {
+test("traveller: the session moves with the user, so reads never go behind earlier writes or reads", async () => {
   await using sim = await startSim({ workload: TRAVELLER });
   await sim.play();
   const { writes = 0, reads, moves = 0 } = sim.driver.counts;
@@ -31,7 +31,7 @@ test("traveller: a session goes along, so nobody reads behind what they wrote or
   expect(sim.driver.checks).toMatchObject([{ ok: true }, { ok: true }]);
 });
 
-test("traveller: eventual reads are behind what the reader wrote, which no check forbids", async () => {
+test("traveller: eventual reads may miss the reader's own writes without failing a check", async () => {
   await using sim = await startSim({ workload: { ...TRAVELLER, consistency: "eventual" } });
   await sim.play(withoutShipping(sim));
   expect(sim.driver.counts.readYourWrites).toBeGreaterThan(0);
@@ -39,7 +39,7 @@ test("traveller: eventual reads are behind what the reader wrote, which no check
   expect(sim.driver.checks).toEqual([]);
 });
 
-test("traveller: a cluster that breaks the promise of a session is caught", async () => {
+test("traveller: a violation of session guarantees is detected", async () => {
   await using sim = await startSim({
     workload: TRAVELLER,
     disturb: (client) =>
@@ -50,8 +50,8 @@ test("traveller: a cluster that breaks the promise of a session is caught", asyn
   expect(sim.driver.checks[0]).toMatchObject({ ok: false });
 });
 
-test("traveller: the primary region moves on their way, and sessions hold", async () => {
-  // With this seed a read waits at a datacenter whose role is being changed: turn followed turn there without a pause.
+test("traveller: session guarantees hold while the primary region moves", async () => {
+  // With this seed a read waits at a datacenter that is changing roles, which must not cause a busy loop.
   await using sim = await startSim({
     workload: { ...TRAVELLER, itinerary: ["europe-west3", "asia-southeast1", "us-west2"], stay: "700ms" },
     durationMs: 6_000,
@@ -63,7 +63,7 @@ test("traveller: the primary region moves on their way, and sessions hold", asyn
   expect(sim.driver.checks).toMatchObject([{ ok: true }, { ok: true }]);
 });
 
-test("traveller: a region that does not let a traveller in is a failure there, and the journey goes on", async () => {
+test("traveller: a failed connection counts as a failure in that region, and the traveller continues", async () => {
   await using sim = await startSim({ workload: { ...TRAVELLER, clients: 1 } });
   await sim.play(async () => {
     sim.cluster.isolate("europe-west3");

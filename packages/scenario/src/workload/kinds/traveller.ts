@@ -1,6 +1,6 @@
-// People who write something, look at it and at what somebody else wrote, and go on to another region now and then. They take
-// their session with them as a bookmark, to a client that knows nothing of the one before; there they look first, and find what they
-// left, or do not. A traveller does one thing at a time.
+// Users who write a key, read it and another user's key, and occasionally move to another region. A user passes the
+// session as a bookmark to a new client there, and reads first, to test whether earlier writes are visible. Each
+// traveller runs one operation at a time.
 import { KvorumError, mustExist, parseRegion, type Region } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
 import type { KvKey } from "@kvorum/sdk";
@@ -36,7 +36,7 @@ type TravellerWorkload = z.output<typeof travellerSchema>;
 const COUNTS = ["writes", "reads", "moves", "readYourWrites", "monotonicReads"] as const;
 
 interface TravellerOperation extends ClientOperation {
-  /** Whose key is read beside the own one. */
+  /** The other traveller whose key is read. */
   readonly other: number;
 }
 
@@ -48,7 +48,7 @@ interface Traveller {
   region: Region;
   /** What was written last. */
   sequence: number;
-  /** Ends with what the traveller was asked to do last. */
+  /** Resolves when the traveller's last operation ends. */
   busy: Promise<void>;
 }
 
@@ -66,12 +66,12 @@ class TravellerDriver extends WorkloadDriver<TravellerOperation, TravellerWorklo
   readonly #counts = { writes: 0, reads: 0, moves: 0, readYourWrites: 0, monotonicReads: 0 };
   #travellers: readonly Traveller[] = [];
 
-  /** `readYourWrites`, `monotonicReads`: reads that broke the promise of that name; at strong and session they must be 0. */
+  /** `readYourWrites`, `monotonicReads`: reads that violated that guarantee; they must be 0 at strong and session. */
   get counts(): CountsOf<typeof COUNTS> {
     return this.#counts;
   }
 
-  /** Bounded and eventual reads promise nothing of the sort. */
+  /** Bounded and eventual reads have no session guarantees. */
   get checks(): readonly Check[] {
     const { consistency } = this.workload;
     if (consistency === "bounded" || consistency === "eventual") {
@@ -127,8 +127,8 @@ class TravellerDriver extends WorkloadDriver<TravellerOperation, TravellerWorklo
   }
 
   /**
-   * Never rejects. The write counts from when it was due, or from the end of the first look at a new place; each read from the end of
-   * what came before.
+   * Never rejects. The write's latency counts from its due time, or from the end of the first read in a new region;
+   * each read's from the end of the previous operation.
    */
   async #act(traveller: Traveller, { atMs, other }: TravellerOperation, intendedAtMs: number): Promise<void> {
     const region = this.#stopAt(atMs);
@@ -143,7 +143,7 @@ class TravellerDriver extends WorkloadDriver<TravellerOperation, TravellerWorklo
     }
   }
 
-  /** @returns false: the region did not let the traveller in, which counts as a failure there */
+  /** @returns false if the traveller could not connect, which counts as a failure in that region */
   async #arrive(
     traveller: Traveller,
     { region, intendedAtMs, other }: { readonly region: Region; readonly intendedAtMs: number; readonly other: number },
@@ -158,7 +158,7 @@ class TravellerDriver extends WorkloadDriver<TravellerOperation, TravellerWorklo
     return true;
   }
 
-  /** At their own key and at somebody's. */
+  /** Reads the traveller's own key and another traveller's. */
   async #look(traveller: Traveller, other: number): Promise<void> {
     const kind = READ_KIND[this.workload.consistency];
     for (const key of [traveller.number, other]) {
@@ -170,7 +170,7 @@ class TravellerDriver extends WorkloadDriver<TravellerOperation, TravellerWorklo
     }
   }
 
-  /** In the region after the last, round and round. */
+  /** Cycles through the regions in order. */
   #stopAt(atMs: number): Region {
     const stop = Math.floor(atMs / this.workload.stayMs) % this.#stops.length;
     return mustExist(this.#stops[stop], `stop ${stop} of ${this.#stops.length}`);

@@ -26,7 +26,7 @@ function watching(change: (entries: Entries, number: number) => Entries | null) 
     });
 }
 
-test("watch: every write is noticed by every watcher, about a link later, and nothing goes back", async () => {
+test("watch: every watcher is notified of every write after about one link delay, and none goes backwards", async () => {
   await using sim = await startSim({ workload: WATCH });
   await sim.play();
   const { writes = 0 } = sim.driver.counts;
@@ -40,7 +40,7 @@ test("watch: every write is noticed by every watcher, about a link later, and no
 });
 
 test.for(["strong", "eventual"] as const)(
-  "watch: while a region is sent nothing, its %s watchers are told what their level promises",
+  "watch: while shipping to a region is stopped, its %s watchers get the guarantees of their level",
   async (consistency) => {
     await using sim = await startSim({ workload: { ...WATCH, consistency } });
     let noticed = 0;
@@ -55,7 +55,7 @@ test.for(["strong", "eventual"] as const)(
   },
 );
 
-test("watch: a watcher that is not told of the last version is caught", async () => {
+test("watch: a watcher that misses the last version is detected", async () => {
   await using sim = await startSim({
     workload: { ...WATCH, clients: 1 },
     disturb: watching((entries, number) => (number < 10 ? entries : null)),
@@ -65,7 +65,7 @@ test("watch: a watcher that is not told of the last version is caught", async ()
   expect(sim.driver.checks).toMatchObject([{ ok: false }, { ok: true }]);
 });
 
-test("watch: a notice of an older version is caught", async () => {
+test("watch: a notification of an older version is detected", async () => {
   const seen: Entries[] = [];
   await using sim = await startSim({
     workload: { ...WATCH, clients: 1, keys: 1 },

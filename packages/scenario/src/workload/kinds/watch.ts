@@ -1,5 +1,5 @@
-// One client writes a few keys, watchers elsewhere are notified: how soon, in order, and of the last version in any case. Watches may skip
-// versions, they may not go back.
+// One client writes a few keys and watchers elsewhere are notified. Measures latency, and checks order and delivery of
+// the last version. Watches may skip versions, but must not go backwards.
 import { KvorumError, LOG_INDEX_MAX, mustExist, parseRegion, type Region } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
 import { formatCount } from "@kvorum/drawing";
@@ -55,7 +55,7 @@ interface WatchOperation extends ClientOperation {
 interface Watcher {
   readonly keys: readonly WatchedKey[];
   client: ClusterKv;
-  /** The state that the last notice came from. */
+  /** The state that served the last notification. */
   servedFrom: string;
 }
 
@@ -80,7 +80,7 @@ class WatchDriver extends WorkloadDriver<WatchOperation, WatchWorkload> {
   readonly #writer = new WorkloadClients();
   readonly #watching = new WorkloadClients();
   readonly #counts = { writes: 0, notices: 0, goingBack: 0 };
-  /** For each notice that went back, the state that the notice before it came from. */
+  /** For each notification that went backwards, the state that served the previous one. */
   readonly #wentBackFrom: string[] = [];
   #isLost: IsLost = () => false;
   #isFinished = false;
@@ -89,7 +89,10 @@ class WatchDriver extends WorkloadDriver<WatchOperation, WatchWorkload> {
   /** Why a watch ended before it was cancelled. */
   #watchFailure: KvorumError | null = null;
 
-  /** `writes`: acknowledged ones. `missedLast`, watchers that do not know a last version, and `goingBack`, notices, must be 0. */
+  /**
+   * `writes`: acknowledged writes. `missedLast` (watchers without a last version) and `goingBack` (notifications) must
+   * be 0.
+   */
   get counts(): CountsOf<typeof COUNTS> {
     return { ...this.#counts, missedLast: this.#missedLast };
   }
