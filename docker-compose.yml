@@ -1,14 +1,14 @@
-# The topology `deploy` in containers: seven datacenters in three regions, with the distances of the real world between
-# them. Needs Docker Compose v2. docs/guides/containers.md is the manual.
+# The topology `deploy` in containers: seven datacenters in three regions, with real-world latencies between
+# them. Needs Docker Compose v2. See docs/guides/containers.md.
 #
 #   docker compose up -d --build --wait
 #   docker compose run --rm scenario replication-lag       measures from inside, report in ./reports
 #   docker compose down -v                                 stops, and removes the data
 #   docker compose --profile single up -d --build --wait   one region, one datacenter, no WAN
 #
-# Every datacenter is a host of its own name, on port 7400 (gRPC) and 8400 (HTTP). On this machine's loopback it is
+# Each datacenter's name is its hostname, with ports 7400 (gRPC) and 8400 (HTTP). On this machine's loopback they are
 # 741N and 841N in us-east4, 742N and 842N in europe-west3, 743N and 843N in asia-southeast1; N is 0 for -a, 1 for -b,
-# 2 for -c. So 127.0.0.1:7420 is what a client in Frankfurt opens.
+# 2 for -c. So a client in Frankfurt connects to 127.0.0.1:7420.
 name: kvorum
 
 x-container: &container
@@ -18,7 +18,7 @@ x-container: &container
   tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  # The node gives itself nine seconds.
+  # The node's own shutdown timeout is nine seconds.
   stop_grace_period: 12s
 
 # us-east4-a builds the image that all run.
@@ -38,7 +38,7 @@ x-environment: &environment
   # The ports are published on this machine's loopback only.
   KVORUM_UNPROTECTED: anybody-may-read-and-write
   KVORUM_LOG_LEVEL: ${KVORUM_LOG_LEVEL:-info}
-  # A setting of each datacenter: one that restarts comes back with the emulated distances.
+  # Set on each datacenter, so that the emulated latencies survive a restart.
   KVORUM_WAN: ${KVORUM_WAN:-true}
   KVORUM_SEED: ${KVORUM_SEED:-1}
 
@@ -94,7 +94,7 @@ services:
     volumes: ["asia-southeast1-b:/data"]
     ports: ["127.0.0.1:7431:7400", "127.0.0.1:8431:8400"]
 
-  # One region, one datacenter: for developing against.
+  # One region with one datacenter, for development.
   single:
     <<: *container
     build: *build
@@ -112,7 +112,7 @@ services:
     <<: *datacenter
     profiles: [scenario]
     entrypoint: [node, /app/deploy/compose/scenario.mjs]
-    # Starts as root to become the owner of ./reports, whoever that is on this machine, and has no other right.
+    # Starts as root only to switch to the user who owns ./reports, and has no other capability.
     user: root
     cap_add: [SETUID, SETGID]
     healthcheck: { disable: true }
@@ -121,9 +121,9 @@ services:
     networks: [wan]
     volumes: ["./reports:/work/reports"]
 
-# A region's datacenters share a network, and all datacenters share `wan`. Docker looks a name up in a container's networks
-# by the name of the network: as long as `wan` sorts last, siblings talk inside their region, and go on doing so when
-# `docker network disconnect kvorum_wan` cuts the region off.
+# A region's datacenters share a network, and all datacenters share `wan`. Docker resolves names in the order of the
+# network names: as long as `wan` sorts last, siblings communicate inside their region, and keep doing so when `docker
+# network disconnect kvorum_wan` partitions it.
 networks:
   us-east4:
   europe-west3:

@@ -1,4 +1,4 @@
-// How the published package is made of these sources: `npm run build`. npm itself runs it before it packs.
+// Builds the published package: `npm run build`. npm also runs it before packing.
 import { basename, dirname, join, relative, sep } from "node:path";
 import { defineConfig } from "tsdown";
 
@@ -12,7 +12,7 @@ const NODE20_REPLACEMENTS: Record<string, [string, string]> = {
   "Array.fromAsync": [NODE20, "fromAsync"],
 };
 
-/** What a source names by its place: `new URL("./worker.ts", import.meta.url)`. */
+/** Matches references to files by relative URL: `new URL("./worker.ts", import.meta.url)`. */
 const FILE_URL = /new URL\("(\.[^"]+)", import\.meta\.url\)/g;
 const PROGRAM = /\.(?:ts|mjs)$/;
 
@@ -32,7 +32,7 @@ const published = defineConfig({
   },
   outDir: BUILT,
   platform: "node",
-  // The oldest Node that the package runs on: `using` becomes plain JavaScript, and what it needs at run time a library's.
+  // The oldest supported Node: `using` is compiled to plain JavaScript, and a library provides its run-time support.
   target: "node20",
   inputOptions: {
     transform: {
@@ -51,13 +51,13 @@ const published = defineConfig({
   fixedExtension: false,
   dts: true,
   outputOptions: {
-    // Named after the package that they come from, for whoever reads a stack.
+    // Named after their source package, for readable stack traces.
     chunkFileNames: ({ name, moduleIds }) => `${name === "src" ? packageOf(moduleIds.at(-1)) : name}-[hash].js`,
   },
   plugins: [
     {
       name: "files-named-by-place",
-      /** A program that is started from its file gets a file of its own; everything else is found from where the built files lie. */
+      /** A program that is started by path gets its own output file; other paths are resolved relative to the built files. */
       transform(code, source) {
         return code.replaceAll(FILE_URL, (_, path: string) => {
           const file = join(dirname(source), path);

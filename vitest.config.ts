@@ -14,18 +14,18 @@ import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { SummaryReporter } from "./test/reporter.ts";
 
-/** Of what only computes: two workers and whatever else a shared machine runs. */
+/** For CPU-bound tests, allowing for two workers and other load on a shared machine. */
 const unitTestTimeoutMs = 30_000;
 const processTestTimeoutMs = 120_000;
-/** Of what computes for minutes on two cores, and waits for nobody: a busy machine takes several times as long. */
+/** For tests that are CPU-bound for minutes on two cores: a busy machine takes several times as long. */
 const simulationTestTimeoutMs = 900_000;
 const longTestTimeoutMs = 300_000;
 const containerTestTimeoutMs = 300_000;
 
-// Stripping types and compiling takes half of a process's start: the result is kept for every process that a test starts.
+// Type stripping and compilation take half of a process's startup, so all processes that tests start share a cache.
 process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, "node_modules", ".cache", "kvorum", "compiled");
 
-/** What `kvorum` means to the published package is built; here it means the sources. */
+/** In the published package `kvorum` resolves to built files; here it resolves to the sources. */
 const resolve = {
   alias: [
     { find: /^kvorum$/, replacement: join(import.meta.dirname, "packages", "kvorum", "src", "index.ts") },
@@ -48,7 +48,7 @@ const SLOW_UNIT = [
 export default defineConfig({
   test: {
     maxWorkers: 2,
-    // Libraries in CommonJS look as Node shows them.
+    // Import CommonJS libraries as Node does.
     deps: { interopDefault: false },
     reporters: ["default", new SummaryReporter()],
     projects: [
@@ -65,7 +65,7 @@ export default defineConfig({
         },
       },
       {
-        // Beside those of `long`: processes that only compute.
+        // CPU-bound processes that run alongside those of `long`.
         resolve,
         test: { name: "simulation", include: ["test/simulation/**/*.test.ts"], testTimeout: simulationTestTimeoutMs },
       },
@@ -103,7 +103,7 @@ export default defineConfig({
           name: "chaos",
           include: ["test/chaos/**/*.test.ts"],
           fileParallelism: false,
-          // By themselves: they measure how long nobody could write.
+          // Run alone, because they measure write outages.
           sequence: { groupOrder: 2 },
           testTimeout: processTestTimeoutMs,
           hookTimeout: processTestTimeoutMs,
@@ -124,7 +124,7 @@ export default defineConfig({
         test: {
           name: "distance",
           include: ["test/distance/**/*.test.ts"],
-          // By itself: it compares times.
+          // Runs alone, because it compares timings.
           sequence: { groupOrder: 3 },
           testTimeout: longTestTimeoutMs,
           hookTimeout: processTestTimeoutMs,

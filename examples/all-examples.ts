@@ -1,4 +1,4 @@
-// The examples by the names that `npm run example` takes.
+// The examples, by the name that `npm run example` accepts.
 import { counters } from "./counters.ts";
 import { gallery } from "./gallery.ts";
 import { game } from "./game.ts";

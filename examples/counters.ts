@@ -1,10 +1,10 @@
-// Counters: sum, min and max are computed where the data is, so that writers in two regions neither read first nor ever conflict.
+// Counters: sum, min and max run on the server, so writers in two regions need no read and never conflict.
 import { type Kv, type KvReadOptions, KvU64 } from "kvorum";
 import { type Example, lookFromAfar } from "./support/example.ts";
 
 const VISITS_PER_REGION = 25;
 
-/** One visit: counts it, and keeps the fastest and the slowest. */
+/** Counts a visit and updates the minimum and maximum duration. */
 export async function countVisit(kv: Kv, page: string, durationMs: number): Promise<void> {
   const duration = BigInt(durationMs);
   await kv
@@ -21,7 +21,7 @@ export interface VisitFigures {
   readonly slowestMs: number;
 }
 
-/** All three of one moment: getMany reads one snapshot. Zeros before the first visit. */
+/** getMany reads all three from one snapshot. Returns zeros before the first visit. */
 export async function visitFigures(kv: Kv, page: string, options?: KvReadOptions): Promise<VisitFigures> {
   const keys = [
     ["visits", page],

@@ -1,12 +1,12 @@
-// Pictures past the limit of a value (64 KiB): cut into chunks, which are written first, under a version of their own; then one
-// small commit makes that version the picture. A reader finds the old picture or the new one, never a mixture.
+// Pictures above the value size limit (64 KiB) are split into chunks, written first under a new version. One small
+// commit then makes that version current. A reader sees the old picture or the new one, never a mix.
 import { createHash, randomUUID } from "node:crypto";
 import type { Kv, KvEntryMaybe, KvReadOptions } from "kvorum";
 import { type Example, lookFromAfar } from "./support/example.ts";
 
-/** Below the limit of a value. */
+/** Below the value size limit. */
 const CHUNK_BYTES = 60_000;
-/** Chunks of one atomic write: together below its limit of 800 KiB. */
+/** Chunks per atomic write, to stay below its limit of 800 KiB. */
 const CHUNKS_PER_WRITE = 12;
 const PICTURE_BYTES = 1_000_000;
 
@@ -20,7 +20,7 @@ export interface Picture {
 const pictureKey = (id: string) => ["pictures", id];
 const chunkKey = (id: string, version: string, chunk: number) => ["picture_chunks", id, version, chunk];
 
-/** False when somebody else saved a picture under this id meanwhile: nothing of this one stays. */
+/** Returns false, and stores nothing, if another client saved a picture under this id concurrently. */
 export async function savePicture(kv: Kv, id: string, picture: { title: string; bytes: Uint8Array }): Promise<boolean> {
   const before = await kv.get<Picture>(pictureKey(id));
   const version = randomUUID();
@@ -42,7 +42,7 @@ export async function savePicture(kv: Kv, id: string, picture: { title: string; 
   return ok;
 }
 
-/** The bytes with what describes them; null when there is no such picture. One that is replaced between the two reads is read anew. */
+/** Returns the bytes and metadata, or null if absent. Retries if the picture is replaced between the reads. */
 export async function loadPicture(
   kv: Kv,
   id: string,
@@ -73,7 +73,7 @@ function sha256Of(bytes: Uint8Array): string {
   return createHash("sha256").update(bytes).digest("hex");
 }
 
-/** As many bytes as asked for, none like its neighbours. */
+/** Generates test bytes in which adjacent bytes differ. */
 function drawPicture(seed: number): Uint8Array {
   return Uint8Array.from({ length: PICTURE_BYTES }, (_, i) => (i * seed + (i >> 8)) % 251);
 }

@@ -17,7 +17,7 @@ export interface Board {
 
 export const EMPTY_BOARD: Board = { squares: " ".repeat(9), turn: "X", winner: null };
 
-/** Precondition: the square is free, and nobody has won. */
+/** Precondition: the square is free, and the game has no winner yet. */
 export function moved(board: Board, square: number): Board {
   const squares = board.squares.slice(0, square) + board.turn + board.squares.slice(square + 1);
   const hasLine = LINES.some((line) => line.every((place) => squares[place] === board.turn));
@@ -36,7 +36,7 @@ async function play(kv: Kv, mark: Mark, say: (line: string) => void): Promise<Bo
     }
     if (entry.value.turn === mark) {
       const square = entry.value.squares.indexOf(" ");
-      // Not ok: what this player saw was old, and the next board is on its way.
+      // Not ok: this player's board was stale, and the watch will deliver the next one.
       const { ok } = await kv.atomic().check(entry).set(BOARD, moved(entry.value, square)).commit();
       if (ok) {
         say(`${mark} takes square ${square}`);

@@ -1,9 +1,9 @@
-// History: every version of a document stays, under the versionstamp of its commit, which the store appends to the key. The order of
-// the keys is the order of the commits, whoever wrote them and wherever.
+// History: every version of a document is kept under the versionstamp of its commit, which the store appends to
+// the key. Key order is therefore commit order, across all clients and regions.
 import type { Kv, KvReadOptions } from "kvorum";
 import { type Example, lookFromAfar } from "./support/example.ts";
 
-/** The current text and its place in the history are one commit. */
+/** Writes the current text and its history entry in one commit. */
 export async function saveText(kv: Kv, id: string, text: string): Promise<void> {
   await kv.atomic().set(["texts", id], text).set(["texts_history", id, kv.commitVersionstamp()], text).commit();
 }
@@ -14,7 +14,7 @@ export async function versionsOf(kv: Kv, id: string, options?: KvReadOptions): P
   return versions.map(({ value }) => value);
 }
 
-/** What the text was when the commit with this versionstamp had been made; null when there was none yet. */
+/** Returns the text as of the commit with this versionstamp, or null if it did not exist yet. */
 export async function textAsOf(kv: Kv, id: string, versionstamp: string): Promise<string | null> {
   const end = `${versionstamp}\0`;
   const selector = { start: ["texts_history", id], end: ["texts_history", id, end] };

@@ -1,5 +1,5 @@
-// Primary and secondary indexes: a record is stored once under its id, and each index is a key of its own that leads to it. Both
-// are written in one atomic write, so that no reader, however far behind, finds one without the other.
+// Primary and secondary indexes: a record is stored under its id, and each index entry is a separate key. Both
+// are written in one atomic write, so even a stale reader never sees one without the other.
 import type { Kv, KvReadOptions } from "kvorum";
 import { type Example, lookFromAfar } from "./support/example.ts";
 
@@ -11,9 +11,9 @@ export interface User {
 }
 
 const byId = (id: string) => ["users", id];
-/** Unique: the check that it is absent decides who gets an address. */
+/** Unique: checking that the key is absent ensures that only one user gets an address. */
 const byEmail = (email: string) => ["users_by_email", email];
-/** Not unique: the id at the end tells apart who lives in one city. Sorted by city, then by id. */
+/** Not unique: the trailing id distinguishes users in the same city. Sorted by city, then by id. */
 const byCity = ({ city, id }: User) => ["users_by_city", city, id];
 
 /** False when the id or the address is taken. */
@@ -28,19 +28,19 @@ export async function createUser(kv: Kv, user: User): Promise<boolean> {
   return ok;
 }
 
-/** Two steps, by the index and then by the id. */
+/** Two reads: the index, then the record. */
 export async function findByEmail(kv: Kv, email: string, options?: KvReadOptions): Promise<User | null> {
   const { value: id } = await kv.get<string>(byEmail(email), options);
   return id === null ? null : (await kv.get<User>(byId(id), options)).value;
 }
 
-/** One step: this index holds a copy of the record. */
+/** One read: this index holds a copy of the record. */
 export async function namesInCity(kv: Kv, city: string, options?: KvReadOptions): Promise<readonly string[]> {
   const users = await Array.fromAsync(kv.list<User>({ prefix: ["users_by_city", city] }, options));
   return users.map(({ value }) => value.name);
 }
 
-/** False when somebody else changed the user meanwhile: read again, and decide again. */
+/** Returns false if the user was modified concurrently; the caller should read again and retry. */
 export async function moveUser(kv: Kv, id: string, city: string): Promise<boolean> {
   const entry = await kv.get<User>(byId(id));
   if (entry.value === null) {

@@ -1,4 +1,4 @@
-// A typed model layer over the store: unique indexes and relations that hold whoever writes (support/model.ts).
+// A typed model layer: unique indexes and relations that hold under concurrent writes (support/model.ts).
 import type { Kv } from "kvorum";
 import { type Example, lookFromAfar } from "./support/example.ts";
 import { Model } from "./support/model.ts";

@@ -1,5 +1,5 @@
-// Pages: a list hands out a cursor with each entry, and another list of the same selector continues after it. A page is one snapshot;
-// two pages are two, and what is inserted in between changes no page that was shown before.
+// Pagination: a list provides a cursor with each entry, and another list with the same selector resumes after it.
+// Each page is a separate snapshot; inserts between two pages do not change pages already returned.
 import type { Kv, KvReadOptions } from "kvorum";
 import { type Example, lookFromAfar } from "./support/example.ts";
 
@@ -8,7 +8,7 @@ const PAGE_ENTRIES = 10;
 
 export interface Page {
   readonly titles: readonly string[];
-  /** Where the next page begins; "" after the last one. */
+  /** The cursor of the next page; "" after the last one. */
   readonly cursor: string;
 }
 

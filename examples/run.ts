@@ -1,4 +1,4 @@
-// `npm run example -- NAME`: tells one of the stories of this folder, on the embedded store unless told otherwise.
+// `npm run example -- NAME`: runs an example of this directory, by default on the embedded store.
 import { parseArgs } from "node:util";
 import { EXAMPLES } from "./all-examples.ts";
 import { type Place, withStores } from "./support/stores.ts";
@@ -24,7 +24,7 @@ if (typeof request === "string") {
   await withStores(place, (clients) => example.run({ ...clients, say }));
 }
 
-/** What to run and where, or what is wrong with the words. */
+/** Returns the example and its target, or a usage error. */
 function parseRequest(
   words: readonly string[],
 ): string | { readonly example: (typeof EXAMPLES)[string]; readonly place: Place } {

@@ -1,5 +1,5 @@
-// Optimistic updates: read, decide, and commit only if nothing that was read has changed; otherwise once more. With a check on
-// every key that the decision stands on, an update of many keys is as safe as if nobody else were there.
+// Optimistic updates: read, compute, and commit only if nothing that was read has changed; otherwise retry. With a
+// check on every key that the result depends on, a multi-key update is serializable.
 import { setTimeout as delay } from "node:timers/promises";
 import type { Kv, KvEntryMaybe, KvKey, KvReadOptions } from "kvorum";
 import { type Example, lookFromAfar } from "./support/example.ts";
@@ -8,13 +8,13 @@ const ATTEMPTS_MAX = 50;
 const PAUSE_MS_MAX = 50;
 const TRANSFERS_PER_REGION = 10;
 
-/** What becomes of the values under the keys, in their order; null removes one. Undefined: nothing is to be done. */
+/** Returns the new values in key order; null deletes a key. Undefined means no change. */
 export type Decision<T> = (values: readonly (T | null)[]) => readonly (T | null)[] | undefined;
 
 /**
- * Decides on what is there, and commits exactly that decision. `decide` may run several times.
- * @returns false when it had nothing to do
- * @throws Error — somebody else was faster ATTEMPTS_MAX times in a row
+ * Reads the keys and atomically commits the result of `decide`, which may run several times.
+ * @returns false if `decide` made no change
+ * @throws Error — the commit conflicted ATTEMPTS_MAX times in a row
  */
 export async function updateSafely<T>(kv: Kv, keys: readonly KvKey[], decide: Decision<T>): Promise<boolean> {
   for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
@@ -31,13 +31,13 @@ export async function updateSafely<T>(kv: Kv, keys: readonly KvKey[], decide: De
     if ((await update.commit()).ok) {
       return true;
     }
-    // Whoever conflicts waits for a different time, longer each time.
+    // Exponential backoff with jitter.
     await delay(Math.random() * Math.min(PAUSE_MS_MAX, 2 ** attempt));
   }
   throw new Error(`an update of ${keys.length} keys met a conflict ${ATTEMPTS_MAX} times in a row`);
 }
 
-/** False, and nothing is moved, when there is not enough. */
+/** Returns false, and transfers nothing, if the balance is insufficient. */
 export function transfer(kv: Kv, { from, to, amount }: { from: string; to: string; amount: number }): Promise<boolean> {
   const keys = [
     ["accounts", from],

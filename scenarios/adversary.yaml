@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=./schema.json
 #
-# The adversary: a bug that a quiet laptop hides.
+# The adversary: a bug that low latency hides.
 #
-# An application saves at the cluster and reads its own save at eventual. With three replicas in one room the window in which it can
-# miss it is less than a millisecond: whoever takes a moment before reading never sees it, and tests pass, or are called flaky. In
-# production, on the day that a link is slow, it fails. The adversary makes every eventual read as stale as eventual allows, here half a
-# second, and the bug shows at once, on any machine. Take the line `adversary` out and the first three expectations fail.
+# An application writes, then reads its write at eventual consistency. With three local replicas it can miss the write
+# for less than a millisecond, so tests pass or are dismissed as flaky. In production it fails when a link is slow. The
+# adversary makes every eventual read as stale as allowed, here half a second, so the bug shows immediately on any
+# machine. Without the `adversary` line the first three expectations fail.
 # What to look at in the report:
-#   - readYourWrites of eventual-app: it nearly always misses its own save; of session-app: 0, at the same price as before;
-#   - bounded reads, within 200 ms: not held back further than they allow.
+#   - readYourWrites: eventual-app nearly always misses its own write; session-app never does, at no extra cost;
+#   - bounded reads (200 ms): never staler than their bound.
 name: adversary
 title: Reading your own write at eventual mostly works on a laptop, and fails under the adversary
 description: The same application at eventual and with a session, on three replicas in one room, with the adversary on.

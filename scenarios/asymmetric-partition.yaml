@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=./schema.json
 #
-# A link that carries one way only.
+# A one-way partition.
 #
-# Nothing that the leader sends arrives anywhere, and everything that is sent to it does. A system that takes "I can hear you" for "you
-# can hear me" hangs here: the leader goes on taking writes that nobody will ever confirm. In kvorum the others stop hearing from it and
-# elect one of themselves; the old leader, which gets no acknowledgement from a majority, gives up its office by itself. Look at:
-#   - outages: one, as long as an election, although the fault lasts seven seconds and nobody mends anything meanwhile;
-#   - strong reads in Frankfurt: a client cannot know whether its request or the answer was lost. It gives the silent leader half of its
-#     five seconds before it asks elsewhere, so those who asked in the first moments wait longer than the outage lasts;
-#   - the additions: none lost and none twice, although many were sent again, some to another datacenter.
+# The leader's outgoing messages are dropped, while incoming ones arrive. A system that assumes symmetric links hangs
+# here: the leader keeps accepting writes that can never commit. In kvorum the followers time out and elect a new
+# leader, and the old one steps down because no majority acknowledges it. Look at:
+#   - outages: one, as long as an election, although the fault lasts seven seconds;
+#   - strong reads in Frankfurt: a client cannot tell whether its request or the response was lost. It waits half of
+#     its five-second timeout before it retries elsewhere, so the earliest reads wait longer than the outage;
+#   - the increments: none is lost or applied twice, although many were retried, some at another datacenter.
 name: asymmetric-partition
 title: The leader hears everyone, and nobody hears the leader
 description: >-

@@ -1,14 +1,15 @@
 # yaml-language-server: $schema=./schema.json
 #
-# The bank: whatever happens, every snapshot of all accounts adds up.
+# The bank: under any fault, every snapshot of all accounts has the same total.
 #
-# Money moves between accounts in atomic writes with checks, and readers in three regions look at all accounts at once. A reader at
-# eventual may see the balances of a moment ago, never half of a transfer: a replica applies an entry whole, and a batch is read from
-# one state. Meanwhile the seed draws who crashes, freezes, is cut off or gets a slow disk. What to look at in the report:
+# Atomic writes with checks transfer money between accounts, and readers in three regions read all accounts at once. An
+# eventual read may see stale balances, but never half a transfer: a replica applies an entry atomically, and a batch
+# is read from one snapshot. The seed chooses which nodes crash, pause, are partitioned or get a slow disk. What to
+# look at in the report:
 #   - brokenSums of the four banks: 0, at strong and at eventual;
-#   - retries: transfers that somebody else's transfer overtook, and that were tried again;
-#   - the outages of the availability probe beside the faults. Durability: nothing that was acknowledged is lost.
-# Run it with `--on sim --seeds 1..200`: every seed is another accident.
+#   - retries: transfers that conflicted with another and were retried;
+#   - the outages of the availability probe, next to the faults. Durability: no acknowledged write is lost.
+# Run it with `--on sim --seeds 1..200`: each seed gives different faults.
 name: bank
 title: Money moves while datacenters fail, and every snapshot adds up
 description: Transfers under checks and snapshots at strong and eventual on three continents, with faults drawn from the seed.

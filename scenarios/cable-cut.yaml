@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=./schema.json
 #
-# A sea cable is cut, and traffic takes the long way round.
+# A submarine cable is cut, and traffic takes a longer route.
 #
-# Nothing is lost when a cable breaks: routers find another way within moments, and it is longer. Between Virginia and Singapore the
-# round trip goes from 220 ms to 480 ms and stays there for six seconds, under load. Replication lag is half of a round trip, so it
-# should follow the step at once, up and down, and nothing else should change. Look at:
-#   - replication lag of both regions over time: Singapore's has a step under the band of the fault, Frankfurt's is level;
-#   - stale reads in Singapore: more of them while the way is longer, and older;
-#   - exposure over time: what would be lost with Virginia is what is under way, so a longer way puts more at risk.
+# Routers quickly find another path, so nothing is lost. The round trip between Virginia and Singapore rises from 220
+# ms to 480 ms for six seconds, under load. Replication lag is half a round trip, so it should follow the step up and
+# down immediately, and nothing else should change. Look at:
+#   - replication lag over time: Singapore's steps up during the fault, Frankfurt's is flat;
+#   - stale reads in Singapore: more frequent and staler during the fault;
+#   - exposure over time: losing Virginia would lose the writes in flight, so a longer route puts more at risk.
 name: cable-cut
 title: A sea cable is cut, and lag follows the longer way
 description: >-

@@ -1,16 +1,16 @@
-// Two people, one shopping cart, two continents: what YAML cannot say.
+// Two users on two continents share a shopping cart: a scenario that YAML cannot express.
 //
-// Ada in Virginia and Chen in Singapore put things into a cart that they share. Their shop reads the cart, adds the thing and writes the
-// cart. Without a check Chen's write overwrites what Ada has added since it was read, and nobody is told: every write was acknowledged.
-// With a check on the versionstamp of what was read his write fails, and is made again on top of hers. What to look at in the report:
-//   - the counts of `play`: things added, and missing in the end, of the blind and of the checked cart;
-//   - transactions at Singapore: two round trips, and two more whenever somebody was faster;
-//   - durability: nothing that was acknowledged is lost. It is the shop that lost things.
+// Ada in Virginia and Chen in Singapore add items to a shared cart by read-modify-write. Without a check, Chen's write
+// silently overwrites what Ada added since his read, although every write is acknowledged. With a versionstamp check
+// his write fails and is retried on top of hers. What to look at in the report:
+//   - the counts of `play`: items added, and items missing at the end, for the blind and the checked cart;
+//   - transactions in Singapore: two round trips, and two more per conflict;
+//   - durability: no acknowledged write is lost. The lost updates are the application's bug.
 import { defineScenario, type ScenarioKv, type Stage } from "kvorum/scenario";
 
 const THINGS_EACH = 20;
 const BETWEEN_MS = 600;
-/** Tries of one checked write: past it the shop gives up. */
+/** The maximum attempts of one checked write. */
 const TRIES_MAX = 20;
 
 type Cart = readonly string[];
@@ -61,7 +61,7 @@ export const scenario = defineScenario(
   },
 );
 
-/** One thing now and then, not two at a time. */
+/** Adds items one at a time, at intervals. */
 async function fill(stage: Stage, { name, region }: Person, shop: Shop): Promise<void> {
   const kv = await stage.openClient(region);
   const pauses = stage.random.stream(`${shop.name}/${name}`);

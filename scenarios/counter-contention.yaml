@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=./schema.json
 #
-# Counter contention: let the cluster add.
+# Counter contention: increment on the server.
 #
-# The same page is counted in two ways from Frankfurt. `sum` sends the addition: one round trip, whoever else adds. Read, add, write
-# under a check takes two round trips, and all of them again when somebody was faster in between; with one counter and 89 ms to
-# the leader that is nearly always. Both counts are right: a check that fails adds nothing. What to look at in the report:
+# Clients in Frankfurt count the same page in two ways. `sum` takes one round trip, regardless of contention. A checked
+# read-modify-write takes two, and repeats both after a conflict; with one counter and 89 ms to the leader, it nearly
+# always conflicts. Both counts are correct, since a failed check adds nothing. What to look at in the report:
 #   - write (a sum): 1 round trip, and no retries;
-#   - transaction (read-modify-write): 2 round trips at best, many at p99, and several tries for one addition;
-#   - drift: 0 for both. Correctness is not what contention costs.
+#   - transaction (read-modify-write): 2 round trips at best, many at p99, and several attempts per increment;
+#   - drift: 0 for both. Contention does not affect correctness.
 name: counter-contention
 title: A hot counter, added to by a sum and by read-modify-write
 description: Clients in Frankfurt count the same page, by one mutation and by reading, adding and writing under a check.

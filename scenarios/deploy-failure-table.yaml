@@ -2,21 +2,23 @@
 #
 # The failure table of classic Deno Deploy, row by row.
 #
-# Its documentation of KV promised, of writes that may be lost (RPO) and of the time until one can write again (RTO):
+# Its KV documentation promised these bounds on lost writes (RPO) and on the time until writes resume (RTO):
 #
 #   one datacenter of the primary region is lost                     RPO 0        RTO < 5 s
 #   any number of datacenters of a replica region are lost           RPO 0        RTO < 5 s
 #   two or more datacenters of the primary region are lost           RPO < 60 s   not stated
 #   and: replication to another region typically takes less than 10 s
 #
-# Here each row is a phase, and each cell is measured: the RTO by somebody in California, who has no datacenter and writes ten times
-# a second and waits half a second for each; the RPO by comparing every acknowledged write with the log in the end. Look at:
-#   - `datacenter-lost`: the leader of all datacenters dies, which is the worst one to lose; what remains is an election;
-#   - `replica-region-lost`: no outage at all, since nobody waits for a replica of another region. Readers in Frankfurt are served by the
-#     next region instead, an ocean away, and none of them fails;
-#   - `primary-region-lost`: two of three are no majority. Somebody has to decide to go on in Frankfurt, and the certificate names what
-#     is missing: its oldest commit is a second or so old, not sixty. The cables go before the datacenters do, lest there be
-#     nothing to lose. None of what the other rows put at risk is on it: it would be older than that.
+# Each row is a phase, and each cell is measured. RTO is measured by a client in California, which has no datacenter,
+# writing ten times a second with a half-second timeout. RPO is measured by comparing every acknowledged write with the
+# final log. Look at:
+#   - `datacenter-lost`: the leader dies, which is the worst case; the outage is one election;
+#   - `replica-region-lost`: no outage, since commits do not wait for other regions. Readers in Frankfurt are served by
+#     the next region, an ocean away, and no read fails;
+#   - `primary-region-lost`: without two of three voters there is no quorum. An operator must fail over to Frankfurt,
+#     and the certificate lists the lost writes: the oldest is about a second old, not sixty. The links are cut before
+#     the datacenters die, so that there are writes to lose. It lists no write from the other phases, which would be
+#     older.
 name: deploy-failure-table
 title: The published failure table of classic Deno Deploy
 description: >-
@@ -88,6 +90,6 @@ expectations:
   - { figure: certificate.commits, above: 0 }
   - { figure: certificate.oldestAgeMs, below: 3000 }
   - { figure: rpoExposure.ageMs, region: asia-southeast1, below: 60000 }
-  # Of all acknowledged writes, no other is lost.
+  # No other acknowledged write is lost.
   - { figure: durability.lost, above: 0 }
   - { figure: durability.lostUncertified, equals: 0 }

@@ -2,19 +2,19 @@
 #
 # The latency table of classic Deno Deploy, cell by cell.
 #
-# Its documentation of KV published what a read takes "in our top regions", eventual / strong, in ms:
+# Its KV documentation published read latencies "in our top regions", eventual / strong, in ms:
 #
 #   North Virginia  us-east4       7 / 7      the leader is there
 #   Frankfurt       europe-west3   7 / 94     a replica is there
-#   Netherlands     europe-west4  13 / 95     Frankfurt is next door
+#   Netherlands     europe-west4  13 / 95     Frankfurt is nearby
 #   California      us-west2      72 / 72     no replica is nearer than Virginia
 #   Hong Kong       asia-east2    42 / 194    Singapore is nearer than Virginia
 #
-# Nothing here is tuned to it: seven datacenters in three regions, the public round trips between regions of that cloud, and
-# 4 ms that a database takes to answer, of which our own processes use a part. The table follows. What to learn from it:
-#   - a strong read costs the way to the leader, wherever a replica is; an eventual read the way to the nearest replica;
-#   - for clients with no replica near by, as in California, giving up consistency buys nothing at all;
-#   - a write costs what a strong read does, and the flush in a second datacenter (writeMs): that column was never published.
+# Nothing is tuned to match it. The inputs are seven datacenters in three regions, that cloud's public round-trip
+# times, and 4 ms of service time, part of which our own processes use. The results show that:
+#   - a strong read costs a round trip to the leader, and an eventual read one to the nearest replica;
+#   - clients without a nearby replica, as in California, gain nothing from eventual consistency;
+#   - a write costs a strong read plus a flush in a second datacenter (writeMs); that column was never published.
 name: deploy-latency-table
 title: The published latency table of classic Deno Deploy
 description: >-

@@ -1,15 +1,15 @@
 # yaml-language-server: $schema=./schema.json
 #
-# A flash crowd: too many at once, and the cluster says so.
+# A flash crowd: the cluster sheds load.
 #
-# On a day on which the disks of Virginia are slow, twenty operations a second become a hundred and forty. A cluster that took them all would
-# keep everybody waiting for those before, and in the end answer nobody in time. Each datacenter here holds 20 unanswered
-# operations and refuses more at once. The SDK tries again, after growing pauses, until the operation's five seconds are over; what is then
-# still refused fails with `resource_exhausted`, which says what to do: slow down. What to look at in the report:
-#   - errors of the phase crowd: resource_exhausted above all. Where it is outcome_unknown (a write) or deadline_exceeded (a read), the
-#     operation was taken in at the last moment, and the client's patience was over before it was on two disks;
-#   - latency of what was accepted: bounded by the client's patience, not by the length of the queue;
-#   - the phases before and after: the same, since nothing is left over from the crowd.
+# While Virginia's disks are slow, load rises from 20 to 140 operations a second. With an unbounded queue, every
+# operation would eventually time out. Here each datacenter allows 20 operations in flight and rejects more
+# immediately. The SDK retries with backoff until the five-second timeout, then fails with `resource_exhausted`, which
+# tells the application to slow down. What to look at in the report:
+#   - errors of the phase crowd: mostly resource_exhausted. With outcome_unknown (a write) or deadline_exceeded (a
+#     read), the operation was admitted at the last moment and timed out before it was on two disks;
+#   - latency of accepted operations: bounded by the client's timeout, not by the queue length;
+#   - the phases before and after: the same, since no backlog remains.
 name: flash-crowd
 title: Seven times the load on slow disks is refused by name, and leaves nothing behind
 description: A crowd comes, finds a cluster that holds few operations at a time and refuses the rest, and goes.

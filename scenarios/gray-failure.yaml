@@ -1,15 +1,15 @@
 # yaml-language-server: $schema=./schema.json
 #
-# Nothing is broken, something is slow.
+# Gray failure: nothing is down, but something is slow.
 #
-# What is dead is easy: nobody waits for it. What limps answers every ping and holds up whoever depends on it. Three times something in
-# or near us-east4 limps here: the disk of a follower, the disk of the leader, the link to Singapore. Look at:
-#   - writes in each phase. A commit needs two disks of three, so a slow follower costs nothing at all. A slow leader costs everyone: it
-#     tells nobody of an entry before it has that on disk itself;
-#   - strong reads while the leader limps: they need no disk, and stand behind writes that do, since a leader does one thing after the
-#     other;
-#   - the cure: it hands its office over, and writes are fast again although the disk is as slow as before (`handed-over`);
-#   - replication lag in Singapore during `slow-link`: half of the slower round trip, while Frankfurt notices nothing.
+# A dead node is easy to handle. A slow one answers every ping and delays everything that depends on it. Here three
+# things become slow in turn: a follower's disk, the leader's disk, and the link to Singapore. Look at:
+#   - writes in each phase. A commit needs two of three disks, so a slow follower costs nothing. A slow leader delays
+#     all clients: it reports no entry before that is on its own disk;
+#   - strong reads while the leader is slow: they need no disk, but queue behind writes, since the leader works
+#     sequentially;
+#   - the fix: after a leadership transfer, writes are fast again although the disk is still slow (`handed-over`);
+#   - replication lag in Singapore during `slow-link`: half of the slower round trip, while Frankfurt is unaffected.
 name: gray-failure
 title: A slow disk, another slow disk, a slow link
 description: >-

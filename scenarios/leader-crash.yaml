@@ -1,13 +1,14 @@
 # yaml-language-server: $schema=./schema.json
 #
-# The leader dies, twice.
+# The leader crashes, twice.
 #
-# Every write is on disk in two of the three datacenters of us-east4 before it is acknowledged, so whatever one of them takes to
-# its grave another one has. Who is left notices the silence, one of them stands for election, and the next leader goes on where the
-# last one stopped. A client's commit whose answer was lost is sent again under its own id and applied once. Look at:
-#   - outages: how long nobody could write, in three parts: until somebody stood for election, until one led, until the first commit;
-#   - the additions of the counters: each that was acknowledged is there, and each is there once (drift 0);
-#   - eventual reads in Frankfurt, which go on as if nothing had happened, and strong ones, which wait.
+# Every write is durable in two of the three datacenters of us-east4 before it is acknowledged, so it survives the loss
+# of one. The remaining voters time out and elect a new leader, which continues the log. A commit whose response was
+# lost is retried with the same id and applied once. Look at:
+#   - outages: the time without writes, in three parts: until an election starts, until a leader is elected, until the
+#     first commit;
+#   - the counters: each acknowledged increment is applied exactly once (drift 0);
+#   - reads in Frankfurt: eventual reads are unaffected, and strong reads wait.
 name: leader-crash
 title: The leader dies under load, and nothing acknowledged is lost
 description: >-

@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=./schema.json
 #
-# A noisy neighbour: somebody's large values fill the narrow link to Singapore.
+# A noisy neighbour: one client's large values saturate the link to Singapore.
 #
-# The link between Virginia and Singapore carries 400 kB/s. That is plenty for everybody's small writes, until somebody in Virginia
-# begins to write 60 kB values: more than the link can ship. Singapore falls behind by seconds, for every key, since
-# the log is one; Frankfurt, with a link of its own, notices nothing. When the neighbour is quiet again Singapore catches up by
-# itself. What to look at in the report:
-#   - replication lag at Singapore in the phases before, noisy and after;
-#   - replication lag at Frankfurt: the same throughout;
-#   - stale reads at Singapore in the noisy phase: of keys that the neighbour never touched.
+# The link between Virginia and Singapore carries 400 kB/s. That is enough for small writes, until a client in Virginia
+# writes 60 kB values faster than the link can ship them. Singapore falls seconds behind for every key, since there is
+# one log. Frankfurt has its own link and is unaffected. When the large writes stop, Singapore catches up. What to look
+# at in the report:
+#   - replication lag in Singapore in the phases before, noisy and after;
+#   - replication lag in Frankfurt: the same throughout;
+#   - stale reads in Singapore in the noisy phase, of keys that the neighbour never wrote.
 name: noisy-neighbour
 title: Large values fill a narrow link, and only the region behind it falls behind
 description: A tenant writes 60 kB values while the link to Singapore carries 400 kB per second; Frankfurt is the control group.

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=./schema.json
 #
-# The primary region moves, on purpose, under load.
+# A planned failover under load.
 #
-# Maintenance, a storm warning, the working day that goes round the globe: sometimes the primary region should be another one, and
-# nobody wants to lose a write for it. Frankfurt's datacenters become voters one by one while Virginia still leads; then the leader hands
-# over to one of them, and Virginia's stop voting. Look at:
-#   - failovers: planned, the same epoch, no certificate, since there is nothing to certify;
-#   - outages: how long strong writes paused, if they did at all;
-#   - writes by phase: what cost an ocean in Frankfurt and nothing in Virginia is the other way round afterwards.
+# Maintenance, a storm warning or follow-the-sun traffic can call for moving the primary region without losing writes.
+# Frankfurt's datacenters become voters one by one while Virginia still leads. Then the leader transfers leadership to
+# one of them, and Virginia's stop voting. Look at:
+#   - failovers: planned, in the same epoch, and without a certificate, since nothing is lost;
+#   - outages: how long strong writes paused, if at all;
+#   - writes by phase: Frankfurt pays the WAN round trip before the failover, and Virginia after it.
 name: planned-failover
 title: The primary region moves to Frankfurt and nothing is lost
 description: >-

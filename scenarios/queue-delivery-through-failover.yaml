@@ -2,12 +2,12 @@
 #
 # Queue delivery through a crash and a failover: every message arrives, some arrive twice.
 #
-# Orders are enqueued in Frankfurt and Virginia and handled there. First the leader's process ends; then the primary region
-# moves to Frankfurt as planned. A message whose enqueue was acknowledged is durable in two datacenters like any other write, and is
-# handed out again when the handler's confirmation was lost. What to look at in the report:
+# Orders are enqueued and handled in Frankfurt and Virginia. First the leader crashes; then a planned failover moves
+# the primary region to Frankfurt. An acknowledged message is durable in two datacenters like any other write, and is
+# redelivered if the handler's acknowledgement is lost. What to look at in the report:
 #   - undelivered: 0, through both;
-#   - duplicates: allowed, and few; a handler must be able to see a message again;
-#   - queue delivery: milliseconds at p50, and at its largest the seconds of the outage.
+#   - duplicates: allowed, and few; handlers must be idempotent;
+#   - queue delivery: milliseconds at p50, and at most the seconds of the outage.
 name: queue-delivery-through-failover
 title: Every message is delivered through a leader crash and a planned failover
 description: Producers and listeners in two regions while the leader crashes and the primary region moves to Frankfurt.

@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=./schema.json
 #
-# Read your writes: an eventual reader does not, a session does.
+# Read your writes: a session guarantees it, an eventual read does not.
 #
-# People in Frankfurt save something and look at it at once. While all is well many of them find it, although eventual reads promise
-# nothing: the acknowledgement crosses the same ocean as the entry, the two arrive within milliseconds of each other, and who looks in
-# between finds the text of before. Then the link of the datacenter through which Frankfurt gets its entries is slow; the people's
-# own connections are not. A save is acknowledged after 90 ms as before, the entry is still on its way, and the page shows the text of
-# before. A session knows what its person wrote: its read waits for the entry, or goes to the leader. What to look at in the report:
+# Users in Frankfurt write and immediately read back. Normally many see their write even without a guarantee: the
+# acknowledgement and the entry cross the same ocean and arrive within milliseconds of each other, and only a read in
+# between is stale. Then the link of Frankfurt's relay becomes slow, while the users' own connections do not. A write
+# is still acknowledged after 90 ms, but its entry is in flight and the read returns the old value. A session tracks
+# its writes: its read waits for the entry, or goes to the leader. What to look at in the report:
 #   - the counts of the two workloads: readYourWrites above 0 at eventual, 0 with a session;
-#   - stale reads of the phases calm and slow: some, and most of them;
-#   - what the session costs: session reads of the phase slow are as slow as the entry, and those before take 1 ms;
-#   - the space-time diagram of a stale read that broke the promise.
+#   - stale reads: some in the phase calm, most in the phase slow;
+#   - the cost of a session: its reads wait for the entry in the phase slow, and take 1 ms before;
+#   - the space-time diagram of a stale read that violated read-your-writes.
 name: read-your-writes
 title: What you have just saved is not there, unless you keep a session
 description: >-

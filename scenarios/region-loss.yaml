@@ -1,17 +1,17 @@
 # yaml-language-server: $schema=./schema.json
 #
-# The primary region is gone, with writes that no other region has.
+# The primary region is lost, with unreplicated writes.
 #
-# First its cables go, and for three tenths of a second Virginia still serves its own clients; then the power goes as well. Other
-# regions are told of a commit after its acknowledgement, so what Virginia acknowledged behind the cut exists nowhere else. Somebody
-# decides to go on without it: Frankfurt begins a new epoch as soon as the old region may not serve any more (its region lease has run
-# out), and a certificate lists what had been committed and is not in the new epoch. Later the old region comes back, finds that the
-# others have gone on, and sets its branch aside instead of mixing it in. Look at:
-#   - failovers: how many commits the certificate names, and how old the oldest of them is: the RPO, measured;
-#   - writes: some were acknowledged and are gone, and every one of them is on the certificate (lostUncertified 0);
-#   - exposure over time: what would have been lost at any other moment is what is on its way across the ocean;
+# First its links are cut, and Virginia serves its own clients for another 0.3 s; then it loses power. Replication to
+# other regions is asynchronous, so what Virginia acknowledged during the partition exists nowhere else. An operator
+# forces a failover: Frankfurt starts a new epoch once the old region's lease has expired, and a certificate lists the
+# commits that are missing from it. Later the old region returns, learns of the new epoch, and quarantines its branch.
+# Look at:
+#   - failovers: the number of commits on the certificate, and the age of the oldest, which is the measured RPO;
+#   - writes: some acknowledged ones are lost, and all of those are on the certificate (lostUncertified 0);
+#   - exposure over time: the writes in flight across the ocean, which a failure at that moment would lose;
 #   - outages: how much of the time was the lease, and how much the election after it;
-#   - the phase `returned`: strong reads cost nothing in Frankfurt now, and an ocean in Virginia.
+#   - the phase `returned`: strong reads are local in Frankfurt, and cost a WAN round trip in Virginia.
 name: region-loss
 title: The primary region is lost under load; Frankfurt takes over and says what is missing
 description: >-

@@ -1,15 +1,16 @@
 # yaml-language-server: $schema=./schema.json
 #
-# A replica region is cut off, with its clients.
+# A replica region is partitioned, with its clients.
 #
-# Singapore loses every way to the others for seven seconds, and so does whoever lives there. The primary region does not need it for a
-# commit and notices nothing. In Singapore, eventual reads go on at the same speed and return what was known when the cable went:
-# older and older. Strong reads and writes from there wait for somebody who cannot be reached, and those that have waited for five
-# seconds fail; so do bounded reads (at most 1 s old), as soon as nobody there can promise that any more. Look at:
-#   - latencies by phase in Singapore: eventual reads take a millisecond throughout, everything else seconds during the cut;
-#   - stale reads in Singapore. A read can only be judged once what it missed has arrived, so those of the cut stand in the phase
-#     `healed`; they are up to seven seconds old;
-#   - replication lag after the cut: what was missed arrives at once, and is as old as the cut was long.
+# Singapore and its clients are partitioned from the other regions for seven seconds. The primary region does not need
+# it to commit, and is unaffected. In Singapore, eventual reads stay fast and become increasingly stale. Strong reads
+# and writes wait for the unreachable leader and time out after five seconds. Bounded reads (at most 1 s old) fail too,
+# once no replica there can meet the bound. Look at:
+#   - latencies by phase in Singapore: eventual reads take a millisecond throughout, everything else seconds during the
+#     partition;
+#   - stale reads in Singapore. A read can be checked only once the entries that it missed arrive, so those of the
+#     partition are counted in the phase `healed`; they are up to seven seconds stale;
+#   - replication lag after the partition: the backlog arrives at once, with a lag as long as the partition.
 name: region-partition
 title: A replica region is cut off, and reads there grow old
 description: >-

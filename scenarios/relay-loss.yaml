@@ -1,13 +1,14 @@
 # yaml-language-server: $schema=./schema.json
 #
-# The datacenter that fetches for its region dies.
+# A region's relay dies.
 #
-# Every commit crosses an ocean once per region: one datacenter there, the relay, pulls it over the WAN, and its sibling gets it from the
-# relay. When the relay dies, its sibling has lost its source, finds out, and pulls from the primary region itself. Look at:
-#   - replication lag in Frankfurt over time: a spike as long as the sibling took to notice, then the old level;
-#   - eventual reads there: clients of the relay go to its sibling, and nobody's read fails;
-#   - writes in Virginia: no different, since replicas of other regions are waited for by nobody;
-#   - the phase `returned`: what the relay missed arrives late there, by up to the six seconds that it was away, and then it is level.
+# Every commit crosses the WAN once per region: one datacenter there, the relay, pulls it, and its sibling pulls from
+# the relay. When the relay dies, its sibling detects this and pulls from the primary region itself. Look at:
+#   - replication lag in Frankfurt over time: a spike as long as the detection time, then the old level;
+#   - eventual reads there: the relay's clients switch to its sibling, and no read fails;
+#   - writes in Virginia: unchanged, since commits do not wait for other regions;
+#   - the phase `returned`: the relay catches up with a lag of up to its six seconds of downtime, then returns to
+#     normal.
 name: relay-loss
 title: A region's relay dies, and its sibling takes over the ocean
 description: >-

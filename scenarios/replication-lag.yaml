@@ -3,10 +3,10 @@
 # Replication lag, seen from three continents.
 #
 # Every write is durable in two datacenters of us-east4 before it is acknowledged; Frankfurt and Singapore receive it
-# afterwards, one ocean later. What to look at in the report:
-#   - a strong read costs the round trip to the leader, an eventual read a walk to the nearest datacenter;
+# asynchronously. What to look at in the report:
+#   - a strong read costs a round trip to the leader, an eventual read one to the nearest datacenter;
 #   - replication lag is about half a round trip, since a committed entry crosses the ocean once;
-#   - clients in Singapore read, now and then, what Virginia has already overwritten: stale reads, counted one by one.
+#   - clients in Singapore sometimes read values that Virginia has already overwritten; each stale read is counted.
 name: replication-lag
 title: Replication lag from us-east4 to Frankfurt and Singapore
 description: >-

@@ -2,13 +2,13 @@
 #
 # A rolling restart: every datacenter in turn, and no operation fails.
 #
-# Each datacenter is stopped in order and started again, the next one only when the one before has caught up, so that never two voters
-# are down at once. What to look at in the report:
-#   - the outages: a leader hands over before it stops, and the next one has to ask the other regions for the region lease: a tenth
-#     of a second without writes, where its death would cost an election timeout, one to three seconds. The other restarts cost
-#     nothing; on one busy machine the start of a process shows, too, as a write that took a tenth of a second longer;
-#   - failed operations: none. What comes while the lead changes waits for the next leader, which shows as latency;
-#   - durability: every acknowledged write is there; eventual reads near a restarting datacenter go to its sibling.
+# Each datacenter is shut down gracefully and restarted once the previous one has caught up, so that two voters are
+# never down at once. What to look at in the report:
+#   - the outages: a leader transfers leadership before it stops, and its successor must acquire the region lease.
+#     Writes pause for 0.1 s, whereas a crash would cost an election timeout of one to three seconds. The other
+#     restarts cost nothing, although on one busy machine a process start can delay a write by 0.1 s;
+#   - failed operations: none. Operations during the transfer wait for the next leader, which shows as latency;
+#   - durability: every acknowledged write is kept; eventual reads near a restarting datacenter go to its sibling.
 name: rolling-restart
 title: Every datacenter is restarted in turn under load
 description: Seven restarts one after the other, each waiting for the datacenter before, with a probe that writes every 50 ms.

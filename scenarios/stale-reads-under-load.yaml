@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=./schema.json
 #
-# Stale reads under load: the lag stays, the share of stale reads does not.
+# Stale reads under load: the lag stays constant, while the share of stale reads grows.
 #
-# How far a region is behind is a matter of distance: half a round trip to Singapore, whether four writes a second cross the ocean or
-# forty. How often a reader notices is a matter of load: a read is stale when its key was written within the last half round trip, and
-# the hotter the key, the likelier that is. So an application that was fine on a quiet day reads old data on a busy one, and nothing
-# of the cluster got worse. What to look at in the report:
-#   - replication lag of the phases quiet and busy: the same;
-#   - stale reads of the same two phases: several times as many;
-#   - the age of what was read: never much more than the lag. Stale reads become frequent, not old.
+# Lag depends on distance: half a round trip to Singapore, at four writes a second or forty. The share of stale reads
+# depends on load: a read is stale if its key was written within the last half round trip, which is likelier for hot
+# keys. So an application that works on a quiet day reads stale data on a busy one, although the cluster has not
+# degraded. What to look at in the report:
+#   - replication lag in the phases quiet and busy: the same;
+#   - stale reads in the same two phases: several times as many;
+#   - staleness: never much more than the lag. Stale reads become more frequent, not staler.
 name: stale-reads-under-load
 title: Ten times the writes, the same lag, several times the stale reads
 description: >-

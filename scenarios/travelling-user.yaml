@@ -1,18 +1,18 @@
 # yaml-language-server: $schema=./schema.json
 #
-# A travelling user: Virginia, Frankfurt, Singapore, and the session comes along.
+# A travelling user: Virginia, Frankfurt, Singapore, with one session throughout.
 #
-# Three groups of people go round the world, write and look, and look again as soon as they arrive. Where they land the last thing
-# that they wrote may not have landed yet. At eventual they read it missing, or read something and then something older. A
-# session, carried along as a bookmark of a few bytes, makes the read wait the rest of the way. Strong reads need no session and go to the
-# leader every time. What to look at in the report:
-#   - readYourWrites and monotonicReads of the three groups: only eventual people lose something;
-#   - session reads at Singapore: 1 ms, and in the phase slow, when entries take 300 ms to get there, as long as the entry;
-#   - strong reads at Singapore: a round trip, every one of them. A session buys nearly the same peace for next to nothing.
+# Three groups of users travel around the world, write and read, and read again on arrival. Their last write may not
+# have reached the new region yet. Eventual reads miss it, or go backwards. A session, carried as a bookmark of a few
+# bytes, makes the read wait for the entry. Strong reads need no session and always go to the leader. What to look at
+# in the report:
+#   - readYourWrites and monotonicReads of the three groups: only the eventual group has violations;
+#   - session reads in Singapore: 1 ms, except in the phase slow, when they wait for entries that take 300 ms;
+#   - strong reads in Singapore: always a round trip. A session gives nearly the same guarantees at almost no cost.
 name: travelling-user
 title: People travel between three regions, and only a session keeps up with them
 description: Three groups go round the world at eventual, with a session and at strong, and look at what they wrote as soon as they arrive.
-# On processes it takes a new client longer to open than an entry to arrive, so the race is one of virtual time.
+# On processes, opening a client takes longer than replicating an entry, so the race needs virtual time.
 clocks: [sim]
 topology: deploy
 phases:

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=./schema.json
 #
-# YCSB's six core workloads, one after the other, from Frankfurt.
+# YCSB's six core workloads in sequence, from Frankfurt.
 #
-# What does a read-mostly application cost an ocean away from the leader, and what does one that writes? Each letter has a phase of its
-# own, so that the columns of the report stand side by side. What to look at:
-#   - a and f, half of which are writes, take a round trip for each, b, c and d hardly ever one;
+# Compares read-heavy and write-heavy applications an ocean away from the leader. Each workload has its own phase, so
+# that the report shows them side by side. What to look at:
+#   - a and f are half writes, which take a round trip each; b, c and d rarely need one;
 #   - f reads before it writes: two round trips;
-#   - stale reads of a, and none to speak of of d: it reads what it has written last, and by the time that the acknowledgement of a write
-#     has crossed the ocean the entry has, too.
+#   - a has stale reads, and d almost none: it reads its latest writes, whose entries arrive with their
+#     acknowledgements.
 name: ycsb
 title: YCSB a to f from Frankfurt, against a leader in Virginia
 description: Six mixes in six phases; what each costs far from the leader, and how stale its reads are.

@@ -1,5 +1,5 @@
-// What commands promise, on the default cluster: seven processes, one after the other what a user would do. One command of each kind
-// runs as a process, for its exit code and what it leaves behind, the others in the process of the test.
+// The CLI contract on the default cluster of seven processes, in the order of a user session. One command of each kind
+// runs as a subprocess, to check its exit code and side effects; the others run in-process.
 import { existsSync } from "node:fs";
 import { openKv } from "@kvorum/sdk";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -52,7 +52,7 @@ afterAll(async () => {
   await workplace[Symbol.asyncDispose]();
 });
 
-/** Reads at the region's own replica until `isFresh`. */
+/** Polls the region's local replica until `isFresh`. */
 function eventually(key: string, region: string, isFresh: (found: GetDocument) => boolean): Promise<GetDocument> {
   return waitUntil({
     what: `${key} in ${region} is fresh`,
@@ -105,7 +105,7 @@ test("get: an absent key is null, and no error", async () => {
   expect(found).toMatchObject({ key: ["nobody"], value: null, versionstamp: null });
 });
 
-test("list and delete: a page, its cursor, and a key that is gone", async () => {
+test("list and delete: a page, its cursor, and a deleted key", async () => {
   await ask(workplace, "set", '["page",1]', "1");
   await ask(workplace, "set", '["page",2]', '{"$bytes":"AQI="}');
   const first = await ask<ListDocument>(workplace, "list", '["page"]', "--limit", "1");
@@ -127,7 +127,7 @@ test("status: every datacenter is up, and replicas at the same index have the sa
   }
 });
 
-test("leader and branch list: who leads in which term, and that nothing was left behind", async () => {
+test("leader and branch list: show the leader, its term, and no quarantined branch", async () => {
   const leader = await mustFindLeader(workplace);
   expect(await ask(workplace, "leader")).toMatchObject({ leader, region: "us-east4", epoch: 0, before: leader });
   expect(await ask(workplace, "branch", "list")).toEqual({ branches: [] });
@@ -141,11 +141,11 @@ test("links: every ordered pair is measured, none faster than it is configured",
   const { wanEnabled, links } = await ask<LinksDocument>(workplace, "links");
   expect(wanEnabled).toBe(true);
   expect(links.length).toBe(7 * 6);
-  // 1 ms: half a millisecond each way is what the coarse timers are allowed to be early.
+  // 1 ms: the coarse timers may fire half a millisecond early each way.
   expect(links.filter(({ configuredRttMs, measuredRttMs }) => measuredRttMs < configuredRttMs - 1)).toEqual([]);
 });
 
-test("get: a session goes on from the bookmark of a write in another region, and a bounded read is within its bound", async () => {
+test("get: a session resumes from the bookmark of a write in another region, and a bounded read is within its bound", async () => {
   const { bookmark } = await ask<{ bookmark: string }>(workplace, "set", '["cart"]', '"book"', "--region", "us-east4");
   const inAsia = ["get", '["cart"]', "--region", "asia-southeast1", "--consistency"];
   const found = await ask<GetDocument & { bookmark: string }>(workplace, ...inAsia, "session", "--bookmark", bookmark);
@@ -156,12 +156,12 @@ test("get: a session goes on from the bookmark of a write in another region, and
   expect(bounded).toMatchObject({ value: "book", provenance: { region: "us-east4" } });
 });
 
-test("fault partition: the region that is cut off serves old values, and fresh ones after the heal", async () => {
+test("fault partition: the partitioned region serves stale values, and fresh ones after the heal", async () => {
   await ask(workplace, "set", '["flag"]', '"old"');
   await eventually('["flag"]', "asia-southeast1", ({ value }) => value === "old");
   await ask(workplace, "fault", "partition", "asia-southeast1");
   await ask(workplace, "set", '["flag"]', '"new"');
-  // A process of its own: until it has started, the value would have arrived over a link that is whole.
+  // A subprocess: over a healthy link, the value would have arrived during its startup.
   const stale = await workplace.json<GetDocument>(
     "get",
     '["flag"]',
@@ -176,7 +176,7 @@ test("fault partition: the region that is cut off serves old values, and fresh o
   expect(fresh.value).toBe("new");
 });
 
-test("fault kill: without its leader the cluster takes writes again within 5 s, and has lost none", async () => {
+test("fault kill: after the leader is killed, writes resume within 5 s and none is lost", async () => {
   const leader = await mustFindLeader(workplace);
   const acknowledged: number[] = [];
   const seeds = cluster.datacenters.filter(({ datacenter }) => datacenter !== leader).map(({ grpc }) => grpc);
@@ -202,7 +202,7 @@ test("fault kill: without its leader the cluster takes writes again within 5 s, 
   expect(datacenters.find(({ datacenter }) => datacenter === leader)).toMatchObject({ up: true, role: "follower" });
 });
 
-test("fault pause and resume: a frozen datacenter is down, then up, with what it missed of the WAN", async () => {
+test("fault pause and resume: a paused datacenter is down, then up with the WAN changes that it missed", async () => {
   await ask(workplace, "fault", "pause", "europe-west3-a");
   const paused = await ask<StatusDocument>(workplace, "status");
   expect(paused.datacenters.find(({ datacenter }) => datacenter === "europe-west3-a")?.up).toBe(false);
@@ -217,7 +217,7 @@ test("fault pause and resume: a frozen datacenter is down, then up, with what it
   await ask(workplace, "fault", "heal", "europe-west3");
 });
 
-test("usage: what is wrong with a command is said, and its exit code is 2", async () => {
+test("usage: an invalid command prints the error and exits with 2", async () => {
   const wrong = [
     ["status", "--no-such-flag"],
     ["get", "not json"],
@@ -257,7 +257,7 @@ test("usage: what is wrong with a command is said, and its exit code is 2", asyn
   }
 });
 
-test("down: leaves no process, no port and no folder, and does nothing the second time", async () => {
+test("down: leaves no process, port or directory, and is idempotent", async () => {
   const down = await workplace.json<{ clusters: readonly { stopped: readonly string[]; killed: readonly string[] }[] }>(
     "down",
   );

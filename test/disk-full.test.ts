@@ -12,7 +12,7 @@ const DISK_BYTES = 24 * 1024 * 1024;
 const WRITES_MAX = 5_000;
 const WAIT_OPTIONS = { timeout: 30_000 };
 
-test("a node whose disk another program fills: reads, watches and restarts go on, and writes once there is room", async (context) => {
+test("a node whose disk another program fills: reads, watches and restarts work, and writes resume once space is free", async (context) => {
   const disk = mount(context);
   await using node = await NodeProcess.create();
   const settings = { dataDirectory: join(disk.folder, "data"), logFile: join(disk.folder, "node.log") };
@@ -43,7 +43,7 @@ test("a node whose disk another program fills: reads, watches and restarts go on
   expect(readFileSync(settings.logFile, "utf8")).toMatch(/disk_full_begun.*disk_full_ended/s);
 });
 
-test("a node that fills its disk itself: outlives checkpoints without room, and refuses in time", async (context) => {
+test("a node that fills its disk itself: survives failed checkpoints, and rejects writes in time", async (context) => {
   const disk = mount(context);
   await using node = await NodeProcess.create();
   node.start({ dataDirectory: join(disk.folder, "data"), logKeptBytes: 1024 * 1024 });

@@ -8,9 +8,9 @@ import { openKv } from "@kvorum/sdk";
 import { expect, test } from "vitest";
 import { NodeProcess } from "./support/node-process.ts";
 
-/** A stop gracefully waits for a flush that takes so long, as far as it waits for anything. */
+/** A graceful shutdown waits for a flush this slow, up to its timeout. */
 const SLOW_FLUSH_MS = 4_000;
-/** Longer than copies of one signal are taken for one (packages/node/src/limits.ts). */
+/** Longer than the window in which duplicate signals count as one (packages/node/src/limits.ts). */
 const SIGNAL_INTERVAL_MS = 600;
 
 test("node: SIGTERM ends it with 0, and what was written is there after a restart", async () => {
@@ -28,7 +28,7 @@ test("node: SIGTERM ends it with 0, and what was written is there after a restar
   expect((await again.get(["user", 1])).value).toEqual({ name: "Ada" });
 });
 
-test("node: a second signal does not wait for what is under way", async () => {
+test("node: a second signal does not wait for operations in flight", async () => {
   await using node = await NodeProcess.create();
   node.start();
   await node.untilServing();
@@ -43,7 +43,7 @@ test("node: a second signal does not wait for what is under way", async () => {
   const repeating = setInterval(() => node.signal("SIGTERM"), SIGNAL_INTERVAL_MS);
   const { exitCode } = await node.exit();
   clearInterval(repeating);
-  // An end in order, after the write or at the end of its time, would be 0.
+  // A graceful shutdown, after the write or at its timeout, would exit with 0.
   expect(exitCode).toBe(ERROR_CODES.internal.exitCode);
   kv.close();
   await waiting;
@@ -82,7 +82,7 @@ test("node: killed at any moment, it has every commit that it acknowledged", asy
   }
 });
 
-test("node: a port that is taken is named, and nothing is started", async () => {
+test("node: a port in use is reported, and nothing is started", async () => {
   await using node = await NodeProcess.create();
   const taken = createServer().listen(Number(node.settings.grpcPort), "127.0.0.1");
   node.start();
@@ -93,7 +93,7 @@ test("node: a port that is taken is named, and nothing is started", async () => 
   expect(stderr).toContain(String(node.settings.grpcPort));
 });
 
-test("node: the data folder of another datacenter is refused, and of a running one", async () => {
+test("node: the data directory of another datacenter, or of a running one, is rejected", async () => {
   await using node = await NodeProcess.create();
   node.start();
   await node.untilServing();
@@ -116,7 +116,7 @@ test("node: an unreadable topology is one clear line, exit code 2", async () => 
   expect(await node.exit()).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("absent.yaml") });
 });
 
-test("node: a client that knows nothing but proto/ reads what it wrote, and is told what it did wrong", async () => {
+test("node: a client built only from proto/ reads its writes, and gets errors for invalid requests", async () => {
   await using node = await NodeProcess.create();
   node.start();
   await node.untilServing();

@@ -1,4 +1,4 @@
-// openKv() on a datacenter of its own process, by every way to write a cluster.
+// openKv() against a datacenter process, with every form of cluster address.
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -42,7 +42,7 @@ test("openKv: an address, a kvorum: URL, the KV Connect URL and the environment 
   }
 });
 
-test("openKv: what the path of a KV Connect URL says is the default of the options", async () => {
+test("openKv: the path of a KV Connect URL supplies the default options", async () => {
   const options = { accessToken: ACCESS_TOKEN };
   using shop = await openKv(url, { ...options, database: "shop" });
   await shop.set(["price"], 12);
@@ -57,7 +57,7 @@ test("openKv: what the path of a KV Connect URL says is the default of the optio
   expect((await other.get(["mine"])).value).toBeNull();
 });
 
-test("openKv: a region that nobody knows and a wrong token are refused", async () => {
+test("openKv: an unknown region and a wrong token are rejected", async () => {
   const options = { accessToken: ACCESS_TOKEN };
   const refusal = (message: string): object => ({
     code: "invalid_argument",

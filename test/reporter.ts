@@ -1,5 +1,5 @@
-// Counts tests for tools/run-tests.mjs: how many passed, and which failed or were skipped, and why. Vitest's own reporter beside it
-// is for people; this one writes a file, since what `npm test` ends with must come after everything else.
+// Counts passed, failed and skipped tests, with reasons, for tools/run-tests.mjs. It writes a file, unlike Vitest's own
+// reporter, because the summary of `npm test` must be printed last.
 import { writeFileSync } from "node:fs";
 import type { Reporter, TestModule, TestRunEndReason } from "vitest/node";
 
@@ -37,7 +37,7 @@ export class SummaryReporter implements Reporter {
     ];
     const summary: TestSummary = {
       passed: tests.filter(({ result }) => result.state === "passed").length,
-      // A run that was cut short has not passed, whatever its tests say.
+      // An interrupted run fails, regardless of its test results.
       failed: failed.length === 0 && reason !== "passed" ? [{ name: "the run", reason }] : failed,
       skipped: tests.flatMap(({ name, result }) =>
         result.state === "skipped" ? [{ name, reason: result.note ?? "no reason given" }] : [],

@@ -24,7 +24,7 @@ test("run --history: every operation is in it, and the checkers find nothing wro
   await using workplace = new Workplace();
   writeFileSync(join(workplace.folder, "recorded.yaml"), SCENARIO);
   const words = ["run", "recorded.yaml", "--out", "out", "--history", "history.ndjson"];
-  // On a busy machine a link may be measured too long, which is this run's verdict and not this test's.
+  // On a busy machine a link may measure too slow, which fails the run but not this test.
   const { stdout } = await workplace.run(...words, "--json");
   const report = JSON.parse(stdout) as Report;
   expect(report.consistency).toMatchObject({ commits: report.durability.acknowledged, violations: [] });
@@ -43,7 +43,7 @@ test("run --history: every operation is in it, and the checkers find nothing wro
   expect(passed).toEqual(expect.arrayContaining(["strict-serializability", "consistent-prefix"]));
 });
 
-test("run --history: a file that cannot be written is said", async () => {
+test("run --history: an unwritable file is reported", async () => {
   await using workplace = new Workplace();
   writeFileSync(join(workplace.folder, "recorded.yaml"), SCENARIO);
   const { exitCode, stderr } = await runHere(workplace, "run", "recorded.yaml", "--history", "absent/history.ndjson");

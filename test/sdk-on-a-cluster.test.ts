@@ -1,4 +1,4 @@
-// The SDK against real processes: what it promises while the datacenters it talks to die.
+// The SDK's guarantees against real processes while datacenters crash.
 import { mustExist } from "@kvorum/base";
 import { openKv } from "@kvorum/sdk";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -21,7 +21,7 @@ afterAll(async () => {
   await workplace[Symbol.asyncDispose]();
 });
 
-/** Who leads, and how to kill it between two operations: a command would take longer than those that are to meet the death. */
+/** Returns the leader and a synchronous kill: a CLI command would take longer than the operations it must interrupt. */
 async function findLeader(): Promise<{ readonly leader: string; readonly kill: () => void }> {
   const status = await statusWhen(workplace, ({ leader }) => leader !== null);
   const found = status.datacenters.find(({ datacenter }) => datacenter === status.leader);
@@ -32,7 +32,7 @@ async function findLeader(): Promise<{ readonly leader: string; readonly kill: (
   return { leader: datacenter, kill: () => void process.kill(pid, "SIGKILL") };
 }
 
-// Commits go straight to the leader, wherever the client stands: all that are in flight lose their answers.
+// Commits go straight to the leader from any region, so all those in flight lose their responses.
 test("openKv: while the leader is killed every commit is applied exactly once and nothing acknowledged is lost", async () => {
   const { leader, kill } = await findLeader();
   const address = cluster.datacenters.find(({ datacenter }) => datacenter === leader)?.grpc ?? "";
@@ -40,7 +40,7 @@ test("openKv: while the leader is killed every commit is applied exactly once an
 
   let acknowledged = 0;
   let started = 0;
-  // A commit that were applied twice would fail its own check the second time.
+  // A commit applied twice would fail its own check the second time.
   const work = async (): Promise<void> => {
     while (acknowledged < COMMITS_BEFORE_KILL + COMMITS_AFTER_KILL) {
       const key = ["once", started++];
@@ -60,7 +60,8 @@ test("openKv: while the leader is killed every commit is applied exactly once an
   await workplace.json("fault", "restart", leader);
 });
 
-// The listener's and the watcher's polls wait at the leader that dies, and messages are in the listener's hands at that moment.
+// When the leader dies, the listener's and the watcher's polls are pending there, and the listener is handling
+// messages.
 test("openKv: while the leader is killed every message is delivered, and a watch ends with the last value and never goes back", async () => {
   const { kill } = await findLeader();
   const address = cluster.datacenters.map(({ grpc }) => grpc).join(",");

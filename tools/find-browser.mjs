@@ -11,7 +11,7 @@ const macPlaces = [
 export const howToGetBrowser =
   "no Chromium or Chrome is on the PATH: install one, on Debian with apt-get install chromium";
 
-/** Undefined: nowhere. KVORUM_BROWSER names one that is elsewhere. */
+/** Returns undefined if none is found. KVORUM_BROWSER names a browser in another location. */
 export function findBrowser() {
   const onPath = (process.env.PATH ?? "").split(delimiter).flatMap((folder) => names.map((name) => join(folder, name)));
   return [process.env.KVORUM_BROWSER ?? "", ...onPath, ...macPlaces].find((place) => place !== "" && existsSync(place));

@@ -8,10 +8,10 @@ import { dirname, join } from "node:path";
 const root = dirname(import.meta.dirname);
 /** Started by their files: the launchers in .bin need a shell on Windows, which would split paths with spaces. */
 const programs = { vitest: "vitest/vitest.mjs", turbo: "turbo/bin/turbo" };
-/** No count is a failure, not an empty success. */
+/** A missing summary is a failure, not an empty success. */
 const uncounted = { passed: 0, failed: [{ name: "vitest", reason: "it ended before it could count" }], skipped: [] };
 
-/** Starts vitest, or a program that does, and sets the exit code. Several runs may go on side by side. */
+/** Starts vitest, or a program that does, and sets the exit code. Several runs may be concurrent. */
 export function runTests([program, ...words], environment) {
   const summaryFile = join(tmpdir(), `kvorum-tests-${randomUUID()}.json`);
   const { status, error } = spawnSync(process.execPath, [join(root, "node_modules", programs[program]), ...words], {
@@ -30,7 +30,7 @@ export function runTests([program, ...words], environment) {
   process.exitCode = status === 0 && summary.failed.length === 0 ? 0 : 1;
 }
 
-/** What did not pass and why, a line each, and last the count. */
+/** One line per failed or skipped test with its reason, then the totals. */
 export function formatSummary({ passed, failed, skipped }) {
   const list = (word, tests) => tests.map(({ name, reason }) => `${word}: ${name} (${reason})\n`).join("");
   const count = `${passed} passed, ${failed.length} failed`;

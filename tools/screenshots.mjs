@@ -1,5 +1,5 @@
-// `npm run screenshots`: takes the pictures of the console that the README shows, of moments that are the same each time. Needs
-// Chromium, as the tests of `npm run test:browser` do.
+// `npm run screenshots`: takes the README's console screenshots at deterministic moments. Needs Chromium, like `npm run
+// test:browser`.
 import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -29,7 +29,7 @@ const staleRead = actionsOf(
   [3_050, { kind: "get", client: "b", region: "asia-southeast1", key, consistency: "eventual" }],
 );
 
-/** Singapore hears nothing of a write, and a voter is dead. */
+/** Singapore misses a write, and a voter is down. */
 const cutOff = actionsOf(
   [0, { kind: "watch", key }],
   [1_000, write("hello")],

@@ -11,9 +11,9 @@ import { fileURLToPath } from "node:url";
 const nodeMajorMin = 20;
 // What the sources run on.
 const sourceNodeMajorMin = 24;
-// npm writes its two lock files in one go; a difference below this is that, not a change of the dependencies.
+// npm writes its two lock files together; a smaller time difference does not indicate a dependency change.
 const lockFileSlackMs = 5_000;
-// How often it is said how far npm is: on a terminal the line is redrawn.
+// The interval of npm progress messages. On a terminal the line is redrawn.
 const progressIntervalMs = process.stderr.isTTY ? 500 : 5_000;
 const forwardedSignals = ["SIGINT", "SIGTERM", "SIGHUP"];
 
@@ -53,14 +53,13 @@ async function install(what) {
   const things = what === "all" ? "the packages that it needs, Node 24 among them" : "packages that have changed";
   process.stderr.write(`Setting up kvorum, once: npm installs ${things}, into node_modules.\n`);
   const progress = setInterval(() => tellProgress(startedAtMs), progressIntervalMs);
-  // `npm ci` empties node_modules first, which running processes may be using: only where there is nothing to lose.
+  // `npm ci` empties node_modules, which running processes may be using, so it is used only for a fresh install.
   const attempts = what === "all" ? ["ci", "install"] : ["install"];
   let isInstalled = false;
   for (const attempt of attempts) {
     isInstalled ||= await npm([attempt, "--ignore-scripts"]);
   }
-  // Of all install scripts only that of Node is needed, which fetches it. The build of the published package is for those who install
-  // it: a clone runs its sources.
+  // Only the install script that fetches Node is needed. The package build is for installs; a clone runs its sources.
   const hasOwnNode = isInstalled && (await npm(["rebuild", "node"], "ignore")) && existsSync(ownNode);
   clearInterval(progress);
   clearLine();
@@ -99,7 +98,7 @@ function clearLine() {
   }
 }
 
-/** Those that are unpacked: npm makes all folders first. */
+/** Counts only unpacked packages, because npm creates all directories first. */
 function countPackages() {
   const foldersIn = (folder) => (existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : []);
   const folders = foldersIn(modules).flatMap((folder) => (basename(folder)[0] === "@" ? foldersIn(folder) : [folder]));

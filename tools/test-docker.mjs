@@ -27,7 +27,7 @@ function whatIsMissing() {
   return succeeds("docker", "compose", "version") ? null : "Docker Compose v2 is not installed";
 }
 
-/** The image that the containers are built on: as told, else from the registry, else made here. */
+/** The base image: the configured one, else from the registry, else built locally. */
 function chooseBaseImage() {
   if (process.env.BASE_IMAGE) {
     return process.env.BASE_IMAGE;

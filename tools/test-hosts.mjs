@@ -1,5 +1,6 @@
-// `npm run test:hosts`: seven datacenters in network namespaces. The tests run in one of their own, which has no way out and leaves the
-// machine's network alone. Where none can be made they are named as skipped, with what is needed. Ends with one line, like `npm test`.
+// `npm run test:hosts`: seven datacenters in network namespaces. The tests run in an isolated namespace and do not
+// touch the machine's network. If none can be created, they are reported as skipped, with the requirements. Ends with
+// one line, like `npm test`.
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { formatSummary } from "./run-tests.mjs";

@@ -1,5 +1,5 @@
-// The service `scenario` of docker-compose.yml: runs a scenario on the cluster from within its networks, with the report in
-// the host's ./reports. Its arguments are the scenario's name and options of `kvorum run`.
+// The `scenario` service of docker-compose.yml: runs a scenario from inside the cluster's networks, and writes the
+// report to the host's ./reports. Its arguments are the scenario's name and options of `kvorum run`.
 import { statSync } from "node:fs";
 import { programs } from "../docker/programs.mjs";
 
@@ -15,7 +15,7 @@ becomeOwnerOf(reports);
 process.argv.splice(2, process.argv.length, "run", name, "--cluster", "compose", ...options);
 await import(programs.commandLine.href);
 
-/** A report belongs to the user who owns its folder, not to root; a folder that Docker had to make is root's. */
+/** Reports belong to the owner of their directory, not to root. A directory that Docker created is owned by root. */
 function becomeOwnerOf(folder) {
   const { uid, gid } = statSync(folder);
   process.setgroups([]);

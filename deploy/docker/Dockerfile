@@ -8,8 +8,8 @@
 # Where no registry can be reached: --build-arg BASE_IMAGE="$(deploy/docker/offline-base.sh)".
 ARG BASE_IMAGE=node:24-bookworm-slim
 
-# What npm needs to know and nothing else: an edited source file leaves the installed dependencies in the build cache. The root also
-# names what tests need.
+# Only the manifests, so that editing a source file keeps the installed dependencies in the build cache. The root
+# manifest also lists test dependencies.
 FROM ${BASE_IMAGE} AS manifests
 WORKDIR /app
 COPY package.json package-lock.jso[n] .npmr[c] ./
@@ -33,9 +33,9 @@ COPY proto proto
 COPY packages packages
 COPY scenarios scenarios
 COPY deploy deploy
-# The package managers of the base have done their work. /data may become a new volume: it takes its owner from here.
-# Compiled code is kept, by the user who will run it (Node keeps one cache per user): a datacenter on a read-only file system
-# starts in half the time. /node_modules is what a scenario in TypeScript finds its imports in, wherever it is mounted.
+# The base image's package managers are no longer needed. A new volume at /data inherits its owner from here.
+# The compile cache is created as the runtime user (Node keeps one per user), which halves startup time on a read-only
+# file system. /node_modules resolves the imports of a TypeScript scenario, wherever it is mounted.
 ENV NODE_ENV=production \
     KVORUM_CONSOLE=off \
     NODE_COMPILE_CACHE=/app/.compiled \

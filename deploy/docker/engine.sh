@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# Docker for a Debian machine that has none: CI runners and sandboxes without systemd, where nobody else starts an engine.
-# Where an engine answers already, every command leaves it alone, `stop` included.
+# Installs and starts Docker on a Debian machine without it, such as CI runners and sandboxes without systemd.
+# If an engine is already running, every command leaves it alone, including `stop`.
 #
-#   deploy/docker/engine.sh install    the engine and Compose v2, as far as they are missing
-#   deploy/docker/engine.sh start      installs, starts dockerd, waits until it answers
+#   deploy/docker/engine.sh install    installs the engine and Compose v2, if missing
+#   deploy/docker/engine.sh start      installs, starts dockerd, waits until it responds
 #   deploy/docker/engine.sh stop       stops the dockerd that `start` started, and only that one
 set -euo pipefail
 
 readonly pid_file=/var/run/kvorum-dockerd.pid
 readonly log_file=/var/log/kvorum-dockerd.log
 readonly compose_plugin=/usr/local/lib/docker/cli-plugins/docker-compose
-# Seconds. A start takes two; a machine under load gets time.
+# In seconds. Startup normally takes two; the rest allows for load.
 readonly start_timeout=60
 readonly stop_timeout=30
 
@@ -38,8 +38,8 @@ install_dockerd() {
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends docker.io >/dev/null
 }
 
-# Debian 12 packages Compose 1.29 only. The plugin of Debian 13 is one binary without dependencies: it is taken out of its
-# package, which apt fetches and verifies without the machine being subscribed to that release.
+# Debian 12 has only Compose 1.29. Debian 13's plugin is one binary without dependencies, so it is extracted from its
+# package, which apt fetches and verifies without adding that release to the machine's sources.
 install_compose() {
   docker compose version >/dev/null 2>&1 && return
   require_apt "install Compose v2"
@@ -87,7 +87,7 @@ start_engine() {
   say "started $(docker version --format '{{.Server.Version}}'), $(docker compose version)"
 }
 
-# The number alone proves nothing, it may belong to another process by now; and a zombie has ended.
+# The pid may have been reused by another process, or belong to a zombie.
 is_dockerd() {
   [ "$(cat "/proc/$1/comm" 2>/dev/null)" = dockerd ] && ! grep -q '^State:.*zombie' "/proc/$1/status"
 }

@@ -1,7 +1,7 @@
-// What the container runs, by its first argument: `datacenter` is one datacenter, anything else is the command line.
+// The container's entry point: `datacenter` runs one datacenter, and any other first argument runs the CLI.
 //
-// Both end by themselves at SIGTERM and SIGINT, so they may be process 1 as well. An init (`docker run --init`, `init: true`)
-// is still better: process 1 is also asked to collect orphans, which Node does not do.
+// Both handle SIGTERM and SIGINT, so they can run as PID 1. An init (`docker run --init`, `init: true`) is still
+// better, because PID 1 must also reap orphans, which Node does not do.
 import { programs } from "./programs.mjs";
 
 const [first, ...rest] = process.argv.slice(2);
@@ -12,7 +12,7 @@ if (isDatacenter && isForTryingOut()) {
 process.argv.splice(2, process.argv.length, ...(isDatacenter ? rest : [first, ...rest]));
 await import((isDatacenter ? programs.datacenter : programs.commandLine).href);
 
-/** The image as it comes is one datacenter for a laptop or a CI job. Whoever gives it a topology, or half of a protection, speaks for it. */
+/** By default the image runs one datacenter for a laptop or CI job. Any topology or security setting disables this. */
 function isForTryingOut() {
   const isSet = (name) => /^(?:KVORUM_|--)(?:config|tls|root)/i.test(name) || name.startsWith("--topology");
   return (

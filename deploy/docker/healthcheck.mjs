@@ -1,12 +1,12 @@
-// The image's health check, which needs no curl: asks the datacenter in this container whether it serves. By a plain
-// socket, since it runs every few seconds beside every datacenter: 40 ms of processor time, an HTTP client takes 90.
+// The image's health check, without curl: asks this container's datacenter whether it is serving. It runs every few
+// seconds, so it uses a plain socket: 40 ms of CPU time, against 90 ms with an HTTP client.
 const { connect } = await import(process.env.KVORUM_TLS_CERT ? "node:tls" : "node:net");
 
 const timeoutMs = 4_000;
 
 let answer = "";
 const host = ["0.0.0.0", "::", undefined].includes(process.env.KVORUM_HOST) ? "127.0.0.1" : process.env.KVORUM_HOST;
-// It asks its own container and shows nothing, so it need not know the names in the certificate.
+// It connects to its own container and sends no credentials, so it need not verify the certificate's names.
 const socket = connect({
   host,
   rejectUnauthorized: false,
@@ -26,5 +26,5 @@ socket.on("close", () => {
   process.stdout.write(body === "" ? head : body);
   process.exitCode = /^HTTP\/1\.\d 200 /.test(head) ? 0 : 1;
 });
-// Not end(): a server takes that for a client that has gone away. It wants a Host, whatever it is.
+// Not end(): the server would treat that as a disconnect. A Host header is required, with any value.
 socket.write("GET /healthz HTTP/1.0\r\nHost: localhost\r\n\r\n");

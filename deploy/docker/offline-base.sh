@@ -5,7 +5,7 @@
 #   BASE_IMAGE="$(deploy/docker/offline-base.sh)" docker compose up -d --build --wait
 #
 # Built once: an image that is there already is used (`docker image rm` forces a new one). Not for publishing: it trusts the
-# certificate authorities that the building machine trusts.
+# CAs that the build machine trusts.
 set -euo pipefail
 
 readonly tag=kvorum-offline-base:24-bookworm
@@ -38,7 +38,7 @@ debootstrap --variant=minbase --include=ca-certificates bookworm "$root" "$mirro
   tail -n 20 "$work/debootstrap.log" >&2
   exit 3
 }
-# What the official slim image leaves out as well.
+# The official slim image omits these too.
 rm -rf "$root"/var/cache/apt/* "$root"/var/lib/apt/lists/* "$root"/var/log/* \
   "$root"/usr/share/{doc,info,locale,man}/*
 chroot "$root" useradd --uid 1000 --user-group --create-home --shell /bin/bash node
@@ -60,7 +60,7 @@ cp -R "$work/npm/node_modules/npm" "$root/usr/local/lib/node_modules/npm"
 ln -s ../lib/node_modules/npm/bin/npm-cli.js "$root/usr/local/bin/npm"
 ln -s ../lib/node_modules/npm/bin/npx-cli.js "$root/usr/local/bin/npx"
 
-# Behind a proxy that ends TLS, `npm ci` in a build needs the authority that the machine trusts.
+# Behind a TLS-terminating proxy, `npm ci` in a build needs the CA that the machine trusts.
 changes=(--change 'CMD ["node"]')
 if [ -f "$certificates" ]; then
   cp "$certificates" "$root$certificates"

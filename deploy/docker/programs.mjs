@@ -1,4 +1,4 @@
-// Where the image has its programs: in a clone they are sources, in the published package they are built.
+// The paths of the image's programs: sources in a clone, built files in the published package.
 import { existsSync } from "node:fs";
 
 const built = new URL("../../packages/kvorum/dist/", import.meta.url);

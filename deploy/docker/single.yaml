@@ -1,4 +1,4 @@
-# What `docker run kvorum` starts: one region with one datacenter. Its own disk is then all that a commit is durable on.
+# The default of `docker run kvorum`: one region with one datacenter. Commits are durable on only one disk.
 name: single
 primaryRegion: us-east4
 regions:

@@ -1,5 +1,5 @@
-# All regions in one Kubernetes cluster. With a Kubernetes cluster per region, apply each region's folder to its own.
-# docs/operations/kubernetes.md is the manual.
+# All regions in one Kubernetes cluster. With one cluster per region, apply each region's directory to its cluster.
+# See docs/operations/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,5 +1,5 @@
-# For a region in a Kubernetes cluster of its own. Labels mean nothing across clusters, so the others are known by address.
-# Put in the pod ranges of the other two.
+# For a region in its own Kubernetes cluster. Labels do not work across clusters, so peers are matched by address.
+# Fill in the pod ranges of the other two.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the Secret of one region, from a folder that `kvorum cert` wrote. The keys of the authority and of other regions stay out.
+# Prints one region's Secret, from a directory that `kvorum cert` wrote. It omits the keys of the CA and other regions.
 #
 #   deploy/kubernetes/secret.sh FOLDER REGION | kubectl apply --server-side -f -
 set -euo pipefail

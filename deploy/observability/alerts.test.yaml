@@ -1,5 +1,5 @@
 # promtool test rules alerts.test.yaml
-# Each alert is quiet at first and then fires for a. It does not for b, which is well.
+# Each alert is inactive at first and then fires for a. It does not fire for b, which is healthy.
 rule_files: [alerts.yaml]
 evaluation_interval: 1m
 tests:

@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. They take one job for one cluster, with "kvorum" in its name.
+# Prometheus alert rules. They assume one job per cluster, with "kvorum" in its name.
 groups:
   - name: kvorum
     rules:

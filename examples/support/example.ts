@@ -1,11 +1,11 @@
-// What an example is: a short story told by two clients of one store, one beside the data and one far away.
+// An example is a short program with two clients of one store: one near the data and one far away.
 import type { Kv, KvReadOptions } from "kvorum";
 
-/** Where an example plays. */
+/** The environment that an example runs in. */
 export interface Stage {
-  /** A client beside the primary region. */
+  /** A client near the primary region. */
   readonly near: Kv;
-  /** A client in Singapore. On the embedded store it has the same replica beside it: there is only one. */
+  /** A client in Singapore. On the embedded store it uses the same, single replica. */
   readonly far: Kv;
   readonly say: (line: string) => void;
 }
@@ -16,8 +16,8 @@ export interface Example {
 }
 
 /**
- * Shows what Singapore's users see right after a write: an eventual read first, which their nearest replica answers as it is, and
- * then the same read in the writer's session, which waits until that replica has what the writer has seen.
+ * Shows what users in Singapore see right after a write: first an eventual read from their nearest replica, then
+ * the same read in the writer's session, which waits until that replica has caught up with the writer.
  */
 export async function lookFromAfar<T>(
   { near, far, say }: Stage,

@@ -1,5 +1,5 @@
-// A small typed model layer: records of one kind under their ids, unique indexes, and relations to other models. Every operation is
-// one atomic write whose checks hold the indexes and the relations true, whoever else writes at the same time.
+// A small typed model layer: records stored by id, unique indexes, and relations to other models. Every operation
+// is one atomic write whose checks keep indexes and relations consistent under concurrent writes.
 import { randomUUID } from "node:crypto";
 import type { AtomicOperation, Kv, KvEntry, KvReadOptions } from "kvorum";
 
@@ -18,7 +18,7 @@ export interface ModelOptions<Fields> {
 
 export type ModelResult<Fields> =
   | { readonly ok: true; readonly record: Stored<Fields> }
-  /** Another record has the value of a unique field, a related record is missing, or somebody else changed it meanwhile. */
+  /** A unique value is taken, a related record is missing, or the record was modified concurrently. */
   | { readonly ok: false; readonly reason: "conflict" | "not_found" };
 
 export class Model<Fields extends Readonly<Record<string, string | number>>> {
@@ -35,7 +35,7 @@ export class Model<Fields extends Readonly<Record<string, string | number>>> {
     this.#relations = targets.map(([field, target]) => ({ field, target: target.name }));
   }
 
-  /** Refused when a unique field's value is taken or a related record does not exist. */
+  /** Fails if a unique field's value is taken or a related record does not exist. */
   async create(fields: Fields): Promise<ModelResult<Fields>> {
     const record = { ...fields, id: randomUUID() };
     const write = this.#kv.atomic();
@@ -53,7 +53,7 @@ export class Model<Fields extends Readonly<Record<string, string | number>>> {
     return (await this.#kv.get<Stored<Fields>>(this.#key(id), options)).value;
   }
 
-  /** By a unique field. */
+  /** Finds a record by a unique field. */
   async findBy(
     field: FieldOf<Fields>,
     value: string | number,
@@ -90,7 +90,7 @@ export class Model<Fields extends Readonly<Record<string, string | number>>> {
     return (await write.commit()).ok ? { ok: true, record } : { ok: false, reason: "conflict" };
   }
 
-  /** False when it does not exist, or was changed meanwhile. Records that point to it are the caller's to look after. */
+  /** Returns false if absent or modified concurrently. The caller must handle records that reference it. */
   async delete(id: string): Promise<boolean> {
     const entry = await this.#kv.get<Stored<Fields>>(this.#key(id));
     if (entry.value === null) {
@@ -101,7 +101,7 @@ export class Model<Fields extends Readonly<Record<string, string | number>>> {
     return (await write.commit()).ok;
   }
 
-  /** That what it points to exists, now and when it is committed. */
+  /** Checks that the referenced records exist, both now and at commit time. */
   async #checkRelations(write: AtomicOperation, record: Stored<Fields>): Promise<boolean> {
     for (const { field, target } of this.#relations) {
       const related = await this.#kv.get([target, String(record[field])]);

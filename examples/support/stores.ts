@@ -1,21 +1,21 @@
-// The three places where an example can play: one replica in this process, a whole emulated cluster in this process, or a cluster
-// that runs somewhere.
+// The three targets that an example can run on: an in-process replica, an in-process emulated cluster, or an
+// external cluster.
 import { openKv } from "kvorum";
 import { createCluster } from "kvorum/testing";
 import type { Stage } from "./example.ts";
 
-/** Where the two clients of an example are. */
+/** The regions of an example's two clients. */
 const NEAR_REGION = "us-east4";
 const FAR_REGION = "asia-southeast1";
 
 export type Place =
   | { readonly kind: "embedded" }
-  /** The default topology on virtual time: an ocean takes no time to cross, and the clocks say that it did. */
+  /** The default topology on virtual time: WAN delays advance the clocks but take no real time. */
   | { readonly kind: "emulated" }
   /** host:port of any of its datacenters. */
   | { readonly kind: "cluster"; readonly address: string };
 
-/** Runs a story at a place, in a database of its own there, of which nothing stays. */
+/** Runs an example on a target, in a temporary database. */
 export async function withStores(
   place: Place,
   story: (clients: Pick<Stage, "near" | "far">) => Promise<void>,

@@ -1,4 +1,4 @@
-// The playground as it is published: built, served as plain files below some path, and a browser to look at it.
+// The playground as published: built, served as static files under a subpath, and opened in a browser.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { build } from "vite";
 import { ROOT } from "../support/run-tool.ts";
 import { type StaticServer, serveFolder } from "./static-server.ts";
 
-/** tools/test-browser.mjs says where one is. */
+/** Set by tools/test-browser.mjs. */
 const CHROMIUM = process.env.KVORUM_BROWSER ?? "/usr/bin/chromium";
 const FLAGS = ["--no-sandbox", "--disable-gpu", "--disable-background-networking", "--disable-component-update"];
 

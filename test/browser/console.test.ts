@@ -1,9 +1,9 @@
-// The page of a real cluster: what a person does on it the commands see, and the other way round.
+// The console of a real cluster: actions on the page are visible to the CLI, and vice versa.
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { firstLine, type UpDocument, Workplace } from "../support/kvorum.ts";
 
-/** tools/test-browser.mjs says where one is. */
+/** Set by tools/test-browser.mjs. */
 const CHROMIUM = process.env.KVORUM_BROWSER ?? "/usr/bin/chromium";
 
 interface ShownUp extends UpDocument {
@@ -34,7 +34,7 @@ test("console: the page shows every datacenter of the cluster", async () => {
   expect(complaints).toEqual([]);
 });
 
-test("console: a region that is cut off with the mouse is so for the commands, and what they heal is healed on the page", async () => {
+test("console: a partition made with the mouse is visible to the CLI, and a CLI heal is visible on the page", async () => {
   await page.getByRole("button", { name: /^Singapore/ }).click();
   await page.getByRole("button", { name: "Partition: Both ways" }).click();
   await page.getByRole("button", { name: /^Heal: / }).waitFor();
@@ -43,12 +43,12 @@ test("console: a region that is cut off with the mouse is so for the commands, a
   await page.getByRole("button", { name: /^Heal: / }).waitFor({ state: "detached" });
 });
 
-test("console: a datacenter that a command kills is seen to be gone", async () => {
+test("console: a datacenter killed from the CLI is shown as down", async () => {
   await workplace.run("fault", "kill", "europe-west3-b");
   await page.getByRole("button", { name: /^europe-west3-b, .*down/ }).waitFor();
 });
 
-test("console: what a client writes on the page a command reads, as the text that it is", async () => {
+test("console: the CLI reads a value written on the page, as literal text", async () => {
   const text = "<img src=x onerror=alert(1)>";
   await page.getByRole("textbox", { name: "Key" }).fill(text);
   await page.getByRole("textbox", { name: "Value that client A writes" }).fill(text);

@@ -11,12 +11,12 @@ afterAll(() => built[Symbol.asyncDispose]());
 
 interface Reader extends AsyncDisposable {
   readonly page: Page;
-  /** Predicts something, or does what is proposed. @returns what the cluster's answer was */
+  /** Chooses a prediction or a proposed action. @returns the cluster's answer */
   answer(choice: string): Promise<string>;
   goOn(): Promise<void>;
 }
 
-/** On a phone, where time passes faster than by itself and nothing is drawn that moves: little to paint for a busy machine. */
+/** Uses a phone viewport, accelerated time and reduced motion, to keep rendering cheap on a busy machine. */
 async function begin(lesson: string): Promise<Reader> {
   const page = await built.browser.newPage({ reducedMotion: "reduce", viewport: { width: 390, height: 844 } });
   await page.goto(built.server.url);
@@ -42,7 +42,7 @@ function durationsIn(text: string): readonly number[] {
   );
 }
 
-/** What a region has under the lesson's key, as the page shows it. */
+/** The value of the lesson's key in a region, as the page shows it. */
 async function valueIn(page: Page, region: string): Promise<string | null> {
   return await page
     .getByRole("article")
@@ -51,13 +51,13 @@ async function valueIn(page: Page, region: string): Promise<string | null> {
     .textContent();
 }
 
-/** Nothing is left broken, and leadership is where it was. */
+/** Waits until all faults are healed and the original leader is back. */
 async function untilInOrder(page: Page): Promise<void> {
   await page.getByRole("heading", { name: "Virginia takes the writes, Frankfurt and Singapore follow." }).waitFor();
   await page.getByRole("button", { name: /^Heal/ }).first().waitFor({ state: "detached" });
 }
 
-test("lesson, a stale read: the local replica is quick and old, the newest value costs an ocean", async () => {
+test("lesson, a stale read: the local replica is fast but stale, and the latest value costs a WAN round trip", async () => {
   await using reader = await begin("A stale read");
   const [, crossedMs] = durationsIn(await reader.answer("Write blue in Virginia"));
   expect(crossedMs).toBeGreaterThan(50);
@@ -80,7 +80,7 @@ test("lesson, a stale read: the local replica is quick and old, the newest value
   await untilInOrder(reader.page);
 });
 
-test("lesson, read your own writes: one's change seems to be gone, and a session waits for it", async () => {
+test("lesson, read your own writes: an eventual read misses the write, and a session read waits for it", async () => {
   await using reader = await begin("Read your own writes");
   await reader.answer("Save “draft 1”, then slow the link down");
   await reader.goOn();
@@ -94,7 +94,7 @@ test("lesson, read your own writes: one's change seems to be gone, and a session
   await untilInOrder(reader.page);
 });
 
-test("lesson, three voters: two of them go on without the leader, one alone does not", async () => {
+test("lesson, three voters: two continue without the leader, one alone does not", async () => {
   await using reader = await begin("Why three voters");
   const one = await reader.answer("Yes, after a moment");
   expect(one).toMatch(/Saved after.*elected us-east4-[bc]/s);
@@ -109,7 +109,7 @@ test("lesson, three voters: two of them go on without the leader, one alone does
   await untilInOrder(reader.page);
 });
 
-test("lesson, a cut cable: writers notice nothing, readers behind it get an old answer or none", async () => {
+test("lesson, a cut cable: writers are unaffected, partitioned readers get a stale answer or none", async () => {
   await using reader = await begin("A cut ocean cable");
   const [afterMs = 0, beforeMs = 0] = durationsIn(await reader.answer("Yes, as quickly as ever"));
   expect(afterMs).toBeLessThan(3 * beforeMs + 10);
@@ -125,7 +125,7 @@ test("lesson, a cut cable: writers notice nothing, readers behind it get an old 
   await untilInOrder(reader.page);
 });
 
-test("lesson, a lost region: the order that nobody else had heard of is lost, listed and kept aside", async () => {
+test("lesson, a lost region: the unreplicated order is lost, listed and quarantined", async () => {
   await using reader = await begin("A lost region");
   expect(await reader.answer("Yes")).toContain("As you said");
   expect(await valueIn(reader.page, "Virginia")).toBe("order 2");
@@ -137,7 +137,7 @@ test("lesson, a lost region: the order that nobody else had heard of is lost, li
   await untilInOrder(reader.page);
 });
 
-test("lesson, a queue: every order arrives, through a move and a crash", async () => {
+test("lesson, a queue: every order is delivered across a failover and a crash", async () => {
   await using reader = await begin("A queue through a failover");
   expect(await reader.answer("Let the warehouse listen, and send order 1")).toMatch(/order 1 arrived after .* once/);
   await reader.goOn();
@@ -151,7 +151,7 @@ test("lesson, a queue: every order arrives, through a move and a crash", async (
   await untilInOrder(reader.page);
 });
 
-test("lesson: who turns time back to look again is brought to where the lesson stood", async () => {
+test("lesson: after a rewind, the reader is returned to the lesson's current point", async () => {
   await using reader = await begin("A stale read");
   await reader.answer("Write blue in Virginia");
   await reader.goOn();

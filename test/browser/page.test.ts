@@ -5,7 +5,7 @@ import type { Update } from "../../packages/console/src/protocol/update.ts";
 import { barriers, contentWidth, overflowing, overlapping } from "./shown-page.ts";
 import { type StagedServer, serveStagedPage } from "./staged-page.ts";
 
-/** tools/test-browser.mjs says where one is. */
+/** Set by tools/test-browser.mjs. */
 const CHROMIUM = process.env.KVORUM_BROWSER ?? "/usr/bin/chromium";
 const DESKTOP = { viewport: { width: 1_440, height: 900 } };
 const PHONE = { viewport: { width: 390, height: 844 } };
@@ -26,7 +26,7 @@ async function tell(page: Page, ...updates: readonly Update[]): Promise<void> {
   await page.evaluate((told) => Reflect.get(globalThis, "stage").channel.tell(...told), updates);
 }
 
-/** The faults that somebody made on the page, in their order. */
+/** The faults injected from the page, in order. */
 async function faultsWished(page: Page): Promise<readonly unknown[]> {
   const commands: readonly unknown[] = await page.evaluate(() => Reflect.get(globalThis, "stage").channel.commands);
   return commands.flatMap((command) => {
@@ -57,7 +57,7 @@ test("page: a link is cut with the keyboard alone, seen as cut, and healed", asy
   expect(shown.complaints).toEqual([]);
 });
 
-test("page: a menu is left with Escape, and the focus is where it was", async () => {
+test("page: Escape closes a menu and restores the focus", async () => {
   await using shown = await server.open(browser, DESKTOP);
   const { page } = shown;
   const opener = page.getByRole("button", { name: /^us-east4-b/ });
@@ -69,7 +69,7 @@ test("page: a menu is left with Escape, and the focus is where it was", async ()
   expect(await faultsWished(page)).toEqual([]);
 });
 
-test("page: writes are moved by force only after a warning", async () => {
+test("page: a forced failover requires confirming a warning", async () => {
   await using shown = await server.open(browser, DESKTOP);
   const { page } = shown;
   await page.getByRole("button", { name: /^Frankfurt/ }).click();
@@ -89,7 +89,7 @@ test("page: the table behind the map opens the same menus", async () => {
   await page.getByRole("dialog", { name: /us-east4-c/ }).waitFor();
 });
 
-test("page: on a phone nothing sticks out, and no name on the map covers another", async () => {
+test("page: on a phone nothing overflows, and no map labels overlap", async () => {
   await using shown = await server.open(browser, PHONE);
   expect(await contentWidth(shown.page)).toBe(PHONE.viewport.width);
   expect(await overflowing(shown.page)).toEqual([]);
@@ -97,7 +97,7 @@ test("page: on a phone nothing sticks out, and no name on the map covers another
 });
 
 test.each(["light", "dark"] as const)(
-  "page, %s: no barrier for people who listen to it, see it badly, or use no mouse",
+  "page, %s: has no accessibility violations",
   async (colorScheme) => {
     await using shown = await server.open(browser, { ...DESKTOP, colorScheme });
     await tell(shown.page, CUT);
@@ -107,7 +107,7 @@ test.each(["light", "dark"] as const)(
   },
 );
 
-test("page: people's text stays text", async () => {
+test("page: user input is rendered as text", async () => {
   const text = '<img src=x onerror="document.title=1">';
   await using shown = await server.open(browser, DESKTOP);
   const { page } = shown;
@@ -126,7 +126,7 @@ test("page: people's text stays text", async () => {
   expect(await page.title()).toBe("kvorum");
 });
 
-test("page: where nothing should move, links say how many messages took them", async () => {
+test("page: with reduced motion, links show message counts", async () => {
   await using shown = await server.open(browser, { ...DESKTOP, reducedMotion: "reduce" });
   const { page } = shown;
   expect(await page.locator("canvas").count()).toBe(0);
@@ -135,7 +135,7 @@ test("page: where nothing should move, links say how many messages took them", a
   await page.getByText("40 messages/s").waitFor();
 });
 
-/** Counts what is drawn in each frame, and notes the most. */
+/** Counts the draw calls per frame and records the maximum. */
 const COUNTING = `
   globalThis.drawnMost = 0;
   let drawn = 0;
@@ -150,10 +150,10 @@ const COUNTING = `
     arc.apply(this, circle);
   };
 `;
-/** So many cost a few ms per frame. */
+/** This many cost a few ms per frame. */
 const DRAWN_MAX = 1_500;
 
-test("page: however much goes on, a frame has no more to draw than there is time for", async () => {
+test("page: draw calls per frame stay bounded under any load", async () => {
   await using shown = await server.open(browser, DESKTOP);
   const { page } = shown;
   await page.evaluate(COUNTING);

@@ -29,7 +29,7 @@ async function run(page: Page, yaml: string): Promise<void> {
   await page.getByRole("button", { name: "Run", exact: true }).click();
 }
 
-test("trace: a write shows its way from the client over the leader to every copy", async () => {
+test("trace: shows a write's path from the client through the leader to every replica", async () => {
   await using page = await openPage("Write trace");
   await page.getByText("No write yet.").waitFor();
   await write(page, "first");
@@ -43,7 +43,7 @@ test("trace: a write shows its way from the client over the leader to every copy
   );
 });
 
-test("scenarios: one of the library runs, and what it expects holds", async () => {
+test("scenarios: a library scenario runs, and its expectations pass", async () => {
   await using page = await openPage("Scenarios");
   await page.getByLabel("Speed").selectOption("50");
   await page.getByRole("button", { name: "Run", exact: true }).click();
@@ -56,7 +56,7 @@ test("scenarios: one of the library runs, and what it expects holds", async () =
   expect(held).toBe(all);
 });
 
-test("scenarios: one's own runs, and what is wrong with it is said with its line", async () => {
+test("scenarios: a custom scenario runs, and errors are reported with their line", async () => {
   await using page = await openPage("Scenarios");
   await page.getByLabel("Speed").selectOption("50");
   await page.getByRole("combobox", { name: "Scenario" }).selectOption("One of your own…");
@@ -74,7 +74,7 @@ test("scenarios: one's own runs, and what is wrong with it is said with its line
   );
 });
 
-test("timeline: dragged back, one goes on differently from there", async () => {
+test("timeline: after a rewind, the run can continue differently", async () => {
   await using page = await openPage("Write trace");
   const [moment, slider] = [page.locator(".timeline-moment"), page.getByRole("slider")];
   await write(page, "what was");

@@ -5,7 +5,7 @@ import type { Command } from "../../packages/console/src/protocol/channel.ts";
 import type { TimeState, Update } from "../../packages/console/src/protocol/update.ts";
 import { type BuiltPlayground, buildPlayground } from "./built-playground.ts";
 
-/** What may travel before the first sight. */
+/** The download budget before the first render. */
 const COMPRESSED_BYTES_MAX = 500_000;
 
 let built: BuiltPlayground;
@@ -15,7 +15,7 @@ beforeAll(async () => {
 });
 afterAll(() => built[Symbol.asyncDispose]());
 
-/** Whatever the page shows: its worker is sent to and listened to as the page does it. */
+/** Talks to the worker as the page does, independently of what the page renders. */
 const LISTENING = `
   globalThis.told = [];
   let onTime = () => {};
@@ -41,15 +41,15 @@ const LISTENING = `
 
 interface Playground {
   readonly context: BrowserContext;
-  /** Every address that was asked for, and every complaint of the browser. */
+  /** Every requested URL, and every browser error. */
   readonly asked: readonly string[];
   readonly complaints: readonly string[];
-  /** @returns the time that is told next */
+  /** @returns the next reported time state */
   send(command: Command): Promise<TimeState>;
   told(): Promise<readonly Update[]>;
 }
 
-/** Its time stands still. */
+/** Opens the playground with time paused. */
 async function openPlayground(fragment = ""): Promise<Playground> {
   const context = await built.browser.newContext();
   const page = await context.newPage();
@@ -67,7 +67,7 @@ async function openPlayground(fragment = ""): Promise<Playground> {
   return { context, asked, complaints, send, told: () => page.evaluate<Update[]>("told") };
 }
 
-test("playground: plain files below any path are enough, from no other host, and then no network", async () => {
+test("playground: runs from static files under any path, with no other host and no network after loading", async () => {
   const { context, asked, complaints, send } = await openPlayground();
   expect(built.server.compressedBytes).toBeLessThan(COMPRESSED_BYTES_MAX);
   await context.setOffline(true);
@@ -77,7 +77,7 @@ test("playground: plain files below any path are enough, from no other host, and
   await context.close();
 });
 
-test("playground: going back and living again comes to the same, and so does whoever opens its link", async () => {
+test("playground: rewinding and replaying is deterministic, and so is opening its link", async () => {
   const { context, send } = await openPlayground();
   await send({ kind: "go", atMs: 3_000 });
   const act = { kind: "set", client: "a", region: "us-east4", key: "cart", value: '["ä", 1.5]' } as const;
@@ -93,7 +93,7 @@ test("playground: going back and living again comes to the same, and so does who
   await other.context.close();
 });
 
-test("playground: a link that is broken says so, and opens an ordinary playground", async () => {
+test("playground: a broken link shows an error and opens the default playground", async () => {
   const { context, told } = await openPlayground("moment=abc");
   const updates = await told();
   expect(updates).toContainEqual({ kind: "notice", message: expect.stringContaining("the link is invalid") });

@@ -17,7 +17,7 @@ import {
   showPage,
 } from "./shown-page.ts";
 
-/** tools/test-browser.mjs says where one is. */
+/** Set by tools/test-browser.mjs. */
 const CHROMIUM = process.env.KVORUM_BROWSER ?? "/usr/bin/chromium";
 const FLAGS = [
   "--no-sandbox",
@@ -41,7 +41,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** The number that a person reads, and the most by which rounding can have moved it. */
+/** Parses a displayed number, with its maximum rounding error. */
 function readNumber(text: string): { readonly value: number; readonly tolerance: number } {
   const digits = text.match(/-?[\d,]+(?:\.(\d+))?/);
   const factor = / (?:s|kB|kB\/s)$/.test(text) ? 1_000 : / MB(?:\/s)?$/.test(text) ? 1_000_000 : 1;
@@ -60,7 +60,7 @@ function valueAt(report: unknown, path: string): unknown {
 }
 
 test.each(["sample", "run"])(
-  "report page, %s: every number on it is that of report.json, and is read as it",
+  "report page, %s: every displayed number matches report.json",
   async (name) => {
     await using shown = await showPage(browser, join(folder, name, "report.html"));
     const report: unknown = JSON.parse(readFileSync(join(folder, name, "report.json"), "utf8"));
@@ -72,7 +72,7 @@ test.each(["sample", "run"])(
 );
 
 test.each(["sample", "run"])(
-  "report page, %s: nothing is asked of any network, and nothing complained about",
+  "report page, %s: makes no network requests and logs no errors",
   async (name) => {
     await using shown = await showPage(browser, join(folder, name, "report.html"));
     await shown.page.emulateMedia({ colorScheme: "dark" });
@@ -81,7 +81,7 @@ test.each(["sample", "run"])(
 );
 
 test.each(["sample", "run"])(
-  "report page, %s: on a phone nothing sticks out, and no label covers another",
+  "report page, %s: on a phone nothing overflows, and no labels overlap",
   async (name) => {
     await using shown = await showPage(browser, join(folder, name, "report.html"));
     expect(await overflowing(shown.page)).toEqual([]);
@@ -104,7 +104,7 @@ test.each([
   },
 );
 
-test("report page: the first key press offers to skip the contents, and a link unfolds what it leads to", async () => {
+test("report page: the first key press focuses a skip link, and a link expands its target", async () => {
   await using shown = await showPage(browser, join(folder, "run", "report.html"));
   await shown.page.reload();
   await shown.page.keyboard.press("Tab");
@@ -114,7 +114,7 @@ test("report page: the first key press offers to skip the contents, and a link u
   await shown.page.locator("#distributions").waitFor({ state: "visible" });
 });
 
-test("report page: dark where the reader's system is, light elsewhere and on paper", async () => {
+test("report page: follows the system's dark mode, and prints in light mode", async () => {
   await using shown = await showPage(browser, join(folder, "sample", "report.html"));
   const paperIn = async (media: Parameters<typeof shown.page.emulateMedia>[0]): Promise<string | undefined> => {
     await shown.page.emulateMedia(media);

@@ -1,16 +1,16 @@
-// A report's page as a browser shows it: the numbers on it, what it asked of the network, what sticks out of a narrow screen.
+// Inspects a report page in a browser: its numbers, network requests and overflow on a narrow screen.
 import axe, { type AxeResults } from "axe-core";
 import type { Browser, Page } from "playwright-core";
 
-/** A number on the page, with where it says that it is from. */
+/** A number on the page, with its declared source. */
 export interface ShownFigure {
   readonly path: string;
   readonly value: number;
-  /** What is read; empty for what is drawn. */
+  /** The displayed text; empty for graphics. */
   readonly text: string;
 }
 
-/** The narrowest screen that the page is for, in CSS pixels. */
+/** The narrowest supported screen, in CSS pixels. */
 export const PHONE_WIDTH = 360;
 const PHONE_HEIGHT = 740;
 /** A4 within the margins that a browser prints with, in CSS pixels. */
@@ -18,11 +18,14 @@ export const PAPER = { width: 718, height: 1_047 };
 
 export interface ShownPage extends AsyncDisposable {
   readonly page: Page;
-  /** Everything that was asked for beside the page itself, and everything that the browser complained about. */
+  /** Every request other than the page itself, and every browser error. */
   readonly complaints: readonly string[];
 }
 
-/** Opens a file as on a phone, with everything unfolded: what is folded has no size, and would pass every look at it. */
+/**
+ * Opens a file in a phone viewport with all sections expanded: collapsed content has no size and would pass every
+ * check.
+ */
 export async function showPage(browser: Browser, file: string): Promise<ShownPage> {
   const page = await browser.newPage({ viewport: { width: PHONE_WIDTH, height: PHONE_HEIGHT } });
   const complaints: string[] = [];
@@ -50,7 +53,7 @@ export async function shownFigures(page: Page): Promise<readonly ShownFigure[]> 
   return found;
 }
 
-/** What axe-core finds wrong for people who do not see the page, see it badly, or use no mouse: all its rules, WCAG AA among them. */
+/** Accessibility violations found by axe-core with all its rules, including WCAG AA. */
 export async function barriers(page: Page): Promise<readonly string[]> {
   await page.evaluate(axe.source);
   const { violations } = await page.evaluate<AxeResults>("axe.run()");
@@ -59,12 +62,12 @@ export async function barriers(page: Page): Promise<readonly string[]> {
   );
 }
 
-/** How wide a page is with all that reaches over its edge. */
+/** The page width, including overflow. */
 export async function contentWidth(page: Page): Promise<number> {
   return await page.locator("html").evaluate((root) => root.scrollWidth);
 }
 
-/** Elements that reach over the right edge, except inside of what scrolls by itself; and text that leaves its drawing. */
+/** Elements that overflow the right edge outside scroll containers, and text that overflows its drawing. */
 export async function overflowing(page: Page): Promise<readonly string[]> {
   return await page.locator("body *").evaluateAll((elements) =>
     elements.flatMap((element) => {
@@ -83,7 +86,7 @@ export async function overflowing(page: Page): Promise<readonly string[]> {
   );
 }
 
-/** Pairs of labels, of those that the selector finds in one drawing, that cover each other. */
+/** Pairs of overlapping labels within one drawing, among those that match the selector. */
 export async function overlapping(page: Page, selector: string): Promise<readonly string[]> {
   return await page.locator(selector).evaluateAll((elements) => {
     const labels = elements.map((element) => ({

@@ -1,5 +1,5 @@
-// The console's page with updates from a test instead of a cluster: built as it is published, and served with the policy that it has to
-// live with.
+// The console page, fed by a test instead of a cluster. Built as published and served with the production
+// Content-Security-Policy.
 import { mkdtempSync, rmSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
@@ -16,7 +16,7 @@ const TYPES: Readonly<Record<string, string>> = { ".html": "text/html", ".js": "
 
 export interface StagedPage extends AsyncDisposable {
   readonly page: Page;
-  /** Everything that the browser complained about, a breach of the policy among it. */
+  /** All browser errors, including policy violations. */
   readonly complaints: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-// Serves a folder as plain files below some path, as any web server would.
+// Serves a directory as static files under a subpath.
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -13,9 +13,9 @@ const TYPES: Readonly<Record<string, string>> = {
 };
 
 export interface StaticServer extends AsyncDisposable {
-  /** Ends with a slash. */
+  /** The base URL, with a trailing slash. */
   readonly url: string;
-  /** Of all that was asked for, in bytes. */
+  /** The total over all requests, in bytes. */
   readonly compressedBytes: number;
 }
 

@@ -9,7 +9,7 @@ export interface ChaosScenarioOptions {
   readonly smallDisks: readonly string[];
 }
 
-/** Beside the leader, beside learners, and where there is no datacenter. */
+/** Near the leader, near learners, and in a region without a datacenter. */
 const CLIENT_REGIONS = ["us-east4", "europe-west3", "asia-southeast1", "us-west2"];
 /** A fault lasts for half of it, and a restart takes most of the rest. */
 const FAULT_INTERVAL_MS = 4_000;

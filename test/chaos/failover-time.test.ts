@@ -1,5 +1,5 @@
-// One datacenter of the primary region dies under load, again and again: nothing that was acknowledged is missing, and writes
-// go on within five seconds.
+// Repeatedly kills one datacenter of the primary region under load: no acknowledged write is lost, and writes resume
+// within five seconds.
 
 import { mustExist } from "@kvorum/base";
 import { addressesOf, type ClusterNode, LiveCluster } from "@kvorum/cluster";
@@ -11,7 +11,7 @@ import { statusWhen } from "../support/live-status.ts";
 import { startCluster } from "../support/temporary-cluster.ts";
 import { waitUntil } from "../support/wait-until.ts";
 
-/** Three regions, so that the region lease is on; one datacenter each is enough in those that only learn. */
+/** Three regions, so that the region lease is enabled. Learner regions need only one datacenter each. */
 const TOPOLOGY = createTopology(
   {
     name: "three-regions",
@@ -32,7 +32,7 @@ const WRITE_TIMEOUT_MS = 20_000;
 /** Acknowledgements before the next kill, so that it comes under load. */
 const WARM_UP_WRITES = 40;
 
-test("the leader's datacenter killed under load ten times in a row: RPO 0, and writes go on within 5 s each time", {
+test("the leader's datacenter killed under load ten times in a row: RPO 0, and writes resume within 5 s each time", {
   timeout: 300_000,
 }, async () => {
   await using started = await startCluster({ topology: TOPOLOGY, seed: 1, settings: {} });
@@ -71,7 +71,7 @@ async function leaderOfHealthy(cluster: LiveCluster): Promise<ClusterNode> {
   );
 }
 
-/** From the kill until a write is acknowledged that was begun after it. */
+/** The time from the kill until a write started after it is acknowledged. */
 async function outageOf(cluster: LiveCluster, leader: ClusterNode, load: Load): Promise<number> {
   const killingAtMs = performance.now();
   await cluster.inflict({ kind: "kill", datacenters: [leader.datacenter] });
@@ -103,7 +103,7 @@ interface Acknowledgement {
   readonly acknowledgedAtMs: number;
 }
 
-/** Writers that go on without a pause. */
+/** Continuous writers. */
 class Load {
   readonly acknowledged: Acknowledgement[] = [];
   readonly clientId: string;

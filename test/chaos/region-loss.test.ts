@@ -1,5 +1,5 @@
-// The ordinary course of losing the primary region, on real processes and under load: another takes over while it stays dead, and it
-// comes back one datacenter at a time. Before that, the same move as an operator plans it, there and home again.
+// Loss of the primary region on real processes under load: another region takes over while it is down, and it returns
+// one datacenter at a time. Preceded by a planned failover away and back.
 
 import { deserialize, serialize } from "node:v8";
 import { openKv as openDenoKv } from "@deno/kv";
@@ -18,7 +18,7 @@ const REFUGE = "europe-west3";
 const OLD_VOTERS = ["us-east4-a", "us-east4-b", "us-east4-c"].map(parseDatacenterId);
 const CLIENT_REGIONS = [HOME, REFUGE, "asia-southeast1"];
 const WRITES_BETWEEN = 5;
-/** Outlasts every pause here, so that a write of which the client hears nothing was lost on the way. */
+/** Longer than every pause here, so that a write without a response was lost in transit. */
 const WRITE_TIMEOUT_MS = 20_000;
 /** From the acknowledgement until every datacenter outside the old region shows the write. */
 const FRESH_MS_MAX = 2_000;
@@ -37,7 +37,7 @@ afterAll(async () => {
   await workplace[Symbol.asyncDispose]();
 });
 
-test("a planned move: there and home again under load, every write is acknowledged and kept", async () => {
+test("a planned failover: away and back under load, every write is acknowledged and kept", async () => {
   for (const region of [REFUGE, HOME]) {
     const unknown = await underLoad(`to ${region}`, () => workplace.json("failover", "--to", region));
     expect(unknown).toEqual([]);
@@ -47,7 +47,7 @@ test("a planned move: there and home again under load, every write is acknowledg
   expect(await missing()).toEqual([]);
 });
 
-test("the primary region dies: another serves without it, and takes its datacenters back one at a time", async () => {
+test("the primary region dies: another takes over, and the old datacenters rejoin one at a time", async () => {
   const live = new LiveCluster(record);
   let failover: FailoverDocument | undefined;
   await underLoad("lost", async () => {
@@ -72,7 +72,7 @@ test("the primary region dies: another serves without it, and takes its datacent
   expect(unlisted).toEqual([]);
 });
 
-/** Clients of every region write before, during and after it. @returns the writes whose outcome they were not told */
+/** Clients in every region write before, during and after `happens`. @returns the writes with unknown outcome */
 async function underLoad(name: string, happens: () => Promise<unknown>): Promise<readonly string[]> {
   const writers = CLIENT_REGIONS.map(
     (region) => new Writer(cluster, { prefix: `${name}, from ${region}`, region, timeoutMs: WRITE_TIMEOUT_MS }),
@@ -89,7 +89,7 @@ async function underLoad(name: string, happens: () => Promise<unknown>): Promise
   return writers.flatMap(({ unknown }, i) => unknown.map((number) => `${number} from ${CLIENT_REGIONS[i]}`));
 }
 
-/** Resolves when so many run, and all of them have the same history and state. */
+/** Resolves when this many nodes run, all with the same history and state. */
 function untilAgreed(running: number): Promise<ClusterStatus> {
   return statusWhen(record, ({ datacenters }) => {
     const nodes = datacenters.flatMap(({ node }) => node ?? []);
@@ -98,12 +98,12 @@ function untilAgreed(running: number): Promise<ClusterStatus> {
   });
 }
 
-/** A write that is acknowledged now is soon read at every datacenter outside the old region, from its own state. */
+/** A new write soon becomes readable from the local state of every datacenter outside the old region. */
 async function expectFreshEverywhere(): Promise<void> {
   const key = ["after the failover"];
   const { accessToken } = cluster;
   const others = cluster.datacenters.filter(({ region }) => region !== HOME);
-  // This client reads at the address that it is given; kvorum's own goes to the nearest datacenter.
+  // This client reads from the given address, whereas the SDK would route to the nearest datacenter.
   const readers = await Promise.all(
     others.map(({ http, region }) =>
       openDenoKv(`${http}/${region}/eventual`, { accessToken, encodeV8: serialize, decodeV8: deserialize }),
@@ -128,7 +128,7 @@ async function expectFreshEverywhere(): Promise<void> {
   }
 }
 
-/** What clients were told is committed, and is not there. */
+/** Acknowledged writes that are missing. */
 async function missing(): Promise<readonly string[]> {
   await using kv = await openKv(cluster.datacenters.map(({ grpc }) => grpc));
   const entries = await Array.fromAsync(kv.list({ prefix: [] }));

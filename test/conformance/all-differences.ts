@@ -1,4 +1,4 @@
-// Every difference that is allowed. One that is not here fails, and so does one that is here and has gone.
+// All allowed differences. An unlisted difference fails, and so does a listed one that no longer occurs.
 import type { Difference, DifferenceGroup } from "./difference.ts";
 import { API_DIFFERENCES } from "./differences/api.ts";
 import { KV_CONNECT_DIFFERENCES } from "./differences/kv-connect.ts";

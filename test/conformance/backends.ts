@@ -1,4 +1,4 @@
-// The names of the backends, and what some of them cannot do at all.
+// The backend names, and the features that some backends lack.
 import type { Ability, ConformanceCase } from "./conformance-case.ts";
 
 /** In the order of the report. */

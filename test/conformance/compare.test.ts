@@ -1,4 +1,4 @@
-// The comparison itself: what passes, and the three ways to fail.
+// Tests of the comparison: what passes, and the three failure modes.
 import { expect, test } from "vitest";
 import { DIFFERENCES } from "./all-differences.ts";
 import { CASES } from "./cases/all-cases.ts";
@@ -11,7 +11,7 @@ const backend = listed?.backends[0] ?? "reference";
 const stated = (name: string | undefined): readonly string[] =>
   CASES.find((candidate) => candidate.name === name)?.expected.map(show) ?? [];
 
-test("compare: what was stated passes, and so does the difference that is listed", () => {
+test("compare: the expected result passes, and so does a listed difference", () => {
   const observations = [
     { name: plain?.name ?? "", seen: stated(plain?.name) },
     { name: listed?.case ?? "", seen: listed?.seen ?? [] },
@@ -19,23 +19,23 @@ test("compare: what was stated passes, and so does the difference that is listed
   expect(compare(backend, observations)).toEqual({ cases: 2, differences: 1, findings: [] });
 });
 
-test("compare: what was not stated is a finding, whichever value it is", () => {
+test("compare: an unexpected value in any position is a finding", () => {
   const seen = [...stated(plain?.name).slice(0, -1), "other"];
   const { findings } = compare("cluster", [{ name: plain?.name ?? "", seen }]);
   expect(findings).toEqual([expect.stringContaining("not as stated")]);
 });
 
-test("compare: a difference that is listed and has gone is a finding", () => {
+test("compare: a listed difference that no longer occurs is a finding", () => {
   const { findings } = compare(backend, [{ name: listed?.case ?? "", seen: stated(listed?.case) }]);
   expect(findings).toEqual([expect.stringContaining("a difference is listed, and there is none")]);
 });
 
-test("compare: another difference than the one that is listed is a finding", () => {
+test("compare: a difference other than the listed one is a finding", () => {
   const { findings } = compare(backend, [{ name: listed?.case ?? "", seen: ["failed: Error: other"] }]);
   expect(findings).toEqual([expect.stringContaining("not the difference that is listed")]);
 });
 
-test("show: values that differ show differently", () => {
+test("show: different values print differently", () => {
   const values = [
     0,
     -0,

@@ -1,4 +1,4 @@
-// What a backend showed beside what the cases state and the table allows.
+// Compares a backend's results with the expected ones and the allowed differences.
 
 import { DIFFERENCES } from "./all-differences.ts";
 import type { Backend } from "./backends.ts";
@@ -9,9 +9,9 @@ import { show } from "./show.ts";
 export interface Comparison {
   /** Cases that ran. */
   readonly cases: number;
-  /** Of them, those that show a difference that the table allows. */
+  /** Cases that show an allowed difference. */
   readonly differences: number;
-  /** What the table does not allow, and what it allows without need: a line each, and what was seen. */
+  /** Unexpected differences and obsolete allowances: one line each, with the observed result. */
   readonly findings: readonly string[];
 }
 

@@ -1,21 +1,21 @@
-// One statement about the API: what is done, and what everybody must then see.
+// A conformance case: the operations, and the result that every backend must return.
 import type { Key, Kv, KvU64Class } from "./kv-shape.ts";
 
-/** What not every backend can do. */
+/** Features that some backends lack. */
 export type Ability =
   /** Listeners of queues. */
   | "queue"
-  /** Keys that go within seconds of their expiry. */
+  /** Keys are deleted within seconds of their expiry. */
   | "prompt expiry"
-  /** Watches and listeners that end or fail where whoever waits sees it. */
+  /** Watches and listeners report their end or failure to the caller. */
   | "orderly end";
 
-/** What a case has to work with. */
+/** The context of a case. */
 export interface World {
   readonly kv: Kv;
-  /** A key in the part of the database that is the case's own. */
+  /** A key under the case's own prefix. */
   readonly key: (...parts: readonly unknown[]) => Key;
-  /** A handle of its own on an empty database of its own, closed after the case. */
+  /** Opens a new handle on a separate empty database, closed after the case. */
   readonly open: () => Promise<Kv>;
   readonly KvU64: KvU64Class;
 }
@@ -26,6 +26,6 @@ export interface ConformanceCase {
   /** A backend that lacks it, see LACKS, does not run the case. */
   readonly needs?: Ability | readonly Ability[];
   readonly run: (world: World) => Promise<readonly unknown[]>;
-  /** What `run` answers with, value by value, compared as show() prints them. */
+  /** The values that `run` must return, compared as show() prints them. */
   readonly expected: readonly unknown[];
 }

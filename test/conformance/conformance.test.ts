@@ -1,4 +1,4 @@
-// The suite on every backend: each case shows what it states, or a difference that the table allows.
+// Runs the suite on every backend: each case returns its expected result or an allowed difference.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -12,14 +12,14 @@ import type { Observation } from "./run-cases.ts";
 import { runOnCluster, runOnEmbeddedStore } from "./sdk-backends.ts";
 
 interface LiveCluster extends ConnectTarget {
-  /** gRPC, of one of its datacenters. */
+  /** The gRPC address of one datacenter. */
   readonly address: string;
 }
 
 const workplace = new Workplace();
 let started: Promise<LiveCluster> | undefined;
 
-/** It starts while the backends that need none are running; who needs it sees whether it failed. */
+/** The cluster starts while the local backends run; tests that need it see any startup failure. */
 beforeAll(() => {
   liveCluster().catch(() => undefined);
 });
@@ -47,7 +47,7 @@ async function startCluster(): Promise<LiveCluster> {
 
 type Run = () => Promise<readonly Observation[]>;
 
-/** They wait for the cluster most of the time, so they run together, each in databases of its own. */
+/** These mostly wait for the cluster, so they run concurrently, each in its own databases. */
 const runsOnCluster = {
   cluster: startedOnce(async () => runOnCluster((await liveCluster()).address)),
   "hook-cluster": startedOnce(async () => runInDeno("hook-cluster", await liveCluster())),
@@ -61,7 +61,7 @@ const RUNS: Readonly<Record<Backend, Run>> = {
   embedded: runOnEmbeddedStore,
   cluster: () => {
     for (const run of Object.values(runsOnCluster)) {
-      run().catch(() => undefined); // whose turn it is sees whether it failed
+      run().catch(() => undefined); // the test that awaits it reports the failure
     }
     return runsOnCluster.cluster();
   },
@@ -79,7 +79,7 @@ function startedOnce(run: Run): Run {
   };
 }
 
-test.each(BACKENDS)("conformance: %s does what the suite states", async (backend) => {
+test.each(BACKENDS)("conformance: %s passes the suite", async (backend) => {
   const { cases, differences, findings } = compare(backend, await RUNS[backend]());
   console.log(`conformance: ${backend}: ${cases} cases, ${differences} of them with a difference that is allowed`);
   expect(findings).toEqual([]);
@@ -92,7 +92,7 @@ test("conformance: behind the hook, unusual calls return, throw and reject as on
   expect(hooked).toEqual(own);
 });
 
-test("conformance: names of cases are unique, and differences are of cases that there are", () => {
+test("conformance: case names are unique, and differences refer to existing cases", () => {
   const names = new Set(CASES.map(({ name }) => name));
   expect(names.size).toBe(CASES.length);
   expect(DIFFERENCES.map((row) => row.case).filter((name) => !names.has(name))).toEqual([]);

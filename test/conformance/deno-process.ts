@@ -1,5 +1,5 @@
-// The other side of the Deno backends: `deno run deno-process.ts BACKEND [URL]` runs every case in Deno, against databases
-// under the URL, or against Deno's own store without one, and prints an observation per line.
+// The subprocess of the Deno backends: `deno run deno-process.ts BACKEND [URL]` runs every case in Deno, against
+// databases under the URL or else Deno's own store, and prints one observation per line.
 import { type Backend, canRun } from "./backends.ts";
 import { CASES } from "./cases/all-cases.ts";
 import type { Kv, KvU64Class } from "./kv-shape.ts";

@@ -1,4 +1,4 @@
-// A difference that is allowed: which case, on which backends, what is seen there instead, and why it may be.
+// An allowed difference: the case, the backends, the observed result and the reason.
 import type { Backend } from "./backends.ts";
 
 export interface Difference {

@@ -1,7 +1,7 @@
-// Small steps that many cases take.
+// Helpers shared by the cases.
 import type { Entry, Key, Kv, ListIterator } from "./kv-shape.ts";
 
-/** What encoding adds to a string part: its type and its end. */
+/** The encoding overhead of a string part: type tag and terminator. */
 const STRING_PART_BYTES = 2;
 
 /** A key under `base` (of ASCII strings) that is exactly `bytes` long when it is encoded. */
@@ -53,14 +53,14 @@ export function valuesOf(entries: readonly Entry[]): readonly unknown[] {
 
 const POLL_PAUSE_MS = 20;
 
-/** Reads a key again and again until it is absent: a watch need not be told of an expiry. */
+/** Polls a key until it is absent: a watch need not report an expiry. */
 export async function gone(kv: Kv, key: Key): Promise<void> {
   while ((await kv.get(key)).versionstamp !== null) {
     await pause();
   }
 }
 
-/** Reads a key again and again until it is there; its value. */
+/** Polls a key until it exists, and returns its value. */
 export async function present(kv: Kv, key: Key): Promise<unknown> {
   for (;;) {
     const { value, versionstamp } = await kv.get(key);
@@ -75,13 +75,13 @@ function pause(): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, POLL_PAUSE_MS));
 }
 
-/** A promise and the means to fulfil it. */
+/** A promise and its resolver. */
 export function later<T>(): { readonly promise: Promise<T>; readonly fulfil: (value: T) => void } {
   const { promise, resolve } = Promise.withResolvers<T>();
   return { promise, fulfil: resolve };
 }
 
-/** What an expected KvU64 is, whatever class the backend's client has for it. */
+/** Represents an expected KvU64, independently of the client's class. */
 class KvU64 {
   readonly value: bigint;
 

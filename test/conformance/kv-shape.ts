@@ -1,5 +1,5 @@
-// What the cases know of a store: the shape of Deno.Kv. Arguments are `unknown` where a case passes wrong ones on purpose.
-// Nothing here or in the cases is of Node: the same files run inside Deno.
+// The Deno.Kv interface as the cases use it. Arguments are `unknown` where a case passes invalid ones on purpose.
+// Neither this file nor the cases use Node APIs, because they also run in Deno.
 
 export type Key = readonly unknown[];
 

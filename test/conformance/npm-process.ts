@@ -1,6 +1,6 @@
-// The other side of the @deno/kv backends: `node npm-process.ts BACKEND [URL]` runs every case with @deno/kv, against
-// databases under the URL, or against its own local store without one, and prints an observation per line. A process of its
-// own, since @deno/kv leaves rejections unhandled: of watches that were cancelled, for one.
+// The subprocess of the @deno/kv backends: `node npm-process.ts BACKEND [URL]` runs every case with @deno/kv, against
+// databases under the URL or else its local store, and prints one observation per line. It is a separate process
+// because @deno/kv leaves rejections unhandled, for example of cancelled watches.
 import { deserialize, serialize } from "node:v8";
 import { KvU64, openKv } from "@deno/kv";
 import { type Backend, canRun } from "./backends.ts";
@@ -24,5 +24,5 @@ const source = { kv: await open(), open, KvU64: KvU64 as unknown as KvU64Class }
 for (const observation of await runCases(cases, source)) {
   console.log(JSON.stringify(observation));
 }
-// Watches and listeners that @deno/kv never ends would keep it alive. What was printed is to arrive first.
+// Watches and listeners that @deno/kv never ends would keep the process alive. Flush stdout first.
 process.stdout.write("", () => process.exit());

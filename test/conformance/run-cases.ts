@@ -1,4 +1,4 @@
-// Runs every case on one backend, many at a time: each has keys of its own, so they do not meet.
+// Runs all cases concurrently on one backend. Each uses its own keys, so they do not interfere.
 import type { ConformanceCase, World } from "./conformance-case.ts";
 import type { Key, Kv, KvU64Class } from "./kv-shape.ts";
 import { show, showError } from "./show.ts";

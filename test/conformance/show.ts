@@ -1,6 +1,6 @@
 // Values as one line of text each, so that what a case saw inside another process or runtime can be compared.
 
-/** One line; values that differ in kind or content show differently. */
+/** Renders one line; values that differ in type or content print differently. */
 export function show(value: unknown): string {
   if (typeof value === "string") {
     return JSON.stringify(value);
@@ -15,8 +15,8 @@ export function show(value: unknown): string {
 }
 
 /**
- * What a call that must fail fails with, thrown or rejected: "TypeError: text", its first line, without addresses.
- * "no refusal" when it does not fail.
+ * The error that a call throws or rejects with, as "TypeError: text": first line only, without addresses. "no refusal"
+ * if it succeeds.
  */
 export async function refusal(call: () => unknown): Promise<string> {
   try {
@@ -27,7 +27,7 @@ export async function refusal(call: () => unknown): Promise<string> {
   }
 }
 
-/** The same without the text, where that is the runtime's and none of the API's. */
+/** The error class only, for messages that come from the runtime and not from the API. */
 export async function refusalClass(call: () => unknown): Promise<string> {
   return (await refusal(call)).split(": ")[0] ?? "";
 }

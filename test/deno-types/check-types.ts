@@ -10,7 +10,7 @@ const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 /** What deno prints is 1 MB of types. */
 const OUTPUT_BYTES_MAX = 8 * 1024 * 1024;
 
-/** Every error of the compiler on one line each, "FILE: CODE: message", with the file's place in the line left out. */
+/** All compiler errors, one per line as "FILE: CODE: message", without positions. */
 export async function checkTypes(files: Readonly<Record<string, string>>): Promise<readonly string[]> {
   const folder = await mkdtemp(join(tmpdir(), "kvorum-deno-types-"));
   try {
@@ -43,7 +43,7 @@ function errorsIn(output: string): readonly string[] {
   return lines.map((line) => line.replace(/^(?:.*\/)?([^/(]+)\(\d+,\d+\): error /, "$1: "));
 }
 
-/** A compiler that finds errors ends with 1 or 2; anything else is thrown. */
+/** The compiler exits with 1 or 2 if it finds errors; any other failure is thrown. */
 async function run(command: string, parameters: readonly string[]): Promise<{ readonly stdout: string }> {
   const binary = join(ROOT, "node_modules/.bin", command);
   try {

@@ -1,5 +1,5 @@
-// Our Kv is a Deno.Kv to the compiler, and a program written for Deno.Kv compiles with ours. Every check has a control beside it,
-// a line that must not compile: without Deno's types or ours there is nothing that it could be wrong about.
+// Our Kv is assignable to Deno.Kv, and a program written for Deno.Kv compiles with ours. Every check has a negative
+// control, a line that must not compile, which proves that both sets of types are loaded.
 import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { checkTypes } from "./check-types.ts";

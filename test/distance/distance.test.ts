@@ -1,4 +1,4 @@
-// What distance does to real processes and their connections, and that the emulated WAN does the same.
+// The effect of latency on real processes and connections, and that the emulated WAN matches it.
 import type { Kv } from "@kvorum/sdk";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Distance, DistantCluster } from "./distant-cluster.ts";
@@ -7,10 +7,10 @@ import { differencesOf, Measurements } from "./measurements.ts";
 
 const VALUE = new Uint8Array(60_000);
 const MEGABYTE = 1_000_000;
-/** Writes one after the other per round and region. */
+/** Sequential writes per round and region. */
 const SINGLE_WRITES = 10;
 const ROUNDS_MIN = 3;
-/** A busy machine needs more until each figure was once taken undisturbed. */
+/** A busy machine needs more rounds to get one undisturbed sample of each metric. */
 const ROUNDS_MAX = 12;
 const DIFFERENCE_MAX = 0.2;
 
@@ -24,7 +24,7 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-test("distance: emulated links have the throughput, latency and lag of real ones, and connections take as long to come back", async () => {
+test("distance: emulated links match real ones in throughput, latency, lag and reconnection time", async () => {
   const clients = new Map<string, Kv>();
   for (const region of [NEAR, MIDDLE, FAR]) {
     clients.set(region, await cluster.openKv(region));
@@ -45,7 +45,7 @@ test("distance: emulated links have the throughput, latency and lag of real ones
 });
 
 test.each([4, 64])(
-  "distance: of %i MB nothing is lost when the connections break in the middle, and replication goes on",
+  "distance: none of %i MB is lost when connections break midway, and replication resumes",
   async (size) => {
     await cluster.setDistance("relayed");
     const kv = await cluster.openKv(FAR);

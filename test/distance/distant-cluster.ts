@@ -1,5 +1,5 @@
-// A cluster of real processes at the distances of a topology. Every connection leads through a relay; either the relays delay its bytes,
-// or the product's own emulated WAN delays its messages. Both take turns in one cluster, so that nothing else differs.
+// A cluster of real processes with a topology's latencies. Every connection passes through a relay. Either the relays
+// delay bytes or the emulated WAN delays messages; one cluster alternates between both, so that nothing else differs.
 import { type DatacenterId, mustExist, type Region } from "@kvorum/base";
 import { type DatacenterRecord, withAdmin } from "@kvorum/cluster";
 import type { NodeStatus, NodeTraces } from "@kvorum/protocol";
@@ -11,10 +11,10 @@ import { NodeProcess } from "../support/node-process.ts";
 import { waitUntil } from "../support/wait-until.ts";
 import { type Cable, NO_CABLE, Relay } from "./relay.ts";
 
-/** Of an operation of a large burst, and until all datacenters are equal: five processes on two busy cores write it five times. */
+/** For an operation in a large burst, and for convergence: five processes on two busy cores each write the burst. */
 const TIMEOUT_MS = 240_000;
 
-/** Who delays. */
+/** Which layer adds the delay. */
 export type Distance = "relayed" | "emulated";
 
 export class DistantCluster implements AsyncDisposable {
@@ -49,12 +49,12 @@ export class DistantCluster implements AsyncDisposable {
     return await openKv(addresses, { region, timeoutMs: TIMEOUT_MS });
   }
 
-  /** Of these entries, at every datacenter. */
+  /** The traces of these entries at every datacenter. */
   async traceEntries(indexes: readonly number[]): Promise<readonly NodeTraces[]> {
     return await Promise.all(this.#places.map((place) => withAdmin(place, (admin) => admin.traceEntries(indexes))));
   }
 
-  /** From now on everything is delayed by these. */
+  /** Selects the layer that adds the delay. */
   async setDistance(distance: Distance): Promise<void> {
     this.#distance = distance;
     const enabled = distance === "emulated";

@@ -1,4 +1,4 @@
-// Where the cluster of these tests stands: 5, 45 and 95 ms each way from its leader.
+// The topology of these tests: one-way delays of 5, 45 and 95 ms from the leader.
 import { parseRegion } from "@kvorum/base";
 import { createTopology, type Topology } from "@kvorum/wan";
 
@@ -6,7 +6,7 @@ export const NEAR = parseRegion("near");
 export const MIDDLE = parseRegion("middle");
 export const FAR = parseRegion("far");
 
-/** So narrow that a burst waits for its link, and not for the processes: they share the machine with whatever else runs there. */
+/** Low enough that the link limits a burst, and not the processes, which share the machine with other work. */
 const BYTES_PER_SECOND = 4_000_000;
 
 export const LINKS: Topology = createTopology(
@@ -24,7 +24,7 @@ export const LINKS: Topology = createTopology(
       { a: NEAR, b: FAR, rttMs: 190, bandwidthBytesPerSecond: BYTES_PER_SECOND },
       { a: MIDDLE, b: FAR, rttMs: 190, bandwidthBytesPerSecond: BYTES_PER_SECOND },
     ],
-    // A cable has none of it.
+    // The relays model none of these.
     profile: { jitterMs: 0, spikeProbability: 0, serviceTimeMs: 0 },
   },
   { source: "test/distance" },

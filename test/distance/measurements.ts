@@ -1,4 +1,4 @@
-// Figures of which the smallest counts: the links are the same every time, and a busy machine only ever adds.
+// Measurements of which the minimum counts: the links are constant, and machine load only adds time.
 import type { NodeTraces } from "@kvorum/protocol";
 import { FAR, MIDDLE } from "./links.ts";
 
@@ -15,7 +15,7 @@ export class Measurements {
     this.add(figure, performance.now() - startMs);
   }
 
-  /** How long after their commit entries were visible in the regions that follow. */
+  /** Records the time from commit until entries are visible in learner regions. */
   addLags(nodes: readonly NodeTraces[]): void {
     const committedAtMs = new Map(
       nodes
@@ -41,7 +41,7 @@ export interface Difference {
   readonly figure: string;
   readonly relayedMs: number;
   readonly emulatedMs: number;
-  /** Of the larger to the smaller, as a share of that. */
+  /** The difference between the larger and the smaller value, relative to the smaller. */
   readonly difference: number;
 }
 

@@ -1,5 +1,5 @@
-// A stretch of cable between two processes: a TCP relay that hands every byte on after a fixed time, in order. Like a cable it has a
-// bandwidth, and what exceeds it waits at the sender.
+// A TCP relay that models a link: it forwards bytes in order after a fixed delay, and applies backpressure to a sender
+// that exceeds its bandwidth.
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { assert } from "@kvorum/base";
@@ -8,22 +8,22 @@ import type { DelayQueue } from "../../packages/transport/src/emulated-wan/delay
 
 export interface Cable {
   readonly oneWayMs: number;
-  /** Of each direction. */
+  /** Per direction. */
   readonly bytesPerSecond: number;
 }
 
-/** The two ends stand side by side. */
+/** No delay and no bandwidth limit. */
 export const NO_CABLE: Cable = { oneWayMs: 0, bytesPerSecond: Number.POSITIVE_INFINITY };
 
-/** What may wait for its turn on a full cable, in ms; the rest stays in the kernel, which slows the sender down. */
+/** The maximum queueing on a saturated link, in ms. The rest stays in the kernel, which applies backpressure. */
 const QUEUED_MS_MAX = 20;
 
 export const RELAYED_SOCKETS = { noDelay: true, allowHalfOpen: true } as const;
 
 export class Relay implements AsyncDisposable {
-  /** For all that is sent from now on. */
+  /** Applies to data sent after it is set. */
   cable: Cable = NO_CABLE;
-  /** Nothing arrives, and nobody is told. Its connections are of no use afterwards. */
+  /** Silently drops all data. Existing connections are unusable afterwards. */
   isCut = false;
   readonly #to: { readonly host: string; readonly port: number };
   readonly #queue: DelayQueue;
@@ -62,8 +62,8 @@ export class Relay implements AsyncDisposable {
   }
 
   /**
-   * The kernel has answered the near end at once. As over a cable, the near end may send after a round trip, and the far end after half
-   * of one more, when it has heard that its answer came.
+   * The kernel completed the handshake immediately. To model it, the near end may send after one round trip, and the
+   * far end after one and a half.
    */
   connect(near: Socket): void {
     const nowMs = monotonicNowMs();
@@ -91,7 +91,7 @@ class Direction {
   readonly #relay: Relay;
   readonly #queue: DelayQueue;
   #busyUntilMs = 0;
-  /** Nothing overtakes it, also when the cable has become shorter. */
+  /** Keeps delivery in order, even if the delay is reduced. */
   #lastArrivalMs = 0;
 
   constructor(relay: Relay, queue: DelayQueue) {

@@ -1,4 +1,4 @@
-// The contract of every cluster, held by containers.
+// Runs the cluster contract tests against containers.
 import { rmSync } from "node:fs";
 import { type ClusterRecord, LiveCluster } from "@kvorum/cluster";
 import { testCluster } from "@kvorum/cluster/testing/cluster-contract";

@@ -1,4 +1,4 @@
-// The cluster of docker-compose.yml, from nothing: seven real containers, broken in every way that an engine can.
+// The cluster of docker-compose.yml from scratch: seven containers, with every fault that an engine can inject.
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -95,7 +95,7 @@ function expectLagOfAnOcean(report: Report): void {
   expect(lagMs).toBeLessThan(2 * RTT_US_ASIA_MS);
 }
 
-/** The exit code is the verdict on every expectation; a busy machine may miss one, and that is not what is tested here. */
+/** The exit code reflects all expectations. A busy machine may miss one, which is not under test here. */
 async function reportOf(command: Promise<string>, file: string): Promise<Report> {
   await command.catch((error: Error) => {
     if (!error.message.includes("exit code 1\n")) {
@@ -118,7 +118,7 @@ test("scenario: replication lag, measured from inside the networks, leaves its r
   expect(others.filter((name) => !existsSync(join(out, name)))).toEqual([]);
 });
 
-test("scenario: inside the networks no container can be killed, which is said before anything is done", async () => {
+test("scenario: inside the networks, killing a container is rejected before the run starts", async () => {
   const refused = compose(["run", "--rm", "-T", "scenario", "leader-crash", "--json"]);
   await expect(refused).rejects.toThrow(/exit code 2\n.*"code":"invalid_argument".*no Docker engine answers/);
 });
@@ -135,7 +135,7 @@ test("scenario: from the host, the leader's container is killed and started agai
   expect(crash).toMatchObject({ kind: "kill", target: expect.stringMatching(/^us-east4-[abc]$/), failure: null });
   const { atMs, endedAtMs } = crash ?? { atMs: 0, endedAtMs: null };
   expect(endedAtMs).toBeGreaterThan(atMs + CRASH_MS);
-  // A busy machine has outages of its own before and after; one was while nobody led.
+  // A busy machine causes other outages; one must overlap the time without a leader.
   const meanwhile = report.outages.filter((one) => one.atMs < (endedAtMs ?? 0) && endOf(one) > atMs);
   expect(meanwhile).not.toEqual([]);
   await untilStatus(allUpAndEqual);
@@ -159,7 +159,7 @@ test("the leader's container killed under load: writes resume within 5 s, and no
   await untilStatus(allUpAndEqual);
 });
 
-test("a datacenter paused and resumed: writes go on meanwhile, and it catches up", async () => {
+test("a datacenter paused and resumed: writes continue, and it catches up", async () => {
   await using load = await WriteLoad.start("paused");
   await kvorum("fault", "pause", "us-east4-b");
   await load.untilAcknowledged(100);
@@ -170,7 +170,7 @@ test("a datacenter paused and resumed: writes go on meanwhile, and it catches up
   await untilStatus(allUpAndEqual);
 });
 
-test("a region's network disconnected: eventual reads there go on and are old, strong ones say why they fail; then it catches up", async () => {
+test("a region's network disconnected: eventual reads are stale, strong reads fail with a reason; then it catches up", async () => {
   await kvorum("set", '["cut"]', '"before"');
   await untilStatus(allUpAndEqual);
   using singapore = await clientIn(REGION);
@@ -218,7 +218,7 @@ testCluster("compose", {
   hasProcesses: true,
 });
 
-/** What `kvorum get` says in a datacenter's own container: the host would still reach every region. */
+/** Runs `kvorum get` inside a datacenter's container, because the host can still reach every region. */
 async function strongReadInside(datacenter: string): Promise<string> {
   const program = ["node", "/app/deploy/docker/entrypoint.mjs"];
   const words = ["get", '["cut"]', "--region", REGION, "--timeout", "3000", "--cluster", "compose", "--json"];

@@ -1,4 +1,4 @@
-// However a program ends that has started containers, they are gone soon after.
+// Containers are removed soon after the program that started them exits, however it exits.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
@@ -52,7 +52,7 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGKILL"] as const) {
   });
 }
 
-test("cleanup: what is left of a program whose guard was killed with it, the next start removes", async () => {
+test("cleanup: the next start removes the leftovers of a program whose guard was also killed", async () => {
   const { process: leaver, claim } = await startLeaver();
   const guards = childrenOf(leaver.pid ?? 0);
   expect(guards.length).toBe(1);
@@ -66,7 +66,7 @@ test("cleanup: what is left of a program whose guard was killed with it, the nex
   expect([await containersOf(claim), await networksOf(claim)]).toEqual([[], []]);
 });
 
-test("cleanup: what belongs to a program that lives is left alone by the next start", async () => {
+test("cleanup: the next start keeps the resources of a running program", async () => {
   const { process: leaver, claim } = await startLeaver();
   await using _next = await new KvorumContainer().start();
   expect((await containersOf(claim)).length).toBe(1);

@@ -1,4 +1,4 @@
-// @kvorum/testcontainers: clusters of two and three containers, and what can be done to them.
+// @kvorum/testcontainers: clusters of two and three containers, and their faults.
 import { KvorumCluster, type StartedKvorumCluster } from "@kvorum/testcontainers";
 import { createTopology } from "@kvorum/wan";
 import { expect, test } from "vitest";
@@ -15,7 +15,7 @@ const TWO_REGIONS = createTopology(
   },
   { source: import.meta.filename },
 );
-/** An election and the client's way to the new leader, on a busy machine. */
+/** Covers an election and the client's discovery of the new leader, on a busy machine. */
 const THROUGH_AN_ELECTION = { timeoutMs: 30_000 };
 const SOON = { timeout: 30_000, interval: 50 };
 
@@ -30,7 +30,7 @@ async function expectCaughtUp(cluster: StartedKvorumCluster): Promise<void> {
   expect(await appliedIndexes()).not.toContain(null);
 }
 
-test("cluster: the leader is killed, paused and cut off in turn; writes go on, and each comes back with all of them", async () => {
+test("cluster: the leader is killed, paused and partitioned; writes continue, and each node catches up", async () => {
   await using cluster = await new KvorumCluster({ topology: "local" }).start();
   using kv = await cluster.client("local");
   const addresses = cluster.target;
@@ -61,7 +61,7 @@ test("cluster: the leader is killed, paused and cut off in turn; writes go on, a
   await cluster.disconnect(cutOff);
   await write();
   const alone = cluster.datacenter(cutOff);
-  // Its clients still reach it, and it serves them what it has.
+  // Its clients still reach it, and it serves its local state.
   expect(await stateOf(cluster, cutOff)).toMatchObject({ container: "running", node: { datacenter: cutOff } });
   expect(await (await fetch(`${alone.httpUrl}/healthz`)).json()).toMatchObject({ datacenter: cutOff });
   await cluster.reconnect(cutOff);
@@ -72,7 +72,7 @@ test("cluster: the leader is killed, paused and cut off in turn; writes go on, a
   expect(found.map(({ value }) => value)).toEqual(written);
 });
 
-test("cluster: across a partition eventual reads grow old and strong ones fail; a restart does not heal it, heal() does", async () => {
+test("cluster: across a partition eventual reads go stale and strong ones fail; only heal() ends it, not a restart", async () => {
   await using cluster = await new KvorumCluster({ topology: TWO_REGIONS, seed: 7 }).start();
   using virginia = await cluster.client("us-east4");
   using frankfurt = await cluster.client("europe-west3", { consistency: "eventual", timeoutMs: 10_000 });
@@ -103,12 +103,12 @@ test("cluster: across a partition eventual reads grow old and strong ones fail; 
   await expect(cluster.kill("us-east4-z")).rejects.toThrow("there are us-east4-a, europe-west3-a");
 });
 
-test("cluster: without the emulated WAN everybody is near", async () => {
+test("cluster: without the emulated WAN there is no added latency", async () => {
   await using cluster = await new KvorumCluster({ topology: TWO_REGIONS, emulatedWan: false }).start();
   const { datacenters } = await cluster.status();
   expect(datacenters.map(({ node }) => node?.wanEnabled)).toEqual([false, false]);
 });
 
-test("cluster: a topology that nobody knows is refused", () => {
+test("cluster: an unknown topology is rejected", () => {
   expect(() => new KvorumCluster({ topology: "atlantis" })).toThrow("there are deploy, local, three-continents");
 });

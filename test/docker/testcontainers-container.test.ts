@@ -22,22 +22,22 @@ test("container: keeps its data when it restarts", async () => {
   expect((await kv.get(["a"])).value).toBe("kept");
 });
 
-test("container: stands in its region, and with the WAN emulated a client elsewhere is as far away as in the world", async () => {
+test("container: has a region, and the emulated WAN gives a remote client realistic latency", async () => {
   await using container = await new KvorumContainer().withRegion("europe-west3").withEmulatedWan().withSeed(7).start();
   using kv = await container.openKv({ region: "us-east4" });
   await kv.set(["a"], 1);
   const askedAtMs = performance.now();
   const { provenance } = await kv.get(["a"]);
-  // Frankfurt to Virginia is 90 ms there and back: never less, whatever the machine does.
+  // The Frankfurt to Virginia round trip takes at least 90 ms, regardless of machine load.
   expect(performance.now() - askedAtMs).toBeGreaterThan(80);
   expect(provenance).toMatchObject({ region: "europe-west3", datacenter: "europe-west3-a" });
 });
 
-test("container: a region that is none is refused before anything starts", () => {
+test("container: an invalid region is rejected before anything starts", () => {
   expect(() => new KvorumContainer().withRegion("Europe")).toThrow("region");
 });
 
-test("container: an image that is nowhere is refused, with how to have one", async () => {
+test("container: a missing image is reported, with how to get one", async () => {
   const start = new KvorumContainer("kvorum:no-such-image").start();
   await expect(start).rejects.toMatchObject({
     code: "invalid_argument",

@@ -1,4 +1,4 @@
-// In a file of its own: testcontainers remembers for the life of a process which images are there.
+// In its own file, because testcontainers caches which images exist for the life of the process.
 import { spawnSync } from "node:child_process";
 import { KvorumContainer, kvorumImage } from "@kvorum/testcontainers";
 import { expect, test } from "vitest";

@@ -1,17 +1,17 @@
-// A client must not be told "committed" for a write that a forced failover has cut away. Terms begin anew with each epoch, so in the new
-// one, too, an entry of the same term may stand at the index where the old leader had put that write.
+// A write discarded by a forced failover must not be acknowledged. Terms restart in each epoch, so the new epoch may
+// have an entry with the same term and index as that write.
 import { type DatacenterId, parseDatacenterId } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
 
 const AMERICA = ["us-east4-a", "us-east4-b", "us-east4-c"].map(parseDatacenterId);
 
-test("forced failover: a commit that it has cut away is not acknowledged", async () => {
+test("forced failover: a discarded commit is not acknowledged", async () => {
   const cluster = new ReplicaCluster({ seed: 1, settings: { regionLeaseMs: 0 } });
   await write(cluster, await cluster.untilLeader(), "before");
   await cluster.untilCaughtUp();
 
-  // The primary region is cut off. Its leader changes twice; the last one takes a commit when it is alone.
+  // The primary region is partitioned. Its leader changes twice; the last one accepts a commit while isolated.
   cluster.cutOff("us-east4");
   await replaceLeader(cluster);
   await replaceLeader(cluster);

@@ -1,10 +1,10 @@
-// The primary region dies, and Europe takes over on the operator's word that it is down. Asia hears that a new epoch has begun before it
-// has an entry of it, so its state knows of no voters but the dead ones: it must not depend on them to find Europe.
+// The primary region dies, and Europe takes over on the operator's assertion that it is down. Asia learns of the new
+// epoch before it has any entry of it, so it knows only the dead voters and must find Europe without them.
 import { createPrng } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
 
-/** What a person waits for after a failover without noticing, ms. */
+/** A delay after a failover that a user would not notice, in ms. */
 const VISIBLE_WITHIN_MS = 2_000;
 const SEEDS = [1, 2, 3, 4, 5, 6];
 
@@ -17,7 +17,7 @@ test.each(SEEDS)(
     for (const id of ["us-east4-a", "us-east4-b", "us-east4-c"]) {
       cluster.crash(id);
     }
-    // Sources have been given up, or not yet, by the time of the failover.
+    // Varies whether learners have abandoned their sources by the time of the failover.
     await cluster.clock.advance(createPrng(seed).integer(0, 20_000));
     const [, europe, asia] = cluster.topology.regions;
     const voters = europe?.datacenters ?? [];

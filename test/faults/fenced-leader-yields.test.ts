@@ -1,5 +1,5 @@
-// One region is dead, and another has promised its epoch away to a claimant: neither grants the primary its region lease any more. Though it is
-// well it can never serve again, so it must let the claim succeed.
+// One region is dead, and another has promised a new epoch to a claimant, so neither grants the region lease. The
+// primary is healthy but can never serve again, so it must let the claim succeed.
 import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
 

@@ -1,5 +1,5 @@
-// A voter has a write on disk and says so; that answer is slow. The voter loses its disk, starts again, and asks the leader what it had
-// promised. Then the old answer arrives: it must not count, or the write is acknowledged as being in two datacenters and is in one.
+// A voter acknowledges a durable write, but the acknowledgement is delayed. The voter loses its disk, restarts and
+// begins recovery. The old acknowledgement must then be ignored, or the write commits with only one durable copy.
 import { type DatacenterId, parseDatacenterId } from "@kvorum/base";
 import type { PeerMessage } from "@kvorum/replica";
 import { MemoryNetwork } from "@kvorum/transport";
@@ -8,7 +8,7 @@ import { ReplicaCluster, setOperation } from "../support/replica-cluster.ts";
 
 const VOTERS = ["local-a", "local-b", "local-c"].map(parseDatacenterId);
 
-test("recovery: the word of a disk that is gone acknowledges nothing", async () => {
+test("recovery: an acknowledgement from a wiped disk does not count", async () => {
   const wire = new SlowWire();
   const cluster = new ReplicaCluster({ seed: 1, topology: "local" });
   const leader = await cluster.untilLeader();
@@ -17,7 +17,7 @@ test("recovery: the word of a disk that is gone acknowledges nothing", async () 
   const [away, wiped] = VOTERS.filter((id) => id !== leader) as [DatacenterId, DatacenterId];
   const lastIndexOf = (id: DatacenterId): number => cluster.statusOf(id).lastIndex;
 
-  // One voter is away for a while; the other has the write, and its answer is in flight when its disk is lost.
+  // One voter is partitioned; the other has the write, and its acknowledgement is in flight when its disk is lost.
   cluster.cutOff(away);
   wire.slowDown(wiped, leader);
   const pending = cluster.submit(leader, setOperation("second", "write"));
@@ -36,7 +36,7 @@ test("recovery: the word of a disk that is gone acknowledges nothing", async () 
   expect(VOTERS.map(lastIndexOf)).toEqual(VOTERS.map(() => lastIndexOf(leader)));
 });
 
-/** What one datacenter answers to another's raft messages can be slow; what is in flight outlives the process that has sent it. */
+/** Delays one datacenter's responses to another's Raft messages. Messages in flight outlive their sender. */
 class SlowWire {
   readonly #handlers = new Map<DatacenterId, (from: DatacenterId, message: PeerMessage) => void>();
   #slow: { readonly from: DatacenterId; readonly to: DatacenterId } | null = null;
@@ -65,7 +65,7 @@ class SlowWire {
     this.#slow = { from, to };
   }
 
-  /** What was slow arrives, in the order in which it was sent. */
+  /** Delivers the delayed messages in order. */
   speedUp(): void {
     this.#slow = null;
     for (const deliver of this.#late.splice(0)) {
@@ -74,7 +74,7 @@ class SlowWire {
   }
 }
 
-/** As the gRPC transport has it: these go back on the connection that the leader dialed. */
+/** As in the gRPC transport, these return on the connection that the leader dialed. */
 function isAnswer(kind: string): boolean {
   return kind === "append_response" || kind === "heartbeat_response" || kind === "vote_response";
 }

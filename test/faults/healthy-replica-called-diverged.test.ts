@@ -1,10 +1,10 @@
-// The primary region dies when Asia has received the digest of an index that it has not reached.
-// Europe takes over, and other entries get those indexes. What was heard in the old epoch must not be held against Asia in the new one.
+// The primary region dies after Asia has received the digest of an index that it has not reached. Europe takes over and
+// reuses those indexes. Digests of the old epoch must not mark Asia as diverged in the new one.
 import type { DatacenterId } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { ReplicaCluster, setOperation } from "../support/replica-cluster.ts";
 
-test("divergence: what was true before a forced failover is held against nobody", async () => {
+test("divergence: digests from before a forced failover are ignored", async () => {
   const cluster = new ReplicaCluster({ seed: 1, topology: "three-continents" });
   const regions = cluster.topology.regions.map(({ datacenters }) => datacenters);
   const [america, europe, asia] = regions as [Region, Region, Region];

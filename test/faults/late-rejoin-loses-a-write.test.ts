@@ -1,6 +1,6 @@
-// C comes back after a forced failover and asks A where its log left history. The answer, "it did, join this", is slow; C hears of the new
-// epoch from another message, joins it and votes. A and C take a write. Now the answer arrives: obeyed, it would cost C what it has
-// just acknowledged.
+// C returns after a forced failover and asks A where its log forked. The response, which tells it to rejoin, is
+// delayed. C learns of the new epoch from another message, joins and votes. A and C commit a write. Acting on the late
+// response would make C drop that acknowledged write.
 import { type DatacenterId, parseDatacenterId } from "@kvorum/base";
 import type { PeerMessage } from "@kvorum/replica";
 import { MemoryNetwork } from "@kvorum/transport";
@@ -11,14 +11,14 @@ const A = parseDatacenterId("europe-west4-a");
 const B = parseDatacenterId("europe-west4-b");
 const C = parseDatacenterId("europe-west4-c");
 
-test("forced failover: an answer that comes late makes no voter drop what it has acknowledged", async () => {
+test("forced failover: a late response does not make a voter drop acknowledged writes", async () => {
   const shipping = slowShipping(A, C);
   const cluster = new ReplicaCluster({ seed: 1, topology: "three-continents" });
   await cluster.untilLeader();
   await write(cluster, "us-west1-a", "before");
   await cluster.untilCaughtUp();
 
-  // One more write reaches no learner but C; then the primary region is gone for good, and C for a while.
+  // One more write reaches only learner C; then the primary region fails permanently, and C temporarily.
   const partitioned = { from: "us-west1", bothWays: true, partitioned: true } as const;
   cluster.sim.network.change({ changes: [A, B, "asia-northeast1"].map((to) => ({ ...partitioned, to })) });
   await write(cluster, "us-west1-a", "unshipped");
@@ -28,14 +28,14 @@ test("forced failover: an answer that comes late makes no voter drop what it has
   }
   await cluster.control(A, { kind: "begin_epoch", voters: [A, B, C], isPrimaryDown: true });
 
-  // C votes in the new epoch before it has A's answer to what it asked when it came back.
+  // C votes in the new epoch before it receives A's response.
   shipping.hold();
   cluster.start(C);
   const votes = (): boolean => cluster.isUp(C) && cluster.statusOf(C).role === "follower";
   await cluster.clock.runUntil(() => votes() && !cluster.statusOf(C).isRecovering, soon);
   expect(shipping.held.map(({ kind }) => kind)).toContain("ship_diverged");
 
-  // Without B the next write is in A and C. The answer arrives when C has it.
+  // Without B, the next write is only on A and C. The response arrives once C has the write.
   cluster.cutOff(B);
   const { lastIndex } = cluster.statusOf(C);
   const pending = cluster.submit(A, setOperation("acknowledged", "yes"));
@@ -56,7 +56,7 @@ async function write(cluster: ReplicaCluster, at: string, key: string): Promise<
   expect(await cluster.outcomeOf(at, setOperation(key, key))).toMatchObject({ kind: "committed" });
 }
 
-/** The shipping lane from one datacenter to another: between `hold` and `release` all of it waits, in order. */
+/** Buffers the shipping lane from one datacenter to another between `hold` and `release`, in order. */
 function slowShipping(from: DatacenterId, to: DatacenterId) {
   const held: PeerMessage[] = [];
   let isHeld = false;

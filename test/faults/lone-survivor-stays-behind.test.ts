@@ -1,5 +1,5 @@
-// One datacenter of the lost region comes back alone: a voter of the old epoch, without a leader. It asks nobody but its fellow voters on the
-// lane on which news comes, and must hear of the new epoch all the same.
+// One datacenter of the lost region returns alone, as a leaderless voter of the old epoch. On the lane that carries
+// announcements it contacts only the other old voters, but must still learn of the new epoch.
 import { MemoryNetwork } from "@kvorum/transport";
 import { expect, test } from "vitest";
 import { isAnswer, laneOf } from "../../packages/transport/src/peer-lane.ts";
@@ -23,7 +23,7 @@ test("forced failover: a lone survivor of the lost region learns of the new epoc
   expect(cluster.statusOf("us-east4-c")).toMatchObject({ epoch, appliedIndex, role: "learner" });
 });
 
-/** The memory network as the gRPC transport is: an answer makes no connection. */
+/** Makes the in-memory network behave like gRPC: a response does not open a connection. */
 function answerOnlyWhoDialed(): void {
   const { attach } = MemoryNetwork.prototype;
   const dialed = new Map<string, Set<string>>();

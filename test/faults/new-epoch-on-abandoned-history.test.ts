@@ -1,6 +1,6 @@
-// A datacenter never answers with writes that a forced failover gave up, nor lacks those that came after it. In the first story B has more
-// of the old region's log than its relay A, and follows A while A moves to the new epoch. In the second B has joined the new epoch, A not
-// yet, and B needs a snapshot.
+// A datacenter never serves writes that a forced failover discarded, nor misses later ones. In the first case B has
+// more of the old log than its relay A, and follows A while A joins the new epoch. In the second, B has joined the new
+// epoch before A, and needs a snapshot.
 import { addMs } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
@@ -15,7 +15,8 @@ test("forced failover: a datacenter that was ahead of its relay ends with the hi
   await write(cluster, leader, "before");
   await cluster.untilCaughtUp();
 
-  // The old region's last writes reach B alone: Europe is cut off from it, and A is down. Then the region dies, and B restarts.
+  // The old region's last writes reach only B: Europe is partitioned, and A is down. Then the region dies, and B
+  // restarts.
   cut(cluster, "us-east4", "europe-west3");
   cut(cluster, B, "europe-west3");
   cluster.crash(A);
@@ -44,7 +45,7 @@ test("forced failover: a datacenter that was ahead of its relay ends with the hi
   ]);
 });
 
-test("forced failover: a datacenter that has joined the new epoch takes no snapshot of what it left behind", async () => {
+test("forced failover: a datacenter in the new epoch accepts no snapshot of the abandoned history", async () => {
   const settings = { logKeptBytesMax: 2000, checkpointIntervalMsMin: 100 };
   const cluster = new ReplicaCluster({ seed: 1, settings });
   const leader = await cluster.untilLeader();
@@ -53,7 +54,7 @@ test("forced failover: a datacenter that has joined the new epoch takes no snaps
   }
   await cluster.untilCaughtUp();
 
-  // Asia has one write more than Europe, which takes over and does not hear Asia's answers; A does not hear that the epoch has begun.
+  // Asia is one write ahead of Europe, which takes over without receiving Asia's responses. A misses the announcement.
   cut(cluster, "us-east4", "europe-west3");
   cut(cluster, "asia-southeast1", "europe-west3", { bothWays: false });
   await write(cluster, leader, "lost");
@@ -73,7 +74,7 @@ test("forced failover: a datacenter that has joined the new epoch takes no snaps
   expect(cluster.statusOf(B).epoch).toBe(1);
   expect.soft(cluster.statusOf(B).stateDigest).not.toBe(lostState);
 
-  // Everybody is back. B finds out, and quarantines what it has once more: nothing, in the place of the lost write.
+  // All nodes are back. B detects the fork and quarantines again; an empty branch could replace the lost write.
   cluster.heal();
   for (const id of OLD_REGION) {
     cluster.start(id);

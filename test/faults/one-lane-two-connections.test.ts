@@ -1,5 +1,5 @@
-// What a voter says to its leader arrives in the order in which it was said: "I have it on disk" before a later "I have lost my disk", though
-// the connection that the leader has dialed is slow.
+// A voter's messages reach its leader in order: an acknowledgement precedes a later report of a lost disk, even if the
+// connection that the leader dialed is slow.
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { createEpoch, createLogIndex, createTerm, parseDatacenterId, parseRegion } from "@kvorum/base";
@@ -72,7 +72,7 @@ async function startPeer(local: typeof LEADER) {
     received,
     transport,
     port: server.port,
-    /** Lets what is in flight arrive, and forgets it. */
+    /** Drains and discards the messages in flight. */
     quiet: async (): Promise<void> => {
       await pause(200);
       received.length = 0;
@@ -84,7 +84,7 @@ async function startPeer(local: typeof LEADER) {
   };
 }
 
-/** A way to a port of this machine. What connections carry that were open at `slowDown` waits until `speedUp`. */
+/** A proxy to a local port. Connections that are open at `slowDown` buffer their data until `speedUp`. */
 async function startLink(port: number) {
   const connections: { isSlow: boolean; readonly near: Socket; readonly waiting: (() => void)[] }[] = [];
   const server = createServer((near) => {

@@ -1,9 +1,9 @@
-// The primary moves as planned from America to Europe, and both regions vote for a moment. In that moment America is lost: Europe's
-// datacenters are voters without a majority, and the only ones who can go on.
+// During a planned failover from America to Europe, both regions briefly vote. America is lost at that point: Europe's
+// datacenters are voters without a majority, and the only ones that can take over.
 import { expect, test } from "vitest";
 import { ReplicaCluster, setOperation } from "../support/replica-cluster.ts";
 
-test("forced failover: a region that is lost in the middle of a planned one is replaced by the one that it was moving to", async () => {
+test("forced failover: the target of a planned failover replaces a region that is lost midway", async () => {
   const cluster = new ReplicaCluster({ seed: 1, topology: "three-continents" });
   const [america = [], europe = [], asia = []] = cluster.topology.regions.map(({ datacenters }) => datacenters);
   const leader = await cluster.untilLeader();

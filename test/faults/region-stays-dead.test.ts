@@ -1,5 +1,5 @@
-// Random forced failovers, each fixed by its seed, after which the lost region, or all of it but one datacenter, stays dead: everybody who
-// runs must come to agree without it.
+// Seeded random forced failovers after which the lost region, or all but one of its datacenters, stays down. The
+// running replicas must converge without it.
 import { createPrng, type DatacenterId, type Region } from "@kvorum/base";
 import { nextRegionMove } from "@kvorum/replica";
 import { expect, test } from "vitest";

@@ -1,5 +1,5 @@
-// A learner takes a snapshot and its source falls silent. The fetch asks to be woken at an instant, and must find then that it is due: a sum
-// and a difference of instants may round apart, and time would stand still.
+// A learner fetches a snapshot and its source stops responding. The fetch must be due at its requested wake-up time: if
+// a sum and a difference of instants round differently, virtual time stalls.
 import {
   createEpoch,
   createInstantMs,
@@ -12,7 +12,7 @@ import type { PeerMessage } from "@kvorum/replica";
 import { expect, test } from "vitest";
 import { SnapshotFetch } from "../../packages/replica/src/pulling/snapshot-fetch.ts";
 
-test("snapshot fetch: it does something when it has asked to be woken", () => {
+test("snapshot fetch: acts at its requested wake-up time", () => {
   const source = parseDatacenterId("source");
   const base = { index: createLogIndex(7), term: createTerm(1), epoch: createEpoch(0), leaderTimeMs: createWallMs(1) };
   const sent: PeerMessage[] = [];

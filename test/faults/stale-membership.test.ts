@@ -1,4 +1,4 @@
-// Replicas whose idea of the cluster is out of date, because they were away or lost their disks.
+// Replicas with stale membership, because they were offline or lost their disks.
 import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
 

@@ -1,13 +1,13 @@
-// After a forced failover a voter loses its disk. While it catches up, its log still ends in the epoch before: it must not take itself for one
-// that has never voted in this epoch, or it helps a datacenter to lead that lacks what it had acknowledged.
+// A voter loses its disk after a forced failover. While it catches up, its log ends in the previous epoch. It must not
+// assume that it never voted in the current one, or it could elect a leader that lacks writes it had acknowledged.
 import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
 
-/** More than a learner is sent before it has answered. */
+/** More than a learner receives before it must acknowledge. */
 const WRITES = 220;
 const VALUE_CHARS = 50_000;
 
-test("recovery: a voter that has lost its disk after a failover has no say before it has everything again", async () => {
+test("recovery: a voter wiped after a failover does not vote until it has caught up", async () => {
   const cluster = new ReplicaCluster({ seed: 1, topology: "deploy" });
   const [primary = [], ...others] = cluster.topology.regions.map(({ datacenters }) => datacenters);
   const formerLeader = await cluster.untilLeader();
@@ -24,7 +24,7 @@ test("recovery: a voter that has lost its disk after a failover has no say befor
   expect(await cluster.outcomeOf(leader, setOperation("key", "old"))).toMatchObject({ kind: "committed" });
   await cluster.untilCaughtUp();
 
-  // One voter is away while the other two acknowledge a write. Then one of these forgets it, and the other dies.
+  // One voter is partitioned while the other two acknowledge a write. Then one of those is wiped, and the other dies.
   cluster.cutOff(behind);
   expect(await cluster.outcomeOf(leader, setOperation("key", "new"))).toMatchObject({ kind: "committed" });
   cluster.wipe(wiped);

@@ -1,12 +1,12 @@
-// America is cut off, and Europe's two datacenters are to take over. One of them loses its disk meanwhile, and hears of the new epoch before it
-// has a single entry: it does not know that it votes, and the other cannot lead without that vote.
+// America is partitioned, and Europe's two datacenters take over. One loses its disk meanwhile and learns of the new
+// epoch with an empty log: it does not know that it is a voter, and the other needs its vote.
 import { addMs } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
 
-/** After the claimant has asked its neighbour which epochs there were, and before it has such an answer from Asia, ms. */
+/** After the claimant has queried its sibling for known epochs, and before Asia's response arrives, in ms. */
 const WIPED_AFTER_MS = 50;
-/** Once everybody else has promised the epoch, so that nobody gives entries of the old one away any more, ms. */
+/** After all other replicas have promised the epoch and stopped shipping entries of the old one, in ms. */
 const BACK_AFTER_MS = 1_000;
 
 test("forced failover: one of two new voters has lost its disk, and still they elect a leader", async () => {

@@ -7,7 +7,7 @@ interface AllowedText {
   readonly reason: string;
 }
 
-/** Refusals that both sides agree on, in other words. */
+/** Rejections by both sides with different messages. */
 const ALLOWED_TEXTS: readonly AllowedText[] = [
   {
     reference: /^refused: DecodeError$/,
@@ -26,7 +26,7 @@ export function isAllowedText({ reference, ours }: Both<string>): boolean {
   return ALLOWED_TEXTS.some((allowed) => allowed.reference.test(reference) && allowed.ours.test(ours));
 }
 
-/** Refused here, while the reference takes it. */
+/** Rejected by kvorum, but accepted by the reference. */
 const ALLOWED_REFUSALS: readonly { readonly ours: RegExp; readonly reason: string }[] = [
   {
     ours: /a message in several pieces$|a bool of more than 32 bits$|a varint of 6 to 9 bytes where there are 32 bits$/,
@@ -42,7 +42,7 @@ export function isAllowedRefusal(ours: string): boolean {
   return ALLOWED_REFUSALS.some((allowed) => allowed.ours.test(ours));
 }
 
-/** Taken here, while the reference refuses it: this build of it has ten checks, Deno a hundred. */
+/** Accepted by kvorum, but rejected by the reference: this build allows ten checks, Deno a hundred. */
 export function isAllowedAnswer(reference: string): boolean {
   return reference === "refused: Too many checks included in atomic write.";
 }
@@ -50,16 +50,16 @@ export function isAllowedAnswer(reference: string): boolean {
 const V8 = 1;
 /** Header (format 15) and tag of a bigint. */
 const BIGINT_HEAD = "ff0f5a";
-/** Where its sign and number of bytes stand: in one byte, as long as there are fewer than 64. */
+/** The offset of the sign and byte count, which take one byte for fewer than 64 bytes. */
 const BIGINT_FIELD_AT = 3;
 const BIGINT_BYTES_MAX = BIGINT_FIELD_AT + 64;
 
-/** Header and tag of a double, and one that is no number: the reference keeps its bits, JavaScript does not. */
+/** Header and tag of a double, then a NaN: the reference preserves its bits, JavaScript does not. */
 const NOT_A_NUMBER = /^ff0f4e(?:[0-9a-f]{12}f[8-9a-f][7f]f)$/;
 
 /**
- * A stored value as hex digits, bigints without the zeros above their last digit: the reference writes the sum of two bigints
- * with as few bytes as it has, we with as many as V8 does. V8 reads both.
+ * A stored value in hex, with bigints stripped of leading zeros: the reference writes a bigint sum in the fewest bytes,
+ * and we pad it as V8 does. V8 reads both.
  */
 export function comparableValue(encoding: number, value: Uint8Array): string {
   const hex = Buffer.from(value).toString("hex");

@@ -1,12 +1,12 @@
-// What a side makes of a request: an answer, or a refusal with its text.
+// One side's result for a request: a response, or a rejection with its message.
 import type { Call } from "./messages.ts";
 
 export type Answer =
   | { readonly kind: "answered"; readonly bytes: Uint8Array }
   | { readonly kind: "refused"; readonly text: string }
-  /** Ours only: a status that has clients try again, for ever. */
+  /** Ours only: a status that clients retry forever. */
   | { readonly kind: "failed"; readonly text: string }
-  /** The reference only: it panicked, and says no more. */
+  /** The reference only: it panicked. */
   | { readonly kind: "panicked" };
 
 /** One empty database of one side. */

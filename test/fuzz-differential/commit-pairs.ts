@@ -1,5 +1,5 @@
-// Versionstamps differ between the two sides; which commits they name may not. A pair is the two stamps of one commit, and
-// both sides must count them up.
+// Versionstamps differ between the two sides but must identify the same commits. A pair is the two stamps of one
+// commit; stamps must increase on both sides.
 import { bytesToHex, hexToBytes } from "@kvorum/base";
 import type { Side } from "./messages.ts";
 
@@ -17,7 +17,7 @@ export class CommitPairs {
     return this.#pairs.length;
   }
 
-  /** What is wrong with the next commit's stamps; null: nothing, and they are a pair from now on. */
+  /** Records the next commit's stamps as a pair. Returns an error, or null if they are valid. */
   add(stamps: Readonly<Record<Side, Uint8Array>>): string | null {
     const pair = { reference: bytesToHex(stamps.reference), ours: bytesToHex(stamps.ours) };
     const last = this.#pairs.at(-1);
@@ -30,12 +30,12 @@ export class CommitPairs {
     return null;
   }
 
-  /** The stamp of commit `number`, as a side has it. */
+  /** One side's versionstamp of commit `number`. */
   stampOf(side: Side, number: number): Uint8Array {
     return hexToBytes(this.#hexOf(side, number));
   }
 
-  /** A key that ends in the stamp of commit `number`, as a side has it. */
+  /** A key that ends in one side's versionstamp of commit `number`. */
   keyOf(side: Side, base: Uint8Array, number: number): Uint8Array {
     return Uint8Array.from([...base, STRING_PART, ...ASCII.encode(this.#hexOf(side, number)), 0]);
   }

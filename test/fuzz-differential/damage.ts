@@ -1,4 +1,4 @@
-// Bytes as a broken client or network would send them: a request with a few of its bytes changed, lost or doubled.
+// Corrupts a request as a broken client or network would: a few bytes are changed, dropped or duplicated.
 import type { Prng } from "@kvorum/base";
 import { drawBytes, pick, times } from "./draw.ts";
 

@@ -1,5 +1,5 @@
-// One run: a seed, an empty database on either side, and requests one after the other, each answered by both. What differs
-// ends the run, unless allowed.ts says why it may.
+// One run: a seed, an empty database per side, and sequential requests sent to both. A difference ends the run unless
+// allowed.ts permits it.
 import { createPrng, type Prng } from "@kvorum/base";
 import { isAllowedAnswer, isAllowedRefusal, isAllowedText } from "./allowed.ts";
 import type { Answer, Database } from "./answer.ts";
@@ -20,7 +20,7 @@ const AW_SUCCESS = 1;
 const DAY_MS = 86_400_000;
 const DAMAGED_PERCENT = 30;
 
-/** The first difference; null: both sides agreed all the way. */
+/** Returns the first difference, or null if both sides agreed throughout. */
 export async function runDifferential(seed: number, steps: number, sides: Both<Database>): Promise<Finding | null> {
   const random = createPrng(seed);
   const run = new DifferentialRun(sides);
@@ -46,7 +46,7 @@ function damaged(random: Prng, { call, bytes }: Request): Request {
 class DifferentialRun {
   readonly states: SideStates;
   readonly #sides: Both<Database>;
-  /** Our contents as they were left. */
+  /** The last known contents of our database. */
   #contents = "";
   #isOver = false;
 
@@ -55,12 +55,12 @@ class DifferentialRun {
     this.states = new SideStates(sides);
   }
 
-  /** The two sides have come apart in a way that is allowed, and for good. */
+  /** The two sides have diverged permanently, in an allowed way. */
   get isOver(): boolean {
     return this.#isOver;
   }
 
-  /** What differs; null: nothing. */
+  /** Returns the difference, or null. */
   async ask(request: Request, { isDamaged }: { readonly isDamaged: boolean }): Promise<string | null> {
     if (isDamaged && expiresSoon(request)) {
       return null;
@@ -84,7 +84,7 @@ class DifferentialRun {
     if (isDamaged && isAllowedRefusal(texts.ours)) {
       return await this.#afterRefusal();
     }
-    // Whatever is wrong with damaged bytes may be said in other words, if both sides find it wrong.
+    // For corrupted requests the messages may differ, as long as both sides reject them.
     const isSame = isDamaged ? reference.kind === ours.kind : texts.reference === texts.ours;
     return isSame || isAllowedText(texts) ? await this.#afterRefusal() : differing(texts);
   }
@@ -119,7 +119,7 @@ class DifferentialRun {
     return reference === ours ? null : `afterwards\n${differing({ reference: reference ?? "", ours: ours ?? "" })}`;
   }
 
-  /** Ours has changed nothing. The reference keeps what it did before it found what is wrong, which we do not copy. */
+  /** Ours changed nothing. The reference keeps mutations made before it hit the error, which we do not imitate. */
   async #afterRefusal(): Promise<string | null> {
     const before = this.#contents;
     const difference = await this.#compareContents();
@@ -132,7 +132,7 @@ class DifferentialRun {
     return null;
   }
 
-  /** We have done what the reference did not take, or not survive. */
+  /** We applied a request that the reference rejected or panicked on. */
   async #afterOurs(): Promise<null> {
     await this.#level();
     return null;
@@ -144,7 +144,7 @@ class DifferentialRun {
   }
 }
 
-/** Whether bytes turn out to say that a key expires now: the two sides remove such keys at moments of their own. */
+/** Whether the bytes set an imminent expiry: the two sides delete such keys at different times. */
 function expiresSoon({ call, bytes }: Request): boolean {
   const soonMs = Date.now() + DAY_MS;
   return call === "atomic_write" && expiriesOf(bytes.ours).some((atMs) => atMs > 0 && atMs < soonMs);

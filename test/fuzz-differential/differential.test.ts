@@ -1,7 +1,7 @@
-// Our KV Connect handler beside the engine inside @deno/kv: the same bytes to both, the answers and what is stored compared.
+// Sends the same bytes to our KV Connect handler and to the engine in @deno/kv, and compares responses and state.
 //
-//   KVORUM_SEED=31 npx vitest run --project integration test/fuzz-differential         one seed again
-//   KVORUM_FUZZ_MINUTES=5 npx vitest run --project integration test/fuzz-differential  seeds that nobody has tried
+//   KVORUM_SEED=31 npx vitest run --project integration test/fuzz-differential         replay one seed
+//   KVORUM_FUZZ_MINUTES=5 npx vitest run --project integration test/fuzz-differential  try new seeds
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -14,7 +14,7 @@ const STEPS_PER_RUN = 60;
 const RUNS_AT_ONCE = 8;
 const SEEDS_OF_ORDINARY_RUN = 15;
 const MINUTE_MS = 60_000;
-/** What a long run may take beyond its time. */
+/** Extra time allowed for a long run. */
 const GRACE_MS = 60_000;
 
 const { KVORUM_SEED, KVORUM_FUZZ_MINUTES } = process.env;
@@ -36,14 +36,14 @@ function* ordinarySeeds(): Generator<number> {
   }
 }
 
-/** Seeds of this moment, until the time is over. */
+/** Yields time-based seeds until the deadline. */
 function* freshSeeds(untilMs: number): Generator<number> {
   for (let seed = Date.now(); Date.now() < untilMs; seed++) {
     yield seed;
   }
 }
 
-/** Runs them all; what was found, each with how to have it again. */
+/** Runs all seeds and returns the findings, each with how to reproduce it. */
 async function fuzz(
   seeds: Generator<number>,
 ): Promise<{ readonly runs: number; readonly findings: readonly string[] }> {

@@ -1,4 +1,4 @@
-// Small draws that everything random here is made of.
+// Basic random generators.
 import type { Prng } from "@kvorum/base";
 
 export function pick<T>(random: Prng, choices: readonly T[]): T {

@@ -1,4 +1,4 @@
-// The fuzzer itself: stores that are wrong in one way each, which it has to find out.
+// Tests of the fuzzer: it must detect stores that each have one bug.
 import { expect, test } from "vitest";
 import type { Answer, Database } from "./answer.ts";
 import { runDifferential } from "./differential-run.ts";
@@ -51,10 +51,10 @@ const LIES: readonly (readonly [string, Lie])[] = [
   ],
 ];
 
-test("fuzzer: an honest store is not found out", async () => {
+test("fuzzer: a correct store passes", async () => {
   expect(await isFoundOut(HONEST)).toBe(false);
 });
 
-test.each(LIES)("fuzzer: a store that %s is found out", async (_name, lie) => {
+test.each(LIES)("fuzzer: a store that %s is detected", async (_name, lie) => {
   expect(await isFoundOut(lie)).toBe(true);
 });

@@ -60,7 +60,7 @@ export function decodeAnswer<C extends Call>(call: C, bytes: Uint8Array): Answer
   return type.toObject(type.decode(bytes), { defaults: true, arrays: true }) as Answers[C];
 }
 
-/** The moments at which mutations of a write expire, if the bytes are one at all; leniently read. */
+/** The expiry times of a write's mutations, parsed leniently, if the bytes are a write. */
 export function expiriesOf(bytes: Uint8Array): readonly number[] {
   try {
     const type = messageType(REQUEST_TYPES.atomic_write);

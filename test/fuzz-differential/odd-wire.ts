@@ -1,5 +1,5 @@
-// Protobuf that no encoder writes and every decoder must read: fields twice, out of order, in pieces that are to be merged, fields
-// of a later version, groups, varints longer or larger than they need be.
+// Unusual protobuf that every decoder must accept: duplicate, reordered, split and unknown fields, groups, and overlong
+// or oversized varints.
 import type { Prng } from "@kvorum/base";
 import { drawBytes, pick } from "./draw.ts";
 import type { Call } from "./messages.ts";
@@ -36,7 +36,7 @@ const CHANGES: readonly Change[] = [
   (random, fields) => fields.filter(() => random.integer(0, 3) > 0),
 ];
 
-/** Bytes of a request that its own encoder wrote, in another guise. */
+/** Re-encodes a well-formed request in an unusual way. */
 export function rewire(random: Prng, call: Call, bytes: Uint8Array): Uint8Array {
   return encode(changed(random, parse(bytes, NESTINGS[call])));
 }
@@ -96,7 +96,7 @@ function encodeField(field: Field): readonly number[] {
   }
 }
 
-/** The same message as two, whose fields a decoder puts together if there can be only one of them. */
+/** Splits a message in two, which a decoder merges if the field is singular. */
 function inTwo(random: Prng, field: Extract<Field, { kind: "message" }>): readonly Field[] {
   const cut = random.integer(0, field.fields.length);
   return [
@@ -142,7 +142,7 @@ function keyOf(number: number, wire: number): readonly number[] {
   return varintOf(BigInt(number) * 8n + BigInt(wire), 0);
 }
 
-/** `padding`: bytes that add nothing. */
+/** `padding`: the number of redundant bytes. */
 function varintOf(value: bigint, padding: number): readonly number[] {
   const bytes: number[] = [];
   let rest = value;

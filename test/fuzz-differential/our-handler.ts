@@ -1,5 +1,5 @@
-// Our side: the KV Connect handler over the embedded store's replica, in memory, called as Node's HTTP servers call it, but
-// without a socket.
+// Our side: the KV Connect handler on an in-memory embedded replica, called as by Node's HTTP servers but without a
+// socket.
 import { Readable, Writable } from "node:stream";
 import { createPrng, KvorumError, parseRegion } from "@kvorum/base";
 import { type ClientAudit, type HttpRequest, KvConnect } from "@kvorum/kv-connect";
@@ -11,7 +11,7 @@ import type { Answer, Database } from "./answer.ts";
 import type { Call } from "./messages.ts";
 
 const REGION = parseRegion("local");
-/** Asked for anything else it would throw. */
+/** Any other use would throw. */
 const NO_AUDIT = { isRunning: false } as ClientAudit;
 const HTTP_OK = 200;
 const HTTP_BAD_REQUEST = 400;

@@ -1,15 +1,15 @@
-// Random requests, drawn once for both sides: keys and versionstamps that name commits are put in per side.
+// Random requests, generated once for both sides. Keys and versionstamps that refer to commits are filled in per side.
 import type { Prng } from "@kvorum/base";
 import type { CommitPairs } from "./commit-pairs.ts";
 import { drawBytes, happens, pick, times } from "./draw.ts";
 import { type Call, encodeRequest, type Mutation, type Side } from "./messages.ts";
 import { drawSum, drawValue } from "./random-values.ts";
 
-/** A request as both sides get it: equal but for the versionstamps that stand in it. */
+/** A request for both sides, identical except for its versionstamps. */
 export interface Request {
   readonly call: Call;
   readonly bytes: Readonly<Record<Side, Uint8Array>>;
-  /** Whether it names commits: then the two are not the same bytes. */
+  /** Whether it refers to commits, in which case the bytes differ per side. */
   readonly isStamped: boolean;
   readonly text: string;
 }
@@ -28,7 +28,7 @@ const KEY_BYTES_MAX = 2_048;
 const VALUE_BYTES_MAX = 65_536;
 const SHOWN_BYTES_MAX = 64;
 const YEAR_MS = 31_536_000_000;
-/** Few and close, so that mutations meet; raw bytes that no tuple encodes to among them. */
+/** Few and adjacent, so that mutations collide. Includes raw bytes that are not valid tuples. */
 const KEYS: readonly Uint8Array[] = [
   [],
   [0],
@@ -134,7 +134,7 @@ interface WriteFields {
 
 const ENQUEUE = { payload: new Uint8Array(), deadlineMs: 0 };
 
-/** One thing that is just allowed, or just not. */
+/** Each is at or just past one limit. */
 const WRITE_FAULTS: readonly ((random: Prng) => WriteFields)[] = [
   () => ({ mutations: [{ key: [1], mutationType: SET }] }),
   () => ({ mutations: [{ key: [1], mutationType: SUM }] }),
@@ -176,7 +176,7 @@ const WRITE_FAULTS: readonly ((random: Prng) => WriteFields)[] = [
   }),
 ];
 
-/** As long as may be, or one byte longer. */
+/** At the maximum length, or one byte over. */
 function drawSized(random: Prng, sizeMax: number): Uint8Array {
   return new Uint8Array(sizeMax + random.integer(0, 1)).fill(0x6b);
 }

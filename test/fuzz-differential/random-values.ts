@@ -1,4 +1,4 @@
-// Random values and operands: what sums, what nearly sums, and what does not.
+// Random values and operands: valid, almost valid and invalid for a sum.
 import { serialize } from "node:v8";
 import type { Prng } from "@kvorum/base";
 import { drawBytes, happens, pick } from "./draw.ts";
@@ -69,7 +69,7 @@ const OTHERS: readonly unknown[] = [
   Object(1n),
 ];
 
-/** Serialised by hand, in ways that V8 reads and never writes, or does not read. */
+/** Hand-serialised values that V8 reads but never writes, or cannot read. */
 const ODD_V8: readonly (readonly number[])[] = [
   [],
   [0xff],

@@ -1,5 +1,5 @@
-// The reference: the native engine inside @deno/kv, which takes and gives the data path's bytes. What the reference server
-// does above it, texts for limits, is put in here.
+// The reference: the native engine in @deno/kv, which consumes and produces data path bytes. This file adds the
+// reference server's messages for limits.
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import type { Answer, Database } from "./answer.ts";
@@ -12,7 +12,7 @@ interface NativeEngine {
   atomicWrite(database: number, request: Uint8Array, debug: boolean): Promise<Uint8Array>;
 }
 
-/** The engine's names for what it refuses before it looks at the data, and how the reference server says it. */
+/** Maps the engine's validation errors to the reference server's messages. */
 const SERVER_TEXTS: Readonly<Record<string, string>> = {
   KeyTooLong: "A key exceeds the key size limit.",
   ValueTooLong: "A value exceeds the value size limit.",

@@ -1,4 +1,4 @@
-// What both databases hold, as text that is equal when they hold the same; and a way to make them hold the same again.
+// Renders both databases as comparable text, and resynchronizes them.
 import { comparableValue } from "./allowed.ts";
 import type { Database } from "./answer.ts";
 import { CommitPairs } from "./commit-pairs.ts";
@@ -40,8 +40,8 @@ export class SideStates {
   }
 
   /**
-   * Both get our contents, in one commit: where the reference kept a part of what it refused.
-   * @returns false when they cannot, for a key has become longer by its versionstamp than one that is written may be
+   * Writes our contents to both sides in one commit, after the reference partly applied a rejected write.
+   * @returns false if a versionstamp suffix made a key too long to write
    */
   async level(): Promise<boolean> {
     const contents = { reference: await this.read("reference"), ours: await this.read("ours") };

@@ -1,5 +1,5 @@
-// The hosts of a topology and what lies between them. As in a cloud, each has a public address that is not on the host itself: here, in
-// the tests' own namespace, where a relay delays every byte by the distance from whoever calls.
+// The hosts of a topology and their network. As in a cloud, each host's public address is not on the host itself. It is
+// in the tests' namespace, where a relay delays every byte by the distance from the caller.
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { networkInterfaces } from "node:os";
@@ -14,7 +14,7 @@ import { configure, Host } from "./host.ts";
 export const PORTS = { grpcPort: 7400, httpPort: 8400 } as const;
 
 interface Way {
-  /** A datacenter or the region of a client; null: the operator, who stands beside every host. */
+  /** A datacenter or a client's region; null for the operator, who has no delay to any host. */
   readonly from: string | null;
   readonly to: string;
   readonly relay: Relay;
@@ -58,13 +58,13 @@ export class HostNetwork implements AsyncDisposable {
     return mustExist(this.#hosts.get(datacenter), `the host of ${datacenter}`);
   }
 
-  /** Its public address leads there from now on. */
+  /** Moves the datacenter's public address to a new host. */
   async giveNewHost(datacenter: string): Promise<void> {
     this.#hostsMade += 1;
     this.#hosts.set(datacenter, this.#opened.use(await Host.create(this.#hostsMade)));
   }
 
-  /** What a client in this region opens. Once for each. */
+  /** The addresses for a client in this region. Call once per region. */
   addressesFrom(region: string): Promise<readonly string[]> {
     return Promise.all(
       this.#names.map(async (to) => `${to}=${await this.#relayOf(region, to, PORTS.grpcPort).listen()}`),
@@ -77,7 +77,7 @@ export class HostNetwork implements AsyncDisposable {
     this.#layCables();
   }
 
-  /** These places reach each other and nobody else; none: all is healed. */
+  /** Partitions these places from all others. An empty list heals the partition. */
   cutOff(places: readonly string[]): void {
     this.#cutOff = places;
     this.#layCables();

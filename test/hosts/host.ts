@@ -1,5 +1,5 @@
-// A host: a network namespace with one cable to this one, and a monotonic clock of its own. It lasts as long as a process that waits in
-// it, so nothing is left behind however the tests end.
+// A host: a network namespace with one link to this one, and its own monotonic clock. It lives only as long as a
+// process that waits in it, so nothing leaks however the tests end.
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 
@@ -7,7 +7,7 @@ const SECONDS_PER_DAY = 86_400;
 
 export class Host implements Disposable {
   readonly address: string;
-  /** The words that run a program there. */
+  /** The command prefix that runs a program on this host. */
   readonly enter: readonly string[];
   readonly #keeper: ChildProcess;
 
@@ -17,7 +17,7 @@ export class Host implements Disposable {
     this.#keeper = keeper;
   }
 
-  /** @param number 1 to 254, another for each */
+  /** @param number 1 to 254, unique per host */
   static async create(number: number): Promise<Host> {
     const uptime = `--monotonic=${number * SECONDS_PER_DAY}`;
     const keeper = spawn("unshare", ["--net", "--time", uptime, "sh", "-c", "echo; exec cat"], {

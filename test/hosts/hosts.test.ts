@@ -1,4 +1,4 @@
-// Seven datacenters on seven hosts, with TLS, tokens and real delays between them. One cluster lives through all of it.
+// Seven datacenters on seven hosts, with TLS, tokens and real delays. All tests share one cluster.
 import { X509Certificate } from "node:crypto";
 import { rmSync } from "node:fs";
 import { mustExist } from "@kvorum/base";
@@ -21,7 +21,7 @@ const TIMEOUT_MS = 60_000;
 /** Operations of which a round takes the median. */
 const SAMPLES = 7;
 const ROUNDS_MIN = 2;
-/** A busy machine needs more until each figure was once taken undisturbed. */
+/** A busy machine needs more rounds to get one undisturbed sample of each metric. */
 const ROUNDS_MAX = 12;
 const DIFFERENCE_MAX = 0.1;
 
@@ -77,7 +77,7 @@ test("hosts: the demo's scenario measures the real links", async () => {
   expect(stdout).toContain("✓ asia-southeast1 staleReads.stale > 0");
 });
 
-test("hosts: the leader is killed, and every write is there once", async () => {
+test("hosts: the leader is killed, and every write is applied exactly once", async () => {
   const before = mustExist(
     (await untilEqual()).find(({ role }) => role === "leader"),
     "a leader",
@@ -87,7 +87,7 @@ test("hosts: the leader is killed, and every write is there once", async () => {
   expect((await untilEqual()).find(({ role }) => role === "leader")?.term).toBeGreaterThan(before.term);
 });
 
-test("hosts: a region that is cut off answers with what it has, says that it may be old, and catches up", async () => {
+test("hosts: a partitioned region serves local data, flags it as possibly stale, and catches up", async () => {
   const readThere = (): Promise<unknown> => clientIn(SINGAPORE).get(["user"], { consistency: "eventual" });
   await clientIn(VIRGINIA).set(["user"], "Ada");
   await untilEqual();
@@ -158,7 +158,7 @@ function urlOf(datacenter: string, path: string): string {
   return `https://${cluster.addressOf(datacenter, "httpPort")}${path}`;
 }
 
-/** Frankfurt counts from before `disturb` until after it. No write fails, none is lost, none counts twice. */
+/** Frankfurt increments a counter throughout `disturb`. No write fails, is lost or is applied twice. */
 async function whileCounting(name: string, disturb: () => Promise<unknown>): Promise<void> {
   const kv = clientIn(FRANKFURT);
   let [counted, isOver] = [0n, false];
@@ -177,7 +177,7 @@ async function whileCounting(name: string, disturb: () => Promise<unknown>): Pro
   expect(await kv.get([name])).toMatchObject({ value: { value: counted } });
 }
 
-/** All have applied everything with the same result, and three of them vote. */
+/** Waits until all replicas have converged and three are voters. */
 function untilEqual(): Promise<readonly NodeStatus[]> {
   let states: readonly string[] = [];
   return waitUntil({

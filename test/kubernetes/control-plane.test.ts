@@ -1,4 +1,4 @@
-// The manifests before a real API server, scheduler and controllers. Machines are only entries here: no pod runs.
+// Tests the manifests against a real API server, scheduler and controllers. Machines are only API objects: no pod runs.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
@@ -19,10 +19,10 @@ beforeAll(async () => {
   }
   await cluster.start();
   schemas = writeSchemas({ openApi: await cluster.kubectl("get --raw /openapi/v2"), folder: cluster.folder });
-  // Left to itself, the scheduler would prefer the large machines of zone a.
+  // Without constraints, the scheduler would prefer the large machines of zone a.
   await cluster.create(["a", "a", "a", "b", "c"].map(machineIn));
   await cluster.addVolumes(DATACENTERS.length);
-  // What breaks the restricted Pod Security Standard is a warning.
+  // Violations of the restricted Pod Security Standard are reported as warnings.
   await cluster.kubectl("apply --warnings-as-errors -k deploy/kubernetes");
   for (const { region, pods } of REGIONS) {
     await cluster.wait(`-n kvorum-${region} statefulset/${region} --for=jsonpath={.status.replicas}=${pods.length}`);
@@ -43,7 +43,7 @@ function machineIn(zone: string, index: number): object {
   };
 }
 
-/** What kubeconform says, whatever its verdict. */
+/** Returns kubeconform's output, whether it passes or fails. */
 function conform(input: string): Promise<string> {
   return run(["kubeconform", "-strict", "-summary", "-schema-location", schemas], { input }).catch(
     ({ stdout }) => stdout,
@@ -63,7 +63,7 @@ test("kubeconform: a misspelt field does not pass", async () => {
   expect(await conform(manifests.replace("readinessProbe", "readyProbe"))).toMatch(/readyProbe.*Invalid: 1/s);
 });
 
-test("settings: they name the pods that Kubernetes makes, to nodes and to the command line alike", async () => {
+test("settings: the node and CLI settings both name the pods that Kubernetes creates", async () => {
   const name = "{{.spec.hostname}}.{{.spec.subdomain}}.{{.metadata.namespace}}.svc.cluster.local";
   const hosts = await cluster.kubectl(`get pods -A -o go-template={{range\t.items}}${name}\n{{end}}`);
   expect(hosts.trim().split("\n").sort()).toEqual(DATACENTERS.map(({ host }) => host).sort());

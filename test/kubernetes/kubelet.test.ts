@@ -63,7 +63,7 @@ test("job: its merged logs equal one run of the same seeds", async () => {
   expect(timeless(merged)).toEqual(timeless(await run([...KVORUM, "sim", "--seeds=1..10", "--json"])));
 });
 
-test("job: a shard with a failed seed is not tried again, and the others go on", async () => {
+test("job: a shard with a failed seed is not retried, and the others continue", async () => {
   await cluster.kubectl("-n kvorum-simulation delete job/simulation --cascade=foreground");
   const job = (await manifestsOf("deploy/kubernetes/simulation"))
     .replaceAll(/\b200\b/g, "3")
@@ -92,7 +92,7 @@ test("secret: renewed certificates reach a pod that runs", async () => {
   await expect.poll(log, { interval: 2_000, timeout: 120_000 }).toContain("certificate_replaced");
 });
 
-test("rolling update: the leader hands over, and every write succeeds once", async () => {
+test("rolling update: the leader transfers leadership, and every write succeeds once", async () => {
   await startCounter(cluster, keys);
   const { leader } = await ask("status");
   // It ends with the leader's container.
@@ -108,7 +108,7 @@ test("rolling update: the leader hands over, and every write succeeds once", asy
   expect(stored).toBe(acknowledged);
 });
 
-test("volumes: when all pods go at once, the cluster comes back with its data", async () => {
+test("volumes: after all pods are deleted at once, the cluster recovers its data", async () => {
   await cluster.kubectl("delete pods -A -l app.kubernetes.io/name=kvorum");
   await Promise.all(REGIONS.map(({ region }) => rolledOut(region)));
   expect(await ask('get ["user"]')).toMatchObject({ value: "Ada" });

@@ -13,7 +13,7 @@ const DENO_FLAGS = ["run", "--allow-all", "--unstable-kv", "--no-config", "--no-
 export class ClientProcess implements AsyncDisposable {
   readonly #child: ChildProcess;
   readonly #lines: ProgramLine[] = [];
-  /** Told of every line. */
+  /** Called for every line. */
   readonly #listeners = new Set<() => void>();
   #answersTaken = 0;
   #stderr = "";
@@ -41,7 +41,7 @@ export class ClientProcess implements AsyncDisposable {
     });
   }
 
-  /** What the program answers; rejects with its error. One command at a time. */
+  /** Returns the program's response, or rejects with its error. One command at a time. */
   async ask(command: ProgramCommand): Promise<unknown> {
     this.#child.stdin?.write(`${JSON.stringify(command)}\n`);
     const answer = await this.#until(() => {
@@ -60,7 +60,7 @@ export class ClientProcess implements AsyncDisposable {
     return this.#lines.reduce((most, line) => ("acknowledged" in line ? line.acknowledged : most), 0);
   }
 
-  /** Commits of the counter that the client gave up. */
+  /** Counter commits that failed at the client. */
   get failures(): readonly string[] {
     return this.#lines.flatMap((line) => ("failed" in line ? [line.failed] : []));
   }
@@ -85,7 +85,7 @@ export class ClientProcess implements AsyncDisposable {
     }
   }
 
-  /** @throws Error — the program has ended before */
+  /** @throws Error — the program exited first */
   async #until<T>(find: () => T | undefined): Promise<T> {
     for (;;) {
       const found = find();

@@ -1,5 +1,5 @@
-// What both client programs do: they take commands as lines of JSON and answer in lines of JSON, with the clients'
-// own API and nothing else. Runs in Deno as well as in Node.
+// Shared by both client programs: reads commands and writes responses as JSON lines, using only the clients' own API.
+// Runs in Deno and Node.
 import process from "node:process";
 import { createInterface } from "node:readline";
 
@@ -37,14 +37,14 @@ export type ProgramCommand =
   | { readonly do: "set"; readonly key: KvKey; readonly value: unknown }
   /** Every kind of operation once, under `prefix`. */
   | { readonly do: "everything"; readonly prefix: string }
-  /** From now on each state of the key is a line. */
+  /** Prints a line for each state of the key. */
   | { readonly do: "watch"; readonly key: KvKey }
-  /** From now on the key is counted up, one commit after the other, and each acknowledgement is a line. */
+  /** Increments the key in sequential commits, and prints a line per acknowledgement. */
   | { readonly do: "count"; readonly key: KvKey; readonly how: "sum" | "check" }
   | { readonly do: "stop counting" }
-  /** Begins so many commits at once, each of 12 values of 60 kB under `prefix`; answers how many succeeded. */
+  /** Starts concurrent commits, each of 12 values of 60 kB under `prefix`; returns how many succeeded. */
   | { readonly do: "load"; readonly prefix: string; readonly commits: number }
-  /** Begins so many sums at once, and something else with them; answers the value of the counter. */
+  /** Starts concurrent sums alongside other operations; returns the counter's value. */
   | { readonly do: "sum"; readonly key: KvKey; readonly times: number; readonly beside: Beside };
 
 type Beside =
@@ -60,7 +60,7 @@ export type ProgramLine =
   | { readonly error: string }
   | { readonly watched: unknown }
   | { readonly acknowledged: number }
-  /** A commit while counting: nobody knows whether it was counted. */
+  /** A failed increment, whose outcome is unknown. */
   | { readonly failed: string };
 
 /** Serves commands until standard input ends. */
@@ -133,7 +133,7 @@ class Program {
     if ("lists" in beside) {
       await timesAtOnce(beside.lists, async () => {
         for await (const _entry of this.#kv.list({ prefix: [beside.prefix] })) {
-          // It is enough that they come.
+          // Only their arrival matters.
         }
       });
     } else if ("watches" in beside) {
@@ -236,7 +236,7 @@ function print(line: ProgramLine): void {
   process.stdout.write(`${JSON.stringify(line, readable)}\n`);
 }
 
-/** What JSON has no form for, as text that is the same in both runtimes. */
+/** Renders values that JSON cannot represent as text that is identical in both runtimes. */
 function readable(_name: string, value: unknown): unknown {
   if (typeof value === "bigint") {
     return `${value}n`;

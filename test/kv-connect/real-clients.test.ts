@@ -1,5 +1,5 @@
-// Deno and npm's @deno/kv, as they are, as clients of real processes: operations, watches, a region that is cut off, a
-// leader that is killed, a primary region that moves. One cluster; protocol details have unit tests in packages/kv-connect.
+// Unmodified Deno and @deno/kv against real processes: operations, watches, a partition, a leader kill and a failover.
+// The tests share one cluster; protocol details have unit tests in packages/kv-connect.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { mustFindLeader, upThreeRegions } from "../support/failover.ts";
 import { type UpDocument, Workplace } from "../support/kvorum.ts";
@@ -71,7 +71,7 @@ test("ephemeral databases and tokens: each client has an empty database of its o
   await expect(stranger.ask(mine)).rejects.toThrow("Invalid access token.");
 });
 
-test("a region that is cut off: eventual reads there are stale and go on, watches catch up when it heals", async () => {
+test("a partitioned region: eventual reads continue but are stale, and watches catch up when it heals", async () => {
   await using near = open("npm", "east");
   await using far = open("npm", "north");
   await using farEventual = open("deno", "north", "eventualUrl");
@@ -88,7 +88,7 @@ test("a region that is cut off: eventual reads there are stale and go on, watche
   expect(await Promise.all([far.ask(stale), farEventual.ask(stale)])).toEqual(["old", "old"]);
   await ask(workplace, "fault", "heal");
   await Promise.all([far.untilWatched("new"), farEventual.untilWatched("new")]);
-  // Deno's was open before the old value had arrived, perhaps, and shows that, too; npm's keeps quiet about absent keys.
+  // Deno's watch may have opened before the old value arrived, and reports that; npm's omits absent keys.
   const shown = [far, farEventual].map(({ watched }) => watched.filter((value) => value !== null));
   expect(shown).toEqual([
     ["old", "new"],
@@ -96,12 +96,12 @@ test("a region that is cut off: eventual reads there are stale and go on, watche
   ]);
 });
 
-test("a leader killed and a primary region moved in the middle: running programs go on, and no acknowledged count is lost", async () => {
+test("a leader kill and a failover under load: running programs continue, and no acknowledged increment is lost", async () => {
   const leader = await mustFindLeader(workplace);
   await using deno = open("deno", "west");
   await using npm = open("npm", "north");
-  // Its datacenter may be the one that is killed. What was in flight then, the client gives up or asks for again, which it
-  // has no means to say: a commit that was acknowledged once, or never, may have been counted twice.
+  // Its datacenter may be the one that is killed. The client then abandons or retries commits in flight, and cannot
+  // mark a retry: a commit acknowledged once, or never, may be applied twice.
   await using beside = open("deno", "east");
   await using watcher = open("deno", "north");
   await deno.ask({ do: "count", key: ["summed"], how: "sum" });

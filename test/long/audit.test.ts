@@ -1,5 +1,5 @@
-// An audit of programs that read their own writes at eventual, far from the leader: through the SDK, through KV Connect from Deno and
-// npm's client, and through plain gRPC. What each read found is known to the test, so the report can be held against it.
+// Audits programs that read their own writes at eventual consistency far from the leader: through the SDK, KV Connect
+// (Deno and npm) and plain gRPC. The test knows each read's result and compares the report with it.
 import { readFileSync } from "node:fs";
 import { openKv } from "@kvorum/sdk";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
@@ -47,13 +47,15 @@ afterAll(async () => {
   await workplace[Symbol.asyncDispose]();
 });
 
-/** Where in this file a text stands, as a call site. */
+/** The call site of a text in this file. */
 function lineOf(text: string): string {
   const lines = readFileSync(import.meta.filename, "utf8").split("\n");
   return `test/long/audit.test.ts:${lines.findIndex((line) => line.includes(text)) + 1}`;
 }
 
-/** An entry reaches a region together with the answer to its writer, so without help a read back is stale only by chance. */
+/**
+ * An entry reaches a region together with its acknowledgement, so without a delay a read-back is stale only by chance.
+ */
 async function holdReadsBack(): Promise<void> {
   await workplace.json("adversary", "on", "--bound", "60s");
   onTestFinished(async () => {
@@ -61,7 +63,7 @@ async function holdReadsBack(): Promise<void> {
   });
 }
 
-test("audit: a program of the SDK that reads back what it wrote is named with its line, and a session read is not", async () => {
+test("audit: an SDK program that reads back its write is reported with its line, and a session read is not", async () => {
   await workplace.json("audit", "start");
   const addresses = cluster.datacenters.map(({ grpc }) => grpc);
   await using kv = await openKv(addresses, { region: "north", audit: true, auditName: "shop" });
@@ -96,7 +98,7 @@ test("audit: a program of the SDK that reads back what it wrote is named with it
 });
 
 test.each(["deno", "npm"] as const)(
-  "audit: an unmodified program over KV Connect (%s) is judged like one of the SDK",
+  "audit: an unmodified program over KV Connect (%s) is checked like one of the SDK",
   async (runtime) => {
     const { url = "", eventualUrl = "" } = cluster.kvConnect.north ?? {};
     await using program = new ClientProcess(runtime, {
@@ -124,7 +126,7 @@ test.each(["deno", "npm"] as const)(
   },
 );
 
-test("audit: a program over KV Connect that writes in one region and reads in another is judged as one, by its name", async () => {
+test("audit: a KV Connect program that writes in one region and reads in another is checked as one client, by name", async () => {
   await workplace.json("audit", "start");
   const accessToken = `${cluster.accessToken}~shop`;
   const { url = "" } = cluster.kvConnect.east ?? {};
@@ -154,7 +156,7 @@ test("audit: a program over KV Connect that writes in one region and reads in an
   ]);
 });
 
-test("audit: a new one begins with nothing, and after it was stopped nothing more is counted", async () => {
+test("audit: a new audit starts empty, and a stopped one counts no more reads", async () => {
   await workplace.json("audit", "start");
   const { grpc = "" } = cluster.datacenters.find(({ region }) => region === "north") ?? {};
   await using kv = await openKv(grpc, { region: "north" });

@@ -1,4 +1,4 @@
-// A listener on a real node whose handler computes in one go: its process reads nothing, answers nothing, and lives.
+// A listener on a real node whose handler blocks the event loop: its process is alive but unresponsive.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";

@@ -1,5 +1,5 @@
-// The contract of every cluster where time is real: held by processes, first as their owner has them, then as somebody who only knows
-// their addresses; and by the emulated cluster.
+// Runs the cluster contract in real time: on processes, first as their owner and then by address only, and on the
+// emulated cluster.
 import { rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ import { THREE_REGIONS, upThreeRegions } from "../support/failover.ts";
 import { Workplace } from "../support/kvorum.ts";
 
 const workplace = new Workplace();
-/** Of the notes that are taken for a cluster on other hosts. */
+/** The id of the record kept for a remote cluster. */
 const ID = `contract-${process.pid}`;
 let started: Promise<unknown> | undefined;
 

@@ -1,4 +1,4 @@
-// How clusters begin and end: attached, interrupted, on kept data, and as part of a scenario run.
+// Cluster startup and shutdown: attached, interrupted, with existing data, and within a scenario run.
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -16,7 +16,7 @@ test("up: stays until it is interrupted, then leaves nothing and exits with 0", 
   expect(existsSync(cluster.cluster)).toBe(false);
 });
 
-test("up: says at once that a datacenter has ended, and ends when the cluster is taken down elsewhere", async () => {
+test("up: reports a datacenter's exit immediately, and exits when the cluster is taken down elsewhere", async () => {
   await using workplace = new Workplace();
   const up = workplace.start("up", "--topology", "local", "--json");
   let said = "";
@@ -94,7 +94,7 @@ test("down --all: shows what it would end, and leaves a cluster alone whose `up`
   expect(attached.datacenters.filter(({ pid }) => isAlive(pid))).toEqual([]);
 });
 
-test("up --data: goes on with the data of an earlier cluster, and refuses another topology's", async () => {
+test("up --data: resumes from an earlier cluster's data, and rejects another topology's", async () => {
   await using workplace = new Workplace();
   const words = ["up", "--topology", "local", "--data", "kept", "--detach"];
   await workplace.json(...words);
@@ -135,7 +135,7 @@ test("run: a scenario on a cluster of its own, its report, and an exit code that
   expect(readFileSync(join(workplace.folder, "out", "report.html"), "utf8")).toContain("<html");
 });
 
-test("run: a scenario that is wrong is refused with line and column", async () => {
+test("run: an invalid scenario is rejected with line and column", async () => {
   await using workplace = new Workplace();
   writeFileSync(join(workplace.folder, "wrong.yaml"), SCENARIO.replace("ratePerSecond: 20", "ratePerSecond: fast"));
   const { exitCode, stderr } = await workplace.run("run", "wrong.yaml");

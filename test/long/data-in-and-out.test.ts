@@ -55,7 +55,7 @@ afterAll(async () => {
 const inFolder = (name: string): string => join(workplace.folder, name);
 const read = (name: string): string => readFileSync(inFolder(name), "utf8");
 
-/** Keys and values of an export, without what is new in another database. */
+/** The keys and values of an export, without the fields that differ in another database. */
 function recordsOf(text: string): readonly unknown[] {
   return text
     .trim()
@@ -108,7 +108,7 @@ test("export and import: another database has the same records, of every type", 
   expect(values.u64).toMatchObject({ value: 2n ** 63n });
 });
 
-test("export --resume: what was cut in the middle of a line becomes the same file", async () => {
+test("export --resume: an export truncated mid-line resumes to the same file", async () => {
   await workplace.json("export", "whole.ndjson", "--prefix", '["many"]');
   const whole = read("whole.ndjson");
   writeFileSync(inFolder("cut.ndjson"), whole);
@@ -124,7 +124,7 @@ test("export: Ctrl-C ends it after a whole line, without the last one", async ()
   const child = workplace.start("export", "--prefix", '["many"]');
   let text = "";
   const ended = once(child, "close");
-  // Standing still with a full pipe, until the first lines are read.
+  // The child blocks on a full pipe until the first lines are read.
   await once(child.stdout ?? process.stdin, "readable");
   child.kill("SIGINT");
   child.stdout?.setEncoding("utf8").on("data", (part: string) => {
@@ -137,7 +137,7 @@ test("export: Ctrl-C ends it after a whole line, without the last one", async ()
   expect(text).not.toContain('{"end":');
 });
 
-test("import: a malformed line is named, what is before it is there, and --resume goes on after it was mended", async () => {
+test("import: a malformed line is reported, earlier lines are imported, and --resume continues after the fix", async () => {
   const lines = read("whole.ndjson").split("\n");
   const [badLine, badAt] = ['{"key":["many",5000],"value":', 5_001];
   writeFileSync(inFolder("mended.ndjson"), [...lines.slice(0, badAt), badLine, ...lines.slice(badAt + 1)].join("\n"));
@@ -176,7 +176,7 @@ test("import: lines from a pipe need neither header nor versionstamps, and may e
   await untilGone(kv, ["piped", 2]);
 });
 
-test("import: records as other tools write them, packed, in UTF-16, in one array, from a pipe by its name", async () => {
+test("import: accepts records from other tools, compressed, in UTF-16, in one array, or from a named pipe", async () => {
   const records = [
     { key: ["brought", 1], value: "Müller" },
     { key: ["brought", 2], value: { $date: "2026-01-31" } },
@@ -198,7 +198,7 @@ test("scenario check: standard input is read like a file", async () => {
   expect(await workplace.pipe(scenario, "scenario", "check", "/dev/stdin")).toMatchObject({ exitCode: 0 });
 });
 
-test("import --from-deno: a file that Deno wrote comes over with the types of its values", async () => {
+test("import --from-deno: a file that Deno wrote is imported with its value types", async () => {
   const program = `
     const kv = await Deno.openKv("deno.sqlite3");
     await kv.set(["user", 1n], { name: "Ada \\u4e2d", at: new Date(0), big: 5n, view: new Uint8Array([7]) });
@@ -251,7 +251,7 @@ test("numbers and atomic: each does what Deno's API does, and a check that fails
   expect(databases.map(({ name }) => name)).not.toContain("numbers");
 });
 
-test("shell: commands from a pipe, at the place that the lines before have gone to; exit code 1 when one failed", async () => {
+test("shell: piped commands use the location that earlier lines selected; exit code 1 if one failed", async () => {
   const documents = await shell([
     'set ["user", 1] {"name": "Ada L."}',
     ".consistency session",
@@ -299,14 +299,14 @@ test("backup and restore: a new cluster has all databases, messages and expiries
   expect(await Promise.all([contentsOf(""), contentsOf("mended")])).toEqual([before[0]?.filter(isLasting), before[1]]);
   const [heard] = await shell(["listen --count 1"], "--database", "copy");
   expect(heard).toEqual({ message: "from the backup", delivery: 1 });
-  // An epoch of its own: what the first cluster may have written after the backup is no part of this one's history.
+  // A new epoch: writes of the first cluster after the backup are not part of this history.
   const after = kv.session({ bookmark: `0:${saved.index + 1}` });
   await expect(after.get(["user", 1])).rejects.toMatchObject({ code: "bookmark_lost" });
   const { versionstamp: next } = await kv.set(["next"], 1);
   expect(next.startsWith("0001")).toBe(true);
 });
 
-/** A message that waits, and a record that will not be there for long. */
+/** Adds a pending message and a record that expires soon. */
 async function fillForBackup(): Promise<{ readonly versionstamp: string }> {
   await using copy = await openDatabase("copy");
   await copy.enqueue("from the backup");
@@ -314,7 +314,7 @@ async function fillForBackup(): Promise<{ readonly versionstamp: string }> {
   return await kv.set(["brief"], "soon gone", { expireIn: 4_000 });
 }
 
-test("an embedded store: import, backup through a pipe, restore and export keep its records; up refuses its folder", async () => {
+test("an embedded store: import, piped backup, restore and export keep its records; up rejects its directory", async () => {
   const line = '{"key":["a"],"value":1}\n';
   expect(await workplace.pipe(line, "import", "--embedded", "store")).toMatchObject({ exitCode: 0 });
   const backup = workplace.start("backup", "-", "--embedded", "store");

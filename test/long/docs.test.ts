@@ -1,4 +1,4 @@
-// The documentation is run: every command of an `sh` block, in order, in a folder of its own. A block must leave nothing.
+// Runs the documentation: every command of an `sh` block, in order, in its own directory. A block must clean up.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

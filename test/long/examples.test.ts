@@ -29,7 +29,7 @@ function fail(name: string): never {
   throw new Error(`there is no example ${name}`);
 }
 
-/** What does not depend on how far away Singapore is, nor on which of two players is told first. */
+/** The output that depends neither on the latency to Singapore nor on which player is notified first. */
 function plot(lines: readonly string[]): readonly string[] {
   return lines.filter((line) => !/^Singapore|takes square/.test(line));
 }
@@ -51,7 +51,7 @@ for (const [name, { title }] of Object.entries(EXAMPLES)) {
   });
 }
 
-test("examples: each tells the same story on a cluster of processes", async () => {
+test("examples: each prints the same output on a cluster of processes", async () => {
   await using workplace = new Workplace();
   const { datacenters } = await workplace.json<UpDocument>("up", "--detach");
   const place = { kind: "cluster", address: datacenters[0]?.grpc ?? "" } as const;
@@ -61,7 +61,7 @@ test("examples: each tells the same story on a cluster of processes", async () =
   }
 });
 
-test("examples: the command says what there is when it is given what there is not", () => {
+test("examples: an unknown name prints the available ones", () => {
   const run = (...words: readonly string[]) =>
     spawnSync(process.execPath, [join(FOLDER, "run.ts"), ...words], { encoding: "utf8" });
   expect(run("counters").stdout.split("\n")[0]).toBe(EXAMPLES.counters?.title);

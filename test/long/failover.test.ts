@@ -1,4 +1,4 @@
-// The primary region moves, as planned and by force, on real processes: what was acknowledged is there or on the certificate.
+// Planned and forced failovers on real processes: every acknowledged write is kept or listed on the certificate.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
   type BranchListDocument,
@@ -23,7 +23,7 @@ afterAll(async () => {
   await workplace[Symbol.asyncDispose]();
 });
 
-test("failover: a planned one keeps every acknowledged write, says how long nobody could write, and has no certificate", async () => {
+test("failover: a planned one keeps every acknowledged write, reports the write outage, and has no certificate", async () => {
   const writer = new Writer(cluster, { prefix: "planned", region: "east", timeoutMs: 20_000 });
   await writer.untilAcknowledged(20);
   const done = await workplace.json<FailoverDocument>("failover", "--to", "west");
@@ -46,21 +46,21 @@ test("failover: moved back, the old voters vote again", async () => {
   expect(leader).toMatch(/^east-/);
 });
 
-test("leader: hands the lead to another voter, and refuses one without a vote", async () => {
+test("leader: transfers leadership to another voter, and rejects a non-voter", async () => {
   const { leader } = await workplace.json<StatusDocument>("status");
   const other = leader === "east-a" ? "east-b" : "east-a";
   expect(await workplace.json("leader", "--to", other)).toMatchObject({ leader: other, before: leader });
   expect((await workplace.run("leader", "--to", "north-a")).exitCode).toBe(2);
 });
 
-test("failover: forcing a primary region that serves and is heard is refused, with what to do instead", async () => {
+test("failover: forcing it while the primary region is healthy and reachable is refused, with the alternative", async () => {
   await statusWhen(workplace, isConverged);
   const { exitCode, stderr } = await workplace.run("failover", "--to", "west", "--force");
   expect(exitCode).toBe(1);
   expect(stderr).toContain("kvorum failover --to west");
 });
 
-test("failover: by force, the certificate is what clients were told and is gone; the old region comes back as learners", async () => {
+test("failover: a forced one certifies the lost acknowledged writes; the old region returns as learners", async () => {
   const writer = new Writer(cluster, { prefix: "forced", region: "east", timeoutMs: 1_000 });
   await writer.untilAcknowledged(5);
   await workplace.json("fault", "partition", "east", "west");
@@ -68,7 +68,7 @@ test("failover: by force, the certificate is what clients were told and is gone;
   const onlyNorth = writer.acknowledged.at(-1)?.number ?? 0;
   await writer.untilAcknowledged(5);
   await workplace.json("fault", "partition", "east");
-  // The region lease still holds: these writes are acknowledged, and nobody outside will ever see them.
+  // The region lease is still valid: these writes are acknowledged, but never leave the region.
   await writer.untilAcknowledged(5);
   const killed = ["east-a", "east-b", "east-c"].map((datacenter) => workplace.json("fault", "kill", datacenter));
   await Promise.all(killed);
@@ -81,7 +81,7 @@ test("failover: by force, the certificate is what clients were told and is gone;
   const gone = writer.acknowledged.filter(({ number }) => !surviving.has(number));
   const lost = new Set(done.certificate?.versionstamps);
   expect(done.certificate).toMatchObject({ exact: true });
-  // Everything that is gone is on it; what else is on it are commits whose outcome the client was never told.
+  // The certificate lists every lost write; its other entries are commits with unknown outcome.
   expect(gone.filter(({ versionstamp }) => !lost.has(versionstamp))).toEqual([]);
   const surprises = (done.certificate?.versionstamps ?? []).filter((stamp) => !acknowledged.includes(stamp));
   expect(surprises.length).toBeLessThanOrEqual(writer.unknown.length);
@@ -95,7 +95,7 @@ test("failover: by force, the certificate is what clients were told and is gone;
   expect(old.map(({ role, epoch }) => ({ role, epoch }))).toEqual(old.map(() => ({ role: "learner", epoch: 1 })));
 });
 
-test("branch: what was left behind is listed, shown with its keys, and can be committed again", async () => {
+test("branch: quarantined writes are listed, shown with their keys, and can be committed again", async () => {
   const { branches } = await workplace.json<BranchListDocument>("branch", "list");
   const [branch] = branches;
   expect(branch).toMatchObject({ epoch: 0, id: expect.stringMatching(/^epoch-0-after-\d+$/) });

@@ -1,5 +1,5 @@
-// The first hour of somebody curious: what commands answer when a cluster was broken on purpose, and what they say to type next.
-// Nothing here waits for a timeout: the answers come of the cluster's own notes and processes.
+// A new user's first hour: what commands print when a cluster is broken on purpose, and what they suggest next. Nothing
+// waits for a timeout: the answers come from the cluster's record and processes.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { statusWhen, upThreeRegions } from "../support/failover.ts";
 import { Workplace } from "../support/kvorum.ts";
@@ -14,19 +14,19 @@ afterAll(async () => {
   await workplace[Symbol.asyncDispose]();
 });
 
-/** What a command that fails says: its exit code and its words, without colours and indents. */
+/** The exit code and message of a failing command, without colours and indentation. */
 async function refusal(...words: readonly string[]): Promise<readonly [number | null, string]> {
   const { exitCode, stderr } = await workplace.run(...words);
   return [exitCode, stderr.replace(/^ +/gm, "").trimEnd()];
 }
 
-test("get and set: say how long they took", async () => {
+test("get and set: print their duration", async () => {
   expect((await workplace.run("set", '["a"]', "1")).stdout).toMatch(/ in [\d.]+ ms, durable in /);
   expect((await workplace.run("get", '["a"]', "--region", "west")).stdout).toMatch(/served by east-\w in [\d.]+ ms/);
   expect(await workplace.json("get", '["a"]')).toMatchObject({ value: 1, tookMs: expect.any(Number) });
 });
 
-test("a region that is cut off: a strong read names the leader, its own copy answers, status says who is cut off", async () => {
+test("a partitioned region: a strong read names the leader, the local replica answers, and status shows the partition", async () => {
   await workplace.run("fault", "partition", "west");
   expect(await refusal("get", '["a"]', "--region", "west")).toEqual([
     3,
@@ -41,7 +41,7 @@ test("a region that is cut off: a strong read names the leader, its own copy ans
   expect(await workplace.json("get", '["a"]', "--region", "west")).toMatchObject({ value: 1 });
 });
 
-test("a dead primary region: get says where reads work and how to write again, heal says who is still down", async () => {
+test("a dead primary region: get says where reads work and how to restore writes, heal lists the nodes still down", async () => {
   expect((await workplace.run("fault", "kill", "east")).stdout).toBe("east-a, east-b, east-c are killed\n");
   expect(await refusal("get", '["a"]')).toEqual([
     3,
@@ -63,7 +63,7 @@ test("a dead primary region: get says where reads work and how to write again, h
   expect(back.datacenters).toMatchObject(Array(3).fill({ process: "running" }));
 });
 
-test("a second up: starts, and says beforehand that one runs here and how to speak to it", async () => {
+test("a second up: starts, after warning of the running cluster and how to address it", async () => {
   const { exitCode, stderr } = await workplace.run("up", "--topology", "local", "--detach");
   expect(exitCode).toBe(0);
   const [, other = ""] = /a cluster runs here already: .*\n.* kvorum status --cluster (\S+),/.exec(stderr) ?? [];

@@ -1,4 +1,4 @@
-// What a scenario does to real processes: it shows in what they say, and nothing of it is left when it is healed.
+// Scenario faults on real processes: they show in the nodes' status, and healing removes them completely.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -57,7 +57,7 @@ async function inflict(...actions: readonly FaultAction[]): Promise<void> {
   }
 }
 
-test("live cluster: those that are killed are gone, and restarted side by side they know the links that were cut meanwhile", async () => {
+test("live cluster: killed nodes exit, and after a concurrent restart know the links cut meanwhile", async () => {
   await inflict({ kind: "kill", datacenters: [A, B] });
   expect(await Promise.all([A, B, C].map(stateOf))).toEqual(["gone", "gone", "running"]);
   await inflict({ kind: "kill", datacenters: [A] });
@@ -71,7 +71,7 @@ test("live cluster: those that are killed are gone, and restarted side by side t
   await statusWhen(record, isWhole);
 });
 
-test("live cluster: those that are paused go on, and a change that was made meanwhile reaches them", async () => {
+test("live cluster: paused nodes resume and receive a change made meanwhile", async () => {
   await inflict({ kind: "pause", datacenters: [B] });
   expect(await stateOf(B)).toBe("paused");
   await inflict({ kind: "slow-link", a: B, b: null, rttMs: 30 }, { kind: "resume", datacenters: [B] });
@@ -91,7 +91,7 @@ test("live cluster: healing everything leaves no link and no disk slow", async (
   expect(kept("wan.json")).toEqual({ enabled: true, active: [] });
 });
 
-test("live cluster: somebody else leads after the lead was handed over, and restarts in order change no member", async () => {
+test("live cluster: a leadership transfer changes the leader, and graceful restarts keep the membership", async () => {
   const before = await statusWhen(record, isWhole);
   await inflict({ kind: "transfer-leadership", to: null });
   const after = await statusWhen(record, isWhole);
@@ -101,7 +101,7 @@ test("live cluster: somebody else leads after the lead was handed over, and rest
   expect(configuration.voters.toSorted()).toEqual([A, B, C]);
 });
 
-test("live cluster: a change while a datacenter starts is no failure, and reaches it", async () => {
+test("live cluster: a change made while a datacenter starts succeeds, and reaches it", async () => {
   await inflict({ kind: "kill", datacenters: [C] });
   const starting = inflict({ kind: "restart", datacenters: [C], stopFirst: false });
   while ((await stateOf(C)) === "gone") {

@@ -29,7 +29,7 @@ interface AddDocument {
   readonly pid: number;
 }
 
-test("datacenter add: a new voter catches up, votes, and outlives a restart; writes go on meanwhile", async () => {
+test("datacenter add: a new voter catches up, votes, and survives a restart; writes continue meanwhile", async () => {
   const writer = new Writer(cluster, { prefix: "grow", region: "east", timeoutMs: 20_000 });
   const added = await workplace.json<AddDocument>("datacenter", "add", "east-d", "--region", "east", "--voter");
   await writer.untilAcknowledged(10);
@@ -44,7 +44,7 @@ test("datacenter add: a new voter catches up, votes, and outlives a restart; wri
   expect(await numbersUnder(workplace, "grow")).toEqual(writer.acknowledged.map(({ number }) => number));
 });
 
-test("datacenter remove: the leader itself can go; its process, its data and its place are gone", async () => {
+test("datacenter remove: the leader can be removed, with its process, data and membership", async () => {
   const leader = await mustFindLeader(workplace);
   const pid = await pidOf(leader);
   await workplace.json("datacenter", "remove", leader);
@@ -64,7 +64,7 @@ test("datacenter remove: what would leave too few voters, or a region without an
   expect(datacenters.map(({ region }) => region)).not.toContain("north");
 });
 
-test("fault wipe: a learner and a voter that lose their disks have everything again, one after the other", async () => {
+test("fault wipe: a learner and then a voter recover all data after losing their disks", async () => {
   const before = await workplace.json<StatusDocument>("status");
   const voter = before.configuration.voters.find((datacenter) => datacenter !== before.leader) ?? "";
   for (const datacenter of ["west-a", voter]) {

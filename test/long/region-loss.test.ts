@@ -1,4 +1,4 @@
-// A scenario loses regions of real processes by force, whether they are cut off or dead.
+// Forced failovers in a scenario on real processes, with the region partitioned or dead.
 import { parseRegion } from "@kvorum/base";
 import { LiveCluster, mustFindCluster } from "@kvorum/cluster";
 import { expect, test } from "vitest";
@@ -6,7 +6,7 @@ import { upThreeRegions } from "../support/failover.ts";
 import { Workplace } from "../support/kvorum.ts";
 import { isWhole, statusWhen } from "../support/live-status.ts";
 
-test("live cluster: a region is lost by a cut and then by death; what was lost is certified, and the old voters learn", async () => {
+test("live cluster: a region is lost by partition, then by crash; losses are certified, and old voters become learners", async () => {
   await using workplace = new Workplace();
   await upThreeRegions(workplace);
   const found = mustFindCluster(workplace.folder, undefined);

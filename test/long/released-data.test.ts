@@ -1,4 +1,5 @@
-// What released versions have stored opens whole with today's code, and takes more. README.md says what the files are.
+// Data written by released versions opens intact with the current code and accepts writes. README.md describes the
+// files.
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -95,7 +96,7 @@ async function expectRecords(workplace: Workplace, expected: Expected & Contents
 afterEach(() => void vi.useRealTimers());
 
 test.each(releases)(
-  "up --data: a cluster's folder of %s has its records, epoch and branch, and takes more",
+  "up --data: a cluster directory of %s has its records, epoch and branch, and accepts writes",
   async (release) => {
     await using workplace = new Workplace();
     const expected = expectedOf(release);
@@ -118,7 +119,7 @@ test.each(releases)(
 );
 
 test.each(releases)(
-  "restore, import: a backup of %s begins a cluster, and an export of it goes into that",
+  "restore, import: a backup of %s starts a cluster, and its export imports into that",
   async (release) => {
     await using workplace = new Workplace();
     const expected = expectedOf(release);
@@ -134,7 +135,7 @@ test.each(releases)(
 );
 
 test.each(releases)(
-  "openKv: an embedded store of %s has its records, and what was to fall due does",
+  "openKv: an embedded store of %s has its records, and its expiries and delayed messages fire",
   async (release) => {
     await using workplace = new Workplace();
     const { embedded, storeRecords, storeMessage } = expectedOf(release);

@@ -27,7 +27,7 @@ const OTHER_CLOCK = ["--map-root-user", "--time", "--monotonic", "5000"];
 const HAS_OTHER_CLOCKS = spawnSync("unshare", [...OTHER_CLOCK, "true"]).status === 0;
 
 let cluster: ProtectedCluster;
-/** What a datacenter that joins has in its settings beside the rest. */
+/** Extra settings of a joining datacenter. */
 let joinerSettings = {};
 
 beforeAll(async () => {
@@ -82,7 +82,7 @@ function open(): LiveCluster {
   return new LiveCluster(mustFindCluster(cluster.path(), "ours.json"));
 }
 
-/** Somebody leads, and all have what it has. */
+/** Waits until there is a leader and all replicas have caught up. */
 async function settled(): Promise<ClusterStatus> {
   await using live = open();
   const look = async (): Promise<ClusterStatus | undefined> => {
@@ -104,7 +104,7 @@ test("remote: status and doctor see all, name a wrong clock, and print no secret
   );
 });
 
-test("remote: a refused token or certificate is not taken for a cluster that is down", async () => {
+test("remote: a rejected token or certificate is not reported as an unreachable cluster", async () => {
   writeFileSync(cluster.path("wrong"), "wrong");
   const wrong = rewrite("ours.json", { tokenFile: "wrong" }, "wrong.json");
   const untrusting = rewrite("ours.json", { tls: {} }, "untrusting.json");
@@ -117,7 +117,7 @@ test("remote: a refused token or certificate is not taken for a cluster that is 
   expect(await said("doctor", untrusting)).toMatch(/^exit 1.*✓ reachability.*✗ TLS.*not trusted/s);
 });
 
-test("remote: a token for one database does for data, and for nothing else", async () => {
+test("remote: a token for one database allows data access and nothing else", async () => {
   const shop = await fileFor("shop", "--database shop");
   for (const line of ["set [1] 7", "export shop.ndjson", "delete [1]", "import shop.ndjson"]) {
     await json(`${line} --database shop`, shop);
@@ -127,7 +127,7 @@ test("remote: a token for one database does for data, and for nothing else", asy
   expect(await said("token list", shop)).toContain("not operate");
 });
 
-test("remote: a client can be opened after one for which nobody answered", async () => {
+test("remote: a client can be opened after an earlier one failed to connect", async () => {
   await using live = open();
   const options = { region: live.topology.primaryRegion, name: "shop", timeoutMs: 30_000 };
   vi.spyOn(live, "links").mockRejectedValueOnce(new Error("nobody answers"));
@@ -137,7 +137,7 @@ test("remote: a client can be opened after one for which nobody answered", async
   kv.close();
 });
 
-test("remote: events, traces and audits come by the clocks of this machine", async () => {
+test("remote: events, traces and audits use this machine's clocks", async () => {
   await using live = open();
   const north = mustExist(live.nodes.at(-1), "north-a");
   const { traces } = await north.traceEntries([(await north.status()).appliedIndex]);
@@ -149,7 +149,7 @@ test("remote: events, traces and audits come by the clocks of this machine", asy
   expect(Math.abs((await north.takeAudit()).startedAtMs - Date.now())).toBeLessThan(10_000);
 });
 
-test("remote: a node slows its links and its disk and pauses itself; the rest says why not", async () => {
+test("remote: a node slows its links and disk and pauses itself; other faults are rejected with a reason", async () => {
   expect(await json("fault slow east west --rtt 100")).toMatchObject({ wanEnabled: false, active: [{ rttMs: 100 }] });
   expect(await json("fault slow-disk west-a --flush-ms 5")).toMatchObject({ slowDisks: { "west-a": 5 } });
   await using live = open();
@@ -213,7 +213,7 @@ async function writeBehindCut(region: string): Promise<string> {
   return (await json<{ versionstamp: string }>(`set ["${region}"] 1 --region ${region}`)).versionstamp;
 }
 
-test("remote: a forced failover says what is known, and gives the certificate when the old voters are back", async () => {
+test("remote: a forced failover reports what is known, and produces the certificate when the old voters return", async () => {
   const versionstamp = await writeBehindCut("east");
   // These commands wait for every datacenter of their file.
   const east = rewrite("ours.json", { datacenters: cluster.datacenters.slice(0, EAST.length) }, "east.json");

@@ -1,4 +1,4 @@
-// Old bugs of failovers, and of what arrives after one: a replica that follows the dead, keeps a branch, or takes what was said to another.
+// Known failover bugs: a replica follows a dead source, keeps a branch, or accepts a message meant for another.
 import type { Mutant } from "./mutant.ts";
 
 export const FAILOVER_MUTANTS: readonly Mutant[] = [

@@ -1,17 +1,17 @@
-// A mutant: an old bug of replicated stores, brought back as a change of the source text. Production code has
-// no trace of it: the change is made while a module is loaded, and only where tests ask for it (register.ts).
+// A mutant: a known bug of replicated stores, reintroduced as a source edit. Production code is unaffected: the edit is
+// applied at module load, and only when a test requests it (register.ts).
 
 export interface SourceEdit {
   /** From the root of the repository. */
   readonly file: string;
-  /** Stands exactly once in the file. */
+  /** Must occur exactly once in the file. */
   readonly find: string;
   readonly replace: string;
 }
 
 export interface Mutant {
   readonly name: string;
-  /** What was done wrong, and where it was seen. */
+  /** The mistake, and where it was seen. */
   readonly pitfall: string;
   readonly edits: readonly SourceEdit[];
   /**
@@ -21,7 +21,7 @@ export interface Mutant {
   readonly killedBy: { readonly test: string } | { readonly checker: string };
 }
 
-/** @throws Error — the text to be replaced does not stand exactly once in the source */
+/** @throws Error — the text to replace does not occur exactly once in the source */
 export function applyEdit(source: string, { file, find, replace }: SourceEdit): string {
   const parts = source.split(find);
   if (parts.length !== 2) {

@@ -15,14 +15,14 @@ test("mutants: names are unique, and the tests that they name exist", () => {
   ).toEqual([]);
 });
 
-test.each(MUTANTS)("mutant $name: what it replaces stands exactly once in the source", ({ edits }) => {
+test.each(MUTANTS)("mutant $name: the text that it replaces occurs exactly once in the source", ({ edits }) => {
   for (const edit of edits) {
     const source = readFileSync(join(ROOT, edit.file), "utf8");
     expect(applyEdit(source, edit)).not.toBe(source);
   }
 });
 
-test("mutant: text that stands twice, or not at all, is refused", () => {
+test("mutant: text that occurs twice, or not at all, is rejected", () => {
   const edit = { file: "a.ts", find: "x", replace: "y" };
   expect(() => applyEdit("x x", edit)).toThrow(/2 times/);
   expect(() => applyEdit("z", edit)).toThrow(/0 times/);

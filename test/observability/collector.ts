@@ -23,11 +23,11 @@ interface ResourceSpans {
   readonly scopeSpans: readonly { readonly spans: readonly SentSpan[] }[];
 }
 
-/** `said`: its attributes and those of its process. */
+/** `said`: the attributes of the span and of its process. */
 export type CollectedSpan = SentSpan & { readonly said: Readonly<Record<string, unknown>> };
 
 export class Collector implements AsyncDisposable {
-  /** Of what came as JSON. */
+  /** The spans received as JSON. */
   readonly spans: CollectedSpan[] = [];
   /** Every request: its content type and its body. */
   received = "";
@@ -47,7 +47,7 @@ export class Collector implements AsyncDisposable {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** The spans of a trace, once there are so many. */
+  /** Waits for `count` spans of a trace and returns them. */
   async trace(id: string, count: number): Promise<readonly CollectedSpan[]> {
     for (;;) {
       const spans = this.spans.filter(({ traceId }) => traceId === id);

@@ -1,4 +1,4 @@
-// What a real node tells Prometheus, and deploy/observability against it.
+// A real node's Prometheus metrics, and deploy/observability checked against them.
 import { spawnSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -15,7 +15,7 @@ const TOPOLOGY = {
   primaryRegion: "us-east4",
   regions: [{ region: "us-east4", datacenters: ["virginia"] }],
 };
-/** Against Prometheus's advice, and kept for those who use them. */
+/** These violate Prometheus naming conventions, and are kept for compatibility. */
 const OLD_NAMES =
   /^(?:kvorum_(?:quorum|(?:ship|durable|replication)_lag|staleness|(?:freshness|rpo_exposure)_age)_ms|nodejs_active_\w+_total) /;
 
@@ -52,7 +52,7 @@ function promtool(words: readonly string[], input = ""): { status: number | null
   return { status, said: `${stdout}${stderr}`.trim() };
 }
 
-test("metrics: they say what happened and how the node is, and name no database, key or token", () => {
+test("metrics: they report activity and node health, and name no database, key or token", () => {
   const expiresAtMs = Date.parse(new X509Certificate(cluster.secret("virginia.crt")).validTo);
   expect(scrape.split("\n")).toEqual(
     expect.arrayContaining([

@@ -174,7 +174,7 @@ test("traces: a failure is in the spans, and in a log line with their id", async
   expect(JSON.parse(await logged)).toMatchObject({ trace_id: traceId, outcome: "permission_denied" });
 });
 
-test("traces: a node begins its own, and sends the last ones when it stops, in protobuf unless told otherwise", async () => {
+test("traces: a node starts its own, flushes them on shutdown, and uses protobuf by default", async () => {
   await cluster.stopNode("frankfurt");
   await cluster.startNode("frankfurt", { OTEL_EXPORTER_OTLP_PROTOCOL: "", OTEL_BSP_SCHEDULE_DELAY: "600000" });
   await writeByKvConnect("");

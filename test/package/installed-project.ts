@@ -1,4 +1,4 @@
-// A project of somebody who has installed kvorum: an empty folder outside the clone, npm, and a Node of one's choice.
+// A user's project with kvorum installed: an empty directory outside the clone, npm, and a chosen Node version.
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
@@ -12,7 +12,7 @@ const PATH_OF_OTHERS = (process.env.PATH ?? "")
   .split(delimiter)
   .filter((folder) => !folder.startsWith(REPOSITORY_FOLDER))
   .join(delimiter);
-/** What npm and the tests tell their own children about this clone. */
+/** Variables about this clone that npm and the tests pass to child processes. */
 const OWN_VARIABLE =
   /^(?:npm_(?:package|lifecycle|config_(?:\w*prefix|globalconfig|allow_scripts))|NODE_COMPILE_CACHE|KVORUM_|VITEST|NODE_ENV)/;
 

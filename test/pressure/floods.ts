@@ -1,4 +1,4 @@
-// More than a node can take, all at once, by each of its doors. Every flood is a fixed number of operations.
+// Overloads a node through each of its APIs. Every flood is a fixed number of concurrent operations.
 import { once } from "node:events";
 import { type ClientHttp2Session, connect, type OutgoingHttpHeaders } from "node:http2";
 import { KvorumError, times } from "@kvorum/base";
@@ -7,7 +7,7 @@ import { encodeOperations } from "@kvorum/protocol";
 import { type Kv, openKv } from "@kvorum/sdk";
 import type { NodeProcess } from "../support/node-process.ts";
 
-/** Resolves with what became of each operation. Its connections stay open until `open` is disposed of. */
+/** Resolves with each operation's outcome. Its connections stay open until `open` is disposed of. */
 export type Flood = (node: NodeProcess, open: DisposableStack) => Promise<readonly string[]>;
 
 const LARGE = new Uint8Array(60_000);

@@ -4,11 +4,11 @@ import { FLOODS } from "./floods.ts";
 import { runFlood } from "./run-flood.ts";
 
 const NOT_LINUX = "the memory of a process is read from /proc";
-/** The answers that are asked for have 900 MB. */
+/** The requested responses total 900 MB. */
 const GROWTH_MEGABYTES_MAX = 600;
 const UNREAD = ["connect-unread", "session-unread", "grpc-unread"] as const;
 
-test("a node with too many operations: refuses by type, and takes writes again", async (context) => {
+test("a node with too many operations: rejects them with a typed error, then accepts writes again", async (context) => {
   context.skip(process.platform !== "linux", NOT_LINUX);
   const { outcomes } = await runFlood(FLOODS["grpc-small"], { operationsOpenMax: 100 });
   expect(Object.keys(outcomes).toSorted()).toEqual(["gRPC 0", "gRPC 8"]);

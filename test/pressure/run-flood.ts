@@ -1,4 +1,4 @@
-// One flood against a new node: what became of its operations, the node's memory, and its speed before and after. Linux only.
+// Runs one flood against a new node and measures outcomes, memory, and throughput before and after. Linux only.
 import { readFileSync } from "node:fs";
 import { type Kv, openKv } from "@kvorum/sdk";
 import { NodeProcess } from "../support/node-process.ts";
@@ -7,10 +7,10 @@ import { type Flood, writeListed } from "./floods.ts";
 export interface FloodResult {
   readonly outcomes: Readonly<Record<string, number>>;
   readonly floodMs: number;
-  /** Resident memory at its highest, up to the flood and up to its end. */
+  /** Peak resident memory, before the flood and by its end. */
   readonly beforeMegabytes: number;
   readonly peakMegabytes: number;
-  /** From the end of the flood to the end of the first round of writes at full speed; null: none was. */
+  /** The time from the end of the flood to the end of the first full-speed round of writes; null if there was none. */
   readonly recoveryMs: number | null;
 }
 
@@ -34,7 +34,7 @@ export async function runFlood(flood: Flood, settings: Record<string, unknown> =
   for (const outcome of await flood(node, open)) {
     outcomes[outcome] = (outcomes[outcome] ?? 0) + 1;
   }
-  // It is served behind the lists whose answers nobody reads.
+  // This is served after the lists whose responses are never read.
   await Array.fromAsync(kv.list({ prefix: ["listed"] }));
   const floodMs = Math.round(performance.now() - beganAtMs);
   const recoveryMs = await recoveryMsOf(kv, usualMs);

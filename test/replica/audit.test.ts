@@ -1,4 +1,4 @@
-// What an audit finds in a program that reads its own writes at eventual, on virtual time: exactly what it did wrong.
+// On virtual time, an audit finds exactly the anomalies of a program that reads its own writes at eventual consistency.
 import { bytesToHex, createInstantMs, createWallMs, mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { createCluster, type EmulatedCluster, SILENT_OBSERVER } from "@kvorum/cluster/emulated";
 import { ReadAudit, type VerdictObserver } from "@kvorum/measurements";
@@ -35,7 +35,7 @@ async function createAudited(prefixParts: number): Promise<AuditedCluster> {
   return { cluster, audits, [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose]() };
 }
 
-/** What was counted at each place of a program: [key prefix, reads, stale, read-your-writes, monotonic reads]. */
+/** The counts per call site: [key prefix, reads, stale, read-your-writes, monotonic reads]. */
 function countsOf({ groups }: ReturnType<ReadAudit["take"]>): readonly unknown[] {
   return groups.map(({ group, reads, stale, readYourWrites, monotonicReads }) => {
     expect(group.callSite).toMatch(/^test\/replica\/audit\.test\.ts:\d+$/);
@@ -90,7 +90,7 @@ test("audit: a client far away that reads back what it wrote breaks read-your-wr
   expect(example.readAtMs - example.missed.committedAtMs).toBeCloseTo(example.stalenessMs, 3);
 });
 
-test("audit: who read at the leader and then far away has read backwards; whose writes they are does not matter", async () => {
+test("audit: reading at the leader and then far away violates monotonic reads, regardless of the writer", async () => {
   await using audited = await createAudited(1);
   const { cluster, audits } = audited;
   const home = cluster.client("us-east4");
@@ -135,7 +135,7 @@ test("audit: a watch far away that shows something old is an eventual read, with
   ]);
 });
 
-test("audit: a message that comes before what was written with it is read backwards by whoever looks at eventual", async () => {
+test("audit: an eventual read that misses data committed with a delivered message violates monotonic reads", async () => {
   await using audited = await createAudited(1);
   const { cluster, audits } = audited;
   const singapore = cluster.client("asia-southeast1", { audit: { clientName: "worker" } });
@@ -156,7 +156,7 @@ test("audit: a message that comes before what was written with it is read backwa
   expect(countsOf(audit)).toEqual([['["order"]', 1, 1, 0, 1]]);
 });
 
-test("audit: counts what was served while it ran, whenever the verdict came, and at no other level", async () => {
+test("audit: counts eventual reads served while it ran, even if they are checked later, and no other level", async () => {
   await using audited = await createAudited(0);
   const { cluster, audits } = audited;
   const audit = mustExist(audits.get("asia-southeast1-a"), "the audit");

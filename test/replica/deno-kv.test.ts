@@ -1,5 +1,5 @@
-// Queues, expiry, watches and databases on the whole replica and a virtual WAN: what leaders keep for others survives them, and
-// what follows the log is the same everywhere.
+// Queues, expiry, watches and databases on full replicas and a virtual WAN: state survives leader changes, and state
+// derived from the log is identical everywhere.
 import { createWallMs, type DatacenterId, mustExist, type WallMs } from "@kvorum/base";
 import { encodeKey, partsOfVersionstamp, type Versionstamp } from "@kvorum/keyspace";
 import type { AtomicWrite, Consistency, Delivery, Operation, Outcome, QueueStep } from "@kvorum/kv";
@@ -88,7 +88,7 @@ test("queue: a take forwarded from Singapore waits at the leader and gets the me
   expect(outcome.kind === "queue" ? textsOf(outcome.deliveries) : outcome).toEqual(["hello"]);
 });
 
-test("queue: a delayed message comes when it is due and not before, without anybody asking anew", async () => {
+test("queue: a delayed message is delivered when due and not before, without a new request", async () => {
   const { cluster, leader } = await openCluster(22);
   const take = cluster.submit(leader, takeOf(30_000));
   await committed(cluster, leader, enqueueOf("later", createWallMs(wallNow(cluster) + 7_000)));
@@ -98,12 +98,12 @@ test("queue: a delayed message comes when it is due and not before, without anyb
   expect(take.outcome).toMatchObject({ kind: "queue", deliveries: [{ delivery: 1 }] });
 });
 
-test("queue: without a message a take is told of none when its time is over", async () => {
+test("queue: a take returns no message at its timeout", async () => {
   const { cluster } = await openCluster(23);
   expect(await cluster.outcomeOf(SINGAPORE, takeOf(9_000))).toEqual({ kind: "queue", deliveries: [] });
 });
 
-test("queue: messages survive the leader, and one whose listener was told nothing is delivered again", async () => {
+test("queue: messages survive a leader crash, and one whose listener got no response is redelivered", async () => {
   const { cluster, leader: first } = await openCluster(24);
   for (const message of ["one", "two"]) {
     await committed(cluster, first, enqueueOf(message, wallNow(cluster)));
@@ -117,7 +117,7 @@ test("queue: messages survive the leader, and one whose listener was told nothin
   expect(outcome).toMatchObject({ deliveries: [{ ...one, delivery: 2 }, { delivery: 2 }] });
 });
 
-test("queue: a take that waits at a leader that dies goes on at the next", async () => {
+test("queue: a pending take resumes at the next leader after a crash", async () => {
   const { cluster } = await openCluster(25);
   const take = cluster.submit(SINGAPORE, takeOf(60_000));
   await cluster.clock.advance(1_000);
@@ -127,7 +127,7 @@ test("queue: a take that waits at a leader that dies goes on at the next", async
   expect(outcome.kind === "queue" ? textsOf(outcome.deliveries) : outcome).toEqual(["hello"]);
 });
 
-test("queue: what was finished is gone, what was kept stays with its listener", async () => {
+test("queue: a finished message is removed, and a kept-alive one stays with its listener", async () => {
   const { cluster, leader } = await openCluster(26);
   await committed(cluster, leader, enqueueOf("done", wallNow(cluster)));
   await committed(cluster, leader, enqueueOf("kept", wallNow(cluster)));
@@ -140,7 +140,7 @@ test("queue: what was finished is gone, what was kept stays with its listener", 
   expect(await taken(cluster, leader)).toEqual([]);
 });
 
-test("expiry: a record goes at the same index everywhere, and a new leader goes on sweeping", async () => {
+test("expiry: a record expires at the same index everywhere, and a new leader continues sweeping", async () => {
   const { cluster, leader } = await openCluster(27);
   await committed(cluster, leader, setOf("soon", "x", createWallMs(wallNow(cluster) + 2_000)));
   await committed(cluster, leader, setOf("later", "y", createWallMs(wallNow(cluster) + 20_000)));
@@ -188,7 +188,7 @@ test("watch: the nearest replica shows values in order while the leader changes"
   expect(shown).toEqual(["absent", "1", "2", "3", "4", "5", "6"]);
 });
 
-test("watch: a strong one is kept by the leader, told of the commit once it may be, and handed on when the leader dies", async () => {
+test("watch: a strong watch waits at the leader, fires once the commit is readable, and survives a leader crash", async () => {
   const { cluster } = await openCluster(29);
   const watch = cluster.submit(SINGAPORE, watchOf("flag", null, { level: "strong" }));
   await cluster.clock.advance(7_000);
@@ -214,7 +214,7 @@ test("watch: a session's does not answer from before its bookmark", async () => 
   expect(outcome).toMatchObject({ provenance: { datacenter: SINGAPORE } });
 });
 
-test("watch: expiry is told like a delete", async () => {
+test("watch: an expiry is reported as a delete", async () => {
   const { cluster, leader } = await openCluster(31);
   await committed(cluster, leader, setOf("flag", "up", createWallMs(wallNow(cluster) + 3_000)));
   await cluster.untilCaughtUp();
@@ -228,7 +228,7 @@ test("watch: expiry is told like a delete", async () => {
   expect(textOf(gone)).toBeNull();
 });
 
-test("databases: each has its own keys, a drop takes them everywhere and wakes who watches, the list follows", async () => {
+test("databases: each has its own keys; a drop removes them everywhere, wakes watchers and updates the list", async () => {
   const { cluster, leader } = await openCluster(32);
   const set = { kind: "set", key: encodeKey(["flag"]), value: { encoding: "bytes", data: TEXT.encode("up") } } as const;
   await committed(cluster, SINGAPORE, commitOf({ mutations: [set], database: "orders" }));

@@ -1,4 +1,4 @@
-// Full disks in a cluster, on virtual time: who continues, who is refused, and how it ends.
+// Full disks in a cluster, on virtual time: which replicas continue, which writes are rejected, and recovery.
 import { mustExist } from "@kvorum/base";
 import { outOfSpace, type ReplicaSettings, type StateStore } from "@kvorum/replica";
 import { datacentersOf, votersOf } from "@kvorum/wan";
@@ -11,7 +11,7 @@ const SHORT_LOG = { logKeptBytesMax: 256 * 1024, checkpointIntervalMsMin: 0 };
 const RELAY = "europe-west3-a";
 const SIBLING = "europe-west3-b";
 
-test("a full leader: hands over, and no write is refused", async () => {
+test("a full leader: transfers leadership, and no write is rejected", async () => {
   const { cluster, leader, fill, write, recover } = await start();
   await fill(leader);
   await write(leader, 5);
@@ -22,7 +22,7 @@ test("a full leader: hands over, and no write is refused", async () => {
   expect(events).toEqual(["disk_full_begun {}", "disk_full_ended {}"]);
 });
 
-test("a full follower and a full relay: take next to nothing, stop nobody, and pass operations on", async () => {
+test("a full follower and a full relay: store almost nothing, block no replica, and forward operations", async () => {
   const { cluster, leader, followers, fill, write, pass, recover } = await start(SHORT_LOG);
   const full = [...followers.slice(1), RELAY];
   const { lastIndex } = cluster.statusOf(leader);
@@ -38,7 +38,7 @@ test("a full follower and a full relay: take next to nothing, stop nobody, and p
   await recover();
 });
 
-test("a full majority: writes are refused by a leader that has room", async () => {
+test("a full majority: writes are rejected even by a leader with free space", async () => {
   const { cluster, leader, followers, fill, pass, recover } = await start();
   await fill(...followers);
   await pass(10);
@@ -48,7 +48,7 @@ test("a full majority: writes are refused by a leader that has room", async () =
   expect(textOf(await cluster.outcomeOf(leader, getOperation("before", "strong")))).toBe("kept");
 });
 
-test("all disks full: the lead is not passed around, and strong reads outlive the leader", async () => {
+test("all disks full: leadership is not passed around, and strong reads survive a leader crash", async () => {
   const { cluster, fill, pass, recover } = await start();
   await fill(...datacentersOf(cluster.topology));
   await pass(1_000);
@@ -63,7 +63,7 @@ test("all disks full: the lead is not passed around, and strong reads outlive th
   await recover();
 });
 
-test("a checkpoint without room: is tried again, and the log is cut only then", async () => {
+test("a checkpoint without free space: is retried, and only then is the log compacted", async () => {
   const { cluster, leader, stateOf, write, pass, recover } = await start(SHORT_LOG);
   const refusal = vi.spyOn(stateOf(leader), "checkpoint").mockRejectedValue(outOfSpace("no room"));
   await write(leader, 10);
@@ -74,7 +74,7 @@ test("a checkpoint without room: is tried again, and the log is cut only then", 
   expect(cluster.statusOf(leader).firstIndex).toBeGreaterThan(1);
 });
 
-test.each(["put", "finish"] as const)("a snapshot without room to %s: is fetched again", async (step) => {
+test.each(["put", "finish"] as const)("a snapshot without free space to %s: is fetched again", async (step) => {
   const { cluster, leader, stateOf, write, pass, recover } = await start(SHORT_LOG);
   const refuse = (): never => {
     throw outOfSpace("no room");
@@ -101,7 +101,7 @@ async function start(settings: Partial<ReplicaSettings> = {}) {
       expect(await cluster.outcomeOf(datacenter, setOperation(`key-${i}`, LARGE))).toMatchObject({ kind: "committed" });
     }
   };
-  /** These are full, and no others. */
+  /** Makes exactly these disks full. */
   const fill = async (...ids: readonly string[]): Promise<void> => {
     for (const datacenter of cluster.sim.datacenters) {
       datacenter.setFreeBytes(ids.includes(datacenter.id) ? 0 : null);

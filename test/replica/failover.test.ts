@@ -1,5 +1,5 @@
-// The whole replica through moves and losses of its primary region, wiped disks and compacted logs, on virtual time: a seed
-// fixes a run. What the parts do by themselves is tested beside them.
+// Full replicas under planned and forced failovers, wiped disks and compacted logs, on seeded virtual time. The
+// components have their own unit tests.
 import { type DatacenterId, KvorumError, parseDatacenterId } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import { expect, test } from "vitest";
@@ -23,7 +23,7 @@ test("planned failover: the voters move to another region, nothing is lost and n
   expect(cluster.statusOf("us-east4-a").epoch).toBe(0);
 });
 
-test("forced failover: what was not shipped is a branch in every datacenter that has it, and history nowhere", async () => {
+test("forced failover: unshipped entries are quarantined wherever they exist, and are in no replica's history", async () => {
   const cluster = new ReplicaCluster({ seed: 2 });
   await write(cluster, await cluster.untilLeader(), "shipped");
   await cluster.untilCaughtUp();
@@ -95,7 +95,7 @@ test("forced failover: refused while datacenters that must promise do not answer
   );
 });
 
-test("wiped learner: it is given the state when the log was compacted, in chunks, and catches up", async () => {
+test("wiped learner: receives a chunked snapshot if the log was compacted, and catches up", async () => {
   const cluster = new ReplicaCluster({ seed: 6, settings: { logKeptBytesMax: 16_384, snapshotChunkBytes: 512 } });
   const leader = await cluster.untilLeader();
   await writeMany(cluster, leader, 200);
@@ -109,7 +109,7 @@ test("wiped learner: it is given the state when the log was compacted, in chunks
   await expectAgreement(cluster, ["many-0", "many-199"]);
 });
 
-test("wiped voter: it votes again only after it has won back what it had acknowledged", async () => {
+test("wiped voter: votes again only after recovering what it had acknowledged", async () => {
   const cluster = new ReplicaCluster({ seed: 7, settings: { logKeptBytesMax: 16_384, snapshotChunkBytes: 512 } });
   const leader = await cluster.untilLeader();
   await writeMany(cluster, leader, 300);
@@ -140,7 +140,7 @@ async function moveToEurope(cluster: ReplicaCluster): Promise<void> {
   await cluster.control(successor, { kind: "change_configuration", voters: EUROPE, learners });
 }
 
-/** @returns where the commit stands */
+/** @returns the commit's position */
 async function write(cluster: ReplicaCluster, at: DatacenterId, key: string) {
   const outcome: Outcome = await cluster.outcomeOf(at, setOperation(key, key));
   expect(outcome.kind).toBe("committed");
@@ -155,7 +155,7 @@ async function writeMany(cluster: ReplicaCluster, at: DatacenterId, count: numbe
   }
 }
 
-/** Every replica says the same of its state, the keys are there, and nothing has stopped. */
+/** Every replica reports the same state, the keys exist, and no replica has stopped. */
 async function expectAgreement(cluster: ReplicaCluster, keys: readonly string[]): Promise<void> {
   await cluster.untilCaughtUp();
   expect(cluster.digests).toHaveLength(1);

@@ -1,5 +1,5 @@
-// A replica that is asked to stop, on virtual time: how long nobody can write, what becomes of writes in flight whoever dies meanwhile,
-// and a whole cluster that stops at once.
+// Graceful shutdown on virtual time: the write outage, writes in flight when a node crashes meanwhile, and a whole
+// cluster that stops at once.
 import { addMs, createPrng, type DatacenterId, mustExist, type Prng } from "@kvorum/base";
 import { encodeKey } from "@kvorum/keyspace";
 import type { Operation } from "@kvorum/kv";
@@ -8,17 +8,17 @@ import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
 
 const SEED = 5;
-/** One region: nobody waits for a region lease. */
+/** One region, so no region lease is needed. */
 const TOPOLOGY = "local";
-/** Begun one a ms, half of them before anything happens. */
+/** One starts per ms, half of them before the shutdown. */
 const WRITES = 40;
 const WRITE_INTERVAL_MS = 1;
-/** A write without an answer is sent again after this, in ms: above every round trip and flush, below an election. */
+/** The retry timeout of a write, in ms: above any round trip and flush, below an election. */
 const RESEND_AFTER_MS = 200;
-/** How far a hand-over gets between two crashes that are tried, in ms: a flush takes 0.3, a message 0.6. */
+/** The spacing of the crash points during a leadership transfer, in ms: a flush takes 0.3, a message 0.6. */
 const CRASH_STEP_MS = 0.2;
 const CRASH_STEPS = 11;
-/** Far below what anybody would be waited for. */
+/** Far below any shutdown timeout. */
 const STOP_ALL_MS_MAX = 20;
 
 interface Write {
@@ -29,7 +29,7 @@ interface Write {
   versionstamp: string | null;
 }
 
-/** A client that begins a write every ms, at whichever voter is up, and repeats each until it is acknowledged. */
+/** A client that starts a write every ms at any running voter, and retries each until it is acknowledged. */
 class Writer {
   readonly writes: Write[] = [];
   readonly acknowledgedAtMs: number[] = [];
@@ -107,7 +107,7 @@ async function startWriting(
   return { cluster, writer, leader };
 }
 
-/** Every write that was acknowledged is there as it was acknowledged: not lost, and not applied once more. */
+/** Every acknowledged write is applied exactly once, as acknowledged. */
 async function expectExactlyOnce(cluster: ReplicaCluster, writer: Writer): Promise<void> {
   await writer.finish();
   const range = { start: encodeKey(["k"]), end: encodeKey(["l"]), limit: 2 * WRITES, reverse: false };
@@ -129,7 +129,7 @@ function hexOf(bytes: Uint8Array): string {
 const eventsOf = (cluster: ReplicaCluster, datacenter: string, name: string): readonly string[] =>
   cluster.eventsOf(datacenter).filter((event) => event.startsWith(`${name} `));
 
-test("orderly stop: nobody can write for some round trips, where a death costs an election timeout", async () => {
+test("graceful shutdown: writes pause for a few round trips, whereas a crash costs an election timeout", async () => {
   const stopped = await startWriting(TOPOLOGY);
   const stop = stopped.cluster.stop(stopped.leader);
   await expectExactlyOnce(stopped.cluster, stopped.writer);
@@ -143,7 +143,7 @@ test("orderly stop: nobody can write for some round trips, where a death costs a
   expect(killed.writer.outageMs).toBeGreaterThan(1_000);
 });
 
-test("orderly stop: strong reads by lease stay linearizable while the lead moves", async () => {
+test("graceful shutdown: lease reads stay linearizable during the leadership transfer", async () => {
   const settings = { reads: { kind: "lease", clockDriftShareMax: 0.02 }, regionLeaseMs: 0 } as const;
   const cluster = new ReplicaCluster({ seed: SEED, topology: TOPOLOGY, settings });
   const leader = await cluster.untilLeader();
@@ -198,7 +198,7 @@ for (const victim of ["leader", "successor", "both"] as const) {
   });
 }
 
-test("orderly stop: a cluster that stops at once does not pass the lead around, and nobody waits for it", async () => {
+test("graceful shutdown: a cluster that stops at once does not pass leadership around or wait", async () => {
   for (const apartMs of [0, 0.1, 0.3, 1]) {
     for (const order of permutations(votersOf(mustExist(findPreset(TOPOLOGY), TOPOLOGY)))) {
       const cluster = new ReplicaCluster({ seed: SEED, topology: TOPOLOGY });

@@ -1,11 +1,11 @@
-// More than a turn should take, on virtual time.
+// More work than one loop iteration should take, on virtual time.
 import { times } from "@kvorum/base";
 import { encodeKey } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation } from "../support/replica-cluster.ts";
 
 test.each(["strong", "eventual"] as const)(
-  "large %s lists: are served a few a turn, and a single key passes them",
+  "large %s lists: a few are served per loop iteration, and a single-key read overtakes them",
   async (level) => {
     const cluster = new ReplicaCluster({ seed: 5, topology: "local" });
     const leader = await cluster.untilLeader();

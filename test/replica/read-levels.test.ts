@@ -1,4 +1,4 @@
-// The four levels of reads on a whole cluster in virtual time: who serves, what is promised, and what a cut-off region may say.
+// The four read levels on a cluster in virtual time: which replica serves, the guarantees, and partitioned regions.
 import { createEpoch, createLogIndex, mustExist } from "@kvorum/base";
 import { partsOfVersionstamp } from "@kvorum/keyspace";
 import type { Bookmark, Consistency, Operation, Outcome } from "@kvorum/kv";
@@ -27,7 +27,7 @@ async function openCluster(seed: number): Promise<ReplicaCluster> {
   return cluster;
 }
 
-test("session: a region reads its own write from its own replica as soon as that has it", async () => {
+test("session: a region reads its own write locally as soon as its replica has it", async () => {
   const cluster = await openCluster(21);
   const bookmark = bookmarkOf(await cluster.outcomeOf(ASIA, setOperation("a", "new")));
   const read = await cluster.outcomeOf(ASIA, readAt("a", { level: "session", bookmark }));
@@ -36,7 +36,7 @@ test("session: a region reads its own write from its own replica as soon as that
   expect(cluster.fatal).toEqual([]);
 });
 
-test("session: a replica cut off from what the session has seen serves it nothing older, and says so by its deadline", async () => {
+test("session: a partitioned replica behind the session serves nothing older, and fails by the deadline", async () => {
   const cluster = await openCluster(22);
   cluster.cutOff("asia-southeast1");
   const bookmark = bookmarkOf(await cluster.outcomeOf("us-east4-a", setOperation("a", "new")));
@@ -55,7 +55,7 @@ test("bounded: a remote replica serves what it can prove, and the leader the res
   expect(tight).toMatchObject({ provenance: { region: "us-east4" } });
 });
 
-test("bounded: a region that is cut off serves until its proof is too old, and then refuses rather than lies", async () => {
+test("bounded: a partitioned region serves until its proof is too old, and then fails the read", async () => {
   const cluster = await openCluster(24);
   cluster.cutOff("asia-southeast1");
   const within = await cluster.outcomeOf(ASIA, readAt("a", { level: "bounded", maxStalenessMs: 2000 }));

@@ -48,7 +48,7 @@ for (const seed of SEEDS) {
   });
 }
 
-/** One fault in three steps; at most one voter is down at a time, since two of three must go on. */
+/** One fault per three steps. At most one voter is down at a time, to keep a quorum. */
 function disturb(
   cluster: ReplicaCluster,
   draw: number,

@@ -1,10 +1,10 @@
-// The production replica, a whole cluster of it, on virtual time: what a client in each region is promised.
+// A cluster of production replicas on virtual time: the guarantees for a client in each region.
 import { expect, test } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
 
 const RTT_US_ASIA_MS = 220.6;
 
-test("cluster: elects a leader among the voters, and every replica hears of it", async () => {
+test("cluster: elects a leader among the voters, and every replica learns of it", async () => {
   const cluster = new ReplicaCluster({ seed: 1 });
   const leader = await cluster.untilLeader();
   expect(leader).toMatch(/^us-east4-/);
@@ -61,7 +61,7 @@ test("replication lag: every entry reaches Singapore between half a round trip a
   expect(medianMs).toBeLessThan(RTT_US_ASIA_MS);
 });
 
-test("stale reads: each eventual read is judged against the log, by exactly its age", async () => {
+test("stale reads: each eventual read is checked against the log, with its exact staleness", async () => {
   const cluster = new ReplicaCluster({ seed: 5 });
   await cluster.untilLeader();
   await cluster.outcomeOf("us-east4-a", setOperation("k", "old"));
@@ -102,7 +102,7 @@ test("leader crash: writes resume within 5 s, and nothing acknowledged is gone",
   expect(cluster.fatal).toEqual([]);
 });
 
-test("a region cut off: its eventual reads go on and grow stale, its strong reads fail by their deadline and say why", async () => {
+test("a partitioned region: eventual reads continue and go stale, strong reads fail by their deadline with a reason", async () => {
   const cluster = new ReplicaCluster({ seed: 7 });
   await cluster.untilLeader();
   await cluster.outcomeOf("us-east4-a", setOperation("k", "old"));
@@ -131,7 +131,7 @@ test("a commit from a cut-off region: ends as outcome unknown, since it may have
   expect(outcome).toMatchObject({ kind: "failed", code: "outcome_unknown" });
 });
 
-test("relay: when it dies its sibling pulls over the WAN, and goes back to it when it is there again", async () => {
+test("relay: when it dies its sibling pulls over the WAN, and switches back when it returns", async () => {
   const cluster = new ReplicaCluster({ seed: 9 });
   const leader = await cluster.untilLeader();
   await cluster.clock.advance(2000);
@@ -161,7 +161,7 @@ test("a relay cut off from the WAN alone: its sibling does not go stale with it"
   expect(textOf(await cluster.outcomeOf("asia-southeast1-b", getOperation("k", "eventual")))).toBe("v");
 });
 
-test("all datacenters crash at once: what was acknowledged is there when they are back", async () => {
+test("all datacenters crash at once: acknowledged writes survive the restart", async () => {
   const cluster = new ReplicaCluster({ seed: 11 });
   await cluster.untilLeader();
   for (let i = 0; i < 20; i++) {
@@ -182,7 +182,7 @@ test("all datacenters crash at once: what was acknowledged is there when they ar
   expect(cluster.digests).toHaveLength(1);
 });
 
-test("a commit sent to a leader that dies: without an id its outcome is unknown; with one it is repeated and applied once", async () => {
+test("a commit sent to a leader that dies: without an id its outcome is unknown; with one it is retried and applied once", async () => {
   const cluster = new ReplicaCluster({ seed: 12 });
   const leader = await cluster.untilLeader();
   const survivor = ["us-east4-a", "us-east4-b", "us-east4-c"].find((voter) => voter !== leader) ?? "";
@@ -195,7 +195,7 @@ test("a commit sent to a leader that dies: without an id its outcome is unknown;
   expect(again).toMatchObject({ kind: "committed", versionstamp: named.kind === "committed" && named.versionstamp });
 });
 
-test("a partition shorter than a source's silence: what was lost in it is asked for again, without another write", async () => {
+test("a partition shorter than the source timeout: lost entries are requested again, without another write", async () => {
   const cluster = new ReplicaCluster({ seed: 13 });
   await cluster.untilLeader();
   await cluster.untilCaughtUp();
@@ -208,7 +208,7 @@ test("a partition shorter than a source's silence: what was lost in it is asked 
   expect(textOf(await cluster.outcomeOf("asia-southeast1-b", getOperation("k", "eventual")))).toBe("v");
 });
 
-test("a link slower than a source may be silent: the learner attaches all the same", async () => {
+test("a link slower than the source timeout: the learner still attaches", async () => {
   const cluster = new ReplicaCluster({ seed: 14 });
   cluster.sim.network.change({ changes: [{ from: "us-east4", to: "asia-southeast1", bothWays: true, rttMs: 1600 }] });
   await cluster.untilLeader();
@@ -217,7 +217,7 @@ test("a link slower than a source may be silent: the learner attaches all the sa
   expect(cluster.statusOf("asia-southeast1-a").shipSource).toMatch(/^us-east4-/);
 });
 
-test("a pull that is lost: it is repeated within a moment, until the source listens", async () => {
+test("a lost pull: is retried promptly until the source responds", async () => {
   const cluster = new ReplicaCluster({ seed: 15 });
   cluster.cutOff("asia-southeast1");
   await cluster.untilLeader();

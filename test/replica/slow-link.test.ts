@@ -1,4 +1,4 @@
-// Links that take seconds for a single message: what moves is not silent.
+// Links on which one message takes seconds: a transfer in progress must not time out.
 import { mustExist } from "@kvorum/base";
 import { votersOf } from "@kvorum/wan";
 import { expect, test } from "vitest";
@@ -41,7 +41,7 @@ test("slow link: a region gets a burst in about the time that its bytes take, fr
   expect(cluster.digests).toHaveLength(1);
 });
 
-test("slow link: a voter knows its leader all the while that a burst is on its way", async () => {
+test("slow link: a voter keeps its leader while a burst is in flight", async () => {
   const slowVoter = (leader: string, { topology }: ReplicaCluster): string =>
     mustExist(
       votersOf(topology).find((voter) => voter !== leader),
@@ -58,7 +58,7 @@ test("slow link: a voter knows its leader all the while that a burst is on its w
   expect([...known]).toEqual([leader]);
 });
 
-test("slow link: a datacenter that was away for long takes the state, each chunk once", async () => {
+test("slow link: a datacenter that was long offline receives a snapshot, each chunk once", async () => {
   const { cluster, leader } = await narrowed(() => ({ from: "asia-southeast1", to: null }), {
     logKeptBytesMax: 64 * 1024,
     checkpointIntervalMsMin: 100,

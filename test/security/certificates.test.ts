@@ -1,4 +1,4 @@
-// TLS between real processes: whose certificate opens what, and how certificates and authorities are replaced.
+// TLS between real processes: certificate authentication, and rotation of certificates and CAs.
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
@@ -36,7 +36,7 @@ function open(tls: ClientTls, target = cluster.addressOf("virginia")): Promise<K
   return openKv(target, { ...cluster.access, tls: trusting(tls), timeoutMs: MINUTE_MS });
 }
 
-/** What virginia answers to somebody who opens a lane as frankfurt. */
+/** Virginia's response to a peer that opens a lane as frankfurt. */
 async function refusalOfPeer(options: DialOptions): Promise<unknown> {
   const client = dial(loadServices().Replication, cluster.addressOf("virginia"), options);
   onTestFinished(() => client.close());
@@ -55,7 +55,7 @@ function writePair(name: string, { cert, key }: Certified): void {
   writeFileSync(cluster.path("secrets", `${name}.key`), key);
 }
 
-test("certificates: a client with none, an expired one or a stranger's is unauthenticated, whatever its token", async () => {
+test("certificates: a client with none, an expired one or an untrusted one is unauthenticated, whatever its token", async () => {
   const subject = (minutes: number) => ({
     name: "client",
     datacenter: null,
@@ -75,7 +75,7 @@ test("certificates: a client with none, an expired one or a stranger's is unauth
   expect(await askHttps(`${url}/healthz`, { tls: trusting({}) })).toMatchObject({ status: 200 });
 });
 
-test("certificates: a peer is who its certificate says, at both ends, and no token makes one", async () => {
+test("certificates: both ends identify a peer by its certificate, and no token can replace it", async () => {
   expect(await refusalOfPeer(cluster.access)).toMatchObject({ code: status.UNAUTHENTICATED });
   for (const name of ["client", "virginia"]) {
     expect(await refusalOfPeer({ tls: trusting(pairOf(name)) })).toMatchObject({ code: status.PERMISSION_DENIED });
@@ -84,7 +84,7 @@ test("certificates: a peer is who its certificate says, at both ends, and no tok
   expect(misled).toMatchObject({ details: expect.stringContaining("must name kvorum://ours/oregon") });
 });
 
-test("certificates: a client that speaks clear text, or trusts another authority, is told so", async () => {
+test("certificates: a client that uses plaintext, or trusts another CA, gets a clear error", async () => {
   await expect(openKv(cluster.addressOf("virginia"))).rejects.toThrow("kvorums://");
   await expect(open({ ca: (await createAuthority()).cert })).rejects.toThrow(/certificate.*KVORUM_TLS_CA/);
 });
@@ -104,7 +104,7 @@ test("certificates: half of a replacement changes nothing, and a client checks t
   await expect(open(pairOf("client"))).rejects.toThrow("does not match certificate's altnames");
 });
 
-test("certificates: another authority takes over without a restart, and the old one opens nothing any more", async () => {
+test("certificates: the CA is rotated without a restart, and the old one is rejected", async () => {
   await cluster.makeSecrets("--out", "next");
   const next = (file: string): string => readFileSync(cluster.path("next", file), "utf8");
   await replace(() => {
@@ -118,7 +118,7 @@ test("certificates: another authority takes over without a restart, and the old 
     cluster.access,
   );
   expect(serialNumber).toBe(new X509Certificate(next("frankfurt.crt")).serialNumber);
-  // Frankfurt hands the write to Virginia, over a connection that both have made anew.
+  // Frankfurt forwards the write to Virginia over a new connection.
   const client = dial(loadServices().Kv, cluster.addressOf("frankfurt"), {
     ...cluster.access,
     tls: trusting({ cert: next("client.crt"), key: next("client.key") }),

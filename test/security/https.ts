@@ -7,7 +7,7 @@ import type { ClientAccess } from "@kvorum/protocol";
 export interface HttpsAnswer {
   readonly status: number;
   readonly body: string;
-  /** Of the certificate that the datacenter showed. */
+  /** The serial number of the datacenter's certificate. */
   readonly serialNumber: string;
 }
 

@@ -1,4 +1,4 @@
-// Who may do what in a cluster of real processes, by the SDK, gRPC, KV Connect and the command line.
+// Authorization on real processes, through the SDK, gRPC, KV Connect and the CLI.
 import { execFile } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -46,7 +46,7 @@ function urlOf(path: string): string {
   return `https://${cluster.addressOf("frankfurt", "httpPort")}${path}`;
 }
 
-test("tokens: none, a wrong one and an expired one are unauthenticated, at every door", async () => {
+test("tokens: a missing, wrong or expired token is unauthenticated on every API", async () => {
   const expired = await addToken("brief", "--expires-in", "1ms");
   for (const token of [undefined, `${shop.slice(0, -1)}x`, expired]) {
     await expect(open(token)).rejects.toMatchObject({
@@ -98,7 +98,7 @@ test("tokens: one for a database learns nothing of another, not even whether it 
   expect(await askHttps(urlOf("/metrics"), showing(shop))).toMatchObject({ status: 403 });
 });
 
-test("tokens: rights are apart, and the table of tokens is no database for anybody", async () => {
+test("tokens: rights are independent, and the token table is not accessible as a database", async () => {
   using reading = await open(reader);
   expect(await reading.get(["nothing"])).toMatchObject({ value: null });
   await expect(reading.set(["a"], 2)).rejects.toMatchObject({ code: "permission_denied" });
@@ -126,7 +126,7 @@ test("tokens: rights are apart, and the table of tokens is no database for anybo
   }
 });
 
-test("tokens: a revoked one ends for a client that is connected, and its watch sees no more", async () => {
+test("tokens: revocation applies to a connected client, and stops its watch", async () => {
   using leaving = await open(await addToken("leaving"));
   const watch = leaving.watch([["news"]]).getReader();
   await watch.read();
@@ -138,7 +138,7 @@ test("tokens: a revoked one ends for a client that is connected, and its watch s
   await expect(leaving.set(["a"], 3)).rejects.toMatchObject({ code: "unauthenticated" });
 });
 
-test("tokens: an unmodified Deno program comes in over TLS, and is told what it may not do", async () => {
+test("tokens: an unmodified Deno program connects over TLS, and gets permission errors", async () => {
   const program = `const kv = await Deno.openKv("${urlOf("/db/shop")}"); await kv.set(["deno"], 7);
     console.log((await kv.watch([["deno"]]).getReader().read()).value[0].value); Deno.exit(0)`;
   const run = (token: string): Promise<{ stdout: string }> =>
@@ -167,7 +167,7 @@ test("tokens: under Deno the SDK connects over TLS, but not to a server that it 
   await expect(run({})).rejects.toThrow("not trusted here");
 });
 
-test("tokens: a name is given once, they outlive a restart, and no secret is in a log or on a disk", async () => {
+test("tokens: names are unique, tokens survive a restart, and no secret is in a log or on a disk", async () => {
   await expect(addToken("shop")).rejects.toThrow(/exit code 2.*there is a token shop already/s);
   await cluster.stopNode("frankfurt", "SIGTERM");
   await cluster.startNode("frankfurt");

@@ -1,4 +1,4 @@
-// The corpus: seeds that meet every rare situation.
+// The corpus: seeds that cover every rare situation.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
@@ -12,7 +12,7 @@ interface CorpusResult {
   readonly probes: Readonly<Record<string, number>>;
 }
 
-test("corpus: every seed keeps every promise, and none of the rare situations is missed", () => {
+test("corpus: every seed passes every check, and all rare situations are covered", () => {
   const { ok, runs, failed, probes } = sim<CorpusResult>("--seeds", `1..${CORPUS_SEED_MAX}`);
   expect(failed.map(({ failure }) => failure)).toEqual([]);
   expect(Object.entries(probes).filter(([, hits]) => hits === 0)).toEqual([]);

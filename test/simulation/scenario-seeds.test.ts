@@ -1,5 +1,5 @@
-// The library on virtual time keeps its word under several seeds: other schedules, elections and accidents. One command for all of it, as
-// a person would run it with 1..20.
+// The scenario library meets its expectations on virtual time under several seeds, which vary schedules, elections and
+// faults. One command runs it all, as a user would with 1..20.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ const SEED_LAST = 6;
 const out = mkdtempSync(join(tmpdir(), "kvorum-scenarios-"));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
 
-test("scenarios: the whole library keeps its word, seed after seed", () => {
+test("scenarios: the whole library meets its expectations under each seed", () => {
   const files = libraryFiles();
   const seeds = `${SEED_FIRST}..${SEED_LAST}`;
   const command = ["run", ...files, "--on", "sim", "--seeds", seeds, "--out", out, "--json"];

@@ -1,4 +1,4 @@
-// Every scenario of the library on virtual time keeps its word under one seed. Others are in scenario-seeds.test.ts.
+// Every library scenario meets its expectations on virtual time under one seed. Others are in scenario-seeds.test.ts.
 import { basename } from "node:path";
 import { createSimCluster } from "@kvorum/cluster/emulated";
 import { isReportOk, runScenario } from "@kvorum/scenario";
@@ -8,7 +8,7 @@ import { loadScenarioFile } from "../../packages/cli/src/scenario/load-scenario-
 
 const FILES = libraryFiles().map((path) => ({ path, file: basename(path) }));
 
-test.for(FILES)("scenarios: $file keeps its word", async ({ path, file }) => {
+test.for(FILES)("scenarios: $file meets its expectations", async ({ path, file }) => {
   const { scenario, play, topology } = await loadScenarioFile(path);
   const { seed, regionLeaseMs, operationsOpenMax } = scenario;
   await using cluster = await createSimCluster({ topology, seed, regionLeaseMs, operationsOpenMax });

@@ -1,4 +1,4 @@
-// The cluster of docker-compose.yml as a test has it: the compose command, the kvorum command, clients by region.
+// Test helpers for the cluster of docker-compose.yml: the compose command, the kvorum command, and clients by region.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -77,7 +77,7 @@ export interface ClusterStatus {
   }[];
 }
 
-/** Asks for the status until it is as wanted; the test's own timeout ends it. */
+/** Polls the status until it matches, or until the test times out. */
 export async function untilStatus(isWanted: (status: ClusterStatus) => boolean): Promise<ClusterStatus> {
   for (;;) {
     const status = await kvorum<ClusterStatus>("status");
@@ -93,7 +93,7 @@ export function allUpAndEqual({ leader, datacenters: all }: ClusterStatus): bool
 
 const READS_AT_ONCE = 200;
 
-/** Writers that go on through faults, and remember what was acknowledged. */
+/** Writers that continue through faults and record acknowledged writes. */
 export class WriteLoad implements AsyncDisposable {
   readonly #kv: Kv;
   readonly #prefix: string;

@@ -1,5 +1,5 @@
-// What the tests of failovers and membership share: topologies that start fast, the documents of the commands, and a client
-// that writes down what it was told.
+// Shared by the failover and membership tests: fast-starting topologies, the commands' JSON documents, and a client
+// that records outcomes.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { openKv } from "@kvorum/sdk";
@@ -82,7 +82,7 @@ export async function upThreeRegions(workplace: Workplace, ...options: readonly 
   );
 }
 
-/** Looks at the cluster until it is as wanted. */
+/** Polls the cluster's status until it matches. */
 export async function statusWhen(
   workplace: Workplace,
   isWanted: (status: StatusDocument) => boolean,
@@ -99,7 +99,7 @@ export async function statusWhen(
   });
 }
 
-/** Who leads, as soon as somebody does. */
+/** Waits for a leader and returns it. */
 export async function mustFindLeader(workplace: Workplace): Promise<string> {
   const { leader } = await statusWhen(workplace, ({ leader: found }) => found !== null);
   if (leader === null) {
@@ -117,7 +117,7 @@ export function isConverged({ datacenters }: StatusDocument): boolean {
 /** Writes numbered keys one after the other until it is told to stop, and keeps what was acknowledged. */
 export class Writer {
   readonly acknowledged: { readonly number: number; readonly versionstamp: string }[] = [];
-  /** Numbers of which the client was never told what became of them. */
+  /** The numbers of writes with unknown outcome. */
   readonly unknown: number[] = [];
   readonly #prefix: string;
   readonly #running: Promise<void>;
@@ -160,7 +160,7 @@ export class Writer {
         const { versionstamp } = await kv.set([this.#prefix, number], number);
         this.acknowledged.push({ number, versionstamp });
       } catch {
-        // Whatever the error says of this write, the test only counts on those that were acknowledged.
+        // Whatever the error, the test relies only on acknowledged writes.
         this.unknown.push(number);
       }
       for (const resolve of this.#onAcknowledged.splice(0)) {

@@ -1,4 +1,4 @@
-// The command line as a user has it: real processes in a folder of their own.
+// Runs the CLI as a user does: real processes in their own directory.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -6,7 +6,7 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** The published one where the tests have built it, else that of the sources. */
+/** The built CLI if the tests have built it, else the sources. */
 const KVORUM =
   process.env.KVORUM_PROGRAM ?? join(import.meta.dirname, "..", "..", "packages", "cli", "bin", "kvorum.mjs");
 
@@ -30,7 +30,7 @@ export interface UpDocument {
   readonly kvConnect: Readonly<Record<string, { readonly url: string; readonly eventualUrl: string }>>;
 }
 
-/** A folder in which commands are given; disposing of it ends those that go on, and every cluster that was started there. */
+/** A working directory for commands. Disposing of it stops running commands and every cluster started there. */
 export class Workplace implements AsyncDisposable {
   readonly folder: string = mkdtempSync(join(tmpdir(), "kvorum-test-"));
   readonly #started: ChildProcess[] = [];
@@ -95,7 +95,7 @@ async function endOf(child: ChildProcess): Promise<void> {
   }
 }
 
-/** Whether the process exists; one that has ended and was not yet collected by its parent does not. */
+/** Whether the process exists and is not a zombie. */
 export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
@@ -106,7 +106,7 @@ export function isAlive(pid: number): boolean {
   }
 }
 
-/** Whether anybody listens at host:port. */
+/** Whether a process listens at host:port. */
 export function isListening(address: string): Promise<boolean> {
   const [host = "", port = ""] = address.split(":");
   return new Promise((resolve) => {

@@ -1,8 +1,8 @@
-// Looks at a cluster on this machine until it is as wanted.
+// Polls a local cluster until its status matches.
 import { type ClusterRecord, type ClusterStatus, readClusterStatus } from "@kvorum/cluster";
 import { waitUntil } from "./wait-until.ts";
 
-/** Of a busy machine on which processes start, elect and catch up. */
+/** Allows for startup, election and catch-up on a busy machine. */
 export const STATUS_WAIT_MS_MAX = 60_000;
 
 export function statusWhen(
@@ -21,6 +21,6 @@ export function statusWhen(
   });
 }
 
-/** Everybody answers and has everything. */
+/** Every node responds and has caught up. */
 export const isWhole = ({ leader, datacenters }: ClusterStatus): boolean =>
   leader !== null && datacenters.every(({ node, lagEntries }) => node !== null && lagEntries === 0);

@@ -1,4 +1,4 @@
-// One datacenter process, started as a supervisor would start it: a cluster of one, with its own folder and ports.
+// One datacenter process, started as by a supervisor: a single-node cluster with its own directory and ports.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -17,7 +17,7 @@ export interface Exit {
   readonly stderr: string;
 }
 
-/** A folder for a node; disposing of it kills the node and removes the folder. */
+/** A node's directory. Disposing of it kills the node and removes the directory. */
 export class NodeProcess implements AsyncDisposable {
   readonly folder = mkdtempSync(join(tmpdir(), "kvorum-node-"));
   readonly settings: Record<string, unknown>;

@@ -1,4 +1,4 @@
-// Datacenters with TLS and tokens, started as somebody else would on hosts of their own: the command line knows only their addresses.
+// Datacenters with TLS and tokens, started as on separate hosts: the CLI knows only their addresses.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -29,7 +29,7 @@ export interface ProtectedOptions {
   readonly environment?: Readonly<Record<string, string>>;
   /** Default: free ports on loopback. */
   readonly hostOf?: (datacenter: string) => Host;
-  /** The words that run a program there. Default: none. */
+  /** The command prefix that runs a program on that host. Default: none. */
   readonly enter?: (datacenter: string) => readonly string[];
 }
 
@@ -52,7 +52,7 @@ export class ProtectedCluster implements AsyncDisposable {
       typeof options.topology === "string" ? options.topology : this.#write("topology.yaml", options.topology);
   }
 
-  /** Resolves when every datacenter has heard of a leader. */
+  /** Resolves when every datacenter knows a leader. */
   static async start(options: ProtectedOptions): Promise<ProtectedCluster> {
     await using started = new AsyncDisposableStack();
     const cluster = started.use(new ProtectedCluster(options));
@@ -68,7 +68,7 @@ export class ProtectedCluster implements AsyncDisposable {
     return cluster;
   }
 
-  /** What the first operator has. */
+  /** The first operator's credentials. */
   get access(): { readonly accessToken: string; readonly tls: NonNullable<ClientAccess["tls"]> } {
     return { accessToken: this.secret("root.token").trim(), tls: { ca: this.secret("ca.crt") } };
   }

@@ -1,4 +1,4 @@
-// Test files of one worker share its modules and globals: what a test replaced is put back, where it failed too.
+// Test files of one worker share modules and globals, so anything a test replaced is restored, even if it failed.
 import { afterAll, afterEach, vi } from "vitest";
 
 // The hook defines it, and @deno/kv then takes Node for Deno.

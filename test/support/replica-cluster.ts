@@ -63,7 +63,7 @@ export class ReplicaCluster {
     void this.sim.start();
   }
 
-  /** Of the highest term. */
+  /** The leader of the highest term. */
   get leader(): DatacenterId | null {
     return (
       this.sim.statuses.filter(({ role }) => role === "leader").sort((a, b) => b.term - a.term)[0]?.datacenter ?? null
@@ -178,7 +178,7 @@ export class ReplicaCluster {
 const TEXT = new TextEncoder();
 const CLIENT_ID = parseClientId("0123456789abcdef0123456789abcdef");
 
-/** Sets one key. With a sequence the commit is that one of a client, and may be repeated by whoever loses its answer. */
+/** Sets one key. With a sequence the commit has a commit id, and can be retried safely. */
 export function setOperation(
   key: string,
   value: string,

@@ -1,5 +1,5 @@
-// A command of `kvorum` in the process of the test: it asks the same cluster and says the same as one in a process of its own,
-// without the second that Node takes to start. What the launcher adds has tests with real processes (kvorum.ts).
+// Runs a `kvorum` command in the test's process: same cluster and output as a subprocess, without Node's one-second
+// startup. The launcher is tested with real processes (kvorum.ts).
 import type { CliContext } from "../../packages/cli/src/frame/cli-context.ts";
 import { runProgram } from "../../packages/cli/src/frame/run-program.ts";
 import { createPaint } from "../../packages/cli/src/output/paint.ts";

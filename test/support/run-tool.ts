@@ -1,9 +1,9 @@
-// The simulator as anybody runs it by its commands, and the range of seeds that every test run goes through.
+// Runs the simulator through its CLI, and defines the seed range of every test run.
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 
 export const ROOT = join(import.meta.dirname, "..", "..");
-/** Every probe is met in the seeds from 1 to this one, which each test run goes through. */
+/** Every test run covers seeds 1 to this one, which together hit every probe. */
 export const CORPUS_SEED_MAX = 100;
 
 const OUTPUT_BYTES_MAX = 2 ** 28;

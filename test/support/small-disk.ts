@@ -4,7 +4,7 @@ import { closeSync, cpSync, mkdirSync, openSync, rmSync, writeSync } from "node:
 import { join } from "node:path";
 
 const FILLER_CHUNK = new Uint8Array(64 * 1024);
-/** Fills what chunks do not fit into any more. */
+/** Fills the space that is too small for a chunk. */
 const FILLER_CRUMB = new Uint8Array(512);
 
 export class SmallDisk implements Disposable {
@@ -23,7 +23,7 @@ export class SmallDisk implements Disposable {
     return status === 0 ? new SmallDisk(folder) : null;
   }
 
-  /** Leaves not a byte for anybody else. */
+  /** Uses up all free space. */
   fill(): void {
     const file = openSync(this.#filler, "a");
     try {
@@ -44,7 +44,7 @@ export class SmallDisk implements Disposable {
     rmSync(this.#filler, { force: true });
   }
 
-  /** What is on it is in memory and goes with it: a copy stays. */
+  /** Saves a copy, since the contents are lost on unmount. */
   copyTo(folder: string): void {
     this.free();
     cpSync(this.folder, folder, { recursive: true });

@@ -1,13 +1,13 @@
-// Waiting for what another process does: asked again and again until it holds, or until it is late.
+// Polls a condition on another process until it is true or times out.
 import { setTimeout as delay } from "node:timers/promises";
 
 export const POLL_INTERVAL_MS = 50;
 
 /**
- * Resolves with the first answer that is not undefined.
- * @param what for the message: "all replicas agree"
- * @param look undefined: not yet
- * @param sayState how far it is, for the message
+ * Resolves with the first result that is not undefined.
+ * @param what the condition, for the error message: "all replicas agree"
+ * @param look returns undefined to keep polling
+ * @param sayState describes the current state, for the error message
  */
 export async function waitUntil<T>(options: {
   readonly what: string;

@@ -1,4 +1,4 @@
-// What a page shows for pasting is a file that a test runs, word for word.
+// A code block shown for pasting is identical to a file that a test runs.
 import { expect, test } from "vitest";
 import { mustReadFiles } from "./source-files.ts";
 

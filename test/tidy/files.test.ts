@@ -1,4 +1,4 @@
-// What every file has to keep to, as far as a program can check it.
+// Conventions for all files that can be checked automatically.
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
@@ -23,7 +23,7 @@ test(`files: none is longer than ${LINES_MAX} lines`, () => {
   expect(long).toEqual([]);
 });
 
-/** A test's titles say what it is about; everything else introduces itself. */
+/** Test files are described by their titles; every other file needs a header comment. */
 test("files: each says in its first line what it is", () => {
   const silent = sources.filter(
     ({ path, text }) => !/(?:\/index|\.test)\.ts$/.test(path) && !/^(?:#![^\n]*\n)?(?:\/\/|\/\*)/.test(text),
@@ -75,7 +75,7 @@ test("tests: every title is a subject and a claim", () => {
   expect(wrong).toEqual([]);
 });
 
-test("tests: flat, none is left out or singled out for good", () => {
+test("tests: flat, and none is permanently skipped or focused", () => {
   const wrong = findings(tests, ({ text }) =>
     [...codeOf(text).matchAll(/(?:^|[^.\w])(?:describe\(|(?:test|it)\.(?:only|todo|skip)\()/g)].map(([use]) =>
       use.trim(),
@@ -91,7 +91,7 @@ test("tests: none sleeps", () => {
   expect(wrong).toEqual([]);
 });
 
-test("documents: every relative link leads somewhere", () => {
+test("documents: every relative link resolves", () => {
   const broken = findings(documents, ({ path, text }) =>
     [...text.matchAll(/\]\(([^)\s#]+)(?:#[^)]*)?\)/g)]
       .map((match) => match[1] ?? "")

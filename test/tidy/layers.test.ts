@@ -11,7 +11,7 @@ function packageOf(path: string): string {
   return path.split("/")[1] ?? "";
 }
 
-/** As others import it: that of the front doors is the published package's. */
+/** The import name of a package. The entry points use the published package's name. */
 function nameOf(packageFolder: string): string {
   return packageFolder === "kvorum" ? "kvorum" : `@kvorum/${packageFolder}`;
 }
@@ -111,18 +111,18 @@ test("layers: relative imports stay inside their package and name the whole file
   expect(wrong).toEqual([]);
 });
 
-/** "": the file stands beside the rooms. */
+/** Returns "" for a file outside the module directories. */
 function roomOf(path: string): string {
   return path.split("/").slice(3, -1)[0] ?? "";
 }
 
-test.each(Object.entries(MODULES))("layers: the rooms of %s import only what is below them", (name, rooms) => {
+test.each(Object.entries(MODULES))("layers: the modules of %s import only lower modules", (name, rooms) => {
   const files = production.filter(({ path }) => packageOf(path) === name && roomOf(path) !== "testing");
   const targetsOf = ({ path, text }: SourceFile): readonly string[] =>
     importsOf(text)
       .filter((specifier) => specifier.startsWith("."))
       .map((specifier) => new URL(specifier, `file:///${path}`).pathname.slice(1));
-  /** Where a file stands, from the top: in its room, or between rooms, right above the highest that it needs. */
+  /** A file's level from the top: that of its module or, outside modules, just above the highest one it imports. */
   const heightOf = (path: string): number => {
     if (roomOf(path) !== "") {
       return rooms.indexOf(roomOf(path));
@@ -166,7 +166,7 @@ test("layers: nothing in the sans-IO packages is asynchronous", () => {
   expect(wrong).toEqual([]);
 });
 
-test("layers: the checks see what they are to forbid", () => {
+test("layers: the checks detect violations", () => {
   const text =
     'import { a } from "node:fs";\nexport * from "x/y";\nconst now = Date.now(); // Date.now()\nawait import("lmdb");\n';
   expect(importsOf(text)).toEqual(["node:fs", "x/y", "lmdb"]);

@@ -1,12 +1,12 @@
-// Which package may import which (ARCHITECTURE.md), and the closed list of libraries of each. An arrow points to the purer
-// package, never up. A new library is argued in docs/internals/adr and added here.
+// The allowed imports between packages (ARCHITECTURE.md), and each package's allowed libraries. Imports point to the
+// purer package. A new library is justified in docs/internals/adr and added here.
 
 export interface Layer {
   /** Packages of this repository that its sources may import, without `@kvorum/`. */
   readonly packages: readonly string[];
   /** Libraries from npm that its sources may import. */
   readonly libraries: readonly string[];
-  /** Those that the build copies into a page for browsers: development dependencies, which nobody installs with kvorum. */
+  /** Libraries bundled into a browser page: development dependencies, not installed with kvorum. */
   readonly bundled?: readonly string[];
   /**
    * sans-io: no `node:` module, no clock, no timer, no randomness of its own, and nothing asynchronous.
@@ -245,8 +245,8 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
 };
 
 /**
- * Rooms of a package: the folders below its `src`, from top to bottom. One imports only those below it, and files beside the rooms
- * that need none of them. Those that hold the package together may import all.
+ * The modules of a package: the directories under its `src`, from top to bottom. A module imports only lower modules,
+ * and top-level files that depend on none. Files that wire the package together may import all.
  */
 export const MODULES: Readonly<Record<string, readonly string[]>> = {
   replica: [

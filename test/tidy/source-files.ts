@@ -10,7 +10,7 @@ export interface SourceFile {
   readonly text: string;
 }
 
-/** Folders that hold nothing written by hand. */
+/** Directories without hand-written files. */
 const SKIPPED_FOLDERS = new Set(["node_modules", ".git", ".turbo", ".kvorum", "reports", "gen", "dist", "coverage"]);
 
 /**
@@ -65,7 +65,7 @@ export function packageNameOf(specifier: string): string {
 
 const COMMENT_OR_STRING = /\/\*[\s\S]*?\*\/|\/\/[^\n]*|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`(?:[^`\\]|\\.)*`/g;
 
-/** The source without comments and without what stands in strings. */
+/** The source without comments and string contents. */
 export function codeOf(text: string): string {
   return text.replace(COMMENT_OR_STRING, (match) => (match.startsWith("/") ? " " : '""'));
 }

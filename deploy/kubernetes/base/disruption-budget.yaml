@@ -1,4 +1,4 @@
-# A drain takes one datacenter of a region at a time: two of three voters remain, or one of two learners.
+# A drain evicts one datacenter of a region at a time: two of three voters remain, or one of two learners.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,4 +1,4 @@
-# What every region is made of. Its Secret comes from ../secret.sh.
+# The resources common to all regions. The Secret comes from ../secret.sh.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,4 +1,4 @@
-# Datacenters talk to each other and to DNS. Anybody else needs a label on their namespace.
+# Datacenters may reach each other and DNS. Other clients need a label on their namespace.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -32,5 +32,5 @@ spec:
         - namespaceSelector:
             matchLabels: { kvorum/monitoring: "true" }
       ports: [{ port: 4317 }, { port: 4318 }]
-    # To any address: DNS may be a cache on the machine, which no selector names.
+    # To any address: DNS may be a node-local cache, which no selector matches.
     - ports: [{ port: 53, protocol: UDP }, { port: 53, protocol: TCP }]

@@ -1,4 +1,4 @@
-# A name for each pod. Datacenters must find each other to become ready, and while one hands over.
+# A DNS name for each pod. Datacenters must find each other before they are ready, and during a leadership transfer.
 apiVersion: v1
 kind: Service
 metadata:
@@ -11,7 +11,7 @@ spec:
     - { name: grpc, port: 7400 }
     - { name: https, port: 8400 }
 ---
-# What clients open: any datacenter of the region that is ready.
+# The client endpoint: any ready datacenter of the region.
 apiVersion: v1
 kind: Service
 metadata:

@@ -6,9 +6,9 @@ metadata:
 spec:
   replicas: 3
   serviceName: datacenters
-  # An empty disk asks the others before it serves, so the first pod cannot become ready alone.
+  # A node with an empty disk queries its peers before it serves, so the first pod cannot become ready alone.
   podManagementPolicy: Parallel
-  # One pod at a time. A leader hands the lead over at SIGTERM.
+  # One pod at a time. A leader transfers leadership on SIGTERM.
   updateStrategy: { type: RollingUpdate }
   selector:
     matchLabels: { app.kubernetes.io/name: kvorum }
@@ -16,12 +16,12 @@ spec:
     metadata:
       labels: { app.kubernetes.io/name: kvorum }
     spec:
-      # The node gives itself nine seconds.
+      # The node's own shutdown timeout is nine seconds.
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
-      # They would be variables that begin with KVORUM_, like settings.
+      # Service links would add KVORUM_ variables, which look like settings.
       enableServiceLinks: false
-      # The names of peers are complete: do not try the search domains first.
+      # Peer names are fully qualified: do not try the search domains first.
       dnsConfig:
         options: [{ name: ndots, value: "3" }]
       topologySpreadConstraints:
@@ -75,12 +75,13 @@ spec:
             failureThreshold: 6
           readinessProbe:
             httpGet: { path: /readyz, port: https, scheme: HTTPS }
-            # A new pod has a new address, and CoreDNS may give out the old one for 30 s. No other pod may go until then.
+            # A new pod has a new address, and CoreDNS may serve the old one for 30 s. No other pod may be evicted
+            # until then.
             # minReadySeconds would not hold back a drain.
             initialDelaySeconds: 35
             periodSeconds: 3
             timeoutSeconds: 3
-          # No limit of CPU: a leader that is throttled misses its heartbeats.
+          # No CPU limit: a throttled leader misses its heartbeats.
           resources:
             requests: { cpu: 250m, memory: 512Mi }
             limits: { memory: 2Gi }

@@ -1,4 +1,5 @@
-# Who is where, the same in all regions. The ConfigMap's name ends with a hash, so a change here is a rolling update.
+# Topology and addresses, shared by all regions. The ConfigMap's name has a hash, so a change triggers a rolling
+# update.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 configMapGenerator:

@@ -14,7 +14,7 @@ spec:
     rules:
       - action: Ignore
         onPodConditions: [{ type: DisruptionTarget, status: "True" }]
-      # Wrong arguments are wrong for every shard.
+      # Invalid arguments would fail every shard.
       - action: FailJob
         onExitCodes: { operator: In, values: [2] }
       # A seed that failed would fail again.
@@ -25,7 +25,7 @@ spec:
       restartPolicy: Never
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # A shard that is cut short has nothing to save.
+      # An interrupted shard has no state to save.
       terminationGracePeriodSeconds: 1
       securityContext:
         runAsNonRoot: true

@@ -1,4 +1,4 @@
-# Seeds of the simulator over a fleet. It needs no running kvorum cluster.
+# Runs simulator seeds across many pods. It needs no running kvorum cluster.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: kvorum-simulation

@@ -1,4 +1,4 @@
-// kv.atomic(): checks, mutations in order, all or nothing.
+// kv.atomic(): checks, mutation order and atomicity.
 import type { ConformanceCase } from "../conformance-case.ts";
 import { u64, valuesOf } from "../helpers.ts";
 import { refusal, refusalClass } from "../show.ts";

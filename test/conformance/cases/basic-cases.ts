@@ -1,4 +1,4 @@
-// One key at a time, and several read at once.
+// Single-key operations and multi-key reads.
 import type { ConformanceCase } from "../conformance-case.ts";
 import { valuesOf } from "../helpers.ts";
 import { refusal, refusalClass } from "../show.ts";

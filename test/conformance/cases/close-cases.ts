@@ -1,4 +1,4 @@
-// close() and disposal: afterwards nothing is served.
+// close() and disposal: later operations fail.
 import type { ConformanceCase } from "../conformance-case.ts";
 import { visit } from "../helpers.ts";
 import { refusal } from "../show.ts";

@@ -1,4 +1,4 @@
-// Details of the API that are in no other group: arguments that are nearly right, and what is promised while others write.
+// Remaining API details: almost-valid arguments, and guarantees under concurrent writes.
 import type { ConformanceCase } from "../conformance-case.ts";
 import { collect, fill, u64, visit } from "../helpers.ts";
 import { refusal, refusalClass } from "../show.ts";

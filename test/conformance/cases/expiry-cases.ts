@@ -1,4 +1,4 @@
-// expireIn: a key goes by itself, unless something else was written meanwhile. A store may take its time.
+// expireIn: a key expires unless it is overwritten first. A store may delete it late.
 import type { ConformanceCase } from "../conformance-case.ts";
 import { gone, u64 } from "../helpers.ts";
 import { refusal } from "../show.ts";

@@ -1,4 +1,4 @@
-// Keys: which parts there are, that each comes back as it was, and how they order.
+// Keys: part types, round trips and ordering.
 import type { ConformanceCase } from "../conformance-case.ts";
 import { collect, visit } from "../helpers.ts";
 import { refusalClass } from "../show.ts";

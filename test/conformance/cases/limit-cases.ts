@@ -1,4 +1,4 @@
-// Limits: what is just allowed, and one past it.
+// Limits: at each limit, and one past it.
 import type { ConformanceCase } from "../conformance-case.ts";
 import { keyOfBytes } from "../helpers.ts";
 import type { Atomic, Key, Kv } from "../kv-shape.ts";

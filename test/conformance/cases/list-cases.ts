@@ -1,4 +1,4 @@
-// kv.list(): what a selector visits, in which order, and how a list continues where another stopped.
+// kv.list(): selectors, ordering and cursors.
 import type { ConformanceCase } from "../conformance-case.ts";
 import { collect, fill, take, visit } from "../helpers.ts";
 import { refusal, refusalClass } from "../show.ts";

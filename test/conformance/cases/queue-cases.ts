@@ -1,10 +1,10 @@
-// enqueue and listenQueue: at least once, again after a failure, and kept under keys in the end.
+// enqueue and listenQueue: at-least-once delivery, retries, and keys for undelivered messages.
 import type { ConformanceCase } from "../conformance-case.ts";
 import { later, present } from "../helpers.ts";
 import type { Kv } from "../kv-shape.ts";
 import { refusal } from "../show.ts";
 
-/** The first `count` messages that a listener is given, in the order of their texts. */
+/** The first `count` messages delivered to a listener, sorted by text. */
 async function receive(kv: Kv, count: number, onMessage: (value: unknown, attempt: number) => void = () => {}) {
   const received: unknown[] = [];
   const done = later<void>();

@@ -3,7 +3,7 @@ import type { ConformanceCase, World } from "../conformance-case.ts";
 import { U64_MAX, u64 } from "../helpers.ts";
 import { refusal } from "../show.ts";
 
-/** Applies mutations to one key, each in a commit of its own, from `first` on; what is there in the end. */
+/** Starts from `first`, applies each mutation to one key in its own commit, and returns the final value. */
 async function after({ kv, key }: World, first: unknown, ...steps: readonly object[]): Promise<unknown> {
   await kv.set(key("n"), first);
   for (const step of steps) {

@@ -1,4 +1,4 @@
-// Values: what can be stored comes back as what it was, and what cannot is refused.
+// Values: supported types round-trip, and unsupported ones are rejected.
 import type { ConformanceCase } from "../conformance-case.ts";
 import { U64_MAX, u64 } from "../helpers.ts";
 import { refusal, refusalClass } from "../show.ts";

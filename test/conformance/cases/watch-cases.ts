@@ -1,4 +1,4 @@
-// kv.watch(): what is there, and then what changes. It is eventually consistent by definition: a replica may be a moment behind.
+// kv.watch(): the current state, then changes. Watches are eventually consistent, so a replica may lag.
 import type { ConformanceCase } from "../conformance-case.ts";
 import { valuesOf } from "../helpers.ts";
 import type { Entry } from "../kv-shape.ts";
@@ -10,10 +10,7 @@ async function next(reader: Reader): Promise<readonly unknown[] | "end"> {
   return done ? "end" : valuesOf(value);
 }
 
-/**
- * The first values with the one that is `wanted` among them: a watch may begin with what was there a moment ago, wherever it is
- * answered, and what changes in between may be collapsed.
- */
+/** Reads until the values include `wanted`: a watch may start from a stale state, and may coalesce changes. */
 async function until(reader: Reader, wanted: unknown): Promise<unknown> {
   for (;;) {
     const values = await next(reader);

@@ -1,4 +1,4 @@
-// Differences between our API and Deno's that are meant.
+// Intentional differences between our API and Deno's.
 import type { DifferenceGroup } from "../difference.ts";
 
 export const API_DIFFERENCES: readonly DifferenceGroup[] = [

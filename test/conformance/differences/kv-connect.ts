@@ -1,4 +1,4 @@
-// Differences that come with the protocol, whoever speaks it.
+// Differences inherent in the protocol, with any client.
 import type { DifferenceGroup } from "../difference.ts";
 
 export const KV_CONNECT_DIFFERENCES: readonly DifferenceGroup[] = [

@@ -1,4 +1,4 @@
-// Differences of the local engine that Deno and @deno/kv have inside.
+// Differences of the local engine built into Deno and @deno/kv.
 import type { DifferenceGroup } from "../difference.ts";
 
 export const LOCAL_ENGINE_DIFFERENCES: readonly DifferenceGroup[] = [

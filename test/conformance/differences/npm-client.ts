@@ -1,4 +1,4 @@
-// Differences that are those of @deno/kv, the client, whatever store is behind it.
+// Differences caused by the @deno/kv client, with any store.
 import type { DifferenceGroup } from "../difference.ts";
 
 export const NPM_CLIENT_DIFFERENCES: readonly DifferenceGroup[] = [

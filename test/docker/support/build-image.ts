@@ -1,9 +1,8 @@
-// Before the tests in containers: the image that they run, from the sources as they are. With KVORUM_IMAGE that one is
-// tested and none is built.
+// Builds the image from the current sources before the container tests, unless KVORUM_IMAGE names one.
 import { spawnSync } from "node:child_process";
 import { REPOSITORY_FOLDER } from "../../tidy/source-files.ts";
 
-/** What vitest calls once, before the first test file. */
+/** Called once by vitest, before the first test file. */
 export function setup(): void {
   if (process.env.KVORUM_IMAGE !== undefined) {
     return;

@@ -1,4 +1,4 @@
-// What the engine has that belongs to @kvorum/testcontainers, as the tests of cleaning up see it.
+// Lists the engine resources that belong to @kvorum/testcontainers, for the cleanup tests.
 import { readFileSync } from "node:fs";
 import { getContainerRuntimeClient } from "testcontainers";
 

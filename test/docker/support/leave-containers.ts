@@ -1,5 +1,5 @@
-// A program that starts containers and does not clean up: `leave-containers.ts [exit]`. Says in one line of JSON what it
-// has, then ends by process.exit() or waits to be ended.
+// `leave-containers.ts [exit]` starts containers without cleaning up. It prints its resources as one line of JSON, then
+// calls process.exit() or waits to be killed.
 import { KvorumCluster } from "@kvorum/testcontainers";
 import { createTopology } from "@kvorum/wan";
 

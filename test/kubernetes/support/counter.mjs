@@ -1,4 +1,5 @@
-// A client in a pod. It counts up until the key ["stop"] is set, then prints what it saw. Any error ends it.
+// A client in a pod. It increments a counter until the key ["stop"] is set, then prints its results. Any error is
+// fatal.
 import { writeFileSync } from "node:fs";
 import { openKv } from "kvorum";
 

@@ -1,4 +1,4 @@
-// Who is where, as deploy/kubernetes/settings tells the command line.
+// The datacenters and their addresses, as deploy/kubernetes/settings gives them to the CLI.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../../support/run-tool.ts";

@@ -17,10 +17,10 @@ const CONTROL_PLANE = [
   "kube-scheduler",
   "kube-controller-manager",
 ];
-/** Less than the time of a test, so that kubectl says what it waited for. */
+/** Shorter than the test timeout, so that kubectl reports what it waited for. */
 const WAIT_TIMEOUT = "--timeout=240s";
 
-/** Why no control plane runs here, with these programs beside it. */
+/** Why a control plane with these extra programs cannot run here. */
 export function findObstacle(programs: readonly string[]): string | undefined {
   const hasNamespaces = spawnSync("unshare", [...NAMESPACES, "true"]).status === 0;
   return hasNamespaces ? findMissing([...CONTROL_PLANE, ...programs]) : "needs root on Linux, to make namespaces";
@@ -32,7 +32,7 @@ export class TestCluster implements AsyncDisposable {
   #process: ChildProcess | undefined;
   #ended: Promise<unknown> | undefined;
 
-  /** With `images.tar` in its folder it has a kubelet; without, it is a control plane alone. */
+  /** Starts a kubelet too if its directory has `images.tar`; otherwise only a control plane. */
   async start(): Promise<void> {
     const script = join(import.meta.dirname, "control-plane.sh");
     const child = spawn("unshare", [...NAMESPACES, script], { cwd: this.folder, env: this.#env });
@@ -58,7 +58,7 @@ export class TestCluster implements AsyncDisposable {
     await this.kubectl("create -f -", JSON.stringify({ apiVersion: "v1", kind: "List", items }));
   }
 
-  /** Folders of this machine, in place of a cloud's disks. */
+  /** Uses local directories in place of cloud disks. */
   async addVolumes(count: number): Promise<void> {
     const volumes = Array.from({ length: count }, (_, index) => {
       const name = `volume-${index}`;

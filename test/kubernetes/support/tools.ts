@@ -1,4 +1,4 @@
-// The programs that these tests run, and why a machine cannot.
+// The programs that these tests need, and the reasons to skip them.
 import { execFile, spawnSync } from "node:child_process";
 import { homedir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { ROOT } from "../../support/run-tool.ts";
 /** An API server's OpenAPI document has 4 MiB. */
 const OUTPUT_BYTES_MAX = 2 ** 26;
 
-/** Finds what install-tools.sh installed. It knows no proxy, and no Kubernetes cluster of whoever runs the tests. */
+/** Has the tools of install-tools.sh on its path, and neither a proxy nor the user's Kubernetes cluster. */
 export const ENVIRONMENT = {
   PATH: `${join(homedir(), ".cache", "kvorum", "kubernetes", "bin")}:${process.env.PATH}`,
   KUBECONFIG: "/dev/null",
@@ -25,7 +25,7 @@ export async function run(
   { input, env = ENVIRONMENT }: RunOptions = {},
 ): Promise<string> {
   const running = promisify(execFile)(program, words, { cwd: ROOT, env, maxBuffer: OUTPUT_BYTES_MAX });
-  // A program that ends without reading says why by its exit code.
+  // If a program exits without reading its input, its exit code gives the reason.
   running.child.stdin?.on("error", () => undefined).end(input);
   return (await running).stdout;
 }

@@ -1,4 +1,4 @@
-// A store in a folder, from plain JavaScript.
+// A store in a directory, from plain JavaScript.
 import { KvorumError, openKv } from "kvorum";
 
 const kv = await openKv("./data");

@@ -1,4 +1,4 @@
-// Every front door under the strictest settings: what a program writes down has to be what it gets.
+// Every entry point under the strictest compiler settings: the declared types must match the actual ones.
 import { type KvEntryMaybe, type KvKey, KvorumError, KvU64, openKv } from "kvorum";
 import { defineScenario, type ScenarioKv, type Stage } from "kvorum/scenario";
 import { KvorumCluster, KvorumContainer } from "kvorum/testcontainers";
