@@ -1,5 +1,5 @@
-// The certificate of a datacenter, its key and the authorities that it trusts, from files that may be replaced while it runs. Files that
-// do not fit together, as in the middle of a replacement, or that fail a mutual handshake, change nothing.
+// A datacenter's certificate, key and trusted CAs, loaded from files that may be replaced at run time. Files that do
+// not match, as in the middle of a rotation, or that fail a mutual handshake, are ignored.
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createSecureContext } from "node:tls";
@@ -8,28 +8,28 @@ import { CERTIFICATE_LOOK_INTERVAL_MS } from "./limits.ts";
 import { performMutualHandshake } from "./mutual-handshake.ts";
 import { hasPeerName } from "./peer-name.ts";
 
-/** Paths, or what the files hold: PEM. `cert` may go on with intermediates, `ca` may be several. */
+/** Paths or PEM contents. `cert` may include intermediates, and `ca` may contain several CAs. */
 export interface TlsParts {
   readonly cert: string;
   readonly key: string;
   readonly ca: string;
 }
 
-/** `isTrustChanged`: whoever is connected was let in by other authorities. */
+/** `isTrustChanged`: existing connections were verified against different CAs. */
 export type OnReplaced = (change: { readonly isTrustChanged: boolean }) => void;
 
 export interface CertificatesOptions {
   readonly files: TlsParts;
-  /** What the certificate must name (peer-name.ts). */
+  /** The name that the certificate must contain (peer-name.ts). */
   readonly name: string;
-  /** The files have changed and cannot be used; told once for each reason. */
+  /** Called when the changed files are unusable, once per reason. */
   readonly onUnfit: (reason: string) => void;
 }
 
-/** What a listener is given. */
+/** TLS options for a listener. */
 export interface ServerTls {
   readonly certificates: Pick<Certificates, "current" | "onReplaced">;
-  /** Clients must show a certificate too, as peers always do. */
+  /** Clients must present a certificate, as peers always do. */
   readonly wantsClientCertificates: boolean;
 }
 
@@ -51,7 +51,7 @@ export class Certificates implements Disposable {
   #rejection: string | null = null;
   #isReloading = false;
 
-  /** @throws KvorumError invalid_config — a file cannot be read, or peers would refuse the certificate; says why */
+  /** @throws KvorumError invalid_config — a file cannot be read, or peers would reject the certificate */
   static async open(options: CertificatesOptions): Promise<Certificates> {
     return new Certificates(options, await checkParts(readParts(options.files), options));
   }

@@ -1,19 +1,19 @@
-// What a token may do, and what an operation needs.
+// Token permissions, and the permissions that an operation requires.
 import { KvorumError } from "@kvorum/base";
 import { type Operation, validateDatabaseName } from "@kvorum/kv";
 import { TOKEN_DATABASES_MAX } from "./limits.ts";
 
-/** `monitor`: metrics and status. `operate`: that, and all that changes the cluster, copies it or makes tokens. */
+/** `monitor`: metrics and status. `operate`: also changing the cluster, copying it and creating tokens. */
 export const RIGHTS = ["read", "write", "monitor", "operate"] as const;
 export type Right = (typeof RIGHTS)[number];
 
 export const EVERY_DATABASE = "*";
 
 export interface Grant {
-  /** No secret: it stands in lists and logs. */
+  /** Not secret: it appears in lists and logs. */
   readonly name: string;
   readonly rights: readonly Right[];
-  /** Names, "" for the default one; one that ends in * stands for all that begin so. */
+  /** Database names; "" is the default database. A trailing * matches by prefix. */
   readonly databases: readonly string[];
   /** Since 1970; null: never. */
   readonly expiresAtMs: number | null;
@@ -21,7 +21,7 @@ export interface Grant {
 
 export interface Need {
   readonly rights: readonly Right[];
-  /** Absent: none in particular. */
+  /** Absent: no specific database. */
   readonly database?: string;
 }
 
@@ -29,7 +29,9 @@ export const ROOT_GRANT: Grant = { name: "root", rights: RIGHTS, databases: [EVE
 
 const NAME = /^[a-z0-9][a-z0-9-]{0,62}$/;
 
-/** @throws KvorumError invalid_argument — a name, right or database that is none, or rights that do not go with the databases */
+/**
+ * @throws KvorumError invalid_argument — an invalid name, right or database, or rights incompatible with the databases
+ */
 export function parseGrant(given: Omit<Grant, "rights"> & { readonly rights: readonly string[] }): Grant {
   const { name, databases, expiresAtMs } = given;
   validateTokenName(name);
@@ -80,7 +82,7 @@ export function needOf(operation: Operation): Need {
   }
 }
 
-/** What the grant lacks, in words that are the same whether a database exists or not; null: nothing. */
+/** Describes the missing permission without revealing whether a database exists; null if none is missing. */
 export function findLack(grant: Grant, { rights, database }: Need): string | null {
   if (database !== undefined && !opens(grant, database)) {
     const named = database === "" ? "the default database" : `the database ${JSON.stringify(database)}`;

@@ -31,7 +31,7 @@ function createDatacenter() {
   return { world, guard };
 }
 
-test("guard: a token opens the databases that it names, until the moment at which it expires", () => {
+test("guard: a token grants access to its databases until it expires", () => {
   const { world, guard } = createDatacenter();
   world.nowMs = 8_999;
   expect(
@@ -41,7 +41,7 @@ test("guard: a token opens the databases that it names, until the moment at whic
   expect(guard.authorize(token, READ)).toMatchObject({ code: "unauthenticated" });
 });
 
-test("guard: a revocation counts a moment later, also when the clock is set back", () => {
+test("guard: a revocation takes effect shortly, even if the clock is set back", () => {
   for (const stepMs of [TOKEN_BELIEVED_MS, -1_000]) {
     const { world, guard } = createDatacenter();
     expect(guard.authorize(token, READ).ok).toBe(true);
@@ -51,14 +51,14 @@ test("guard: a revocation counts a moment later, also when the clock is set back
   }
 });
 
-test("guard: a wrong secret is answered as an unknown name is, and a datacenter that catches up sends both elsewhere", () => {
+test("guard: a wrong secret and an unknown name get the same error, and a lagging datacenter sends both elsewhere", () => {
   const { world, guard } = createDatacenter();
   expect(guard.authorize(createToken("shop"), READ)).toEqual(guard.authorize(createToken("nobody"), READ));
   world.isCatchingUp = true;
   expect(guard.authorize(createToken("new"), READ)).toMatchObject({ code: "unreachable" });
 });
 
-test("grants: rights that show the whole cluster are not given for a part of it", () => {
+test("grants: cluster-wide rights cannot be granted for a subset of databases", () => {
   expect(() => parseGrant({ ...SHOP, rights: ["operate"] })).toThrow("whole cluster");
   expect(() => parseGrant({ ...SHOP, rights: ["read", "wirte"] })).toThrow("wirte");
   expect(() => parseGrant({ ...SHOP, databases: ["@tokens"] })).toThrow("a database's name");

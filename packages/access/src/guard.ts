@@ -1,4 +1,4 @@
-// Checks the token that a caller shows. Nothing that it says contains a token, or tells a name that exists from one that does not.
+// Verifies a caller's token. Errors never contain a token or reveal whether a name exists.
 import type { TokenId } from "@kvorum/kv";
 import { findLack, type Grant, type Need, ROOT_GRANT } from "./grant.ts";
 import { TOKEN_BELIEVED_MS } from "./limits.ts";
@@ -25,13 +25,13 @@ export interface Guard {
 
 const ALLOWED_ALL: Verdict = { ok: true, grant: ROOT_GRANT };
 
-/** Of a cluster without a root token. */
+/** The guard of a cluster without a root token. */
 export const NO_GUARD: Guard = { authorize: () => ALLOWED_ALL };
 
 export interface TokenGuardOptions {
   readonly rootToken: string;
   readonly tokens: Pick<TokenTable, "find">;
-  /** Whether this datacenter is still being filled, and may lack tokens that have long been valid. */
+  /** Whether this datacenter is still catching up, and may lack tokens that have long been valid. */
   readonly isCatchingUp: () => boolean;
   readonly wallNowMs: () => number;
   readonly onRefused: (refusal: Refusal) => void;
@@ -40,7 +40,10 @@ export interface TokenGuardOptions {
 export class TokenGuard implements Guard {
   readonly #options: TokenGuardOptions;
   readonly #rootHash: Uint8Array;
-  /** Valid ones only, so strangers cannot fill it. A Map compares two texts only where their seeded hashes are equal. */
+  /**
+   * Caches only valid tokens, so unauthenticated callers cannot fill it. A Map compares strings only if their seeded
+   * hashes match.
+   */
   #believed = new Map<string, Identified>();
   #believedSinceMs = 0;
 
@@ -72,7 +75,7 @@ export class TokenGuard implements Guard {
   }
 
   #identify(token: string, nowMs: number): Identified | undefined {
-    // Either way: the clock may have been set back.
+    // Absolute difference, since the clock may have been set back.
     if (Math.abs(nowMs - this.#believedSinceMs) >= TOKEN_BELIEVED_MS) {
       this.#believed = new Map();
       this.#believedSinceMs = nowMs;

@@ -1,5 +1,5 @@
-// The one door of all clients' operations, whichever protocol brought them. Each is checked by itself, so a token that is revoked or
-// expires ends streams and watches that are open.
+// The entry point for client operations of every protocol. Each operation is authorized separately, so revoking or
+// expiring a token ends its open streams and watches.
 import type { Gateway, Outcome } from "@kvorum/kv";
 import { needOf, opens } from "./grant.ts";
 import type { Guard, Refusal, Verdict } from "./guard.ts";
@@ -16,7 +16,7 @@ export function guardedGateway(gateway: Gateway, guard: Guard): Gateway {
       }
       const operation = verdict.id === undefined ? asked : { ...asked, tokenId: verdict.id };
       if (operation.kind === "watch" || operation.kind === "queue" || operation.kind === "list_databases") {
-        // A watch or a take may have waited for longer than its token has lasted.
+        // The token may have become invalid while a watch or take was waiting.
         gateway.submit(operation, context, (outcome) =>
           onOutcome(shown(outcome, guard.authorize(context.token, need))),
         );

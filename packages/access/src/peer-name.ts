@@ -1,4 +1,4 @@
-// A datacenter is known by a name in its certificate, whatever address it has today.
+// A datacenter is identified by a name in its certificate, regardless of its address.
 
 export function peerName({ cluster, datacenter }: { readonly cluster: string; readonly datacenter: string }): string {
   return `kvorum://${encodeURIComponent(cluster)}/${datacenter}`;

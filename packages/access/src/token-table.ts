@@ -1,5 +1,6 @@
-// The tokens of a cluster are records of a database that no client can name. So they are replicated, and in snapshots and backups, as all
-// data is. Each datacenter checks by its own copy: one that is cut off continues serving eventual reads to those whom it knows.
+// Tokens are records in a database that clients cannot name, so they are replicated, snapshotted and backed up like
+// other data. Each datacenter checks its local copy: when partitioned, it still serves eventual reads for the tokens it
+// has.
 //
 // Key: [name]. Value: JSON of version (1), grant, and the token's SHA-256 in hex.
 import { bytesToHex, hexToBytes, KvorumError, type Region } from "@kvorum/base";
@@ -89,20 +90,20 @@ export class TokenTable {
     }
   }
 
-  /** Harmless when there is none. @throws KvorumError — what a commit fails with */
+  /** Does nothing if the token does not exist. @throws KvorumError — any commit error */
   async revoke(name: string, caller?: TokenId): Promise<void> {
     validateTokenName(name);
     await this.#commit({ checks: [], mutations: [{ kind: "delete", key: encodeKey([name]) }] }, caller);
   }
 
   #read({ start, end }: Pick<ReadRange, "start" | "end">): readonly StoredToken[] {
-    // Tokens that are added at the same moment may pass the bound by a few.
+    // Concurrent additions may exceed the limit slightly.
     const range = { start, end, limit: 2 * TOKENS_MAX, reverse: false };
     const [entries = []] = this.#options.state.read((reader) => readRanges(reader, [range], TOKEN_DATABASE));
     return entries.flatMap(({ value, versionstamp }) => {
       const { epoch, index } = partsOfVersionstamp(versionstamp);
       const { version, grant, hash } = JSON.parse(new TextDecoder().decode(value.data));
-      // One of a later release may have limits that this one would overlook.
+      // A record from a later release may have restrictions that this release would ignore.
       return version === RECORD_VERSION
         ? [{ grant, hash: hexToBytes(hash), id: { name: grant.name, epoch, index } }]
         : [];

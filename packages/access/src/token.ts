@@ -1,5 +1,5 @@
-// A token is kvorum_NAME_SECRET. It is looked up by its name, which is no secret, so how long that takes tells nothing; then hashes are
-// compared in constant time.
+// A token is kvorum_NAME_SECRET. It is looked up by name, which is not secret, so lookup time leaks nothing. The hashes
+// are then compared in constant time.
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 import { SECRET_BYTES } from "./limits.ts";
 

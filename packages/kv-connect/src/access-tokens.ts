@@ -1,37 +1,38 @@
-// Who may come in. A program shows the cluster's access token once, in the metadata exchange, and is given a token for the
-// data path of one database. That one is a keyed hash, so every node of the cluster knows it for its own without having
-// heard of it: a later primary accepts an earlier one's. At its end stands what tells the client from others (client-marks.ts), which
-// opens nothing. So does a name that a program shows behind its access token, TOKEN~NAME.
+// Authentication. A client presents the cluster's access token in the metadata exchange and receives a data-path token
+// for one database. That token is a keyed hash, so every node can verify it without shared state, including a later
+// primary. Its suffix identifies the client (client-marks.ts) and grants no access. Nor does a name appended to the
+// access token, TOKEN~NAME.
 //
-// In a cluster with tokens of its own a program is given back the one that it showed: every call is checked by what that may do now.
+// In a cluster with its own tokens, the client gets back the token it presented, and every call is authorized against
+// its current grant.
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { findBearer } from "@kvorum/access";
 import { withoutMark } from "./client-marks.ts";
 
 export interface AccessTokens {
-  /** Whether this authorization header opens the metadata exchange. */
+  /** Whether this header authorizes the metadata exchange. */
   verifyAccess(authorization: string | undefined): Verdict;
-  /** What a program calls itself behind the access token; null: nothing. */
+  /** The client name appended to the access token, or null. */
   nameShown(authorization: string | undefined): string | null;
   /** For the data path of one database, and the client that has this mark. */
   issue(databaseId: string, clientMark: string, authorization?: string): string;
-  /** Whether this authorization header opens the data path of a database. */
+  /** Whether this header authorizes the data path of a database. */
   verifyData(authorization: string | undefined, databaseId: string): Verdict;
 }
 
 type Verdict = { readonly ok: true } | { readonly ok: false; readonly text: string };
 
-/** As long as an audit takes a name. */
+/** The maximum name length of an audit. */
 const NAME_SHOWN = /~(?<name>[\w.-]{1,64})$/;
 const ACCEPTED: Verdict = { ok: true };
 
-/** @param accessToken null: nobody is asked for one, and any is accepted */
+/** @param accessToken null: no token is required, and any is accepted */
 export function createAccessTokens(accessToken: string | null): AccessTokens {
   const secretOf = (databaseId: string): string =>
     createHmac("sha256", accessToken ?? "")
       .update(`kv-connect data path ${databaseId}`)
       .digest("base64url");
-  /** Of the database that was asked for last: nearly every request is for it, and each would cost a hash. */
+  /** Caches the last database's secret: nearly every request is for it, and each would cost a hash. */
   let last = { databaseId: "", secret: "" };
   const expectedFor = (databaseId: string): string => {
     if (last.databaseId !== databaseId) {
@@ -46,7 +47,7 @@ export function createAccessTokens(accessToken: string | null): AccessTokens {
     }
     return isSame(token, expected) ? ACCEPTED : { ok: false, text: "Invalid access token." };
   };
-  /** An access token may look as if a name stood behind it. */
+  /** An access token may itself look as if it had a name suffix. */
   const isBare = (authorization: string | undefined): boolean =>
     accessToken !== null && authorize(authorization, accessToken).ok;
   return {
@@ -70,12 +71,12 @@ export const GUARDED_TOKENS: AccessTokens = {
   verifyData: () => ACCEPTED,
 };
 
-/** A token of the cluster has neither dot nor tilde: what stands behind them is a mark or a name. */
+/** Cluster tokens contain no dot or tilde: what follows one is a mark or a name. */
 export function tokenIn(authorization: string | undefined): string | undefined {
   return findBearer(authorization)?.split(/[.~]/, 1)[0];
 }
 
-/** In a time that tells nothing about where they differ; that it tells their lengths apart is no help to anyone. */
+/** Constant-time comparison. It leaks only whether the lengths differ, which is harmless. */
 function isSame(found: string, expected: string): boolean {
   const [foundBytes, expectedBytes] = [Buffer.from(found), Buffer.from(expected)];
   return foundBytes.length === expectedBytes.length && timingSafeEqual(foundBytes, expectedBytes);

@@ -1,17 +1,18 @@
-// Who keeps what clients were told while their reads are audited, as they cannot say so themselves: a port, which packages/measurements fills.
+// Records the responses that clients received during a read audit, since they cannot report them. Implemented by
+// packages/measurements.
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { AuditMetadata } from "@kvorum/kv";
 import type { MarkedClient } from "./client-marks.ts";
 
 export interface ClientAudit {
-  /** While false nobody asks for anything else here: a request costs nothing. */
+  /** While false, no other member is called, so requests have no overhead. */
   readonly isRunning: boolean;
-  /** What goes along with a read that has come in now. */
+  /** The audit metadata for a read that has just arrived. */
   wordsOf(client: MarkedClient): AuditMetadata;
   /**
-   * An answer has arrived at the client just now: of its commit, with that one's versionstamp, or of a read, with that of the state
-   * that it came from. Over an emulated link the moment is exact; over a real one an answer and a request that cross each other
-   * within one round trip may be taken for one after the other.
+   * Records that a response has just reached the client, with the versionstamp of its commit or of the state it read.
+   * The time is exact on an emulated link. On a real one, a response and a request that cross within one round trip may
+   * appear sequential.
    */
   told(name: string, kind: "acknowledged" | "saw", versionstamp: Versionstamp): void;
 }

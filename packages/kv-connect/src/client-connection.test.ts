@@ -5,7 +5,7 @@ import { ClientConnection } from "./client-connection.ts";
 import { type HttpResponse, ResponseWriter } from "./http-messages.ts";
 import { COMMITS_UNDER_WAY_BYTES_MAX, REQUESTS_UNDER_WAY_MAX } from "./limits.ts";
 
-/** A response, and how its client hangs up. */
+/** A response, and a function that disconnects its client. */
 function openResponse(): { readonly writer: ResponseWriter; hangUp(): Promise<void> } {
   const response = new PassThrough();
   const writer = new ResponseWriter(response as unknown as HttpResponse);
@@ -13,7 +13,7 @@ function openResponse(): { readonly writer: ResponseWriter; hangUp(): Promise<vo
   return { writer, hangUp };
 }
 
-test("client connection: commits past the bytes under way wait in order, and one whose client has gone is not begun", async () => {
+test("client connection: commits over the in-flight byte limit wait in order, and are skipped if the client disconnects", async () => {
   const connection = new ClientConnection(null);
   const [first, second, third] = [openResponse(), openResponse(), openResponse()];
   const begun: string[] = [];
@@ -29,7 +29,7 @@ test("client connection: commits past the bytes under way wait in order, and one
   expect(begun).toEqual(["first true", "second false", "third true"]);
 });
 
-test("client connection: a client with watches may have more requests, so that they never take up all", () => {
+test("client connection: the request limit grows with watches, so they never exhaust it", () => {
   const allowed: (number | undefined)[] = [];
   const settings = ({ maxConcurrentStreams }: { readonly maxConcurrentStreams?: number }): void =>
     void allowed.push(maxConcurrentStreams);

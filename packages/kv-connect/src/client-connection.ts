@@ -1,5 +1,5 @@
-// What the requests of one connection share. A Deno program has one for everything that it does, and begins as much at a time as it
-// likes: what is too much at a time waits here, in the order in which it came, before its time begins to run.
+// State shared by the requests of one connection. A Deno program uses one connection with unbounded concurrency, so
+// excess requests queue here in arrival order, before their timeout starts.
 import type { Http2Session } from "node:http2";
 import { WaitingLine } from "@kvorum/base";
 import type { ResponseWriter } from "./http-messages.ts";
@@ -17,14 +17,14 @@ export class ClientConnection {
   #watches = 0;
   #streamsMax = REQUESTS_UNDER_WAY_MAX;
 
-  /** @param session null: it is of HTTP/1.1, where a connection has one request at a time */
+  /** @param session null for HTTP/1.1, which has one request per connection at a time */
   constructor(session: Http2Session | null) {
     this.#session = session;
   }
 
   /**
-   * A watch is a request that stays open. So that others are let in however many there are, the client is allowed more requests before
-   * watches are half of what it may have.
+   * A watch is a long-lived request. To avoid starving other requests, the client's request limit is raised before
+   * watches reach half of it.
    */
   addWatch(writer: ResponseWriter): void {
     this.#watches += 1;
@@ -37,20 +37,20 @@ export class ClientConnection {
     }
   }
 
-  /** As of takeTurn. */
+  /** See takeTurn. */
   commitTurn(sizeBytes: number, writer: ResponseWriter): Promise<boolean> {
     return takeTurn(this.#commits, Math.max(sizeBytes, COMMIT_BYTES_MIN), writer);
   }
 
-  /** As of takeTurn. @param entries that the read may have for an answer */
+  /** See takeTurn. @param entries the most entries that the read may return */
   readTurn(entries: number, writer: ResponseWriter): Promise<boolean> {
     return takeTurn(this.#reads, entries, writer);
   }
 }
 
 /**
- * Resolves when it is the request's turn, which lasts until the client has taken the answer. False: the client has gone, and asks
- * for the same on another connection, so that nothing must be done here.
+ * Resolves when the request is admitted; it holds its slot until the client has received the response. False: the
+ * client disconnected and will retry on another connection, so the request must not run here.
  */
 function takeTurn(line: WaitingLine, size: number, writer: ResponseWriter): Promise<boolean> {
   return new Promise((resolve) => {
@@ -61,7 +61,7 @@ function takeTurn(line: WaitingLine, size: number, writer: ResponseWriter): Prom
   });
 }
 
-/** The connections of HTTP/2 that live, by their sessions. */
+/** Open HTTP/2 connections, by session. */
 export class ClientConnections {
   readonly #known = new WeakMap<Http2Session, ClientConnection>();
 

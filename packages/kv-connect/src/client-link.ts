@@ -1,7 +1,7 @@
-// The way between a client and this node, as the emulated WAN has it: a port, which packages/transport fills.
+// The emulated WAN link between a client and this node. Implemented by packages/transport.
 import { CROSSING_MS_MAX } from "./limits.ts";
 
-/** Messages keep their order per direction; what a cut link swallows is never delivered. */
+/** Messages are ordered per direction. Messages dropped by a cut link are never delivered. */
 export interface ClientLink {
   receive(message: LinkMessage): void;
   send(message: LinkMessage): void;
@@ -9,23 +9,23 @@ export interface ClientLink {
 
 export interface LinkMessage {
   readonly sizeBytes: number;
-  /** Of an answer: how long ago its request had arrived here, in ms. Default: 0. */
+  /** For a response: the time since its request arrived, in ms. Default: 0. */
   readonly workedMs?: number | undefined;
   readonly deliver: () => void;
 }
 
-/** The link of a client that names no region: it stands beside the node. */
+/** The link of a client that names no region, which is treated as local. */
 export const BESIDE: ClientLink = {
   receive: (message) => message.deliver(),
   send: (message) => message.deliver(),
 };
 
-/** Whether a request of this weight has arrived here, known after CROSSING_MS_MAX at the latest. */
+/** Whether a request of this size reached the node. Resolves within CROSSING_MS_MAX. */
 export function arrival(link: ClientLink, sizeBytes: number): Promise<boolean> {
   return crossing((deliver) => link.receive({ sizeBytes, deliver }));
 }
 
-/** Whether an answer of this weight has arrived at the client, known after CROSSING_MS_MAX at the latest. */
+/** Whether a response of this size reached the client. Resolves within CROSSING_MS_MAX. */
 export function departure(link: ClientLink, sizeBytes: number, workedMs = 0): Promise<boolean> {
   return crossing((deliver) => link.send({ sizeBytes, workedMs, deliver }));
 }

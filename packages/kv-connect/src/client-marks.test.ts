@@ -1,4 +1,4 @@
-// How the nodes know clients that say nothing of themselves.
+// How nodes identify clients that send no identity.
 import { expect, test } from "vitest";
 import { createAccessTokens } from "./access-tokens.ts";
 import { ClientMarks, clientIn, withoutMark } from "./client-marks.ts";
@@ -12,7 +12,7 @@ test("ClientMarks: exchanges on one HTTP/2 connection are of one client, others 
   expect(new Set([mark, marks.markFor({}, null), marks.markFor(null, null), marks.markFor(null, null)]).size).toBe(4);
 });
 
-test("ClientMarks: a program that shows a name is known by it, wherever it exchanges", () => {
+test("ClientMarks: a client that presents a name is identified by it in every exchange", () => {
   const [one, other] = [new ClientMarks(), new ClientMarks()];
   const tokens = createAccessTokens("secret");
   const clients = [one.markFor({}, "my.shop"), other.markFor(null, "my.shop")].map((mark) =>
@@ -21,14 +21,14 @@ test("ClientMarks: a program that shows a name is known by it, wherever it excha
   expect(clients).toEqual(Array(2).fill({ name: "my.shop", clientName: "my.shop" }));
 });
 
-test("clientIn: a drawn mark is no name, and a token of another kind has none", () => {
+test("clientIn: a random mark is not a name, and other tokens have no mark", () => {
   const drawn = `x.${"0a".repeat(8)}`;
   expect(clientIn(`Bearer ${drawn}`)).toEqual({ name: `kv-connect ${"0a".repeat(8)}`, clientName: "" });
   expect(withoutMark(`Bearer ${drawn}`)).toBe("Bearer x");
   expect([clientIn("Bearer x"), clientIn("Bearer x.~a name"), clientIn(undefined)]).toEqual([null, null, null]);
 });
 
-test("access tokens: a name may stand behind one, and opens nothing", () => {
+test("access tokens: a name suffix is allowed, and grants no access", () => {
   const tokens = createAccessTokens("secret");
   expect(tokens.verifyAccess("Bearer secret~shop").ok).toBe(true);
   expect(tokens.nameShown("Bearer secret~shop")).toBe("shop");
@@ -45,7 +45,7 @@ test("access tokens: a name may stand behind one, and opens nothing", () => {
   expect([open.verifyAccess("Bearer any~shop").ok, open.nameShown("Bearer any~shop")]).toEqual([true, "shop"]);
 });
 
-test("access tokens: whatever mark a data-path token has, it opens its own database only", () => {
+test("access tokens: a data-path token authorizes only its database, whatever its mark", () => {
   const tokens = createAccessTokens("secret");
   for (const mark of ["~my.shop", "0a".repeat(8)]) {
     const authorization = `Bearer ${tokens.issue("a", mark)}`;

@@ -1,29 +1,29 @@
-// Who a client is, for audits of its reads (docs/guides/audit.md): a client of KV Connect says nothing of itself, so the nodes remember what
-// they told it. It is known by a mark at the end of its data-path token, which every node can read there.
+// Client identity for read audits (docs/guides/audit.md). KV Connect clients send no context, so the nodes record their
+// responses. A client is identified by a mark at the end of its data-path token, which every node can read.
 //
-// A program that shows a name behind its access token is marked with that, whichever nodes and URLs it uses. Else a metadata exchange
-// draws a mark: Deno exchanges once a minute, on the same HTTP/2 connection, and keeps its own; npm's client exchanges once
-// (ephemeral-databases.ts). Two openKv() of one program are then two clients, since nothing shows that they are one.
+// A name appended to the access token becomes the mark, across nodes and URLs. Otherwise the metadata exchange
+// generates one: Deno exchanges once a minute on the same HTTP/2 connection and keeps its mark; npm's client exchanges
+// once (ephemeral-databases.ts). Two openKv() calls of one program then count as two clients.
 import { randomBytes } from "node:crypto";
 
-/** A client as its requests show it. */
+/** A client as identified by its requests. */
 export interface MarkedClient {
-  /** What the nodes know it by, the same at all of them. */
+  /** The client's identifier, the same on all nodes. */
   readonly name: string;
-  /** What its owner calls it; "": nothing. */
+  /** The user-supplied name, or "". */
   readonly clientName: string;
 }
 
 const DRAWN_BYTES = 8;
 const MARK = /\.(?:(?<drawn>[0-9a-f]{16})|~(?<shown>[\w.-]{1,64}))$/;
 
-/** null: a token of another kind, whose client cannot be told apart. */
+/** Returns null for other kinds of token, which do not identify a client. */
 export function clientIn(authorization: string | undefined): MarkedClient | null {
   const { drawn, shown } = MARK.exec(authorization ?? "")?.groups ?? {};
   if (shown !== undefined) {
     return { name: shown, clientName: shown };
   }
-  // No shown name has a space.
+  // User-supplied names contain no spaces.
   return drawn === undefined ? null : { name: `kv-connect ${drawn}`, clientName: "" };
 }
 

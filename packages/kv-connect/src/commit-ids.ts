@@ -1,13 +1,13 @@
-// Commit ids for writes that come without any: the protocol has none, so the node is the client that the state machine
-// remembers. One window of sequences after the other, each under a client id of its own: a commit that stays open for long
-// holds up its window's floor, never the commits of others.
+// Generates commit ids, which KV Connect lacks, so the state machine deduplicates with the node as the client. Each
+// successive window of sequences has its own client id: a slow commit holds back its window's floor, but never blocks
+// other commits.
 import { randomBytes } from "node:crypto";
 import { type ClientId, parseClientId } from "@kvorum/base";
 import { COMMIT_WINDOW_MAX, type CommitId } from "@kvorum/kv";
 
 export interface IssuedCommitId {
   readonly commitId: CommitId;
-  /** Its result is not asked for again. */
+  /** Declares that the result will not be requested again. */
   finish(): void;
 }
 

@@ -1,8 +1,8 @@
-// The UUID by which KV Connect knows a database: the same at every node and after every restart, so that a client may go
-// on with another node where it left off. A name-based UUID of version 5 (RFC 9562 §5.5).
+// A database's KV Connect UUID. It is stable across nodes and restarts, so a client can continue on another node. A
+// name-based UUID of version 5 (RFC 9562 §5.5).
 import { createHash } from "node:crypto";
 
-/** Drawn once, for the names of kvorum's databases. */
+/** A fixed random namespace for kvorum's database names. */
 const NAMESPACE = Buffer.from("6b1f0f6a2c0e4e0f9d1b7a5c3e8d4f21", "hex");
 const UUID_BYTES = 16;
 

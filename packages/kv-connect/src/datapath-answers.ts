@@ -28,7 +28,7 @@ export function encodeCheckFailed(failedChecks: readonly number[]): Uint8Array {
 }
 
 /**
- * One state of all watched keys, behind its length. Every key is called changed, as the reference server does: clients
+ * A length-prefixed snapshot of all watched keys. Every key is marked changed, as in the reference server: clients
  * compare versionstamps themselves.
  */
 export function encodeWatchFrame(ranges: Ranges): Uint8Array {
@@ -45,7 +45,7 @@ export function encodeWatchFrame(ranges: Ranges): Uint8Array {
   return frame;
 }
 
-/** A frame without content: the server lives and nothing has changed. */
+/** An empty keep-alive frame. */
 export const PING_FRAME: Uint8Array = new Uint8Array(4);
 
 function entryMessage({ key, value, versionstamp }: KvEntry): object {

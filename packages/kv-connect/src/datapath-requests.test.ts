@@ -152,7 +152,7 @@ test.each<readonly [string, object]>([
   expect(refusalOf(() => write(fields))).toBe(text);
 });
 
-test("writeFromRequest: a moment beyond every calendar is no expiry", () => {
+test("writeFromRequest: an out-of-range timestamp means no expiry", () => {
   expect(write({ mutations: [{ ...set, expireAtMs: "9223372036854775807" }] }).mutations[0]).not.toHaveProperty(
     "expireAtMs",
   );

@@ -1,5 +1,5 @@
-// From the messages of the data path to the domain, with the limits and the texts of the reference server. What passes
-// here fits the data model; mutations that do not fit the values they meet are found by the state machine.
+// Converts data-path messages to domain types, with the reference server's limits and error messages. The results are
+// valid in the data model; the state machine detects mutations that are incompatible with stored values.
 import { createWallMs, KvorumError, type WallMs } from "@kvorum/base";
 import {
   ATOMIC_WRITE_BYTES_MAX,
@@ -39,7 +39,7 @@ const BACKOFF_INTERVAL_BYTES = 4;
 
 const ENCODINGS: Readonly<Record<number, ValueEncoding>> = { 1: "v8", 2: "le64", 3: "bytes" };
 
-/** @throws KvorumError invalid_argument — no such message, or outside a limit */
+/** @throws KvorumError invalid_argument — the message is malformed or exceeds a limit */
 export function rangesFromRequest(body: Uint8Array): readonly ReadRange[] {
   const { ranges } = decodeRequest("SnapshotRead", body);
   refuseUnless(ranges.length <= READ_RANGES_MAX, "Too many read ranges requested in one read request.");
@@ -56,7 +56,7 @@ export function rangesFromRequest(body: Uint8Array): readonly ReadRange[] {
   return ranges;
 }
 
-/** @throws KvorumError invalid_argument — no such message, or outside a limit */
+/** @throws KvorumError invalid_argument — the message is malformed or exceeds a limit */
 export function watchedKeysFromRequest(body: Uint8Array): readonly Uint8Array[] {
   const { keys } = decodeRequest("Watch", body);
   refuseUnless(keys.length <= WATCH_KEYS_MAX, "Too many keys watched in a single watch request.");
@@ -67,8 +67,8 @@ export function watchedKeysFromRequest(body: Uint8Array): readonly Uint8Array[] 
 }
 
 /**
- * @param nowMs for the moments of enqueues
- * @throws KvorumError invalid_argument — no such message, or outside a limit
+ * @param nowMs the current time, for enqueues
+ * @throws KvorumError invalid_argument — the message is malformed or exceeds a limit
  */
 export function writeFromRequest(
   body: Uint8Array,
@@ -142,7 +142,7 @@ function valueFrom({ data, encoding: code }: KvValueMessage): EncodedValue {
   return { encoding, data };
 }
 
-/** A moment that lies beyond every calendar is none. */
+/** An out-of-range timestamp means no expiry. */
 function expiryFrom(text: string): { readonly expireAtMs?: WallMs } {
   const expireAtMs = Number(text);
   refuseUnless(expireAtMs >= -1, "Invalid mutation expire at.");
@@ -188,7 +188,7 @@ function enqueueFrom(
   return { payload, deliverAtMs: createWallMs(deliverAtMs), keysIfUndelivered, backoffMs: backoffSchedule };
 }
 
-/** As the reference server counts: keys once, whatever is done to them. */
+/** Counted as in the reference server: each key once, whatever the mutation. */
 function payloadBytesOf({ checks, mutations, enqueues }: AtomicWriteMessage): number {
   let bytes = 0;
   for (const { key } of checks) {

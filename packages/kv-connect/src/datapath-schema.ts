@@ -68,7 +68,7 @@ type MessageName = (typeof MESSAGES)[number];
 
 let loaded: Readonly<Record<MessageName, protobuf.Type>> | undefined;
 
-/** Parsed at the first use; looked up then too, since a look-up is dearer than what it is for. */
+/** Parsed and looked up on first use, since a lookup costs more than the encoding or decoding. */
 function typeOf(name: MessageName): protobuf.Type {
   loaded ??= load();
   return loaded[name];

@@ -1,5 +1,5 @@
-// The way from a database's URL to the gRPC ports, for kvorum's own client: it is given the URL that clients of KV Connect have, and
-// asks for this media type where they exchange metadata.
+// Lets kvorum's SDK discover the gRPC ports from a KV Connect URL, by requesting this media type from the metadata
+// endpoint.
 import { DIRECTIONS_TYPE } from "@kvorum/kv";
 import { type HttpRequest, headerOf, originOf } from "./http-messages.ts";
 import { jsonReply, type Reply } from "./reply.ts";

@@ -25,7 +25,7 @@ export class EphemeralDatabases {
     return name;
   }
 
-  /** Whether a call to `database` should touch it first, so that it is not taken for unused; then it counts as touched. */
+  /** Whether a call should first touch `database` so that it is not considered unused. If so, records it as touched. */
   needsTouch(database: string, nowMs: number): boolean {
     if (!database.startsWith(EPHEMERAL_DATABASE_PREFIX)) {
       return false;

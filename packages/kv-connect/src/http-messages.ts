@@ -1,4 +1,4 @@
-// The little that is asked of Node's two kinds of HTTP: a request and its response, over HTTP/1.1 or HTTP/2.
+// A minimal common interface over Node's HTTP/1.1 and HTTP/2 requests and responses.
 import type { Http2Session } from "node:http2";
 import type { Socket } from "node:net";
 import type { Readable, Writable } from "node:stream";
@@ -26,13 +26,13 @@ export function sessionOf(request: HttpRequest): Http2Session | null {
   return request.stream?.session ?? null;
 }
 
-/** A header that stands once; undefined when it is absent. */
+/** A single-valued header, or undefined if absent. */
 export function headerOf({ headers }: HttpRequest, name: string): string | undefined {
   const value = headers[name];
   return typeof value === "string" ? value : undefined;
 }
 
-/** The token that the client shows, with its scheme. */
+/** The client's token, with its scheme. */
 export function authorizationOf({ headers }: HttpRequest): string | undefined {
   return headers.authorization?.toString();
 }
@@ -43,7 +43,7 @@ export function originOf(request: HttpRequest): string {
   return `${request.socket instanceof TLSSocket ? "https" : "http"}://${authority}`;
 }
 
-/** One response. To a client that has gone it does nothing. */
+/** Writes one response. Does nothing once the client has disconnected. */
 export class ResponseWriter {
   readonly #response: HttpResponse;
   #gone = false;
@@ -53,16 +53,18 @@ export class ResponseWriter {
     response.once("close", () => {
       this.#gone = true;
     });
-    // Whoever hung up is told nothing more; `close` follows.
+    // Ignore errors from a disconnected client; `close` follows.
     response.on("error", () => {});
   }
 
-  /** The connection is over, or the response has ended. */
+  /** The connection has closed, or the response has ended. */
   get gone(): boolean {
     return this.#gone || this.#response.destroyed || this.#response.writableEnded;
   }
 
-  /** Calls back when the connection is over, or the client has taken the whole response; at once if that was before. */
+  /**
+   * Calls back when the connection closes or the client has received the whole response; immediately if it already has.
+   */
   onceClosed(callback: () => void): void {
     if (this.#gone) {
       callback();
@@ -92,7 +94,7 @@ export class ResponseWriter {
     }
   }
 
-  /** Resolves when the connection takes more, or is over. */
+  /** Resolves when the connection drains or closes. */
   async write(bytes: Uint8Array): Promise<void> {
     if (!this.gone && !this.#response.write(bytes)) {
       await new Promise<void>((resolve) => {

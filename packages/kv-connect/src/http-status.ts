@@ -1,8 +1,10 @@
-// What a KV Connect client is answered when an operation fails. Both clients go by the status alone: 5xx has them try again
-// (Deno for ever, npm's ten times), 4xx is an error of the call.
+// HTTP statuses for failed operations. Both clients use only the status: they retry 5xx (Deno indefinitely, npm's
+// client ten times) and fail the call on 4xx.
 import type { ErrorCode } from "@kvorum/base";
 
-/** 4xx: never right. 503, 507: right again later, elsewhere, or with the next leader. 500: a bug, or a node that should stop. */
+/**
+ * 4xx: permanent. 503, 507: retryable later, elsewhere or on the next leader. 500: a bug, or a node that should stop.
+ */
 export const HTTP_STATUS = {
   invalid_argument: 400,
   invalid_config: 500,

@@ -20,7 +20,7 @@ const setOne = encodeMessage("AtomicWrite", {
 });
 const readAll = encodeMessage("SnapshotRead", { ranges: [all] });
 const watchOne = encodeMessage("Watch", { keys: [{ key }] });
-/** Asked for anything else it would throw. */
+/** Any other use would throw. */
 const NO_AUDIT = { isRunning: false } as ClientAudit;
 const NO_LEADER: Outcome = { kind: "failed", code: "no_leader", message: "", leader: null };
 
@@ -102,7 +102,7 @@ test.each(["http1", "http2"] as const)("%s: a value is written, read and its ver
   expect(gateway.databases).toEqual(["shop"]);
 });
 
-/** Takes down what it is told, and numbers the moments at which it is asked for words. */
+/** Records notifications, and numbers the requests for audit metadata. */
 class NotedAudit implements ClientAudit {
   isRunning = true;
   readonly notes: string[] = [];
@@ -118,7 +118,7 @@ class NotedAudit implements ClientAudit {
 }
 
 test.each(["http1", "http2"] as const)(
-  "%s: while an audit runs it is told what arrived at which client, and eventual reads carry its words",
+  "%s: a running audit records each client's responses, and eventual reads carry its metadata",
   async (version) => {
     const audit = new NotedAudit();
     const { gateway, kvConnect } = setUp({ audit });
@@ -140,7 +140,7 @@ test.each(["http1", "http2"] as const)(
   },
 );
 
-test("watch: while an audit runs its polls carry the client's words, and what was shown is told", async () => {
+test("watch: during an audit, polls carry the client's metadata and delivered states are recorded", async () => {
   const audit = new NotedAudit();
   const { gateway, kvConnect } = setUp({ audit });
   await using client = await openRawClient(kvConnect, "http2");
@@ -201,7 +201,7 @@ test("tokens: wrong ones are refused with 401 on both paths, and one database's 
   ]);
 });
 
-test("paths: nobody's region and nobody's path are 404 with what there is, and a body too large is 413", async () => {
+test("paths: an unknown region or path is 404 and lists the valid ones, and an oversized body is 413", async () => {
   const { kvConnect } = setUp();
   await using client = await openRawClient(kvConnect, "http2");
   const [status, text] = textOf(await client.post({ path: "/mars" }));
@@ -214,7 +214,7 @@ test("paths: nobody's region and nobody's path are 404 with what there is, and a
   expect((await client.post({ path: "/strong/atomic_write", body })).status).toBe(413);
 });
 
-test("directions: who may open a database is told where the gRPC ports are, and what its URL stands for", async () => {
+test("directions: an authorized client gets the gRPC addresses and what its URL refers to", async () => {
   const { kvConnect } = setUp({ openClientLink: () => BESIDE });
   await using client = await openRawClient(kvConnect, "http1");
   const ask = (path: string, accessToken: string): Promise<RawAnswer> => {
@@ -232,7 +232,7 @@ test("directions: who may open a database is told where the gRPC ports are, and 
   expect((await ask("/asia-southeast1", "wrong")).status).toBe(401);
 });
 
-test("data path: what is no message is refused, and the next request is served", async () => {
+test("data path: a malformed message is rejected, and the next request is served", async () => {
   const { gateway, kvConnect } = setUp();
   await using client = await openRawClient(kvConnect, "http2");
   const headers = headersOf(await exchange(client, "/"));
@@ -264,7 +264,7 @@ test.each<readonly [Extract<Outcome, { kind: "failed" }>["code"], number]>([
   }
 });
 
-test("eventual door: reads are this replica's and never called strong, writes are writes", async () => {
+test("eventual door: reads are local and never reported as strong, and writes are unaffected", async () => {
   const { gateway, kvConnect } = setUp();
   await using client = await openRawClient(kvConnect, "http1");
   const metadata = await exchange(client, "/eventual");
@@ -291,7 +291,7 @@ test("ephemeral databases: an HTTP/2 connection keeps its own, an HTTP/1.1 excha
   expect(gateway.databases.map((name) => `/strong/db/${name}`)).toEqual([...new Set(names)]);
 });
 
-test("ephemeral databases: nobody waits for a touch, one that fails is tried again, and an open watch is a use", async () => {
+test("ephemeral databases: a touch blocks no request, a failed one is retried, and an open watch counts as use", async () => {
   vi.useFakeTimers({ toFake: ["performance"] });
   const { gateway, kvConnect } = setUp();
   await using client = await openRawClient(kvConnect, "http2");
@@ -321,7 +321,7 @@ test("ephemeral databases: nobody waits for a touch, one that fails is tried aga
   vi.useRealTimers();
 });
 
-test("links: requests and answers cross the client's own, and one that swallows them breaks the connection", async () => {
+test("links: requests and responses use the client's link, and dropping them resets the connection", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   const crossings: string[] = [];
   const link: ClientLink = {
@@ -370,7 +370,7 @@ test.each(["http1", "http2"] as const)(
   },
 );
 
-test("watch: a silence of five seconds is a ping, and a leader that is gone for a while ends nothing", async () => {
+test("watch: pings after five idle seconds, and survives a temporary loss of the leader", async () => {
   vi.useFakeTimers({ toFake: ["performance"] });
   const { gateway, kvConnect } = setUp();
   await using client = await openRawClient(kvConnect, "http1");
@@ -392,7 +392,7 @@ test("watch: a silence of five seconds is a ping, and a leader that is gone for 
   vi.useRealTimers();
 });
 
-test("watch: what it has shown does not stay in memory", async () => {
+test("watch: delivered values are not retained in memory", async () => {
   const store = new RecordingGateway();
   const answers: WeakRef<Outcome>[] = [];
   const { kvConnect } = setUp({

@@ -1,8 +1,8 @@
-// The KV Connect server of one node: unmodified Deno programs and npm's @deno/kv are its clients. It answers requests that
-// somebody else listens for, over HTTP/1.1 or HTTP/2.
+// A node's KV Connect server, for unmodified Deno programs and npm's @deno/kv. It handles HTTP/1.1 and HTTP/2 requests;
+// the caller owns the listener.
 //
-// The shape of a request's life: its target is read from the path, it crosses the client's emulated link, it is allowed in
-// and understood, the gateway answers, the answer crosses the link. Refusals cross it too, as they would cross an ocean.
+// A request is routed by its path, crosses the client's emulated link, is authorized and decoded, and goes to the
+// gateway. The response crosses the link back, including error responses.
 
 import type { Guard } from "@kvorum/access";
 import { KvorumError, parseRegion, type Region } from "@kvorum/base";
@@ -47,19 +47,19 @@ import { type DataCall, parseTarget, type Target } from "./target.ts";
 import { streamWatch } from "./watch-stream.ts";
 
 export interface KvConnectOptions {
-  /** Of the cluster: with a database's name it makes the database's id. */
+  /** The cluster id. Combined with a database's name, it yields the database id. */
   readonly cluster: string;
-  /** Where this node stands. */
+  /** This node's region. */
   readonly region: Region;
-  /** What clients must show, the same at all nodes. null: any token is accepted. */
+  /** The token that clients must present, the same on all nodes. null: any token is accepted. */
   readonly accessToken: string | null;
-  /** Of a cluster with tokens of its own; it takes the place of `accessToken`. */
+  /** Set in a cluster with its own tokens; replaces `accessToken`. */
   readonly guard?: Guard | undefined;
   readonly gateway: Gateway;
   readonly audit: ClientAudit;
-  /** @throws KvorumError invalid_argument — nobody knows this region */
+  /** @throws KvorumError invalid_argument — unknown region */
   readonly openClientLink: (region: Region) => ClientLink;
-  /** Regions that a client may say it is in, to tell those who say another. */
+  /** Valid client regions, for error messages. */
   readonly clientRegions: () => readonly Region[];
   /** host:port of each datacenter's gRPC, for kvorum's own client. */
   readonly grpcAddresses: () => readonly string[];
@@ -67,7 +67,7 @@ export interface KvConnectOptions {
   readonly wallNowMs: () => number;
 }
 
-/** A client, and what it has come for. */
+/** A client's request and its context. */
 interface Visit {
   readonly request: HttpRequest;
   readonly writer: ResponseWriter;
@@ -76,9 +76,9 @@ interface Visit {
   readonly asker: Asker;
   readonly link: ClientLink;
   readonly body: Uint8Array;
-  /** null: no audit runs, or it cannot be told from others. */
+  /** null: no audit is running, or the client cannot be identified. */
   readonly client: MarkedClient | null;
-  /** As of when it came; null: as its client is, or it reads nothing that an audit is about. */
+  /** Captured on arrival. null if `client` is null or the request has no audited read. */
   readonly audit: AuditMetadata | null;
 }
 
@@ -114,7 +114,7 @@ export class KvConnect {
     return this.#operationHandler.isDraining;
   }
 
-  /** Refuses what comes from now on and ends the watches; resolves once every operation taken before is answered. */
+  /** Rejects new requests and ends watches. Resolves once all accepted operations have completed. */
   drain(): Promise<void> {
     return this.#operationHandler.drain();
   }
@@ -152,7 +152,7 @@ export class KvConnect {
     await sendReply(reply, { link: caller.link, writer, arrivedAtMs });
   }
 
-  /** A reply: it is refused. */
+  /** Returns a Reply if the request is rejected. */
   async #readBody(request: HttpRequest, writer: ResponseWriter, { call }: Target): Promise<Uint8Array | Reply> {
     const read = await this.#bodies.read(request, call === null ? METADATA_BODY_BYTES_MAX : BODY_BYTES_MAX);
     switch (read.kind) {
@@ -167,7 +167,7 @@ export class KvConnect {
     }
   }
 
-  /** A reply: it may not come in, and its body takes no space. */
+  /** Returns a Reply if the request is not admitted, before its body is buffered. */
   #admit(request: HttpRequest, { region, database }: Target): Pick<Visit, "asker" | "link"> | Reply {
     const { guard } = this.#options;
     const token = guard === undefined ? undefined : tokenIn(authorizationOf(request));
@@ -182,7 +182,7 @@ export class KvConnect {
     return "status" in caller ? caller : { asker: { clientRegion: caller.region, token, trace }, link: caller.link };
   }
 
-  /** Who calls from where; a reply: nobody can be there. */
+  /** The caller's region and link, or an error Reply for an invalid region. */
   #callerAt(name: string | null): { readonly region: Region; readonly link: ClientLink } | Reply {
     if (name === null) {
       return { region: this.#options.region, link: BESIDE };
@@ -199,7 +199,7 @@ export class KvConnect {
     }
   }
 
-  /** null: there is nobody to reply to any more, or the watch has answered for itself. */
+  /** null: the client has disconnected, or the watch has written its own response. */
   async #replyTo(visit: Visit): Promise<Reply | null> {
     return visit.target.call === null ? this.#exchangeMetadata(visit) : await this.#serveData(visit, visit.target.call);
   }
@@ -268,7 +268,7 @@ export class KvConnect {
     }
   }
 
-  /** What every call of the data path must show: the version that it speaks, a token, and the database's id. */
+  /** Checks the protocol version, token and database id that every data-path call must carry. */
   #refuseVisit({ request, target }: Visit): Reply | null {
     const version = headerOf(request, "x-denokv-version");
     // Version 1 has another header for the id, and none for itself.
@@ -305,12 +305,12 @@ export class KvConnect {
     if (outcome.kind !== "read") {
       return failureReply(outcome);
     }
-    // An eventual read that the leader happens to serve is none that a program may take for strong the next time.
+    // An eventual read is not reported as strong even if the leader served it, since the next one may not be.
     const strong = target.door === "strong" && outcome.provenance.strong;
     return { ...protobufReply(encodeSnapshotRead(outcome.ranges, { strong })), ...this.#telling(client, outcome) };
   }
 
-  /** The part of a reply by which it is remembered what it told its client. */
+  /** The callback that records a delivered response for the audit. */
   #telling(client: MarkedClient | null, outcome: Outcome): Pick<Reply, "onArrived"> {
     if (client === null || (outcome.kind !== "committed" && outcome.kind !== "read")) {
       return {};
@@ -323,8 +323,8 @@ export class KvConnect {
   }
 
   /**
-   * An empty write counts as use, and makes the database. Nobody waits for it, since reads find a database empty that is
-   * not made yet; one that fails is tried again with the next call.
+   * An empty write counts as use and creates the database. It is not awaited, since a missing database reads as empty.
+   * A failed touch is retried on the next call.
    */
   #touchIfEphemeral(database: string, asker: Asker): void {
     if (!this.#ephemeral.needsTouch(database, performance.now())) {

@@ -5,61 +5,57 @@ import { EPHEMERAL_IDLE_MS } from "@kvorum/kv";
 
 /** A data-path request, in bytes: the largest atomic write and as much again for its bounds and its framing. */
 export const BODY_BYTES_MAX = 2 * 1024 * 1024;
-/** Requests of one HTTP/2 connection at a time, unless some are watches: more wait in the client, with their bodies. */
+/** Concurrent requests per HTTP/2 connection, raised for watches. Further requests queue in the client. */
 export const REQUESTS_UNDER_WAY_MAX = 1_000;
-/** Bodies of all requests that this node has and has not answered: 300 of the largest atomic writes. */
+/** Total body bytes of this node's unanswered requests: 300 of the largest atomic writes. */
 export const BODIES_BYTES_MAX = 256 * 1024 * 1024;
 /**
- * Of the commits of one connection, what is in flight at a time; the rest waits. It is what the longest link holds, 142 Mb/s at a round
- * trip of 191 ms (3.4 MB): more would only wait elsewhere, with the time running.
+ * In-flight commit bytes per connection; the rest is queued. Covers the longest link's bandwidth-delay product (142
+ * Mb/s × 191 ms = 3.4 MB). More would only queue elsewhere, with the timeout running.
  */
 export const COMMITS_UNDER_WAY_BYTES_MAX = 4 * 1024 * 1024;
 /** A commit counts as at least this much, in bytes: a thousand small ones are in flight at a time. */
 export const COMMIT_BYTES_MIN = 4 * 1024;
 /**
- * Entries that the reads of one connection ask for at a time, until the client has taken the answers: as many as one read may, 66 MB if
- * all are of the largest.
+ * Entries requested by one connection's reads whose responses are undelivered. Equals the limit of one read: at most 66
+ * MB.
  */
 export const READS_UNDER_WAY_ENTRIES_MAX = READ_ENTRIES_MAX;
 /** A metadata exchange says which versions the client speaks, and nothing else. */
 export const METADATA_BODY_BYTES_MAX = 4_096;
 
-/**
- * How long a client may use what a metadata exchange told it, in ms. npm's client asks again five minutes before it ends,
- * and a Deno program every minute anyway.
- */
+/** Metadata lifetime, in ms. npm's client refreshes five minutes before expiry, and Deno every minute. */
 export const METADATA_VALID_MS = 24 * 60 * 60 * 1_000;
 
-/** How long a read may take, in ms, before the client is told to try again: the SDK's default too. */
+/** Read timeout, in ms, after which the client gets a retryable error. Same as the SDK's default. */
 export const OPERATION_TIMEOUT_MS = 5_000;
 
 /**
- * How long a commit may take, in ms, with every time that it is asked for again since its outcome was unknown: until a datacenter is back
- * that was restarted, or a forced failover has waited out the region lease. A client that was told to try again would send it whole, and
- * could not say that it repeats itself; neither client gives up a call before this.
+ * Commit timeout, in ms, including retries after an unknown outcome. Covers a datacenter restart or a forced failover's
+ * wait for the region lease. A client's own retry could not be deduplicated; neither client times out earlier.
  */
 export const COMMIT_MS_MAX = 60_000;
-/** Pause before an operation is asked for again, in ms. */
+/** Delay before a retry, in ms. */
 export const REPEAT_PAUSE_MS = 100;
 
 /** A watch is a long poll of this length, in ms; one that ends without a change is a ping, as the reference server's. */
 export const WATCH_POLL_MS = 5_000;
-/** Frames of one watch on their way to the client; past it the next waits, and changes are collapsed. */
+/** In-flight frames per watch. Beyond this the next frame waits, and changes are coalesced. */
 export const WATCH_FRAMES_IN_FLIGHT_MAX = 32;
 
 /**
- * What a cut link swallows does not come again when it heals, and neither client gives up a request by itself: a crossing
- * that takes longer than this, in ms, breaks the connection, as TCP's own timeout would.
+ * A cut link does not redeliver messages when it heals, and neither client times out. A message undelivered after this
+ * many ms resets the connection, as a TCP timeout would.
  */
 export const CROSSING_MS_MAX = 5_000;
 
-/** What a request or answer weighs on an emulated link besides its body, in bytes: its headers. */
+/** Header bytes added to each request or response on an emulated link. */
 export const HEADERS_BYTES = 200;
 
-/** Message nesting that is looked into, also of groups that nobody knows. The protocol needs three. */
+/** Maximum message nesting, including unknown groups. The protocol needs three levels. */
 export const MESSAGE_DEPTH_MAX = 100;
 
-/** What the leader's clock may be ahead of or behind this node's when an enqueue's moment is checked, in ms. */
+/** Allowed clock skew between the leader and this node when validating an enqueue's time, in ms. */
 export const CLOCK_TOLERANCE_MS = 60_000;
 
 /** The last moment at which a value may expire, ms since 1970: what six bytes hold, in the year 10889. */

@@ -55,7 +55,7 @@ test("metadataOf: relative URLs for versions 2 and 3, absolute ones for version 
   });
 });
 
-test("metadataOf: behind the eventual door the strong endpoint is the eventual one, since native Deno asks no other", () => {
+test("metadataOf: on the eventual door the strong endpoint is the eventual one, since native Deno uses no other", () => {
   const metadata = metadataOf({
     version: 3,
     databaseId: "id",
@@ -92,7 +92,7 @@ test("access tokens: the metadata exchange takes the access token, and the data 
   expect(tokens.verifyData("Bearer secret", "db-1").ok).toBe(false);
 });
 
-test("access tokens: without an access token whatever is shown is accepted", () => {
+test("access tokens: any token is accepted if none is configured", () => {
   const tokens = createAccessTokens(null);
   expect([tokens.verifyAccess(undefined), tokens.verifyData("Bearer x", "db-1")]).toEqual([{ ok: true }, { ok: true }]);
 });

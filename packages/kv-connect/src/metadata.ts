@@ -1,4 +1,4 @@
-// The metadata exchange: which version of the protocol is spoken, where the data path is, and what opens it.
+// The metadata exchange: protocol version, data-path endpoints and token.
 import { METADATA_VALID_MS } from "./limits.ts";
 import { endpointPath, type Target } from "./target.ts";
 
@@ -12,7 +12,7 @@ export type Negotiation =
   | { readonly ok: true; readonly version: ProtocolVersion }
   | { readonly ok: false; readonly text: string };
 
-/** The highest version that both sides speak. The body is taken by the letter: one member, nothing else. */
+/** The highest version that both sides support. The body is parsed strictly: exactly one member. */
 export function negotiateVersion(body: Uint8Array): Negotiation {
   if (body.length === 0) {
     return { ok: true, version: VERSION_UNNAMED };
@@ -55,11 +55,11 @@ export interface MetadataOptions {
 }
 
 /**
- * Both endpoints are this node's. A native Deno program only ever uses the first strong one and stays with it, whatever
- * happens there, so it must be one behind which the leader may change: this node hands strong reads and writes to whoever
- * leads. npm's client sends its eventual reads and its watches to the eventual one.
+ * Both endpoints are on this node. Native Deno only uses the first strong endpoint and never fails over, so it must
+ * survive leader changes: this node forwards strong reads and writes to the leader. npm's client uses the eventual
+ * endpoint for eventual reads and watches.
  *
- * Behind an eventual door the strong endpoint serves eventual reads: native Deno has no other way to them.
+ * On an eventual door the strong endpoint serves eventual reads, since native Deno has no other way to request them.
  */
 export function metadataOf({ version, databaseId, target, token, origin, nowMs }: MetadataOptions): object {
   const url = (door: Target["door"]): string => `${version === 1 ? origin : ""}${endpointPath({ ...target, door })}`;

@@ -21,7 +21,7 @@ function commitIdsOf(gateway: RecordingGateway): unknown[] {
   return gateway.operations.map((operation) => (operation.kind === "commit" ? operation.write.commitId : null));
 }
 
-test("commit: an unknown outcome is asked for under the same commit id until it is known, also past a missing leader", async () => {
+test("commit: an unknown outcome is retried with the same commit id until it is known, even without a leader", async () => {
   const gateway = new RecordingGateway();
   const answers = [failure("outcome_unknown"), failure("no_leader"), undefined];
   gateway.intercept = () => answers.shift();
@@ -41,14 +41,14 @@ test.each(["disk_full", "unauthenticated"] as const)(
   },
 );
 
-test("commit: what was refused for certain is not repeated here: the client does that", async () => {
+test("commit: a definite rejection is left for the client to retry", async () => {
   const gateway = new RecordingGateway();
   gateway.intercept = () => failure("no_leader");
   expect(await new OperationHandler(gateway).commit(write, asker)).toMatchObject(failure("no_leader"));
   expect(gateway.operations).toHaveLength(1);
 });
 
-test("commit: an outcome that stays unknown is called so in the end", async () => {
+test("commit: an outcome that stays unknown is finally reported as unknown", async () => {
   vi.useFakeTimers({ toFake: ["performance"] });
   const gateway = new RecordingGateway();
   const answers = [failure("outcome_unknown")];
@@ -59,12 +59,12 @@ test("commit: an outcome that stays unknown is called so in the end", async () =
   expect(await new OperationHandler(gateway).commit(write, asker)).toMatchObject(failure("outcome_unknown"));
 });
 
-test("drain: refuses what comes, waits for what was taken, and not for watches", async () => {
+test("drain: rejects new operations and waits for accepted ones, except watches", async () => {
   const gateway = new RecordingGateway();
   const operationHandler = new OperationHandler(gateway);
   const watch = { kind: "watch", keys: [], seen: [], consistency: { level: "strong" }, timeoutMs: 60_000 } as const;
   gateway.intercept = ({ kind }) => (kind === "watch" ? "never" : undefined);
-  void operationHandler.submit(watch, asker); // nobody ever answers it
+  void operationHandler.submit(watch, asker); // never answered
   const taken = operationHandler.commit(write, asker);
   await operationHandler.drain();
   expect(await taken).toMatchObject({ kind: "committed" });
@@ -90,7 +90,7 @@ test("commit ids: a commit that stays open holds up its own window, and a full w
   expect(ids.issue().commitId).toMatchObject({ sequence: 2, finishedBelow: 2 });
 });
 
-test("drain: ends a wait that is under way, and one that begins later", async () => {
+test("drain: ends both pending and later waits", async () => {
   const operationHandler = new OperationHandler(new RecordingGateway());
   const never = new Promise(() => undefined);
   const waiting = operationHandler.untilDraining(never);

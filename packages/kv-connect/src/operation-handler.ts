@@ -28,12 +28,12 @@ export class OperationHandler {
     this.#gateway = gateway;
   }
 
-  /** The node stops. */
+  /** Whether the node is shutting down. */
   get isDraining(): boolean {
     return this.#isDraining;
   }
 
-  /** What `work` gives, or null as soon as the node stops. */
+  /** The result of `work`, or null as soon as the node starts draining. */
   async untilDraining<Result>(work: Promise<Result>): Promise<Result | null> {
     // One promise per wait: a promise that is still pending keeps the winner of every race that it ran in.
     const { promise, resolve } = Promise.withResolvers<null>();
@@ -54,7 +54,7 @@ export class OperationHandler {
       this.#gateway.submit(operation, { clientRegion, source: "kv-connect", token }, resolve),
     );
     if (operation.kind === "watch") {
-      return await answered; // nobody waits for one when the node stops
+      return await answered; // shutdown does not wait for these
     }
     this.#inFlight.add(answered);
     try {
@@ -65,8 +65,8 @@ export class OperationHandler {
   }
 
   /**
-   * Under a commit id of this node's, by which a second time is answered with the first one's result. Once an outcome is unknown,
-   * only an answer that says what became of the commit ends it: a leader that cannot be reached has not refused it.
+   * Uses a node-generated commit id, so retries are idempotent. Once the outcome is unknown, only a definite result
+   * ends the retries: an unreachable leader is not a rejection.
    */
   async commit(write: Omit<AtomicWrite, "commitId">, asker: Asker): Promise<Outcome> {
     const { commitId, finish } = this.#commitIds.issue();
@@ -90,7 +90,7 @@ export class OperationHandler {
     }
   }
 
-  /** Refuses what comes from now on; resolves once everything taken before is answered. */
+  /** Rejects new operations. Resolves once all accepted ones have completed. */
   async drain(): Promise<void> {
     this.#isDraining = true;
     for (const tell of this.#onDrain) {
@@ -102,7 +102,7 @@ export class OperationHandler {
   }
 }
 
-/** The commit may have been applied, for all that this answer says. */
+/** Whether the commit may have been applied despite this outcome. */
 function isOpen(outcome: Outcome): boolean {
   return (
     outcome.kind === "failed" &&

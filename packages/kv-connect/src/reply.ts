@@ -1,13 +1,13 @@
-// What a request is answered with, before it is written to either kind of connection.
+// A response, independent of the HTTP version.
 import { type ErrorCode, KvorumError } from "@kvorum/base";
 import { HTTP_STATUS } from "./http-status.ts";
 
 export interface Reply {
   readonly status: number;
-  /** Exactly as it is sent: npm's client compares it to the letter. */
+  /** Sent verbatim: npm's client requires an exact match. */
   readonly contentType: string;
   readonly body: Uint8Array;
-  /** Of the KvorumError that it tells of. */
+  /** The code of the reported KvorumError. */
   readonly code?: ErrorCode;
   /** Called once it has arrived at the client; not at all if it never does. */
   readonly onArrived?: () => void;
@@ -28,7 +28,7 @@ export function protobufReply(body: Uint8Array): Reply {
   return { status: 200, contentType: "application/x-protobuf", body };
 }
 
-/** By the table of HTTP_STATUS; the text of a 400 is what the program is told. */
+/** Maps the error by HTTP_STATUS. The text of a 400 is shown to the application. */
 export function errorReply(thrown: unknown): Reply {
   const { code, message } = KvorumError.from(thrown);
   return { ...textReply(HTTP_STATUS[code], message), code };

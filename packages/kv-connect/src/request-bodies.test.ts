@@ -19,7 +19,7 @@ function sent(...chunks: readonly string[]): HttpRequest {
   return request;
 }
 
-test("request bodies: one is held until it is released; who finds no room is told when half of it is free", async () => {
+test("request bodies: a body is held until released, and a rejected request is notified when half the capacity is free", async () => {
   const bodies = new RequestBodies(10);
   expect(await bodies.read(sent("abc", "def"), MAX)).toEqual({ kind: "complete", bytes: Buffer.from("abcdef") });
   expect(await bodies.read(sent("abcde"), MAX)).toEqual({ kind: "no_room" });
@@ -34,7 +34,7 @@ test("request bodies: one is held until it is released; who finds no room is tol
   expect(await bodies.read(sent("abcde"), MAX)).toMatchObject({ kind: "complete" });
 });
 
-test("request bodies: what is too large, or ends with its connection, takes no room", async () => {
+test("request bodies: an oversized or aborted body uses no capacity", async () => {
   const bodies = new RequestBodies(10);
   expect(await bodies.read(sent("abcdef", "ghi", "jkl"), MAX)).toEqual({ kind: "too_large" });
   const broken = requestOf("abcdef");

@@ -1,6 +1,5 @@
-// The bodies of requests, of all clients of this node together: they have space for so many bytes, each from when it comes until its
-// answer is with the client. A request that finds no space is sent again by its client, whole, and at once; so it is told only
-// when there is space again.
+// A node-wide byte budget for request bodies, each held from arrival until its response is delivered. Clients resend a
+// rejected request immediately and in full, so the rejection is delayed until there is capacity.
 import type { HttpRequest } from "./http-messages.ts";
 
 export type ReadBody =
@@ -11,7 +10,7 @@ export type ReadBody =
 export class RequestBodies {
   readonly #roomBytes: number;
   #heldBytes = 0;
-  /** Who found no space. */
+  /** Requests waiting for capacity. */
   #waiting: (() => void)[] = [];
 
   constructor(roomBytes: number) {
@@ -19,8 +18,8 @@ export class RequestBodies {
   }
 
   /**
-   * A complete one is held until it is released. What comes after one was refused is thrown away, so that the client reads its
-   * refusal. Rejects when the connection ends before the body does.
+   * A complete body is held until released. The rest of a rejected body is discarded, so that the client can read the
+   * error. Rejects if the connection closes before the body ends.
    */
   read(request: HttpRequest, sizeBytesMax: number): Promise<ReadBody> {
     let chunks: Uint8Array[] = [];
@@ -71,7 +70,7 @@ export class RequestBodies {
     }
   }
 
-  /** Resolves when half of the room is free. */
+  /** Resolves when half of the capacity is free. */
   async untilSpace(): Promise<void> {
     if (this.#heldBytes > this.#roomBytes / 2) {
       await new Promise<void>((resolve) => this.#waiting.push(resolve));

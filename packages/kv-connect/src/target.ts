@@ -7,15 +7,15 @@
 import { DATABASE_NAME_PATTERN, EPHEMERAL_DATABASE_PREFIX } from "@kvorum/kv";
 
 /**
- * `strong`: what the protocol promises. `eventual`: reads come from this node as they are, and say so. Native Deno
- * programs choose by URL, for they never ask an endpoint that is announced as eventual.
+ * `strong`: the protocol's guarantees. `eventual`: reads are served locally and marked as eventual. Native Deno
+ * programs choose by URL, because they never use an endpoint advertised as eventual.
  */
 export type Door = "strong" | "eventual";
 
 export type DataCall = "snapshot_read" | "atomic_write" | "watch";
 
 export interface Target {
-  /** Where the client says that it is, unchecked. null: beside the node. */
+  /** The client's claimed region, not validated. null: local to the node. */
   readonly region: string | null;
   readonly door: Door;
   /** "": the default database. ":memory:" alone: an ephemeral one that is yet to be given a name. */
@@ -28,7 +28,7 @@ const DOORS: readonly string[] = ["strong", "eventual"] satisfies readonly Door[
 const CALLS: readonly string[] = ["snapshot_read", "atomic_write", "watch"] satisfies readonly DataCall[];
 const DATABASE = "db";
 
-/** null: not a path of this server; a region is looked up by whoever knows the regions. */
+/** Returns null for an unknown path. The caller validates the region. */
 export function parseTarget(url: string): Target | null {
   const parts = partsOf(url);
   if (parts === null) {

@@ -1,6 +1,5 @@
-// One watch: the state of its keys at first, and again whenever it has changed, until the client hangs up or the node
-// stops. It is a loop of long polls at this node's replica. A bookmark goes along, so that no frame is older than the one
-// before, whichever replica answers.
+// Streams the initial state of the watched keys and each change, until the client disconnects or the node stops. It
+// long-polls the local replica with a bookmark, so frames are monotonic whichever replica answers.
 import { setTimeout as delay } from "node:timers/promises";
 import { bookmarkOf, type Consistency, isWatchChange, type Outcome, seenIn, type WatchOperation } from "@kvorum/kv";
 import type { ClientAudit } from "./client-audit.ts";
@@ -28,7 +27,7 @@ export interface WatchOptions {
   readonly operationHandler: OperationHandler;
   /** Before every poll: the database is in use. */
   readonly onPoll: () => void;
-  /** null: it cannot be told from others. */
+  /** null: the client cannot be identified. */
   readonly client: MarkedClient | null;
   readonly audit: ClientAudit;
 }
@@ -92,12 +91,12 @@ function poll(
   return operationHandler.submit({ kind: "watch", keys, database, ...step, ...words }, asker);
 }
 
-/** The client does better to begin anew: with another node, or on the branch that is left. */
+/** Whether the client should restart the watch, on another node or on the surviving branch. */
 function isEnd(outcome: Outcome): boolean {
   return outcome.kind === "failed" && ["bookmark_lost", "shutting_down", "unauthenticated"].includes(outcome.code);
 }
 
-/** Frames over the client's link, in order, and no more of them in flight than the client takes. */
+/** Sends frames in order over the client's link, with backpressure. */
 class FrameStream {
   readonly #link: ClientLink;
   readonly #writer: ResponseWriter;
@@ -146,13 +145,13 @@ class FrameStream {
     }
   }
 
-  /** Behind the last frame; at once if the node stops, for a client that takes nothing would hold it up. */
+  /** Ends after the last frame, or immediately on shutdown, which a stalled client would otherwise block. */
   async end(operationHandler: OperationHandler): Promise<void> {
     await operationHandler.untilDraining(Promise.all(this.#inFlight));
     this.#writer.end();
   }
 
-  /** A frame that the link has swallowed is missing for ever, so the stream must not go on. */
+  /** A dropped frame is never redelivered, so the stream must not continue. */
   async #cross(frame: Uint8Array, onArrived: () => void): Promise<void> {
     if (await departure(this.#link, frame.length + HEADERS_BYTES)) {
       onArrived();

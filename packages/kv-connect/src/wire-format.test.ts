@@ -60,13 +60,13 @@ test("requireWireFormat: names every message on the way to what is wrong", () =>
 });
 
 test.each(["", "f80101", "fb010801fc01", "0a00", "1a0422020102", "1a0420012002"])(
-  "requireWireFormat: %s is a message: fields of later versions are passed over, lists may be packed or not",
+  "requireWireFormat: %s is valid: unknown fields are skipped, and repeated fields may be packed or not",
   (hex) => {
     expect(problemOf(hexToBytes(hex))).toBeNull();
   },
 );
 
-test("requireWireFormat: groups without end or without bottom are refused", () => {
+test("requireWireFormat: unterminated or too deeply nested groups are rejected", () => {
   expect(problemOf(new Uint8Array(200_000).fill(0xfb).map((byte, i) => (i % 2 === 0 ? byte : 0x01)))).toBe(
     "recursion limit reached",
   );

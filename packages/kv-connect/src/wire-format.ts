@@ -1,7 +1,6 @@
-// Whether bytes are a message of the schema at all. protobufjs reads whatever it can: a field that comes with another wire
-// type than its own is read as if it had the right one, and turns into something that nobody sent. So every byte is
-// walked once before, as strictly as prost does, the decoder of the reference server; the texts are those of prost. What prost
-// reads and protobufjs would read as something else is refused too: no encoder writes it.
+// Strict protobuf wire-format validation. protobufjs is lenient: it decodes a field with the wrong wire type into
+// garbage. So the bytes are first validated as strictly as by prost, the reference server's decoder, with its error
+// messages. Input that the two would decode differently is also rejected; no encoder produces it.
 import { KvorumError } from "@kvorum/base";
 import type { Field, Type } from "protobufjs";
 import { MESSAGE_DEPTH_MAX } from "./limits.ts";
@@ -17,9 +16,9 @@ const UINT32_MAX = 0xffff_ffff;
 const LENGTH_DELIMITED: readonly string[] = ["bytes", "string"];
 
 const INVALID_VARINT = "invalid varint";
-/** prost puts them together, protobufjs takes the last for the whole. */
+/** prost merges the pieces; protobufjs keeps only the last. */
 const IN_PIECES = "a message in several pieces";
-/** protobufjs takes ten bytes for it, whatever stands there. */
+/** protobufjs consumes ten bytes for it, whatever they contain. */
 const ODD_VARINT = "a varint of 6 to 9 bytes where there are 32 bits";
 /** prost takes it for true, protobufjs looks at the lower 32 bits. */
 const TOO_LARGE_BOOL = "a bool of more than 32 bits";
@@ -129,7 +128,7 @@ class WireWalk {
     return type === "bool" && value > UINT32_MAX ? TOO_LARGE_BOOL : null;
   }
 
-  /** Over a field that the schema does not have: a later version's. */
+  /** Skips an unknown field, such as one from a later version. */
   #skip({ number, wireType }: FieldKey, end: number, depth: number): string | null {
     switch (wireType) {
       case "Varint":
@@ -180,7 +179,7 @@ class WireWalk {
     return null;
   }
 
-  /** Where what follows ends. */
+  /** Returns the end offset of the following field. */
   #readLength(end: number): number | string {
     const length = this.#readVarint32(end);
     if (typeof length === "string") {
@@ -200,7 +199,7 @@ class WireWalk {
     return length > VARINT32_BYTES_MAX && length < VARINT_BYTES_MAX ? ODD_VARINT : value;
   }
 
-  /** Exact below 2^53, and nobody asks further. null: it does not end, or has more than 64 bits. */
+  /** Exact below 2^53, which suffices. null: unterminated or longer than 64 bits. */
   #readVarint(end: number): number | null {
     let value = 0;
     for (let i = 0; i < VARINT_BYTES_MAX && this.#at < end; i++) {

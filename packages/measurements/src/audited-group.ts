@@ -1,4 +1,4 @@
-// The eventual reads of one group of an audit: counted, and of each kind of finding one example kept.
+// The eventual reads of one audit group: counts, and one example per kind of finding.
 import { createWallMs, type InstantMs } from "@kvorum/base";
 import type { AuditExample, AuditGroup, AuditGroupFigures, AuditMissedVersion, AuditStaleRead } from "@kvorum/protocol";
 import type { Clock } from "@kvorum/replica";
@@ -26,7 +26,7 @@ export class AuditedGroup {
     this.#clock = clock;
   }
 
-  /** @param promises that it broke */
+  /** @param promises the session guarantees that the read violated */
   add(verdict: ReadVerdict, { readYourWrites, monotonicReads }: BrokenPromises): void {
     this.#reads += 1;
     const { missed } = verdict;

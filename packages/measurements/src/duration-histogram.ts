@@ -22,7 +22,7 @@ export interface Distribution {
   readonly max: number;
 }
 
-/** A growing distribution of durations in ms. Mutable, owned by whoever records. */
+/** A mutable, auto-resizing distribution of durations in ms. */
 export class DurationHistogram {
   readonly #hdr: HdrHistogram = createHdr();
 
@@ -42,7 +42,7 @@ export class DurationHistogram {
     }
   }
 
-  /** Takes away what was recorded up to an earlier moment. Precondition: all of it is in here. */
+  /** Subtracts an earlier snapshot. Precondition: this histogram contains all of it. */
   subtractEncoded(earlier: EncodedHistogram): void {
     if (earlier !== "") {
       this.#hdr.subtract(decodeHdr(earlier));

@@ -1,5 +1,5 @@
-// When recent entries took which step at this replica: what a space-time diagram of a write is drawn from. A ring of numbers by
-// log index, so that an entry costs a store per step and no garbage.
+// Per-step timestamps of recent entries at this replica, for a write's space-time diagram. A ring buffer keyed by log
+// index, so each step costs one store and no allocation.
 import type { EntryTrace } from "@kvorum/protocol";
 import type { EntryStep } from "@kvorum/replica";
 import { ENTRY_TRACES_KEPT } from "./limits.ts";
@@ -18,7 +18,7 @@ export class EntryTraces {
   readonly #indexes = new Float64Array(ENTRY_TRACES_KEPT);
   readonly #atMs = new Float64Array(ENTRY_TRACES_KEPT * STEPS.length);
 
-  /** An entry that is appended or received anew, after its index had another one, starts over. */
+  /** Resets the trace if a new entry replaces another at the same index. */
   record(step: EntryStep, index: number, atMs: number): void {
     const slot = index % ENTRY_TRACES_KEPT;
     const start = slot * STEPS.length;

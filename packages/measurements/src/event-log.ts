@@ -1,4 +1,4 @@
-// What a replica told, with times, since the last reset. Bounded: the oldest go first, and are counted.
+// A replica's timestamped events since the last reset. Bounded: the oldest are dropped and counted.
 import type { NodeEvent } from "@kvorum/protocol";
 import { EVENTS_KEPT_MAX } from "./limits.ts";
 
@@ -18,7 +18,7 @@ export class EventLog {
   add(event: NodeEvent): void {
     this.#events.push(event);
     if (this.#events.length >= 2 * EVENTS_KEPT_MAX) {
-      // Half at a time: moving all of them for each new one would cost more than telling it.
+      // Drop half at a time: shifting the array for every event would be too costly.
       this.#dropped += this.#events.length - EVENTS_KEPT_MAX;
       this.#events = this.#events.slice(-EVENTS_KEPT_MAX);
     }

@@ -1,4 +1,4 @@
-// What a message between datacenters is about, for whoever watches the traffic: one table for emulated and for real links.
+// Classifies peer messages for traffic metrics, on both emulated and real links.
 import type { PeerMessage } from "@kvorum/replica";
 
 /** `request` and `answer` are of clients, and of datacenters that forward for them. An acknowledgement counts with what it acknowledges. */

@@ -1,14 +1,19 @@
 // Bounds of what a replica measures of itself.
 
-/** Key prefixes told apart per client region; an application has a handful of kinds of records. A histogram has some 100 kB. */
+/**
+ * Distinct key prefixes per client region. An application has a few record kinds, and a histogram takes about 100 kB.
+ */
 export const KEY_PREFIXES_MAX = 32;
 /** Groups of an audit: kinds of records by regions by places in a program. A histogram of stale reads has some 100 kB. */
 export const AUDIT_GROUPS_MAX = 500;
-/** Answers to clients that nodes remember in an audit, the newest ones, at some 200 bytes: at 1,000 a second more than a region's lag. */
+/**
+ * Recent responses that a node records during an audit, about 200 bytes each. At 1,000 per second this exceeds a
+ * region's lag.
+ */
 export const AUDIT_TOLD_MAX = 20_000;
 /**
- * Versions that stale reads of such clients have missed, kept until somebody asks what other nodes had told them: at some 200 bytes each,
- * about as much on the wire.
+ * Versions missed by such clients' stale reads, kept for comparison with other nodes' responses. About 200 bytes each,
+ * in memory and on the wire.
  */
 export const AUDIT_OPEN_VERSIONS_MAX = 20_000;
 /** Characters of a key or of a group's prefixes in an audit: longer ones are cut. */
@@ -19,9 +24,9 @@ export const EVENTS_KEPT_MAX = 1_000;
 /** Entries whose steps are remembered: at 1,000 a second the last eight seconds, in 400 kB. */
 export const ENTRY_TRACES_KEPT = 8_192;
 
-/** Eventual reads that wait for their verdict; the oldest are dropped unjudged past it, and counted. */
+/** Eventual reads awaiting a verdict. Beyond this the oldest are dropped unchecked and counted. */
 export const STALE_READS_PENDING_MAX = 200_000;
 /** Newer versions that are counted for one stale read. */
 export const STALE_READ_VERSIONS_MAX = 1000;
-/** Of those that a verdict names one by one, where somebody else knows what the reader was told: 100 bytes each. */
+/** Missed versions listed in a verdict when the reader's responses are recorded elsewhere, 100 bytes each. */
 export const STALE_READ_VERSIONS_KEPT_MAX = 100;

@@ -7,7 +7,7 @@ import { Figures } from "./measurements.ts";
 import type { ReadVerdict } from "./read-verdict.ts";
 import { verdictOf } from "./testing/verdict.ts";
 
-/** Figures on a clock that stands where it is put. */
+/** Measurements with a manual clock. */
 function createFigures(): { readonly figures: Figures; readonly clock: { nowMs: number } } {
   const clock = { nowMs: 100 };
   return { figures: new Figures({ now: () => createInstantMs(clock.nowMs) }), clock };
@@ -28,7 +28,7 @@ function maxMs(encoded: string): number {
   return histogram.percentileMs(100);
 }
 
-test("Figures: what was recorded is taken, and a reset begins anew", () => {
+test("Figures: take returns what was recorded, and a reset starts a new window", () => {
   const { figures, clock } = createFigures();
   figures.quorum(3);
   figures.replicationLag(120);
@@ -50,7 +50,7 @@ test("Figures: what was recorded is taken, and a reset begins anew", () => {
   expect(figures.totals).toEqual({ entriesWithoutCommitTime: 1, commitsAcknowledged: 2 });
 });
 
-test("Figures: stale reads are told apart by client region and key prefix", () => {
+test("Figures: stale reads are grouped by client region and key prefix", () => {
   const { figures } = createFigures();
   figures.readChecked(verdict("us-east4", '"cart"', 0));
   figures.readChecked(verdict("us-east4", '"cart"', 40));
@@ -83,7 +83,7 @@ test("Figures: prefixes past the bound are one group", () => {
   expect(staleReads.find(({ keyPrefix }) => keyPrefix === KEY_PREFIX_OTHER)?.reads).toBe(10);
 });
 
-test("Figures: an event has the time at which it was told", () => {
+test("Figures: an event is timestamped when it is reported", () => {
   const { figures, clock } = createFigures();
   figures.event("leadership_lost", { term: 3 });
   clock.nowMs = 250.5;
@@ -106,7 +106,7 @@ test("Figures: events past the bound push out the oldest, and are counted", () =
   expect(eventsDropped).toBe(2 * EVENTS_KEPT_MAX + 1);
 });
 
-test("Figures: the steps of an entry stand until another has its place", () => {
+test("Figures: an entry's steps are kept until its slot is reused", () => {
   const { figures } = createFigures();
   const index = createLogIndex(7);
   figures.entryStep("received", index, at(10));

@@ -99,7 +99,7 @@ export class Figures implements VerdictObserver {
     };
   }
 
-  /** When these entries took which step here, in the order given; whatever was reset. */
+  /** This replica's step times for these entries, in the given order. Unaffected by resets. */
   trace(indexes: readonly number[]): readonly EntryTrace[] {
     return indexes.map((index) => this.#traces.at(index));
   }

@@ -1,5 +1,5 @@
-// What the nodes of a cluster found in one audit, put together: a client may be served by any of them. What one of them told a client
-// that cannot say so itself is held against what another one showed it.
+// Merges the audit results of all nodes, since any node may serve a client. For clients that send no context, one
+// node's responses are checked against the reads that another served.
 import type { ClientId, DatacenterId } from "@kvorum/base";
 import { versionstampToHex } from "@kvorum/keyspace";
 import type {
@@ -23,7 +23,7 @@ export interface AuditTotals {
 
 export interface AuditedReads extends AuditTotals {
   readonly group: AuditGroup;
-  /** Who served them, in order of their names. */
+  /** The datacenters that served them, sorted by name. */
   readonly datacenters: readonly DatacenterId[];
   /** Of the stale ones. */
   readonly staleness: DurationHistogram;
@@ -32,7 +32,7 @@ export interface AuditedReads extends AuditTotals {
 
 export interface FoundExample extends AuditExample {
   readonly datacenter: DatacenterId;
-  /** What the client is called that wrote the missed version; null: nobody knows. */
+  /** The name of the client that wrote the missed version; null if unknown. */
   readonly writerName: string | null;
 }
 
@@ -48,7 +48,7 @@ export interface AuditFindings {
   readonly readsUncompared: number;
 }
 
-/** @param audits of different nodes, or of the lives of one */
+/** @param audits from different nodes, or from restarts of one node */
 export function mergeAudits(audits: readonly NodeAudit[]): AuditFindings {
   const merged = new Map<string, MutableReads>();
   for (const { datacenter, groups } of audits) {
@@ -81,7 +81,7 @@ export function mergeAudits(audits: readonly NodeAudit[]): AuditFindings {
 
 type PlacedExample = AuditExample & Pick<FoundExample, "datacenter">;
 
-/** What no node could find by itself, each once. */
+/** Cross-node violations, deduplicated. */
 function violationsAcross(audits: readonly NodeAudit[]): readonly PlacedExample[] {
   const nodes = audits.map(({ told }) => new ToldClients(told));
   return audits.flatMap(({ datacenter, openReads }) =>
@@ -117,7 +117,7 @@ function examplesOf(audits: readonly NodeAudit[], foundHere: readonly PlacedExam
     .sort(byWeight);
 }
 
-/** A client has a name if its owner gave it one, or if a node has told it of the commit and remembers it by one. */
+/** A client's name is user-supplied, or recorded by the node that acknowledged its commit. */
 function writerNames(audits: readonly NodeAudit[]): (missed: AuditMissedVersion) => string | null {
   const byClient = new Map<ClientId, string>();
   for (const { clientId, group } of audits.flatMap(({ examples }) => examples)) {

@@ -1,7 +1,7 @@
-// A version that a stale read missed: who committed it, and whether the reader had reason to expect it.
+// A version that a stale read missed: its writer, and whether the reader was entitled to see it.
 //
-// Both judgements accuse nobody wrongly. A client names the commits that it knew to be acknowledged when it sent the read, and
-// the newest state that it had been answered from; whatever it leaves out, or the replica cannot compare, is not held against the read.
+// Neither check has false positives. With each read, a client reports its acknowledged commits and the newest state it
+// has seen. Anything omitted or not comparable does not count as a violation.
 import { copyBytes, type InstantMs } from "@kvorum/base";
 import { partsOfVersionstamp } from "@kvorum/keyspace";
 import {
@@ -32,15 +32,15 @@ export function missedVersionOf(version: CommittedVersion): MissedVersion {
   };
 }
 
-/** The reader committed it, and had been told so. */
+/** The reader wrote this version and had received the acknowledgement. */
 export function breaksReadYourWrites({ clientId, acknowledged }: AuditMetadata, version: CommittedVersion): boolean {
   const commitId = commitIdOf(version);
   return commitId !== null && commitId.clientId === clientId && includesSequence(acknowledged, commitId.sequence);
 }
 
 /**
- * A state that the reader has been answered from had it. States are compared within an epoch: one of a later epoch may have begun
- * before this version.
+ * The reader had already seen a state with this version. States are compared only within an epoch, since a later epoch
+ * may have forked before this version.
  */
 export function breaksMonotonicReads({ seen }: AuditMetadata, { written }: CommittedVersion): boolean {
   if (seen === null) {

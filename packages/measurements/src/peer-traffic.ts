@@ -1,5 +1,5 @@
-// Counts the messages that a datacenter sends to each other one, by what they are for. They are added up where they are sent, so that
-// whoever watches a cluster asks for a few totals, however much continues.
+// Counts outgoing peer messages by destination and kind. Aggregating at the sender keeps monitoring cheap at any
+// traffic volume.
 import type { DatacenterId } from "@kvorum/base";
 import type { SentMessages } from "@kvorum/protocol";
 import type { PeerTransport } from "@kvorum/replica";
@@ -8,7 +8,7 @@ import { type FlowKind, flowKindOf } from "./flow-kind.ts";
 export class PeerTraffic {
   readonly #sent = new Map<DatacenterId, Record<FlowKind, number>>();
 
-  /** The same transport; what leaves by it is counted, and so is what is then lost. */
+  /** Wraps the transport to count sent messages, including those later lost. */
   counting(transport: PeerTransport): PeerTransport {
     return {
       send: (to, message) => {

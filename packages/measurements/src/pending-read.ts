@@ -1,5 +1,5 @@
-// A read whose verdict is still open, and the verdict itself once nothing can change it any more: one object, since there is one for
-// every eventual read.
+// A read awaiting its verdict, and then the verdict itself. One object serves both, since every eventual read allocates
+// one.
 import type { InstantMs, Region } from "@kvorum/base";
 import { KEY_PREFIX_OTHER, keyPrefixOf, partsOfVersionstamp } from "@kvorum/keyspace";
 import type { AppliedPosition, AuditMetadata, ClientSource, Consistency, ReadRange } from "@kvorum/kv";
@@ -69,7 +69,7 @@ export class PendingRead implements ReadVerdict {
 
   #verifySession(audit: AuditMetadata, version: CommittedVersion): void {
     if (audit.remembered !== undefined) {
-      // What this client was told is known elsewhere.
+      // This client's responses are recorded elsewhere.
       if (this.missedVersions.length < STALE_READ_VERSIONS_KEPT_MAX) {
         this.missedVersions = [...this.missedVersions, missedVersionOf(version)];
       }

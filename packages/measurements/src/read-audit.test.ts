@@ -39,7 +39,7 @@ test("ReadAudit: nothing is counted before it was started", () => {
   expect(audit.take(NONE_WAITS)).toMatchObject({ status: "none", plan: null, groups: [], examples: [] });
 });
 
-test("ReadAudit: a stale read is told with its times by the wall clock, whenever its verdict comes", () => {
+test("ReadAudit: a stale read is reported with wall-clock times, whenever its verdict arrives", () => {
   const { audit, clock } = audited();
   clock.nowMs = 5_000;
   audit.readChecked(staleVerdictOf(60, { versionsMissed: 3 }));
@@ -82,14 +82,14 @@ test("ReadAudit: what a watch shows counts at any level, and by itself", () => {
   ]);
 });
 
-test("ReadAudit: a client that the nodes remember is judged by what it had been told before it asked", () => {
+test("ReadAudit: a tracked client's read is checked against the responses it received before sending it", () => {
   const { audit, clock } = audited();
   clock.nowMs = 70;
   audit.told("shop", "acknowledged", VERSION.versionstamp);
   audit.told("shop", "saw", VERSION.versionstamp);
   audit.readChecked(rememberedVerdictOf(69));
   audit.readChecked(rememberedVerdictOf(70));
-  // What a watch shows is asked for by nobody: it counts what its client knew by then.
+  // A watch update has no request, so it is checked against what the client knew at delivery.
   audit.readChecked(rememberedVerdictOf(0, { kind: "watch" }));
   const { groups, openReads } = audit.take(NONE_WAITS);
   expect(groups.map(({ stale, readYourWrites, monotonicReads }) => [stale, readYourWrites, monotonicReads])).toEqual([
@@ -99,7 +99,7 @@ test("ReadAudit: a client that the nodes remember is judged by what it had been 
   expect(openReads).toMatchObject([{ client: "shop", knownUntilMs: 69, readYourWrites: false }]);
 });
 
-test("ReadAudit: what clients were told is kept while an audit runs", () => {
+test("ReadAudit: responses to clients are recorded while an audit runs", () => {
   const { audit } = audited();
   expect(audit.isRunning).toBe(true);
   audit.told("shop", "saw", VERSION.versionstamp);
@@ -124,7 +124,7 @@ test("ReadAudit: reads that are too many to be compared later are counted", () =
   ]);
 });
 
-test("mergeAudits: what one datacenter told a client is held against what another one showed it, once", () => {
+test("mergeAudits: one datacenter's responses are checked against another's reads, once", () => {
   const [one, other] = [audited(), audited()];
   one.clock.nowMs = 70;
   one.audit.told("shop", "acknowledged", VERSION.versionstamp);
@@ -153,7 +153,7 @@ test("ReadAudit: what does not fit is counted, and no more examples are given th
   expect(examples.map(({ stalenessMs }) => stalenessMs)).toEqual([AUDIT_GROUPS_MAX - 1, AUDIT_GROUPS_MAX - 2]);
 });
 
-test("ReadAudit: says how long one of its own reads has waited, and how many were given up since it began", () => {
+test("ReadAudit: reports how long its oldest read has waited, and how many were dropped since it started", () => {
   const { audit, clock } = audited();
   clock.nowMs = 10;
   audit.start(PLAN, { unjudged: 7 });

@@ -1,10 +1,10 @@
-// The audit of an application's eventual reads at one replica (docs/guides/audit.md): which keys, from where, by whose code, how old,
-// and which promises of a session they broke. It counts the reads that are served while it runs, once their verdicts are there.
+// Audits eventual reads at one replica (docs/guides/audit.md): keys, origin, call site, staleness and violated session
+// guarantees. Reads served during the audit are counted once they have a verdict.
 //
-// Of clients that cannot say what they were told (KV Connect) it also keeps what this node told them; what other nodes did is
-// known to who takes all of their audits (merge-audits.ts), so stale reads that may have broken a promise by it stay open.
+// For clients that send no context (KV Connect), it also records this node's responses. Other nodes' responses are only
+// known after merging (merge-audits.ts), so stale reads that may be violations stay open.
 //
-// Nothing is kept while no audit runs. What one may hold is bounded, and what does not fit is counted.
+// Nothing is stored outside an audit. Memory is bounded, and overflow is counted.
 import {
   createInstantMs,
   createWallMs,
@@ -32,9 +32,9 @@ export interface ReadAuditOptions {
 
 /** What the replica knows of reads without a verdict. */
 export interface ReadsAtReplica {
-  /** When the first of those was served that wait for one; null: none waits. */
+  /** When the oldest read awaiting a verdict was served; null if there is none. */
   readonly awaitingSinceMs: InstantMs | null;
-  /** Given up since the replica started. */
+  /** Reads dropped unchecked since the replica started. */
   readonly unjudged: number;
 }
 
@@ -58,7 +58,7 @@ export class ReadAudit {
     this.#options = options;
   }
 
-  /** Gives up the audit that runs, if any. */
+  /** Discards the running audit, if any. */
   start(plan: AuditPlan, { unjudged }: Pick<ReadsAtReplica, "unjudged">): void {
     const { clock } = this.#options;
     this.#audit = {
@@ -84,24 +84,21 @@ export class ReadAudit {
     return this.#audit?.stoppedAtMs === Number.POSITIVE_INFINITY;
   }
 
-  /** What goes along with a read that is asked now by a client that the nodes remember. @param clientName what its owner calls it */
+  /** Audit metadata for a read that a tracked client sends now. @param clientName the user-supplied name */
   wordsOf(client: { readonly name: string; readonly clientName: string }): AuditMetadata {
     const { name, clientName } = client;
     const remembered = { name, askedAtMs: this.#options.clock.now() };
     return { clientId: null, clientName, callSite: "", acknowledged: [], seen: null, remembered };
   }
 
-  /** An answer has arrived at a client that the nodes remember. Nothing is kept while no audit runs. */
+  /** Records a response delivered to a tracked client. Does nothing outside an audit. */
   told(client: string, kind: AuditTold["kind"], versionstamp: Versionstamp): void {
     if (this.isRunning) {
       this.#audit?.clients.told({ client, kind, versionstamp, atMs: this.#options.clock.now() });
     }
   }
 
-  /**
-   * Whatever is not promised by the level of a read is no finding: only eventual ones count, and what a watch shows, which is no
-   * fresher at any level but strong.
-   */
+  /** Counts only eventual reads and watch updates, which are no fresher at any level except strong. */
   readChecked(verdict: ReadVerdict): void {
     const audit = this.#audit;
     if (audit === null || !isAudited(verdict, audit)) {

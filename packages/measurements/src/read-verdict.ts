@@ -1,4 +1,4 @@
-// What is said of a read once nothing can change it any more, and who wants to hear it.
+// The final verdict on a read, and its observer.
 import type { ClientId, InstantMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { ReplicaObserver, ServedRead } from "@kvorum/replica";
@@ -9,7 +9,7 @@ export interface MissedVersion {
   readonly key: Uint8Array;
   readonly versionstamp: Versionstamp;
   readonly commitAtMs: InstantMs;
-  /** Who committed it; null: the commit named no client, or the leader wrote it (expiry, queues, a drop). */
+  /** The writer; null if the commit named no client, or the leader wrote it (expiry, queues, a drop). */
   readonly writer: ClientId | null;
 }
 
@@ -24,17 +24,20 @@ export interface ReadVerdict extends ServedRead {
   /** The first of them; null when fresh. */
   readonly missed: MissedVersion | null;
   /**
-   * Of a client that the nodes remember, since it says nothing of itself (RememberedClient): the first of them in log order, for
-   * whoever knows what it was told. Else empty.
+   * For a client that the nodes track (RememberedClient): the first missed versions in log order, to be compared with
+   * its recorded responses. Otherwise empty.
    */
   readonly missedVersions: readonly MissedVersion[];
-  /** The first of them that the reader had written itself, and had been told so before it read. Null without its own words. */
+  /** The first missed version that was the reader's own acknowledged write. Null without client-supplied metadata. */
   readonly readYourWrites: MissedVersion | null;
-  /** The first of them that a state had which an earlier answer to the reader came from. Null without its own words. */
+  /**
+   * The first missed version contained in a state that the reader had already seen. Null without client-supplied
+   * metadata.
+   */
   readonly monotonicReads: MissedVersion | null;
 }
 
-/** Hears what a replica measures, and the verdicts on its reads. */
+/** Receives a replica's measurements and read verdicts. */
 export interface VerdictObserver extends ReplicaObserver {
   readChecked?(verdict: ReadVerdict): void;
 }

@@ -1,5 +1,5 @@
-// Clients that cannot say what they were told (KV Connect), in an audit at one node: what this node told them, and the stale reads of
-// theirs that other nodes may have told them enough to complain of.
+// Per-node audit state for clients that send no context (KV Connect): this node's responses, and stale reads that other
+// nodes' responses may prove to be violations.
 import type { RememberedClient } from "@kvorum/kv";
 import type { AuditOpenRead, AuditTold, NodeAudit } from "@kvorum/protocol";
 import type { AuditedGroup, BrokenPromises } from "./audited-group.ts";
@@ -14,14 +14,17 @@ export class RememberedClients {
   #openVersions = 0;
   #readsUncompared = 0;
 
-  /** An answer has arrived. Precondition: `told.atMs` never decreases. */
+  /** Records a delivered response. Precondition: `told.atMs` never decreases. */
   told(told: AuditTold): void {
     this.#told.add(told);
   }
 
-  /** Which promises a stale read of such a client has broken, as far as this node knows; it stays open if others may know more. */
+  /**
+   * The guarantees that a stale read violated, as far as this node knows. The read stays open if other nodes may know
+   * more.
+   */
   verify(verdict: ReadVerdict, { name, askedAtMs }: RememberedClient, group: AuditedGroup): BrokenPromises {
-    // Nobody asks for what a watch shows: it counts what its client knew when it was shown.
+    // A watch update has no request, so it is checked against what the client knew at delivery.
     const knownUntilMs = verdict.kind === "watch" ? verdict.readAtMs : askedAtMs;
     const found = promisesBroken({ client: name, knownUntilMs, missed: verdict.missedVersions }, [this.#told]);
     if (found.readYourWrites === null || found.monotonicReads === null) {

@@ -35,7 +35,7 @@ test("rpoExposureOf: of two that know as much the one with more commits says how
   expect(found).toEqual([exposure("asia", 12)]);
 });
 
-test("rpoExposureOf: voters of an epoch that is over have no say", () => {
+test("rpoExposureOf: voters of an earlier epoch are ignored", () => {
   const found = rpoExposureOf([
     voter({ role: "leader", epoch: 1, commitIndex: 90, rpoExposure: [exposure("asia", 40)] }),
     voter({ role: "leader", epoch: 2, commitIndex: 60, rpoExposure: [exposure("europe", 3)] }),
@@ -43,6 +43,6 @@ test("rpoExposureOf: voters of an epoch that is over have no say", () => {
   expect(found).toEqual([exposure("europe", 3)]);
 });
 
-test("rpoExposureOf: nobody answers, nothing is known", () => {
+test("rpoExposureOf: the exposure is unknown if no node responds", () => {
   expect(rpoExposureOf([])).toEqual([]);
 });

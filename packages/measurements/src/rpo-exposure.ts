@@ -6,8 +6,8 @@ import type { NodeStatus, RpoExposure } from "@kvorum/protocol";
 export type ExposedStatus = Pick<NodeStatus, "epoch" | "role" | "commitIndex" | "rpoExposure">;
 
 /**
- * By region, of those that any voter of the newest epoch has heard of. The voter that knows a region to be the furthest is the one
- * that feeds it; entries are counted from the newest commit that anybody knows, since that voter may be cut off itself.
+ * Exposure per region known to any voter of the newest epoch. The voter that reports a region's highest position is its
+ * source. Entries are counted from the highest commit index of any voter, since the source may itself be partitioned.
  */
 export function rpoExposureOf(nodes: readonly ExposedStatus[]): readonly RpoExposure[] {
   const epoch = Math.max(...nodes.map((node) => node.epoch));

@@ -20,7 +20,7 @@ const CLIENTS: readonly ClientId[] = ["aa", "bb"].map((pair) => parseClientId(pa
 const KEYS = ["a", "b", "c", "d"] as const;
 
 interface Command {
-  /** Of CLIENTS; null: nobody's. */
+  /** An index into CLIENTS; null: no client. */
   readonly writer: number | null;
   readonly keys: readonly string[];
 }
@@ -35,7 +35,7 @@ type Step =
       readonly single: boolean;
       readonly afterMs: number;
       readonly reader: number;
-      /** Which of the reader's commits it had been told of, and how far it had read, as shares of the log. */
+      /** The reader's acknowledged commits and read position, as fractions of the log. */
       readonly acknowledgedShare: number;
       readonly seenShare: number;
     };
@@ -63,7 +63,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 
 test.prop([fc.array(step, { maxLength: 40 })])(
-  "StaleReadLedger: says of every read what a judge says who has the whole log before it",
+  "StaleReadLedger: agrees on every read with a checker that has the whole log",
   (steps) => {
     const log = logOf(steps);
     const reads = readsOf(steps, log);

@@ -99,7 +99,7 @@ test("StaleReadLedger: a read of several keys is stale if any of them was", () =
   expect(ledger.outcomes).toEqual([[3, 1]]);
 });
 
-test("StaleReadLedger: without a commit time nothing is judged, and the read waits", () => {
+test("StaleReadLedger: without a commit time the read stays pending", () => {
   const ledger = new Ledger();
   ledger.read(10, [point("a")]);
   ledger.apply(Number.NaN, [null, "a"]);
@@ -107,7 +107,7 @@ test("StaleReadLedger: without a commit time nothing is judged, and the read wai
   expect([ledger.verdicts, ledger.ledger.awaiting, ledger.ledger.awaitingSinceMs]).toEqual([[], 1, 10]);
 });
 
-test("StaleReadLedger: thousands of reads under way are judged in the order in which they were served", () => {
+test("StaleReadLedger: thousands of pending reads are checked in serving order", () => {
   const ledger = new Ledger();
   for (let i = 0; i < 5000; i++) {
     ledger.read(i, [point(`k${i % 7}`)]);
@@ -122,7 +122,7 @@ test("StaleReadLedger: thousands of reads under way are judged in the order in w
   expect(stale.length).toBeGreaterThan(300);
 });
 
-test("StaleReadLedger: of a client that others remember, every missed version is named, and no promise judged", () => {
+test("StaleReadLedger: for a tracked client, every missed version is listed and no guarantee is checked", () => {
   const ledger = new Ledger();
   const remembered = { name: "shop", askedAtMs: at(90) };
   const audit = { clientId: null, clientName: "", callSite: "", acknowledged: [], seen: null, remembered };
@@ -172,7 +172,7 @@ function wordsOf(words: Partial<AuditMetadata>): { readonly audit: AuditMetadata
   return { audit: { clientId: ada, clientName: "", callSite: "", acknowledged: [], seen: null, ...words } };
 }
 
-test("StaleReadLedger: who misses its own write, and had been told of it, has not read its writes", () => {
+test("StaleReadLedger: missing one's own acknowledged write violates read-your-writes", () => {
   const ledger = new Ledger();
   ledger.read(10, [point("a")], wordsOf({ acknowledged: [{ first: 2, last: 5 }] }));
   ledger.read(10, [point("a")], wordsOf({ acknowledged: [{ first: 2, last: 4 }] }));
@@ -184,7 +184,7 @@ test("StaleReadLedger: who misses its own write, and had been told of it, has no
   expect(others.map(({ readYourWrites }) => readYourWrites)).toEqual([null, null]);
 });
 
-test("StaleReadLedger: who was answered from a state that had the missed version has read backwards", () => {
+test("StaleReadLedger: missing a previously seen version violates monotonic reads", () => {
   const ledger = new Ledger();
   ledger.read(10, [point("a")], wordsOf({ seen: { epoch: createEpoch(0), index: createLogIndex(2) } }));
   ledger.read(10, [point("a")], wordsOf({ seen: { epoch: createEpoch(0), index: createLogIndex(1) } }));

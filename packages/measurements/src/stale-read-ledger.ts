@@ -53,7 +53,7 @@ export class StaleReadLedger implements ReadObserver {
     }
   }
 
-  /** When the first of those was served that have no verdict yet; null when there is none. */
+  /** When the oldest read without a verdict was served; null if there is none. */
   get awaitingSinceMs(): InstantMs | null {
     return this.#pending[this.#head]?.readAtMs ?? null;
   }

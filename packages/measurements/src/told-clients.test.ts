@@ -15,7 +15,7 @@ function told(kind: AuditTold["kind"], versionstamp: Versionstamp, atMs: number,
   return { client, kind, versionstamp, atMs: at(atMs) };
 }
 
-test("ToldClients: a commit counts from when it was acknowledged to this client, and no other commit does", () => {
+test("ToldClients: only the client's own commits count, from their acknowledgement", () => {
   const node = new ToldClients([told("acknowledged", stamp(5), 100)]);
   const had = (client: string, index: number, byMs: number) =>
     node.hadAcknowledged(client, { versionstamp: stamp(index) }, at(byMs));
@@ -45,7 +45,7 @@ test("ToldClients: a state shows whatever it had, from when it was seen, in its 
   expect([had(stamp(6), 300), had(stamp(2, 1), 300)]).toEqual([false, true]);
 });
 
-test("ToldClients: what was told first is forgotten first, and not held against a read", () => {
+test("ToldClients: the oldest responses are evicted first, and cause no violation", () => {
   const node = new ToldClients();
   for (let index = 1; index <= 2 * AUDIT_TOLD_MAX; index++) {
     node.add(told("acknowledged", stamp(index), index));
@@ -54,7 +54,7 @@ test("ToldClients: what was told first is forgotten first, and not held against 
   expect([had(AUDIT_TOLD_MAX), had(AUDIT_TOLD_MAX + 1), node.told.length]).toEqual([false, true, AUDIT_TOLD_MAX]);
 });
 
-test("promisesBroken: any node may have told the client; of each promise the first version is named", () => {
+test("promisesBroken: any node's responses count, and the first version is reported per guarantee", () => {
   const nodes = [new ToldClients([told("acknowledged", stamp(7), 10)]), new ToldClients([told("saw", stamp(6), 20)])];
   const missed = [5, 6, 7].map((index) => ({ versionstamp: stamp(index) }));
   const broken = (knownUntilMs: number) =>

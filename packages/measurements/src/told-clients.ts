@@ -1,8 +1,8 @@
-// What answers have told clients that cannot say so themselves, and which promise of a session a stale read of theirs broke by it.
+// Records responses to clients that send no context, and derives which session guarantees their stale reads violated.
 //
-// A client may ask any node, so each keeps what it told whom and when. The node that finds a read stale looks at what it told
-// itself; whoever asks all nodes looks at what the others did (merge-audits.ts). An answer counts if it had arrived before the read was
-// sent; one that is forgotten, or that a node has kept to itself, is not held against a read.
+// A client may use any node, so each records its own responses. The node that detects a stale read checks its records;
+// merge-audits.ts checks the other nodes'. A response counts if it arrived before the read was sent. Evicted or
+// unreported responses are ignored.
 import type { InstantMs } from "@kvorum/base";
 import { partsOfVersionstamp, type Versionstamp, versionstampToHex } from "@kvorum/keyspace";
 import type { Bookmark } from "@kvorum/kv";
@@ -16,7 +16,7 @@ interface Told {
   readonly states: (Bookmark & { readonly atMs: InstantMs })[];
 }
 
-/** What one node told. */
+/** The responses that one node delivered. */
 export class ToldClients {
   #told: AuditTold[] = [];
   readonly #clients = new Map<string, Told>();
@@ -82,12 +82,12 @@ interface Missed {
 /** A stale read of a client that nodes remember. */
 interface RememberedRead<Version extends Missed> {
   readonly client: string;
-  /** What it was told until then counts. */
+  /** Responses delivered up to this time count. */
   readonly knownUntilMs: InstantMs;
   readonly missed: readonly Version[];
 }
 
-/** The first version that the read missed against each promise, by what these nodes told its client; null: it broke none. */
+/** For each guarantee, the first missed version that violates it, given these nodes' responses; null if none does. */
 export function promisesBroken<Version extends Missed>(
   { client, knownUntilMs, missed }: RememberedRead<Version>,
   nodes: readonly ToldClients[],

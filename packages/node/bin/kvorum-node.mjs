@@ -10,16 +10,16 @@ if (Number(process.versions.node.split(".")[0]) < nodeMajorMin) {
   process.stderr.write(`kvorum-node needs Node ${nodeMajorMin} or newer, this is ${process.version}\n`);
   process.exit(3);
 }
-// What Node has compiled of its own modules is of no use while a flag of V8 is changed, so the large ones come first.
+// Node's code cache for built-in modules is unusable while a V8 flag is changed, so load the large ones first.
 for (const name of ["crypto", "dns", "fs/promises", "http", "http2", "https", "perf_hooks", "worker_threads", "zlib"]) {
   process.getBuiltinModule(name);
 }
-// All that is loaded stays, which V8 takes for a reason to enlarge its young generation by 30 MB. It may when there is work to do.
+// Loaded code survives GC, which makes V8 grow its young generation by 30 MB. Allow that only under load.
 setFlagsFromString("--semi-space-growth-factor=1");
 // Compiled code is kept between runs: the second start takes half the time.
 nodeModule.enableCompileCache?.();
 const { main } = await import("../src/main.ts");
-// At once: at its end it would hold up whoever stops the process.
+// Flush now: doing it at exit would delay shutdown.
 nodeModule.flushCompileCache?.();
 setFlagsFromString("--semi-space-growth-factor=2");
 await main(process.argv.slice(2));

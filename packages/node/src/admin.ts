@@ -1,4 +1,4 @@
-// What the Admin service of a node answers, put together from its replica, its figures, its emulated WAN and its directory.
+// Implements a node's Admin service from its replica, measurements, emulated WAN and directory.
 
 import type { Certificates } from "@kvorum/access";
 import { createLogIndex, type DatacenterId, KvorumError } from "@kvorum/base";
@@ -118,7 +118,7 @@ function nodeStatus(options: AdminOptions): NodeStatus {
   };
 }
 
-/** The links come first: a peer without one may not be heard. */
+/** Add the links first: messages from a peer without one cannot be received. */
 function addMember(
   { config, replica, emulatedWan, transport, directory }: AdminOptions,
   member: MemberAddress,

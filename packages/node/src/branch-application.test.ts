@@ -104,12 +104,12 @@ test("applyBranch: commands are committed in order under the ids that they had, 
   expect(await cluster.applyBranch()).toMatchObject({ applied: 3, alreadyThere: 0, refused: 0 });
   expect(await cluster.applyBranch()).toMatchObject({ applied: 0, alreadyThere: 3, refused: 0 });
   expect(cluster.applied).toEqual([1, 2, 3]);
-  // A client that is still trying meets what the application did.
+  // A client that is still retrying gets the result of the reapplied commit.
   cluster.take(writeOf(2));
   expect(cluster.applied).toEqual([1, 2, 3]);
 });
 
-test("applyBranch: what its client has sent again by itself is not applied again, though it has gone on since", async () => {
+test("applyBranch: a commit that its client retried is not applied again, even if the client has since continued", async () => {
   const cluster = new Cluster();
   cluster.take(writeOf(3));
   cluster.take(laterWrite(4, 4));
@@ -118,7 +118,7 @@ test("applyBranch: what its client has sent again by itself is not applied again
   expect(cluster.applied).toEqual([3, 1, 2]);
 });
 
-test("applyBranch: a client that went on declared its writes finished; they are applied under an id of the branch, once", async () => {
+test("applyBranch: writes that their client declared finished are applied once, under a branch id", async () => {
   const cluster = new Cluster();
   cluster.take(laterWrite(4, 4));
   expect(await cluster.applyBranch()).toMatchObject({ applied: 3, refused: 0 });
@@ -134,13 +134,13 @@ test("applyBranch: where the log since the fork is compacted, what is refused is
   expect(total).toMatchObject({ applied: 0, refused: 3, refusal: expect.stringContaining("is compacted") });
 });
 
-test("applyBranch: a check that fails is counted, the rest goes on", async () => {
+test("applyBranch: a failed check is counted, and the remaining commands continue", async () => {
   const cluster = new Cluster();
   cluster.failures.push({ kind: "check_failed", failedChecks: [0] });
   expect(await cluster.applyBranch()).toMatchObject({ applied: 2, checkFailed: 1 });
 });
 
-test("applyBranch: it stops where the cluster takes nothing now, since later commands may rest on earlier ones", async () => {
+test("applyBranch: stops on a transient error, since later commands may depend on earlier ones", async () => {
   const cluster = new Cluster();
   const failed: Outcome = { kind: "failed", code: "no_leader", message: "nobody leads", leader: null };
   cluster.failures.push(failed, failed);

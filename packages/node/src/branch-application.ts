@@ -1,10 +1,10 @@
-// Commits the writes of a quarantined branch again, in their order, each at most once however often a branch is applied. What
-// else stands there is of its own time: sweeps, and the steps of listeners; a drop would take what was written since.
+// Reapplies the writes of a quarantined branch in order, each at most once however often the branch is applied. Other
+// commands are skipped: sweeps and listener steps are obsolete, and a drop would delete newer writes.
 //
-// A command goes out with the bytes and the commit id that it had, so that a client that is still trying meets its result.
-// A client that has gone on since the fork has declared it finished: under its own id it would be refused. Where the log
-// shows that it was not sent again, it goes out under an id of the branch's: one client per branch and term, the command's
-// place among those of the term as its sequence, which is the same in every copy of the branch (Raft's log matching).
+// A command keeps its bytes and commit id, so a client that is still retrying gets its result. If the client has since
+// declared that id finished, it would be rejected. If the log shows no retry, the command then uses a branch id: one
+// client per branch and term, with the command's position in the term as its sequence. That is the same in every copy
+// of the branch (Raft's log matching).
 
 import { createHash } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
@@ -121,7 +121,7 @@ class Application {
     }
   }
 
-  /** Its client continued while this was in flight, or before what the log still holds. */
+  /** The client advanced while this was in flight, or in the compacted part of the log. */
   async #commitRefused(write: AtomicWrite, commitId: CommitId, substitute: CommitId): Promise<Fate> {
     await readUpTo(this.#parts.log, this.#surviving, await newestIndex(this.#parts));
     if (this.#surviving.fateOf(commitId) === "settled") {
@@ -164,7 +164,7 @@ class Application {
   }
 }
 
-/** It may have been revoked since the fork, which left no trace. A revocation is repeated as any write is. */
+/** The token may have been revoked since the fork, without a trace. Revocations are reapplied like any write. */
 function addsToken({ database, mutations }: AtomicWrite): boolean {
   return database === TOKEN_DATABASE && mutations.some(({ kind }) => kind !== "delete");
 }
@@ -173,7 +173,7 @@ function isReused(outcome: Outcome): boolean {
   return outcome.kind === "failed" && outcome.code === "sequence_reused";
 }
 
-/** What may succeed later ends the application: what follows could have been written upon it. */
+/** A transient error aborts the run, since later commands may depend on this one. */
 function refused(error: KvorumError): Fate {
   if (isTransient(error.code)) {
     throw error;
@@ -202,7 +202,7 @@ function submit({ gateway, region }: BranchApplicationParts, operation: Operatio
   return new Promise((resolve) => gateway.submit(operation, { clientRegion: region }, resolve));
 }
 
-/** Everything that was committed before this call is at or below it: a strong read says where the leader stands. */
+/** An upper bound on all commits before this call, obtained by a strong read at the leader. */
 async function newestIndex(parts: BranchApplicationParts): Promise<LogIndex> {
   const outcome = await submit(parts, {
     kind: "read",

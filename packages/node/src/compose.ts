@@ -1,4 +1,5 @@
-// The composition root of a datacenter process: opens what it owns, wires it together, and stops it in order.
+// The composition root of a datacenter process: opens its resources, wires them together and shuts them down
+// gracefully.
 
 import { type Certificates, guardedGateway } from "@kvorum/access";
 import { createPrng, parseDatacenterId } from "@kvorum/base";
@@ -60,7 +61,10 @@ import type { Tracing } from "./tracing/tracing.ts";
 export interface RunningNode {
   readonly grpcPort: number;
   readonly httpPort: number;
-  /** Hands over its leadership if it has it, refuses new operations, answers those in flight, flushes, closes. Bounded by DRAIN_MS_MAX. */
+  /**
+   * Transfers leadership, rejects new operations, completes those in flight, flushes and closes. Bounded by
+   * DRAIN_MS_MAX.
+   */
   stop(): Promise<void>;
 }
 
@@ -383,7 +387,9 @@ function openHttp({
   });
 }
 
-/** Leadership goes to another and new operations are refused first; then the parts close in the reverse order of their opening, the disk last. */
+/**
+ * Transfers leadership and rejects new operations, then closes the parts in reverse order of opening, the disk last.
+ */
 async function stopNode(intakes: readonly { drain(): Promise<void> }[], parts: AsyncDisposableStack): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<void>((resolve) => {

@@ -79,13 +79,13 @@ test("readConfig: without a file the environment is enough, and each datacenter 
   });
 });
 
-test("readConfig: a topology file is found from the folder of the configuration file", () => {
+test("readConfig: a topology path is relative to the configuration file's directory", () => {
   writeFileSync(join(folder, "topology.yaml"), JSON.stringify(topology));
   const config = readConfig(["--config", write({ ...settings, topology: "topology.yaml" })], {});
   expect(config.topology.name).toBe("one-region");
 });
 
-test("readConfig: what is wrong is named, with where", () => {
+test("readConfig: errors name the setting and its source", () => {
   expect(messageOf(() => readConfig([], {}))).toMatch(/settings: cluster: .*datacenter: .*\nusage: kvorum-node/s);
   expect(messageOf(() => readConfig(["--config", join(folder, "absent.json")], {}))).toContain("absent.json");
   expect(messageOf(() => readConfig(["--config", write("{")], {}))).toContain("cannot be read as JSON");
@@ -103,7 +103,7 @@ test("readConfig: what is wrong is named, with where", () => {
   );
 });
 
-test("readConfig: a configuration says who votes in an empty cluster, among the datacenters there are", () => {
+test("readConfig: a configuration selects the initial voters from the known datacenters", () => {
   const configuration = { voters: ["local-a"], learners: ["local-c", "local-b"] };
   expect(readConfig(["--config", write({ ...settings, configuration })], {}).configuration).toEqual({
     ...configuration,

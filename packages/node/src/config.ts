@@ -39,8 +39,8 @@ export interface NodeConfig {
   readonly grpcPort: number;
   readonly httpPort: number;
   /**
-   * A port for HTTP that the datacenters of the region share, where they are processes of one machine that can (Linux):
-   * clients who come in by it find one that lives. Absent: there is none.
+   * An HTTP port shared by a region's datacenters on one machine (Linux), so that clients always reach a live one.
+   * Absent: none.
    */
   readonly sharedHttpPort: number | undefined;
   /** Every datacenter of the topology, this one included. */
@@ -48,21 +48,21 @@ export interface NodeConfig {
   /** Fixes the random draws of the emulated WAN and of election timeouts. */
   readonly seed: number;
   readonly wanEnabled: boolean;
-  /** Eventual reads are held back by up to this much on purpose from the start; absent: until it is told to. */
+  /** Initial bound on the deliberate staleness of eventual reads. Absent: off until enabled. */
   readonly adversaryBoundMs: number | undefined;
-  /** Who votes and who learns while the log is empty; afterwards the log says. */
+  /** The initial voters and learners. Once the log has entries, it takes precedence. */
   readonly configuration: Configuration;
   /** How strong reads are confirmed: by a round to a majority of voters, or by the time since the last one. */
   readonly reads: ReadConfirmation;
-  /** How long the primary region serves without hearing a majority of regions; 0: as long as it has its voters. */
+  /** How long the primary region serves without contact with a majority of regions. 0: as long as it has its voters. */
   readonly regionLeaseMs: number;
   /** Client operations that this node holds unanswered; past it they are refused with resource_exhausted. */
   readonly operationsOpenMax: number;
   /** On each port. Absent: the default, which depends on the limit of open files. */
   readonly connectionsMax: number | undefined;
-  /** Log that is kept for learners that are away; past it they take a snapshot. */
+  /** Log retained for offline learners. Beyond it they need a snapshot. */
   readonly logKeptBytes: number;
-  /** What KV Connect clients must show, the same at all nodes. Absent: any token is accepted. */
+  /** The token that KV Connect clients must present, the same on all nodes. Absent: any token is accepted. */
   readonly accessToken: string | undefined;
   readonly protection: ProtectionConfig;
   /** Added to the wall clock, in ms: a wrong clock, for tests. Nothing but leader time may notice. */
@@ -83,7 +83,7 @@ export const settingsSchema = z.strictObject({
   cluster: z.string().min(1),
   datacenter: z.string(),
   dataDirectory: z.string().min(1),
-  /** A topology as an object, the name of a preset, or the path of a YAML file, from the configuration file's folder. */
+  /** A topology object, a preset name, or a YAML path relative to the configuration file's directory. */
   topology: z.union([z.string(), z.looseObject({})]),
   /** An IPv6 address may have brackets, as in a URL. */
   host: z

@@ -20,7 +20,7 @@ test("directory: a member that comes back at another address is known by that on
   expect(directory.members).toEqual([memberAt(A, 10)]);
 });
 
-test("directory: clients are told who votes by the configuration, not by the region", () => {
+test("directory: the voters reported to clients come from the configuration, not the region", () => {
   const directory = new Directory([memberAt(A, 10), memberAt(B, 20)]);
   const configuration = { voters: [B], outgoing: [], learners: [A] };
   const view = directory.view({ cluster: "c", datacenter: A, primaryRegion: HERE, leader: B, configuration });

@@ -1,5 +1,5 @@
-// The datacenters that this node knows, and where each is reached. It starts from the settings and grows and shrinks as
-// operators say; who votes is not its business but the log's.
+// The known datacenters and their addresses, initialized from the settings and updated by operators. The log, not this
+// directory, determines the voters.
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { ClusterView, MemberAddress } from "@kvorum/protocol";
 import type { Configuration } from "@kvorum/raft";
@@ -38,7 +38,7 @@ export class Directory {
     this.#members = this.#members.filter((member) => member.datacenter !== datacenter);
   }
 
-  /** The cluster as clients are told of it. */
+  /** The cluster view reported to clients. */
   view({ cluster, datacenter, primaryRegion, leader, configuration }: ClusterKnowledge): ClusterView {
     return {
       cluster,

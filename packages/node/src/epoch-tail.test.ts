@@ -49,7 +49,7 @@ test("readEpochTail: a long one comes in batches", () => {
   expect(tailOf({ epoch: 0, last: 3, fork: 0, payloadBytes: 400_000 })).toEqual([[1, 2], [3]]);
 });
 
-test("readEpochTail: only a log of that epoch vouches for having had nothing", () => {
+test("readEpochTail: only a log of that epoch can confirm an empty tail", () => {
   expect(tailOf({ epoch: 0, last: 4, fork: 4 })).toEqual([[]]);
   expect(tailOf({ epoch: 0, last: 0, fork: 4 })).toEqual([]);
   expect(tailOf({ epoch: 1, last: 9, fork: 4 })).toEqual([]);

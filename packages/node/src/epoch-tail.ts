@@ -1,5 +1,5 @@
-// What this node has of an epoch after its fork, for a lost-write certificate. It is in the log while the node has not heard of the next
-// epoch, and in branches afterwards. A voter that promised before it heard has it in two parts.
+// This node's entries of an epoch after the fork, for a lost-write certificate. They are in the log until the node
+// learns of the next epoch, then in branches. A voter that promised before learning of it has them in two parts.
 import { createLogIndex } from "@kvorum/base";
 import type { EpochTailBatch, Fork } from "@kvorum/protocol";
 import type { Entry } from "@kvorum/raft";
@@ -14,8 +14,8 @@ export interface TailSources {
 }
 
 /**
- * Read in one go, since the log may become a branch at any moment. One empty batch says that the node had nothing after the fork.
- * None says that it cannot know: in a later epoch, a disk that had nothing looks like one that was replaced.
+ * Reads synchronously, since the log may become a branch at any time. One empty batch: the node had nothing after the
+ * fork. No batches: unknown, because in a later epoch a disk that had nothing looks like a replaced one.
  */
 export function readEpochTail({ log, branches, status }: TailSources, fork: Fork): readonly EpochTailBatch[] {
   const isOfEpoch = log.lineage.epoch === fork.epoch && log.lastIndex > 0 && !status.isRecovering;

@@ -56,7 +56,7 @@ test("http server: the first bytes may come one by one, and those of POST are no
   await server.close();
 });
 
-test("http server: what is neither is answered as HTTP/1.1 answers it, and a broken HTTP/2 connection harms nobody", async () => {
+test("http server: an unknown protocol gets an HTTP/1.1 error, and a broken HTTP/2 connection affects no other", async () => {
   const server = await start();
   for (const garbage of [
     "hello\r\n\r\n",
@@ -108,7 +108,7 @@ test("http server: a taken port is port_busy", async () => {
 });
 
 test.skipIf(process.platform !== "linux")(
-  "http server: a shared port is answered as long as one of those who share it lives",
+  "http server: a shared port is served while any of its listeners is alive",
   async () => {
     const { port: sharedPort } = await start().then(async (free) => {
       await free.close();

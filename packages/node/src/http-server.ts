@@ -1,6 +1,6 @@
-// One port for HTTP/1.1 and HTTP/2. Without TLS Deno's KV client speaks HTTP/2 from its first byte ("prior knowledge"),
-// everybody else HTTP/1.1. The first bytes of a connection tell which; Node has a server for each, and neither takes the
-// other's connections. With TLS the handshake tells.
+// Serves HTTP/1.1 and HTTP/2 on one port. Without TLS, Deno's KV client uses HTTP/2 with prior knowledge and other
+// clients use HTTP/1.1. Node has a separate server for each, so the first bytes select one. With TLS, the handshake
+// selects it.
 import type { Server as Http1Server } from "node:http";
 import {
   constants,
@@ -29,8 +29,8 @@ export interface HttpServerOptions {
   /** 0: any free port. */
   readonly port: number;
   /**
-   * A second port, which the other datacenters of the region listen on too, if they are processes of this machine: the
-   * kernel gives each new connection to one that lives. null: there is none.
+   * A second port, shared with the region's other datacenters on this machine. The kernel gives each new connection to
+   * a live one. null: none.
    */
   readonly sharedPort: number | null;
   /** Absent or null: clear text. */
@@ -80,7 +80,7 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
   };
 }
 
-/** Takes a connection through its handshake. One without a certificate is refused later, in words. */
+/** Performs the TLS handshake. A client without a certificate is rejected later, with an error message. */
 function secured(
   connections: Connections,
   { certificates, wantsClientCertificates }: ServerTls,
@@ -108,7 +108,7 @@ function secured(
   };
 }
 
-/** What is connected. Node's own lists of it are empty, since neither of the two servers listens itself. */
+/** Tracks open connections. Node's own lists are empty, since neither server listens itself. */
 class Connections {
   readonly #http1: Http1Server;
   readonly #http2: Http2Server;
@@ -133,7 +133,7 @@ class Connections {
       }
       onRequest(request, response);
     });
-    // A broken connection is its own end; without a listener it would be the end of the process.
+    // Without a listener, a broken connection would crash the process.
     this.#http2.on("sessionError", () => {});
   }
 
@@ -162,7 +162,7 @@ class Connections {
     socket.once("close", () => this.#carriers.delete(socket));
   }
 
-  /** Requests in flight go on; an HTTP/2 connection ends behind its last one, and its client is told. */
+  /** In-flight requests continue. An HTTP/2 client is notified, and its connection closes after the last request. */
   closeIdle(): void {
     for (const socket of this.#sockets) {
       const session = this.#sessions.get(socket);
@@ -182,9 +182,9 @@ class Connections {
 }
 
 /**
- * Deno's client sends the headers of a request in a packet of their own and holds the body back until that is acknowledged (Nagle's
- * algorithm), for which the kernel waits 40 ms unless something is sent back: so something is. A body that then does not come is not
- * waited for. One that came with its headers needs neither.
+ * Deno's client sends the headers in their own packet and holds the body until the ACK (Nagle's algorithm). The kernel
+ * delays that ACK by 40 ms unless data is sent back, so send some. A stalled body then times out. A body that arrived
+ * with its headers needs neither.
  */
 function hurryBody({ stream }: Http2ServerRequest, response: Http2ServerResponse): void {
   if (stream.readableEnded || stream.destroyed || stream.closed || stream.headersSent) {
@@ -195,7 +195,7 @@ function hurryBody({ stream }: Http2ServerRequest, response: Http2ServerResponse
   stream.once("end", () => stream.setTimeout(0));
 }
 
-/** Looks at the first bytes, puts them back, and says what they are. */
+/** Peeks at the first bytes to detect the protocol. */
 function sniff(socket: Socket, onKnown: (isHttp2: boolean) => void): void {
   const silent = setTimeout(() => socket.destroy(), FIRST_BYTES_MS_MAX);
   socket.once("close", () => clearTimeout(silent));

@@ -3,7 +3,7 @@ import { Registry } from "prom-client";
 import { expect, test } from "vitest";
 import { startHttp } from "./http.ts";
 
-test("http: KV Connect gets what is POSTed, machines their health, and people a hint", async () => {
+test("http: POST goes to KV Connect, and GET returns health or a usage hint", async () => {
   const posted: unknown[] = [];
   const http = await startHttp({
     host: "127.0.0.1",

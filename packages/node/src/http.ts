@@ -34,7 +34,7 @@ interface Page {
 
 const UNCERTIFIED: Refusal = { ok: false, code: "unauthenticated", message: NO_CERTIFICATE };
 const TEXT = "text/plain; charset=UTF-8";
-/** For people who open a database's URL in a browser. */
+/** A hint for users who open a database's URL in a browser. */
 const PATHS =
   "/healthz says how this node is, /metrics what it counts. The URL of a database is for KV Connect, which POSTs: " +
   "give it to Deno.openKv(), or to openKv() of kvorum or @deno/kv.\n";
@@ -78,7 +78,7 @@ function createScrape({ metrics, protection }: HttpOptions): (request: HttpReque
       return refusalPage(verdict);
     }
     if (!isScraped) {
-      // Watching the event loop wakes the process a hundred times a second: not before somebody wants to know.
+      // Event-loop monitoring wakes the process 100 times a second, so it starts at the first scrape.
       collectDefaultMetrics({ register: metrics });
       isScraped = true;
     }
@@ -99,7 +99,7 @@ function refusalPage({ code, message }: Refusal): Page {
 
 /** Never rejects. */
 async function send(response: HttpResponse, page: Page | Promise<Page>): Promise<void> {
-  response.on("error", () => {}); // whoever hung up is told nothing more
+  response.on("error", () => {}); // ignore errors from a disconnected client
   const { status, type, body, code } = await Promise.resolve(page).catch(
     (error: unknown): Page => ({
       status: 500,

@@ -15,8 +15,8 @@ assert(HAND_OVER_MS_MAX < DRAIN_MS_MAX, "operations that waited for a new leader
 assert(DRAIN_MS_MAX < STOP_MS_MAX, "a stop in order is not cut off");
 
 /**
- * Voters are a few ms apart, so a heartbeat every 100 ms is cheap, and an election after 1-2 s of silence leaves room for
- * a process that two busy cores keep waiting, within the 5 s that the published failure table gives.
+ * Voters are a few ms apart, so a 100 ms heartbeat is cheap. An election timeout of 1-2 s tolerates CPU starvation on
+ * two busy cores, and stays within the 5 s of the published failure table.
  */
 export const RAFT_TIMING: RaftTiming = { heartbeatIntervalMs: 100, electionTimeoutMs: 1_000 };
 
@@ -24,29 +24,28 @@ export const RAFT_TIMING: RaftTiming = { heartbeatIntervalMs: 100, electionTimeo
 export const BRANCH_BATCH_BYTES_MAX = 1024 * 1024;
 /** A commit of a branch that is applied again may wait this long for a leader, in ms: two elections. */
 export const BRANCH_COMMIT_TIMEOUT_MS = 10_000;
-/** How often a node that is behind looks whether it has caught up, in ms. */
+/** How often a lagging node checks whether it has caught up, in ms. */
 export const BRANCH_APPLIED_POLL_MS = 20;
 
 /** How long the primary region may serve after a majority of regions was heard, in ms. */
 export const REGION_LEASE_MS_DEFAULT = 10_000;
 /** A forced failover waits it out: longer than a minute is an outage by itself. */
 export const REGION_LEASE_MS_MAX = 60_000;
-/** Log that is kept for learners that are away, in bytes: at 1 MB/s that is four minutes; then they take a snapshot. */
+/** Log retained for offline learners, in bytes: four minutes at 1 MB/s. Beyond it they need a snapshot. */
 export const LOG_KEPT_BYTES_DEFAULT = 256 * 1024 * 1024;
 /** Less would have every learner that pauses for a moment take a snapshot. */
 export const LOG_KEPT_BYTES_MIN = 64 * 1024;
 
-/** A wall clock that is told to be wrong by more than an hour has nothing more to show, in ms. */
+/** The largest injected wall-clock offset, in ms. More than an hour would test nothing new. */
 export const WALL_OFFSET_MS_MAX = 3_600_000;
 
 /** Strong reads by lease assume that no clock of a voter runs faster or slower than another's by more than this share. */
 export const LEASE_READ_DRIFT_SHARE_MAX = 0.02;
 
-/** A connection that has not said within this which kind of HTTP it speaks is closed, in ms. */
+/** A connection whose HTTP version is still unknown after this many ms is closed. */
 export const FIRST_BYTES_MS_MAX = 10_000;
 /**
- * An HTTP/1.1 connection on which nothing comes or goes for this long is closed, in ms, and an HTTP/2 request whose body does not go
- * on. A watch is pinged every 5 s.
+ * Idle timeout for an HTTP/1.1 connection and for a stalled HTTP/2 request body, in ms. Watches are pinged every 5 s.
  */
 export const HTTP_SILENCE_MS_MAX = 60_000;
 
@@ -78,14 +77,14 @@ export const HTTP2_OPTIONS = {
   settings: { maxConcurrentStreams: REQUESTS_UNDER_WAY_MAX, initialWindowSize: 8 * 1024 * 1024 },
 } as const;
 /**
- * Bytes of requests on their way on one HTTP/2 connection: 142 Mb/s at a round trip of 191 ms are 3.4 MB, and window is given back only
- * when half of it is used.
+ * Flow-control window per HTTP/2 connection. 142 Mb/s at a 191 ms round-trip time is 3.4 MB, and the window is
+ * replenished only when half is used.
  */
 export const HTTP2_CONNECTION_WINDOW_BYTES = 8 * 1024 * 1024;
-/** Answers in flight get this long to leave when the node stops, in ms; what is still open then is cut off. */
+/** Grace period for in-flight responses at shutdown, in ms. Remaining connections are then closed. */
 export const HTTP_CLOSE_MS_MAX = 1_000;
 
-/** Least time between two lines about callers that were turned away, in ms. */
+/** Minimum interval between log lines about rejected callers, in ms. */
 export const REFUSAL_LOG_INTERVAL_MS = 1_000;
 /** A datacenter that has more entries than this to apply is still catching up: above what a busy moment leaves. */
 export const CAUGHT_UP_LAG_ENTRIES_MAX = 1_000;

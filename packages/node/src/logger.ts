@@ -8,7 +8,7 @@ const UNWRITTEN_BYTES_MAX = 1024 * 1024;
 /** Writes are synchronous, so that the last lines before a crash are there. A log on a full disk stops nothing. */
 export function createLogger(config: NodeConfig): Logger {
   const stream = destination({ dest: config.logFile ?? 1, sync: true, mkdir: true, maxLength: UNWRITTEN_BYTES_MAX });
-  // What was refused is tried again with the next line, even with one that is dropped.
+  // A failed write is retried with the next line, even if that line is dropped.
   stream.on("error", () => undefined);
   stream.on("drop", () => stream.write(""));
   return pino({ level: config.logLevel, base: { datacenter: config.datacenter, pid: process.pid } }, stream);

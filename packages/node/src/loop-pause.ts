@@ -1,5 +1,5 @@
-// A node freezes itself, as a long garbage collection would: no timer rings and no socket is read. So it cannot be told to go on,
-// and every pause has its end from the start.
+// Blocks the event loop like a long GC pause: no timers fire and no sockets are read. The node cannot receive a resume
+// command, so every pause has a fixed duration.
 import { KvorumError } from "@kvorum/base";
 import { PAUSE_LEAD_MS, PAUSE_MS_MAX } from "@kvorum/protocol";
 

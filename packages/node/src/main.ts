@@ -37,7 +37,7 @@ async function run(config: NodeConfig): Promise<void> {
   };
   process.on("uncaughtException", fatal);
   process.on("unhandledRejection", fatal);
-  // Only a process that was started with a channel is ever told.
+  // Fires only if the process was started with an IPC channel.
   const launcherGone = once(process, "disconnect");
   const node = await startNode(config, logger, fatal);
   let stoppingSinceMs: number | null = null;

@@ -22,7 +22,7 @@ test("protection: loopback needs none, anything else both TLS and tokens", () =>
   }
 });
 
-test("protection: doing without is said in words, not by a yes", () => {
+test("protection: opting out requires an explicit phrase, not a boolean", () => {
   expect(protectionOf("0.0.0.0", { unprotected: "anybody-may-read-and-write" }).isExposed).toBe(true);
   expect(() => protectionOf("0.0.0.0", { unprotected: "true" })).toThrow("anybody-may-read-and-write");
 });

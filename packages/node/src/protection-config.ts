@@ -1,4 +1,4 @@
-// The settings that say who gets in, and the rule that nothing listens beyond loopback without them unless somebody has said so.
+// Access-control settings. Listening beyond loopback without them requires an explicit opt-out.
 import { readFileSync } from "node:fs";
 import { isIPv4 } from "node:net";
 import { resolve } from "node:path";
@@ -10,7 +10,7 @@ export interface ProtectionConfig {
   /** Paths; null: clear text. */
   readonly tlsFiles: TlsParts | null;
   readonly wantsClientCertificates: boolean;
-  /** Opens everything, the same at all nodes; null: nobody is asked for a token of the cluster. */
+  /** Grants all rights, and is the same on all nodes. null: cluster tokens are not required. */
   readonly rootToken: string | null;
   /** It listens beyond loopback without TLS or without tokens. */
   readonly isExposed: boolean;
@@ -41,8 +41,8 @@ type Settings = z.output<typeof protectionSchema> & {
 };
 
 /**
- * @param folder where relative paths start
- * @throws KvorumError invalid_config — settings that do not go together, or leave the node open to other machines
+ * @param folder the base directory of relative paths
+ * @throws KvorumError invalid_config — settings that conflict, or leave the node open to other machines
  */
 export function protectionFrom(settings: Settings, folder: string): ProtectionConfig {
   const tlsFiles = tlsFilesFrom(settings, folder);
@@ -71,7 +71,7 @@ function tlsFilesFrom({ tlsCert, tlsKey, tlsCa, clientCertificates }: Settings, 
   if ((tlsCert ?? tlsKey) !== undefined || clientCertificates === "required") {
     refuse("TLS needs all of KVORUM_TLS_CERT, KVORUM_TLS_KEY and KVORUM_TLS_CA");
   }
-  // The authority alone is what a client of some other cluster has in its environment.
+  // A CA alone may be in the environment for a client of another cluster.
   return null;
 }
 

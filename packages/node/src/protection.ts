@@ -96,7 +96,10 @@ function logged(tokens: TokenTable, logger: Logger): TokenHandlers {
   };
 }
 
-/** Strangers must not be able to fill the disk: a line stands for all refusals since the one before. */
+/**
+ * Rate-limited so that unauthenticated callers cannot fill the disk: each line covers all rejections since the previous
+ * one.
+ */
 function createRefusalLog(logger: Logger): (refusal: Refusal) => void {
   let loggedAtMs = Number.NEGATIVE_INFINITY;
   let refusals = 0;

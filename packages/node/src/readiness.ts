@@ -1,4 +1,4 @@
-// Whether clients should be sent to this node, and a rolling update may take the next one away.
+// Whether clients should be routed to this node, and a rolling update may proceed to the next.
 import type { ReplicaStatus } from "@kvorum/replica";
 import { CAUGHT_UP_LAG_ENTRIES_MAX } from "./limits.ts";
 
@@ -9,8 +9,8 @@ export function isCatchingUp({ appliedIndex, lagEntries }: Progress): boolean {
 }
 
 /**
- * A voter does not know how far behind it is, so it must once have had all that its leader had. From then on it is ready without a leader
- * too, as a learner that is cut off is: both serve eventual reads.
+ * A voter does not know its lag, so it must have caught up with its leader once. It then stays ready without a leader,
+ * like a partitioned learner: both serve eventual reads.
  */
 export function createReadiness(): (progress: Progress) => boolean {
   let hasCaughtUp = false;

@@ -43,7 +43,7 @@ test("readState: all rows of one moment, in chunks whose checksums are chained",
   expect(chunks.at(-1)?.chainedChecksum).toBe(checksums.reduce(chainChecksum, CHAIN_START));
 });
 
-test("readState: a state that is not what it should be, or is not there, is given to nobody", async () => {
+test("readState: a diverged or empty state is not served", async () => {
   const stores = filledStores();
   const diverged = optionsFor(stores, { diverged: { index: 4, own: "a", others: "b" } });
   await expect(readState(diverged).next()).rejects.toMatchObject({ code: "replica_diverged" });

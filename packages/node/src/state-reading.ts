@@ -1,4 +1,4 @@
-// A replica's whole state for whoever makes a backup: read from one snapshot in chunks with checksums, while the replica continues.
+// Streams a replica's state for backup, in checksummed chunks from one snapshot, while the replica keeps running.
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { createStateMachine } from "@kvorum/kv";
@@ -21,9 +21,9 @@ export interface StateReadingOptions {
 }
 
 /**
- * The state at the moment of the first chunk. The snapshot is closed when the last one was read, or reading is given up.
+ * The state as of the first chunk. The snapshot is closed after the last chunk, or when reading is abandoned.
  * @throws KvorumError resource_exhausted — there is no state yet: the replica has applied nothing, or awaits a snapshot
- * @throws KvorumError replica_diverged — the state is not what it should be
+ * @throws KvorumError replica_diverged — the state has diverged
  */
 export async function* readState({
   cluster,

@@ -1,8 +1,8 @@
-// What the lineage that continues has done with the commits of clients since a fork: whether a commit of the branch beside it
-// was sent again by its client, or can still be.
+// Tracks client commits on the surviving lineage since a fork: whether a branch's commit was retried by its client, or
+// still can be.
 //
-// The log is read as the state machine read it: a command whose sequence its client had declared finished by then changed
-// nothing, so it does not count.
+// The log is interpreted as by the state machine: a command whose sequence was already declared finished had no effect,
+// and is ignored.
 import { type ClientId, createLogIndex, type LogIndex } from "@kvorum/base";
 import { COMMIT_WINDOW_MAX, type CommitId } from "@kvorum/kv";
 import type { CommitRecord } from "@kvorum/replica";
@@ -15,9 +15,9 @@ export interface SurvivingLog {
 }
 
 export type CommitFate =
-  /** Its client sent it again, or it was applied from the branch: it had its outcome. */
+  /** The client retried it, or it was applied from the branch, so it has an outcome. */
   | "settled"
-  /** It was not, and never will be: its client declared it finished. Under its own id it would be refused. */
+  /** Never retried, and the client declared it finished. It would be rejected under its own id. */
   | "finished"
   /** Nothing is known against committing it under its own id. */
   | "open";

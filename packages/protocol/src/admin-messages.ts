@@ -1,4 +1,4 @@
-// What the Admin service measures and changes: the emulated WAN, links, figures, commit records <-> connections.ts.
+// Converts Admin messages (emulated WAN, links, measurements, commit records) to and from the types of connections.ts.
 import { bytesToHex, hexToBytes, parseClientId, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { versionstampFromBytes } from "@kvorum/keyspace";
 import type { LinkChange, WanChange } from "@kvorum/wan";
@@ -59,7 +59,7 @@ export function linkMeasurementToMessage(measurement: LinkMeasurement): LinkMeas
   return { ...same, roundTripsMs: [...roundTripsMs], ...(measuredRttMs === null ? {} : { measuredRttMs }) };
 }
 
-/** @throws KvorumError invalid_argument — a name that is none */
+/** @throws KvorumError invalid_argument — an invalid name */
 export function linkMeasurementFromMessage(message: LinkMeasurement__Output): LinkMeasurement {
   return {
     from: parseDatacenterId(message.from),
@@ -84,7 +84,7 @@ export function figuresToMessage(figures: NodeFigures): FiguresInput {
   };
 }
 
-/** @throws KvorumError invalid_argument — a name that is none */
+/** @throws KvorumError invalid_argument — an invalid name */
 export function figuresFromMessage(message: Figures__Output): NodeFigures {
   return {
     ...message,

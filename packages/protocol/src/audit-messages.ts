@@ -74,7 +74,7 @@ export function auditToMessage({ openForMs, groups, examples, told, openReads, .
   };
 }
 
-/** @throws KvorumError invalid_argument — a name or a word that there is not: the node is of another version */
+/** @throws KvorumError invalid_argument — an unknown name or enum value: the node runs another version */
 export function auditFromMessage(message: Audit__Output): NodeAudit {
   const { startedAtMs, readsUngrouped, readsUnjudged, readsUncompared } = message;
   const groups = message.groups.map(figuresFromMessage);

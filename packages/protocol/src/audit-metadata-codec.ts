@@ -1,6 +1,7 @@
-// What a client says of itself with an audited read: packed, and as a unary message.
+// Client metadata of an audited read, in packed form and as a unary message.
 //
-// Packed: u8 flags (1 client id, 2 seen) · client id of 16 bytes, if any · string name · string call site · varint count · ranges ·
+// Packed: u8 flags (1 client id, 2 seen) · client id of 16 bytes, if any · string name · string call site · varint
+// count · ranges ·
 // u16 epoch and varint index of what was seen, if anything. Range: varint first · varint how many follow it.
 import {
   type ByteReader,

@@ -5,7 +5,7 @@ import type { Bookmark, ClientSource } from "@kvorum/kv";
 import type { EncodedHistogram } from "./connections.ts";
 
 export interface AuditPlan {
-  /** The same at every node: a node that answers with another one, or none, was not told. */
+  /** The same on every node. A node that returns another id, or none, missed the start request. */
   readonly auditId: string;
   /** Key parts that make a group: 0..AUDIT_PREFIX_PARTS_MAX. */
   readonly prefixParts: number;
@@ -23,7 +23,7 @@ export interface AuditGroup {
   readonly source: ClientSource;
   /** A watch reads each time that it shows something. */
   readonly readKind: "read" | "watch";
-  /** What the client is called by its owner; "": nothing. */
+  /** The user-supplied client name, or "". */
   readonly clientName: string;
   /** "": unknown. */
   readonly callSite: string;
@@ -31,7 +31,7 @@ export interface AuditGroup {
 
 export interface AuditGroupFigures {
   readonly group: AuditGroup;
-  /** Judged ones. */
+  /** Reads that were checked. */
   readonly reads: number;
   readonly stale: number;
   readonly staleness: EncodedHistogram;
@@ -70,7 +70,7 @@ export interface AuditExample extends AuditStaleRead {
   readonly missed: AuditMissedVersion;
 }
 
-/** What an answer told a client that cannot say so itself (RememberedClient of kv). */
+/** A response delivered to a client that sends no context (RememberedClient of kv). */
 export interface AuditTold {
   readonly client: string;
   /** `acknowledged`: its commit; `saw`: the state that a read of it came from. */
@@ -80,14 +80,14 @@ export interface AuditTold {
   readonly atMs: InstantMs;
 }
 
-/** A stale read of such a client: what other nodes had told it may show that it broke what a session promises. */
+/** A stale read by such a client. Other nodes' responses may show that it violated a session guarantee. */
 export interface AuditOpenRead extends AuditStaleRead {
   readonly client: string;
-  /** What it was told until then counts, by the clock of AuditTold. */
+  /** Responses delivered up to this time count, by the clock of AuditTold. */
   readonly knownUntilMs: InstantMs;
   /** The first of them. */
   readonly missed: readonly AuditMissedVersion[];
-  /** Counted already, by what its own node had told it. */
+  /** Already counted from its own node's responses. */
   readonly readYourWrites: boolean;
   readonly monotonicReads: boolean;
 }
@@ -95,15 +95,15 @@ export interface AuditOpenRead extends AuditStaleRead {
 export interface NodeAudit {
   readonly datacenter: DatacenterId;
   readonly region: Region;
-  /** `none`: this process was never told to start one. */
+  /** `none`: this process never started an audit. */
   readonly status: "none" | "running" | "stopped";
   readonly plan: AuditPlan | null;
   readonly startedAtMs: WallMs;
   /** How long the oldest read has waited for its verdict; null: none waits. */
   readonly openForMs: number | null;
-  /** Judged, and counted in no group: there were too many groups. */
+  /** Checked but not grouped, because the group limit was reached. */
   readonly readsUngrouped: number;
-  /** Given up without a verdict: too many waited. */
+  /** Dropped without a verdict, because too many were pending. */
   readonly readsUnjudged: number;
   readonly groups: readonly AuditGroupFigures[];
   /** Violations first, then the oldest. */
@@ -119,7 +119,7 @@ export interface NodeAudit {
 export interface AuditCalls {
   /** Every eventual read that is served from now on is counted by name. Gives up the audit that runs, if any. */
   startAudit(plan: AuditPlan): Promise<void>;
-  /** What was served until now still gets its verdict; harmless when none runs. */
+  /** Reads already served still get their verdict. Does nothing if no audit is running. */
   stopAudit(): Promise<void>;
   takeAudit(): Promise<NodeAudit>;
 }

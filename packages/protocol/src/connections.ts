@@ -1,5 +1,5 @@
-// Client connections to a node, in domain types: what the SDK, the command line and the scenario runner speak.
-// The surface only; kv-connection.ts and admin-connection.ts make them over gRPC.
+// Client connections to a node in domain types, used by the SDK, the CLI and the scenario runner. Interfaces only;
+// kv-connection.ts and admin-connection.ts implement them over gRPC.
 import type { ClientId, DatacenterId, Region } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { Operation, Outcome } from "@kvorum/kv";
@@ -44,7 +44,7 @@ export interface KvConnection {
   discover(timeoutMs: number): Promise<ClusterView>;
   /** @throws KvorumError unreachable, deadline_exceeded */
   ping(timeoutMs: number): Promise<Pong>;
-  /** Ends what is in flight, unary calls with KvorumError closed: nothing of it keeps the process alive. */
+  /** Cancels in-flight calls (unary calls fail with KvorumError closed), so none keeps the process alive. */
   close(): void;
 }
 
@@ -53,7 +53,7 @@ export interface Pong {
   readonly datacenter: DatacenterId;
   /** It takes operations now. */
   readonly ready: boolean;
-  /** Who leads, as the node knows it. */
+  /** The leader, as known to the node. */
   readonly leader: DatacenterId | null;
   /** Round trip in ms, the emulated client link included. */
   readonly rttMs: number;
@@ -62,7 +62,7 @@ export interface Pong {
 export interface KvConnectionOptions {
   /** host:port */
   readonly address: string;
-  /** The region that the client claims to be in; null: beside the datacenter. */
+  /** The client's claimed region; null: local to the datacenter. */
   readonly clientRegion: Region | null;
 }
 
@@ -77,7 +77,10 @@ export interface NodeStatus {
   readonly commitIndex: number;
   readonly appliedIndex: number;
   readonly freshnessAgeMs: number | null;
-  /** How long ago the newest news from the leader left it, in ms; null: there was none, or an earlier version does not say. */
+  /**
+   * Time since the leader sent the latest message received here, in ms; null: none, or not reported by an older
+   * version.
+   */
   readonly silenceMs: number | null;
   readonly lagEntries: number;
   readonly lagBytes: number;
@@ -99,7 +102,7 @@ export interface NodeStatus {
   readonly logBytes: number;
   /** The region lease as this node knows it; null: it is off. */
   readonly lease: { readonly held: boolean; readonly expiresInMs: number } | null;
-  /** This replica's state differs from the others' at an index: it serves nothing any more. The digests are hex. */
+  /** Set if this replica's state diverged at an index; it then stops serving. The digests are hex. */
   readonly diverged: { readonly index: number; readonly own: string; readonly others: string } | null;
   /** How it catches up, while it does. */
   readonly catchUp: CatchUp | null;
@@ -111,15 +114,15 @@ export interface NodeStatus {
   readonly readsAwaitingVerdict: number;
   /** Eventual reads are held back by up to this much on purpose, in ms; null: the adversary is off. */
   readonly adversaryBoundMs: number | null;
-  /** To each other datacenter since its process began; none: an earlier version does not say. */
+  /** Per destination, since the process started. Empty if an older version does not report it. */
   readonly sentMessages: readonly SentMessages[];
   /** It takes no entries until there is space. */
   readonly isDiskFull: boolean;
-  /** Absent: an emulated datacenter has none, and an earlier version does not say. */
+  /** Absent for emulated datacenters and older versions. */
   readonly runtime?: NodeRuntime;
 }
 
-/** What a node was started with and told since, and what its clocks show. */
+/** A node's startup and runtime settings, and its clock readings. */
 export interface NodeRuntime {
   readonly cluster: string;
   /** By the clock of its events and traces. */
@@ -153,11 +156,11 @@ export interface SentMessages {
   readonly other: number;
 }
 
-/** What a region would not have if the primary region vanished now: committed and not known to be on disk there. */
+/** What a region would lose if the primary region failed now: commits not known to be durable there. */
 export interface RpoExposure {
   readonly region: Region;
   readonly entries: number;
-  /** Never too few. */
+  /** An upper bound. */
   readonly bytes: number;
   /** Of the oldest such commit, 0 when there is none; null: unknown. */
   readonly ageMs: number | null;
@@ -212,14 +215,16 @@ export interface NodeFigures {
   readonly inboundLinks: readonly LinkCounters[];
 }
 
-/** What a replica told as it happened (replica-events.ts of replica), at an instant of a clock that a machine's processes share. */
+/** A replica event (replica-events.ts of replica), timestamped by the clock that a machine's processes share. */
 export interface NodeEvent {
   readonly atMs: number;
   readonly name: string;
   readonly details: Readonly<Record<string, unknown>>;
 }
 
-/** When an entry took which step at one node; null: it was not taken there, or was forgotten. Instants as in NodeEvent. */
+/**
+ * An entry's step times at one node; null: the step did not happen there, or was evicted. Timestamps as in NodeEvent.
+ */
 export interface EntryTrace {
   readonly index: number;
   /** By the node as the leader. */
@@ -245,7 +250,7 @@ export interface CommitRecord {
   readonly versionstamp: Versionstamp;
   readonly clientId: ClientId | null;
   readonly sequence: number;
-  /** Below it the client sends no sequence any more: a command of one that stands later in the log has no effect. */
+  /** The client sends no lower sequence again. A later log command with such a sequence has no effect. */
   readonly finishedBelow: number;
 }
 
@@ -254,9 +259,9 @@ export interface AdminConnection extends AuditCalls {
   readonly address: string;
   getStatus(timeoutMs?: number): Promise<NodeStatus>;
   configureWan(change: WanChange): Promise<{ readonly enabled: boolean; readonly active: readonly LinkChange[] }>;
-  /** Eventual reads at this node are held back on purpose, by up to `boundMs`; null: no more. */
+  /** Deliberately makes this node's eventual reads stale by up to `boundMs`; null disables it. */
   configureAdversary(options: { readonly boundMs: number | null }): Promise<void>;
-  /** Flushes of this node's log take so much longer, in ms; 0: no longer. @throws KvorumError invalid_argument — too long */
+  /** Adds this delay to each log flush, in ms; 0 removes it. @throws KvorumError invalid_argument — too long */
   configureDisk(options: { readonly flushDelayMs: number }): Promise<void>;
   measureLinks(options?: {
     readonly samples?: number;
@@ -269,6 +274,6 @@ export interface AdminConnection extends AuditCalls {
     readonly commits: readonly CommitRecord[];
     readonly appliedIndex: number;
   }>;
-  /** Ends what is in flight with KvorumError closed: nothing of it keeps the process alive. */
+  /** Cancels in-flight calls with KvorumError closed, so none keeps the process alive. */
   close(): void;
 }

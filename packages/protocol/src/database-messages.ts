@@ -15,7 +15,7 @@ export function databasesToMessage(databases: readonly DatabaseInfo[]): ListData
 }
 
 /**
- * A request that says nothing is refused: it would empty the default database.
+ * A request that names no database is rejected, since it would empty the default one.
  * @throws KvorumError invalid_argument
  */
 export function operationFromDropDatabase(request: DropDatabaseRequest): Operation {

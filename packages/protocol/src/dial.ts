@@ -1,4 +1,4 @@
-// How a channel is opened: with or without TLS, whose certificate it expects, and which token its calls show.
+// Opens a channel: TLS, the expected certificate name, and the token for its calls.
 import { isIP } from "node:net";
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import {

@@ -72,7 +72,7 @@ function writePacked(frame: Buffer, tag: number, packed: Uint8Array): number {
   return at + packed.length;
 }
 
-/** Fields in any order, absent ones are empty; what a newer sender added is passed over. */
+/** Accepts fields in any order. Absent fields are empty, and unknown ones are skipped. */
 function readSessionFrame(bytes: Buffer): PackedFrame {
   let packed: Buffer = EMPTY;
   let traces: Buffer | undefined;

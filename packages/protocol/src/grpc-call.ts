@@ -35,7 +35,7 @@ export const CHANNEL_OPTIONS: ChannelOptions = {
   "grpc.keepalive_time_ms": KEEPALIVE_INTERVAL_MS,
   "grpc.keepalive_timeout_ms": KEEPALIVE_TIMEOUT_MS,
   "grpc.enable_http_proxy": 0,
-  "grpc.enable_channelz": 0, // nobody reads its counts, and each message would pay for them
+  "grpc.enable_channelz": 0, // its counters are unused, and cost time per message
 };
 
 export interface CallAttempt {

@@ -11,8 +11,8 @@ const BIGINT_CHARACTERS_MAX = 616;
 
 /**
  * The encoded key of a message.
- * @param field where the key stands in the request, for messages: "checks[0].key"
- * @throws KvorumError invalid_argument — absent, or bytes or parts that are no key
+ * @param field the key's path in the request, for errors: "checks[0].key"
+ * @throws KvorumError invalid_argument — absent, or not a valid key
  */
 export function keyFromMessage(message: KeyMessage | null, field: string): Uint8Array {
   const encoded = keyBoundFromMessage(message, field);

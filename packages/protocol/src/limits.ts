@@ -6,12 +6,12 @@ const KIBIBYTE = 1024;
 const MEBIBYTE = 1024 * KIBIBYTE;
 
 /**
- * Operations or outcomes past this size go into the next frame: frames stay small enough for answers to overtake each
- * other, and large enough that the cost per frame (about 20 us) vanishes.
+ * Frame size at which a new frame starts: small enough to limit head-of-line blocking, and large enough to amortize the
+ * per-frame cost (about 20 us).
  */
 export const SESSION_FRAME_BYTES = 256 * KIBIBYTE;
 
-/** What an entry weighs on the wire besides its key and value: versionstamp, lengths, in protobuf also the key's parts. */
+/** An entry's wire overhead beyond key and value: versionstamp, lengths and, in protobuf, the key's parts. */
 const ENTRY_OVERHEAD_BYTES = 256;
 
 /** The largest answer: a full read of the largest entries; in a unary answer each key travels twice. */
@@ -20,7 +20,7 @@ const OUTCOME_BYTES_MAX = READ_ENTRIES_MAX * (2 * KEY_STORED_BYTES_MAX + VALUE_B
 /** The largest gRPC message that either side takes: the frame that an answer of the largest size ends. */
 export const MESSAGE_BYTES_MAX = OUTCOME_BYTES_MAX + SESSION_FRAME_BYTES + MEBIBYTE;
 
-/** Time that a unary call leaves an operation when the request names none (kv.proto). */
+/** Default operation timeout of a unary call (kv.proto). */
 export const TIMEOUT_MS_DEFAULT = 5_000;
 
 /** Entries of a range that names no limit (kv.proto). */
@@ -31,15 +31,15 @@ export const AUDIT_PREFIX_PARTS_MAX = 8;
 /** Examples that a node gives of an audit, at about a kilobyte each: one message. */
 export const AUDIT_EXAMPLES_MAX = 1_000;
 
-/** Administrative calls give up after this when the caller names no timeout. */
+/** Default timeout of admin calls. */
 export const ADMIN_TIMEOUT_MS_DEFAULT = 5_000;
 
 /** Reading every commit of a scenario back: some 10^5 records, seconds at most. */
 export const READ_COMMITS_TIMEOUT_MS = 60_000;
 
 /**
- * A change of the configuration ends when its last voter has caught up, a forced failover when a region lease of up to a
- * minute has run out: what takes longer than this will not come.
+ * A configuration change waits for its last voter to catch up, and a forced failover for a region lease of up to a
+ * minute. Anything slower than this is stuck.
  */
 export const CONTROL_TIMEOUT_MS = 120_000;
 
@@ -47,7 +47,7 @@ export const CONTROL_TIMEOUT_MS = 120_000;
 export const READ_BRANCH_TIMEOUT_MS = 60_000;
 export const APPLY_BRANCH_TIMEOUT_MS = 3_600_000;
 
-/** A state of 100 GiB at 10 MiB/s takes three hours; whoever reads it more slowly holds a snapshot open for too long. */
+/** A 100 GiB state takes three hours at 10 MiB/s. A slower reader would hold a snapshot open for too long. */
 export const READ_STATE_TIMEOUT_MS = 6 * 3_600_000;
 
 /** What is added to the time that a link measurement may take at the node, for the call itself. */
@@ -57,20 +57,20 @@ export const MEASURE_GRACE_MS = 2_000;
 export const MEASURE_SAMPLES_DEFAULT = 15;
 export const MEASURE_TIMEOUT_MS_DEFAULT = 6_000;
 
-/** First and longest pause of a client channel between attempts to connect: a restarted node is found within 2 s. */
+/** Minimum and maximum reconnect backoff of a client channel: a restarted node is found within 2 s. */
 export const RECONNECT_MS_MIN = 100;
 export const RECONNECT_MS_MAX = 2_000;
 
 /**
- * What may be in flight on one HTTP/2 stream before its receiver has to answer; each end sets it for what it receives. The widest
- * link of the presets has 142 Mb/s at a round trip of 191 ms, so 3.4 MB are in flight when it is full, and Node gives window back
- * only when half of it is used: twice that. HTTP/2 begins with 64 KiB, which is 0.3 MB/s at that distance, whatever the link.
+ * HTTP/2 flow-control window per stream, set by each receiver. The presets' largest bandwidth-delay product is 142 Mb/s
+ * × 191 ms = 3.4 MB, doubled because Node replenishes the window only when half is used. The default of 64 KiB allows
+ * only 0.3 MB/s at that latency.
  */
 export const STREAM_WINDOW_BYTES = 8 * MEBIBYTE;
 
 /**
- * The same for all streams of one connection together, where an end can set it by itself: a stream that nobody reads at the moment
- * fills its own window and leaves the others as much.
+ * The window of a whole connection, where it can be set separately. A stalled stream fills its own window and leaves as
+ * much for the others.
  */
 export const CONNECTION_WINDOW_BYTES = 2 * STREAM_WINDOW_BYTES;
 
@@ -82,10 +82,10 @@ export const LOOKUP_FALLBACK_MS = 400;
 export const THREAD_POOL_SIZE_DEFAULT = 4;
 export const THREAD_POOL_SIZE_MAX = 128;
 
-/** A timer that rings later than this, in ms, rang in a process that was computing. */
+/** A timer later than this, in ms, indicates a blocked event loop. */
 export const TIMER_LATE_MS_MAX = 250;
 
-/** A connection on which nothing came for this long is probed, and given up when the probe is not answered in time. */
+/** A connection idle for this long is probed, and closed if the probe times out. */
 export const KEEPALIVE_INTERVAL_MS = 10_000;
 export const KEEPALIVE_TIMEOUT_MS = 5_000;
 
@@ -96,7 +96,7 @@ assert(LOOKUP_INTERVAL_MS < RECONNECT_MS_MAX, "every attempt to connect may go t
 /** Log indexes whose traces are asked for at once: some 60 bytes each make an answer of 600 kB. */
 export const TRACED_INDEXES_MAX = 10_000;
 
-/** The longest that a node stands still on request, in ms. Nothing can wake it, and no lease or election lasts longer. */
+/** The longest injected pause, in ms. A pause cannot be interrupted, and no lease or election lasts longer. */
 export const PAUSE_MS_MAX = 60_000;
-/** A pause begins so long after it was asked for, in ms: the answer leaves first. */
+/** Delay before a pause starts, in ms, so that the response is sent first. */
 export const PAUSE_LEAD_MS = 50;

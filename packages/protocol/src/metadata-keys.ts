@@ -1,12 +1,12 @@
 // Call metadata that kvorum gives a meaning to.
 
-/** The region that a client claims to be in (kv.proto). Absent: it stands beside the datacenter that it calls. */
+/** The client's claimed region (kv.proto). Absent: local to the datacenter that it calls. */
 export const CLIENT_REGION_KEY = "kvorum-client-region";
 
-/** Who opens a lane of Replication, and of which cluster (replication.proto). */
+/** The datacenter and cluster that open a Replication lane (replication.proto). */
 export const DATACENTER_KEY = "kvorum-datacenter";
 export const CLUSTER_KEY = "kvorum-cluster";
-/** Either end of a lane says by its presence that it takes frames in parts. Earlier releases want them whole. */
+/** If present, this end of a lane accepts fragmented frames. Earlier releases need whole frames. */
 export const FRAME_PARTS_KEY = "kvorum-frame-parts";
 
 /** "Bearer TOKEN", as in HTTP. */

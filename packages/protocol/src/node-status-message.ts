@@ -51,7 +51,7 @@ export function nodeStatusToMessage(status: NodeStatus): NodeStatusInput {
   };
 }
 
-/** @throws KvorumError invalid_argument — a name or role that is none: the other side is no kvorum node */
+/** @throws KvorumError invalid_argument — an invalid name or role: the peer is not a kvorum node */
 export function nodeStatusFromMessage(message: NodeStatus__Output): NodeStatus {
   const role = ROLES.find((known) => known === message.role);
   if (role === undefined) {
@@ -78,7 +78,7 @@ export function nodeStatusFromMessage(message: NodeStatus__Output): NodeStatus {
   };
 }
 
-/** A node of an earlier version says nothing of it: nobody is known to take part. */
+/** Older nodes do not report it, so the configuration is empty. */
 function configurationFromMessage(message: Configuration__Output | null): Configuration {
   return {
     voters: (message?.voters ?? []).map(parseDatacenterId),

@@ -1,5 +1,5 @@
-// The calls of one connection that are in flight. Closing a channel lets them run on, to their deadlines, and they keep
-// the process alive meanwhile: a connection that is closed cancels them.
+// Tracks a connection's in-flight calls to cancel them on close. Closing the channel alone would let them run to their
+// deadlines and keep the process alive.
 
 /** The part of a gRPC call that ends it. */
 interface Cancellable {
@@ -24,7 +24,7 @@ export class OpenCalls {
     this.#calls.delete(call);
   }
 
-  /** Ends every call that is in flight; those who started them hear of it as of any cancellation. */
+  /** Cancels all in-flight calls; callers see an ordinary cancellation. */
   close(): void {
     this.#closed = true;
     for (const call of this.#calls) {

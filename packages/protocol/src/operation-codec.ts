@@ -34,7 +34,7 @@ import { levelOfConsistency, readConsistency, writeConsistency } from "./consist
 import type { PackedFrame } from "./frame-codec.ts";
 import { readQueueStep, writeQueueStep } from "./queue-codec.ts";
 
-/** An operation under the number by which its outcome will be known; numbers are the asker's, unique on its stream. */
+/** An operation and its request id, which the sender chooses and is unique on its stream. */
 export interface OperationItem {
   readonly requestId: number;
   readonly operation: Operation;

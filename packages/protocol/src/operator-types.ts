@@ -9,7 +9,7 @@ import type { QueueInspection, QueueQuery } from "./queue-inspection.ts";
 /** A datacenter and where it is reached. */
 export type MemberAddress = Omit<DatacenterAddress, "voter">;
 
-/** Where the log stood when a request was done. */
+/** The log position when a request completed. */
 export interface LogPosition {
   readonly epoch: Epoch;
   /** beginEpoch: the last index that the new epoch has in common with the old one. Otherwise the commit index. */
@@ -59,19 +59,19 @@ export interface BranchCommand {
   readonly leaderTimeMs: WallMs;
 }
 
-/** What has become of the commands of a branch so far. */
+/** Progress of applying a branch. */
 export interface BranchApplyProgress {
   readonly applied: number;
   /** A key was changed since: nothing was written. */
   readonly checkFailed: number;
-  /** The client had sent it again by itself, or the branch was applied before. */
+  /** The client had retried it, or the branch was already applied. */
   readonly alreadyThere: number;
   readonly refused: number;
-  /** Why the last refused one was; null while none is. */
+  /** The reason for the last rejection, or null. */
   readonly refusal: string | null;
 }
 
-/** Where a state stands, and whose it is. */
+/** A state's log position and owner. */
 export interface StatePosition {
   readonly cluster: string;
   readonly datacenter: DatacenterId;
@@ -129,16 +129,16 @@ export interface OperatorConnection extends AdminConnection {
     readonly voters: readonly DatacenterId[];
     readonly isPrimaryDown: boolean;
   }): Promise<LogPosition>;
-  /** Makes a datacenter known to this node. Repeating it changes nothing. */
+  /** Registers a datacenter with this node. Idempotent. */
   addMember(member: MemberAddress): Promise<LogPosition>;
   /** This node forgets a datacenter. @throws KvorumError invalid_argument — it is in the configuration still */
   removeMember(datacenter: DatacenterId): Promise<void>;
   /**
-   * The node stands still for so long, beginning PAUSE_LEAD_MS after its answer.
+   * Pauses the node for this duration, starting PAUSE_LEAD_MS after the response.
    * @throws KvorumError invalid_argument — longer than PAUSE_MS_MAX
    */
   pause(durationMs: number): Promise<void>;
-  /** From its log and its branches. No batch at all: it cannot vouch for what it had then. */
+  /** Reads from the log and branches. No batches: the node cannot tell what it had then. */
   readEpochTail(fork: Fork): AsyncIterable<EpochTailBatch>;
   listBranches(): Promise<readonly BranchInfo[]>;
   /** In the order of the branch's log. @throws KvorumError invalid_argument — this node keeps no such branch */
@@ -149,9 +149,9 @@ export interface OperatorConnection extends AdminConnection {
    */
   applyBranch(id: string): AsyncIterable<BranchApplyProgress>;
   /**
-   * The state of this node's replica at the moment of the call, whole. One who reads slowly holds up nobody else.
+   * The replica's full state as of the call. A slow reader blocks no other caller.
    * @throws KvorumError resource_exhausted — the replica has applied nothing yet, or its state is being replaced
-   * @throws KvorumError replica_diverged — its state is not what it should be
+   * @throws KvorumError replica_diverged — its state has diverged
    */
   readState(): AsyncIterable<StateChunk>;
   /** @throws KvorumError permission_denied — the token may not read the database */

@@ -24,13 +24,16 @@ import { VERSIONSTAMP_BYTES, type Versionstamp, versionstampFromBytes } from "@k
 import type { DatabaseInfo, KvEntry, Outcome, Provenance, ValueEncoding } from "@kvorum/kv";
 import { readDeliveries, writeDeliveries } from "./queue-codec.ts";
 
-/** An outcome under the number that the asker gave its operation. */
+/** An outcome and the request id of its operation. */
 export interface OutcomeItem {
   readonly requestId: number;
   readonly outcome: Outcome;
 }
 
-/** Who served the last read of a frame: the next one mostly has the same, and two names cost more than the rest. */
+/**
+ * The server of the frame's previous read. The next usually has the same one, and its two names outweigh the other
+ * fields.
+ */
 export interface PlaceMemory {
   place: { readonly region: Region; readonly datacenter: DatacenterId } | null;
 }

@@ -42,14 +42,14 @@ test.each<readonly [string, Partial<SnapshotReadRequest>, unknown]>([
   expect(operationFromSnapshotRead(request(fields)).consistency).toEqual(consistency);
 });
 
-test("operationFromSnapshotRead: a bookmark is a versionstamp, and a level that only a newer client knows is none", () => {
+test("operationFromSnapshotRead: a bookmark is a versionstamp, and an unknown level is invalid", () => {
   const short = request({ consistency: "CONSISTENCY_SESSION", bookmark: Buffer.from([1]) });
   expect(() => operationFromSnapshotRead(short)).toThrow(/^bookmark: expected a versionstamp of 10 bytes/);
   const newer = request(JSON.parse('{"consistency":9}'));
   expect(() => operationFromSnapshotRead(newer)).toThrow(expect.objectContaining({ code: "invalid_argument" }));
 });
 
-test("operationFromSnapshotRead: a client that is audited says who it is and what it knew", () => {
+test("operationFromSnapshotRead: an audited client sends its identity and session state", () => {
   const words = { clientId: Buffer.alloc(16, 0xad), clientName: "shop", callSite: "cart.py:42", seen };
   const acknowledged = [{ first: 1, last: 7 }];
   expect(operationFromSnapshotRead(request({ audit: { ...words, acknowledged } })).audit).toEqual({

@@ -19,7 +19,7 @@ test("status codes: every error code survives the way to the client, with messag
   }
 });
 
-test("status codes: only what had no effect and may be repeated at once is UNAVAILABLE", () => {
+test("status codes: only errors that had no effect and can be retried immediately are UNAVAILABLE", () => {
   const unavailable = codes.filter((code) => errorToStatus(new KvorumError(code, "")).code === status.UNAVAILABLE);
   expect(unavailable).toEqual([
     "not_leader",
@@ -43,7 +43,7 @@ test("status codes: a bare status is understood, and says what was tried", () =>
   expect(errorFromStatus(bare(status.UNIMPLEMENTED), "")).toMatchObject({ code: "internal" });
 });
 
-test("status codes: what gRPC says of its own workings stays in the cause", () => {
+test("status codes: gRPC's internal details stay in the cause", () => {
   const found = (code: status, details: string): ServiceError =>
     Object.assign(new Error(details), { code, details, metadata: new Metadata() });
   const late = found(

@@ -12,8 +12,8 @@ const LAST_ERROR =
 const MESSAGE_CHARACTERS_MAX = 1_000;
 
 /**
- * UNAVAILABLE only where nothing was done and the same call may be repeated at once, since gRPC libraries do so by
- * themselves. A commit of unknown outcome is ABORTED: to be redone by the application, from its reads on.
+ * UNAVAILABLE only if the call had no effect and can be retried immediately, since gRPC libraries retry it
+ * automatically. An unknown commit outcome is ABORTED: the application must retry from its reads.
  */
 const STATUS_OF_CODE = {
   invalid_argument: status.INVALID_ARGUMENT,
@@ -46,7 +46,7 @@ const STATUS_OF_CODE = {
   invariant_broken: status.INTERNAL,
 } as const satisfies Record<ErrorCode, status>;
 
-/** The status that tells a client of `error`. */
+/** The gRPC status for `error`. */
 export function errorToStatus(error: KvorumError): StatusObject {
   const metadata = new Metadata();
   metadata.set(CODE_KEY, error.code);
@@ -57,7 +57,7 @@ export function errorToStatus(error: KvorumError): StatusObject {
 }
 
 /**
- * The error that a failed call stands for.
+ * The error for a failed call.
  * @param attempt what was tried, for the message: "discover at 127.0.0.1:4100"
  */
 export function errorFromStatus(error: unknown, attempt: string): KvorumError {

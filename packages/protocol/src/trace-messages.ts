@@ -23,7 +23,7 @@ export function tracesToMessage({ traces, ...place }: NodeTraces): TraceEntriesR
   return { ...place, traces: traces.map(traceToMessage) };
 }
 
-/** @throws KvorumError invalid_argument — a name that is none */
+/** @throws KvorumError invalid_argument — an invalid name */
 export function tracesFromMessage({ datacenter, region, traces }: TraceEntriesResponse__Output): NodeTraces {
   return {
     datacenter: parseDatacenterId(datacenter),

@@ -15,8 +15,8 @@ export function encodingToMessage(encoding: ValueEncoding): (typeof ENCODING_NAM
 }
 
 /**
- * @param field where the value stands in the request, for messages: "mutations[0].set.value"
- * @throws KvorumError invalid_argument — absent, or of no known encoding
+ * @param field the value's path in the request, for errors: "mutations[0].set.value"
+ * @throws KvorumError invalid_argument — absent, or of an unknown encoding
  */
 export function valueFromMessage(message: ValueMessage | null, field: string): EncodedValue {
   const data = message === null ? new Uint8Array() : plainBytes(message.data);

@@ -9,7 +9,7 @@ const NOTHING_SEEN: Bookmark = { epoch: createEpoch(0), index: createLogIndex(0)
 
 /**
  * A view into the message's bytes.
- * @param field where it stands in the request, for messages: "checks[0].versionstamp"
+ * @param field its path in the request, for errors: "checks[0].versionstamp"
  * @throws KvorumError invalid_argument — not 10 bytes
  */
 export function versionstampFromMessage(bytes: Buffer, field: string): Versionstamp {

@@ -54,7 +54,7 @@ test.each<readonly [string, MutationMessage, unknown]>([
   expect(operationFromAtomicWrite(request({ mutations: [mutation] }), NOW).write.mutations).toEqual([expected]);
 });
 
-test("operationFromAtomicWrite: a message is due at once unless it says when, and is tried again as Deno would", () => {
+test("operationFromAtomicWrite: a message is due immediately by default, and is retried as in Deno", () => {
   const { write } = operationFromAtomicWrite(
     request({
       database: "orders",
@@ -76,12 +76,12 @@ test("operationFromAtomicWrite: a message is due at once unless it says when, an
   ]);
 });
 
-test("operationFromAtomicWrite: what a client wrote before there were databases and queues is what it always was", () => {
+test("operationFromAtomicWrite: requests that predate databases and queues keep their meaning", () => {
   const { write } = operationFromAtomicWrite(request({ mutations: [{ delete: { key } }] }), NOW);
   expect(write).toEqual({ commitId: null, checks: [], mutations: [{ kind: "delete", key: KEY }] });
 });
 
-test("operationFromAtomicWrite: a moment that no clock reaches is refused with its field", () => {
+test("operationFromAtomicWrite: an out-of-range timestamp is rejected with its field name", () => {
   const mutations = [{ set: { key, value, expireInMs: 2 ** 53 } }];
   expect(() => operationFromAtomicWrite(request({ mutations }), NOW)).toThrow(/^mutations\[0\]\.set\.expire_in_ms: /);
   const enqueues = [enqueue({ delayMs: 2 ** 53 })];

@@ -1,5 +1,5 @@
-// What every log store demands of an append, before it touches anything: contiguous entries that join the log without a gap, and
-// a term and a vote that take nothing back.
+// Preconditions of an append in every log store: contiguous entries with no gap to the log, and no regression of term
+// or vote.
 import { assert, createLogIndex, type LogIndex } from "@kvorum/base";
 import type { LogReader } from "@kvorum/raft";
 import type { LogAppend, LogStore } from "@kvorum/replica";
@@ -34,8 +34,8 @@ export function checkAppend(
 }
 
 /**
- * Within an epoch a term never falls, and a vote that was given in it stays: who forgets either may vote twice, and two lead. A later
- * epoch has other voters and other terms.
+ * Within an epoch the term never decreases and a term's vote never changes; otherwise a replica could vote twice and
+ * elect two leaders. A later epoch has its own voters and terms.
  * @throws KvorumError invariant_broken — an earlier epoch or term, or another vote in the same term
  */
 export function checkPromises(

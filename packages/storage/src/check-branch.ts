@@ -1,4 +1,4 @@
-// What every branch store demands of a branch, and the order in which it lists them.
+// Preconditions on a branch in every branch store, and the listing order.
 import { assert } from "@kvorum/base";
 import type { Entry } from "@kvorum/raft";
 import type { Branch } from "@kvorum/replica";

@@ -1,5 +1,5 @@
-// Kills a process that writes, at moments drawn from a seed, and checks what it left: everything acknowledged, whole, and a
-// state that agrees with the log. A killed process proves no flush, since the page cache survives it: the test with strace does.
+// Kills a writer process at seeded times, and checks that all acknowledged data is intact and the state matches the
+// log. The page cache survives a kill, so fsync is verified separately with strace.
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";

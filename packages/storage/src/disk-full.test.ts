@@ -1,5 +1,5 @@
-// A disk that is really full: a file system of three megabytes in memory. Mounting it takes root and a kernel that lets us, so
-// elsewhere the test is skipped; what remains there is the mapping of error codes (disk-error.test.ts).
+// A real full disk: a 3 MB tmpfs. Mounting needs root and kernel support; otherwise the test is skipped and only the
+// error mapping is covered (disk-error.test.ts).
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
@@ -23,7 +23,7 @@ const APPENDS_MAX = 200;
 const IDENTITY = { cluster: "test", datacenter: parseDatacenterId("us-east4-a") };
 
 test.skipIf(!canMount())(
-  "a full disk: appends fail as disk_full while nobody attends, nothing acknowledged is lost (skipped where tmpfs cannot be mounted)",
+  "a full disk: appends fail with disk_full when space is not monitored, and no acknowledged write is lost (skipped without tmpfs)",
   async () => {
     await using disk = await mountSmallDisk();
     const stores = await openLmdbStores({ directory: disk.path, identity: IDENTITY });
@@ -36,7 +36,7 @@ test.skipIf(!canMount())(
   },
 );
 
-test("a full disk: an append waits while somebody attends, and is whole afterwards", async (context) => {
+test("a full disk: an append waits while space is monitored, and then completes intact", async (context) => {
   await using disk = await mountOrSkip(context);
   const stores = await openOn(disk);
   stores.state.capacity?.attend(() => undefined);
@@ -53,7 +53,7 @@ test("a full disk: an append waits while somebody attends, and is whole afterwar
   expect(reopened.log.lastIndex).toBe(1);
 });
 
-test("a full disk: changes of the state are read from memory, and committed once there is room", async (context) => {
+test("a full disk: state changes are read from memory, and committed once there is space", async (context) => {
   await using disk = await mountOrSkip(context);
   await using stores = await openOn(disk);
   stores.state.capacity?.attend(() => undefined);
@@ -103,7 +103,7 @@ test("a full disk: a received state that does not fit leaves the one in use", as
   expect(lengthOfValue(stores.state)).toBe(3_000_000);
 });
 
-test("a full disk: a flush that fails for lack of room is never repeated", async () => {
+test("a full disk: a flush that fails for lack of space is never retried", async () => {
   await using folder = await createTemporaryFolder();
   const flush = vi.fn(async () => undefined);
   const capacity = new FolderCapacity(volumeOf(folder.path));

@@ -10,22 +10,22 @@ export const KEY_SIZE_BYTES_MAX = 2600;
 /** Entries whose checksums are verified when a log is opened: more than a group of appends ever holds, read in a few ms. */
 export const TAIL_VERIFIED_ENTRIES = 1024;
 /**
- * Bytes after which a log continues in a new file: few enough that compaction gives room back soon and an open has one file at a time in
- * memory, so many that beginning one, two flushes more, is rare.
+ * Log segment size, in bytes. Small enough that compaction frees space promptly and recovery can hold one file in
+ * memory; large enough that rollover, with two extra flushes, is rare.
  */
 export const LOG_FILE_BYTES: number = 16 * 1024 * 1024;
-/** Bytes of entries that are moved at a time from a log in LMDB into files: few enough to hold, so many that flushes cost little. */
+/** Batch size for migrating an LMDB log to files, in bytes: fits in memory and amortizes flushes. */
 export const MOVED_BYTES: number = 4 * 1024 * 1024;
-/** Bytes of zeros that a log's file is given ahead of its groups: room for a thousand small ones, so that few flushes grow the file. */
+/** Bytes preallocated in a log file: enough for a thousand small groups, so that few flushes grow the file. */
 export const LOG_PREALLOCATED_BYTES: number = 256 * 1024;
-/** Bytes from which on a group makes no space: few such would fit, and all would be written twice. */
+/** Groups of at least this size skip preallocation: few would fit, and their bytes would be written twice. */
 export const SMALL_GROUP_BYTES: number = LOG_PREALLOCATED_BYTES / 8;
 /**
- * A disk whose flushes take less than this, in ms, is waited for on the event loop: the way to another thread and back would add half
- * as much again, and nobody else waits longer than behind a busy turn.
+ * Flushes faster than this, in ms, run on the event loop. A thread handoff would add about 50%, and the stall is no
+ * longer than a busy loop iteration.
  */
 export const QUICK_FLUSH_MS_MAX = 1;
-/** How long transactions of the state wait for others to share their commit, in ms: what a killed process applies again. */
+/** How long state transactions wait to share a commit, in ms. A killed process replays this much. */
 export const JOINED_MS_MAX = 50;
 /** Stores that keep a transaction open at once. On macOS a process can hold ten LMDB locks (kern.sysv.semume), in all its threads. */
 export const JOINED_STORES_MAX = 4;
@@ -48,7 +48,7 @@ assert(
 );
 assert(TREE_NODE_ITEMS_MAX >= 4, "a tree node must be splittable into two of at least two items");
 
-/** The longest that a flush may be made to take longer, in ms: beyond several elections a disk is not slow but gone. */
+/** The largest injected flush delay, in ms. Beyond several election timeouts a disk is effectively dead. */
 export const FLUSH_DELAY_MS_MAX = 10_000;
 
 /** The share of a disk that is left free, for writes that are in flight when it becomes full. */
@@ -58,11 +58,11 @@ export const MARGIN_BYTES_MIN: number = 1024 * 1024;
 export const MARGIN_BYTES_MAX: number = 64 * 1024 * 1024;
 /** What a byte of an entry takes on disk, about: one in the log, two in the half-full pages of the state. */
 export const DISK_BYTES_PER_ENTRY_BYTE = 3;
-/** The free space is looked at this often, in ms: an idle store hardly wakes, and nobody waits long once there is space. */
+/** Free-space polling interval, in ms: an idle store rarely wakes, and blocked writes resume promptly. */
 export const SPACE_CHECK_INTERVAL_MS = 250;
 /** And after so many bytes of entries: one system call for a thousand small writes, well within the least margin. */
 export const SPACE_CHECK_BYTES: number = 256 * 1024;
-/** Bytes of the ballast: written in a millisecond, and enough for the writes of a quiet store between two looks. */
+/** Ballast size, in bytes: written in a millisecond, and enough for a quiet store's writes between two polls. */
 export const BALLAST_BYTES: number = 1024 * 1024;
 /** Bytes in which it is released: a few blocks of any file system, for the lock and state.json of a restart. */
 export const BALLAST_STEP_BYTES: number = 32 * 1024;

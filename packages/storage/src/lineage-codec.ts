@@ -1,4 +1,4 @@
-// The bytes of a lineage record on disk: u32 crc32 of what follows · varint epoch · u8 whether the log is being given up ·
+// On-disk format of a lineage record: u32 crc32 of what follows · varint epoch · u8 whether the log is being reset ·
 // claimant as a string, empty for no promise · varint promised epoch.
 import { ByteReader, ByteWriter, createEpoch, parseDatacenterId } from "@kvorum/base";
 import type { LineageRecord } from "@kvorum/replica";

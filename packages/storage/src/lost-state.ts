@@ -1,4 +1,4 @@
-// A state that is gone can be made again from the log only while the log reaches back to its beginning.
+// A lost state can be rebuilt from the log only if the log was never compacted.
 import { KvorumError } from "@kvorum/base";
 import type { LogStore } from "@kvorum/replica";
 

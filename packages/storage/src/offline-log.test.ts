@@ -1,4 +1,4 @@
-// The log of a node that does not run, as its data folder was left.
+// Reading the log in a stopped node's data directory.
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createLogIndex, parseDatacenterId } from "@kvorum/base";

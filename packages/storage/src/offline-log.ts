@@ -1,4 +1,4 @@
-// The log of a node that does not run, read and never changed: what a forced failover wants to know of a dead region's disks.
+// Read-only access to a stopped node's log, so that a forced failover can inspect a failed region's disks.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
@@ -14,11 +14,11 @@ import type { StoredLog } from "./stored-log.ts";
 export type { StoredLog as OfflineLog };
 
 /**
- * Opens the log in a data folder that no process has open; what a killed one left in it is no obstacle.
- * @throws KvorumError data_locked — a running process has the folder open: ask that one
+ * Opens the log in a data directory that no process has open. A killed process's leftovers are tolerated.
+ * @throws KvorumError data_locked — a running process has the directory open: query that node instead
  * @throws KvorumError invalid_argument — there is no log in it
  * @throws KvorumError data_corrupt — the log is damaged
- * @throws KvorumError disk_failed — the operating system refused
+ * @throws KvorumError disk_failed — an operating system error
  */
 export async function openLogOffline(directory: string): Promise<StoredLog> {
   const logDirectory = join(directory, "log");

@@ -1,4 +1,4 @@
-// Opens the stores of one datacenter in its data folder, and closes them together.
+// Opens a datacenter's stores in its data directory, and closes them together.
 import { KvorumError } from "@kvorum/base";
 import type { LogStore } from "@kvorum/replica";
 import { syncDirectory } from "@kvorum/runtime/platform";
@@ -16,17 +16,17 @@ import { checkLostState } from "./lost-state.ts";
 import type { Stores } from "./stores.ts";
 
 export interface LmdbStoresOptions {
-  /** The data folder of one datacenter; made when it is missing. */
+  /** The datacenter's data directory; created if missing. */
   readonly directory: string;
   readonly identity: DataIdentity;
-  /** Nobody waits for its heartbeats, so it may flush on the event loop (log-file/flush.ts). Default: false. */
+  /** No peer depends on its heartbeats, so it may flush on the event loop (log-file/flush.ts). Default: false. */
   readonly isAlone?: boolean;
 }
 
 export interface LmdbStores extends Stores {
   /**
-   * `restored` or `lost`: the machine went down while the folder was open, and the state, which is not flushed per
-   * transaction, was taken back to its checkpoint, or emptied: what it lacks has to be applied again from the log.
+   * `restored` or `lost`: the machine went down with the directory open. The state is not flushed per transaction, so
+   * it was rolled back to its checkpoint or emptied, and the rest must be replayed from the log.
    */
   readonly stateOrigin: StateOrigin;
   /** For an `exit` listener, which cannot wait for `close`: makes the end count as clean. Never throws. */
@@ -89,7 +89,7 @@ function joinStores(folder: DataFolder, stores: OpenStores): LmdbStores {
   return { ...stores, stateOrigin: folder.state.origin, closeAtExit, close, [Symbol.asyncDispose]: close };
 }
 
-/** The folder counts as cleanly closed only once the state is flushed. */
+/** The directory counts as cleanly closed only once the state is flushed. */
 async function closeAll(folder: DataFolder, { log, state, branches }: OpenStores): Promise<void> {
   const [stateClosed, ...others] = await Promise.allSettled([state.close(), log.close(), branches.close()]);
   if (stateClosed.status === "rejected") {

@@ -1,5 +1,5 @@
-// What a power cut leaves: the log, which is flushed, and a state that may be torn. A power cut is played by leaving the lock of
-// a process of another boot, and by damaging what nobody had flushed.
+// A power failure leaves the flushed log and a possibly torn state. It is simulated with a lock from another boot and
+// by corrupting unflushed data.
 import { readdir, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createLogIndex, parseDatacenterId } from "@kvorum/base";
@@ -107,7 +107,7 @@ test("power cut: a received state is its own checkpoint", async () => {
   expect(valueIn(second)).toBe(7);
 });
 
-test("power cut: a lost state beside a compacted log is refused, unless the log is being given up", async () => {
+test("power cut: a lost state with a compacted log is rejected, unless the log is being reset", async () => {
   await using folder = await createTemporaryFolder();
   const first = await openIn(folder.path);
   await first.log.append({ hardState: undefined, entries: createTestEntries(1, 9, 1) });
@@ -120,7 +120,7 @@ test("power cut: a lost state beside a compacted log is refused, unless the log 
   await expect(openIn(folder.path)).rejects.toMatchObject(refused);
 });
 
-test("power cut: while a log is being given up, its state may be lost", async () => {
+test("power cut: the state may be lost while the log is being reset", async () => {
   await using folder = await createTemporaryFolder();
   const first = await openIn(folder.path);
   await first.log.append({ hardState: undefined, entries: createTestEntries(1, 9, 1) });
@@ -131,7 +131,7 @@ test("power cut: while a log is being given up, its state may be lost", async ()
   expect([second.stateOrigin, second.log.lineage.resetting]).toEqual(["lost", true]);
 });
 
-test("data folder: what state.json does not name is removed, a state.json of nonsense is refused", async () => {
+test("data folder: directories not named in state.json are removed, and a malformed state.json is rejected", async () => {
   await using folder = await createTemporaryFolder();
   const first = await openIn(folder.path);
   write(first, 1);

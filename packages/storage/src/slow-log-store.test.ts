@@ -10,7 +10,7 @@ import { logStoreContract } from "./testing/log-store-contract.ts";
 const at = createLogIndex;
 const DELAY_MS = 200;
 
-/** A clock that stands still until it is moved. */
+/** A manually advanced clock. */
 class HeldClock {
   #nowMs = 0;
   readonly #alarms: { readonly atMs: number; readonly ring: () => void }[] = [];
@@ -96,7 +96,7 @@ test("slow log store: nothing is acknowledged or shown before its delay is over"
   expect([log.lastIndex, log.termAt(at(3))]).toEqual([5, 2]);
 });
 
-test("slow log store: a delay that has begun is served to its end, the next flush is as fast as ever", async () => {
+test("slow log store: a started delay runs to completion, and the next flush is not delayed", async () => {
   const { log, clock } = openSlow();
   log.setFlushDelayMs(DELAY_MS);
   const appended = log.append({ hardState: undefined, entries: createTestEntries(1, 1, 1) });
@@ -108,7 +108,7 @@ test("slow log store: a delay that has begun is served to its end, the next flus
   expect(log.lastIndex).toBe(2);
 });
 
-test("slow log store: closing waits for what is under way", async () => {
+test("slow log store: closing waits for in-flight writes", async () => {
   const { log, clock } = openSlow();
   log.setFlushDelayMs(DELAY_MS);
   const appended = log.append({ hardState: undefined, entries: createTestEntries(1, 1, 1) });

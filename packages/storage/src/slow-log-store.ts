@@ -1,8 +1,7 @@
-// A log store on a disk that has become slow, as disks do before they die: every flush takes so much longer. It stands in front of
-// any log store, and is for faults: an emulated grey failure, which no error announces.
+// Wraps any log store and delays every flush, to inject a grey failure: a slow disk that reports no error.
 //
-// The delay passes before the store is asked, so that nothing is readable, counted or acknowledged before all of the flush is
-// done; until then what an append replaces is hidden, as the store itself would do.
+// The delay precedes the underlying call, so nothing is readable, counted or acknowledged before the whole flush
+// completes. Until then the entries that an append replaces are hidden, as in the store itself.
 import { addMs, assert, createLogIndex, KvorumError, type LogIndex, type Term } from "@kvorum/base";
 import type { Entry, HardState, LogBase } from "@kvorum/raft";
 import type { Clock, LineageRecord, LogAppend, LogStore } from "@kvorum/replica";
@@ -24,13 +23,13 @@ export class SlowLogStore implements LogStore {
     this.#clock = clock;
   }
 
-  /** How much longer a flush takes that begins now, in ms. */
+  /** The delay added to new flushes, in ms. */
   get flushDelayMs(): number {
     return this.#flushDelayMs;
   }
 
   /**
-   * Flushes that begin from now on take so much longer, in ms; 0: no longer than they do.
+   * Sets the delay added to new flushes, in ms; 0 removes it.
    * @throws KvorumError invalid_argument — outside 0..FLUSH_DELAY_MS_MAX
    */
   setFlushDelayMs(delayMs: number): void {

@@ -1,5 +1,5 @@
-// The rules of use that both state stores keep: read and transact are synchronous, never nest, and their reader or writer is
-// good only inside them. With that a snapshot needs no copy: nothing else can run in between.
+// Enforces the usage rules of both state stores: `read` and `transact` are synchronous and never nest, and their reader
+// or writer is valid only inside them. Nothing else can interleave, so a snapshot needs no copy.
 import { assert, broken } from "@kvorum/base";
 import { KEY_SIZE_BYTES_MAX } from "./limits.ts";
 

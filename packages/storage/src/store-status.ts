@@ -1,5 +1,5 @@
-// Whether a store may still be used. After a failed write or flush it refuses everything: what is on disk is then
-// unknown, and a second fsync that succeeds proves nothing about the first.
+// Tracks whether a store is usable. After a failed write or flush every call fails: the disk contents are unknown, and
+// a second, successful fsync proves nothing about the first.
 import { KvorumError } from "@kvorum/base";
 
 export class StoreStatus {

@@ -1,4 +1,4 @@
-// A log that nobody writes, whatever it is kept in.
+// A read-only log, in any storage format.
 import type { LogIndex, Term } from "@kvorum/base";
 import type { Entry, HardState, LogBase } from "@kvorum/raft";
 import type { LineageRecord } from "@kvorum/replica";

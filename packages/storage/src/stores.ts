@@ -5,6 +5,6 @@ export interface Stores extends AsyncDisposable {
   readonly log: LogStore;
   readonly state: StateStore;
   readonly branches: BranchStore;
-  /** Waits for an append in flight, flushes the state, closes all. Harmless when repeated. */
+  /** Waits for an in-flight append, flushes the state and closes all stores. Idempotent. */
   close(): Promise<void>;
 }

@@ -1,5 +1,5 @@
-// The terms of a log in memory, as runs of equal terms: a leader's reign is one run, so `termAt` is a lookup among few
-// runs and a log of 10^9 entries costs as much memory as its elections. A vote or an append never touches the disk for it.
+// An in-memory, run-length encoded index of a log's terms. Memory grows with the number of elections, not entries, and
+// votes and appends need no disk read for `termAt`.
 import { assert, createLogIndex, createTerm, type LogIndex, type Term } from "@kvorum/base";
 import type { LogBase } from "@kvorum/raft";
 

@@ -18,7 +18,7 @@ test("ConnectionLimit: idle connections displace each other, oldest first, and n
   expect(limit).toMatchObject({ size: 3, evictions: 2, isReached: true });
 });
 
-test("ConnectionLimit: a peer gets a place when clients have taken all of theirs", () => {
+test("ConnectionLimit: a peer gets a slot when all client slots are taken", () => {
   const limit = new ConnectionLimit(20);
   const connectClients = (from: number) => Array.from({ length: 30 }, (_, i) => connect(limit, from + i, "client"));
   const [first] = connectClients(100);

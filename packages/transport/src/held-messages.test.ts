@@ -13,7 +13,7 @@ const MESSAGE = {
 };
 const LONG_MS = 120_000;
 
-/** A listener's connection on virtual time, to a leader that hands out one message and notes who says that it is worked on. */
+/** A listener's connection on virtual time, to a leader that delivers one message and records its keep-alives. */
 function connect() {
   const clock = new VirtualClock();
   const link = { computes: false, isCut: false };
@@ -48,13 +48,13 @@ function connect() {
   return { clock, link, leader, words, contexts, held, step };
 }
 
-/** The longest time without a word of the message, from when it was handed out until now. */
+/** The longest gap without a keep-alive since the message was delivered. */
 function longestSilenceMs({ words, clock }: ReturnType<typeof connect>): number {
   const instants = [0, ...words.map(({ atMs }) => atMs), clock.now()];
   return Math.max(...instants.slice(1).map((atMs, i) => atMs - (instants[i] ?? 0)));
 }
 
-test("held messages: a listener that computes keeps what it was handed, however long", async () => {
+test("held messages: a blocked listener keeps its messages indefinitely", async () => {
   const connection = connect();
   connection.link.computes = true;
   connection.step({ kind: "take", messagesMax: 1 });
@@ -62,14 +62,14 @@ test("held messages: a listener that computes keeps what it was handed, however 
   expect(longestSilenceMs(connection)).toBeLessThan(QUEUE_LEASE_MS);
 });
 
-test("held messages: nobody speaks for a listener that can speak for itself", async () => {
+test("held messages: the node sends no keep-alive for a responsive listener", async () => {
   const connection = connect();
   connection.step({ kind: "take", messagesMax: 1 });
   await connection.clock.advance(LONG_MS);
   expect(connection.words).toEqual([]);
 });
 
-test("held messages: what is finished, or held by a listener that has gone, is nobody's any more", async () => {
+test("held messages: finished messages and those of a disconnected listener are released", async () => {
   for (const end of [
     (connection: ReturnType<typeof connect>) =>
       connection.step({ kind: "finish", deliveries: [{ ...MESSAGE, ok: true }] }),
@@ -92,7 +92,7 @@ test("held messages: a listener that comes back over another connection claims w
   expect(longestSilenceMs(connection)).toBeLessThan(QUEUE_LEASE_MS);
 });
 
-test("held messages: nothing is said for a listener whose machine cannot be reached", async () => {
+test("held messages: no keep-alive is sent for a listener whose host is unreachable", async () => {
   const connection = connect();
   connection.link.computes = true;
   connection.step({ kind: "take", messagesMax: 1 });
@@ -101,7 +101,7 @@ test("held messages: nothing is said for a listener whose machine cannot be reac
   expect(connection.words).toEqual([]);
 });
 
-test("held messages: a word that found no leader is repeated until one hears it, well within a lease", async () => {
+test("held messages: a keep-alive that finds no leader is retried well within a lease", async () => {
   const connection = connect();
   connection.link.computes = true;
   connection.step({ kind: "take", messagesMax: 1 });
@@ -112,7 +112,7 @@ test("held messages: a word that found no leader is repeated until one hears it,
   expect(connection.words.length).toBeGreaterThan(0);
 });
 
-test("held messages: who has gone is handed nothing by a take that still waits", () => {
+test("held messages: a pending take delivers nothing to a disconnected listener", () => {
   const { held, step, contexts } = connect();
   step({ kind: "take", messagesMax: 1 });
   expect(contexts[0]?.isThere?.()).toBe(true);

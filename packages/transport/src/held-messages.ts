@@ -1,9 +1,9 @@
-// What a listener has in its hands, as the node that holds its connection sees it.
+// Tracks the queue messages that a listener holds, on the node that has its connection.
 //
-// A listener says every two seconds which messages it still works on. While a handler computes it says nothing, since its process has one
-// event loop. So a listener that is late with its word is asked for a sign of life, which comes from the same event loop: one that gives
-// none although its connection stands is computing, and the node speaks for it until it speaks again. One that answers can speak for
-// itself: what it does not mention it has let go. When the connection ends nobody speaks any more, and the leases run out.
+// A listener sends a keep-alive for its messages every two seconds, but cannot while a handler blocks its event loop.
+// So a late listener is pinged. If it does not answer although its connection is up, it is blocked, and the node sends
+// keep-alives on its behalf until it resumes. If it answers, any message that it omits has been released. When the
+// connection ends, keep-alives stop and the leases expire.
 import { addMs, type InstantMs } from "@kvorum/base";
 import { versionstampFromBytes, versionstampToHex } from "@kvorum/keyspace";
 import {
@@ -21,9 +21,9 @@ import { HELD_LOOK_INTERVAL_MS, HELD_WORD_TIMEOUT_MS, LISTENER_ANSWER_MS_MAX, LI
 
 /** The connection to a listener. */
 export interface ListenerLine {
-  /** Calls back when the listener's process answers: soon, unless it computes. */
+  /** Calls back when the listener's process responds: promptly, unless its event loop is blocked. */
   askProcess(onAnswer: () => void): void;
-  /** Calls back when its machine answers, whatever the process does there; never while nothing gets through. */
+  /** Calls back when the listener's host responds, whatever the process is doing; never while it is unreachable. */
   askMachine(onAnswer: () => void): void;
 }
 
@@ -39,7 +39,7 @@ interface Held {
   readonly id: DeliveryId;
   readonly database: string;
   readonly context: ClientContext;
-  /** When it was handed out, or the log was told last that somebody works on it. */
+  /** The time of the delivery or of the last logged keep-alive. */
   readonly saidAtMs: InstantMs;
 }
 
@@ -47,7 +47,7 @@ interface Held {
 export class HeldMessages implements Gateway {
   readonly #options: HeldMessagesOptions;
   readonly #held = new Map<string, Held>();
-  /** Since when the listener owes a sign of life; null: it does not. */
+  /** When the outstanding ping was sent; null if there is none. */
   #askedAtMs: InstantMs | null = null;
   #cancelLook: CancelTimer | null = null;
   #isOver = false;
@@ -116,7 +116,7 @@ export class HeldMessages implements Gateway {
     }
   }
 
-  /** What was not mentioned for as long as a lease lasts is in other hands by now, or in none. */
+  /** A message without a keep-alive for a whole lease has been redelivered or released. */
   #answered(): void {
     this.#askedAtMs = null;
     const now = this.#options.clock.now();
@@ -127,7 +127,7 @@ export class HeldMessages implements Gateway {
     }
   }
 
-  /** A word that no leader has heard leaves them late: the next look says it again. */
+  /** If the keep-alive reaches no leader, the messages stay late and the next poll retries. */
   #speakFor(late: readonly Held[]): void {
     for (const [database, held] of Map.groupBy(late, (one) => one.database)) {
       this.#options.line.askMachine(() => this.#keep(database, held.slice(0, QUEUE_DELIVERIES_MAX)));

@@ -7,25 +7,25 @@ const KIBIBYTE = 1024;
 const MEBIBYTE = 1024 * KIBIBYTE;
 
 /**
- * A peer frame that has passed this takes no further message, and one that is larger, since a message is, travels in parts of this
- * size. A link of 1 Mb/s carries one within half a second, which is as long as a peer may seem silent and another lane must wait.
+ * The size at which a peer frame is closed, and the part size for larger frames. A 1 Mb/s link sends one in half a
+ * second, which bounds how long a peer seems silent and how long other lanes wait.
  */
 export const PEER_FRAME_BYTES = 64 * KIBIBYTE;
 
-/** Waiting for one peer on one lane; past it messages are dropped. A stopped peer costs this much memory per lane. */
+/** Queued bytes per peer and lane; further messages are dropped. A stopped peer costs this much memory per lane. */
 export const LANE_QUEUE_BYTES_MAX = 64 * MEBIBYTE;
 
 /** Handed to a lane's socket and not yet taken by the kernel: enough to keep it busy, little enough to pack what waits. */
 export const LANE_SOCKET_BYTES = 512 * KIBIBYTE;
 
-/** What a frame weighs on an emulated link besides its bytes: HTTP/2, gRPC and protobuf headers. */
+/** Per-frame overhead on an emulated link: HTTP/2, gRPC and protobuf headers. */
 export const FRAME_OVERHEAD_BYTES = 40;
 
-/** Pause before a peer is dialed again: doubles from the first to the longest, from the start once a dial succeeded. */
+/** Redial backoff: doubles from the minimum to the maximum, and resets after a successful dial. */
 export const REDIAL_MS_MIN = 100;
 export const REDIAL_MS_MAX = 2_000;
 
-/** A peer that accepts a connection and answers nothing (a paused process) is given up after this. */
+/** Dial timeout for a peer that accepts the connection but does not respond (a paused process). */
 export const DIAL_TIMEOUT_MS = 5_000;
 /** The same for one that has dialed this node meanwhile: a dial takes three round trips, at most 0.4 s each. */
 export const DIAL_TIMEOUT_ALIVE_MS = 1_500;
@@ -33,10 +33,10 @@ export const DIAL_TIMEOUT_ALIVE_MS = 1_500;
 /** Operations of one session without an outcome; past it they are refused with resource_exhausted. */
 export const SESSION_OPERATIONS_MAX = 8_192;
 
-/** Outcomes of one session that its client has not taken; past it no further operations are read from the session. */
+/** Unread outcome bytes per session. Beyond this the node stops reading its operations. */
 export const SESSION_OUTGOING_BYTES_MAX = 8 * MEBIBYTE;
 
-/** Answers that a client has not taken; past it reads that it has sent already are refused. About the largest answer. */
+/** Unread response bytes per client. Beyond this its pending reads are rejected. About the largest response. */
 export const UNTAKEN_BYTES_MAX = 64 * MEBIBYTE;
 
 /** A watch of a foreign client asks the replica again after this: a client that went away leaves no more behind, in ms. */
@@ -56,20 +56,23 @@ export const CLIENT_CONNECTIONS_SHARE = 0.9;
 /** How long a port counts as at its limit after it closed a connection, in ms: long enough for an operator to ask. */
 export const CONNECTION_LIMIT_MEMORY_MS = 60_000;
 
-/** How often a server pings its connections and looks after those that have not answered, in ms. */
+/** How often a server pings its connections and checks the unresponsive ones, in ms. */
 export const CONNECTION_LOOK_INTERVAL_MS = 5_000;
 /** A connection without traffic is probed by the kernel after this, in ms, then ten times a second apart: lost after 15 s in all. */
 export const TCP_KEEPALIVE_IDLE_MS = 5_000;
-/** Bytes that were sent again so often reach nobody: the pauses double, so that is after 6 s, and after 15 s on the longest links. */
+/**
+ * Retransmissions after which a connection is dead. With exponential backoff that takes 6 s, or 15 s on the longest
+ * links.
+ */
 export const RETRANSMISSIONS_MAX = 5;
 
-/** How often a node looks after the messages that its listeners hold, in ms. */
+/** How often a node checks the messages that its listeners hold, in ms. */
 export const HELD_LOOK_INTERVAL_MS = 500;
-/** A listener says every 2 s what it works on; without a word for as long it is late, in ms, and asked for a sign of life. */
+/** Listeners send a keep-alive every 2 s. After this many ms without one, a listener is late and is pinged. */
 export const LISTENER_LATE_MS = 2_000;
-/** A listener that gives none within this, in ms, computes: twice the longest round trip on earth. */
+/** A listener that does not answer the ping within this many ms is blocked. Twice the longest round trip on earth. */
 export const LISTENER_ANSWER_MS_MAX = 1_000;
-/** How long a node waits for a leader to hear a word in a listener's place, in ms. */
+/** Timeout of a keep-alive sent on a listener's behalf, in ms. */
 export const HELD_WORD_TIMEOUT_MS = 1_000;
 
 assert(
@@ -87,5 +90,5 @@ assert(REDIAL_MS_MIN <= REDIAL_MS_MAX, "the first pause is the shortest");
 
 /** Two monotonic clocks that began within this, in ms, are one: the wall clock that says so counts whole ms. */
 export const SAME_CLOCK_MS_MAX = 5;
-/** How often a node looks whether its wall clock was set, in ms: for so long lag across hosts is wrong by that step. */
+/** How often a node checks for a wall-clock step, in ms. Cross-host lag is off by the step until then. */
 export const CLOCK_LOOK_INTERVAL_MS = 10_000;

@@ -1,6 +1,6 @@
-// The door between the edge and the gateway: checks each operation, counts those on their way, and when the node stops
-// refuses new ones while those that were taken finish. Those that only wait for something to happen, watches and takes,
-// are told at once: their clients wait on at another node. What a take was handed all the same is handed out again.
+// Admission control in front of the gateway: validates operations and counts those in flight. On shutdown it rejects
+// new ones and lets accepted ones finish. Watches and takes fail immediately, so that their clients continue on another
+// node. Messages that such a take still receives are redelivered.
 import { KvorumError } from "@kvorum/base";
 import { type ClientContext, type Gateway, type Operation, type Outcome, validateOperation } from "@kvorum/kv";
 
@@ -11,7 +11,7 @@ const SHUTTING_DOWN: Outcome = {
   leader: null,
 };
 
-/** Hears of an operation that has failed before the gateway saw it. */
+/** Called for an operation that failed before reaching the gateway. */
 export type OnTurnedAway = (operation: Operation, outcome: Outcome) => void;
 
 export class OperationIntake {
@@ -44,7 +44,7 @@ export class OperationIntake {
     }
   }
 
-  /** Refuses what comes from now on; resolves once everything taken before is answered. */
+  /** Rejects new operations. Resolves once all accepted ones have completed. */
   drain(): Promise<void> {
     this.#draining = true;
     for (const giveUp of this.#waiting) {
@@ -91,7 +91,7 @@ export class OperationIntake {
   }
 }
 
-/** Whether it may be left without an outcome for as long as its client likes, and nothing is lost when it is given up. */
+/** Whether the operation is a long poll, which may wait indefinitely and can be cancelled safely. */
 function isWaiting(operation: Operation): boolean {
   return operation.kind === "watch" || (operation.kind === "queue" && operation.step.kind === "take");
 }

@@ -1,4 +1,4 @@
-// Which lane a peer message travels on, and in which direction of it: for tests that stand between two replicas.
+// The lane and direction of a peer message, for tests that intercept traffic between two replicas.
 import type { PeerLane, PeerMessage } from "@kvorum/replica";
 import { rowOf } from "./peer-codec/peer-messages.ts";
 

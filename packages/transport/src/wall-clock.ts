@@ -8,7 +8,7 @@ import { monotonicNowMs } from "./monotonic-clock.ts";
 export interface WallClockOptions {
   /** How far the wall clock is wrong, for tests, in ms. Default: 0. */
   readonly offsetMs?: number;
-  /** Whether a timer that has yet to ring keeps the process from ending by itself. Default: true. */
+  /** Whether a pending timer keeps the process alive. Default: true. */
   readonly keepsAlive?: boolean;
   /** Default: the clock that all processes of the machine share, which fake timers stop. */
   readonly now?: () => InstantMs;
@@ -24,7 +24,7 @@ export function createWallClock({
     now,
     wallNow: () => createWallMs(realTime.wallNowMs() + offsetMs),
     callAt(at: InstantMs, callback: () => void): CancelTimer {
-      // Node cuts fractions off: it would ring early, and then once more.
+      // Node truncates fractions, so the timer would fire early and need a second run.
       const timer = realTime.setTimeout(callback, Math.max(0, Math.ceil(at - now())));
       if (!keepsAlive) {
         timer.unref();

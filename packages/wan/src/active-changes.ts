@@ -1,4 +1,4 @@
-// The changes in force on a topology, in the order in which they were made: the last word on a figure counts.
+// The active changes to a topology, in order. The last change to a setting wins.
 import { KvorumError } from "@kvorum/base";
 import { ACTIVE_CHANGES_MAX } from "./limits.ts";
 import type { LinkChange } from "./link-change.ts";
@@ -26,8 +26,8 @@ export class ActiveChanges {
   }
 
   /**
-   * These changes and then `added`, without those that have no effect any more.
-   * @throws KvorumError invalid_argument — an unknown name, a figure outside its range, or too many changes in force
+   * Appends `added`, and drops changes that no longer have an effect.
+   * @throws KvorumError invalid_argument — an unknown name, an out-of-range setting, or too many active changes
    */
   with(added: readonly LinkChange[]): ActiveChanges {
     const resolved = added.map((change) => resolveChange(this.#topology, change));
@@ -64,8 +64,8 @@ export class ActiveChanges {
 }
 
 /**
- * Drops what no link shows: a change whose every figure was overwritten or healed, and a heal of changes that are all
- * dropped. A heal is kept while a change before it still acts elsewhere, since replaying must not revive that one here.
+ * Drops changes that are fully overwritten or healed, and heals whose changes are all dropped. A heal is kept while an
+ * earlier change still applies elsewhere, so that replay does not revive it here.
  */
 function withoutEffectless(changes: readonly ResolvedChange[], links: readonly LinkEnds[]): readonly ResolvedChange[] {
   const histories = links.map((link) => changes.map((change) => effectOn(change, link)));

@@ -10,7 +10,7 @@ export interface ConfigProblem {
   readonly message: string;
 }
 
-/** More than these have one cause: another one of the same sort, or a file of another kind. */
+/** More problems than this usually share one cause, such as the wrong kind of file. */
 const PROBLEMS_TOLD_MAX = 20;
 const PROBLEM_CHARACTERS_MAX = 1_500;
 

@@ -48,7 +48,7 @@ test("figures: datacenters of one region are intraRegionRttMs apart, those of tw
   expect(figures("europe-west4", "europe-west3-a").rttMs).toBe(9.7);
 });
 
-test("figures: the most specific override of a figure holds, the others fill in", () => {
+test("figures: the most specific override of a setting wins, and the others fill in", () => {
   const { figures } = createLatencyMatrix(
     topologyWith({
       links: [

@@ -1,7 +1,7 @@
-// The undisturbed figures of every pair of places of a topology.
+// The baseline link settings for every pair of places in a topology.
 //
-// A place is a datacenter, or a region standing for the clients in it. Where several figures are given, the most
-// specific one holds: a pair of datacenters before a datacenter and a region, before two regions, before the matrix.
+// A place is a datacenter, or a region representing its clients. The most specific setting wins: two datacenters, then
+// a datacenter and a region, then two regions, then the matrix.
 import { KvorumError } from "@kvorum/base";
 import { meantPlaceText } from "./meant-place.ts";
 import { findMeasuredRttMs, pairKey } from "./region-rtt.ts";
@@ -22,13 +22,13 @@ export interface LatencyMatrix {
    */
   findRttMs(a: string, b: string): number | undefined;
   /**
-   * All figures of the link between two places; the same in both directions.
-   * @throws KvorumError invalid_argument — an unknown place, or one without a round trip to the other
+   * All settings of the link between two places, the same in both directions.
+   * @throws KvorumError invalid_argument — an unknown place, or no known round-trip time between them
    */
   figures(a: string, b: string): LinkFigures;
 }
 
-/** The figures that a topology gives for a pair. */
+/** The settings that a topology can give for a pair. */
 type GivenFigure = "rttMs" | "lossPercent" | "bandwidthBytesPerSecond";
 
 export function createLatencyMatrix(topology: Topology): LatencyMatrix {

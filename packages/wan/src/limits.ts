@@ -18,7 +18,7 @@ export const CLIENT_REGIONS_MAX = 64;
 /** Changes in force at once; a scenario with more has forgotten to heal. */
 export const ACTIVE_CHANGES_MAX = 256;
 
-/** Figures given for single links; every pair of a full topology would be 2,016. */
+/** Per-link overrides. A full topology has 2,016 pairs. */
 export const LINK_OVERRIDES_MAX = 4_096;
 
 /**
@@ -28,8 +28,8 @@ export const LINK_OVERRIDES_MAX = 4_096;
 export const YAML_TEXT_CHARACTERS_MAX = 1_000_000;
 
 /**
- * Time that a message may wait for those ahead of it on a narrow link before it is dropped: the queue of a link holds
- * no more than this times its bandwidth, so that an overloaded link does not eat the receiver's memory.
+ * Maximum queueing delay on a bandwidth-limited link before a message is dropped. It caps the queue at this times the
+ * bandwidth, which bounds the receiver's memory.
  */
 export const QUEUE_DELAY_MS_MAX = 4_000;
 

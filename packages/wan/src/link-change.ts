@@ -1,13 +1,13 @@
-// A change to the WAN while it runs: slow, lossy, narrow or cut links, and their healing. Pure data, so that it can be
-// sent to every node, kept in a file and replayed at a restarted node.
+// A runtime change to the WAN: latency, loss, bandwidth limits, partitions, or healing. Plain data, so it can be sent
+// to every node, saved and replayed after a restart.
 import { KvorumError } from "@kvorum/base";
 import { BANDWIDTH_BYTES_PER_SECOND_MIN, RTT_MS_MAX } from "./limits.ts";
 
 /**
- * A change to directed links. `from` and `to` name a region or a datacenter; `to: null` is everyone else.
+ * A change to directed links. `from` and `to` name a region or a datacenter; `to: null` means all others.
  *
- * A region stands for its datacenters and for the clients in it; links inside one region are never meant by its name, so
- * a region that is cut off stays whole. Fields left out keep what is in force.
+ * A region includes its datacenters and clients but not its internal links, so a partitioned region stays connected
+ * internally. Omitted fields keep their current values.
  */
 export interface LinkChange {
   readonly from: string;
@@ -20,7 +20,7 @@ export interface LinkChange {
   /** Share of packets lost, 0..100. */
   readonly lossPercent?: number;
   readonly bandwidthBytesPerSecond?: number;
-  /** Back to the topology's own figures; excludes the fields above. */
+  /** Restores the topology's settings. Excludes the fields above. */
   readonly heal?: boolean;
 }
 
@@ -36,7 +36,7 @@ export interface WanChange {
 
 /**
  * Checks what can be checked without a topology.
- * @throws KvorumError invalid_argument — a figure outside its range, nothing to change, or a heal that also changes
+ * @throws KvorumError invalid_argument — an out-of-range setting, an empty change, or a heal combined with a change
  */
 export function validateLinkChange(change: LinkChange): void {
   checkRange("rttMs", change.rttMs, 0, RTT_MS_MAX);

@@ -23,7 +23,7 @@ export type LinkEffect =
   | { readonly kind: "heal" }
   | { readonly kind: "set"; readonly figures: Partial<LinkConditions> };
 
-/** @throws KvorumError invalid_argument — an unknown name, or a figure outside its range */
+/** @throws KvorumError invalid_argument — an unknown name or an out-of-range setting */
 export function resolveChange(topology: Topology, change: LinkChange): ResolvedChange {
   validateLinkChange(change);
   const from = placesNamed(topology, change.from);

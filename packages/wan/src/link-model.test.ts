@@ -27,7 +27,7 @@ test("transmit: without jitter a small message takes exactly the one-way delay",
   expect(deliverAtMs(linkWith(STEADY), 100)).toBe(144);
 });
 
-test("transmit: a cut link swallows messages, and delivers again once changed back", () => {
+test("transmit: a cut link drops messages, and delivers again once restored", () => {
   const link = linkWith({ ...STEADY, partitioned: true });
   expect(link.transmit({ sentAtMs: 0, sizeBytes: 10 }, createLinkFlow())).toEqual({
     kind: "dropped",
@@ -44,7 +44,7 @@ test("transmit: a message takes size over bandwidth to send, and the next waits 
   expect(deliverAtMs(link, 100)).toBeCloseTo(144, 9);
 });
 
-test("transmit: a message that would wait too long for its turn is dropped, the link recovers", () => {
+test("transmit: a message that would queue too long is dropped, and the link recovers", () => {
   const link = linkWith({ ...STEADY, bandwidthBytesPerSecond: 1_000_000 });
   const sendSeconds = (QUEUE_DELAY_MS_MAX + 1) / 1e3;
   expect(deliverAtMs(link, 0, { sizeBytes: sendSeconds * 1_000_000 })).toBeCloseTo(sendSeconds * 1e3 + 44, 6);

@@ -1,8 +1,8 @@
-// The model of one directed link: when does a message that leaves now arrive, if at all?
+// Models one directed link: when, if ever, a message sent now arrives.
 //
-// A message waits its turn on a link of finite bandwidth, then takes the one-way delay: half the RTT, give or take a quiet
-// log-normal body, and once in a long while 10-20 ms more. A lost packet is sent again, which costs time, since the
-// messages travel in TCP streams: nothing is ever reordered or duplicated within a flow. A cut link swallows everything.
+// A message queues for finite bandwidth, then takes the one-way delay: half the RTT, with small log-normal jitter and
+// rare spikes of 10-20 ms. Packet loss adds retransmission delay, as in TCP, so a flow is never reordered or
+// duplicated. A cut link drops everything.
 // Not modelled: congestion between links, and a sender that slows down on loss.
 import { assert, type Prng } from "@kvorum/base";
 import { QUEUE_DELAY_MS_MAX, RETRANSMISSIONS_MAX } from "./limits.ts";
@@ -27,9 +27,9 @@ export interface LinkConditions {
 export interface LinkMessage {
   readonly sentAtMs: number;
   readonly sizeBytes: number;
-  /** It continues with a message that has begun, and is sent however long it must wait for its turn. Default: false. */
+  /** Continues a partly sent message, so it is sent regardless of queueing delay. Default: false. */
   readonly continues?: boolean | undefined;
-  /** Of an answer: how long the datacenter has been at it, in ms. That is part of its service time. Default: 0. */
+  /** For a response: the processing time so far, in ms, which counts toward the service time. Default: 0. */
   readonly workedMs?: number | undefined;
 }
 
@@ -44,8 +44,8 @@ export interface LinkFlow {
 }
 
 /**
- * Network weather outlasts a message, so jitter is drawn once per this many ms, not per message: a busy link, being
- * FIFO, would otherwise show the maximum of many draws, and its median would climb with the load.
+ * Jitter is correlated in time, so it is sampled once per this many ms. With per-message samples, a busy FIFO link
+ * would show the maximum of many, and its median would rise with load.
  */
 const JITTER_INTERVAL_MS = 10;
 
@@ -161,9 +161,9 @@ export class LinkModel {
   }
 
   /**
-   * Time lost to sending lost packets again; null when the connection would have died of it. A lone message is missed
-   * after two round trips (tail loss probe, RFC 8985 §7.2) or the retransmission timeout, and each repetition doubles
-   * that. A long message loses its packets at the same time and repairs them at the same time.
+   * Retransmission delay; null if the connection would have timed out. A lone message is retransmitted after two round
+   * trips (tail loss probe, RFC 8985 §7.2) or the retransmission timeout, doubling on each retry. A long message loses
+   * and recovers its packets concurrently.
    */
   #drawRetransmissionMs(sizeBytes: number): number | null {
     const { lossPercent, oneWayMs } = this.#conditions;

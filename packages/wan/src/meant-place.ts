@@ -1,4 +1,4 @@
-// Which region or datacenter somebody meant who wrote a name that there is none of: people say Singapore, and mistype.
+// Suggests a region or datacenter for an unknown name, such as a city name or a typo.
 import { nearestName } from "./nearest-name.ts";
 import { placeOf } from "./region-places.ts";
 

@@ -1,4 +1,4 @@
-// What somebody meant who mistyped a name.
+// Suggests the closest name for a typo.
 
 /** Letters that may be wrong, per letters written. */
 const LETTERS_PER_MISTAKE = 3;

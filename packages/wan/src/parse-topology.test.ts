@@ -134,7 +134,7 @@ profile:
   serviceTimeMs: 6
 `;
 
-test("parseTopology: a file that extends a preset replaces what it gives, in the profile figure by figure", () => {
+test("parseTopology: a file that extends a preset overrides its fields, and the profile per setting", () => {
   const deploy = createTopology({ extends: "deploy" }, { source: "deploy" });
   const published = parseTopology(PUBLISHED, { fileName: "published.yaml" });
   expect(published).toEqual({
@@ -190,7 +190,7 @@ test("parseTopology: mistyped names say what was meant, each at its line and col
   ]);
 });
 
-test("parseTopology: of a file that is no topology at all the first twenty problems are told, and how many more there are", () => {
+test("parseTopology: reports the first twenty problems of an invalid file, and counts the rest", () => {
   const fields = Array.from({ length: 30 }, (_, i) => `unknown${i}: 1`).join("\n");
   const message = messageOf(`${GOOD}${fields}\n`);
   expect(message.split("\n")).toHaveLength(21);

@@ -58,12 +58,12 @@ function checkExtending(value: { readonly extends: unknown; readonly profile?: u
     return { ok: false, problems: schemaProblems(parsed.error.issues, value) };
   }
   const preset = PRESET_FILES.get(parsed.data.extends);
-  // Not what was parsed: that has defaults where the file leaves a figure to the preset.
+  // Not the parsed value, whose defaults would override settings that the file leaves to the preset.
   const { extends: _name, ...given } = value;
   return checkWhole({ ...preset, ...given, profile: Object.assign({}, preset?.profile, given.profile) }, value);
 }
 
-/** `written`: what stands in the file, where problems are looked for. */
+/** `written`: the file's own contents, in which problems are located. */
 function checkWhole(value: unknown, written: unknown): TopologyFindings {
   const parsed = topologySchema.safeParse(value);
   if (!parsed.success) {

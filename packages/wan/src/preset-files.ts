@@ -2,9 +2,9 @@
 import type { WholeTopologyInput } from "./topology-schema.ts";
 
 /**
- * Deno KV as classic Deno Deploy ran it, in the published figures' regions: three voters in Northern Virginia, of which
- * two must have a commit, and read replicas in Frankfurt and Singapore. Hong Kong, the Netherlands and California are
- * regions of clients only.
+ * Deno KV as classic Deno Deploy ran it, in the regions of the published measurements: three voters in Northern
+ * Virginia with a quorum of two, and read replicas in Frankfurt and Singapore. Hong Kong, the Netherlands and
+ * California are client-only regions.
  */
 const deploy = {
   name: "deploy",
@@ -16,7 +16,7 @@ const deploy = {
   ],
 } as const satisfies WholeTopologyInput;
 
-/** Three voters in one room: for developing against, and for measuring what the software costs without a WAN. */
+/** Three co-located voters, for development and for measuring the software's cost without a WAN. */
 const local = {
   name: "local",
   primaryRegion: "local",

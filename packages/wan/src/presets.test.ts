@@ -1,4 +1,4 @@
-// The presets are promises: `deploy` is the topology of the published figures, and reproduces them.
+// `deploy` must match the topology of the published measurements, and reproduce them.
 import { expect, test } from "vitest";
 import { createLatencyMatrix } from "./latency-matrix.ts";
 import { parseTopology } from "./parse-topology.ts";
@@ -62,7 +62,7 @@ test("three-continents: every region has three datacenters", () => {
   }
 });
 
-test("regionOf: finds the region of a datacenter, and refuses a stranger", () => {
+test("regionOf: finds a datacenter's region, and rejects an unknown datacenter", () => {
   const [first] = votersOf(mustFindPreset("local"));
   expect(first === undefined ? undefined : regionOf(mustFindPreset("local"), first)).toBe("local");
   expect(() => regionOf(deploy, first ?? ("" as never))).toThrow(/no datacenter local-a/);

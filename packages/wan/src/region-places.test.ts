@@ -17,7 +17,7 @@ function distanceKm(a: RegionPlace, b: RegionPlace): number {
   );
 }
 
-test("region places: every measured region has one, and a region of somebody's own is called what it is called", () => {
+test("region places: every measured region has one, and a custom region keeps its name", () => {
   for (const region of MEASURED_REGIONS) {
     expect(findRegionPlace(region), region).toBeDefined();
   }

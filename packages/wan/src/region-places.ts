@@ -1,4 +1,4 @@
-// Where the measured regions are: what people call them, and where they stand on a map.
+// Display names and map coordinates of the measured regions.
 
 export interface RegionPlace {
   readonly name: string;
@@ -28,7 +28,7 @@ export function placeOf(region: string): string {
   return REGION_PLACES.get(region)?.name ?? region;
 }
 
-/** Undefined for a region of somebody's own. */
+/** Undefined for a custom region. */
 export function findRegionPlace(region: string): RegionPlace | undefined {
   return REGION_PLACES.get(region);
 }

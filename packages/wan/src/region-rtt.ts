@@ -1,8 +1,8 @@
-// Round trips between 13 cloud regions, as measured: the default latency matrix.
+// Measured round-trip times between 13 cloud regions: the default latency matrix.
 //
-// region-rtt.json holds 78 links: the median, over provider pairs in the same metropolis, of the average RTT of
-// Skyplane's ping grid (NSDI'23, Apache-2.0, 2022-04). It is data of one day: routes change by steps of tens of ms, and a
-// topology may replace any figure.
+// region-rtt.json holds 78 links: the median, over provider pairs in the same metro area, of the average RTT in
+// Skyplane's ping grid (NSDI'23, Apache-2.0, 2022-04). The data is from one day, and route changes shift RTTs by tens
+// of ms. A topology may override any value.
 import { parseRegion, type Region } from "@kvorum/base";
 import table from "./region-rtt.json" with { type: "json" };
 

@@ -65,7 +65,7 @@ test("schemaProblems: a mistyped choice names the nearest one, and without one a
   ]);
 });
 
-test("schemaProblems: a value of no form at all is told what it may be", () => {
+test("schemaProblems: a value that matches no variant gets the list of valid ones", () => {
   expect(problemsOf([], { topology: 5 })).toEqual(["topology value: topology: expected a text or fields"]);
 });
 
@@ -77,7 +77,7 @@ test("nearestName: a third of the letters may be wrong, and more is another word
   expect(nearestName("at", ["when"])).toBeUndefined();
 });
 
-test("schemaProblems: a number out of bounds is told with its bound, a rule of the schema's own in the schema's words", () => {
+test("schemaProblems: an out-of-range number reports its bound, and a custom rule its own message", () => {
   const schema = z.strictObject({ clients: z.int().min(1).max(9), wait: z.string("a wait has a unit, such as 3s") });
   const messages = (value: unknown): readonly string[] =>
     schemaProblems(schema.safeParse(value).error?.issues ?? [], value).map(({ message }) => message);

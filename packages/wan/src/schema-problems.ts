@@ -1,14 +1,13 @@
-// What a schema has against a value, as problems that can be found in a file.
+// Converts schema violations to problems that can be located in a file.
 //
-// Where a value may take several forms, one was meant: the one that has the fields that were written. Only what is wrong with that
-// form is said.
+// For a union, only the errors of the variant that has the written fields are reported.
 import type { z } from "zod";
 import type { ConfigPath, ConfigProblem } from "./config-problem.ts";
 import { nearestName } from "./nearest-name.ts";
 
 type Issue = z.core.$ZodIssue;
 
-/** Types as somebody who writes YAML calls them. */
+/** Type names as YAML authors know them. */
 const TYPE_WORDS: ReadonlyMap<string, string> = new Map([
   ["int", "a whole number"],
   ["number", "a number"],
@@ -77,7 +76,7 @@ function problemsOfIssue(
 const ZOD_WORDS = /^(Invalid input|Too small|Too big): /;
 const FOUND_CHARACTERS_MAX = 40;
 
-/** The schema's own words where it has some; else what it wants beside what is there. */
+/** The schema's custom message if it has one; otherwise the expected and the actual value. */
 function misfitMessage(issue: Issue, found: unknown): string {
   if (!ZOD_WORDS.test(issue.message)) {
     return issue.message;

@@ -8,7 +8,7 @@ const deploy = mustExist(findPreset("deploy"), "the preset");
 const usEast = parseRegion("us-east4");
 const tokyo = parseRegion("asia-east2");
 
-test("withDatacenter: takes the last place of its region, and repeating it changes nothing", () => {
+test("withDatacenter: appends to its region, and is idempotent", () => {
   const datacenter = parseDatacenterId("us-east4-d");
   const grown = withDatacenter(deploy, { datacenter, region: usEast });
   expect(grown.regions[0]?.datacenters.at(-1)).toBe(datacenter);
@@ -21,7 +21,7 @@ test("withDatacenter: a region of clients becomes one with a datacenter", () => 
   expect(clientRegionsOf(grown).filter((region) => region === tokyo)).toEqual([tokyo]);
 });
 
-test("withDatacenter: a region that nobody knows the way to is refused, and so is a name in two regions", () => {
+test("withDatacenter: rejects a region with no known round-trip time, and a name in two regions", () => {
   const nowhere = { datacenter: parseDatacenterId("moon-a"), region: parseRegion("moon") };
   expect(() => withDatacenter(deploy, nowhere)).toThrow(/no rttMs between/);
   const elsewhere = { datacenter: parseDatacenterId("us-east4-a"), region: tokyo };

@@ -46,7 +46,7 @@ export function withoutDatacenter(topology: Topology, datacenter: DatacenterId):
   return {
     ...topology,
     regions,
-    // It says who votes in an empty cluster; in one that runs, the log does.
+    // It determines the voters of an empty cluster. In a running one, the log does.
     primaryRegion: isEmptied && left === topology.primaryRegion ? first.region : topology.primaryRegion,
     clientRegions: isEmptied ? [...topology.clientRegions, left] : topology.clientRegions,
     links: topology.links.filter(({ a, b }) => a !== datacenter && b !== datacenter),

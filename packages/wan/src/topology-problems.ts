@@ -1,4 +1,4 @@
-// What can be wrong with a topology file of the right form: names that clash or lead nowhere, links without figures.
+// Semantic checks of a well-formed topology file: duplicate or unknown names, and links without settings.
 import type { ConfigPath, ConfigProblem } from "./config-problem.ts";
 import { createLatencyMatrix } from "./latency-matrix.ts";
 import { DATACENTERS_MAX } from "./limits.ts";

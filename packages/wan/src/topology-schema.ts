@@ -64,9 +64,9 @@ const profile = z.strictObject({
 });
 
 /**
- * A topology file. Defaults: jitter as the measured grid shows it (ten pings spread by 0.3 ms at the median, and by
- * 8 ms or more in one case of a hundred, which is one spike in a thousand round trips), a stream's window of 3.6 MB as
- * measured on one cloud, and no loss, since no public figure for it exists.
+ * A topology file. Defaults: jitter from the measured grid (ten pings spread by 0.3 ms at the median, and by 8 ms or
+ * more in 1% of cases, or one spike per thousand round trips), a 3.6 MB stream window measured on one cloud, and no
+ * loss, since there is no public measurement of it.
  */
 export const topologySchema = z.strictObject({
   name: name.describe("The topology's name in reports."),
@@ -82,7 +82,7 @@ export const topologySchema = z.strictObject({
   profile: profile.prefault({}),
 });
 
-/** A topology file that starts from a preset: what it gives replaces the preset's, in the profile figure by figure. */
+/** A topology file that extends a preset. Its fields replace the preset's; the profile is merged per setting. */
 export const extendingTopologySchema = z.strictObject({
   extends: z.enum(PRESET_NAMES).describe("The preset that supplies all omitted fields."),
   ...topologySchema.partial().shape,

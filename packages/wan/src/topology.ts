@@ -8,7 +8,7 @@ export interface RegionPlacement {
   readonly datacenters: readonly DatacenterId[];
 }
 
-/** Figures of the link between two places (regions or datacenters), both directions; they replace the matrix. */
+/** Settings of the link between two places (regions or datacenters), in both directions. They override the matrix. */
 export interface LinkOverride {
   readonly a: string;
   readonly b: string;

@@ -63,7 +63,7 @@ test("active: replayed at once at another node, it gives the same links, on or o
   );
 });
 
-test("healAll: restores the topology's own figures", () => {
+test("healAll: restores the topology's settings", () => {
   fc.assert(
     fc.property(changesArbitrary, (changes) => {
       const wan = wanAfter(changes);

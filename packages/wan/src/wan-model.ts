@@ -109,8 +109,8 @@ export class WanModel {
   }
 
   /**
-   * Goes on with the links of another topology: a datacenter was added or removed. Links that were there before keep
-   * their state; of the changes in force those stay whose places are still there.
+   * Switches to another topology after a datacenter was added or removed. Existing links keep their state, and active
+   * changes are kept if their places still exist.
    */
   changeTopology(topology: Topology): void {
     this.#topology = topology;
@@ -120,8 +120,8 @@ export class WanModel {
   }
 
   /**
-   * Changes links for everything sent from now on: all of it or, after an error, nothing.
-   * @throws KvorumError invalid_argument — an unknown name, a figure outside its range, or too many changes in force
+   * Atomically changes links for all messages sent from now on.
+   * @throws KvorumError invalid_argument — an unknown name, an out-of-range setting, or too many active changes
    */
   configure({ healAll = false, enabled = this.#enabled, seed, changes = [] }: WanChange): void {
     const before = healAll ? ActiveChanges.none(this.topology) : this.#changes;

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { YAML_TEXT_CHARACTERS_MAX } from "./limits.ts";
 import { parseYamlFile } from "./yaml-file.ts";
 
-test("parseYamlFile: a merge key brings in what its anchor has, and what stands beside it goes before that", () => {
+test("parseYamlFile: a merge key includes its anchor's fields, and sibling fields take precedence", () => {
   const { value } = parseYamlFile("a: &base { x: 1, y: 2 }\nb:\n  <<: *base\n  y: 3\n", "x.yaml");
   expect(value).toEqual({ a: { x: 1, y: 2 }, b: { x: 1, y: 3 } });
 });

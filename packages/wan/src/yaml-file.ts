@@ -91,7 +91,7 @@ function strayBlanks(text: string): readonly Mistake[] {
   return found === null ? [] : [{ offset: found.index, message }];
 }
 
-/** Aliases of anchors that do not stand before them, or of what they are in themselves. */
+/** Aliases that precede their anchor or are recursive. */
 function wrongAliases(document: Document.Parsed): readonly Mistake[] {
   const found: Mistake[] = [];
   visit(document, {
@@ -107,7 +107,7 @@ function wrongAliases(document: Document.Parsed): readonly Mistake[] {
   return found;
 }
 
-/** What stands behind aliases may be too much, and what a merge key brings in may be no mapping: that shows only here. */
+/** Excessive alias expansion and merging a non-mapping are detected only here. */
 function toValue(document: Document.Parsed, fileName: string): unknown {
   try {
     return document.toJS();

@@ -5,7 +5,7 @@ import type { MissedVersion, ReadVerdict } from "../read-verdict.ts";
 
 export const WRITER = parseClientId("ad".repeat(16));
 
-/** A fresh eventual read of ["cart", 7] at 100 ms, but for what is said. */
+/** A fresh eventual read of ["cart", 7] at 100 ms, with overrides. */
 export function verdictOf(fields: Partial<ReadVerdict> & { readonly key?: Key } = {}): ReadVerdict {
   const { key = ["cart", 7], ...given } = fields;
   return {

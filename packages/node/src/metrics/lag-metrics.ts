@@ -1,5 +1,5 @@
-// The distributions of docs/reference/measurements.md for Prometheus, fed as the replica measures: what accumulates over the life of the node,
-// while figures (packages/measurements) are of a window and exact.
+// Prometheus histograms for docs/reference/measurements.md. They are cumulative over the node's lifetime, whereas
+// packages/measurements is windowed and exact.
 import type { ReadVerdict, VerdictObserver } from "@kvorum/measurements";
 import type { Registry } from "prom-client";
 import { DurationBuckets, registerHistogram } from "./duration-buckets.ts";

@@ -46,7 +46,7 @@ test("metrics: what a region would lose has a gauge per region, and none once no
   expect((await scrape(registry)).filter((line) => line.startsWith("kvorum_rpo_exposure"))).toEqual([]);
 });
 
-test("metrics: an age that nobody knows is no number, counters are as they stand", async () => {
+test("metrics: an unknown age is not a number, and counters show their current values", async () => {
   const registry = new Registry();
   registerMetrics(registry, { status: () => statusOf({}), totals: TOTALS, reads: { unjudged: 2 }, traffic: SILENT });
   const lines = await scrape(registry);

@@ -105,7 +105,7 @@ function registerTraffic(registry: Registry, traffic: MetricsSource["traffic"]):
   });
 }
 
-/** Each voter knows of the regions that pull from it: what counts is the least of what the voters say. */
+/** Each voter tracks the regions that pull from it. The exposure is the minimum across voters. */
 function registerExposure(registry: Registry, status: MetricsSource["status"]): void {
   const gauge = (name: string, help: string, read: (exposure: RegionExposure) => number): void => {
     new Gauge({

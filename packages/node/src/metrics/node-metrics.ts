@@ -1,4 +1,4 @@
-// What Prometheus is told of the node around the replica: who it is, how long its certificate lasts, whom it has refused.
+// Node-level Prometheus metrics: identity, certificate expiry and rejected callers.
 import type { Certificates, Refusal } from "@kvorum/access";
 import type { NodeIdentity } from "@kvorum/transport";
 import { Counter, Gauge, type Registry } from "prom-client";

@@ -1,4 +1,4 @@
-// Sees every operation of a client end: counts it, and logs those that failed or were slow, with the id of their trace.
+// Observes completed client operations: counts them, and logs failed or slow ones with their trace id.
 import {
   type Gateway,
   isSampled,

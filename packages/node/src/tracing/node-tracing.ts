@@ -1,5 +1,6 @@
-// The spans of a node: `gateway …` where a client has asked, `leader …` where that node has forwarded to, `replicate` everywhere.
-// The gateway puts its span on the operation. The replica hands that on untouched, and the transport sends a note ahead of it.
+// A node's spans: `gateway …` on the node that the client called, `leader …` on the forwarding target, and `replicate`
+// on every node. The gateway attaches its span to the operation, the replica passes it through, and the transport sends
+// a trace note ahead of it.
 import { setTimeout as delay } from "node:timers/promises";
 import type { DatacenterId } from "@kvorum/base";
 import { partsOfVersionstamp } from "@kvorum/keyspace";
@@ -33,7 +34,7 @@ interface OpenSpan {
   readonly offsetMs: number;
 }
 
-/** Who has forwarded it, and under which id. */
+/** The forwarding node and its request id. */
 type RequestKey = `${string} ${number}`;
 
 export class NodeTracing implements Tracing {

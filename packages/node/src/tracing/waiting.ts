@@ -1,4 +1,4 @@
-// What waits for something that may never come: a message can be lost, an entry passed over by a snapshot.
+// Tracks items waiting for an event that may never come: a message can be lost, or an entry skipped by a snapshot.
 import { SPANS_WAITING_MAX } from "./limits.ts";
 
 export class Waiting<Key, Value> {

@@ -9,7 +9,7 @@ export interface CallFailure {
   readonly cause?: unknown;
 }
 
-/** The gRPC status codes that a client tells apart. */
+/** The gRPC status codes that a client distinguishes. */
 export const STATUS = {
   ok: 0,
   cancelled: 1,
@@ -28,7 +28,7 @@ const CODE_OF_STATUS: Readonly<Record<number, ErrorCode>> = {
   [STATUS.resourceExhausted]: "resource_exhausted",
 };
 
-/** What OpenSSL and HTTP/2 say of a connection that was not made, in words that tell what to do. */
+/** Maps OpenSSL and HTTP/2 connection errors to actionable messages. */
 const CONNECTION_FAILURES: readonly (readonly [RegExp, string])[] = [
   [/ECONNREFUSED/, "connection refused"],
   [/wrong version number|packet length too long/, "it speaks no TLS"],

@@ -1,11 +1,11 @@
-// What a client shows to a cluster and whom it trusts, from its options and else from its environment.
+// A client's credentials and trusted CAs, from its options or else its environment.
 import { createSecureContext, type SecureContext } from "node:tls";
 import { readPemFile } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
 
 /** Each is PEM, or the path of a file with it. */
 export interface ClientTls {
-  /** The authorities that sign the cluster's certificates. Default: those that Node trusts. */
+  /** The CAs that sign the cluster's certificates. Default: Node's trust store. */
   readonly ca?: string | undefined;
   /** With `key`, for a cluster that wants certificates of its clients. */
   readonly cert?: string | undefined;
@@ -22,15 +22,16 @@ export interface ClientAccess {
 const TOKEN = /^[\x21-\x7e]+$/;
 
 /**
- * As connections take it: defaults filled in, files read. Harmless when repeated.
- * @throws KvorumError invalid_argument — a token that no header can carry, or half of a client's certificate
+ * Fills in defaults and reads files. Idempotent.
+ * @throws KvorumError invalid_argument — a token that is invalid in a header, or a client certificate or key without
+ * the other
  * @throws KvorumError invalid_config — a file cannot be read
  */
 export function completeAccess(
   given: ClientAccess,
   environment: Readonly<Record<string, string | undefined>>,
 ): ClientAccess {
-  // One that was read from a file ends with its line.
+  // A token read from a file ends with a newline.
   const accessToken = (given.accessToken ?? environment.KVORUM_TOKEN)?.trim() || undefined;
   if (accessToken !== undefined && !TOKEN.test(accessToken)) {
     throw new KvorumError("invalid_argument", "a token is printable ASCII without spaces, and this one is not");

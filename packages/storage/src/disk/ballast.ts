@@ -1,4 +1,5 @@
-// A file that holds room back. It is cut shorter for writes that must succeed on a full disk: a vote, the lock of a restart.
+// A file that reserves disk space. It is truncated for writes that must succeed on a full disk, such as a vote or a
+// restart's lock.
 import { statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { BALLAST_BYTES, BALLAST_KEPT_BYTES, BALLAST_STEP_BYTES } from "../limits.ts";
@@ -11,12 +12,12 @@ export class Ballast {
     this.#path = join(directory, "ballast");
   }
 
-  /** @returns whether it is whole */
+  /** @returns whether the ballast is complete */
   fill(): boolean {
     return padFile(this.#path, BALLAST_BYTES) >= BALLAST_BYTES;
   }
 
-  /** Gives so many bytes to the disk, if it has them. The last ones go to small writes only. */
+  /** Frees this many bytes, if available. The last bytes are reserved for small writes. */
   release(bytes: number): boolean {
     const steps = Math.ceil(bytes / BALLAST_STEP_BYTES);
     const leftBytes = (statSync(this.#path, { throwIfNoEntry: false })?.size ?? 0) - steps * BALLAST_STEP_BYTES;

@@ -1,4 +1,4 @@
-// What the operating system and LMDB say when the disk refuses, as kvorum's error codes.
+// Maps operating system and LMDB disk errors to kvorum's error codes.
 import { statfsSync } from "node:fs";
 import { constants } from "node:os";
 import { isError, KvorumError } from "@kvorum/base";
@@ -36,7 +36,7 @@ export function diskErrorFrom(
   return new KvorumError(full ? "disk_full" : "disk_failed", message, { cause: thrown });
 }
 
-/** Whether the disk had no space for a write or a new file. That may be tried again. A failed flush is never one, whatever its code. */
+/** Whether a write or file creation failed for lack of space, which is retryable. Never true for a failed flush. */
 export function isRefusedWrite(thrown: unknown): boolean {
   return isError(thrown) && "syscall" in thrown && WRITING_CALLS.has(thrown.syscall) && FULL_CODES.has(codeOf(thrown));
 }
@@ -58,8 +58,8 @@ function codeOf(thrown: unknown): unknown {
 }
 
 /**
- * LMDB reports a write cut short by a full disk as EIO (measured on tmpfs and ext4), and lmdb-js a failed copy without a code:
- * the free space tells them apart.
+ * LMDB reports a short write on a full disk as EIO (measured on tmpfs and ext4), and lmdb-js gives a failed copy no
+ * code. The free space identifies these cases.
  */
 function isFull(directory: string): boolean {
   try {

@@ -1,4 +1,4 @@
-// How much room a file system has.
+// The free space of a file system.
 import { statfsSync } from "node:fs";
 import { MARGIN_BYTES_MAX, MARGIN_BYTES_MIN, MARGIN_SHARE } from "../limits.ts";
 import type { DiskSpace } from "./volume.ts";

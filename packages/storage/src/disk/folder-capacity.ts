@@ -8,7 +8,7 @@ import { realTime } from "@kvorum/runtime";
 import { DISK_BYTES_PER_ENTRY_BYTE, SPACE_CHECK_BYTES, SPACE_CHECK_INTERVAL_MS } from "../limits.ts";
 import type { Volume } from "./volume.ts";
 
-/** In margins. A full disk has space again only well above where it became full, so that it does not waver. */
+/** In multiples of the margin. The recovery threshold is well above the full threshold, to avoid flapping. */
 const EXHAUSTED_BELOW = 0.5;
 const AVAILABLE_FROM = 1.5;
 
@@ -22,11 +22,11 @@ export class FolderCapacity implements DiskCapacity {
   #level: Level = "roomy";
   #attendance: { readonly onChange: () => void } | undefined;
   #cancelPoll: CancelTimer | undefined;
-  /** Work that found no space. Each tries again and says whether it is over. */
+  /** Work waiting for space. Each callback retries and returns whether it is done. */
   readonly #waiting = new Set<() => boolean>();
   /** Of entries that are proposed and not yet applied. Most of their space is taken only by the apply. */
   #expectedBytes = 0;
-  /** Announced or written since the last look. */
+  /** Announced or written since the last poll. */
   #unseenBytes = 0;
   /** Must be free beside the margin before the disk has space again. */
   #demandedBytes = 0;
@@ -54,7 +54,7 @@ export class FolderCapacity implements DiskCapacity {
     return () => this.leave();
   }
 
-  /** Nobody attends any more. Harmless when repeated. */
+  /** Stops monitoring. Idempotent. */
   leave(): void {
     this.#cancelPoll?.();
     this.#attendance = undefined;
@@ -67,12 +67,12 @@ export class FolderCapacity implements DiskCapacity {
     this.#count(addedBytes);
   }
 
-  /** So many bytes went into the log. */
+  /** Records bytes written to the log. */
   wrote(bytes: number): void {
     this.#count(bytes);
   }
 
-  /** Whether so many bytes can be written now without exhausting the disk. */
+  /** Whether this many bytes can be written without exhausting the disk. */
   fits(bytes: number): boolean {
     const { freeBytes, marginBytes } = this.#volume.space();
     return freeBytes - bytes >= marginBytes * EXHAUSTED_BELOW;
@@ -84,25 +84,25 @@ export class FolderCapacity implements DiskCapacity {
     this.#become("exhausted");
   }
 
-  /** A write of so many bytes was refused. @returns whether the ballast has made space for it */
+  /** Called after a rejected write of this size. @returns whether the ballast freed space for it */
   borrow(bytes: number): boolean {
     this.#become("exhausted");
     return this.#volume.releaseBallast(bytes);
   }
 
-  /** The disk counts as full until `retry`, which is called at every look and must not throw, says that it is over. */
+  /** The disk counts as full until `retry` returns true. It is called at every poll and must not throw. */
   putOff(retry: () => boolean): void {
     this.#waiting.add(retry);
     this.#become("exhausted");
   }
 
-  /** Repeats a write of so many bytes that was refused, until it returns true. @throws KvorumError disk_full — nobody attends */
+  /** Retries a rejected write until it returns true. @throws KvorumError disk_full — space is not being monitored */
   async repeat(bytes: number, write: () => boolean): Promise<void> {
     this.borrow(bytes);
     await this.#until(bytes, write);
   }
 
-  /** @throws KvorumError disk_full — they do not, and nobody attends */
+  /** @throws KvorumError disk_full — the bytes do not fit, and space is not being monitored */
   untilFits(bytes: number): Promise<void> {
     return this.#until(bytes, () => this.fits(bytes));
   }
@@ -181,12 +181,12 @@ export class FolderCapacity implements DiskCapacity {
     return (freeBytes - this.#demandedBytes - this.#expectedBytes * DISK_BYTES_PER_ENTRY_BYTE) / marginBytes;
   }
 
-  /** Also finds out what the free space does not say: whether a quota is used up. */
+  /** Also detects an exhausted quota, which the free space does not show. */
   #fillBallast(): boolean {
     try {
       return this.#volume.fillBallast();
     } catch {
-      return true; // it is not room that is missing: the next write of a store says what is
+      return true; // not a lack of space: the store's next write reports the error
     }
   }
 

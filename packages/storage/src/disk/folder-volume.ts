@@ -1,4 +1,4 @@
-// The file system under a data folder.
+// The file system of a data directory.
 import { Ballast } from "./ballast.ts";
 import { diskSpaceOf } from "./disk-space.ts";
 import type { Volume } from "./volume.ts";

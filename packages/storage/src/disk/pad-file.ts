@@ -1,4 +1,4 @@
-// Takes room on the disk for a file, by writing zeros behind its end.
+// Preallocates disk space for a file by appending zeros.
 import { appendFileSync, statSync } from "node:fs";
 import { PAD_WRITE_BYTES } from "../limits.ts";
 import { isRefusedWrite } from "./disk-error.ts";

@@ -15,16 +15,16 @@ test("isRunning: this process runs, one that started at another time under its n
 });
 
 test.runIf(existsSync("/proc/self/stat"))(
-  "isRunning: a process that was killed has ended, though its parent did not take note",
+  "isRunning: a killed process has ended, even if its parent has not reaped it",
   async () => {
-    // The shell becomes a program that never asks what became of its child.
+    // The shell execs a program that never reaps its child.
     const parent = spawn("sh", ["-c", "sleep 60 & echo $!; exec sleep 60"], { stdio: ["ignore", "pipe", "ignore"] });
     try {
       const [printed] = await once(parent.stdout, "data");
       const mark = { ...ownProcessMark(), pid: Number(String(printed)), startTicks: null };
       expect(isRunning(mark)).toBe(true);
       while (readFileSync(`/proc/${parent.pid}/comm`, "utf8") !== "sleep\n") {
-        await delay(1); // it is the shell still, which would ask
+        await delay(1); // still the shell, which would reap it
       }
       process.kill(mark.pid, "SIGKILL");
       while (!/\) Z /.test(readFileSync(`/proc/${mark.pid}/stat`, "utf8"))) {

@@ -1,7 +1,7 @@
 // Identifies a process and the boot in which it runs, for the lock file of a data directory.
 import { findProcessInfo, isThisBoot, readBootId, readKernelBootId } from "@kvorum/runtime/platform";
 
-/** Stands for a process that is certainly gone. */
+/** A placeholder for a process that is known to be dead. */
 export const NO_PROCESS = 0;
 
 export interface ProcessMark {

@@ -1,9 +1,9 @@
-// Files and their names made to survive a power cut.
+// Durable writes of files and directory entries.
 import { open, rename } from "node:fs/promises";
 import { dirname } from "node:path";
 import { syncDirectory } from "@kvorum/runtime/platform";
 
-/** Puts a small file in place of the one at `path`, if there is one: a crash at any point leaves the old or the new, whole. */
+/** Atomically creates or replaces a small file: a crash leaves either the old or the new contents. */
 export async function replaceFile(path: string, text: string): Promise<void> {
   const unfinished = `${path}.new`;
   const file = await open(unfinished, "w");
@@ -17,7 +17,7 @@ export async function replaceFile(path: string, text: string): Promise<void> {
   await syncDirectory(dirname(path));
 }
 
-/** Flushes a file that was written before, by whomever. */
+/** Flushes an existing file. */
 export async function syncFile(path: string): Promise<void> {
   const file = await open(path, "r+");
   try {

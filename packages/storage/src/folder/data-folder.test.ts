@@ -1,4 +1,4 @@
-// Whose a data folder is and who holds it, with the stores opened as a node opens them.
+// Ownership and locking of a data directory, with the stores opened as a node opens them.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
@@ -16,14 +16,14 @@ import type { DataIdentity } from "./data-identity.ts";
 const IDENTITY: DataIdentity = { cluster: "test", datacenter: parseDatacenterId("us-east4-a") };
 const KEY = Uint8Array.of(1);
 
-/** Opens the folder, writes an entry and a record, closes it. */
+/** Opens the directory, writes an entry and a record, and closes it. */
 async function writeSomething(directory: string): Promise<void> {
   await using stores = await openLmdbStores({ directory, identity: IDENTITY });
   await stores.log.append({ hardState: undefined, entries: createTestEntries(1, 1, 1) });
   stores.state.transact((writer) => writer.put("records", KEY, KEY));
 }
 
-/** What a process that died with the folder open leaves. */
+/** Leaves the lock file of a process that died with the directory open. */
 function leaveLock(directory: string, mark: ProcessMark | string): Promise<void> {
   return writeFile(join(directory, "lock"), typeof mark === "string" ? mark : JSON.stringify(mark));
 }
@@ -66,7 +66,7 @@ test("data folder: while this process has it open, it is locked", async () => {
   expect(reopened.log.lastIndex).toBe(1);
 });
 
-test("data folder: a lock of another living process holds, of a dead one it is taken over with its state", async () => {
+test("data folder: a live process's lock is respected, and a dead one's is taken over with its state", async () => {
   await using folder = await createTemporaryFolder();
   await writeSomething(folder.path);
   const other = spawn(process.execPath, ["-e", "process.stdin.resume()"], { stdio: ["pipe", "ignore", "inherit"] });
@@ -112,7 +112,7 @@ test.each([
   expect((await readdir(folder.path)).sort()).toEqual(names);
 });
 
-test("data folder: other files may stand beside the data", async () => {
+test("data folder: unrelated files are allowed", async () => {
   await using folder = await createTemporaryFolder();
   await mkdir(join(folder.path, "lost+found"));
   await writeFile(join(folder.path, "notes.txt"), "mine");
@@ -134,7 +134,7 @@ test("data folder: without a start time, a live pid in the mark does not hold th
   expect(stripVTControlCharacters(seen.stdout)).toBe(`${process.pid}\n`);
 });
 
-test("data folder: a process number that was given again does not hold a lock", async () => {
+test("data folder: a reused pid does not hold a lock", async () => {
   await using folder = await createTemporaryFolder();
   await leaveLock(folder.path, { ...ownProcessMark(), startTicks: "1" });
   await writeSomething(folder.path);

@@ -1,10 +1,10 @@
-// The folder of one datacenter's data: whose it is, who uses it, and whether what was not flushed may be trusted.
+// One datacenter's data directory: its owner, its lock, and whether unflushed data can be trusted.
 //
-//   identity.json   the cluster and datacenter that the folder belongs to, written once, before anything else
+//   identity.json   the owning cluster and datacenter, written once, before anything else
 //   lock            the process that has it open (folder-lock.ts)
 //   log/files/      the log (log-file/); beside it holder/, the lock (kernel-lock.ts)
 //   state.json …    the state and its checkpoint (state-folders.ts)
-//   ballast         room that is held back for a full disk (disk/ballast.ts)
+//   ballast         space reserved for a full disk (disk/ballast.ts)
 //   protection-exemption   only in a directory of release 32358b2 (protection-exemption.ts)
 //   branches/       the LMDB environment of quarantined branches, once there is one
 import { access, constants, mkdir } from "node:fs/promises";
@@ -22,23 +22,23 @@ export interface DataFolder {
   readonly logDirectory: string;
   readonly state: StateFolders;
   readonly branchDirectory: string;
-  /** Resolves when releases that do not know today's form of the log would not open it. */
+  /** Resolves once releases that predate the current log format would refuse to open the directory. */
   readonly refuseEarlierReleases: () => Promise<void>;
-  /** For a process that exits with the state flushed: the folder counts as cleanly closed. */
+  /** Marks the directory as cleanly closed, for a process that exits with the state flushed. */
   markClean(): void;
-  /** Gives the folder up after the state was flushed: it counts as cleanly closed. */
+  /** Releases the directory as cleanly closed, after the state was flushed. */
   release(): Promise<void>;
-  /** Gives the folder up as it was found, when its stores could not be opened or flushed. */
+  /** Releases the directory as it was found, if its stores could not be opened or flushed. */
   putBack(): Promise<void>;
-  /** Gives the folder up with a state that must not be trusted: the next open goes back to the checkpoint. */
+  /** Releases the directory with an untrusted state: the next open restores the checkpoint. */
   distrust(): Promise<void>;
 }
 
 /**
- * Makes the folder if it is missing, checks whose it is, and locks it.
- * @throws KvorumError data_mismatch — it belongs to another cluster or datacenter, or is of an unknown format
+ * Creates the directory if needed, verifies its owner, and locks it.
+ * @throws KvorumError data_mismatch — it belongs to another cluster or datacenter, or has an unknown format
  * @throws KvorumError data_locked — another live process has it open, in this container or another one
- * @throws KvorumError disk_full, disk_failed — it cannot be made, read or written
+ * @throws KvorumError disk_full, disk_failed — it cannot be created, read or written
  */
 export async function openDataFolder(directory: string, identity: DataIdentity): Promise<DataFolder> {
   try {
@@ -61,7 +61,7 @@ export async function openDataFolder(directory: string, identity: DataIdentity):
 }
 
 async function prepareFolder(directory: string, identity: DataIdentity, lock: FolderLock): Promise<DataFolder> {
-  // Again, under the lock: another process may have created the folder meanwhile.
+  // Check again under the lock: another process may have created the directory meanwhile.
   await checkIdentity(directory, identity);
   if ((await readIdentity(directory)) === undefined) {
     await writeIdentity(directory, identity);

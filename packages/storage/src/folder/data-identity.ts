@@ -1,26 +1,29 @@
-// Whose data a folder holds, in identity.json: written before any data. Only its format ever changes.
+// identity.json records a directory's owner, and is written before any data. Only its format ever changes.
 import { readFileSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type DatacenterId, isError, KvorumError } from "@kvorum/base";
 import { replaceFile } from "../disk/synced-file.ts";
 
-/** A folder never changes hands: another datacenter's log would be another replica's promises. */
+/** A directory never changes owner, since its log holds one replica's promises. */
 export interface DataIdentity {
   readonly cluster: string;
   readonly datacenter: DatacenterId;
 }
 
-/** 2: the log is in files. A release that knows only logs in LMDB refuses such a folder, where it would find none and begin a new one. */
+/**
+ * 2: the log is in files. Releases with LMDB logs reject this format; otherwise they would find no log and start a new
+ * one.
+ */
 const FORMAT_VERSION = 2;
 const FORMAT_VERSION_LMDB_LOG = 1;
 
-/** What a new folder must not hold: a database of LMDB's that is not ours, or anything that stands where our data goes. */
+/** Names that a new directory must not contain: a foreign LMDB database, or anything at our own paths. */
 const FOREIGN_NAMES = /^(?:data\.mdb|log|state\.json|state-.*|branches)$/;
 
 /**
- * Leaves the folder as it is.
- * @throws KvorumError data_mismatch — it belongs to another datacenter or program, or is of an unknown format
+ * Does not modify the directory.
+ * @throws KvorumError data_mismatch — it belongs to another datacenter or program, or has an unknown format
  */
 export async function checkIdentity(directory: string, expected: DataIdentity): Promise<void> {
   const found = await readIdentity(directory);
@@ -44,7 +47,7 @@ export function hasFirstFormat(directory: string, identity: DataIdentity): boole
   }
 }
 
-/** Other files beside ours are nobody's harm. */
+/** Unrelated files are allowed. */
 async function checkNew(directory: string): Promise<void> {
   // The lock is taken before the identity is written.
   const hasOnlyLock = await readdir(join(directory, "log")).then(
@@ -54,7 +57,7 @@ async function checkNew(directory: string): Promise<void> {
   const names = (await readdir(directory))
     .filter((name) => FOREIGN_NAMES.test(name) && !(name === "log" && hasOnlyLock))
     .sort();
-  // Another process may have created the folder since the caller looked.
+  // Another process may have created the directory since the caller checked.
   if (names.length > 0 && (await readIdentity(directory)) === undefined) {
     const what = names.includes("data.mdb")
       ? "an LMDB database of another program"
@@ -63,7 +66,7 @@ async function checkNew(directory: string): Promise<void> {
   }
 }
 
-/** The file as it is; undefined in a folder that has none yet. */
+/** The file's contents; undefined if it does not exist yet. */
 export async function readIdentity(directory: string): Promise<string | undefined> {
   try {
     return await readFile(pathIn(directory), "utf8");
@@ -75,7 +78,7 @@ export async function readIdentity(directory: string): Promise<string | undefine
   }
 }
 
-/** Resolves once the file is on disk, whole and of today's format: earlier releases refuse the folder from then on. */
+/** Resolves once the file is durable in the current format. Earlier releases reject the directory from then on. */
 export async function writeIdentity(directory: string, identity: DataIdentity): Promise<void> {
   const text = identityText(identity);
   if ((await readIdentity(directory)) !== text) {

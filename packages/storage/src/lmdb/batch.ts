@@ -4,13 +4,13 @@ import type { BinaryDatabase } from "./environment.ts";
 
 type Table = Database<Uint8Array, Uint8Array>;
 
-/** Good only inside the work that it is given to. The bytes must not be changed before the batch has resolved. */
+/** Valid only inside its callback. The bytes must not be modified until the batch has resolved. */
 export interface Batch {
   put(table: Table, key: Uint8Array, value: Uint8Array): void;
   remove(table: Table, key: Uint8Array): void;
 }
 
-/** The promises that these make say nothing: the batch's stands for all of its writes. */
+/** The individual promises carry no information: the batch's promise covers all of its writes. */
 const BATCH: Batch = {
   put: (table, key, value) => void table.put(key, value),
   remove: (table, key) => void table.remove(key),
@@ -25,8 +25,8 @@ export async function commitBatch(environment: BinaryDatabase, work: (batch: Bat
   try {
     await environment.batch(() => work(BATCH));
   } catch (error) {
-    // Beside the batch's promise lmdb-js rejects one of its own, of the whole turn's writes: with nobody listening, the
-    // process would end of an unhandled rejection instead of by its own decision (lmdb-js 3.5.6, measured).
+    // lmdb-js also rejects its own promise for all writes of the tick. Without a handler, that unhandled rejection
+    // would crash the process (lmdb-js 3.5.6, measured).
     environment.committed.then(undefined, () => undefined);
     throw error;
   }

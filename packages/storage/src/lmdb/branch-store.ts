@@ -1,5 +1,5 @@
-// Quarantined branches on LMDB, in an environment of their own that exists once there is one: what is known of each under its
-// id, its entries under id and index. A branch is saved in one transaction.
+// Quarantined branches in their own LMDB environment, created on first use. Metadata is keyed by id, and entries by id
+// and index. A branch is saved in one transaction.
 import { access, mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
 import { assert, concatBytes, isError, type LogIndex } from "@kvorum/base";

@@ -1,6 +1,6 @@
-// A look at LMDB's file before LMDB takes it: lmdb-js 3.5.6 does not refuse a file that is no LMDB file, it dies of it
-// (SIGSEGV, measured). So the two meta pages at its beginning are checked here first (mdb.c, MDB_meta). A file that was cut
-// short behind them is not noticed: LMDB's last page may lie past a sound file's end, when it was allocated and freed again.
+// Validates LMDB's file before opening it, because lmdb-js 3.5.6 crashes on a non-LMDB file (SIGSEGV, measured). Checks
+// the two meta pages (mdb.c, MDB_meta). Truncation after them is not detected: even in a valid file, the last page may
+// lie past the end if it was allocated and freed.
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { isError, KvorumError } from "@kvorum/base";
 import { PAGE_SIZE_BYTES } from "../limits.ts";

@@ -16,15 +16,15 @@ export interface EnvironmentOptions {
   readonly directory: string;
   /** Commits are left to the page cache until the store flushes. */
   readonly noSync: boolean;
-  /** Of a folder that is only looked at. False by default. */
+  /** Opens the directory read-only. Default: false. */
   readonly readOnly?: boolean;
 }
 
 /**
- * Opens or creates the environment. Commits are never overlapped with the next one's writes: a commit that resolves has
- * been flushed, unless `noSync` says that nobody waits for that (lmdb-js resolves before the flush by default).
- * @throws KvorumError data_corrupt — the file is no LMDB file, or a damaged one
- * @throws KvorumError disk_full, disk_failed — the operating system refused
+ * Opens or creates the environment. Commits never overlap the next one's writes, so a resolved commit has been flushed
+ * unless `noSync` is set (by default lmdb-js resolves before the flush).
+ * @throws KvorumError data_corrupt — the file is damaged or not an LMDB file
+ * @throws KvorumError disk_full, disk_failed — an operating system error
  */
 export function openEnvironment(options: EnvironmentOptions): BinaryDatabase {
   const { open } = loadLmdb();
@@ -45,8 +45,8 @@ export function openEnvironment(options: EnvironmentOptions): BinaryDatabase {
 }
 
 /**
- * Closes after the present turn of the event loop: lmdb-js keeps a read transaction for the turn, and with an older one
- * beside it closing in the same turn never ends (lmdb-js 3.5.6, measured).
+ * Closes after the current event loop iteration. lmdb-js keeps a read transaction per iteration, and closing in the
+ * same one hangs if an older one exists (lmdb-js 3.5.6, measured).
  */
 export async function closeEnvironment(environment: BinaryDatabase): Promise<void> {
   await new Promise((resolve) => realTime.setTimeout(resolve, 1));

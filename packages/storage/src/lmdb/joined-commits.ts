@@ -1,8 +1,9 @@
-// Transactions that follow each other share one commit of LMDB. A commit copies and writes every page that was touched, 8 KiB for a row of
-// a hundred bytes, and the next entry touches the same inner pages again.
+// Consecutive transactions share one LMDB commit. A commit copies and writes every touched page, 8 KiB for a 100-byte
+// row, and the next entry touches the same inner pages.
 //
-// A killed process loses what is not committed, and applies it again from the log. Whoever shows the state to anybody commits first, so
-// nothing that was seen is ever taken back. Only a full disk makes an exception: then the changes are held in memory, and read there.
+// A killed process loses uncommitted changes and replays them from the log. The store commits before exposing the
+// state, so no observed data is rolled back. The exception is a full disk, when changes are held in memory and read
+// from there.
 import { isMainThread } from "node:worker_threads";
 import { mustExist } from "@kvorum/base";
 import type { Database } from "lmdb";
@@ -77,7 +78,7 @@ export class JoinedCommits {
     }
   }
 
-  /** Sees to an open transaction that has all changes since the last commit. */
+  /** Ensures an open transaction that contains all changes since the last commit. */
   #resume(): void {
     if (this.#end === undefined) {
       this.#end = this.#begin();
@@ -102,7 +103,7 @@ export class JoinedCommits {
     this.#sizeBytes += key.length + (value?.length ?? 0);
   }
 
-  /** Harmless when there is nothing to commit. */
+  /** Does nothing if there are no changes. */
   commit(): void {
     if (this.#end === undefined && !this.#isHeld) {
       return;
@@ -117,7 +118,7 @@ export class JoinedCommits {
     }
   }
 
-  /** Gives up all since the last commit. */
+  /** Discards all changes since the last commit. */
   abort(): void {
     this.#isHeld = false;
     this.#takeChanges();

@@ -1,5 +1,5 @@
-// lmdb is a native addon, so it is loaded when the first folder is opened. Programs that open none need no --allow-ffi under Deno,
-// and their bundlers do not see it.
+// lmdb is a native addon, so it is loaded when the first data directory is opened. Programs that open none need no
+// --allow-ffi under Deno, and their bundlers do not see it.
 import { dirname, join } from "node:path";
 import { runInThisContext } from "node:vm";
 import { KvorumError } from "@kvorum/base";

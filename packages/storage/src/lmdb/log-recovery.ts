@@ -1,6 +1,5 @@
-// What is learnt of a log when it is opened: where it begins and ends, that nothing is missing between, that its tail is
-// whole, and the terms as runs. LMDB commits a transaction or nothing, so a torn tail cannot come from a crash: a bad record
-// is a damaged disk and is refused, never cut off.
+// Log recovery on open: finds the bounds and term runs, and checks for gaps and a damaged tail. LMDB commits are
+// atomic, so a crash cannot tear the tail. A bad record means disk corruption, and is reported, never truncated.
 import { createLogIndex, KvorumError, type LogIndex } from "@kvorum/base";
 import type { HardState } from "@kvorum/raft";
 import type { LineageRecord } from "@kvorum/replica";

@@ -1,5 +1,5 @@
-// The records and entries of a log as they lie in its LMDB tree, read and verified one by one. What of them belongs to the
-// log, from its base to its end, is for its readers to say.
+// Reads and verifies the log's records and entries in its LMDB tree. Callers decide which lie between the log's base
+// and end.
 import { createLogIndex, KvorumError, type LogIndex } from "@kvorum/base";
 import { decodeEntry, type Entry, type HardState } from "@kvorum/raft";
 import type { LineageRecord } from "@kvorum/replica";

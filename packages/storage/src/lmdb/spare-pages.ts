@@ -1,6 +1,7 @@
-// Zeros behind the last page of LMDB's file, so that a commit writes only where the disk has given room already.
+// Preallocates zeros after the last page of LMDB's file, so that commits write only to allocated space.
 //
-// LMDB must not meet a full disk itself: lmdb-js 3.5.6 words that error in a buffer that is too short (mdb.c, mdb_page_flush).
+// LMDB must never hit a full disk: lmdb-js 3.5.6 formats that error into a buffer that is too short (mdb.c,
+// mdb_page_flush).
 import { join } from "node:path";
 import { assert } from "@kvorum/base";
 import type { FolderCapacity } from "../disk/folder-capacity.ts";
@@ -25,9 +26,9 @@ export class SparePages {
   readonly #environment: BinaryDatabase;
   readonly #path: string;
   readonly #capacity: FolderCapacity;
-  /** No more than the file has. */
+  /** A lower bound on the file size. */
   #fileBytes = 0;
-  /** No less than is in use. */
+  /** An upper bound on the bytes in use. */
   #usedBytesMax = 0;
 
   constructor(environment: BinaryDatabase, directory: string, capacity: FolderCapacity) {
@@ -43,7 +44,7 @@ export class SparePages {
     return (stats.lastPageNumber + 1) * PAGE_SIZE_BYTES;
   }
 
-  /** Sees to room for a commit, as a rule without a system call. @returns whether there is */
+  /** Reserves space for a commit, usually without a system call. @returns whether it succeeded */
   reserve(commit: CommitSize): boolean {
     if (this.#usedBytesMax + this.#growthBytesMax(commit) > this.#fileBytes) {
       this.#usedBytesMax = this.usedBytes;

@@ -1,8 +1,8 @@
-// One LMDB environment with the tables of a state, in a folder of its own. A store goes over to another one when it
-// takes a received state in; snapshots of the old one may outlive that.
+// One LMDB environment with a state's tables, in its own directory. A store switches to a new one when it installs a
+// received state; snapshots of the old one may outlive the switch.
 //
-// Commits are not synced (noSync): the state is made again from its checkpoint and the log, so losing the last transactions
-// at a power cut costs a replay, not data. After a killed process the page cache still holds every commit, whole.
+// Commits are not synced (noSync). The state is rebuilt from its checkpoint and the log, so a power failure costs a
+// replay, not data. After a process kill, the page cache still holds every commit intact.
 import { join } from "node:path";
 import { compareBytes } from "@kvorum/base";
 import type { StateReader, StateTable } from "@kvorum/kv";
@@ -121,7 +121,7 @@ export class StateEnvironment {
     this.#commits.change({ table: this.#tables[table], key, value: null });
   }
 
-  /** The state of this moment, for `range`, until it is given back: the file grows by what changes meanwhile. */
+  /** A snapshot for `range`. The file grows with every change until it is closed. */
   openSnapshot(): SnapshotHandle {
     const snapshot = { transaction: this.#environment.useReadTransaction() };
     this.#snapshots.add(snapshot);
@@ -132,7 +132,7 @@ export class StateEnvironment {
     return this.#snapshots.has(snapshot);
   }
 
-  /** Harmless when repeated. */
+  /** Idempotent. */
   closeSnapshot(snapshot: SnapshotHandle): void {
     if (this.#snapshots.delete(snapshot)) {
       snapshot.transaction.done();
@@ -143,8 +143,9 @@ export class StateEnvironment {
   }
 
   /**
-   * Copies what is committed now, or later, into an empty folder; not flushed. A thread of its own does it, in one
-   * read transaction. Free pages are copied too: LMDB's compacting copy would refuse a file that ever lost track of a page.
+   * Copies the state as committed now or later into an empty directory, without flushing. Runs on its own thread, in
+   * one read transaction. Free pages are copied too, because LMDB's compacting copy rejects a file that ever leaked a
+   * page.
    */
   copyTo(directory: string): Promise<void> {
     return this.#environment.backup(directory, false);
@@ -164,7 +165,7 @@ export class StateEnvironment {
     }
   }
 
-  /** What is not committed is lost, and snapshots that are still open are of no use afterwards. Harmless when repeated. */
+  /** Discards uncommitted changes and invalidates open snapshots. Idempotent. */
   close(): Promise<void> {
     this.#closing ??= this.#closeOnce();
     return this.#closing;

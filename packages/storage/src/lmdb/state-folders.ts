@@ -1,11 +1,11 @@
-// Which folders of a data folder hold the applied state, and the state's durable copy.
+// Tracks the subdirectories that hold the applied state and its durable copy.
 //
-//   state-<n>       the LMDB environment in use, not flushed: after a power cut it may be torn
-//   checkpoint-<n>  a flushed copy of it; the log is compacted only up to what it holds
-//   state.json      which of them count, replaced atomically: whatever it does not name is the leftover of a crash
+//   state-<n>       the LMDB environment in use, not flushed: a power failure may tear it
+//   checkpoint-<n>  a flushed copy of it; the log is compacted only up to this copy
+//   state.json      names the current ones, replaced atomically; any others are crash leftovers
 //
-// What a power cut has torn, nothing in the file says. So state.json names the boot of the machine in which the state was
-// found good or made good; when a folder was not closed cleanly and that boot is over, the checkpoint takes its place.
+// Torn writes cannot be detected in the file, so state.json records the boot in which the state was last known good.
+// After an unclean shutdown and a reboot, the checkpoint replaces the state.
 import { constants, copyFile, mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { assert, isError, KvorumError } from "@kvorum/base";
@@ -19,9 +19,9 @@ const NO_BOOT = "none";
 const FOLDER_NAME = /^(state|checkpoint)-(\d+)$/;
 
 interface StatePointer {
-  /** Name of the folder in use. */
+  /** The name of the active directory. */
   readonly state: string;
-  /** Name of the folder with its copy; null until the first checkpoint. */
+  /** The name of the checkpoint directory; null until the first checkpoint. */
   readonly checkpoint: string | null;
   readonly bootId: string | null;
 }
@@ -30,21 +30,21 @@ interface StatePointer {
 export type StateOrigin =
   /** As it was left. */
   | "kept"
-  /** The folder is new: empty. */
+  /** The directory is new, so the state is empty. */
   | "created"
   /** It could not be trusted: taken back to its checkpoint. */
   | "restored"
   /** It could not be trusted, and there was no checkpoint: empty. */
   | "lost";
 
-/** How the process before gave the folder up: flushed and closed, killed in this boot of the machine, or neither. */
+/** How the previous process ended: flushed and closed, killed during this boot, or neither. */
 export type FolderEnd = "closed" | "killed" | "unknown";
 
 export class StateFolders {
   readonly #directory: string;
   readonly origin: StateOrigin;
   #pointer: StatePointer;
-  /** The number that the next folder gets. Invariant: above every number in use. */
+  /** The next directory number. Invariant: above every number in use. */
   #nextNumber: number;
 
   private constructor(directory: string, origin: StateOrigin, pointer: StatePointer) {
@@ -55,7 +55,7 @@ export class StateFolders {
   }
 
   /**
-   * Finds the state in a data folder that this process has locked, or makes one, and removes what a crash left over.
+   * Finds or creates the state in a data directory that this process has locked, and removes crash leftovers.
    * @throws KvorumError data_corrupt — state.json is damaged
    */
   static async open(directory: string, lastEnd: FolderEnd): Promise<StateFolders> {
@@ -70,17 +70,17 @@ export class StateFolders {
     return folders;
   }
 
-  /** The folder of the LMDB environment in use. */
+  /** The directory of the active LMDB environment. */
   get stateDirectory(): string {
     return join(this.#directory, this.#pointer.state);
   }
 
-  /** The folder of its copy; undefined until the first checkpoint. */
+  /** The checkpoint directory; undefined until the first checkpoint. */
   get checkpointDirectory(): string | undefined {
     return this.#pointer.checkpoint === null ? undefined : join(this.#directory, this.#pointer.checkpoint);
   }
 
-  /** A new, empty folder for a state, or for the copy of one. It counts only once it is put in place. */
+  /** Creates an empty directory for a state or checkpoint. It takes effect only after `replace`. */
   async create(kind: "state" | "checkpoint"): Promise<string> {
     const path = join(this.#directory, `${kind}-${this.#nextNumber}`);
     this.#nextNumber += 1;
@@ -89,7 +89,10 @@ export class StateFolders {
     return path;
   }
 
-  /** Makes flushed folders the checkpoint and, unless it stays, the state: in one step. What they replace is left over. */
+  /**
+   * Atomically activates flushed directories as the checkpoint and, optionally, the state. The old ones are not
+   * removed.
+   */
   async replace(change: { readonly state?: string; readonly checkpoint: string }): Promise<void> {
     await flushData(change.checkpoint);
     if (change.state !== undefined) {
@@ -104,7 +107,7 @@ export class StateFolders {
     this.#pointer = pointer;
   }
 
-  /** Removes a folder that does not count, or not any more, and whose environment is closed. */
+  /** Removes an inactive directory whose environment is closed. */
   async remove(path: string): Promise<void> {
     assert(path !== this.stateDirectory && path !== this.checkpointDirectory, `${path} is in use`);
     await rm(path, { recursive: true, force: true });
@@ -129,7 +132,7 @@ function originOf(found: StatePointer | undefined, lastEnd: FolderEnd): StateOri
   return found.checkpoint === null ? "lost" : "restored";
 }
 
-/** The pointer with which the state continues: its folder exists and may be trusted. */
+/** Returns a pointer to a state directory that exists and can be trusted. */
 async function preparePointer(
   directory: string,
   found: StatePointer | undefined,

@@ -12,7 +12,7 @@ export interface InstallActions {
   readonly discard: (environment: StateEnvironment) => Promise<void>;
   /** @throws KvorumError disk_full — the environment has no space to grow */
   readonly checkSpace: (environment: StateEnvironment) => void;
-  /** Ends the store unless only room was missing, and returns the error to throw. */
+  /** Fails the store unless the error is a lack of space, and returns the error to throw. */
   readonly fail: (error: unknown, attempt: string) => KvorumError;
   readonly onEnd: () => void;
 }

@@ -1,8 +1,8 @@
-// The applied state on LMDB: three trees in one environment (state-environment.ts), written synchronously, and a flushed
-// copy of it that a power cut does not take (state-folders.ts).
+// The applied state in LMDB: three trees in one environment (state-environment.ts), written synchronously, and a
+// flushed checkpoint that survives power failure (state-folders.ts).
 //
-// Reads share LMDB's read transaction of this event loop turn, which only a commit of this store renews: `read` and
-// `transact` are synchronous and never nest, so everything inside one `read` is one snapshot.
+// Reads share LMDB's read transaction for the current event loop iteration, which only this store's commits renew.
+// `read` and `transact` are synchronous and never nest, so each `read` sees one snapshot.
 
 import { closeSync, fdatasyncSync, openSync } from "node:fs";
 import { join } from "node:path";
@@ -34,7 +34,7 @@ export class LmdbStateStore implements StateStore {
   #isCheckpointing = false;
   /** Runs while transactions wait for their commit (joined-commits.ts). */
   #commitTimer: NodeJS.Timeout | undefined;
-  /** Ends when what changes state.json has ended: a checkpoint of the old state must not come after the install of a new one. */
+  /** Serializes changes to state.json: a checkpoint of the old state must not follow the install of a new one. */
   #folderWork: Promise<void> = Promise.resolve();
   /** The states that were in use before, which open snapshots may still read. */
   readonly #retired = new Set<StateEnvironment>();
@@ -256,13 +256,13 @@ export class LmdbStateStore implements StateStore {
     }
   }
 
-  /** @returns whether nothing is left to try again */
+  /** @returns whether there is nothing left to retry */
   readonly #commitUnasked = (): boolean => {
     try {
       this.#commit();
       return !this.#environment.isHeld;
     } catch {
-      return true; // The store has ended with it: whoever uses it next is told.
+      return true; // The store has failed; the next caller gets the error.
     }
   };
 
@@ -313,7 +313,7 @@ export class LmdbStateStore implements StateStore {
   }
 }
 
-/** What the caller's work threw, told apart from what LMDB threw around it. */
+/** Distinguishes errors of the caller's work from LMDB's. */
 class WorkFailure extends Error {}
 
 function runWork<T>(work: (writer: StateWriter) => T, writer: StateWriter): T {

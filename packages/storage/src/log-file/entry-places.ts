@@ -1,4 +1,4 @@
-// Where the frame of each entry lies: eight bytes of memory an entry, so that any is read at once. Pure.
+// The location of each entry's frame, at eight bytes of memory per entry, for direct reads. Pure.
 import { assert } from "@kvorum/base";
 import type { FramePlace } from "./log-change.ts";
 
@@ -67,7 +67,7 @@ export class EntryPlaces {
     }
   }
 
-  /** Half of the room is free afterwards, at least: what was dropped in front makes place for the next ones. */
+  /** Leaves at least half of the capacity free, reusing the slots of dropped entries. */
   #makeSpace(): void {
     const start = this.#firstIndex - this.#originIndex;
     const isMostlyFree = start > this.#offsets.length / 2;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { createQuickFlush } from "./flush.ts";
 
-test("quick flush: a disk that turns slow holds up the event loop once, and is trusted again when it is quick", async () => {
+test("quick flush: a disk that becomes slow blocks the event loop once, and flushes inline again when it recovers", async () => {
   const durationsMs = [0.2, 0.2, 30, 30, 0.2, 0.2];
   const places: string[] = [];
   let nowMs = 0;

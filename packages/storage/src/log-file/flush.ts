@@ -1,4 +1,4 @@
-// Where a flush is waited for.
+// Chooses whether a flush runs on the event loop or on a thread.
 import { fdatasync, fdatasyncSync } from "node:fs";
 import { promisify } from "node:util";
 import { QUICK_FLUSH_MS_MAX } from "../limits.ts";

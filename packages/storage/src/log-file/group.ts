@@ -1,11 +1,10 @@
-// A group is what one flush makes durable: bytes that count as a whole or not at all. A file of the log is its mark and then groups,
-// one behind the other:
+// A group is the atomic unit that one flush makes durable. A log file is its mark followed by groups:
 //
 //   the file's mark, 8 random bytes · u48 the group's number, counted through all files · u32 length of its body ·
 //   u32 crc32 of number, length and body · body
 //
-// At most one group is not flushed at any moment, so only the last one can be torn. The mark finds groups behind damage: what people
-// store never looks like one.
+// At most one group is unflushed at a time, so only the last can be torn. The mark locates groups after a damaged
+// region, and user data never matches it.
 import { crc32Of, sharedBytes } from "@kvorum/base";
 
 export const MARK_BYTES = 8;
@@ -30,7 +29,7 @@ export interface GroupStart {
   readonly number: number;
 }
 
-/** What stands before the body of a group. */
+/** The header that precedes a group's body. */
 export function groupHeader(mark: Uint8Array, number: number, body: Uint8Array): Uint8Array {
   const header = sharedBytes(GROUP_HEADER_BYTES);
   const view = new DataView(header.buffer, header.byteOffset);
@@ -46,7 +45,7 @@ export interface FoundGroups {
   readonly groups: readonly Group[];
   /** Where they end. */
   readonly endOffset: number;
-  /** A whole group lies behind something that is none. */
+  /** A valid group follows invalid bytes. */
   readonly isDamaged: boolean;
 }
 
@@ -60,7 +59,7 @@ export function findGroups(bytes: Uint8Array, mark: Uint8Array, from: GroupStart
     endOffset = group.endOffset;
     group = groupAt(bytes, endOffset, mark);
   }
-  // Of those before it each was flushed before the next was written: what they hold is checked when it is read.
+  // Earlier groups were each flushed before the next was written. Their contents are verified on read.
   const last = groups.at(-1);
   if (last !== undefined && !isWhole(last)) {
     groups.pop();

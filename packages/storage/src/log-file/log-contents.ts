@@ -1,5 +1,5 @@
-// What the groups of a log amount to: the records, the terms, and where the entries lie. Pure. An open makes it from the groups that it
-// finds, and appends go on with it.
+// The in-memory index of a log: records, terms and entry locations. Pure. Built from the groups on open, and updated by
+// appends.
 import { createLogIndex, KvorumError, type LogIndex, mustExist, type Term } from "@kvorum/base";
 import type { HardState, LogBase } from "@kvorum/raft";
 import type { LineageRecord } from "@kvorum/replica";

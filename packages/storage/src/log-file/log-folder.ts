@@ -1,5 +1,5 @@
-// The folder of a log's files, as the store needs it. What is written is in the operating system's hands until a flush: a killed process
-// loses none of it, a power cut any part.
+// File access for the log store. Unflushed writes are in the page cache: they survive a killed process, but a power
+// failure may lose any part.
 import {
   closeSync,
   fstatSync,
@@ -18,7 +18,7 @@ import { type Flush, flushOnThread } from "./flush.ts";
 
 export interface LogFile {
   readonly sizeBytes: number;
-  /** Bytes of their own. @throws KvorumError data_corrupt — the file ends before them */
+  /** Returns a copy. @throws KvorumError data_corrupt — the file is too short */
   read(offset: number, lengthBytes: number): Uint8Array;
   /** Over what is there, and past its end. */
   write(offset: number, parts: readonly Uint8Array[]): void;
@@ -33,19 +33,19 @@ export interface LogFolder {
   /** In their order. */
   names(): readonly string[];
   open(name: string): LogFile;
-  /** A new, empty file. Its name survives a power cut once the folder is flushed. */
+  /** Creates an empty file. Its name is durable once the directory is flushed. */
   create(name: string): LogFile;
   remove(name: string): void;
   flushNames(): Promise<void>;
 }
 
-/** Makes the folder if it is missing. */
+/** Creates the directory if it is missing. */
 export function openLogFolder(directory: string, flush: Flush = flushOnThread): LogFolder {
   mkdirSync(directory, { recursive: true });
   return folderOf(directory, "r+", flush);
 }
 
-/** To look at, and change nothing. */
+/** Opens the directory read-only. */
 export function openLogFolderReadOnly(directory: string): LogFolder {
   return folderOf(directory, "r", flushOnThread);
 }

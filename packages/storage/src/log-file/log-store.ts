@@ -1,6 +1,6 @@
-// The log in files: an append is one write behind the last and one flush; what arrives
-// meanwhile forms the next (docs/internals/adr/0002-log-group-commit.md). Where the entries lie is kept in memory; their frames are read from the
-// operating system's cache when asked for.
+// The file-based write-ahead log. An append is one sequential write and one flush; entries that arrive meanwhile form
+// the next group (docs/internals/adr/0002-log-group-commit.md). Entry locations are kept in memory, and frames are read
+// on demand from the page cache.
 import { assert, type LogIndex, mustExist, type Term } from "@kvorum/base";
 import type { Entry, HardState, LogBase } from "@kvorum/raft";
 import type { LineageRecord, LogAppend, LogStore } from "@kvorum/replica";
@@ -39,7 +39,7 @@ export class FileLogStore implements LogStore {
   #nextNumber: number;
   /** Where the next group goes in the last file; behind it are zeros, or nothing. */
   #nextOffset: number;
-  /** Ends when the last group that was written is flushed: there is never a second one that is not. Never rejects. */
+  /** Resolves when the last written group is flushed; at most one is unflushed. Never rejects. */
   #flushed: Promise<unknown> = Promise.resolve();
   #isAppending = false;
   /** A compaction or a reset is in flight. */
@@ -133,7 +133,7 @@ export class FileLogStore implements LogStore {
     }
     this.#isAppending = true;
     if (cutFrom <= this.lastIndex) {
-      this.#contents.truncateFrom(cutFrom); // from here on nobody reads what this append replaces
+      this.#contents.truncateFrom(cutFrom); // hide the entries that this append replaces
     }
     try {
       await this.#commit("append to the log", { hardState, lineage, truncateAfter }, entries);
@@ -164,7 +164,10 @@ export class FileLogStore implements LogStore {
     return this.#closing;
   }
 
-  /** What a killed process had written counts from now on, so it is flushed; what was torn goes. */
+  /**
+   * Flushes the complete groups that a killed process wrote, since they become part of the log, and discards a torn
+   * tail.
+   */
   async #begin({ next, leftovers }: RecoveredLog): Promise<void> {
     for (const name of leftovers) {
       this.#folder.remove(name);
@@ -231,7 +234,9 @@ export class FileLogStore implements LogStore {
     this.#contents.take(change, placed);
   }
 
-  /** A refused write is repeated with the same bytes at the same place. Until then it is a torn group, of which nobody was told. */
+  /**
+   * A rejected write is retried with the same bytes at the same offset. Until then it is a torn, unacknowledged group.
+   */
   async #withSpace(bytes: number, write: () => void): Promise<void> {
     try {
       write();
@@ -250,8 +255,8 @@ export class FileLogStore implements LogStore {
   }
 
   /**
-   * A flush of a file that has grown writes its new length too, so small groups are written over zeros. These end where the file is
-   * full: only the last file has any, and there they are cut off like a torn group.
+   * Flushing a grown file also writes its length, so small groups overwrite preallocated zeros. Preallocation stops at
+   * the segment size, so only the last file has zeros, and they are truncated like a torn group.
    */
   #makeSpace(file: LogFile): void {
     const roomBytes = Math.min(LOG_PREALLOCATED_BYTES, this.#fileBytes - this.#nextOffset);
@@ -292,7 +297,7 @@ export class FileLogStore implements LogStore {
     }
   }
 
-  /** A group without any change says that the one before it is whole: if it is damaged later, nobody takes it for torn. */
+  /** An empty group marks the previous one as complete, so later corruption is not mistaken for a torn write. */
   async #closeOnce(): Promise<void> {
     await this.#commit("close the log", {}, [])
       .then(() => this.#contents.lastSegment.file.truncate(this.#nextOffset))

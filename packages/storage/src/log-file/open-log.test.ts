@@ -1,4 +1,4 @@
-// A log that an earlier release kept in LMDB moves into files when it is opened, whole or not at all.
+// An earlier release's LMDB log is migrated to files atomically on open.
 import { existsSync } from "node:fs";
 import { mkdir, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -32,7 +32,7 @@ test("moved log: has everything that LMDB had, and is found as files from then o
   expect(await readdir(folder.path)).toEqual(["files"]);
 });
 
-test("moved log: a move that was cut short begins anew, and LMDB stays until earlier releases are shut out", async () => {
+test("moved log: an interrupted migration restarts, and LMDB is kept until earlier releases are locked out", async () => {
   await using folder = await createTemporaryFolder();
   await writeOldLog(folder.path, OLD);
   await mkdir(join(folder.path, "files.new"));

@@ -1,5 +1,5 @@
-// The log of a datacenter, in the folder `files` of its log folder. Earlier releases kept it in LMDB beside that: such a log is moved when
-// it is opened. It counts until all of it is on disk as files, so a move that is cut short begins anew.
+// Opens a datacenter's log in the `files` subdirectory, migrating the LMDB log of earlier releases. The old log is
+// authoritative until the files are complete and durable, so an interrupted migration restarts.
 import { existsSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ export function logFilesIn(directory: string): string {
 }
 
 /**
- * @param shutOut earlier releases would find no log here and begin a new one; resolves when they refuse the folder
+ * @param shutOut resolves once earlier releases reject the directory; they would otherwise start a new log
  * @throws KvorumError data_corrupt, disk_full, disk_failed
  */
 export async function openLog(

@@ -1,4 +1,4 @@
-// What a log in files does when it is damaged: what nobody was told of may be torn, everything else is refused.
+// Recovery of a damaged log: unacknowledged data may be torn, and any other damage is an error.
 import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createLogIndex, mustExist } from "@kvorum/base";

@@ -1,5 +1,5 @@
-// Reads the files of a log. The last group may be torn: nobody was told that it is on disk, so it does not count. Anything else that is
-// damaged was acknowledged once, and is refused.
+// Reads the log files. The last group may be torn; it was never acknowledged, so it is discarded. Any other damage
+// affects acknowledged data and is an error.
 import { KvorumError } from "@kvorum/base";
 import { ENTRY_HEADER_BYTES, peekEntry } from "@kvorum/raft";
 import { findGroups, type Group, type GroupStart } from "./group.ts";
@@ -29,7 +29,7 @@ export function recoverLog(folder: LogFolder): RecoveredLog {
     for (const name of names) {
       const number = firstGroupOf(name) ?? next.number;
       if (number !== next.number) {
-        // What lies before a gap is wanted no more, or the entries there are missed at the end.
+        // Files before a gap are obsolete; otherwise the final check reports their entries as missing.
         leftovers.push(...contents.segments.map((segment) => segment.name));
         closeFiles(contents);
         contents = new LogContents();

@@ -1,5 +1,5 @@
-// One file of a log. It begins with what it is, "kvorumlog" and a version, and the mark of its groups; the first group has the records as
-// they were, so that the files before it can go once nobody needs their entries. It is named after its first group.
+// One log segment, named after its first group. The header is "kvorumlog", a version and the group mark. The first
+// group restates the current records, so earlier segments can be deleted once their entries are not needed.
 import { randomBytes } from "node:crypto";
 import { concatBytes } from "@kvorum/base";
 import { MARK_BYTES } from "./group.ts";

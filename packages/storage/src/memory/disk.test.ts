@@ -143,7 +143,7 @@ test("memory disk: a checkpoint that completes after an install does not bring t
   expect(openMemoryStores(disk).state.read(recordOf)).toBe(2);
 });
 
-test("memory disk: a log compacted without a checkpoint is refused after a crash, unless it is being given up", async () => {
+test("memory disk: a log compacted without a checkpoint is rejected after a crash, unless it is being reset", async () => {
   const disk = createMemoryDisk({ random: createPrng(1) });
   const { log } = openMemoryStores(disk);
   await log.append({ hardState: undefined, entries: createTestEntries(1, 5, 1) });
@@ -174,7 +174,7 @@ test.each(["disk_full", "disk_failed"] as const)(
   },
 );
 
-test("memory disk: a rotten entry is never read as if it were whole, and is refused at open near the end", async () => {
+test("memory disk: a corrupt entry is never returned, and fails the open if it is near the end", async () => {
   const disk = createMemoryDisk({ random: createPrng(1) });
   const stores = openMemoryStores(disk);
   await stores.log.append({ hardState: undefined, entries: createTestEntries(1, 2000, 1) });

@@ -1,6 +1,6 @@
-// A disk that exists in memory, for the simulator and for tests: it outlives the stores that are opened on it, takes its
-// time to flush, and at a crash loses what was not flushed. It models a power cut, the harshest end that a process can have.
-// It may fill up, writes may fail and bytes may rot, as asked. It does not lie: what it says is flushed is.
+// An in-memory disk for the simulator and tests. It outlives its stores, flushes asynchronously, and loses unflushed
+// data in a crash, which models a power failure. It can inject a full disk, write failures and bit rot. A completed
+// flush is always durable.
 import { assert, KvorumError, type LogIndex, type Prng } from "@kvorum/base";
 import { BranchFile } from "./branch-file.ts";
 import { LogFile } from "./log-file.ts";
@@ -18,7 +18,7 @@ export interface MemoryDiskOptions {
 
 export type WriteFailure = "disk_full" | "disk_failed";
 
-/** What was asked of a disk since it was made, whoever used it. */
+/** Operation counts since the disk was created, across all sessions. */
 export interface DiskCounters {
   appends: number;
   appendedEntries: number;
@@ -86,7 +86,7 @@ export class MemoryDisk {
     return this.#counters;
   }
 
-  /** The power goes. Stores opened before are dead: their promises never settle, and every use of them throws `closed`. */
+  /** Simulates a power failure. Promises of stores opened earlier never settle, and using them throws `closed`. */
   crash(): void {
     this.#session = undefined;
     this.#log.crash(this.#random);
@@ -94,7 +94,7 @@ export class MemoryDisk {
     this.#branches.crash(this.#random);
   }
 
-  /** The power goes, and the disk is replaced by an empty one. */
+  /** Simulates a power failure, and replaces the disk with an empty one. */
   wipe(): void {
     this.#session = undefined;
     this.#log = new LogFile();

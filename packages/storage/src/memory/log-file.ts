@@ -1,6 +1,5 @@
-// The log's file on the memory disk: what was flushed, as the entries and records it amounts to, and the append that is
-// being written. A crash leaves of that append nothing, all of it, or torn bytes; all or nothing is decided at recovery, by the
-// code that decides it for real files.
+// The log file of the memory disk: the flushed entries and records, and the append in flight. A crash leaves none, all
+// or a torn part of that append. Recovery uses the same code as for real files.
 import { assert, concatBytes, type LogIndex, type Prng } from "@kvorum/base";
 import { decodeEntry, type Entry, type HardState, type LogBase } from "@kvorum/raft";
 import type { LineageRecord, LogAppend, LogStore } from "@kvorum/replica";
@@ -32,7 +31,7 @@ export class LogFile {
   /** Invariant: entries[i] has index base.index + 1 + i. */
   #entries: Entry[] = [];
   #sizeBytes = 0;
-  /** Entries whose bytes have changed by themselves. */
+  /** Entries corrupted by bit rot. */
   readonly #rotten = new Set<number>();
   #unflushed: LogAppend | undefined;
   #dropping: LogDrop | undefined;
@@ -101,7 +100,7 @@ export class LogFile {
     this.#dropping = undefined;
   }
 
-  /** Leaves of an append that was not flushed nothing, all of its bytes, or some of them; of a drop nothing or all. */
+  /** Keeps none, all or part of an unflushed append, and none or all of a drop. */
   crash(random: Prng): void {
     if (this.#dropping !== undefined) {
       if (random.integer(0, 1) === 1) {

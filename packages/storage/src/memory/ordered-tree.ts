@@ -1,5 +1,5 @@
-// An ordered map of byte strings that never changes: what is set or removed makes another one, which shares the rest with it. So a
-// tree is a snapshot, and an aborted transaction or a crash back to the last flush costs one assignment.
+// A persistent (immutable) ordered map of byte strings with structural sharing. Each tree is a snapshot, so aborting a
+// transaction or rolling back to the last flush is one assignment.
 import { compareBytes } from "@kvorum/base";
 import sortedBtree from "sorted-btree";
 import { TREE_NODE_ITEMS_MAX } from "../limits.ts";

@@ -1,5 +1,5 @@
-// The state's file on the memory disk: the tables as one immutable value, and the value of the last checkpoint. When the
-// power goes while the state is in use, that is what is left of it, records and applied index together.
+// The state file of the memory disk: the current tables and the last checkpoint, each an immutable value. A power
+// failure while it is open rolls records and applied index back to the checkpoint.
 
 import type { StateTable } from "@kvorum/kv";
 import { MEMORY_RECORD_BYTES } from "../limits.ts";
@@ -32,7 +32,7 @@ export class StateFile {
     return this.#current;
   }
 
-  /** The power went and there was no checkpoint. */
+  /** Power failed and there was no checkpoint. */
   get isLost(): boolean {
     return this.#isLost;
   }
@@ -41,7 +41,7 @@ export class StateFile {
     this.#isOpen = true;
   }
 
-  /** Flushes the state and gives it up: a power cut does not harm it any more. */
+  /** Flushes and closes the state, so that it survives a power failure. */
   close(): void {
     this.#isOpen = false;
     this.#isLost = false;

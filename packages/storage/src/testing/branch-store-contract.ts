@@ -1,10 +1,10 @@
-// What every branch store promises (replica/ports/branch-store.ts), run over each adapter.
+// Contract tests for every branch store adapter (replica/ports/branch-store.ts).
 import { createLogIndex } from "@kvorum/base";
 import type { BranchStore } from "@kvorum/replica";
 import { expect, test } from "vitest";
 import { createTestBranch, createTestEntries } from "./entries.ts";
 
-/** The branches on one disk; opened again and again, as by one process after another. */
+/** The branches on one disk, reopened as if by successive processes. */
 interface BranchStoreHarness extends AsyncDisposable {
   /** Opens the branches; those opened before are closed first. */
   open(): Promise<BranchStore>;

@@ -1,5 +1,5 @@
-// The life of a replica as its stores see it, drawn from a seed: appends, replacements of what was not committed, and a
-// commit index up to which the state is applied. The process that is killed and the test that checks it both follow it.
+// A seeded script of store operations: appends, replacements of uncommitted entries, and applies up to a commit index.
+// Shared by the killed process and the test that checks it.
 import { createPrng, type Prng } from "@kvorum/base";
 import type { StateReader, StateWriter } from "@kvorum/kv";
 import type { Entry, HardState } from "@kvorum/raft";

@@ -1,5 +1,6 @@
-// The process that crash.test.ts kills: follows the crash script on real stores and prints the number of every step whose
-// append was acknowledged. Meanwhile it takes checkpoints, compacts the log, and now and then receives a copy of its state. Arguments: folder, seed, steps already done, steps to do at most, and `appends-only` if it is to leave the rest out.
+// The process that crash.test.ts kills. It runs the crash script on real stores and prints each acknowledged step. It
+// also takes checkpoints, compacts the log and periodically installs a copy of its state. Arguments: directory, seed,
+// completed steps, maximum steps, and optionally `appends-only`.
 import { writeSync } from "node:fs";
 import { createLogIndex, mustExist, parseDatacenterId } from "@kvorum/base";
 import { openLmdbStores } from "../open-stores.ts";

@@ -1,10 +1,10 @@
-// What every log store promises of compaction and reset (replica/ports/log-store.ts): part of the log store contract.
+// The compaction and reset part of the log store contract (replica/ports/log-store.ts).
 import { createEpoch, createLogIndex, createTerm, createWallMs } from "@kvorum/base";
 import type { LogStore } from "@kvorum/replica";
 import { expect } from "vitest";
 import { createTestEntries, createTestEntry, createTestHardState, createTestLineage } from "./entries.ts";
 
-/** One log on one disk; opened again and again, as by one process after another. */
+/** One log on one disk, reopened as if by successive processes. */
 export interface LogStoreHarness extends AsyncDisposable {
   /** Opens the log; the one opened before must have been closed. */
   open(): Promise<LogStore>;

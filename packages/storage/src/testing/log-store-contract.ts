@@ -1,4 +1,4 @@
-// What every log store promises (replica/ports/log-store.ts), run over each adapter.
+// Contract tests for every log store adapter (replica/ports/log-store.ts).
 import { createLogIndex, KvorumError } from "@kvorum/base";
 import type { Entry, HardState } from "@kvorum/raft";
 import type { LineageRecord } from "@kvorum/replica";

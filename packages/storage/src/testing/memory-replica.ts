@@ -1,5 +1,5 @@
-// The production replica as a single voter on a memory disk, for tests of what stands in front of a gateway. It uses the timers
-// that are global when it is created, so it follows a test's fake ones, and it keeps no process alive.
+// The production replica as a single voter on a memory disk, for testing a gateway's callers. It captures the global
+// timers at creation, so it follows fake timers, and it does not keep the process alive.
 import {
   createEpoch,
   createInstantMs,

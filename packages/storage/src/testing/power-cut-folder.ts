@@ -1,12 +1,12 @@
-// A log's folder on a disk that loses its power at a flush now and then: of what was not flushed it keeps any sectors and no others, and
-// of names that were not flushed any.
+// A log directory that simulates power failure during a flush. An arbitrary subset of unflushed sectors and file names
+// survives.
 import { assert, type Prng } from "@kvorum/base";
 import type { LogFile, LogFolder } from "../log-file/log-folder.ts";
 
 const SECTOR_BYTES = 512;
 
 interface StoredFile {
-  /** What a power cut leaves for sure. */
+  /** The contents guaranteed to survive a power failure. */
   flushed: Uint8Array;
   written: Uint8Array;
 }
@@ -24,7 +24,7 @@ export class PowerCutFolder implements LogFolder {
     this.#random = random;
   }
 
-  /** Resolves when the power goes, which it does during this flush from now. What waits for that flush waits for ever. */
+  /** Cuts power during the n-th flush from now, and resolves then. That flush never completes. */
   cutAtFlush(number: number): Promise<void> {
     this.#flushesLeft = number;
     return new Promise((resolve) => {

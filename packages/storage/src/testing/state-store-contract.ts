@@ -1,11 +1,11 @@
-// What every state store promises (replica/ports/state-store.ts, kv/state-access.ts), run over each adapter.
+// Contract tests for every state store adapter (replica/ports/state-store.ts, kv/state-access.ts).
 import { compareBytes, KvorumError, mustExist } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
 import type { StateRow, StateSnapshot, StateStore } from "@kvorum/replica";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 
-/** One state on one disk; opened again and again, as by one process after another. */
+/** One state on one disk, reopened as if by successive processes. */
 interface StateStoreHarness extends AsyncDisposable {
   /** Opens the state; the one opened before must have been closed. */
   open(): Promise<StateStore>;

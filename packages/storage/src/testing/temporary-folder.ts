@@ -1,4 +1,4 @@
-// A folder of its own for one test, gone when the test is.
+// A temporary directory, removed when its test ends.
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

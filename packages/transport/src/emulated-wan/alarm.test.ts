@@ -29,7 +29,7 @@ test.each([0.01, 0.3, 0.5, 1, 1.15, 2.5, 44.9, 110.3])(
   },
 );
 
-test("set: waiting takes a handful of turns, asleep for the most part", () => {
+test("set: waiting takes a few loop iterations, mostly asleep", () => {
   for (const delayMs of [0.9, 44.9]) {
     const { turns, nappedMs } = ringAfter(delayMs);
     expect(turns).toBeLessThanOrEqual(12);
@@ -37,15 +37,15 @@ test("set: waiting takes a handful of turns, asleep for the most part", () => {
   }
 });
 
-test("set: a loop whose turns have other work never naps", () => {
+test("set: a busy loop never sleeps", () => {
   expect(ringAfter(0.9, { ...IDLE, turnMs: 0.2 }).nappedMs).toBe(0);
 });
 
-test("set: a timer that rings a whole millisecond late makes the alarm no later than that", () => {
+test("set: a timer that fires 1 ms late delays the alarm by no more than that", () => {
   expect(ringAfter(44.5, { ...IDLE, timerLateMs: 1 }).errorMs).toBeLessThan(1);
 });
 
-test("set: the instant set last counts, and an instant past rings in the next turn, not within the call", () => {
+test("set: the last deadline wins, and a past one fires asynchronously in the next iteration", () => {
   const timers = createVirtualTimers(IDLE);
   const rangAtMs: number[] = [];
   const alarm = createAlarm({ timers, ring: () => rangAtMs.push(timers.now()) });
@@ -70,7 +70,7 @@ test.each([0.3, 10, 44.9, 110.3])(
   },
 );
 
-test("clear: nothing rings any more", () => {
+test("clear: the alarm does not fire", () => {
   const timers = createVirtualTimers(IDLE);
   let rings = 0;
   const alarm = createAlarm({ timers, ring: () => rings++ });
@@ -82,7 +82,7 @@ test("clear: nothing rings any more", () => {
   expect(rings).toBe(0);
 });
 
-test("system timers: on the machine's clock an alarm never rings earlier than its tolerance", async () => {
+test("system timers: on the real clock an alarm never fires earlier than its tolerance", async () => {
   for (const delayMs of [0.3, 1.4, 12.7]) {
     const atMs = monotonicNowMs() + delayMs;
     const rangAtMs = await new Promise<number>((resolve) => {

@@ -1,20 +1,20 @@
-// An alarm clock more precise than Node's timers, for delays that are to be right within a tenth of a millisecond.
+// A timer more precise than Node's, for delays accurate to 0.1 ms.
 //
-// setTimeout counts whole milliseconds and rings up to one late. So a timer covers the way up to the last millisecond, and
-// the rest is passed in turns of the event loop: in each, waiting input is handled first. A loop that only turns burns its
-// core, though, and the seven processes of a cluster share two: in a turn that finds nothing else to do the thread naps,
-// 0.15 ms at most (Atomics.wait sleeps with the precision of the kernel). A busy loop never naps.
+// setTimeout has 1 ms resolution and fires up to 1 ms late. So it covers all but the last millisecond, and the rest is
+// spent polling the event loop, which handles pending input first. Spinning would burn a core, and a cluster's seven
+// processes share two, so an idle iteration sleeps for up to 0.15 ms (Atomics.wait has the kernel's precision). A busy
+// loop never sleeps.
 //
 // Where timers tick coarsely, as on Windows, the loop spins for the whole last tick: exact, at the cost of CPU time.
 //
-// Measured on two shared vCPUs, messages every 3 ms: late by 0.02-0.04 ms at the median (setTimeout alone: 0.3 ms); over 44 ms
-// links it costs about 5 % of a core at 330 messages a second, over 0.5 ms links 4 % (turning without naps: 15 %).
+// Measured on two shared vCPUs with a message every 3 ms: median lateness is 0.02-0.04 ms (setTimeout alone: 0.3 ms).
+// It costs about 5% of a core at 330 messages/s on 44 ms links, and 4% on 0.5 ms links (15% without sleeping).
 import type { InstantMs } from "@kvorum/base";
 import { findCoarseTimerTickMs } from "@kvorum/runtime";
 import { monotonicNowMs } from "../monotonic-clock.ts";
 
 export interface Alarm {
-  /** Rings once, at `atMs` or up to `EARLY_MS_MAX` before, never within this call; replaces the instant set before. */
+  /** Fires once, at `atMs` or up to `EARLY_MS_MAX` earlier, never synchronously. Replaces the previous deadline. */
   set(atMs: number): void;
   clear(): void;
 }
@@ -26,25 +26,25 @@ export interface AlarmTimers {
   now(): InstantMs;
   /** Calls back after whole milliseconds, or somewhat later. */
   afterMs(delayMs: number, callback: () => void): () => void;
-  /** Calls back in the next turn of the loop. */
+  /** Calls back in the next event loop iteration. */
   nextTurn(callback: () => void): () => void;
   /** Stops the thread; returns after `durationMs` or a little later. */
   nap(durationMs: number): void;
 }
 
-/** Ringing this much early is as good as on time: closer than the kernel wakes a thread. */
+/** Firing this early counts as on time: it is below the kernel's wake-up precision. */
 export const EARLY_MS_MAX = 0.05;
 
 /**
- * How long before the instant a timer is to ring. On a loop that sleeps until then it is late by less; after other input
- * by up to 1 ms, since it counts on a grid of whole ms: rarely, and more lead would cost naps each time.
+ * How long before the deadline the timer is set. An idle loop is late by less. After other input it can be up to 1 ms
+ * late, because of the 1 ms resolution; that is rare, and a larger lead would always cost extra sleeps.
  */
 const TIMER_LEAD_MS = 0.2;
-/** The longest nap: what it may cost input that arrives meanwhile. */
+/** The longest sleep, which bounds the latency added to incoming input. */
 const NAP_MS_MAX = 0.15;
 /** The kernel's timer slack (50 us) and the way back into the loop. */
 const NAP_LATE_MS = 0.06;
-/** A turn of the loop that took longer than this had something else to do. */
+/** A loop iteration longer than this was not idle. */
 const IDLE_TURN_MS_MAX = 0.05;
 
 export function createSystemTimers(): AlarmTimers {

@@ -19,8 +19,8 @@ export class DelayLine {
   }
 
   /**
-   * Delivers a message when it arrives: within this call if that is now or past and nothing of this line waits before
-   * it, else in a later turn of the loop; never if the link swallows it. Deliveries are in the order of the calls.
+   * Delivers a message at its arrival time: synchronously if it is due and none is queued ahead on this line, otherwise
+   * in a later loop iteration, and never if the link drops it. Deliveries are in call order.
    */
   pass({ deliver, ...message }: SentMessage): void {
     const transmission = this.#link.transmit(message, this.#flow);

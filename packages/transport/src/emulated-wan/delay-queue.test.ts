@@ -42,7 +42,7 @@ test("hold: messages held while others are delivered are delivered too", () => {
   expect(delivered).toHaveLength(10);
 });
 
-test("hold: a burst that is due at once does not keep the loop from turning", () => {
+test("hold: a burst that is due at once does not block the event loop", () => {
   const timers = createVirtualTimers(LOOP);
   const queue = new DelayQueue(timers);
   const turnOf: number[] = [];

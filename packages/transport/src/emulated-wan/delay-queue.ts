@@ -1,4 +1,4 @@
-// What one node holds until it has arrived: all links share this queue and its one alarm.
+// A node's queue of delayed messages. All links share it and its single alarm.
 import { type AlarmTimers, createAlarm, EARLY_MS_MAX } from "./alarm.ts";
 import { DELIVERIES_PER_TURN_MAX, HELD_BYTES_MAX, HELD_MESSAGE_OVERHEAD_BYTES } from "./limits.ts";
 
@@ -26,8 +26,8 @@ export class DelayQueue {
   }
 
   /**
-   * Keeps a message and delivers it in a later turn of the loop, once it is due. Messages are delivered in the order of
-   * their instants, those of one instant in the order of the calls.
+   * Queues a message for delivery in a later loop iteration, once it is due. Messages are ordered by due time, then by
+   * call order.
    * @returns false when the queue is full: the message is dropped
    */
   hold(message: HeldMessage): boolean {

@@ -12,7 +12,7 @@ const VIRGINIA = parseDatacenterId("us-east4-a");
 const VIRGINIA_B = parseDatacenterId("us-east4-b");
 const FRANKFURT = parseDatacenterId("europe-west3-a");
 
-/** Two regions without jitter, 88 ms apart: instants can be told exactly. */
+/** Two regions 88 ms apart without jitter, so that times are exact. */
 const TOPOLOGY: Topology = createTopology(
   {
     name: "steady",
@@ -124,7 +124,7 @@ test.each([
   expect(frankfurt.afterMsOf("frame")).toBeCloseTo(44, 0);
 });
 
-test("receive: a cut link swallows frames, in one direction if told so; healing lets them through", () => {
+test("receive: a cut link drops frames, optionally in one direction, until it is healed", () => {
   const frankfurt = new Frankfurt();
   frankfurt.wan.configure({ changes: [{ from: "us-east4", to: FRANKFURT, bothWays: false, partitioned: true }] });
   expect(frankfurt.wan.isCut(VIRGINIA)).toBe(false);
@@ -209,7 +209,7 @@ test("openClientLink: clients of a region that is cut off reach their own region
   expect(frankfurt.labels).toEqual(["europe-west3"]);
 });
 
-test("openClientLink: a region without figures, and a frame of a stranger, are refused by name", () => {
+test("openClientLink: a region without link settings and a frame from an unknown sender are rejected by name", () => {
   const frankfurt = new Frankfurt();
   expect(() => frankfurt.wan.openClientLink(parseRegion("asia-east2"))).toThrow(
     /has no region or datacenter "asia-east2"/,

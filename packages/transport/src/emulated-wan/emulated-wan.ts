@@ -1,5 +1,5 @@
-// The emulated WAN of one node: holds what comes in over the sockets until the model of the link says it has arrived.
-// It stands between the codec and the socket, so it needs no root and no netem. The link model decides; this decides nothing.
+// A node's emulated WAN: delays incoming messages until the link model's arrival time. It sits between the codec and
+// the socket, so it needs neither root nor netem. The link model makes all decisions.
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import {
   datacentersOf,
@@ -22,11 +22,11 @@ export interface InboundFrame {
   readonly from: DatacenterId;
   /** The sender's monotonic clock when it handed the frame to its socket. */
   readonly sentAtMs: number;
-  /** What the frame weighs on the link. */
+  /** The frame's size on the link. */
   readonly sizeBytes: number;
   /** It is a later part of a frame that came in parts. Default: false. */
   readonly continues?: boolean;
-  /** Called at most once, when the frame has arrived; never if a partition swallows it. Must not throw. */
+  /** Called at most once, when the frame arrives; never if a partition drops it. Must not throw. */
   readonly deliver: () => void;
 }
 
@@ -34,8 +34,8 @@ export interface InboundFrame {
 export interface ClientMessage {
   readonly sizeBytes: number;
   /**
-   * Of a response: how long ago its request had arrived, in ms. What the datacenter really took is part of the service time of its
-   * topology, and not added to it. Default: 0.
+   * For a response: the time since its request arrived, in ms. Real processing time counts toward the topology's
+   * service time. Default: 0.
    */
   readonly workedMs?: number | undefined;
   /** Called at most once: hand the request to the gateway, or the response to the socket. Must not throw. */
@@ -66,17 +66,17 @@ export interface EmulatedWan {
   receive(frame: InboundFrame): void;
   /** Whether the link from here to there is cut: send nothing into it. */
   isCut(to: DatacenterId): boolean;
-  /** @throws KvorumError invalid_argument — the topology has no figures for clients of this region */
+  /** @throws KvorumError invalid_argument — the topology has no link settings for clients of this region */
   openClientLink(clientRegion: Region): ClientLink;
-  /** @throws KvorumError invalid_argument — an unknown name or a figure outside its range; nothing is changed then */
+  /** @throws KvorumError invalid_argument — an unknown name or an out-of-range setting; nothing is changed */
   configure(change: WanChange): void;
   /** The round trip in force between two places: datacenters, or a client's region and a datacenter. */
   configuredRttMs(from: string, to: string): number;
-  /** The same from a place to here, without what datacenters take to answer; 0 for a place that the topology does not know. */
+  /** The round-trip time from a place to here, excluding service time; 0 for an unknown place. */
   networkRttMs(from: string): number;
   inboundCounters(): readonly LinkCounters[];
   /**
-   * Gives a datacenter that joins its links. Repeating it changes nothing.
+   * Adds the links of a joining datacenter. Idempotent.
    * @throws KvorumError invalid_argument, invalid_config — as withDatacenter of @kvorum/wan does
    */
   addDatacenter(member: { readonly datacenter: DatacenterId; readonly region: Region }): void;

@@ -9,7 +9,7 @@ export const HELD_BYTES_MAX = 256 * 1024 * 1024;
 /** What a held message costs besides its payload: the closures and objects that wait with it. */
 export const HELD_MESSAGE_OVERHEAD_BYTES = 512;
 
-/** Messages handed over before the loop gets a turn: at some 10 us each it waits 1 ms at most. */
+/** Deliveries before yielding to the event loop: at about 10 us each, it is blocked for at most 1 ms. */
 export const DELIVERIES_PER_TURN_MAX = 100;
 
 /**

@@ -43,7 +43,7 @@ test("Admin: a branch is listed, read and applied again, each as a stream", asyn
   admin.close();
 });
 
-test("Admin: an epoch that cannot exist is the caller's mistake", async () => {
+test("Admin: an impossible epoch is a caller error", async () => {
   await using node = await run();
   const admin = connectAdmin(node.address);
   const tail = admin.readEpochTail({ epoch: 65_536 as Epoch, forkIndex: createLogIndex(1) });

@@ -1,4 +1,4 @@
-// Who calls, and over which emulated link: read from the metadata of a client's call.
+// The caller and its emulated link, read from a call's metadata.
 import type { Metadata } from "@grpc/grpc-js";
 import { findBearer } from "@kvorum/access";
 import { parseRegion, type Region } from "@kvorum/base";
@@ -14,13 +14,13 @@ export interface Caller {
   readonly trace?: TraceContext | undefined;
 }
 
-/** The link of a client that names no region: it stands beside the datacenter. */
+/** The link of a client that names no region, which is treated as local. */
 const BESIDE: ClientLink = {
   receive: (message: ClientMessage) => message.deliver(),
   send: (message: ClientMessage) => message.deliver(),
 };
 
-/** @throws KvorumError invalid_argument — a client region that is no name, or without figures in the topology */
+/** @throws KvorumError invalid_argument — the client region is invalid, or has no link settings in the topology */
 export function callerFrom(
   metadata: Metadata,
   here: { readonly region: Region; readonly emulatedWan: Pick<EmulatedWan, "openClientLink"> },
@@ -39,18 +39,18 @@ export function tokenFrom(metadata: Metadata): string | undefined {
   return findBearer(metadata.get(AUTHORIZATION_KEY)[0]?.toString());
 }
 
-/** Who a peer says that it is. */
+/** A peer's claimed identity. */
 export function peerFrom(metadata: Metadata): { readonly cluster: string; readonly datacenter: string } {
   const named = (key: string): string => metadata.get(key)[0]?.toString() ?? "";
   return { cluster: named(CLUSTER_KEY), datacenter: named(DATACENTER_KEY) };
 }
 
-/** Resolves when a request of this weight has crossed the caller's link; never if the link is cut. */
+/** Resolves when a request of this size has crossed the caller's link; never if the link is cut. */
 export function arrival(link: ClientLink, sizeBytes: number): Promise<void> {
   return new Promise((deliver) => link.receive({ sizeBytes, deliver }));
 }
 
-/** Resolves when a response of this weight has crossed the caller's link; never if the link is cut. */
+/** Resolves when a response of this size has crossed the caller's link; never if the link is cut. */
 export function departure(link: ClientLink, sizeBytes: number, workedMs = 0): Promise<void> {
   return new Promise((deliver) => link.send({ sizeBytes, workedMs, deliver }));
 }

@@ -12,7 +12,7 @@ const GREETING = Buffer.concat([
   Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]),
 ]);
 
-/** A client whose process computes: it has connected, and reads and answers nothing more. */
+/** A client with a blocked event loop: it connects, then neither reads nor responds. */
 async function connectComputing(port: number): Promise<Socket> {
   const socket = connect(port, "127.0.0.1");
   onTestFinished(() => void socket.destroy());
@@ -37,7 +37,7 @@ async function serve(find: (connections: readonly ConnectionPorts[]) => Promise<
   return { connections, port };
 }
 
-test("client connections: one that answers no ping stands for as long as the kernel gets through to its machine", async () => {
+test("client connections: one that ignores pings stays open while its host is reachable", async () => {
   const asked: ConnectionPorts[] = [];
   let lost = false;
   const { connections, port } = await serve(async (silent) => {
@@ -57,7 +57,7 @@ test("client connections: one that answers no ping stands for as long as the ker
   await closed;
 });
 
-test("unacknowledged: the connections whose last bytes were sent again and again, by the kernel's table", () => {
+test("unacknowledged: finds connections with repeated retransmissions in the kernel's table", () => {
   const table = `  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode
    0: 0100007F:1E61 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 17414 1 0000000029c115eb 100 0 0 10 0
    1: 0100007F:1E61 0100007F:ABE6 01 00000011:00000000 01:000001DA 00000001     0        0 17419 2 0000000083c00698 20 0 0 10 -1

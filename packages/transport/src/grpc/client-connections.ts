@@ -1,8 +1,8 @@
-// The connections of a server, and which of them still lead anywhere.
+// Tracks a server's connections and detects dead ones.
 //
-// gRPC's keepalive ends a connection whose peer does not answer a ping in time. But a process that computes answers none, and is there:
-// its kernel acknowledges whatever arrives. So nobody is left for being silent. Where nothing is in flight TCP's own keepalive finds out
-// whether the other machine can be reached; where something is, the kernel here knows how often it has sent it in vain.
+// gRPC keepalive closes a connection that misses a ping. But a process with a blocked event loop misses pings while its
+// kernel still acknowledges packets, so silence alone never closes a connection here. TCP keepalive detects an
+// unreachable host on idle connections, and the kernel's retransmission count does on active ones.
 import type { ServerHttp2Session } from "node:http2";
 import { CONNECTION_LOOK_INTERVAL_MS } from "../limits.ts";
 import { peerOf } from "./server-connections.ts";
@@ -21,7 +21,7 @@ export class ClientConnections {
   readonly #connections = new Map<string, Connection>();
   readonly #timer = setInterval(() => void this.look(), CONNECTION_LOOK_INTERVAL_MS).unref();
 
-  /** @param find which connections the kernel sends in vain on; of this machine unless a test says otherwise */
+  /** @param find finds connections with unacknowledged retransmissions; overridden in tests */
   constructor(find = findUnacknowledged) {
     this.#findUnacknowledged = find;
   }
@@ -46,7 +46,7 @@ export class ClientConnections {
     }
   }
 
-  /** Ends those that lead nowhere, and pings the others. */
+  /** Closes dead connections and pings the others. */
   async look(): Promise<void> {
     const silent = [...this.#connections.values()].filter(({ isSilent }) => isSilent);
     for (const connection of this.#connections.values()) {
@@ -63,7 +63,7 @@ export class ClientConnections {
     }
   }
 
-  /** Whoever may still come in connects again. */
+  /** Clients that are still authorized will reconnect. */
   endAll(): void {
     for (const { session } of this.#connections.values()) {
       session.destroy();

@@ -31,7 +31,7 @@ export function submit(intake: OperationIntake, { region, token, trace }: Caller
   return new Promise((resolve) => intake.submit(operation, { clientRegion: region, source: "grpc", token }, resolve));
 }
 
-/** What an outcome weighs on the link: the packed form is close to the unary message. */
+/** An outcome's size on the link. The packed form approximates the unary message. */
 export function outcomeBytes(outcome: Outcome): number {
   return encodeOutcomes([{ requestId: 0, outcome }]).length + FRAME_OVERHEAD_BYTES;
 }

@@ -137,7 +137,7 @@ test("foreign client: a message is taken, kept, refused, taken again under anoth
   kv.close();
 });
 
-test("foreign client: watch tells the state at once, then each change of a watched key, until it is cancelled", async () => {
+test("foreign client: watch sends the current state, then each change of a watched key, until it is cancelled", async () => {
   const kv = dial("kvorum/v1/kv.proto", PROTO_FOLDER, "kvorum.v1.Kv");
   const [watched, other] = [keyOf("watched"), keyOf("other")];
   const set = (key: unknown, text: string): Promise<unknown> =>

@@ -1,4 +1,4 @@
-// Who may begin which call: peers by their certificate, everybody else by a token. What is not named here needs the right `operate`.
+// Authorizes calls: peers by certificate, other callers by token. Unlisted methods require the `operate` right.
 import type { PeerCertificate } from "node:tls";
 import { type Metadata, ServerInterceptingCall, type ServerInterceptor } from "@grpc/grpc-js";
 import {
@@ -17,16 +17,16 @@ import { peerFrom, tokenFrom } from "./caller.ts";
 
 export interface GateOptions {
   readonly guard: Guard;
-  /** Null: clear text, and a peer is who it says it is. */
+  /** Null: plaintext, and a peer's claimed identity is trusted. */
   readonly tls: ServerTls | null;
-  /** For its certificate; the guard tells of tokens itself. */
+  /** Called for certificate rejections; the guard reports token rejections itself. */
   readonly onRefused: (refusal: Refusal) => void;
 }
 
-/** By the beginning of a method's path; the first counts. Operations of Kv are checked one by one, later. */
+/** Matched by path prefix; the first match wins. Kv operations are authorized individually, later. */
 const CALLERS: readonly (readonly [path: string, who: "anybody" | "peer" | readonly Right[]])[] = [
   ["/grpc.health.v1.Health/", "anybody"],
-  // A client whose token has run out is to be told so, and not to take every datacenter for dead.
+  // A client with an expired token should get that error, not conclude that every datacenter is down.
   ["/kvorum.v1.Kv/Ping", "anybody"],
   ["/kvorum.v1.Replication/", "peer"],
   ["/kvorum.v1.Kv/", []],
@@ -38,7 +38,7 @@ const CALLERS: readonly (readonly [path: string, who: "anybody" | "peer" | reado
 interface Knock {
   readonly path: string;
   readonly said: Metadata;
-  /** Undefined unless it is valid and of a trusted authority. */
+  /** Undefined unless it is valid and signed by a trusted CA. */
   readonly certificate: () => PeerCertificate | undefined;
 }
 

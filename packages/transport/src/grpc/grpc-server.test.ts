@@ -114,7 +114,7 @@ function openSession(connection: KvConnection): {
   return { stream, outcomeOf: (requestId) => slot(requestId).promise, ended: ended.promise };
 }
 
-/** Waits until a figure has not changed for many turns of the loop that client and server share. */
+/** Waits until a value is stable for many iterations of the event loop that client and server share. */
 async function untilQuiet(figure: () => number): Promise<void> {
   const turns = 2_000;
   let before = figure();
@@ -161,7 +161,7 @@ test("gRPC server: an operation outside the limits is refused on its own, others
   stream.close();
 });
 
-test("gRPC server: past the bound of a session operations are refused at once, and taken again when there is room", async () => {
+test("gRPC server: operations over a session's limit are rejected immediately, and accepted again when there is capacity", async () => {
   const held: ((outcome: Outcome) => void)[] = [];
   const gateway: Gateway = { submit: (_operation, _context, onOutcome) => void held.push(onOutcome) };
   await using node = await run({ gateway });
@@ -176,7 +176,7 @@ test("gRPC server: past the bound of a session operations are refused at once, a
   stream.close();
 });
 
-test("gRPC server: stop finishes what was taken, refuses what comes, then ends the session", async () => {
+test("gRPC server: stop completes accepted operations, rejects new ones, then ends the session", async () => {
   const held = Promise.withResolvers<(outcome: Outcome) => void>();
   const gateway: Gateway = { submit: (_operation, _context, onOutcome) => held.resolve(onOutcome) };
   await using node = await run({ gateway });
@@ -192,7 +192,7 @@ test("gRPC server: stop finishes what was taken, refuses what comes, then ends t
   expect(await ended).toBeNull();
 });
 
-test("gRPC server: stop gives up watches and takes at once, and what else was taken finishes", async () => {
+test("gRPC server: stop cancels watches and takes immediately, and completes other accepted operations", async () => {
   const held: ((outcome: Outcome) => void)[] = [];
   const gateway: Gateway = { submit: (_operation, _context, onOutcome) => void held.push(onOutcome) };
   await using node = await run({ gateway });
@@ -274,7 +274,7 @@ test("gRPC server: a client that sends its last operation and closes its side st
   client.close();
 });
 
-test("gRPC server: a client that takes no outcomes is not read from, and served on when it takes them", async () => {
+test("gRPC server: a client that reads no outcomes gets backpressure, and is served again when it reads", async () => {
   const frames = 20;
   const operationsPerFrame = 64;
   const value = { encoding: "bytes", data: new Uint8Array(60_000) } as const;
@@ -436,7 +436,7 @@ test("gRPC server: nothing of a client whose link is cut gets to the gateway", a
   stream.close();
 });
 
-test("gRPC server: a client of a region without figures is told so, on a session and on a unary call", async () => {
+test("gRPC server: a client in a region without link settings gets an error, on a session and on a unary call", async () => {
   const openClientLink: EmulatedWan["openClientLink"] = () => {
     throw new KvorumError("invalid_argument", "no figures for clients of mars1");
   };
@@ -459,7 +459,7 @@ test("gRPC server: a session that sends a malformed frame is ended with what is 
   client.close();
 });
 
-test("gRPC client: close ends unary calls that are under way, at once", async () => {
+test("gRPC client: close cancels in-flight unary calls immediately", async () => {
   const openClientLink: EmulatedWan["openClientLink"] = () => ({ receive: () => undefined, send: () => undefined });
   const held = Promise.withResolvers<never>();
   const admin = { ...createFakeServices().admin, measureLinks: () => held.promise };

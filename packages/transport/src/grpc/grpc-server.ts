@@ -37,7 +37,7 @@ export interface GrpcServerOptions {
   readonly identity: NodeIdentity;
   readonly services: NodeServices;
   readonly emulatedWan: Pick<EmulatedWan, "openClientLink" | "networkRttMs">;
-  /** Absent: clear text, for anybody. */
+  /** Absent: plaintext and unauthenticated. */
   readonly protection?: Protection;
   /** Absent: no limit. */
   readonly connectionLimit?: ConnectionLimit;

@@ -21,6 +21,6 @@ test("handshakes: a peer's lane is accepted one round trip later, on an old conn
   expect([1_000, 5_000].map((nowMs) => leftMsOf(said, nowMs))).toEqual([270, 90]);
 });
 
-test("handshakes: who names no place stands beside the datacenter", () => {
+test("handshakes: a caller that names no place is treated as local", () => {
   expect(leftMsOf({}, 1_000)).toBe(0);
 });

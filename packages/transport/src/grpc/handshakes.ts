@@ -1,5 +1,5 @@
-// What a connection costs before it carries anything. Between processes of one machine it is there at once, and the emulated WAN delays
-// messages only. So a call waits here for the round trips that its connection would have taken over the link.
+// Emulates connection setup latency. Local connections are instant and the emulated WAN delays only messages, so a call
+// waits here for the round trips that its handshake would have taken.
 import type { ServerHttp2Session } from "node:http2";
 import { type Metadata, ServerInterceptingCall, type ServerInterceptor } from "@grpc/grpc-js";
 import { CLIENT_REGION_KEY, DATACENTER_KEY } from "@kvorum/protocol";
@@ -34,7 +34,7 @@ export class Handshakes {
     this.#beganAtMs.set(caller, atMs);
   }
 
-  /** How long a call that comes in now would have been on its way still, in ms, its own one-way delay not counted. */
+  /** The remaining handshake delay for a call that arrives now, in ms, excluding its own one-way delay. */
   leftMs(said: Metadata, { caller, nowMs }: { readonly caller: string; readonly nowMs: number }): number {
     const [datacenter] = said.get(DATACENTER_KEY);
     const from = datacenter ?? said.get(CLIENT_REGION_KEY)[0];

@@ -121,7 +121,7 @@ function isOfKind<Kind extends Outcome["kind"]>(
   return kinds.some((kind) => kind === outcome.kind);
 }
 
-/** A stream of a caller that stands nowhere is ended with what is wrong. */
+/** Ends the stream with an error if the caller's region is invalid. */
 function openStream(
   call: { readonly metadata: Metadata; emit(event: "error", status: StatusObject): boolean },
   callerOf: (metadata: Metadata) => Caller,

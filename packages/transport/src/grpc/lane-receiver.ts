@@ -1,5 +1,5 @@
-// One stream of a lane as its receiver has it: each frame passes the emulated WAN, in the parts in which it came, and is handed on when
-// the last of them has arrived. Those before it only tell that the sender lives.
+// The receiving end of a lane's stream. Each part of a frame passes through the emulated WAN, and the frame is
+// delivered when the last part arrives. Earlier parts only signal that the sender is alive.
 import type { DatacenterId } from "@kvorum/base";
 import type { PeerFrame } from "@kvorum/protocol";
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";

@@ -1,6 +1,6 @@
-// One lane in one direction to one peer: packs messages that leave in the same turn into frames and feeds them to a
-// stream no faster than its socket takes them, a large frame in parts: the receiver hears of each that the sender lives, and other lanes
-// pass between them. What waits is bounded in bytes; past the bound messages are dropped.
+// The sending end of one lane to one peer. Batches the messages of a loop iteration into frames and writes them with
+// backpressure. Large frames are split, so that each part signals liveness and other lanes can interleave. The queue is
+// bounded in bytes, and excess messages are dropped.
 import type { Metadata } from "@grpc/grpc-js";
 import type { InstantMs } from "@kvorum/base";
 import { FRAME_PARTS_KEY, type PeerFrameInput } from "@kvorum/protocol";
@@ -17,7 +17,7 @@ export interface FrameStream {
 
 export interface LaneSenderOptions {
   readonly nowMs: () => InstantMs;
-  /** Called for each message dropped for want of room. */
+  /** Called for each message dropped because the queue is full. */
   readonly onDrop: () => void;
 }
 
@@ -40,7 +40,7 @@ export class LaneSender {
     this.#options = options;
   }
 
-  /** Queues a message; it leaves at the end of this turn, together with the others of the turn, if a stream is there. */
+  /** Queues a message. It is sent with the others at the end of this loop iteration, if a stream is attached. */
   offer(message: PeerMessage): void {
     if (this.#framesBytes + this.#openBytes > LANE_QUEUE_BYTES_MAX) {
       this.#options.onDrop();

@@ -31,7 +31,7 @@ async function framesOf(messages: readonly PeerMessage[], said: Metadata): Promi
   sender.attach({ write }, said);
   for (const message of messages) {
     sender.offer(message);
-    await Promise.resolve(); // what leaves in one turn would share frames
+    await Promise.resolve(); // messages sent in one iteration would share frames
   }
   return frames;
 }
@@ -61,7 +61,7 @@ const TAKES_PARTS = new Metadata();
 TAKES_PARTS.set(FRAME_PARTS_KEY, "yes");
 const THREE = [forwarded(1, 10), forwarded(2, 3 * PEER_FRAME_BYTES), forwarded(3, 3 * PEER_FRAME_BYTES)];
 
-test("lane: a large message travels in parts, and is heard of before it is there", async () => {
+test("lane: a large message is sent in parts, which signal liveness before it completes", async () => {
   const frames = await framesOf(THREE, TAKES_PARTS);
   expect(Math.max(...frames.map(({ packed }) => packed.length))).toBe(PEER_FRAME_BYTES);
   expect(receive(frames, { receive: ({ deliver }) => deliver() })).toEqual({ requestIds: [1, 2, 3], parts: 6 });
@@ -73,7 +73,7 @@ test("lane: a receiver of an earlier release gets each frame whole", async () =>
   expect(receive(frames, { receive: ({ deliver }) => deliver() })).toEqual({ requestIds: [1, 2, 3], parts: 0 });
 });
 
-test("lane: a message of which the link has swallowed a part is lost, and the next one arrives", async () => {
+test("lane: a message with a dropped part is lost, and the next one arrives", async () => {
   const frames = await framesOf(THREE, TAKES_PARTS);
   for (const swallowed of [1, 2, 4]) {
     let passed = 0;

@@ -1,4 +1,4 @@
-// A node that comes back under another address behind its name, as containers do, while the old one swallows whatever is sent there.
+// A node restarts with a new address for its host name, as containers do, while the old address is a black hole.
 import dns from "node:dns";
 import { once } from "node:events";
 import { createServer, type LookupFunction } from "node:net";
@@ -45,7 +45,7 @@ test("new address: a client looks the name up again when nothing answers at the 
   await server.stop(0);
 });
 
-test("new address: a peer that shows itself is dialed again soon, where the dial under way is not answered", async () => {
+test("new address: a peer that dials in is redialed promptly if the pending dial is unanswered", async () => {
   const { server: old, port } = await openVoid();
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   const connection = new PeerConnection({

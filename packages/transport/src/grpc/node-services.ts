@@ -60,7 +60,7 @@ export interface AdminHandlers {
   readBranch(id: string): Iterable<readonly BranchCommand[]>;
   /** Commits them again; the last value is the total. */
   applyBranch(id: string): AsyncIterable<BranchApplyProgress>;
-  /** Nothing at all where this node cannot vouch for what it had then. */
+  /** Yields nothing if this node cannot tell what it had then. */
   readEpochTail(fork: Fork): Iterable<EpochTailBatch>;
   /** The replica's state at the moment of the call, in chunks. */
   readState(): AsyncIterable<StateChunk>;

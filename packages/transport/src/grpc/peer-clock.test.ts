@@ -3,7 +3,7 @@ import { createInstantMs, createLogIndex } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { byOwnClock, clockOriginMs, clockShiftMs, sayClock } from "./peer-clock.ts";
 
-test("peer clock: nothing is shifted on one machine or for who says nothing, an hour for one that started an hour later", () => {
+test("peer clock: no shift on one machine or without metadata, and an hour for a machine that booted an hour later", () => {
   const said = new Metadata();
   expect(clockShiftMs(said)).toBe(0);
   sayClock(said);

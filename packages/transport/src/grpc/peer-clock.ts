@@ -1,5 +1,6 @@
-// Instants of another machine, by the clock of this one. Monotonic clocks count from each machine's start, so both ends of a lane say
-// where theirs began on the wall clock. Lag and ages across hosts are then as exact as the wall clocks agree. No promise rests on them.
+// Converts another machine's timestamps to the local clock. Monotonic clocks count from boot, so both ends of a lane
+// exchange their origin in wall time. Cross-host lag and ages are as accurate as the wall clocks. No guarantee depends
+// on them.
 import type { Metadata } from "@grpc/grpc-js";
 import { createInstantMs, type InstantMs, times } from "@kvorum/base";
 import type { CommitReport, PeerMessage } from "@kvorum/replica";
@@ -19,7 +20,10 @@ export function sayClock(said: Metadata, originMs: number = clockOriginMs()): vo
   said.set(CLOCK_ORIGIN_KEY, originMs.toFixed(3));
 }
 
-/** What is added to the instants of who has said this. Nothing on one machine, and for earlier releases, which say nothing. */
+/**
+ * The offset to add to this peer's timestamps. Zero on the same machine, and for earlier releases, which send no
+ * origin.
+ */
 export function clockShiftMs(said: Metadata): number {
   const shiftMs = Number(said.get(CLOCK_ORIGIN_KEY)[0]) - clockOriginMs();
   return Math.abs(shiftMs) > SAME_CLOCK_MS_MAX ? shiftMs : 0;

@@ -1,5 +1,5 @@
-// The connection that this node dials to one peer: one channel, a stream per lane that has been used. It is re-made for
-// ever, after a pause that doubles while the peer does not answer. What waits is lost with a connection.
+// The outgoing connection to one peer: one channel, with a stream per used lane. It reconnects indefinitely with
+// exponential backoff. Queued messages are lost with the connection.
 import { type ClientDuplexStream, Metadata } from "@grpc/grpc-js";
 import { assert, type DatacenterId, type InstantMs } from "@kvorum/base";
 import {
@@ -36,7 +36,7 @@ export interface PeerConnectionOptions {
   /** The peer has not accepted a stream, for another reason than the time before. */
   readonly onUnreached: (reason: string) => void;
   readonly nowMs: () => InstantMs;
-  /** Called for each message dropped for want of room. */
+  /** Called for each message dropped because the queue is full. */
   readonly onDrop: () => void;
   /** Makes the receiver of answers for a stream of this lane. */
   readonly openReceiver: (lane: PeerLane, said: Metadata) => Pick<LaneReceiver, "receive">;
@@ -86,8 +86,8 @@ export class PeerConnection {
   }
 
   /**
-   * The peer has shown that it is alive. If a dial is pending, it is made now; one that is on its way and not answered soon went to
-   * an address that the peer has left.
+   * Called when the peer is known to be alive. A scheduled dial starts now. An in-flight dial that is not answered soon
+   * is assumed to target a stale address.
    */
   hurry(): void {
     const state = this.#state;
@@ -101,7 +101,7 @@ export class PeerConnection {
     }
   }
 
-  /** Gives up the connection that there is, and makes another. */
+  /** Closes the current connection and dials again. */
   redial(): void {
     if (this.#state.status === "linked") {
       this.#lose(this.#state.link);
@@ -144,7 +144,7 @@ export class PeerConnection {
     }
     const call = startCall(link.client, lane, this.#callerMetadata());
     link.calls.set(lane, call);
-    // The peer sends its headers as soon as it accepts the stream: only then is it certain that somebody listens.
+    // The peer sends headers when it accepts the stream, which is the first proof that it is listening.
     call.on("metadata", (said: Metadata) => {
       if (this.#isCurrent(link)) {
         link.answered = true;

@@ -160,7 +160,7 @@ test("gRPC peer transport: a peer that was added is heard and answered, one that
   expect(world.received(A)).toEqual([{ from: B, message: { kind: "pong", pingId: 2 } }]);
 });
 
-test("gRPC peer transport: when the wall clock is set, lanes to another machine begin anew and say the new time", async () => {
+test("gRPC peer transport: after a wall-clock step, lanes to other machines reopen with the new origin", async () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   const wallNowMs = Date.now;
   await using world = createGrpcWorld();

@@ -155,7 +155,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     peer.dialed.hurry();
   }
 
-  /** Makes a peer known, under a new address if it was known under another; repeating it changes nothing. */
+  /** Adds a peer or updates its address. Idempotent. */
   addPeer(address: PeerAddress): void {
     const known = this.#peers.get(address.datacenter);
     if (known?.address === address.address || this.#closed) {
@@ -181,7 +181,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     }
   }
 
-  /** What was dropped since the start: messages for want of room in a queue, frames for being malformed. */
+  /** Drops since startup: messages because a queue was full, and frames because they were malformed. */
   get dropped(): { readonly messages: number; readonly frames: number } {
     return { messages: this.#droppedMessages, frames: this.#droppedFrames };
   }
@@ -224,7 +224,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     return peer;
   }
 
-  /** When the wall clock is set, what lanes to other machines have said of it is wrong: they begin anew. */
+  /** A wall-clock step invalidates the origin sent to other machines, so their lanes are reopened. */
   #watchClock(): NodeJS.Timeout {
     let originMs = clockOriginMs();
     return setInterval(() => {

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { createFakeServices, NO_WAN } from "../testing/fake-services.ts";
 import { startGrpcServer } from "./grpc-server.ts";
 
-test("server connections: a client may have as much under way as the longest link holds", async () => {
+test("server connections: the flow-control window covers the longest link's bandwidth-delay product", async () => {
   const server = await startGrpcServer({
     host: "127.0.0.1",
     port: 0,

@@ -8,7 +8,7 @@ import { CONNECTION_WINDOW_BYTES, STREAM_WINDOW_BYTES } from "@kvorum/protocol";
 import { type ConnectionLimit, remoteKeyOf } from "../connection-limit.ts";
 import { TCP_KEEPALIVE_IDLE_MS } from "../limits.ts";
 
-/** Precondition: the server was bound, in this turn of the event loop, so that nobody is connected yet. */
+/** Precondition: the server was bound in this event loop iteration, so no client has connected yet. */
 export function onConnection(
   server: Server,
   begin: (session: ServerHttp2Session) => void,
@@ -17,7 +17,7 @@ export function onConnection(
   const http2Servers: ReadonlyMap<Http2Server, unknown> | undefined = Reflect.get(server, "http2Servers");
   assert(http2Servers instanceof Map && http2Servers.size > 0, "grpc-js keeps its HTTP/2 servers by themselves");
   for (const http2Server of http2Servers.keys()) {
-    // First of all: once HTTP/2 has the socket nobody else may touch it.
+    // Must run first: the socket may not be touched once HTTP/2 owns it.
     http2Server.prependListener("connection", (socket: Socket) => {
       socket.setKeepAlive(true, TCP_KEEPALIVE_IDLE_MS);
       limit?.add(socket);

@@ -1,5 +1,5 @@
-// TLS of the gRPC port, which peers and clients share. Every caller is asked for a certificate and none is turned away in the handshake:
-// the gate does that, with a status that says why.
+// TLS for the gRPC port, shared by peers and clients. The handshake requests a certificate but never rejects a caller;
+// the gate does, with an explanatory status.
 import { ServerCredentials } from "@grpc/grpc-js";
 import type { ServerTls } from "@kvorum/access";
 

@@ -1,8 +1,8 @@
-// The node's end of one Session stream: operations in, outcomes out, both through the client's emulated link. Outcomes
-// that are there at the end of a turn leave in one frame.
+// The server end of a Session stream. Operations and outcomes pass through the client's emulated link. Outcomes ready
+// at the end of a loop iteration are sent in one frame.
 //
-// What a client can make the node hold is bounded: operations without an outcome by refusing further ones, outcomes
-// that it does not take by reading no further operations from it, and by refusing the reads that it has sent before.
+// Memory per client is bounded. With too many pending operations, new ones are rejected. With too many unread outcomes,
+// the node stops reading the stream and rejects reads that were already sent.
 import type { ServerDuplexStream } from "@grpc/grpc-js";
 import { KvorumError } from "@kvorum/base";
 import type { Gateway, Outcome } from "@kvorum/kv";
@@ -35,7 +35,7 @@ export class Session {
   readonly #gateway: Gateway;
   readonly #onTurnedAway: OnTurnedAway | undefined;
   #outcomes: OutcomeItem[] = [];
-  /** When the request of the youngest of them had arrived: a frame leaves when all of it was worked on for long enough. */
+  /** Arrival time of the batch's latest request: a frame is sent once all of its service times have elapsed. */
   #latestArrivalMs = 0;
   #operationsInFlight = 0;
   /** Written and not yet taken by the socket: a client that does not read. */

@@ -1,5 +1,5 @@
-// Connections on which this machine's kernel sends in vain. Linux tells in /proc/net/tcp, a row per connection; Node has no call for it.
-// Other systems give such a connection up by themselves, after minutes.
+// Finds connections with repeated unacknowledged retransmissions. Linux lists them in /proc/net/tcp, and Node has no
+// API for it. Other systems time them out after minutes.
 import { readFile } from "node:fs/promises";
 import { RETRANSMISSIONS_MAX } from "../limits.ts";
 
@@ -34,7 +34,7 @@ export function lostIn(table: string): readonly string[] {
   });
 }
 
-/** The ports tell connections apart well enough: one that is ended by mistake is dialed again. */
+/** The ports identify a connection well enough: one that is closed by mistake is redialed. */
 function nameOf({ localPort, remotePort }: ConnectionPorts): string {
   return `${localPort}-${remotePort}`;
 }

@@ -1,4 +1,5 @@
-// Answers to unary reads that their clients have not taken yet, by connection: one that does not read is refused further ones.
+// Tracks unread responses to unary reads per connection, and rejects further reads from a client that is not consuming
+// them.
 import type { Outcome } from "@kvorum/kv";
 import { UNTAKEN_BYTES_MAX } from "../limits.ts";
 

@@ -1,7 +1,7 @@
-// Watch for clients that speak nothing but gRPC: long polls of the gateway, each answer that tells of a change a message on
-// the stream. The bookmark of the last answer goes into the next poll, so that what was seen is never taken back.
+// Watch for plain gRPC clients: long-polls the gateway and streams a message per change. Each poll carries the previous
+// bookmark, so results are monotonic.
 //
-// Messages are on their way over the client's emulated link while the next poll runs; a client that takes none stops it.
+// The next poll overlaps delivery on the client's emulated link. Polling pauses if the client stops reading.
 import type { ServerWritableStream } from "@grpc/grpc-js";
 import { KvorumError } from "@kvorum/base";
 import { isWatchChange, type Outcome, type WatchOperation, watchAfter } from "@kvorum/kv";
@@ -35,7 +35,7 @@ export class WatchStream {
     call.on("cancelled", () => this.#onSpace?.());
   }
 
-  /** Resolves when the stream is over: its client went away, or was told why it ends. */
+  /** Resolves when the stream ends: the client disconnected, or was sent an error. */
   async run(): Promise<void> {
     try {
       await this.#watch(await receive(this.#caller, () => operationFromWatch(this.#call.request, WATCH_POLL_MS)));

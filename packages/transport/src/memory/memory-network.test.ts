@@ -63,7 +63,7 @@ test("memory network: a later message that would be faster waits for the one bef
   ]);
 });
 
-test("memory network: even without delay a message arrives in a later turn, never within send", () => {
+test("memory network: delivery is asynchronous even without delay", () => {
   expect(sendAll([0])).toEqual([{ pingId: 0, atMs: createInstantMs(0) }]);
 });
 

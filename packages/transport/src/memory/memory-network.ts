@@ -1,11 +1,10 @@
-// A network in memory, the twin of the gRPC transport: for tests and for the simulator, on whatever clock it is given.
-// Messages travel as the objects they are; nothing is encoded. It draws nothing at random: delays and losses are the
-// caller's, and so equal calls give equal runs.
+// The in-memory counterpart of the gRPC transport, for tests and the simulator, on any clock. Messages are passed as
+// objects, without encoding. It is deterministic: the caller supplies delays and losses.
 //
-// It keeps the promises of the port and no others. A process dials another with its first question; answers go back on the connection that
-// the other has dialed, on the lane that it has used, and are lost without one. Each connection has an order of its own; one that breaks, or
-// on which nothing gets through for as long as gRPC bears, takes along what is in flight, and the next question dials anew. What a
-// process has sent may arrive after its end.
+// It provides only the port's guarantees. A process dials with its first request. Responses use the requester's
+// connection and lane, and are lost without one. Order is per connection. A connection that breaks or exceeds gRPC's
+// keepalive timeout loses its in-flight messages, and the next request redials. Messages may arrive after their sender
+// has stopped.
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import { KEEPALIVE_INTERVAL_MS, KEEPALIVE_TIMEOUT_MS } from "@kvorum/protocol";
 import type { Clock, MessageHandler, MessagePart, PeerLane, PeerMessage, PeerTransport } from "@kvorum/replica";
@@ -18,7 +17,7 @@ export interface Transmission {
   readonly from: DatacenterId;
   readonly to: DatacenterId;
   readonly sentAtMs: InstantMs;
-  /** About what the message, or a part of a large one, weighs on a wire. */
+  /** Approximate wire size of the message or part. */
   readonly sizeBytes: number;
   /** It is a later part. */
   readonly continues: boolean;
@@ -32,7 +31,7 @@ export interface MemoryNetworkOptions {
   readonly transmit: (transmission: Transmission) => InstantMs | null;
 }
 
-/** Whether a fault concerns what is between two datacenters, the first of which has dialed. */
+/** Whether a fault affects the connection from `dialer` to `acceptor`. */
 export type Concerns = (dialer: DatacenterId, acceptor: DatacenterId) => boolean;
 
 /** A running process. What is on its way to it is lost when it stops, even if another starts in its place. */
@@ -45,7 +44,7 @@ interface Connection {
   readonly dialer: Attachment;
   readonly acceptor: Attachment;
   readonly questions: Map<PeerLane, Stream>;
-  /** Of the lanes on which a question has arrived. */
+  /** For the lanes on which a request has arrived. */
   readonly answers: Map<PeerLane, Stream>;
   readonly flowThere: LinkFlow;
   readonly flowBack: LinkFlow;
@@ -58,11 +57,11 @@ interface Stream {
   readonly from: DatacenterId;
   readonly receiver: Attachment;
   lastArrivalMs: InstantMs;
-  /** What would have arrived while the connection stood still. */
+  /** Messages that became due while the connection was stalled. */
   held: readonly (PeerMessage | MessagePart)[];
 }
 
-/** A connection on which nothing gets through for longer is given up, in ms, as gRPC's keepalive does. */
+/** A connection that delivers nothing for this many ms is closed, as by gRPC's keepalive. */
 const SILENCE_MS_MAX = KEEPALIVE_INTERVAL_MS + KEEPALIVE_TIMEOUT_MS;
 
 export class MemoryNetwork {
@@ -109,8 +108,8 @@ export class MemoryNetwork {
   }
 
   /**
-   * Connections stand still: nothing arrives on them, and nothing is lost.
-   * @returns ends it: what has waited arrives at once, in order
+   * Stalls connections: nothing is delivered, and nothing is lost.
+   * @returns a function that resumes them and delivers the held messages at once, in order
    */
   standStill(concerns: Concerns): () => void {
     this.#standstills = [...this.#standstills, concerns];

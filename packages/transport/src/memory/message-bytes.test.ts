@@ -1,4 +1,4 @@
-// What a forwarded operation or outcome weighs on an emulated link: its keys and values, whatever its kind.
+// The emulated wire size of a forwarded operation or outcome includes its keys and values, for every kind.
 import { createEpoch, createLogIndex, createWallMs, parseRegion } from "@kvorum/base";
 import { createVersionstamp } from "@kvorum/keyspace";
 import type { Mutation, Operation, Outcome } from "@kvorum/kv";
@@ -51,7 +51,7 @@ test.each<readonly [string, Operation]>([
   expect(weightOf(operation)).toBeGreaterThan(SIZE_BYTES);
 });
 
-test("messageBytes: what carries nothing weighs little, a handed out message its payload", () => {
+test("messageBytes: an empty message is small, and a delivery counts its payload", () => {
   expect(weightOf({ kind: "drop_database", database: "orders", timeoutMs: 1 })).toBeLessThan(200);
   expect(weightOf({ kind: "queue", step: { kind: "take", messagesMax: 100 }, timeoutMs: 1 })).toBeLessThan(200);
   const outcome: Outcome = { kind: "queue", deliveries: [{ ...ID, payload: BIG }] };

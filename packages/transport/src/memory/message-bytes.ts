@@ -1,4 +1,4 @@
-// About what a peer message weighs on a wire, without encoding it: for the bandwidth of emulated links.
+// Estimates a peer message's wire size without encoding it, for the bandwidth of emulated links.
 import type { PeerMessage } from "@kvorum/replica";
 import { FRAME_OVERHEAD_BYTES } from "../limits.ts";
 import { FIELDS_BYTES } from "../peer-codec/content-bytes.ts";

@@ -1,4 +1,4 @@
-// About what the contents of peer messages weigh on a wire, without encoding them: entries, rows, keys and values.
+// Estimates the wire size of entries, rows, keys and values in peer messages, without encoding them.
 import type { InstantMs } from "@kvorum/base";
 import type { AtomicWrite, KvEntry, Mutation, Operation, Outcome, QueueStep } from "@kvorum/kv";
 import type { Entry, RaftMessage } from "@kvorum/raft";

@@ -128,7 +128,7 @@ function readClaimHead(reader: ByteReader): Pick<ControlMessage & { kind: "epoch
   return { epoch: readEpoch(reader), claimId: reader.varint() };
 }
 
-/** A lease that never ends, or one of NaN ms, would stand for good: leases are compared with clocks. */
+/** An infinite or NaN duration would never expire when compared with a clock. */
 function readDurationMs(reader: ByteReader): number {
   const durationMs = reader.float64();
   return Number.isFinite(durationMs) && durationMs >= 0 ? durationMs : reader.fail(`a duration of ${durationMs} ms`);

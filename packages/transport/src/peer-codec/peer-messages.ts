@@ -21,10 +21,10 @@ import { snapshotWriters as snapshot } from "./snapshot-codec.ts";
 export interface PeerMessageRow<Message extends PeerMessage = PeerMessage> {
   readonly lane: PeerLane;
   /**
-   * Whether the message goes back on the stream that its receiver dialed, instead of the sender's own. A source of shipping need not
-   * know how to reach its learners, and a gateway's answer is for whoever waits there; without that stream such a message is lost.
-   * Everything on the raft lane is sent on the sender's own connection: what one datacenter says there arrives in the order in
-   * which it was said, and an announcement reaches also those that have asked nothing.
+   * Whether the message returns on the stream that its receiver dialed, and is lost without one. A shipping source need
+   * not know its learners' addresses, and a gateway's response belongs to the request on that stream. The raft lane
+   * always uses the sender's own connection, so its messages stay ordered and announcements reach nodes that sent no
+   * request.
    */
   readonly isAnswer: boolean;
   /** @param memory of the frame that the message goes into */

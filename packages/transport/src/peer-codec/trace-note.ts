@@ -1,8 +1,8 @@
-// What datacenters that trace tell each other: which span a forwarded operation or an entry of the log belongs to.
-// Bytes: u8 kind (5 of a request, 6 of an entry) · varint id · string traceparent.
+// Trace context between datacenters: the span that a forwarded operation or log entry belongs to.
+// Bytes: u8 kind (5 for a request, 6 for an entry) · varint id · string traceparent.
 //
-// Notes travel on the forward lane in frames of their own, ahead of the messages that leave with them. A release that does not know
-// them drops those frames and loses nothing else. Inside a process a note rides on a ping, since transports carry peer messages only.
+// Notes use separate frames on the forward lane, ahead of their messages. An older release drops only those frames.
+// Within a process a note is attached to a ping, since transports carry only peer messages.
 import type { ByteReader, ByteWriter } from "@kvorum/base";
 import type { MessagePart, PeerMessage } from "@kvorum/replica";
 

@@ -1,4 +1,4 @@
-// Services for tests of the server: a gateway over Maps, and an Admin that knows fixed figures.
+// Fake services for server tests: a gateway over Maps, and an Admin with fixed measurements.
 import {
   createEpoch,
   createInstantMs,
@@ -16,7 +16,7 @@ import { MemoryReplica } from "@kvorum/storage/testing";
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 import type { AdminHandlers, NodeServices } from "../grpc/node-services.ts";
 
-/** A WAN that is switched off: every client stands beside the datacenter. */
+/** A disabled WAN: every client is local. */
 export const NO_WAN: Pick<EmulatedWan, "openClientLink" | "networkRttMs"> = {
   networkRttMs: () => 0,
   openClientLink: () => ({ receive: ({ deliver }) => deliver(), send: ({ deliver }) => deliver() }),

@@ -1,4 +1,4 @@
-// What every peer transport promises (the port's own words), as one suite over a world that each adapter provides.
+// Contract tests for the peer transport port, run in an environment that each adapter provides.
 import {
   createEpoch,
   createInstantMs,
@@ -195,7 +195,7 @@ async function until(world: PeerWorld, holds: () => boolean): Promise<void> {
   }
 }
 
-/** Best effort may lose a message while a connection is made: sends again at each step until `holds`. */
+/** Delivery is best effort while connecting, so resend at each step until `holds`. */
 async function sendUntil(world: PeerWorld, send: () => void, holds: () => boolean): Promise<void> {
   while (!holds()) {
     send();

@@ -1,4 +1,4 @@
-// A clock that stands still until a test moves it.
+// A clock that only a test advances.
 import { addMs, createInstantMs, type InstantMs } from "@kvorum/base";
 import type { CancelTimer } from "@kvorum/replica";
 

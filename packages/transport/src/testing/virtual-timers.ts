@@ -1,5 +1,5 @@
-// An event loop on virtual time for tests: timers on a grid of whole ms and late as Node's are, turns, naps that overshoot.
-// Deliberately not a mock: what is scheduled runs in the order in which a real loop would run it.
+// A virtual-time event loop for tests. It models Node's late, 1 ms resolution timers, loop iterations and oversleeping,
+// and runs callbacks in the same order as a real loop.
 import { createInstantMs } from "@kvorum/base";
 import type { AlarmTimers } from "../emulated-wan/alarm.ts";
 
@@ -8,7 +8,7 @@ export interface VirtualTimers extends AlarmTimers {
   runUntil(atMs: number): void;
   /** How long the thread slept in naps, all in all. */
   readonly nappedMs: number;
-  /** Turns that the loop has taken. */
+  /** Loop iterations so far. */
   readonly turns: number;
 }
 
@@ -18,9 +18,9 @@ interface Task {
 }
 
 export function createVirtualTimers(options: {
-  /** By how much a timer rings after its whole ms; a real one: 0..1. */
+  /** How late a timer fires after its whole ms; 0..1 for a real one. */
   readonly timerLateMs: number;
-  /** What a turn of the loop takes. */
+  /** The duration of a loop iteration. */
   readonly turnMs: number;
 }): VirtualTimers {
   const timers = new Set<Task>();
@@ -32,7 +32,7 @@ export function createVirtualTimers(options: {
     tasks.add(task);
     return () => tasks.delete(task);
   };
-  /** The next task in time; a turn comes before a timer that is not yet due. */
+  /** The earliest task. A loop iteration precedes a timer that is not yet due. */
   const takeNext = (untilMs: number): Task | undefined => {
     const [next] = [...turns, ...timers].filter(({ atMs }) => atMs <= untilMs).sort((a, b) => a.atMs - b.atMs);
     if (next !== undefined) {

@@ -1,11 +1,10 @@
-// The future of a world as a binary heap by (instant, order of asking): the next event is at hand however far away it is,
-// so that idle time costs nothing.
+// Scheduled events in a binary heap ordered by (time, scheduling order), so that idle time costs nothing.
 
 export interface ScheduledEvent {
   readonly atMs: number;
   /** Of two events at one instant the one that was asked for first comes first. */
   readonly sequence: number;
-  /** How many events brought about one another up to this one, all at about the same instant. */
+  /** The length of the causal chain that led to this event at about the same instant. */
   readonly generation: number;
   /** Null once the event was cancelled; it then stays in the heap until its time. */
   callback: (() => void) | null;

@@ -1,7 +1,7 @@
-// The door through which anything reaches a process: open, shut while the process is frozen, and gone when it is dead.
+// Gates all input to a process: open normally, held while it is paused, and dropped once it is dead.
 //
-// A frozen process (a long garbage collection, SIGSTOP, a stalled hypervisor) misses nothing: its timers and messages wait and
-// reach it when it wakes, late and all at once, in the order in which they were due.
+// A paused process (long GC, SIGSTOP, stalled hypervisor) misses nothing. Its timers and messages are delivered on
+// resume, all at once and in due order.
 import type { Clock, PeerTransport } from "@kvorum/replica";
 
 export class Gate {
@@ -9,7 +9,7 @@ export class Gate {
   #state: "open" | "shut" | "gone" = "open";
   #waiting: (() => void)[] = [];
 
-  /** @param soon runs what waited, in a turn of its own each */
+  /** @param soon runs each held callback in its own loop iteration */
   constructor(soon: (callback: () => void) => void) {
     this.#soon = soon;
   }

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { GENERATIONS_AT_STANDSTILL_MAX, STANDSTILL_MS } from "./limits.ts";
 import { Timeline } from "./timeline.ts";
 
-test("timeline: time jumps from event to event, and stands at the end it was given", async () => {
+test("timeline: time jumps from event to event, and stops at the given end", async () => {
   const timeline = new Timeline();
   const seen: number[] = [];
   for (const atMs of [5, 1_000_000, 3]) {
@@ -45,7 +45,7 @@ test("timeline: reactions to a promise that an event settled run before the next
   expect(seen).toEqual(["reaction", "reaction to it", "next event"]);
 });
 
-test("timeline: stops as soon as it is told, and a callback that throws ends it", async () => {
+test("timeline: stops on request, or when a callback throws", async () => {
   const timeline = new Timeline();
   timeline.schedule(1, () => undefined);
   timeline.schedule(9, () => {
@@ -66,7 +66,7 @@ test("timeline: a burst is no loop, however much arrives at once and whatever fo
   expect(answered).toBe(messages);
 });
 
-test("timeline: events that bring about one another without a pause end the run, slow ones may go on", async () => {
+test("timeline: a chain of events without delay aborts the run, and a slow chain may continue", async () => {
   const timeline = new Timeline();
   const ring = (pauseMs: number) => () => void timeline.scheduleIn(pauseMs, ring(pauseMs));
   ring(STANDSTILL_MS)();

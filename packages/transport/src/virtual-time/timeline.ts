@@ -1,10 +1,9 @@
-// Virtual time: one callback after another, in the order of their instants. The only place of a virtual world that waits
-// for anything, and what it waits for are promise reactions.
+// Virtual time: runs callbacks one at a time in time order. This is the only place in a simulation that awaits, and it
+// awaits only promise reactions.
 //
-// Stores answer by promises, so what follows a flush runs as a microtask. Draining all of them after every event would cost
-// as much as a light event itself; it is done after events that settled a promise, which say so (`promiseSettled`), and
-// otherwise just begun. A reaction that is nested deeper than the drain reaches runs before the next drain's: late by an event, and in the same
-// order in every run.
+// Stores return promises, so work after a flush runs as a microtask. Draining them all after every event would cost as
+// much as a light event, so a full drain follows only events that call `promiseSettled`; others get a shallow one. A
+// reaction nested deeper than the drain runs one event late, in the same order in every run.
 import { broken } from "@kvorum/base";
 import { EventHeap, type ScheduledEvent } from "./event-heap.ts";
 import { GENERATIONS_AT_STANDSTILL_MAX, MICROTASK_DEPTH_ALWAYS, MICROTASK_DEPTH_MAX, STANDSTILL_MS } from "./limits.ts";
@@ -50,8 +49,8 @@ export class Timeline {
   }
 
   /**
-   * Runs events until `isDone`, or up to and including `endAtMs`, where time then stands.
-   * @returns whether `isDone` ended it. Whatever a callback throws ends it as well.
+   * Runs events until `isDone`, or through `endAtMs`, where time then stops.
+   * @returns whether `isDone` ended the run. An exception from a callback also ends it.
    */
   async runUntil(endAtMs: number, isDone: () => boolean = () => false): Promise<boolean> {
     for (;;) {
@@ -78,8 +77,8 @@ export class Timeline {
   }
 
   /**
-   * A loop without a pause in it would never end, and never show: it is a broken invariant of whoever runs in this world. What tells
-   * it from a burst, however large, is that each of its events has brought about the next.
+   * A zero-delay loop would hang silently, so it is reported as a broken invariant. Unlike in a burst of any size, each
+   * of its events is caused by the previous one.
    */
   #passTo({ atMs, generation }: ScheduledEvent): void {
     if (atMs - this.#movedAtMs > STANDSTILL_MS) {

@@ -1,4 +1,4 @@
-// A replica's clock on virtual time: true, the same for every replica, and only as fast as somebody lets it pass.
+// A replica's clock on virtual time: exact, shared by all replicas, and advanced only by the caller.
 import { assert, createInstantMs, createWallMs, type InstantMs } from "@kvorum/base";
 import type { CancelTimer, Clock } from "@kvorum/replica";
 import { VIRTUAL_WALL_START_AT_MS } from "./limits.ts";
@@ -9,7 +9,7 @@ export class VirtualClock implements Clock {
   readonly timeline = new Timeline();
   readonly #settles: "always" | "when_told";
 
-  /** `when_told`: whoever's callback settles a promise says so (`timeline.promiseSettled`), which makes all others cheap. */
+  /** `when_told`: callbacks that settle a promise must call `timeline.promiseSettled`, which makes all others cheap. */
   constructor({ settles }: { readonly settles: "always" | "when_told" } = { settles: "always" }) {
     this.#settles = settles;
   }
