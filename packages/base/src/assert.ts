@@ -2,9 +2,9 @@
 import { KvorumError } from "./errors.ts";
 
 /**
- * Stops the caller when an invariant does not hold.
- * @param message what was expected; put the values found into it
- * @throws KvorumError invariant_broken — always a bug in kvorum, never the user's doing
+ * Throws if an invariant is violated.
+ * @param message what was expected; include the actual values
+ * @throws KvorumError invariant_broken — always a bug in kvorum, never a user error
  */
 export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) {
@@ -13,7 +13,7 @@ export function assert(condition: boolean, message: string): asserts condition {
 }
 
 /**
- * An assertion that has failed. For checks that run with every operation: behind an `if` the message is built only when it is needed.
+ * Fails an assertion. For hot paths: behind an `if`, the message is built only on failure.
  * @throws KvorumError invariant_broken
  */
 export function broken(message: string): never {

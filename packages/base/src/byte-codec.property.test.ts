@@ -1,4 +1,4 @@
-// ByteWriter and ByteReader together: what is written is read back, and nothing malformed is.
+// Round-trip tests of ByteWriter and ByteReader, and rejection of malformed input.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { ByteReader } from "./byte-reader.ts";
@@ -48,7 +48,7 @@ test("byte codec: fields are read back as they were written", () => {
   );
 });
 
-test("byte codec: bytes cut anywhere are refused, never misread as complete", () => {
+test("byte codec: input truncated at any offset is rejected", () => {
   fc.assert(
     fc.property(fc.array(field, { minLength: 1, maxLength: 10 }), fc.nat(), (fields, cut) => {
       const writer = new ByteWriter();
@@ -66,7 +66,7 @@ test("byte codec: bytes cut anywhere are refused, never misread as complete", ()
   );
 });
 
-test("byte codec: varints at the edges of their ranges survive", () => {
+test("byte codec: varints round-trip at their range boundaries", () => {
   for (const value of [
     0,
     0x7f,
@@ -85,7 +85,7 @@ test("byte codec: varints at the edges of their ranges survive", () => {
   }
 });
 
-test("byte codec: what is not well formed is refused with the code that the reader was given", () => {
+test("byte codec: malformed input is rejected with the reader's error code", () => {
   const refused = (bytes: readonly number[], read: (reader: ByteReader) => unknown): void => {
     expect(() => read(new ByteReader(Uint8Array.from(bytes), options))).toThrow(
       expect.objectContaining({ code: "invalid_argument" }),

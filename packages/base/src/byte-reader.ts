@@ -5,7 +5,7 @@ const SHORT_STRING_BYTES = 64;
 /** 7 * 8 = 56 bits: more than a safe integer needs. */
 const VARINT_BYTES_MAX = 8;
 const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-/** A double passes through here: a DataView for each reader would cost more than most of them read. */
+/** Shared scratch buffer for doubles: a DataView per reader would cost more than most readers' work. */
 const DOUBLE = new DataView(new ArrayBuffer(8));
 
 export interface ByteReaderOptions {
@@ -18,7 +18,7 @@ export interface ByteReaderOptions {
 /** A cursor over bytes that it does not own. Byte strings it returns are views of them, as plain Uint8Array. */
 export class ByteReader {
   readonly #bytes: Uint8Array;
-  /** Asked for at the first view: a small array has none until then. */
+  /** Fetched lazily for the first view: a small array has no ArrayBuffer until then. */
   #buffer: ArrayBufferLike | undefined;
   readonly #options: ByteReaderOptions;
   #offset = 0;
@@ -78,7 +78,7 @@ export class ByteReader {
     return this.fail(`a varint of more than ${VARINT_BYTES_MAX} bytes`);
   }
 
-  /** A varint that announces how many items of at least `itemBytesMin` follow; refused when they cannot be there. */
+  /** Reads an item count as a varint. Fails if the remaining bytes cannot hold that many items of `itemBytesMin`. */
   count(itemBytesMin: number): number {
     const count = this.varint();
     if (count * itemBytesMin > this.remaining) {
@@ -115,7 +115,7 @@ export class ByteReader {
     }
   }
 
-  /** Refuses the bytes: `problem` says what was found. */
+  /** Rejects the input; `problem` describes what was found. */
   fail(problem: string): never {
     throw new KvorumError(
       this.#options.code,

@@ -5,15 +5,15 @@ import { sharedBytes } from "./shared-bytes.ts";
 
 const INITIAL_CAPACITY_BYTES = 256;
 const VARINT_BYTES_MAX = 8;
-/** Up to here bit operations are exact; above, division takes their place. */
+/** Bit operations are exact up to this value; larger values use division. */
 const INT32_MAX = 0x7fff_ffff;
 const UTF8 = new TextEncoder();
-/** Of a writer that has given its bytes away: most write no more, and a buffer costs as much as a small frame. */
+/** Placeholder after `take`: most writers are not reused, and allocating a buffer costs as much as a small frame. */
 const NO_BYTES = new Uint8Array(0);
-/** A double passes through here: a DataView for each writer would cost more than most of them write. */
+/** Shared scratch buffer for doubles: a DataView per writer would cost more than most writers' work. */
 const DOUBLE = new DataView(new ArrayBuffer(8));
 
-/** A growing buffer. One owner; `take` gives away what was written and leaves the writer empty. */
+/** A growable buffer with a single owner. `take` returns the contents and empties the writer. */
 export class ByteWriter {
   #bytes: Uint8Array<ArrayBuffer>;
   #length = 0;
@@ -27,7 +27,7 @@ export class ByteWriter {
     return this.#length;
   }
 
-  /** Forgets everything past `length`: takes back fields that turned out not to fit. */
+  /** Discards everything past `length`, to roll back fields that did not fit. */
   truncate(length: number): void {
     if (!(length >= 0 && length <= this.#length)) {
       broken(`cannot cut ${this.#length} bytes to ${length}`);
@@ -75,7 +75,7 @@ export class ByteWriter {
     this.#bytes[this.#length++] = rest;
   }
 
-  /** The bytes as they are: the reader must know how many. */
+  /** Writes bytes without a length prefix: the reader must know the length. */
   raw(bytes: Uint8Array): void {
     this.#reserve(bytes.length);
     this.#bytes.set(bytes, this.#length);
@@ -95,7 +95,7 @@ export class ByteWriter {
     }
   }
 
-  /** What was written, in shared bytes of exactly that length; the writer starts afresh in other room. */
+  /** Returns the contents as shared bytes of exactly that length. Later writes use a new buffer. */
   take(): Uint8Array<ArrayBuffer> {
     const taken = this.#length === this.#bytes.length ? this.#bytes : this.#bytes.subarray(0, this.#length);
     this.#bytes = NO_BYTES;

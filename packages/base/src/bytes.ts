@@ -3,7 +3,7 @@ import { KvorumError } from "./errors.ts";
 
 const HEX_DIGITS = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 
-/** So few bytes are copied one by one: the view that copying them as a whole takes costs more (V8 14, measured). */
+/** Up to this length, a copy loop is cheaper than creating a view for a bulk copy (measured on V8 14). */
 const COPIED_SINGLY_MAX = 64;
 
 /** Negative, zero or positive as `a` sorts before, with or after `b` in unsigned byte order (memcmp, shorter first). */

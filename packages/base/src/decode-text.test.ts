@@ -31,7 +31,7 @@ test("decodeText: short and empty files are text", () => {
   expect([decodeText(new Uint8Array(), "x"), decodeText(latin1("a"), "x")]).toEqual(["", "a"]);
 });
 
-test("decodeText: another encoding is named where it shows, and so is what is no text", () => {
+test("decodeText: reports a recognizable foreign encoding, and binary input", () => {
   expect(() => decodeText(latin1("name: x\ntitle: Müllers Café\n"), "x.yaml")).toThrow(
     /^x\.yaml:2:1: not UTF-8; as Windows-1252 .* reads: title: Müllers Café; save the file as UTF-8$/,
   );
@@ -39,7 +39,7 @@ test("decodeText: another encoding is named where it shows, and so is what is no
   expect(() => decodeText(Uint8Array.of(0xff, 0xfe, 0x41), "x")).toThrow(/^x:1:1: it begins like UTF-16/);
 });
 
-test("findForeignLine: a word far into a long line is shown with what stands around it", () => {
+test("findForeignLine: shows a word deep in a long line with its context", () => {
   const { line, problem } = findForeignLine(latin1(`a\n${"x".repeat(5_000)} Café ${"y".repeat(5_000)}\n`)) ?? {};
   expect([line, problem]).toEqual([2, expect.stringMatching(/reads: x{20} Café y{22}; save/)]);
 });

@@ -1,6 +1,5 @@
-// The bytes of a text file as text, whatever an editor saved them as: UTF-8 or UTF-16, with or without a byte-order mark, with
-// the line ends of any system. An encoding that the bytes do not tell for certain is named and not guessed: a guess would put
-// wrong letters into names and keys without a word.
+// Decodes a text file: UTF-8 or UTF-16, with or without a byte-order mark, with any line endings. An ambiguous encoding
+// is reported, not guessed: a wrong guess would silently corrupt names and keys.
 import { KvorumError } from "./errors.ts";
 
 export type TextEncoding = "utf-8" | "utf-16le" | "utf-16be";
@@ -8,7 +7,7 @@ export type TextEncoding = "utf-8" | "utf-16le" | "utf-16be";
 const NEWLINE = 0x0a;
 const ASCII_END = 0x80;
 
-/** By the byte-order mark, or by the zero byte beside the first letter; what has neither is taken for UTF-8. */
+/** Detects by the byte-order mark, or by a zero byte next to the first character. Defaults to UTF-8. */
 export function detectEncoding(beginning: Uint8Array): TextEncoding {
   const [first = 0, second = 0] = beginning;
   if ((first === 0xff && second === 0xfe) || (isLetter(first) && second === 0 && beginning.length > 1)) {
@@ -22,9 +21,9 @@ function isLetter(byte: number): boolean {
 }
 
 /**
- * The text, without a byte-order mark, its lines ended by \n.
- * @param fileName stands before the line in errors
- * @throws KvorumError invalid_config — the bytes are no text, or in an encoding that they do not tell
+ * Returns the text without a byte-order mark and with \n line endings.
+ * @param fileName precedes the line number in errors
+ * @throws KvorumError invalid_config — the input is binary, or its encoding is ambiguous
  */
 export function decodeText(bytes: Uint8Array, fileName: string): string {
   const encoding = detectEncoding(bytes);
@@ -34,7 +33,7 @@ export function decodeText(bytes: Uint8Array, fileName: string): string {
       return text.replace(/\r\n?/g, "\n");
     }
   } catch {
-    // Why, is found below.
+    // The cause is determined below.
   }
   const foreign = encoding === "utf-8" ? findForeignLine(bytes) : undefined;
   const { line, problem } = foreign ?? { line: 1, problem: "it begins like UTF-16 and is no text in it" };
@@ -47,7 +46,7 @@ export interface ForeignLine {
   readonly problem: string;
 }
 
-/** The first line that is not text in UTF-8; undefined: all are. */
+/** The first line that is not valid UTF-8 text, or undefined if there is none. */
 export function findForeignLine(bytes: Uint8Array): ForeignLine | undefined {
   if (bytes.includes(0)) {
     return { line: 1 + count(bytes.subarray(0, bytes.indexOf(0)), NEWLINE), problem: "a zero byte: this is no text" };
@@ -79,7 +78,9 @@ function isUtf8(bytes: Uint8Array): boolean {
 /** Letters shown on either side of the first one that is not ASCII. */
 const CONTEXT_LETTERS = 24;
 
-/** What editors of Windows write where they do not write UTF-8: whoever reads the words sees whether it is that. */
+/**
+ * Decodes with the legacy encoding of Windows editors, so that the user can see whether that is the file's encoding.
+ */
 function guessAt(lineBytes: Uint8Array): string {
   const at = lineBytes.findIndex((byte) => byte >= ASCII_END);
   const around = lineBytes.subarray(Math.max(0, at - CONTEXT_LETTERS), at + CONTEXT_LETTERS);

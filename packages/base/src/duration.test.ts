@@ -15,7 +15,7 @@ test.for([
   expect(findDurationMs(text)).toBe(durationMs);
 });
 
-test.for(["", "5", "s", "-1s", "1e3s", "5 minutes", "1s and", "1,5s", "5S"])("findDurationMs: %j is none", (text) => {
+test.for(["", "5", "s", "-1s", "1e3s", "5 minutes", "1s and", "1,5s", "5S"])("findDurationMs: %j is not a duration", (text) => {
   expect(findDurationMs(text)).toBeUndefined();
 });
 

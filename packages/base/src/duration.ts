@@ -1,4 +1,4 @@
-// Lengths of time as people write them: 250ms, 1.5s, 1m30s, 2h.
+// Human-readable durations: 250ms, 1.5s, 1m30s, 2h.
 
 const UNIT_MS: ReadonlyMap<string, number> = new Map([
   ["ms", 1],
@@ -11,10 +11,12 @@ const UNIT_MS: ReadonlyMap<string, number> = new Map([
 /** What a duration looks like: numbers, each with its unit. */
 export const DURATION_PATTERN = /^(\d+(\.\d+)? ?(ms|s|m|h|d) ?)+$/;
 
-/** The finest that is told apart, as a share of a millisecond: decimal fractions of a second are none of a binary number. */
+/**
+ * Rounding resolution, in steps per millisecond: decimal fractions of a second are inexact in binary floating point.
+ */
 const STEPS_PER_MS = 1_000;
 
-/** The duration in ms; undefined: the text is none. */
+/** The duration in ms, or undefined if the text is not a duration. */
 export function findDurationMs(text: string): number | undefined {
   if (!DURATION_PATTERN.test(text)) {
     return undefined;

@@ -189,14 +189,14 @@ export const ERROR_CODES = {
 export type ErrorCode = keyof typeof ERROR_CODES;
 
 export interface KvorumErrorOptions {
-  /** Facts for programs: small, JSON-serialisable. */
+  /** Machine-readable details: small and JSON-serialisable. */
   readonly details?: Readonly<Record<string, unknown>>;
-  /** What to do, where more is known than the code can say. A line each. */
+  /** Suggested fixes, one per line, if more specific than the error code's default. */
   readonly remedy?: string;
   readonly cause?: unknown;
 }
 
-/** The one error that kvorum throws. `message` says what was attempted and found against expected, with numbers. */
+/** The only error class that kvorum throws. `message` states the operation and the actual and expected values. */
 export class KvorumError extends Error {
   override readonly name = "KvorumError";
   readonly code: ErrorCode;
@@ -210,7 +210,7 @@ export class KvorumError extends Error {
     this.#remedy = options.remedy;
   }
 
-  /** What to do. */
+  /** The suggested fix. */
   get remedy(): string {
     return this.#remedy ?? ERROR_CODES[this.code].remedy;
   }

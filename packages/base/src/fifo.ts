@@ -1,6 +1,6 @@
-// First in, first out. Taking one costs the same however many there are.
+// A FIFO queue with constant-time dequeue.
 
-/** Taken places are given back in one go once there are this many of them. */
+/** Dequeued slots are released in bulk once there are this many. */
 const COMPACT_AT = 1_024;
 
 export class Fifo<Item> {
@@ -11,7 +11,7 @@ export class Fifo<Item> {
     return this.#items.length - this.#head;
   }
 
-  /** The one that is taken next; undefined when there is none. */
+  /** The head of the queue, or undefined if it is empty. */
   get first(): Item | undefined {
     return this.#items[this.#head];
   }

@@ -1,8 +1,9 @@
-// For a Set or Map that operations pass through by the thousand. V8 gives it a new table whenever the last has filled up with removed
-// items, and each table points to the next. Once one of them is in the old generation it keeps all later ones alive, with whatever was in
-// them, and every minor collection copies thousands of finished operations: pauses of 10 ms in place of 1. A copy breaks the chain.
+// Works around GC pauses in a high-churn Set or Map. V8 allocates a new table whenever the current one fills with
+// deleted items, and each table points to the next. Once a table is in the old generation, it keeps all later tables
+// and their contents alive, so every minor GC copies thousands of finished operations: 10 ms pauses instead of 1 ms. A
+// copy breaks the chain.
 
-/** The same items in the same order, to be used in its place; called a few times a second. */
+/** Returns a replacement with the same items in the same order. Called a few times per second. */
 export function renewed<Item>(passage: Set<Item>): Set<Item>;
 export function renewed<Key, Item>(passage: Map<Key, Item>): Map<Key, Item>;
 export function renewed<Key, Item>(passage: Set<Item> | Map<Key, Item>): Set<Item> | Map<Key, Item> {

@@ -1,5 +1,5 @@
-// A hash over all that was added until now, in its order: two histories are the same exactly if their hashes are equal. Two
-// multiply-xor chains of 32 bits; it finds accidents, not forgery.
+// An order-sensitive running hash, used to compare histories for equality. Two 32-bit multiply-xor chains: it detects
+// accidental differences and is not cryptographic.
 
 const PRIME_LOW = 0x01000193;
 const PRIME_HIGH = 0x85ebca6b;
@@ -18,7 +18,7 @@ export class RunningHash {
     this.#mix(this.#numberHalves[1] ?? 0);
   }
 
-  /** Names and kinds repeat: their own hashes are kept. Texts that are unique should be short. */
+  /** Hashes of strings are cached, since names and kinds recur. Keep unique strings short. */
   addText(text: string): void {
     this.#mix(this.#hashOf(text));
   }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { sharedBytes, sharedCopy } from "./shared-bytes.ts";
 
-test("shared bytes: each begins as zeros and keeps what was written, over many blocks and at any length", () => {
+test("shared bytes: allocations are zeroed and keep their contents, across blocks and at any length", () => {
   const given = Array.from({ length: 250 }, (_, i) => {
     const bytes = sharedBytes(i * 11);
     expect(bytes.some((byte) => byte !== 0)).toBe(false);
@@ -10,7 +10,7 @@ test("shared bytes: each begins as zeros and keeps what was written, over many b
   expect(given.filter((bytes, i) => bytes.length !== i * 11 || bytes.some((byte) => byte !== i))).toEqual([]);
 });
 
-test("shared bytes: a copy stays as it is when its source is used again", () => {
+test("shared bytes: a copy is unaffected by reuse of its source", () => {
   const source = Uint8Array.of(1, 2, 3);
   const copy = sharedCopy(source);
   source.fill(9);

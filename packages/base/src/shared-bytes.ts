@@ -1,17 +1,21 @@
-// Room for byte strings that pass. A typed array of more than 64 bytes, and a smaller one as soon as a view of it is taken, needs memory
-// outside of V8's heap, which costs as much as a read from LMDB. So small ones are parts of a common block, as Node's Buffers are.
+// A pool for short-lived byte strings. A typed array over 64 bytes, or a smaller one once a view of it is taken, needs
+// an off-heap allocation, which costs as much as an LMDB read. Small arrays are therefore slices of a shared block,
+// like Node's Buffers.
 
-/** In bytes: a hundred records, and little to be held up by one of them that stays. */
+/** Fits about a hundred records, and wastes little if one long-lived record retains it. */
 const BLOCK_BYTES = 16 * 1024;
-/** A longer one has memory of its own: filling it hides that cost, and it would waste the end of a block. */
+/**
+ * Longer arrays are allocated separately: filling them outweighs the allocation, and they would waste the end of a
+ * block.
+ */
 const SHARED_BYTES_MAX = 2 * 1024;
 
 let block = new ArrayBuffer(BLOCK_BYTES);
 let usedBytes = 0;
 
 /**
- * Zeros that nobody else was given. Their `buffer` holds other bytes too and stays as long as they do, so what is kept for long, or
- * handed to a user's program, is copied.
+ * Allocates zeroed bytes. Their `buffer` is shared with other allocations and retained as long as they are, so copy
+ * anything that is long-lived or passed to user code.
  */
 export function sharedBytes(length: number): Uint8Array<ArrayBuffer> {
   if (length > SHARED_BYTES_MAX) {
@@ -26,7 +30,7 @@ export function sharedBytes(length: number): Uint8Array<ArrayBuffer> {
   return bytes;
 }
 
-/** A copy in such room. */
+/** Copies `bytes` into the pool. */
 export function sharedCopy(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
   const copy = sharedBytes(bytes.length);
   copy.set(bytes);

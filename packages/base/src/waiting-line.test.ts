@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { WaitingLine } from "./waiting-line.ts";
 
-/** A line of room 10, and the names of what has begun, in order. */
+/** A queue of capacity 10, and the names of the started items, in order. */
 function openLine(): { readonly line: WaitingLine; readonly begun: string[]; enter(name: string, size: number): void } {
   const line = new WaitingLine(10);
   const begun: string[] = [];
   return { line, begun, enter: (name, size) => line.enter(size, () => begun.push(name)) };
 }
 
-test("waiting line: what fits begins at once, and nothing overtakes what does not", () => {
+test("waiting line: an item that fits starts at once, and none overtakes a waiting item", () => {
   const { line, begun, enter } = openLine();
   enter("a", 6);
   enter("b", 5);
@@ -18,7 +18,7 @@ test("waiting line: what fits begins at once, and nothing overtakes what does no
   expect([begun, line.length]).toEqual([["a", "b", "c"], 0]);
 });
 
-test("waiting line: what is larger than the room waits until it has it for itself", () => {
+test("waiting line: an item larger than the capacity waits until it can run alone", () => {
   const { line, begun, enter } = openLine();
   enter("a", 1);
   enter("large", 30);
@@ -29,7 +29,7 @@ test("waiting line: what is larger than the room waits until it has it for itsel
   expect(begun).toEqual(["a", "large", "b"]);
 });
 
-test("waiting line: a hundred thousand that are over as soon as they begin pass in order", () => {
+test("waiting line: a hundred thousand items that finish synchronously run in order", () => {
   const line = new WaitingLine(10);
   const begun: number[] = [];
   line.enter(10, () => {});

@@ -1,4 +1,4 @@
-// A line before something that has space for only so much at a time: first come, first served.
+// A weighted FIFO semaphore.
 import { assert } from "./assert.ts";
 import { Fifo } from "./fifo.ts";
 
@@ -13,30 +13,33 @@ export class WaitingLine {
   #taken = 0;
   #isAdmitting = false;
 
-  /** @param room in whatever sizes are in: bytes, records */
+  /** @param room the capacity, in the same unit as the sizes: bytes, records */
   constructor(room: number) {
     this.#room = room;
   }
 
-  /** Those who have not begun. */
+  /** The number of waiters. */
   get length(): number {
     return this.#waiting.length;
   }
 
-  /** Has `begin` called once there is space: within this call if there is now. What is larger than the room has it for itself. */
+  /**
+   * Calls `begin` once there is capacity, synchronously if there is already. An item larger than the capacity runs
+   * alone.
+   */
   enter(size: number, begin: () => void): void {
     this.#waiting.push({ size, begin });
     this.#admit();
   }
 
-  /** What began with this size is over. */
+  /** Releases the capacity acquired with this size. */
   leave(size: number): void {
     this.#taken -= size;
     assert(this.#taken >= 0, `no more leaves than has begun, found ${this.#taken}`);
     this.#admit();
   }
 
-  /** What is over as soon as it begins makes space within this loop, not in a deeper one. */
+  /** Items that finish synchronously free their capacity within this loop, without recursion. */
   #admit(): void {
     if (this.#isAdmitting) {
       return;

@@ -22,8 +22,8 @@ const TAGS: ReadonlySet<number> = new Set(Object.values(TAG));
 const utf8Decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /**
- * The key of some bytes. Tolerant of what other clients write: a NaN with a payload, a bigint with leading zeros.
- * @throws KvorumError invalid_argument — a tag that no part has, a part cut short, or text that is not UTF-8
+ * Decodes a key. Tolerates what other clients write: a NaN with a payload, a bigint with leading zeros.
+ * @throws KvorumError invalid_argument — an unknown tag, a truncated part, or invalid UTF-8
  */
 export function decodeKey(bytes: Uint8Array): Key {
   const cursor: Cursor = { bytes, offset: 0 };
@@ -34,12 +34,12 @@ export function decodeKey(bytes: Uint8Array): Key {
   return parts;
 }
 
-/** At most `partsMax` parts that bytes begin with, as far as they are parts: of a key, or of a bound of a range. Never throws. */
+/** Decodes up to `partsMax` valid leading parts of a key or range bound. Never throws. */
 export function decodeLeadingParts(bytes: Uint8Array, partsMax: number): Key {
   const cursor: Cursor = { bytes, offset: 0 };
   const parts: KeyPart[] = [];
   try {
-    // Looked at before, since nearly every bound ends with a byte that begins no part, and an error costs more than a read.
+    // Check the tag first: nearly every bound ends with a byte that is not a tag, and throwing costs more than a read.
     while (parts.length < partsMax && isTag(bytes[cursor.offset])) {
       parts.push(decodePart(cursor));
     }
@@ -49,7 +49,7 @@ export function decodeLeadingParts(bytes: Uint8Array, partsMax: number): Key {
   return parts;
 }
 
-/** Whether bytes are a key of at least one part, and nothing behind it. Never throws. */
+/** Whether the bytes are a key of at least one part, with no trailing bytes. Never throws. */
 export function isWholeKey(bytes: Uint8Array): boolean {
   try {
     return decodeKey(bytes).length > 0;
@@ -103,7 +103,7 @@ function decodeUtf8(bytes: Uint8Array): string {
   }
 }
 
-/** A short text of ASCII without zeros, which most are: no bytes are copied for it. Undefined, and nothing taken, for any other. */
+/** Zero-copy fast path for short ASCII strings without zeros. Otherwise returns undefined and consumes nothing. */
 function takeAscii(cursor: Cursor): string | undefined {
   const { bytes, offset } = cursor;
   let text = "";
@@ -121,7 +121,7 @@ function takeAscii(cursor: Cursor): string | undefined {
   return undefined;
 }
 
-/** `bytes` is a copy, and is changed. */
+/** Mutates `bytes`, which is a copy. */
 function decodeNumber(bytes: Uint8Array): number {
   const first = bytes[0] ?? 0;
   if (first >= SIGN_BIT) {
@@ -132,7 +132,7 @@ function decodeNumber(bytes: Uint8Array): number {
   return readFloat64(bytes);
 }
 
-/** `magnitude` is a copy, and is changed. */
+/** Mutates `magnitude`, which is a copy. */
 function decodeBigint(magnitude: Uint8Array, negative: boolean): bigint {
   if (negative) {
     complement(magnitude, 0);
@@ -161,7 +161,7 @@ function takeBytes(cursor: Cursor, length: number): Uint8Array {
   return taken;
 }
 
-/** A copy of the bytes up to the terminating zero, escaped zeros made plain; the cursor moves past the terminator. */
+/** Copies and unescapes the bytes up to the terminating zero, and advances the cursor past it. */
 function takeEscaped(cursor: Cursor): Uint8Array {
   const start = cursor.offset;
   let escapes = 0;

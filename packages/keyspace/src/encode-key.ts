@@ -92,7 +92,7 @@ function encodeNumber(value: number): Uint8Array {
   const encoded = new Uint8Array(1 + NUMBER_BYTES);
   encoded[0] = TAG.number;
   if (Number.isNaN(value)) {
-    // The bits of a NaN are the engine's affair: a key must not depend on them.
+    // NaN bit patterns are engine-specific: a key must not depend on them.
     encoded[1] = 0x7f;
     encoded[2] = 0xf8;
   } else {

@@ -1,5 +1,5 @@
-// Doubles as eight big-endian bytes. A DataView over a small array would have V8 move the array out of its heap first, which
-// costs more than all the rest of a key's codec; the eight bytes here are used within a call and mean nothing between two.
+// Doubles as eight big-endian bytes. A DataView over a small array makes V8 move the array off-heap, which costs more
+// than the rest of the key codec. The scratch buffer here holds no state between calls.
 const FLOAT64_BYTES = 8;
 const passage = new DataView(new ArrayBuffer(FLOAT64_BYTES));
 
@@ -10,7 +10,7 @@ export function writeFloat64(value: number, target: Uint8Array, offset: number):
   }
 }
 
-/** Of the first eight bytes. */
+/** Reads the first eight bytes. */
 export function readFloat64(source: Uint8Array): number {
   for (let i = 0; i < FLOAT64_BYTES; i++) {
     passage.setUint8(i, source[i] ?? 0);

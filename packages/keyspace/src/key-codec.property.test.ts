@@ -1,5 +1,5 @@
-// The promise that range reads stand on, encoded keys sort as keys do; and the same bytes as two implementations that
-// others wrote. A failure prints its seed and path: pass them to fc.assert to replay it.
+// Checks that the encoding preserves key order, which range reads rely on, and that it matches two third-party
+// implementations. A failure prints its seed and path: pass them to fc.assert to replay it.
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { bytesToHex, compareBytes } from "@kvorum/base";
@@ -17,7 +17,7 @@ const { packKey }: { packKey: (key: Key) => Uint8Array } = require(
   join(dirname(require.resolve("@deno/kv")), "kv_key.js"),
 );
 
-// Parts that often collide, rich in the corners of every type.
+// Parts that often collide, biased towards the edge cases of every type.
 const cornerBytes = fc.constantFrom(0x00, 0x01, 0x7f, 0x80, 0xfe, 0xff);
 const bytes = fc
   .array(fc.oneof(cornerBytes, fc.integer({ min: 0, max: 255 })), { maxLength: 6 })
@@ -37,7 +37,7 @@ const bigint = fc.oneof(cornerBigints, fc.bigInt({ min: -(2n ** 80n), max: 2n **
 const keyPart: fc.Arbitrary<KeyPart> = fc.oneof(bytes, text, number, bigint, fc.boolean());
 const key: fc.Arbitrary<Key> = fc.array(keyPart, { maxLength: 4 });
 
-test("decodeKey: gives back every key that was encoded", () => {
+test("decodeKey: round-trips every encoded key", () => {
   fc.assert(
     fc.property(key, (parts) => {
       expect(decodeKey(encodeKey(parts))).toStrictEqual(parts);

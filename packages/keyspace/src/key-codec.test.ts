@@ -39,7 +39,7 @@ const EXAMPLES: readonly (readonly [name: string, key: Key, hex: string])[] = [
 test.each(EXAMPLES)("encodeKey: %s has Deno's bytes, and they decode to it", (_name, example, hex) => {
   const encoded = encodeKey(example);
   expect(bytesToHex(encoded)).toBe(hex.replaceAll(" ", ""));
-  // A lone surrogate is the one part that does not come back: it became U+FFFD.
+  // A lone surrogate is the only part that does not round-trip: it becomes U+FFFD.
   const expected = example[0] === "\ud800" ? ["\ufffd"] : example;
   expect(decodeKey(encoded)).toStrictEqual(expected);
 });
@@ -87,7 +87,7 @@ test.each([
   expect(decode).toThrow(message);
 });
 
-test("decodeKey: reads what other clients write less strictly", () => {
+test("decodeKey: accepts non-canonical encodings from other clients", () => {
   expect(decodeKey(hexToBytes("160001"))).toEqual([1n]);
   expect(decodeKey(hexToBytes("1d0101"))).toEqual([1n]);
   expect(decodeKey(hexToBytes("21fff8000000000001"))).toEqual([Number.NaN]);

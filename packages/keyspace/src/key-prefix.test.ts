@@ -12,16 +12,16 @@ test("keyPrefixOf: the first part, as JSON writes it", () => {
   expect(keyPrefixOf(encodeKey([new Uint8Array([0, 255])]))).toBe("0x00ff");
 });
 
-test("keyPrefixOf: a range is of the prefix that it starts with", () => {
+test("keyPrefixOf: a range has the prefix of its start", () => {
   expect(keyPrefixOf(prefixRange(encodeKey(["cart"])).start)).toBe('"cart"');
 });
 
-test("keyPrefixOf: what has no first part is with the others", () => {
+test("keyPrefixOf: input without a first part is grouped as other", () => {
   expect(keyPrefixOf(new Uint8Array())).toBe(KEY_PREFIX_OTHER);
   expect(keyPrefixOf(new Uint8Array([0]))).toBe(KEY_PREFIX_OTHER);
   expect(keyPrefixOf(new Uint8Array([2, 0x61]))).toBe(KEY_PREFIX_OTHER);
 });
 
-test("keyPrefixOf: a long one is cut", () => {
+test("keyPrefixOf: a long prefix is truncated", () => {
   expect(keyPrefixOf(encodeKey(["x".repeat(500)]))).toHaveLength(KEY_PREFIX_TEXT_LENGTH_MAX);
 });

@@ -1,11 +1,11 @@
-// What reads and writes are grouped by in figures: the first part of a key, as text. Applications name their kinds of records
-// with it, so it is what a person calls the data.
+// Metrics group reads and writes by the first part of the key, as text. Applications use that part to name the record
+// type, so users recognize it.
 import { bytesToHex } from "@kvorum/base";
 import { decodeLeadingParts } from "./decode-key.ts";
 import type { KeyPart } from "./key-format.ts";
 import { KEY_PREFIX_TEXT_LENGTH_MAX } from "./limits.ts";
 
-/** The group of what has no prefix of its own: keys that cannot be decoded, ranges over everything, prefixes past a bound. */
+/** The catch-all group: undecodable keys, full-keyspace ranges, and prefixes over the limit. */
 export const KEY_PREFIX_OTHER = "(other)";
 
 /**

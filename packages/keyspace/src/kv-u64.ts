@@ -1,7 +1,9 @@
 // Deno.KvU64: a 64-bit unsigned integer as a value of its own kind, which sum, min and max work on.
 const U64_MAX = 0xffff_ffff_ffff_ffffn;
 
-/** An integer in 0..2^64-1, frozen. Only a whole value is stored as one: nested in an object it does not survive. */
+/**
+ * A frozen integer in 0..2^64-1. Only a top-level value is stored as a KvU64: nested in an object, it is not preserved.
+ */
 class KvU64 {
   readonly value: bigint;
 
@@ -46,7 +48,7 @@ interface RuntimeKvU64 extends KvU64 {}
 
 export { RuntimeKvU64 as KvU64 };
 
-/** Also true for one of another copy of this library, and of @deno/kv, whose class has no tag. */
+/** Also true for an instance from another copy of this library, or from @deno/kv, whose class has no tag. */
 export function isKvU64(value: unknown): value is KvU64 {
   const candidate = value as KvU64 | null | undefined;
   const isNamed =

@@ -76,5 +76,5 @@ assert(LIST_BATCH_ENTRIES_DEFAULTED_MAX <= READ_ENTRIES_MAX, "a batch is one rea
 assert(QUEUE_BACKOFF_INTERVALS_MAX <= QUEUE_BACKOFF_INTERVALS_WIRE_MAX, "what Deno sends, the wire takes");
 assert(QUEUE_BACKOFF_INTERVAL_MS_MAX <= QUEUE_DELAY_MS_MAX, "a retry is due within the longest delay");
 
-/** Characters of a key's first part by which figures are grouped: names of kinds of records are shorter, and a table stays one. */
+/** Length limit of a key prefix in metrics, in characters: record type names are shorter, and tables stay readable. */
 export const KEY_PREFIX_TEXT_LENGTH_MAX = 64;

@@ -30,7 +30,7 @@ test("findV8Number: reads every number and bigint that V8 wrote, in either forma
   );
 });
 
-// What V8 and Deno's engine read and nobody writes (differential fuzzing, seeds 8 and 31).
+// Encodings that V8 and Deno's engine accept but never write (differential fuzzing, seeds 8 and 31).
 test.each([
   ["format 14", [0xff, 14, 0x49, 2], 1],
   ["padding before the tag", [0xff, 15, 0, 0, 0x49, 2], 1],

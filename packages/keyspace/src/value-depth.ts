@@ -6,7 +6,7 @@ import { openV8, skipLeaf, walkV8 } from "./walk-v8.ts";
 /** The shortest that opens and closes a level: a Set in a Set. */
 const LEVEL_BYTES_MIN = 3;
 
-/** Whether V8's `data` is nested deeper than VALUE_DEPTH_MAX. What is no value of V8's is not: whoever reads it will say so. */
+/** Whether `data` is nested deeper than VALUE_DEPTH_MAX. False for malformed V8 data, which fails when decoded. */
 export function isTooDeep(data: Uint8Array): boolean {
   if (data.length <= LEVEL_BYTES_MIN * VALUE_DEPTH_MAX) {
     return false;
@@ -22,7 +22,7 @@ export function isTooDeep(data: Uint8Array): boolean {
   }
 }
 
-/** What a value is refused with that is nested deeper than VALUE_DEPTH_MAX. */
+/** The error for a value nested deeper than VALUE_DEPTH_MAX. */
 export function tooDeep(cause?: unknown): KvorumError {
   return new KvorumError("invalid_argument", `Value nested too deep (max ${VALUE_DEPTH_MAX} levels)`, { cause });
 }

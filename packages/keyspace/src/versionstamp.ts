@@ -96,7 +96,7 @@ export function compareVersionstamps(a: Versionstamp, b: Versionstamp): number {
   return compareBytes(a, b);
 }
 
-/** A caller's text for a message, cut to a length that a log line bears. */
+/** Quotes caller input for an error message, truncated to fit a log line. */
 function quote(text: string): string {
   return JSON.stringify(text.length > 40 ? `${text.slice(0, 40)}…` : text);
 }

@@ -32,7 +32,7 @@ export interface V8View {
   readonly flags: number;
 }
 
-/** Is told the parts of a value in their order. */
+/** Receives the parts of a value in order. */
 export interface V8Visitor {
   /** @param length of an array, 0 of anything else */
   open?(container: V8Container, length: number): void;

@@ -23,7 +23,7 @@ export const COMMIT_WINDOW_MAX = 1_024;
 /** Clients whose results are remembered, the most recently used ones. A retry of a forgotten client is applied again. */
 export const DEDUP_CLIENTS_MAX = 10_000;
 
-/** The loosest bound of a bounded read, in ms: an hour. Who does not mind more wants an eventual read. */
+/** The largest staleness bound, in ms: an hour. Beyond that, use an eventual read. */
 export const STALENESS_MS_MAX = 3_600_000;
 
 /** Databases of a cluster, the default one included: all of their names and sizes fit one answer. */
@@ -34,13 +34,13 @@ export const DATABASE_NAME_LENGTH_MAX = 64;
 export const DATABASE_NAME_PATTERN = /^[A-Za-z0-9._:-]{1,64}$/;
 /** A database whose name begins like this goes when it has not been used for EPHEMERAL_IDLE_MS. */
 export const EPHEMERAL_DATABASE_PREFIX = ":memory:";
-/** Five minutes, in ms: a client that still needs its ephemeral database writes to it more often, if only nothing. */
+/** Five minutes, in ms. A client keeps its ephemeral database alive by writing more often; an empty write is enough. */
 export const EPHEMERAL_IDLE_MS = 300_000;
 
 /** Rows that one sweep changes, about: one command of the log must not hold up the others for long. */
 export const SWEEP_ROWS_MAX = 1_000;
 
-/** How long a message is a listener's without a word from it, in ms (Deno). */
+/** How long a message's lease lasts without a keep-alive, in ms (Deno). */
 export const QUEUE_LEASE_MS = 5_000;
 /** Messages of one take: as many as a listener of Deno works on at a time. */
 export const QUEUE_TAKE_MESSAGES_MAX = 100;
@@ -48,7 +48,7 @@ export const QUEUE_TAKE_MESSAGES_MAX = 100;
 export const QUEUE_TAKE_BYTES_MAX = 1 << 20;
 /** Deliveries that one keep or finish speaks of. */
 export const QUEUE_DELIVERIES_MAX = 1_000;
-/** Hand-outs of a message that nobody confirmed, before each further one counts as a failed attempt. */
+/** Unconfirmed deliveries of a message, after which each further one counts as a failed attempt. */
 export const QUEUE_SILENT_DELIVERIES_MAX = 10;
 /** Messages and payload bytes that one inspection lists: the response fits gRPC's default limit of 4 MiB. */
 export const QUEUE_INSPECT_MESSAGES_MAX = 1_000;

@@ -1,5 +1,4 @@
-// The candidate: asks first whether it could win (pre-vote, thesis §9.6), then enters the next term and asks for votes
-// (Raft §5.2).
+// The candidate: runs a pre-vote (thesis §9.6), then enters the next term and requests votes (Raft §5.2).
 import { createTerm, type DatacenterId, type Term } from "@kvorum/base";
 import { isVoter, votersOf } from "./configuration.ts";
 import { becomeFollower, tellIfLeaving } from "./follower.ts";
@@ -10,8 +9,8 @@ import type { CandidateRole } from "./role.ts";
 import type { RaftState } from "./state.ts";
 
 /**
- * An election timeout has passed without a leader. Nothing that others see changes before a majority says it could. One that
- * is no voter only forgets the leader: it is for the voters to find another.
+ * Called on election timeout. Nothing visible to peers changes until a majority grants the pre-vote. A non-voter only
+ * forgets the leader.
  */
 export function campaign(state: RaftState): void {
   if (!isElectable(state)) {
@@ -23,7 +22,7 @@ export function campaign(state: RaftState): void {
   countVote(state, role, state.id, true);
 }
 
-/** The leader hands over: no pre-vote is needed, it asks for the election itself (thesis §3.10). */
+/** Leadership transfer: the leader itself asked for the election, so the pre-vote is skipped (thesis §3.10). */
 export function handleTimeoutNow(state: RaftState, leader: DatacenterId): void {
   tellIfLeaving(state, leader);
   if (isElectable(state)) {
@@ -32,8 +31,8 @@ export function handleTimeoutNow(state: RaftState, leader: DatacenterId): void {
 }
 
 /**
- * From now on this voter campaigns no more, and its leader is told. One that leads continues until it has handed over; so does one that
- * is being elected: whoever stepped down for it waits for a leader.
+ * Stops campaigning for good and notifies the leader. A leader continues until it has transferred leadership. So does a
+ * voter that is being elected: the node that stepped down for it is waiting for a leader.
  */
 export function leave(state: RaftState): void {
   state.isLeaving = true;
@@ -53,7 +52,7 @@ export function handlePersistedVote(state: RaftState): void {
   }
 }
 
-/** An answer counts for the election that it is about, while this voter stands in it. */
+/** A response counts only for its own election, and only while this voter is a candidate in it. */
 export function handleVoteResponse(state: RaftState, message: VoteResponse): void {
   const { role } = state;
   const electionTerm = message.preVote && message.granted ? state.term + 1 : state.term;

@@ -1,8 +1,8 @@
-// Who takes part: the members of the cluster as the log has them. A configuration is an entry like any other and is in force
-// from the moment it is in a voter's log, committed or not (Raft §6).
+// Cluster membership as recorded in the log. A configuration is an ordinary entry, and takes effect as soon as it is in
+// a voter's log, committed or not (Raft §6).
 //
-// A change goes through a joint configuration, in which both sets of voters must agree, so that no moment exists at which two
-// majorities could decide apart from each other; changing one voter at a time is unsafe as first published.
+// A change goes through a joint configuration, in which both voter sets must agree, so that two majorities can never
+// decide independently. Single-server changes are unsafe as first published.
 import { assert, type DatacenterId } from "@kvorum/base";
 import { VOTERS_MAX } from "./limits.ts";
 
@@ -11,11 +11,11 @@ import { VOTERS_MAX } from "./limits.ts";
  * is both outgoing and a learner votes until the change is done.
  */
 export interface Configuration {
-  /** Who votes; in a joint configuration those who will vote when the change is done. */
+  /** The voters; in a joint configuration, the incoming voters. */
   readonly voters: readonly DatacenterId[];
-  /** Who voted before, while the change is in flight: a majority of them is needed as well. Empty otherwise. */
+  /** The outgoing voters during a change: their majority is also required. Otherwise empty. */
   readonly outgoing: readonly DatacenterId[];
-  /** Who receives the log and has no vote when the change is done. Raft only carries them; leases, claims and the operator look at them. */
+  /** Non-voting members once the change is done. Raft only carries them; leases, claims and the operator use them. */
   readonly learners: readonly DatacenterId[];
 }
 
@@ -29,7 +29,7 @@ export function createConfiguration(configuration: Configuration): Configuration
   return configuration;
 }
 
-/** Why this cannot be a configuration, as the end of a sentence about it; undefined when it can. */
+/** Why the configuration is invalid, as the end of a sentence; undefined if it is valid. */
 export function findConfigurationProblem({ voters, outgoing, learners }: Configuration): string | undefined {
   if (voters.length === 0) {
     return "needs a voter";
@@ -60,12 +60,12 @@ export function isVoter(configuration: Configuration, id: DatacenterId): boolean
   return configuration.voters.includes(id) || configuration.outgoing.includes(id);
 }
 
-/** Everyone who has a vote now, each once. */
+/** All current voters, without duplicates. */
 export function votersOf({ voters, outgoing }: Configuration): readonly DatacenterId[] {
   return [...voters, ...outgoing.filter((voter) => !voters.includes(voter))];
 }
 
-/** The way from `current` to `next`: joint, unless the same datacenters go on voting. */
+/** The next step from `current` to `next`: a joint configuration, unless the voters are unchanged. */
 export function configurationTowards(current: Configuration, next: Membership): Configuration {
   assert(!isJoint(current), "a change starts from a configuration that is not joint");
   const isSame = next.voters.length === current.voters.length && next.voters.every((each) => isVoter(current, each));

@@ -17,8 +17,8 @@ import {
 } from "@kvorum/base";
 
 /**
- * What an entry is for. `noop` opens a leader's term (Raft §5.4.2, §8); `commands` carries atomic writes; `configuration` says
- * who takes part from here on (configuration-codec.ts).
+ * `noop` opens a leader's term (Raft §5.4.2, §8); `commands` carries atomic writes; `configuration` sets the membership
+ * from this entry on (configuration-codec.ts).
  */
 export type EntryKind = "noop" | "commands" | "configuration";
 

@@ -1,8 +1,8 @@
-// The leader's view of one follower: what it holds, what to send next, how much is in flight.
+// The leader's view of one follower: what it has, what to send next, and how much is in flight.
 //
-// `probe`: the logs are not known to agree; one append is out at a time, until it or a heartbeat is answered.
-// `replicate`: they agree up to `matchIndex`; appends are sent ahead of their answers, within a window in bytes.
-// `snapshot`: what it needs next was compacted; it has been told to fetch a state, and nothing is sent until it has one.
+// `probe`: the logs are not known to match; one append is in flight at a time, until it or a heartbeat is answered.
+// `replicate`: they match up to `matchIndex`; appends are pipelined, within a window in bytes.
+// `snapshot`: its next entry was compacted; it was told to fetch a snapshot, and nothing is sent until it has one.
 import { assert, createInstantMs, createLogIndex, type InstantMs, type LogIndex } from "@kvorum/base";
 import { INFLIGHT_APPENDS_MAX, INFLIGHT_BYTES_MAX } from "./limits.ts";
 import type { Progress } from "./status.ts";
@@ -21,12 +21,12 @@ export class FollowerProgress {
   /** Sent in `replicate` and not acknowledged, in order. Invariant: not empty iff nextIndex > matchIndex + 1. */
   #inflight: SentAppend[] = [];
   #inflightBytes = 0;
-  /** What the follower must reach before appends go on, in `snapshot`. */
+  /** In `snapshot`: the index that the follower must reach before appends resume. */
   #snapshotIndex: LogIndex = createLogIndex(0);
-  /** When a follower that is still silent about what was sent is asked what it has. */
+  /** When to probe a follower that has not responded to what was sent. */
   #stallAtMs: InstantMs = createInstantMs(Number.POSITIVE_INFINITY);
   #toldCommitIndex: LogIndex = createLogIndex(0);
-  /** The earliest instant of the next message that tells it nothing but the commit index. */
+  /** The earliest time for the next commit-index-only message. */
   noticeAtMs: InstantMs = createInstantMs(Number.NEGATIVE_INFINITY);
   /**
    * Its acknowledgements count from its answer to this heartbeat round on, and nothing is sent before; 0: they count. It has lost its disk
@@ -35,10 +35,10 @@ export class FollowerProgress {
   #countsFromRound: number;
   /** When any message of this term arrived from it. */
   heardAtMs: InstantMs;
-  /** It is about to stop, as it said last. */
+  /** Whether it last reported that it is shutting down. */
   isLeaving = false;
 
-  /** A new leader takes every follower for alive, as of `now`, and its log for as long as its own. */
+  /** A new leader assumes that every follower is alive as of `now`, with a log as long as its own. */
   constructor(nextIndex: LogIndex, now: InstantMs, { countsFromRound = 0 } = {}) {
     this.#nextIndex = nextIndex;
     this.#countsFromRound = countsFromRound;
@@ -81,7 +81,7 @@ export class FollowerProgress {
     return isOpen ? Math.max(0, INFLIGHT_BYTES_MAX - this.#inflightBytes) : 0;
   }
 
-  /** The commit index that the messages sent so far will have told it, unless they get lost. */
+  /** The commit index carried by the messages sent so far, which may still be lost. */
   get toldCommitIndex(): LogIndex {
     return this.#toldCommitIndex;
   }
@@ -107,8 +107,8 @@ export class FollowerProgress {
   }
 
   /**
-   * The follower holds the log durably up to `matchIndex`.
-   * @returns whether that is news
+   * The follower has the log durably up to `matchIndex`.
+   * @returns whether `matchIndex` advanced
    */
   acknowledged(matchIndex: LogIndex, stallAtMs: InstantMs): boolean {
     const isNews = matchIndex > this.#matchIndex;
@@ -136,7 +136,10 @@ export class FollowerProgress {
     }
   }
 
-  /** The log starts after `baseIndex`, past what the follower needs next: it is told so. `stallAtMs`: when to repeat it. */
+  /**
+   * The follower's next entry is compacted (the log starts after `baseIndex`), and it is notified. `stallAtMs`: when to
+   * resend.
+   */
   awaitSnapshot(baseIndex: LogIndex, stallAtMs: InstantMs): void {
     this.#enterProbe(this.#nextIndex);
     this.#state = "snapshot";
@@ -144,7 +147,7 @@ export class FollowerProgress {
     this.#stallAtMs = stallAtMs;
   }
 
-  /** Silent for an election timeout: what is in flight is given up. */
+  /** No response for an election timeout: appends in flight are considered lost. */
   lost(): void {
     if (this.#state === "replicate") {
       this.#enterProbe(createLogIndex(this.#matchIndex + 1));

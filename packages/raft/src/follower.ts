@@ -1,4 +1,4 @@
-// The follower: takes the leader's entries, and tells where the logs part (Raft §5.3).
+// The follower: appends the leader's entries, and reports where the logs diverge (Raft §5.3).
 import { assert, createLogIndex, type DatacenterId, type LogIndex, type Term } from "@kvorum/base";
 import type { Entry } from "./entry.ts";
 import { type Append, COMMIT_NOTICE_ROUND, type Heartbeat } from "./message.ts";
@@ -26,7 +26,7 @@ export function becomeFollower(
   return role;
 }
 
-/** The follower of a message from this term's leader: whoever it was before gives way to it (Raft §5.2). */
+/** On a message from this term's leader, becomes its follower, whatever the previous role (Raft §5.2). */
 export function followLeader(state: RaftState, leader: DatacenterId): void {
   const { role } = state;
   state.leaderHeardAtMs = state.now;
@@ -40,7 +40,7 @@ export function followLeader(state: RaftState, leader: DatacenterId): void {
   role.electionAtMs = state.drawElectionAtMs();
 }
 
-/** Takes what matches, or says where the logs may agree. Acknowledges what is durable, when it is. */
+/** Appends matching entries, or rejects with a hint of where the logs may match. Acknowledges entries once durable. */
 export function handleAppend(state: RaftState, message: Append): void {
   const { log } = state;
   if (message.prevIndex < log.commitIndex) {
@@ -60,7 +60,7 @@ export function handleAppend(state: RaftState, message: Append): void {
 
 /** Learns the commit index, which the leader caps at what this log is known to hold, and echoes the round. */
 export function handleHeartbeat(state: RaftState, message: Heartbeat): void {
-  // The leader may not have heard yet that this voter lost what it had acknowledged.
+  // The leader may not know yet that this voter lost entries that it had acknowledged.
   if (state.recovery === undefined || message.commitIndex <= state.log.lastIndex) {
     state.log.commitTo(message.commitIndex);
     endRecoveryIfCaughtUp(state);
@@ -70,14 +70,14 @@ export function handleHeartbeat(state: RaftState, message: Heartbeat): void {
   }
 }
 
-/** The leader is not to hand over to this voter while it is about to stop. */
+/** Tells the leader not to transfer leadership to this voter, if it is shutting down. */
 export function tellIfLeaving(state: RaftState, leader: DatacenterId): void {
   if (state.isLeaving) {
     answerHeartbeat(state, leader, 0);
   }
 }
 
-/** Tells a leader of an earlier term that its time is over (Raft §5.1): the answer's own term is all that it will read. */
+/** Rejects a leader of an earlier term (Raft §5.1), which reads only the response's term. */
 export function refuseStaleLeader(state: RaftState, leader: DatacenterId): void {
   answerHeartbeat(state, leader, 0);
 }
@@ -88,7 +88,7 @@ function countPresent(state: RaftState, entries: readonly Entry[]): number {
   return missing === -1 ? entries.length : missing;
 }
 
-/** The log agrees with the leader's up to `matchIndex`: it hears of it once that is durable. */
+/** The log matches the leader's up to `matchIndex`; acknowledges that once it is durable. */
 export function acknowledge(state: RaftState, leader: DatacenterId, matchIndex: LogIndex): void {
   state.sendDurably(
     { kind: "append_response", from: state.id, to: leader, term: state.term, ok: true, matchIndex },

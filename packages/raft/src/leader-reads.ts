@@ -4,7 +4,7 @@ import { broadcastHeartbeat } from "./replication.ts";
 import type { LeaderRole } from "./role.ts";
 import type { RaftState } from "./state.ts";
 
-/** Takes a read in. @returns its sequence, of which a later Ready will speak */
+/** Registers a read. @returns its sequence, reported in a later Ready */
 export function askRead(state: RaftState, role: LeaderRole): number {
   const { rounds, log } = state;
   if (rounds.isReadWaiting || !hasLease(state, role)) {
@@ -15,7 +15,7 @@ export function askRead(state: RaftState, role: LeaderRole): number {
   return read.readSequence;
 }
 
-/** Whether reads wait that a round could confirm now. */
+/** Whether any waiting reads could be confirmed by a new round. */
 export function isReadRoundDue(state: RaftState, role: LeaderRole): boolean {
   return state.rounds.isReadWaiting && isCommitIndexKnown(state, role);
 }
@@ -34,7 +34,7 @@ export function confirmReads(state: RaftState): void {
   }
 }
 
-/** Before an entry of its own term is committed a leader does not know how far its predecessors got. */
+/** A new leader does not know the commit index until an entry of its own term is committed. */
 export function isCommitIndexKnown(state: RaftState, role: LeaderRole): boolean {
   return state.log.commitIndex >= role.termStartIndex;
 }

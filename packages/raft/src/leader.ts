@@ -1,5 +1,5 @@
-// The leader: opens its term with a no-op, appends, commits what a majority holds, confirms reads, and steps down when no
-// majority follows it any more (Raft §5.3, §5.4.2, §8; thesis §6.2, §6.4).
+// The leader: opens its term with a no-op, appends, commits what a majority has, confirms reads, and steps down when it
+// loses its quorum (Raft §5.3, §5.4.2, §8; thesis §6.2, §6.4).
 import { addMs, assert, createLogIndex, type DatacenterId, type LogIndex } from "@kvorum/base";
 import { votersOf } from "./configuration.ts";
 import { becomeFollower } from "./follower.ts";
@@ -40,7 +40,7 @@ export function becomeLeader(state: RaftState): void {
   appendEntry(state, role, { kind: "noop", payload: EMPTY_PAYLOAD, leaderTimeMs: state.log.lastLeaderTimeMs });
 }
 
-/** Time has passed: heartbeats are due, or it is due to find a majority that still follows (check-quorum, thesis §6.2). */
+/** Sends due heartbeats and runs check-quorum (thesis §6.2). */
 export function tickLeader(state: RaftState, role: LeaderRole): void {
   if (state.now >= role.quorumCheckAtMs && !checkQuorum(state, role)) {
     becomeFollower(state, { term: state.term, leader: null });
@@ -62,7 +62,7 @@ export function setLeaderIdle(state: RaftState, role: LeaderRole, isIdle: boolea
   role.isIdle = isIdle;
 }
 
-/** What collected since the last takeReady goes out: a read round, if reads wait for one, and entries. */
+/** Sends what has accumulated since the last takeReady: a read round, if reads are waiting, and entries. */
 export function flushLeader(state: RaftState, role: LeaderRole): void {
   if (isReadRoundDue(state, role)) {
     startRound(state, role);
@@ -73,7 +73,7 @@ export function flushLeader(state: RaftState, role: LeaderRole): void {
   }
 }
 
-/** A follower's answer; it means nothing to one that leads no more. */
+/** Handles a follower's response; ignored if this node is no longer the leader. */
 export function handleLeaderResponse(state: RaftState, message: AppendResponse | HeartbeatResponse): void {
   const { role } = state;
   const progress = role.role === "leader" ? role.progress.get(message.from) : undefined;
@@ -90,9 +90,10 @@ export function handleLeaderResponse(state: RaftState, message: AppendResponse |
 }
 
 /**
- * A follower asks what it may have forgotten: what it had acknowledged counts no more, nor what arrives of that before it has
- * answered the next round of heartbeats, which only its present life can.
- * @returns whether it can have forgotten nothing: this term made it a voter, and it has neither acknowledged nor asked before
+ * Handles a recovery request. Discards the follower's acknowledgements, including any that arrive before it answers the
+ * next heartbeat round, which only its current incarnation can do.
+ * @returns whether it cannot have lost anything: it became a voter in this term, and has neither acknowledged nor asked
+ * before
  */
 export function forgetAcknowledged(state: RaftState, role: LeaderRole, follower: DatacenterId): boolean {
   const progress = role.progress.get(follower);
@@ -165,7 +166,10 @@ export function durableIndexOf(state: RaftState, role: LeaderRole, voter: Datace
   return role.progress.get(voter)?.matchIndex ?? state.log.persistedIndex;
 }
 
-/** Whether a majority was heard within an election timeout. What is in flight to followers that were not is given up. */
+/**
+ * Whether a majority responded within an election timeout. Appends in flight to the other followers are considered
+ * lost.
+ */
 function checkQuorum(state: RaftState, role: LeaderRole): boolean {
   const { electionTimeoutMs } = state.timing;
   const heardAtMs = majorityValue(state.configuration, (voter) => role.progress.get(voter)?.heardAtMs ?? state.now);

@@ -1,5 +1,5 @@
-// A leader hands over (thesis §3.10): it takes no proposals, brings the target up to date, and tells it to campaign at once; but not
-// before all that it has appended is committed: it can still acknowledge that itself.
+// Leadership transfer (thesis §3.10): the leader rejects proposals, catches the target up, and tells it to campaign at
+// once. It first waits until its whole log is committed, so that it can still acknowledge those entries itself.
 import { addMs, type DatacenterId } from "@kvorum/base";
 import { isJoint } from "./configuration.ts";
 import type { Transfer } from "./raft.ts";
@@ -22,7 +22,10 @@ export function beginTransfer(state: RaftState, role: LeaderRole, to: Datacenter
   return { ok: true };
 }
 
-/** A follower has answered, or the own disk: the target is told once it has everything, and again in case that got lost. */
+/**
+ * Called on a follower's response or a local flush: sends timeout_now once the target has everything, and resends it in
+ * case of loss.
+ */
 export function continueTransfer(state: RaftState, role: LeaderRole): void {
   const { transfer, progress } = role;
   const { commitIndex, lastIndex } = state.log;
@@ -31,21 +34,23 @@ export function continueTransfer(state: RaftState, role: LeaderRole): void {
   }
 }
 
-/** The follower is about to stop itself: it will not take over. */
+/** Aborts a transfer to a follower that is itself shutting down. */
 export function endTransferTo(role: LeaderRole, follower: DatacenterId): void {
   if (role.transfer?.to === follower) {
     role.transfer = null;
   }
 }
 
-/** The target has not taken over within an election timeout: this leader continues. */
+/** Aborts a transfer that has not completed within an election timeout; this leader continues. */
 export function giveUpTransferIfLate(state: RaftState, role: LeaderRole): void {
   if (role.transfer !== null && state.now >= role.transfer.giveUpAtMs) {
     role.transfer = null;
   }
 }
 
-/** From now on `to` may be elected at any time, whoever hears this leader: there is no lease in this term any more. */
+/**
+ * From here on `to` may be elected even by voters that hear this leader, so the lease is void for the rest of the term.
+ */
 export function inviteTakeover(state: RaftState, role: LeaderRole, to: DatacenterId): void {
   role.isTakeoverInvited = true;
   state.send({ kind: "timeout_now", from: state.id, to, term: state.term });

@@ -15,10 +15,16 @@ export const APPEND_BYTES_MAX = 1 * MIB;
  */
 export const INFLIGHT_BYTES_MAX = 8 * MIB;
 
-/** Appends in that window: 5,000 turns a second over a 200 ms round trip are 1,000; more means that nobody listens. */
+/**
+ * Appends in that window: 5,000 loop iterations per second over a 200 ms round trip give 1,000; more means an
+ * unresponsive follower.
+ */
 export const INFLIGHT_APPENDS_MAX = 4096;
 
-/** Entries of its own term that a leader holds without a majority. Past it proposals are refused: memory, and an honest queue. */
+/**
+ * Uncommitted entries of a leader's own term. Beyond this, proposals are rejected, to bound memory and apply
+ * backpressure.
+ */
 export const UNCOMMITTED_BYTES_MAX = 64 * MIB;
 
 /**
@@ -27,7 +33,10 @@ export const UNCOMMITTED_BYTES_MAX = 64 * MIB;
  */
 export const TAIL_BYTES_MAX = 16 * MIB;
 
-/** ReadIndex rounds awaiting their majority; later reads gather in the next round. More than a round trip of turns is idle talk. */
+/**
+ * ReadIndex rounds in flight; later reads are batched into the next round. More than one round trip's worth gains
+ * nothing.
+ */
 export const READ_ROUNDS_IN_FLIGHT_MAX = 64;
 
 /**
@@ -37,15 +46,15 @@ export const READ_ROUNDS_IN_FLIGHT_MAX = 64;
 export const ROUNDS_UNCONFIRMED_MAX = 256;
 
 /**
- * Least time between two appends that carry nothing but a new commit index to one follower, in ms. A lone write's commit
- * is told at once; under load the next append tells it, and this bounds the extra messages to 200 a second.
+ * Minimum interval between commit-index-only messages to one follower, in ms. A lone write's commit is sent at once;
+ * under load the next append carries it, and this limits the extra messages to 200 per second.
  */
 export const COMMIT_NOTICE_INTERVAL_MS = 5;
 
 /** Heartbeats of an idle leader per election timeout: two in a row may be lost without causing an election. */
 export const IDLE_HEARTBEATS_PER_ELECTION_TIMEOUT = 4;
 
-/** A follower that answers heartbeats but acknowledges nothing for this many heartbeat intervals is asked what it has. */
+/** A follower that answers heartbeats but acknowledges nothing for this many heartbeat intervals is probed. */
 export const STALL_HEARTBEATS = 2;
 
 /** Voters of one configuration. Each adds a message to every commit; beyond nine the majority only gets slower. */
@@ -57,7 +66,7 @@ assert(INFLIGHT_BYTES_MAX <= TAIL_BYTES_MAX, "what is in flight should be served
 assert(INFLIGHT_BYTES_MAX <= UNCOMMITTED_BYTES_MAX, "a full window must not refuse proposals");
 
 /**
- * Share of the election timeout that voters wait before the first term: nobody can lead yet, so nobody is disturbed, and a
- * new cluster serves a second earlier. Still long against the few ms of a pre-vote.
+ * Fraction of the election timeout used before the first term. There is no leader to disrupt, and a new cluster serves
+ * a second earlier. Still long compared with the few ms of a pre-vote.
  */
 export const FIRST_ELECTION_TIMEOUT_SHARE = 0.2;

@@ -15,7 +15,7 @@ interface Addressed {
 export interface VoteRequest extends Addressed {
   readonly kind: "vote_request";
   readonly preVote: boolean;
-  /** The leader itself asked for this election (thesis §3.10): a voter that hears a leader takes part in it all the same. */
+  /** The leader itself requested this election (thesis §3.10), so a voter takes part even though it hears a leader. */
   readonly isTransfer: boolean;
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
@@ -63,7 +63,10 @@ export interface Heartbeat extends Addressed {
 export interface HeartbeatResponse extends Addressed {
   readonly kind: "heartbeat_response";
   readonly round: number;
-  /** The sender is about to stop, and takes no lead. Also said unasked, with round 0, and in answer to a timeout_now. */
+  /**
+   * The sender is shutting down and declines leadership. Also sent unsolicited, with round 0, and in response to
+   * timeout_now.
+   */
   readonly isLeaving: boolean;
 }
 
@@ -74,12 +77,12 @@ export interface SnapshotNotice extends Addressed {
   readonly indexTerm: Term;
 }
 
-/** The leader hands over: campaign at once (thesis §3.10). */
+/** Leadership transfer: campaign at once (thesis §3.10). */
 export interface TimeoutNow extends Addressed {
   readonly kind: "timeout_now";
 }
 
-/** A voter whose disk has lost what it held asks what it may have promised (recovery.ts). */
+/** Sent by a voter that lost its disk, to learn what it may have promised (recovery.ts). */
 export interface RecoveryRequest extends Addressed {
   readonly kind: "recovery_request";
 }
@@ -91,7 +94,10 @@ export interface RecoveryResponse extends Addressed {
   readonly isBlank: boolean;
   /** It knows of a committed entry of its epoch. */
   readonly isEpochUnderWay: boolean;
-  /** A leader whose own term made the asker a voter, and which has never heard of it as one: it has nothing to remember. */
+  /**
+   * The sender is the leader, made the requester a voter in its own term, and has not heard from it as one: there is
+   * nothing to recover.
+   */
   readonly isNewVoter: boolean;
   /** Where its log ends on disk. */
   readonly lastIndex: LogIndex;

@@ -1,7 +1,7 @@
-// What is durable here, what is being written, and the messages that wait for it.
+// Tracks durable state, the write in flight, and the messages that wait for it.
 //
-// One rule: a message that promises something (a vote, an acknowledgement, a term) leaves only once everything that it
-// stands on is on disk. Writes collect while one is in flight; the next takes them all.
+// A message that makes a promise (a vote, an acknowledgement, a term) is sent only once everything it depends on is on
+// disk. Changes made during a write are batched into the next one.
 import { assert, createLogIndex, type DatacenterId, LOG_INDEX_MAX, type LogIndex, type Term } from "@kvorum/base";
 import type { RaftMessage } from "./message.ts";
 import type { RaftLog } from "./raft-log.ts";
@@ -94,7 +94,7 @@ export class Persistence {
     this.#deferred = [];
   }
 
-  /** Whether a message that stands on the hard state and on the log up to `index` may leave now. */
+  /** Whether a message that depends on the hard state and on the log up to `index` may be sent. */
   isDurable(index: LogIndex): boolean {
     return this.isHardStateDurable && index <= this.#log.persistedIndex;
   }

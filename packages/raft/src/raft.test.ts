@@ -1,4 +1,4 @@
-// Runs the scripts of testdata: each is a story of a few voters, told step by step.
+// Runs the scripts in testdata: each is a step-by-step test case for a few voters.
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { runScript } from "./testing/datadriven.ts";

@@ -10,9 +10,9 @@ import type { LogBase, Ready } from "./ready.ts";
 import type { RaftStatus } from "./status.ts";
 
 /**
- * `overloaded`: a majority lags so far behind that no more is taken in (limits.ts); retry after a pause.
- * `change_in_flight`: leadership is being handed over; of a change of the configuration also: another one has not ended, or this
- * leader has committed no entry of its own term yet.
+ * `overloaded`: a majority lags too far behind (limits.ts); retry with backoff.
+ * `change_in_flight`: a leadership transfer is in flight; for a membership change also if another is in flight, or this
+ * leader has not yet committed an entry of its term.
  */
 export type Proposal =
   | { readonly ok: true; readonly index: LogIndex; readonly term: Term }
@@ -36,7 +36,7 @@ export type Transfer =
 export interface Raft {
   /** A snapshot, as of now. */
   readonly status: RaftStatus;
-  /** Of the status; by themselves they cost nothing, and are asked for at every turn. */
+  /** Cheap accessors for status fields that are read on every loop iteration. */
   readonly role: RaftStatus["role"];
   readonly term: RaftStatus["term"];
   readonly leader: RaftStatus["leader"];
@@ -44,9 +44,9 @@ export interface Raft {
   readonly wakeAtMs: InstantMs;
   /** Time has passed. Harmless at any time. */
   tick(now: InstantMs): void;
-  /** A message arrived. Late, lost and repeated ones are harmless. */
+  /** Handles a message. Delayed, lost and duplicate messages are harmless. */
   step(message: RaftMessage, now: InstantMs): void;
-  /** The leader that this voter follows is sending something that is not here yet: it lives. Harmless at any time. */
+  /** Reports that part of a message from the leader has arrived, so the leader is alive. Safe to call at any time. */
   hearLeader(now: InstantMs): void;
   /** An idle leader sends fewer heartbeats; election timeouts do not change. No effect in other roles. */
   setIdle(isIdle: boolean): void;
@@ -56,21 +56,22 @@ export interface Raft {
    */
   propose(payload: Uint8Array, leaderTimeMs: WallMs, now: InstantMs): Proposal;
   /**
-   * Begins to change who votes and who learns, at the leader, one change at a time. Through a joint configuration, which the
-   * leader follows by the final one once it is committed; `index` is that of the first entry. Done when `status.configuration`
-   * is not joint and `status.configurationIndex` is committed. A leader that is no longer a voter then steps down.
-   * @throws KvorumError invariant_broken — not a possible configuration (no voter, too many, one named twice or in both lists)
+   * Starts a membership change at the leader, one at a time. It appends a joint configuration, and the final one once
+   * that is committed; `index` is that of the first entry. Done when `status.configuration` is not joint and
+   * `status.configurationIndex` is committed. A leader that is no longer a voter then steps down.
+   * @throws KvorumError invariant_broken — an invalid configuration (no voter, too many, a duplicate, or one in both
+   * lists)
    */
   changeConfiguration(next: Membership, leaderTimeMs: WallMs, now: InstantMs): Proposal;
   /**
-   * Hands leadership over to another voter: it is brought up to date, then, with all of the log committed, told to campaign at once
-   * (thesis §3.10). Proposals are refused meanwhile. Given up after an election timeout, or when the other is leaving itself, and
-   * proposals go on; done when another leads.
+   * Transfers leadership: catches the target up and, once the whole log is committed, tells it to campaign at once
+   * (thesis §3.10). Proposals are rejected meanwhile. Aborted after an election timeout, or if the target is shutting
+   * down, and proposals resume. Complete when another node leads.
    */
   transferLeadership(to: DatacenterId, now: InstantMs): Transfer;
   /**
-   * This voter is about to stop: it takes no lead from now on, and its leader hands over to somebody else. It votes and takes entries
-   * as before; one that leads, or is being elected, continues, and should hand over itself.
+   * Marks this voter as shutting down: it declines leadership, and its leader picks another transfer target. It still
+   * votes and accepts entries. If it leads or is being elected, it continues, and should transfer leadership itself.
    */
   leave(now: InstantMs): void;
   /**

@@ -9,8 +9,8 @@ export interface HardState {
   readonly term: Term;
   readonly vote: DatacenterId | null;
   /**
-   * Highest index known committed; a hint that saves work after a restart, it may lag. LOG_INDEX_MAX, past any end of the log,
-   * while this voter has yet to win back what its disk has lost.
+   * Highest index known to be committed: a hint that saves work after a restart, and may lag. LOG_INDEX_MAX, past the
+   * end of any log, while this voter is recovering from data loss.
    */
   readonly commitIndex: LogIndex;
 }
@@ -67,6 +67,6 @@ export interface Ready {
   readonly confirmedReads: readonly ConfirmedRead[];
   /** Reads that can no longer be confirmed, since leadership was lost. */
   readonly abandonedReads: readonly number[];
-  /** Said again and again while it is wanted. */
+  /** Repeated for as long as the snapshot is needed. */
   readonly snapshotWanted: SnapshotWanted | undefined;
 }

@@ -1,4 +1,4 @@
-// A leader changes who takes part: joint consensus (Raft §6), one change at a time.
+// Membership changes at the leader: joint consensus (Raft §6), one change at a time.
 import { addMs, type DatacenterId, type LogIndex, type WallMs } from "@kvorum/base";
 import {
   type Configuration,
@@ -20,8 +20,8 @@ import type { LeaderRole } from "./role.ts";
 import type { RaftState } from "./state.ts";
 
 /**
- * Whether a change may begin: the configuration in force is committed and not joint, so is an entry of this leader's own term
- *, and it is not handing over.
+ * Whether a change may start: the current configuration is committed and not joint, an entry of this term is committed,
+ * and no leadership transfer is in flight.
  */
 export function isChangePossible(state: RaftState, role: LeaderRole): boolean {
   const { configuration, index } = state.configurationAt;
@@ -48,7 +48,7 @@ export function advanceChange(state: RaftState, role: LeaderRole): void {
   }
 }
 
-/** Whoever votes now is followed; whoever no longer does is followed until it knows. */
+/** Tracks the progress of every current voter, and of removed voters until they learn of their removal. */
 export function followVoters(state: RaftState, role: LeaderRole, nextIndex: LogIndex): void {
   const voters = votersOf(state.configuration).filter((voter) => voter !== state.id);
   for (const follower of role.progress.keys()) {
@@ -68,7 +68,7 @@ export function followVoters(state: RaftState, role: LeaderRole, nextIndex: LogI
   }
 }
 
-/** Forgets those who are gone for good: they have been told that the configuration without them is committed, or are silent. */
+/** Stops tracking removed voters that know their removal is committed, or are unresponsive. */
 export function dismissDeparted(state: RaftState, role: LeaderRole): void {
   const silentAtMs = addMs(state.now, -state.timing.electionTimeoutMs);
   for (const follower of role.departing) {
@@ -96,7 +96,10 @@ function appendConfiguration(
   return entry;
 }
 
-/** A leader that manages a cluster it is no part of has done its last duty (thesis §4.2.2); the voter that is furthest continues at once. */
+/**
+ * A leader that was removed from the configuration steps down (thesis §4.2.2); the most up-to-date voter takes over at
+ * once.
+ */
 function stepDownRemoved(state: RaftState, role: LeaderRole): void {
   broadcastHeartbeat(state, role);
   const matchOf = (voter: DatacenterId): number => role.progress.get(voter)?.matchIndex ?? 0;

@@ -1,36 +1,37 @@
-// A voter that has lost its disk: it may have voted, and it may have acknowledged entries, and remembers neither.
-// Before it has a say again it must know of a term in which it cannot have voted differently, and hold whatever may have been
-// committed with its help. Until then it neither campaigns, nor votes, nor, while it is asking, acknowledges anything.
+// Recovery of a voter that lost its disk, and with it any votes and acknowledgements. Before it participates again, it
+// must find a term in which it cannot have voted differently, and obtain every entry that it may have helped commit.
+// Until then it neither campaigns nor votes, and while asking it acknowledges nothing.
 //
-// Asking. It asks every other voter of the newest configuration that it hears of. Either the leader answers that this voter became
-// one in its own term and never acknowledged or asked anything before: then it is new, and gives its vote of that term to the
-// leader. Or a majority of the voters, itself
-// included, have taken part in no election, and nobody is known to have an entry committed: then the cluster, or its epoch, is new,
-// and there is nothing to win back. (That a majority lacks what is committed is beyond what Raft bears, be it that disks were
-// lost, or that a voter of a cluster at work starts for the first time while another has lost its disk.) Or all the others
-// have answered, with their durable terms. Why all: a vote that it gave in term t went to a candidate that had made t durable
-// before it asked, and that candidate must be among those who answer. So T, the greatest term of the answers, is at least t. It
-// adopts T, and with it a vote for itself: that vote is
-// spent, and it cannot vote twice in any term up to T. The same holds for entries: whoever led when it acknowledged them had
-// a term of at most T. (If that candidate, too, has lost its disk, its election died with it, unless others had entered the term.)
+// Asking. It queries every other voter of the newest configuration that it learns of. There are three outcomes:
+// - The leader reports that this voter was added in its own term and has never acknowledged or asked anything. The
+//   voter is new, and gives its vote of that term to the leader.
+// - A majority of the voters, itself included, have taken part in no election, and no entry is known to be committed.
+//   The cluster or its epoch is new, and there is nothing to recover. (A majority that lacks committed entries is
+//   outside Raft's fault model, whether disks were lost, or a voter of a running cluster first starts while another has
+//   lost its disk.)
+// - All others have responded with their durable terms. All are needed: a vote in term t went to a candidate that had
+//   made t durable before asking, and that candidate must be among the responders. So T, the highest term reported, is
+//   at least t. The voter adopts T and votes for itself, so it cannot vote twice in any term up to T. Likewise, any
+//   leader whose entries it acknowledged had a term of at most T. (If that candidate also lost its disk, its election
+//   is void, unless others had entered the term.)
 //
-// Catching up. It takes entries and acknowledges them, for they are durable from now on, but an election still must not
-// count on its log, which may lack what was committed with its lost acknowledgements. So it votes only in terms after T, and for
-// candidates whose logs are as advanced as that of each who answered: what was committed with its help is in one of those logs, and
-// a candidate that covers them all has it (Raft §5.4.3). It has all of that itself once the entry at its commit
-// index is of the current term t, and
-//  - t > T: the leader of t was elected without its vote, by voters that hold everything committed before (Raft §5.4.3), and
-//    whatever that log held at the start of t comes before any entry of t; or
-//  - t = T, and its leader answered while it led T, or before it did, and the commit index has reached the greatest of the
-//    answers. A leader forgets, when it is asked, what the asker had acknowledged, and counts nothing more of it until it has answered
-//    a later round of heartbeats: later commits stand on the new disk, however late a word of the former life arrives.
+// Catching up. It accepts and acknowledges entries, which are durable again, but an election must not rely on its log,
+// which may lack entries committed with its lost acknowledgements. So it votes only in terms after T, and for
+// candidates whose logs are as up to date as every responder's: each entry that it helped commit is in one of those
+// logs, so such a candidate has it (Raft §5.4.3). It has caught up once the entry at its commit index is of the current
+// term t, and
+//  - t > T: the leader of t was elected without its vote, by voters that hold everything committed before (Raft
+//    §5.4.3), and whatever that log held at the start of t precedes any entry of t; or
+//  - t = T, its leader responded while or before it led T, and the commit index has reached the highest one reported.
+//    When queried, a leader discards the requester's acknowledgements, and counts no more until it has answered a later
+//    heartbeat round. Later commits thus rely on the new disk, however late a message from before the loss arrives.
 //
-// A crash in between: while asking nothing is written, so it starts over. While catching up the hard state carries a commit index
-// past the end of any log (persistence.ts), and a voter that finds its log ending before its commit index asks again. A log that
-// was cut short by its disk is recovered in the same way.
+// Crashes. Nothing is written while asking, so it starts over. While catching up, the hard state has a commit index
+// past the end of any log (persistence.ts), and a voter whose log ends before its commit index asks again. A log
+// truncated by its disk is recovered in the same way.
 //
-// A replica with an empty log that is no voter by its own configuration may be one by a later; it asks as soon as
-// it hears a leader or a candidate, and goes by the configuration in the answer.
+// A replica with an empty log that is not a voter in its own configuration may be one in a later configuration. It asks
+// as soon as it hears a leader or candidate, and uses the configuration in the response.
 import {
   addMs,
   createLogIndex,
@@ -53,27 +54,27 @@ interface Asking {
   /** Its voters must answer. */
   configurationAt: ConfigurationAt;
   readonly answers: Map<DatacenterId, RecoveryResponse>;
-  /** When those who have not answered are asked again. */
+  /** When to retry the voters that have not responded. */
   askAtMs: InstantMs;
 }
 
 interface CatchingUp {
   readonly phase: "catching_up";
-  /** The greatest term of the answers, and whoever may lead it and has forgotten what this voter had acknowledged. */
+  /** The highest term in the responses, and its possible leaders that have discarded this voter's acknowledgements. */
   readonly term: Term;
   readonly leadersOfTerm: ReadonlySet<DatacenterId>;
   /** The greatest commit index of the answers. */
   readonly commitIndexMin: LogIndex;
-  /** The most advanced of the logs of those who answered. */
+  /** The most up-to-date log among the responders. */
   readonly logEndMin: LogEnd;
 }
 
 export type Recovery = Asking | CatchingUp;
 
 /**
- * Begins to recover if this disk may have lost what was on it. One without a term may be a new or a wiped one, also when it
- * holds entries again: a learner that is made a voter may have been one before, by a configuration that it does not have
- * yet. Only in an epoch of which it has no entry nobody has voted before who could have forgotten it (epoch-claim.ts of replica).
+ * Starts recovery if this disk may have lost data. A disk without a term may be new or wiped, even if it has entries
+ * again: a promoted learner may have been a voter before, in a configuration that it does not have yet. The exception
+ * is an epoch of which it has no entry: there is no vote to forget (epoch-claim.ts of replica).
  */
 export function beginRecoveryIfLost(state: RaftState, hardState: HardState): void {
   const { log, persistence } = state;
@@ -93,7 +94,7 @@ export function beginRecoveryIfLost(state: RaftState, hardState: HardState): voi
   }
 }
 
-/** Time has passed: those who have not answered are asked, again. */
+/** Sends or resends the request to the voters that have not responded. */
 export function tickRecovery(state: RaftState, asking: Asking): void {
   if (state.now < asking.askAtMs) {
     return;
@@ -107,8 +108,8 @@ export function tickRecovery(state: RaftState, asking: Asking): void {
 }
 
 /**
- * Someone leads, or would: it knows a configuration that this replica may not. A candidate may need this very vote, and then nobody leads
- * before it is asked.
+ * A leader or candidate may know a configuration that this replica does not. A candidate may need this vote, so no
+ * leader is elected until it has been queried.
  */
 export function hearWhileAsking(state: RaftState, asking: Asking, voter: DatacenterId): void {
   if (!asking.answers.has(voter) || !isVoter(asking.configurationAt.configuration, state.id)) {
@@ -165,7 +166,7 @@ export function handleRecoveryResponse(state: RaftState, message: RecoveryRespon
   }
 }
 
-/** Everything that may have been committed with this voter's help is in its log again, and durable. */
+/** Ends recovery once every entry that this voter may have helped commit is durable in its log again. */
 export function endRecoveryIfCaughtUp(state: RaftState): void {
   const { recovery, log, term, leader } = state;
   if (
@@ -186,7 +187,7 @@ function isClusterNew(state: RaftState, { configurationAt, answers }: Asking): b
   return !isEntryCommitted && voteResultOf(configurationAt.configuration, blank) === "won";
 }
 
-/** Whatever vote this voter gave was in a term up to the greatest of the answers: in none of those will it vote again. */
+/** Any lost vote was in a term up to the highest reported, so this voter casts no further vote in those terms. */
 function spendVotes({ id, persistence }: RaftState, { answers }: Asking): void {
   const known = [...answers.values()].filter(({ isBlank }) => !isBlank);
   if (known.length === 0) {
@@ -232,8 +233,8 @@ function catchUp(state: RaftState, asking: Asking): void {
 }
 
 /**
- * Whether a voter that is winning back what it lost may vote: in a term in which it cannot have voted, for a candidate that has
- * whatever any of the others had when they answered, and so everything that was committed with its lost acknowledgements.
+ * Whether a recovering voter may vote: only in a term in which it cannot have voted, and for a candidate whose log
+ * covers those of all responders, and thus everything committed with the lost acknowledgements.
  */
 export function mayVoteWhileRecovering(recovery: Recovery, request: VoteRequest): boolean {
   return (

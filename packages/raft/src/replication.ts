@@ -35,7 +35,7 @@ export function noticeDueAtMs(state: RaftState, role: LeaderRole): number {
   return dueAtMs;
 }
 
-/** Tells every follower that this leader lives, and asks whether it still leads, on behalf of the round started last. */
+/** Broadcasts the heartbeat of the latest round, which asserts and confirms leadership. */
 export function broadcastHeartbeat(state: RaftState, role: LeaderRole): void {
   for (const [follower, progress] of role.progress) {
     sendHeartbeat(state, follower, progress, state.rounds.round);
@@ -46,9 +46,9 @@ export function broadcastHeartbeat(state: RaftState, role: LeaderRole): void {
 }
 
 /**
- * Asks a follower that answers heartbeats, but nothing of what was sent, what it has. In `replicate` an empty append behind
- * all that is in flight asks: a follower that has it all acknowledges once its disk is done; one that lost an append rejects,
- * and only what is missing is sent again. In `snapshot` the notice is repeated.
+ * Probes a follower that answers heartbeats but not appends. In `replicate`, sends an empty append after those in
+ * flight: a follower that has them all acknowledges after its flush; one that lost an append rejects, and only the
+ * missing entries are resent. In `snapshot`, resends the notice.
  */
 export function askStalled(state: RaftState, follower: DatacenterId, progress: FollowerProgress): void {
   if (!progress.takeStall(state.now, stallAtMs(state)) || progress.state === "probe") {
@@ -63,7 +63,7 @@ export function askStalled(state: RaftState, follower: DatacenterId, progress: F
   }
 }
 
-/** When a follower that says nothing about an append sent now is asked. */
+/** When to probe a follower that does not respond to an append sent now. */
 export function stallAtMs(state: RaftState): InstantMs {
   return addMs(state.now, STALL_HEARTBEATS * state.timing.heartbeatIntervalMs);
 }
@@ -115,7 +115,9 @@ function sendHeartbeat(state: RaftState, follower: DatacenterId, progress: Follo
   });
 }
 
-/** Only what the follower holds durably is worth a message: the rest of the log is on its way, and tells by itself. */
+/**
+ * Only entries that the follower has durably need a notice: the appends in flight carry the commit index for the rest.
+ */
 function isNoticeOwed(state: RaftState, progress: FollowerProgress): boolean {
   return progress.toldCommitIndex < Math.min(state.log.commitIndex, progress.matchIndex);
 }

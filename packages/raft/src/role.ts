@@ -4,7 +4,7 @@ import type { FollowerProgress } from "./follower-progress.ts";
 
 export interface FollowerRole {
   readonly role: "follower";
-  /** Whom it follows; null until the term's leader has been heard. */
+  /** Null until this term's leader has been heard from. */
   leader: DatacenterId | null;
   /** When it campaigns unless a leader is heard. */
   electionAtMs: InstantMs;
@@ -14,11 +14,11 @@ export interface FollowerRole {
 export interface CandidateRole {
   readonly role: "candidate" | "pre_candidate";
   readonly votes: Map<DatacenterId, boolean>;
-  /** When it gives up and campaigns anew. */
+  /** When the election times out and it campaigns again. */
   readonly electionAtMs: InstantMs;
 }
 
-/** Leadership is being handed over. */
+/** A leadership transfer in flight. */
 export interface LeadershipTransfer {
   readonly to: DatacenterId;
   readonly giveUpAtMs: InstantMs;
@@ -28,18 +28,18 @@ export interface LeaderRole {
   readonly role: "leader";
   /** One per follower: the other voters, and those in `departing`. */
   readonly progress: Map<DatacenterId, FollowerProgress>;
-  /** Voters no more, which are still to hear that the configuration without them is committed. */
+  /** Removed voters that have yet to learn that their removal is committed. */
   readonly departing: Set<DatacenterId>;
   /** Removed in this term and not added again, whether or not they are still in `departing`. */
   readonly removed: Set<DatacenterId>;
   /** Voters when the term began: any other is one by an entry of this leader. */
   readonly votersBefore: ReadonlySet<DatacenterId>;
-  /** Those that have asked, as voters, what they may have forgotten. */
+  /** Voters that have sent a recovery request. */
   readonly askers: Set<DatacenterId>;
   /** The no-op that opened the term: only it and later entries commit by counting (Raft §5.4.2). */
   readonly termStartIndex: LogIndex;
   heartbeatAtMs: InstantMs;
-  /** When it next asks itself whether a majority still follows. */
+  /** When the next check-quorum is due. */
   quorumCheckAtMs: InstantMs;
   transfer: LeadershipTransfer | null;
   /** A voter was told to campaign: from then on the term may end at any time, and no lease can be had in it. */

@@ -49,9 +49,9 @@ export class RaftState {
   /** The latest instant that the driver has told. */
   now: InstantMs;
   role: Role;
-  /** Undefined in a voter that has all that it ever promised. */
+  /** Undefined unless this voter is recovering from data loss. */
   recovery: Recovery | undefined;
-  /** About to stop: it votes and takes entries, and neither campaigns nor takes a lead that it is handed. */
+  /** Shutting down: it votes and accepts entries, but neither campaigns nor accepts a leadership transfer. */
   isLeaving = false;
   /** When a leader was last heard, of whatever term; no vote is given soon after (thesis §4.2.3). */
   leaderHeardAtMs: InstantMs;
@@ -70,7 +70,7 @@ export class RaftState {
     // A leader with a lease may have been heard just before the crash.
     const isLeasePossible = fields.readConfirmation.kind === "lease" && this.term > 0;
     this.leaderHeardAtMs = isLeasePossible ? this.now : createInstantMs(Number.NEGATIVE_INFINITY);
-    // A lone voter has nobody to wait for.
+    // A single voter need not wait.
     const isAlone = this.isVoter && votersOf(this.configuration).length === 1;
     this.role = { role: "follower", leader: null, electionAtMs: isAlone ? this.now : this.drawElectionAtMs() };
   }
@@ -100,7 +100,7 @@ export class RaftState {
     return this.role.role === "follower" ? this.role.leader : null;
   }
 
-  /** A fresh random deadline (Raft §5.2). Before the first term there is no leader to be patient with. */
+  /** A new random election deadline (Raft §5.2). Shorter before the first term, when there can be no leader. */
   drawElectionAtMs(): InstantMs {
     const patience = this.term === 0 ? FIRST_ELECTION_TIMEOUT_SHARE : 1;
     return addMs(this.now, this.timing.electionTimeoutMs * patience * (1 + this.#random.float()));

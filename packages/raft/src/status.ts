@@ -1,4 +1,4 @@
-// What a voter says about itself: a snapshot, for the driver's decisions, metrics and the command line.
+// A voter's status snapshot, for the driver, metrics and the CLI.
 import type { DatacenterId, InstantMs, LogIndex, Term } from "@kvorum/base";
 import type { Configuration } from "./configuration.ts";
 
@@ -16,14 +16,14 @@ export interface Progress {
   readonly inflightBytes: number;
   /** Heard from within the last election timeout. */
   readonly recentlyActive: boolean;
-  /** It is about to stop and takes no lead, as it said last. */
+  /** It last reported that it is shutting down and declines leadership. */
   readonly isLeaving: boolean;
 }
 
 export interface RaftStatus {
   readonly role: "leader" | "follower" | "candidate" | "pre_candidate";
   readonly term: Term;
-  /** Whom this voter takes for the leader; null while it knows none. */
+  /** The leader as known to this voter, or null. */
   readonly leader: DatacenterId | null;
   /**
    * Highest index known committed. It may be ahead of `persistedIndex`: a majority can do without this voter's disk. Apply
@@ -41,9 +41,9 @@ export interface RaftStatus {
    * acknowledged is at or below commitIndex. NaN elsewhere, and before an entry of its own term is committed.
    */
   readonly confirmedAtMs: InstantMs;
-  /** It has lost what its disk held, and votes for nobody until it has won it back (recovery.ts). */
+  /** It lost data on disk, and is still recovering it (recovery.ts). */
   readonly isRecovering: boolean;
-  /** To whom this leader is handing over. */
+  /** The target of the leadership transfer in flight. */
   readonly transferTo: DatacenterId | null;
   /** One per follower, at the leader; empty elsewhere. */
   readonly progress: ReadonlyMap<DatacenterId, Progress>;

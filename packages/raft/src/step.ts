@@ -13,8 +13,8 @@ type RecoveryMessage = Extract<RaftMessage, { readonly kind: "recovery_request" 
 type TermMessage = Exclude<RaftMessage, RecoveryMessage>;
 
 /**
- * Brings a message to its handler. A sender may be unknown here: a new leader, or a candidate, of a configuration that is still to
- * come. A voter that is asking what it has lost takes part in nothing else.
+ * Dispatches a message to its handler. The sender may be unknown: a leader or candidate of a configuration that has not
+ * arrived yet. A voter in the asking phase of recovery takes part in nothing else.
  */
 export function handleMessage(state: RaftState, message: RaftMessage): void {
   const { recovery, role } = state;
@@ -66,9 +66,9 @@ function handleTermMessage(state: RaftState, message: TermMessage): void {
 }
 
 /**
- * Compares terms (Raft §5.1): a later one is adopted, a message of an earlier one is dropped, its leader told.
- * Requests for votes decide by themselves, and a granted pre-vote is for a term that nobody has entered yet.
- * @returns whether the message is to be handled
+ * Compares terms (Raft §5.1): adopts a later one; drops a message of an earlier one and notifies its leader. Vote
+ * requests handle terms themselves, and a granted pre-vote is for a term that no node has entered yet.
+ * @returns whether to handle the message
  */
 function admitTerm(state: RaftState, message: TermMessage): boolean {
   if (message.kind === "vote_request" || (message.kind === "vote_response" && message.preVote && message.granted)) {
@@ -86,7 +86,7 @@ function isFromLeader(message: TermMessage): boolean {
   return message.kind === "append" || message.kind === "heartbeat" || message.kind === "snapshot_notice";
 }
 
-/** One that this leader does not follow up answers nothing that it asked: a voter that was removed, with whatever term. */
+/** Whether the sender is a node that this leader does not track: a removed voter, in any term. */
 function isFromStranger({ role }: RaftState, message: TermMessage): boolean {
   const isAnswer = message.kind === "append_response" || message.kind === "heartbeat_response";
   return isAnswer && role.role === "leader" && !role.progress.has(message.from);

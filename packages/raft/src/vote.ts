@@ -1,4 +1,4 @@
-// The voter's side of an election: to whom a vote is granted, and when a request is not even answered.
+// The voter's side of an election: when to grant, reject or ignore a request.
 import { createLogIndex, type Term } from "@kvorum/base";
 import { becomeFollower } from "./follower.ts";
 import type { VoteRequest } from "./message.ts";
@@ -6,10 +6,9 @@ import { mayVoteWhileRecovering } from "./recovery.ts";
 import type { RaftState } from "./state.ts";
 
 /**
- * Grants or refuses a vote (Raft §5.2, §5.4.1) or a pre-vote (thesis §9.6). While a leader is being heard, a request
- * of a later term is ignored, so that a voter which returns from a partition, or was removed, deposes nobody (thesis §4.2.3),
- * unless that leader asked for the election. A voter that has lost what it had promised votes
- * with care (recovery.ts).
+ * Grants or rejects a vote (Raft §5.2, §5.4.1) or pre-vote (thesis §9.6). While the leader is alive, a request of a
+ * later term is ignored unless that leader asked for the election, so that a rejoining or removed voter cannot disrupt
+ * it (thesis §4.2.3). A recovering voter has further restrictions (recovery.ts).
  */
 export function handleVoteRequest(state: RaftState, message: VoteRequest): void {
   const isAmnesiac = state.recovery !== undefined && !mayVoteWhileRecovering(state.recovery, message);

@@ -63,7 +63,7 @@ class RaftVoter implements Raft {
     this.#state = state;
   }
 
-  /** Also in `status`; by themselves they cost nothing, and are asked for at every turn. */
+  /** Cheap accessors for `status` fields that are read on every loop iteration. */
   get role(): RaftStatus["role"] {
     return this.#state.role.role;
   }

@@ -1,9 +1,9 @@
 // Bounds of the replica: every queue, batch and wait has one, with its unit and its reason.
 import { assert } from "@kvorum/base";
 
-/** Commands in one entry: the versionstamp gives the position two bytes; a smaller bound keeps entries shippable. */
+/** Commands in one entry. The versionstamp allows two bytes of position; a smaller bound keeps entries easy to ship. */
 export const ENTRY_COMMANDS_MAX = 4096;
-/** Bytes of commands in one entry: one append message at most, so that a slow follower is fed in small bites. */
+/** Bytes of commands in one entry: at most one append message, so that a slow follower gets small batches. */
 export const ENTRY_PAYLOAD_BYTES_MAX = 1024 * 1024;
 /**
  * Client operations that a node holds unanswered, unless its settings say fewer; past it resource_exhausted at once instead of growing
@@ -24,9 +24,12 @@ export const APPLY_BACKLOG_MS_MAX = 200;
 export const TURN_ANSWERS_BYTES_MAX = 4 * 1024 * 1024;
 /** What an entry of an answer takes in memory beside its key and value, in bytes, about. */
 export const ANSWER_ENTRY_BYTES = 128;
-/** How often unanswered operations are looked through for deadlines and resends, in ms. Deadlines are late by at most this. */
+/** How often open operations are scanned for deadlines and retries, in ms. Timeouts are late by at most this. */
 export const REQUEST_SWEEP_INTERVAL_MS = 50;
-/** A forwarded operation without an answer is asked after this often, in ms: above the longest round trip of the matrix (0.4 s) with space. */
+/**
+ * Interval of inquiries about an unanswered forwarded operation, in ms: well above the matrix's longest round trip (0.4
+ * s).
+ */
 export const FORWARD_QUIET_MS_MAX = 1_500;
 /**
  * A session's read waits this long, in ms, for its bookmark to be applied before it goes to the leader: a replica that keeps up
@@ -40,26 +43,26 @@ export const SESSION_WAIT_MS_MAX = 300;
  */
 export const LONG_POLL_RESERVE_MS = 500;
 /**
- * A forwarded long poll asks its leader to wait this long at most, in ms, and asks again: a poll whose answer was lost is noticed
- * within one of them and a resend, and a leader keeps nothing for long for a client that has gone.
+ * A forwarded long poll waits at the leader at most this long, in ms, and is then reissued. A lost response is detected
+ * within one interval and a resend, and the leader does not keep state long for a disconnected client.
  */
 export const LONG_POLL_FORWARD_MS = 5_000;
 /** Watches that wait at one replica; past it resource_exhausted. Half of the open operations, the others keep their share. */
 export const WATCHES_PARKED_MAX = 10_000;
 /** Takes of one queue that a leader has in the log at once: listeners in several regions make one commit each. */
 export const TAKES_PROPOSED_MAX = 8;
-/** A sweep that raft refused is proposed again after this, in ms: a hand-over or a full log takes some heartbeats. */
+/** Retry delay for a sweep that Raft rejected, in ms: a leadership transfer or a full log lasts a few heartbeats. */
 export const SWEEP_RETRY_MS = 200;
-/** A leader has something to do in every heartbeat, of a second at most: one that did nothing for this long, in ms, was asleep. */
+/** A leader runs on every heartbeat, at least once a second. One that did not run for this long, in ms, was paused. */
 export const LEADER_ASLEEP_MS_MIN = 2_000;
 
 /**
- * A leader that is asked to stop waits this long, in ms, for another voter to lead: two election timeouts, one for a voter that turns
- * out to be dead and one for the next. After that the others have elected somebody without it.
+ * A leader that is shutting down waits this long, in ms, for another voter to lead: two election timeouts, one for a
+ * dead target and one for the next. By then the others have elected a leader without it.
  */
 export const HAND_OVER_MS_MAX = 2_000;
 
-/** Bytes on their way to one learner: 142 Mb/s at 191 ms is 3.4 MB; twice that leaves room for a burst. */
+/** Bytes in flight to one learner: 142 Mb/s at 191 ms is 3.4 MB; twice that allows for a burst. */
 export const SHIP_WINDOW_BYTES = 8 * 1024 * 1024;
 /**
  * Frames in one ship message: a link of 1 Mb/s carries it within SHIP_SILENCE_MS_MAX, in which the heartbeats wait behind it. An entry
@@ -82,17 +85,21 @@ export const IDLE_AFTER_BOUNDED_READ_MS = 60_000;
 export const SHIP_CREDIT_BYTES = SHIP_WINDOW_BYTES / 16;
 /** Credits that report a flush to a voter are this far apart, in ms. The reported RPO exposure is too high by at most this. */
 export const SHIP_CREDIT_INTERVAL_MS = 10;
-/** A source that was silent this long, in ms, is left for another: ten heartbeats, above two round trips of the longest link. */
+/**
+ * A learner switches sources after this much silence, in ms: ten heartbeats, above two round trips of the longest link.
+ */
 export const SHIP_SILENCE_MS_MAX = 1000;
 /** A source that has not answered the first pull yet gets this long, in ms: a slow link's round trip, and a busy source. */
 export const SHIP_FIRST_ANSWER_MS_MAX = 3000;
 /** A relay whose own source has been silent this long, in ms, is by-passed over the WAN. */
 export const SHIP_RELAY_AGE_MS_MAX = 2000;
-/** A voter that cannot say for this long, in ms, that it is complete has lost its leader: another may know one. Two elections. */
+/**
+ * A voter that cannot prove freshness for this long, in ms, has lost its leader; another may know one. Two elections.
+ */
 export const SHIP_VOTER_AGE_MS_MAX = 5000;
 /** A source that failed is not tried again before this, in ms, unless nothing else is left. */
 export const SHIP_SUSPECT_MS = 3000;
-/** A source forgets a learner that it has not heard of for this long, in ms. */
+/** A source drops a subscription after this much silence, in ms. */
 export const SHIP_SUBSCRIPTION_IDLE_MS_MAX = 10_000;
 /** Learners that one source serves. */
 export const SHIP_SUBSCRIPTIONS_MAX = 64;
@@ -104,8 +111,8 @@ export const COMMIT_TIMES_KEPT = 65_536;
 /** Entries up to which the bytes of the log are known at a voter: as many as have a commit time. */
 export const FRAME_TOTALS_KEPT = COMMIT_TIMES_KEPT;
 /**
- * How far behind eventual reads may be held on purpose (adversary.ts), in ms: a minute. An application that stands that much
- * stands more.
+ * The largest deliberate staleness of eventual reads (adversary.ts), in ms. An application that tolerates a minute
+ * tolerates more.
  */
 export const ADVERSARY_BOUND_MS_MAX = 60_000;
 /** Entries applied and not shown that an adversary keeps; past it they are shown early. Ten seconds of the highest load. */
@@ -131,7 +138,7 @@ export const REGION_LEASE_DURATION_MS = 10_000;
 export const REGION_LEASE_REGIONS_MIN = 3;
 /** A held lease is renewed this often, as a share of its duration: four renewals may be lost before it runs out. */
 export const REGION_LEASE_RENEWAL_SHARE = 0.2;
-/** A lease that is not held is asked for this often, in ms: within one round trip of the longest link a request is on its way. */
+/** Retry interval for a lease that is not held, in ms: a request is sent within one round trip of the longest link. */
 export const REGION_LEASE_RETRY_MS = 100;
 /** Rounds of requests whose answers are still taken: at the retry interval more than ten seconds of delay. */
 export const REGION_LEASE_ROUNDS_MAX = 128;
@@ -140,9 +147,9 @@ export const REGION_LEASE_ROUNDS_MAX = 128;
  * rest is for virtual machines. It shortens a lease by twice this share, 0.4 s of ten.
  */
 export const CLOCK_DRIFT_SHARE_MAX = 0.02;
-/** Claims and their probes are repeated this often to those that have not answered, in ms. */
+/** Retry interval for unanswered claims and probes, in ms. */
 export const EPOCH_CLAIM_RETRY_MS = 200;
-/** With the primary region declared down, promises that do not come within this, in ms, are done without: five of the longest round trips. */
+/** Timeout for promises when the primary region is declared down, in ms: five of the longest round trips. */
 export const EPOCH_ANSWER_WAIT_MS = 2000;
 /** A learner may become a voter when it lags the leader by at most this many entries: a second or two of the highest load. */
 export const VOTER_LAG_ENTRIES_MAX = 5000;
@@ -154,17 +161,17 @@ assert(CLOCK_DRIFT_SHARE_MAX < 0.1, "a lease must not be eaten up by its margin"
 
 /** Bytes of frames that are read at once while a branch is quarantined. */
 export const BRANCH_SLICE_BYTES = 1024 * 1024;
-/** A voter without a leader asks around for an epoch or a configuration that it has missed, after this long and this often, in ms. */
+/** Delay and interval, in ms, of a leaderless voter's probes for a missed epoch or configuration. */
 export const LEADERLESS_PROBE_AFTER_MS = 3_000;
 export const LEADERLESS_PROBE_INTERVAL_MS = 1_000;
-/** A voter whose leader has died knows after this, in ms, that it has none: two election timeouts, and the time before it asks around. */
+/** A voter detects that it is leaderless within this, in ms: two election timeouts plus the probe delay. */
 export const LEADER_MISSED_MS_MAX = LEADERLESS_PROBE_AFTER_MS + 2_000;
 /** How long a candidate's request waits for a replica that cannot vote yet, in ms: an election timeout later it has asked anew. */
 export const VOTE_REQUEST_HELD_MS_MAX = 1_000;
 
 /** Rows in one chunk of a snapshot, in bytes: about 2 ms to read, to check and to write. */
 export const SNAPSHOT_CHUNK_BYTES = 256 * 1024;
-/** Chunks on their way to one receiver, 4 MiB: 142 Mb/s at 191 ms is 3.4 MB; more would only queue before the log. */
+/** Chunks in flight to one receiver, 4 MiB: 142 Mb/s at 191 ms is 3.4 MB; more would only queue ahead of the log. */
 export const SNAPSHOT_WINDOW_CHUNKS = 16;
 /** Chunks that a source reads in one iteration: 1 MiB as in apply, so that heartbeats are never late by it. */
 export const SNAPSHOT_TURN_CHUNKS_MAX = 4;
@@ -172,11 +179,13 @@ export const SNAPSHOT_TURN_CHUNKS_MAX = 4;
 export const SNAPSHOT_PULLS_QUEUED_MAX = 16 * SNAPSHOT_WINDOW_CHUNKS;
 /** Snapshots that a source holds open: each keeps the pages of its moment from being used again. */
 export const SNAPSHOTS_OPEN_MAX = 2;
-/** No chunk for this long, in ms: what is on its way is taken for lost. Above two round trips of the longest link. */
+/** Chunks in flight are considered lost after this much silence, in ms. Above two round trips of the longest link. */
 export const SNAPSHOT_CHUNK_SILENCE_MS_MAX = 1000;
-/** No chunk for this long, in ms, and the source is given up: a broken link is waited for, a dead datacenter is not. */
+/**
+ * A source is abandoned after this much silence, in ms: long enough for a broken link, but not for a dead datacenter.
+ */
 export const SNAPSHOT_SOURCE_SILENCE_MS_MAX = 20_000;
-/** A snapshot that nobody pulled from for this long, in ms, is closed. */
+/** An idle snapshot is closed after this long, in ms. */
 export const SNAPSHOT_IDLE_MS_MAX = 30_000;
 /** Chunks of one transfer that may fail their checksum: more, and the source's own disk is to blame. */
 export const SNAPSHOT_BAD_CHUNKS_MAX = 8;
@@ -194,13 +203,13 @@ export const DIGESTS_KEPT = 16_384;
 /** Statements about entries not yet applied here that are kept per peer; the oldest come to be compared first. */
 export const DIGEST_STATEMENTS_AHEAD_MAX = 8;
 /**
- * Voters send their heartbeat, with their digest, this often, in ms. Digests are chained, so a statement speaks for everything before
- * it: stating them more often would only find a divergence sooner.
+ * Interval of the voters' heartbeat with their digest, in ms. Digests are chained, so each covers everything before it:
+ * a shorter interval would only detect divergence sooner.
  */
 export const PEER_HEARTBEAT_INTERVAL_MS = 1000;
 /** The same while idle, in ms. Below DIGEST_GRACE_MS, so that an idle voter is not counted as silent. */
 export const PEER_HEARTBEAT_IDLE_INTERVAL_MS = 2000;
-/** A replica that is contradicted waits this long, in ms, for the voters that have not spoken: several of their statements. */
+/** How long a replica with a digest mismatch waits for the remaining voters, in ms: several heartbeats. */
 export const DIGEST_GRACE_MS = 3 * PEER_HEARTBEAT_INTERVAL_MS;
 
 /** Proofs of age that wait for apply: at one a heartbeat, 25 s of lag; while it is full further ones are not taken. */
@@ -208,33 +217,36 @@ export const AGE_PROOFS_PENDING_MAX = 256;
 
 assert(SNAPSHOT_SOURCE_SILENCE_MS_MAX < SNAPSHOT_IDLE_MS_MAX, "a source waits longer than its receivers do");
 assert(SNAPSHOT_CHUNK_SILENCE_MS_MAX * 3 <= SNAPSHOT_SOURCE_SILENCE_MS_MAX, "a silent source was asked several times");
-/** A claim that has not got its promises after this, and the lease, in ms, is given up. */
+/** Timeout for a claim's promises, in ms, in addition to the lease duration. */
 export const EPOCH_CLAIM_MS_MAX = 15_000;
 /** One datacenter is sent an announcement at most this often, in ms, however often it shows that it is behind. */
 export const ANNOUNCEMENT_REPEAT_MS_MIN = 200;
 /** A follower whose leader's log does not reach back asks for a snapshot this often, in ms, until one is offered. */
 export const SNAPSHOT_ASK_INTERVAL_MS = 500;
-/** An operator's request that is not done after this, in ms, is answered with a failure; what it began may still be done. */
+/** Timeout of an operator's request, in ms. Work that it started may still complete. */
 export const CONTROL_MS_MAX = 60_000;
 
-/** Frames of the old primary's log that are looked at together while a certificate is made: memory, not meaning. */
+/** Bytes of the old primary's log read at once for a certificate. Affects only memory use. */
 export const LOST_WRITES_SLICE_BYTES = 1024 * 1024;
 /** A replica that lags by more entries than this is shown as catching up: above what a busy moment leaves to apply. */
 export const CATCH_UP_SHOWN_ENTRIES_MIN = 1_000;
 /** Operations wait this long, in ms, for a new leader's first region lease; later ones are refused at once. Five long round trips. */
 export const REGION_LEASE_ACQUIRE_MS_MAX = 2_000;
-/** A voter whose removal is committed waits for its leader this many election timeouts, then takes it that nobody writes any more. */
+/**
+ * A voter whose removal is committed waits this many election timeouts for its leader, then assumes that no more
+ * messages will come.
+ */
 export const SILENT_ELECTION_TIMEOUTS = 2;
 /** A blank voter that hears of other blank voters only, a majority of them, waits this long, in ms, for the other datacenters. */
 export const BLANK_START_GRACE_MS = 2_000;
 /** A new epoch is announced to learners this long after its voters, in ms (announcements.ts, tellVoters). */
 export const ANNOUNCEMENT_DELAY_MS = 1_000;
-/** Questions whose answers a replica still takes: a source, one on trial, and the latest of those that it asks around with. */
+/** Outstanding requests whose responses are accepted: the source, a trial source, and the latest probes. */
 export const QUESTIONS_OPEN_MAX = 16;
 
-/** A full voter says so this often, in ms: with every heartbeat. */
+/** A voter reports a full disk this often, in ms: with every heartbeat. */
 export const DISK_FULL_REPEAT_MS = 100;
-/** How long that is believed, in ms: several may be lost or late, and writes go on soon after the last. */
+/** How long that report is valid, in ms: several may be lost or late, and writes resume soon after the last. */
 export const DISK_FULL_BELIEVED_MS = 1_000;
 /** Writes of one term that a follower takes from the reserve of its disk, in bytes: one of the largest value, or hundreds of small ones. */
 export const APPEND_RATION_BYTES = 96 * 1024;

@@ -1,4 +1,4 @@
-// What a replica tells about itself: measurements, by the names of docs/reference/measurements.md, and events for the log.
+// What a replica reports: metrics, named as in docs/reference/measurements.md, and log events.
 import type { InstantMs, LogIndex, Region } from "@kvorum/base";
 import type { AppliedEntry, AppliedPosition, AuditMetadata, ClientSource, Consistency, ReadRange } from "@kvorum/kv";
 import type { ReplicaEventName } from "./replica-events.ts";
@@ -17,7 +17,7 @@ export interface ServedRead {
   readonly database: string;
   /** What it really covered: cut at the last key if a limit was reached. */
   readonly ranges: readonly ReadRange[];
-  /** What the client said of itself; null: nothing. */
+  /** The client's audit metadata, or null. */
   readonly audit: AuditMetadata | null;
 }
 
@@ -27,16 +27,16 @@ export interface EntryWrites
   readonly commitAtMs: InstantMs;
 }
 
-/** Hears what it takes to say afterwards how stale a read was; on the replica's own turn, as an observer. */
+/** Receives what is needed to compute a read's staleness later. Called on the replica's loop. */
 export interface ReadObserver {
   /**
    * A read was answered; readAtMs never decreases from call to call.
    * @param missed entries that were applied before the read, in log order, and that it was not shown
    */
   served(read: ServedRead, missed: readonly EntryWrites[]): void;
-  /** An entry was applied; a read may have been served after that, and shown it. Commit time NaN: nobody knows it. */
+  /** An entry was applied; a read served since may have seen it. The commit time is NaN if unknown. */
   applied(writes: EntryWrites): void;
-  /** Everything committed before `asOfMs` has been applied. NaN says nothing. */
+  /** Everything committed before `asOfMs` has been applied. NaN: unknown. */
   completeAsOf(asOfMs: InstantMs): void;
 }
 
@@ -46,7 +46,7 @@ export interface ReadObserver {
  */
 export type EntryStep = "appended" | "received" | "flushed" | "committed" | "applied";
 
-/** Receives every sample, on the replica's own turn: must be cheap and must not throw. */
+/** Receives every sample on the replica's loop: must be cheap and must not throw. */
 export interface ReplicaObserver {
   /** Leader: append to durable in two datacenters. */
   quorum(durationMs: number): void;
@@ -54,12 +54,12 @@ export interface ReplicaObserver {
   shipLag(lagMs: number): void;
   durableLag(lagMs: number): void;
   replicationLag(lagMs: number): void;
-  /** Learner: an entry was applied whose commit time nobody knew (older than a restart of its source). */
+  /** Learner: applied an entry with an unknown commit time (it predates a restart of the source). */
   lagUnknown(): void;
   /** Leader: a commit was acknowledged while this many datacenters held it on disk. */
   acknowledged(datacentersDurable: number): void;
   /** An entry took a step here, at an instant of the clock that all processes of a machine share. Called for every entry. */
   entryStep(step: EntryStep, index: LogIndex, atMs: InstantMs): void;
-  /** Something a person may want in the log, and what a failover's time is split by. */
+  /** An event for the log, also used to break down failover time. */
   event(name: ReplicaEventName, details: Readonly<Record<string, unknown>>): void;
 }

@@ -1,4 +1,4 @@
-// What a replica tells of itself as it happens, by stable names: for the log, and for reports that say where a failover's time went.
+// Replica events, with stable names: for the log, and for reports that break down failover time.
 
 /** Every event, and what it says. */
 export const REPLICA_EVENTS = {

@@ -42,8 +42,8 @@ export interface ReplicaOptions {
   readonly settings: ReplicaSettings;
   readonly ports: ReplicaPorts;
   readonly observer: ReplicaObserver;
-  /** Default: nobody wants to know how stale reads were. */
+  /** Default: read staleness is not tracked. */
   readonly readObserver?: ReadObserver;
-  /** A disk failed or an invariant broke: the process must stop, nothing may be acknowledged any more. */
+  /** A disk failed or an invariant broke: the process must stop and acknowledge nothing more. */
   readonly onFatal: (error: unknown) => void;
 }

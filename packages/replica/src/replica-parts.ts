@@ -1,4 +1,4 @@
-// The parts of a replica, wired to each other: who is told of what is written here and nowhere else.
+// Wires the replica's components together. All notifications between them are defined here.
 import type { InstantMs } from "@kvorum/base";
 import { Applier } from "./apply/applier.ts";
 import { Compactor } from "./apply/compactor.ts";
@@ -97,7 +97,7 @@ export function createReplicaParts(options: ReplicaOptions, membership: Membersh
     questions: new OpenQuestions(now),
     line: new SourceLine(),
     onPersisted: hooks.requestIteration,
-    // A write that waited for space is given up when the replica stops.
+    // A write that waits for free space is aborted when the replica stops.
     onFatal: (error: unknown): void =>
       handlers.ending.isStopped && isOutOfSpace(error) ? undefined : options.onFatal(error),
     capacity: state.capacity ?? UNLIMITED_CAPACITY,

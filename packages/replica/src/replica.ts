@@ -168,8 +168,8 @@ export class Replica implements Gateway {
   }
 
   /**
-   * Hands its leadership over if it leads (hand-over.ts), then takes no new operations, ends long polls, and resolves when those under
-   * way are answered: at their deadlines at the latest.
+   * Transfers leadership if it leads (hand-over.ts), then rejects new operations and ends long polls. Resolves when
+   * in-flight operations are answered, by their deadlines at the latest.
    */
   drain(): Promise<void> {
     const drained = this.#parts.ending.begin(this.#clock.now());
@@ -259,8 +259,8 @@ export class Replica implements Gateway {
   }
 
   /**
-   * While a change runs nothing is taken in but answers to clients' operations. Operations wait, and so does a candidate's request; the
-   * rest is sent again by whoever sent it.
+   * During a role change, only responses to client operations are processed. Operations and a candidate's request wait;
+   * other messages are resent by their senders.
    */
   #takeInbox(now: InstantMs): void {
     const inbox = this.#inbox;
@@ -418,7 +418,7 @@ export class Replica implements Gateway {
     }
   }
 
-  /** The state cannot be trusted: this replica answers nothing any more and takes part in nothing. Its status says so. */
+  /** The state cannot be trusted: the replica stops serving and participating, and reports that in its status. */
   #serveNoMore(): void {
     this.#parts.shipping.stop();
     this.#parts.catchUp.cancel();
@@ -430,12 +430,12 @@ export class Replica implements Gateway {
     const needsPulse = this.#parts.controls.isBusy || this.#parts.roles.isChanging;
     const wakeAtMs = Math.min(
       this.#parts.participation.hasTime ? this.#role.wakeAtMs : Number.POSITIVE_INFINITY,
-      // While a change of role has hold of the state its end asks for an iteration; asked for before, turns would follow without a pause.
+      // A role change that holds the state schedules an iteration when it ends; an earlier wake-up would busy-loop.
       this.#parts.router.wakeAtMs(!this.#parts.roles.isRunning) ?? Number.POSITIVE_INFINITY,
       this.#parts.epochs.wakeAtMs,
       this.#parts.ending.wakeAtMs,
       this.#parts.catchUp.wakeAtMs,
-      // While a change of role has hold of the state nothing more is shown of it.
+      // No more entries become visible while a role change holds the state.
       this.#parts.roles.isRunning ? Number.POSITIVE_INFINITY : this.#parts.adversary.wakeAtMs,
       // A learner has no such work, whatever it had left to do when it led.
       this.#role.kind === "learner" || this.#parts.roles.isChanging
@@ -444,7 +444,7 @@ export class Replica implements Gateway {
       this.#parts.roles.isRunning ? Number.POSITIVE_INFINITY : this.#parts.shipping.wakeAtMs,
       needsPulse ? addMs(now, SHIP_HEARTBEAT_INTERVAL_MS) : Number.POSITIVE_INFINITY,
     );
-    // While a change of role has hold of the state nothing is read from it: the change's end asks for an iteration.
+    // Nothing is read while a role change holds the state; the change schedules an iteration when it ends.
     if (this.#parts.shipping.hasWork && !this.#parts.roles.isRunning) {
       this.#requestIteration();
     }
@@ -467,7 +467,7 @@ export class Replica implements Gateway {
     };
   }
 
-  /** A voter without a leader that could serve, for long. */
+  /** Whether this voter has long been without a leader that can serve. */
   #isLeaderless(now: InstantMs): boolean {
     const role = this.#role;
     const { leaderless, epochs } = this.#parts;

@@ -1,4 +1,4 @@
-// One command of an entry: what is known of it already, or what it does.
+// Applies one command of an entry, or returns its deduplicated result.
 
 import type { AtomicWrite, Command } from "../operations/command.ts";
 import type { AppliedCommand } from "../operations/entry.ts";
@@ -26,7 +26,7 @@ export function applyCommand(context: ApplyContext, dedup: DedupStage, command: 
   }
 }
 
-/** A write that was sent twice is applied once. */
+/** A retried write is applied only once. */
 function applyOnce(context: ApplyContext, dedup: DedupStage, write: AtomicWrite): AppliedCommand {
   const { commitId } = write;
   const known = commitId === null ? undefined : dedup.recall(commitId, context.versionstamp);

@@ -1,4 +1,4 @@
-// What applying one command works on, and where it leaves word of what it changed.
+// The context in which a command is applied and records its changes.
 import type { WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { WrittenVersion } from "../operations/entry.ts";

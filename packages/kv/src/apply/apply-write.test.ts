@@ -1,4 +1,4 @@
-// What the mutations of one write do together; what a sum gives is arithmetic.test.ts.
+// How the mutations of one write interact; arithmetic.test.ts covers sums.
 import { createWallMs, equalBytes } from "@kvorum/base";
 import { encodeKey, encodeV8Number, versionstampedKey, versionstampToHex } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
@@ -50,7 +50,7 @@ test("stage: a refused write does not make its database", () => {
   expect(kv.store.read(listDatabases)).toEqual([]);
 });
 
-test("stage: a refusal is remembered: sent again it is refused again, though it would fit now", () => {
+test("stage: a rejection is deduplicated: a retry is rejected even if it would succeed", () => {
   const kv = new TestMachine();
   kv.commitAt(1, { mutations: [set(["a"], 1)] });
   const once = { commitId: commitId(1, 1), mutations: [sum("a", 1)] };
@@ -74,7 +74,7 @@ test("stage: a versionstamped set appends its own commit's versionstamp, which s
   expect(written !== undefined && equalBytes(written.key, versionstampedKey(key, stamp))).toBe(true);
 });
 
-test("stage: a delete of an absent key writes nothing and tells nobody", () => {
+test("stage: a delete of an absent key writes nothing and reports no change", () => {
   const kv = new TestMachine();
   const mutations = [remove(["never"])];
   const applied = kv.applyAt(1, { kind: "write", write: { commitId: null, checks: [], mutations } });

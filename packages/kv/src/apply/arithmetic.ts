@@ -1,9 +1,9 @@
-// The value that a sum, a min or a max gives, by the rules and with the texts of Deno KV. Pure: what the key has comes in.
+// Computes sum, min and max with Deno KV's rules and error messages. Pure: the current value is an argument.
 
 import { encodeV8Number, findV8Number } from "@kvorum/keyspace";
 import type { EncodedValue, Mutation, SumBounds } from "../operations/command.ts";
 
-/** A mutation whose effect depends on what its key has. */
+/** A mutation whose effect depends on the key's current value. */
 export type Arithmetic = Extract<Mutation, { readonly kind: "sum" | "min" | "max" }>;
 
 export type ArithmeticResult =
@@ -20,7 +20,7 @@ const U64_BITS = 64;
 const INVALID_OPERAND = "Some of the parameters are not valid V8 values";
 const OUT_OF_RANGE = "The result of a Sum operation would exceed its range limit";
 
-/** @param current what the key has; undefined for an absent key, which takes the operand as it is */
+/** @param current the key's current value; undefined for an absent key, which takes the operand as is */
 export function arithmeticResult(mutation: Arithmetic, current: EncodedValue | undefined): ArithmeticResult {
   if (mutation.kind === "sum" && mutation.operand.encoding !== "le64") {
     return sumV8(mutation, current);

@@ -1,11 +1,11 @@
-// How a database comes and goes: made by its first write, dropped by name or, if it is ephemeral, when it is idle.
+// Database lifecycle: created by its first write, dropped by name or, if ephemeral, when idle.
 import { createWallMs, type WallMs } from "@kvorum/base";
 import { EPHEMERAL_DATABASE_PREFIX, EPHEMERAL_IDLE_MS } from "../limits.ts";
 import type { Database } from "../state/database-stage.ts";
 import { putTimer } from "../state/timers.ts";
 import type { ApplyContext } from "./apply-context.ts";
 
-/** The database to write to, made if there is none. Whoever calls has made sure that it may be. */
+/** The database to write to, created if missing. The caller has checked that this is allowed. */
 export function useDatabase({ databases, writer, nowMs }: ApplyContext, name: string): Database {
   if (!name.startsWith(EPHEMERAL_DATABASE_PREFIX)) {
     return databases.use(name);
@@ -19,7 +19,7 @@ export function useDatabase({ databases, writer, nowMs }: ApplyContext, name: st
   return database;
 }
 
-/** When an ephemeral database goes, unless it is written to before. */
+/** When an ephemeral database expires, unless it is written to first. */
 export function idleAtMs(database: Database): WallMs {
   return createWallMs(database.usedAtMs + EPHEMERAL_IDLE_MS);
 }

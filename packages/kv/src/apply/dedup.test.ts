@@ -94,7 +94,7 @@ test("session: a draft that is dropped leaves the session as it was", () => {
   expect(session).toEqual({ lastUsed: stamp(1), floor: 1, results: new Map([[1, committed(1)]]) });
 });
 
-test("dedup: the least recently used client makes way, and a use moves it to the end", () => {
+test("dedup: the least recently used client is evicted, and a use moves a client to the end", () => {
   const store = new MemoryState();
   const table = openTable(store, 2);
   expect(send(store, table, 1, 1)).toBe("new");

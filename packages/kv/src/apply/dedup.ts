@@ -16,7 +16,7 @@ const CLIENT_KEY_FIRST = new Uint8Array(16);
 const CLIENT_KEYS_END = new Uint8Array(17).fill(0xff);
 
 export interface DedupOptions {
-  /** Clients remembered; the least recently used one makes way for a new one. */
+  /** Maximum number of clients; the least recently used one is evicted. */
   readonly clientsMax: number;
 }
 
@@ -44,7 +44,7 @@ export class DedupStage {
   readonly #options: DedupOptions;
   /** Clients used in this transaction; least recently used first, all later than those of the base. */
   readonly #used = new Map<ClientId, SessionDraft>();
-  /** Clients of the base, or of an earlier moment of this transaction, that made way. */
+  /** Evicted clients, from the base or from earlier in this transaction. */
   readonly #forgotten = new Set<ClientId>();
   /** Walks the base in its order, so that all evictions of a transaction together look at each client once. */
   readonly #oldest: Iterator<ClientId>;
@@ -59,7 +59,7 @@ export class DedupStage {
     this.#count = base.size;
   }
 
-  /** What is known of a command that stands at `at`: its earlier result, `sequence_reused`, or undefined when it is new. */
+  /** Looks up the command at `at`: returns its earlier result, `sequence_reused`, or undefined if it is new. */
   recall(commitId: CommitId, at: Versionstamp): CommandResult | undefined {
     return this.#use(commitId.clientId, at).recall(commitId, at);
   }

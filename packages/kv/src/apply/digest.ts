@@ -1,8 +1,9 @@
-// The rolling digest of applied state: replicas that applied the same entries to the same effect have the same digest at
-// the same index, and a difference names the first index at which they parted.
+// The rolling digest of the applied state. Replicas that applied the same entries with the same effects have the same
+// digest at each index, and a mismatch identifies the first index at which they diverged.
 //
-// It chains the entry (header fields and payload), what became of each command, which depends on the state that the commands
-// met, and every row of records, queues, timers and databases that was written or removed. A CRC: it finds bugs and damage, not forgery.
+// It chains the entry (header fields and payload), each command's result, which depends on the prior state, and every
+// written or removed row of records, queues, timers and databases. It is a CRC: it detects bugs and corruption, not
+// tampering.
 import { ByteWriter, crc32Of } from "@kvorum/base";
 import { writeResult } from "../codec/command-result-codec.ts";
 import { appendUint48 } from "../codec/uint48.ts";

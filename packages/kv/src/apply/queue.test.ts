@@ -61,7 +61,7 @@ test("take: stops before its answer grows too large", () => {
   expect(kv.takeAt(11, 100).length).toBe(2);
 });
 
-test("enqueue: says whose queue has something new, and is undone with the write that it is part of", () => {
+test("enqueue: reports which queue changed, and is rolled back with its write", () => {
   const kv = new TestMachine();
   const write = { commitId: null, checks: [], mutations: [], enqueues: [message(1)], database: "orders" };
   expect(kv.applyAt(10, { kind: "write", write }).queuesChanged).toEqual(["orders"]);
@@ -72,14 +72,14 @@ test("enqueue: says whose queue has something new, and is undone with the write 
   expect(kv.takeAt(13, 10, "never").length).toBe(0);
 });
 
-test("finish: a message that went well is gone without a trace", () => {
+test("finish: a successfully handled message leaves no rows", () => {
   const kv = new TestMachine();
   kv.commitAt(10, { enqueues: [message(1)] });
   kv.finishAt(12, true, ...kv.takeAt(11));
   expect([kv.rows("queue"), kv.rows("timers")]).toEqual([[], []]);
 });
 
-test("finish: a failed attempt is made again after each pause, then the payload is kept under its keys", () => {
+test("finish: a failed attempt is retried after each backoff, then the payload is stored under its keys", () => {
   const kv = new TestMachine();
   const keysIfUndelivered = [LOST, encodeKey(["also"])];
   kv.commitAt(10, {
@@ -110,7 +110,7 @@ test("finish: of a delivery that was taken over does nothing, and neither does o
   expect([kv.rows("queue"), kv.rows("records"), kv.rows("timers")]).toEqual([[], [], []]);
 });
 
-test("keep: a message stays with its listener as long as it says so", () => {
+test("keep: a listener keeps its lease as long as it renews it", () => {
   const kv = new TestMachine();
   kv.commitAt(10, { enqueues: [message(1)] });
   const taken = kv.takeAt(10);
@@ -132,7 +132,7 @@ test("lease: one that was confirmed and runs out is a failed attempt", () => {
   expect(readyAtMs(kv)).toBe(10 + QUEUE_LEASE_MS + 700);
 });
 
-test("lease: hand-outs that nobody confirmed use up no attempt, up to a limit", () => {
+test("lease: unconfirmed deliveries use up no attempt, up to a limit", () => {
   const kv = new TestMachine();
   kv.commitAt(0, { enqueues: [message(1)] });
   let atMs = 10;

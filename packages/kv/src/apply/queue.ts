@@ -1,8 +1,8 @@
-// A database's queue: messages wait until they are due, are leased to a listener, and end when the listener says so, or when
-// every attempt has failed. Delivered at least once: whoever takes over from a listener that went silent may do its work again.
+// A database's queue. Messages wait until due, are leased to a listener, and are removed when it acknowledges them or
+// every attempt has failed. Delivery is at least once: another listener may redo the work of an unresponsive one.
 //
-// A lease that ends without a word counts as a failed attempt only if a listener had confirmed that it has the message: a
-// hand-out whose answer was lost with a leader must not use up the attempts.
+// An expired lease counts as a failed attempt only if the listener had confirmed receipt: a delivery whose response was
+// lost in a leader failure must not use up attempts.
 import { createWallMs, mustExist, type WallMs } from "@kvorum/base";
 import {
   QUEUE_LEASE_MS,
@@ -123,7 +123,7 @@ function finish(context: ApplyContext, database: Database, delivery: DeliveryId 
   }
 }
 
-/** Takes back the lease of exactly this delivery; undefined: it is over, and the message is somebody else's or gone. */
+/** Ends the lease of exactly this delivery. Undefined if it has ended: the message was redelivered or removed. */
 function endOwnLease({ writer }: ApplyContext, database: Database, delivery: DeliveryId): MessageStatus | undefined {
   const status = findStatus(writer, database.number, delivery);
   if (status?.state.kind !== "leased" || status.deliveries !== delivery.delivery) {
@@ -133,7 +133,7 @@ function endOwnLease({ writer }: ApplyContext, database: Database, delivery: Del
   return status;
 }
 
-/** An attempt has failed: another one after the next pause, or none. */
+/** Records a failed attempt, and schedules a retry after the next backoff interval, if any. */
 function fail(context: ApplyContext, database: Database, id: MessageId, status: MessageStatus): void {
   const message = mustExist(findMessage(context.writer, database.number, id), "a message with a status");
   const pauseMs = message.backoffMs[status.failures];
@@ -146,7 +146,7 @@ function fail(context: ApplyContext, database: Database, id: MessageId, status: 
   wait(context, database, id, { ...status, failures: status.failures + 1, dueAtMs });
 }
 
-/** The bytes are copied: they were read from the row that is gone now, and the keys are told to whoever watches. */
+/** Copies the bytes: they come from a deleted row, and the keys are reported to watchers. */
 function keepUndelivered(context: ApplyContext, database: Database, message: Enqueue): void {
   const value = { encoding: "v8", data: new Uint8Array(message.payload) } as const;
   for (const key of message.keysIfUndelivered) {

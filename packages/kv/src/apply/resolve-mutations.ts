@@ -1,11 +1,11 @@
-// What the mutations of a write come to, decided before any of them is written: a sum that does not fit what it meets refuses
-// the whole write, and must leave nothing of the mutations before it behind.
+// Resolves a write's mutations before any is written: an invalid sum rejects the whole write, and earlier mutations
+// must leave no trace.
 import { bytesToHex, type WallMs } from "@kvorum/base";
 import { type Versionstamp, versionstampedKey } from "@kvorum/keyspace";
 import type { EncodedValue, Mutation } from "../operations/command.ts";
 import { type Arithmetic, arithmeticResult } from "./arithmetic.ts";
 
-/** What is to be written under a key; a null value: its record goes. */
+/** The value to write under a key; null deletes the record. */
 type Effect =
   | { readonly key: Uint8Array; readonly value: EncodedValue; readonly expireAtMs: WallMs | null }
   | { readonly key: Uint8Array; readonly value: null };

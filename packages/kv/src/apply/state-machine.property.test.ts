@@ -113,7 +113,7 @@ test("stage: other transactions, failures and restarts give the same bytes, resu
   );
 });
 
-test("stage: every key that changes is told, or its database is told to be dropped", () => {
+test("stage: every changed key is reported, or its database is reported as dropped", () => {
   fc.assert(
     fc.property(historyPlan, (plan) => {
       const store = new MemoryState();

@@ -25,7 +25,7 @@ function get(
     : { data: [...found.value.data], versionstamp: versionstampToHex(found.versionstamp) };
 }
 
-test("stage: a new store stands before the first entry", () => {
+test("stage: a new store is positioned before the first entry", () => {
   const { machine } = open();
   expect(machine.applied).toEqual({ epoch: 0, index: 0 });
   expect(machine.digest).toBe("00000000");
@@ -64,7 +64,7 @@ test("stage: a check sees what earlier commands of the same entry did", () => {
   expect(resultsOf(applied)).toMatchObject([{ kind: "committed" }, { kind: "check_failed", failedChecks: [0] }]);
 });
 
-test("stage: a check holds for exactly the versionstamp that the key has", () => {
+test("stage: a check passes only for the key's current versionstamp", () => {
   const { store, machine } = open();
   const first = committedAt(apply(store, machine, [entry(1, [write({ mutations: [set(["a"], 1)] })])]));
   const onFirst = write({ checks: [check(["a"], first)], mutations: [set(["a"], 2)] });
@@ -144,7 +144,7 @@ test("stage: an epoch and a leader time that go back are refused", () => {
   ).toThrow("leader time never decreases");
 });
 
-test("stage: after a transaction that failed the machine stands where the store does", () => {
+test("stage: after a failed transaction the machine's position matches the store's", () => {
   const { store, machine } = open();
   const once = write({ commitId: commitId(1, 1), mutations: [set(["a"], 1)] });
   expect(() =>
@@ -176,7 +176,7 @@ test("stage: a payload that cannot be decoded is an error, and an aborted transa
   expect(machine.applied.index).toBe(0);
 });
 
-test("createStateMachine: goes on after a restart where the store stands, with the same digest", () => {
+test("createStateMachine: resumes from the store's position after a restart, with the same digest", () => {
   const { store, machine } = open();
   apply(store, machine, [entry(1, [write({ commitId: commitId(1, 1), mutations: [set(["a"], 1)] })]), noop(2)]);
   const restarted = store.read(createStateMachine);
@@ -202,7 +202,7 @@ test("stage: a commit sent twice is applied once and answered the same", () => {
   expect(get(store, "a")?.data).toEqual([2]);
 });
 
-test("stage: a check that failed once fails again for its repeat, though it would hold now", () => {
+test("stage: a retry of a failed check fails again, even if the check would pass", () => {
   const { store, machine } = open();
   const ifAbsent = write({ commitId: commitId(1, 1), checks: [check(["a"], null)], mutations: [set(["a"], 9)] });
   const [applied] = apply(store, machine, [
@@ -237,7 +237,7 @@ test("digest: the same entries with another outcome have another digest", () => 
   apply(one.store, one.machine, [entry(1, [write({})])]);
   apply(other.store, other.machine, [entry(1, [write({})])]);
   expect(other.machine.digest).toBe(one.machine.digest);
-  // A record that no entry wrote: the divergence that digests are compared for.
+  // A record that no entry wrote: the kind of divergence that digests detect.
   other.store.transact((writer) => writer.put("records", recordKey(0, encodeKey(["a"])), new Uint8Array(12).fill(2)));
   const [appliedOne] = apply(one.store, one.machine, ifAbsent);
   const [appliedOther] = apply(other.store, other.machine, ifAbsent);

@@ -1,15 +1,15 @@
-// The replicated state machine: committed entries in, records and results out. The same entries give the same bytes on
-// every replica, however they were grouped into transactions.
+// The replicated state machine: committed entries in, records and results out. The same entries produce the same bytes
+// on every replica, however they were grouped into transactions.
 //
-// Applying has two steps, since the machine keeps a part of the state in memory and only the caller knows whether its
-// store's transaction succeeded:
+// Applying has two steps, since the machine keeps some state in memory and only the caller knows whether its store's
+// transaction succeeded:
 //
 //   const staged = store.transact((writer) => machine.stage(writer, entries));
 //   staged.commit();
 //
-// `stage` writes records, queues, dedup table and applied position through the transaction and changes nothing in memory;
-// `commit` takes over what memory must know. If the transaction throws, drop what was staged: the machine still stands
-// where the store does.
+// `stage` writes records, queues, the dedup table and the applied position through the transaction, and changes nothing
+// in memory; `commit` updates memory. If the transaction throws, discard the staged result: the machine still matches
+// the store.
 import { assert, broken, type Term, type WallMs } from "@kvorum/base";
 import { createVersionstamp } from "@kvorum/keyspace";
 import { decodeCommand } from "../codec/command-codec.ts";
@@ -42,7 +42,7 @@ export interface StagedEntries {
   commit(): void;
 }
 
-/** Loads the machine from a store's snapshot: where it stands, and what it remembers of clients. */
+/** Loads the machine from a store snapshot: the applied position and the dedup table. */
 export function createStateMachine(reader: StateReader): StateMachine {
   return new StateMachine({
     state: readAppliedState(reader),
@@ -87,12 +87,12 @@ export class StateMachine {
     return this.#cluster;
   }
 
-  /** From when on, by leader time, a sweep has something to do; null: nothing will fall due by itself. */
+  /** The leader time at which the next sweep is due, or null if nothing is scheduled. */
   get sweepDueAtMs(): WallMs | null {
     return this.#sweepDueAtMs;
   }
 
-  /** Rolling digest at the applied position: eight hex digits, equal on all replicas that stand there. */
+  /** Rolling digest at the applied position: eight hex digits, equal on all replicas at that position. */
   get digest(): string {
     return formatDigest(this.#state.digest);
   }

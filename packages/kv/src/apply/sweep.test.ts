@@ -15,7 +15,7 @@ function expiring(key: string | number, atMs: number): Mutation {
 
 const ONE = { encoding: "le64", data: Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0) } as const;
 
-test("sweep: removes what is due by leader time, tells its key, and leaves the rest", () => {
+test("sweep: removes records due by leader time, reports their keys, and leaves the rest", () => {
   const kv = new TestMachine();
   kv.commitAt(10, { mutations: [expiring("a", 50), expiring("b", 60), set(["c"], 1)] });
   expect(kv.sweepDueAtMs).toBe(50);

@@ -44,7 +44,7 @@ function fire(context: ApplyContext, timer: Timer, rowsMax: number): void {
   }
 }
 
-/** The timer goes with the record; that of a dropped database has nobody to tell. */
+/** The timer is removed with the record; a timer of a dropped database reports no change. */
 function expire(context: ApplyContext, timer: Extract<Timer, { kind: "expiry" }>): void {
   const key = new Uint8Array(timer.key);
   const isOwned = withOwner(context, timer, (database) => removeRecord(context, database, key));

@@ -5,7 +5,7 @@ import type { StateReader, StateTable, StateWriter } from "../state/state-access
 
 const REMOVED = Uint8Array.of(0);
 
-/** Writes through to `writer`. Records, queues and timers go through it; databases are counted by whoever stages them. */
+/** Writes through to `writer`. Covers records, queues and timers; the code that stages databases counts their rows. */
 export class ChecksummedWriter implements StateWriter {
   readonly #writer: StateWriter;
   #checksum = 0;

@@ -6,7 +6,7 @@ export const CLIENT_ID_BYTES = 16;
 /** The id that was converted last: commands come in runs of one client, and converting costs as much as the rest of a command. */
 let last = { clientId: parseClientId("00".repeat(CLIENT_ID_BYTES)), bytes: hexToBytes("00".repeat(CLIENT_ID_BYTES)) };
 
-/** Nobody may write to them. */
+/** The caller must not modify the result. */
 export function clientIdToBytes(clientId: ClientId): Uint8Array {
   if (clientId !== last.clientId) {
     last = { clientId, bytes: hexToBytes(clientId) };

@@ -89,7 +89,7 @@ test("decodeCommand: gives back every command", () => {
   );
 });
 
-test("encodeCommand: a write takes the room that was made for it, and a default database by name is none", () => {
+test("encodeCommand: a write fills its precomputed size, and the default database's name is omitted", () => {
   fc.assert(
     fc.property(atomicWrite, (write) => {
       const bytes = encodeCommand({ kind: "write", write });

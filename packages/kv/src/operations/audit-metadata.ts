@@ -1,5 +1,5 @@
-// What a client says of itself with a read while its reads are audited: enough for a replica that later finds the read stale to
-// say whose code read, and whether the client had been told of what it missed.
+// Client metadata sent with an audited read. If a replica later finds the read stale, it can report the call site and
+// whether the client already knew of the missed write.
 import type { ClientId, InstantMs } from "@kvorum/base";
 import { partsOfVersionstamp, type Versionstamp } from "@kvorum/keyspace";
 import {
@@ -18,17 +18,20 @@ export type ClientSource = "sdk" | "grpc" | "kv-connect" | "peer";
 export interface AuditMetadata {
   /** Under which the client's commits are in the log; null: it has made none. */
   readonly clientId: ClientId | null;
-  /** What its owner calls it; "": nothing. */
+  /** The user-assigned name, or "". */
   readonly clientName: string;
-  /** Where in its program the read stands, like `src/cart.ts:42`; "": unknown. */
+  /** The read's call site, like `src/cart.ts:42`; "" if unknown. */
   readonly callSite: string;
-  /** Commits that it knew to be acknowledged when it sent the read, ascending. One that is left out is never held against a read. */
+  /**
+   * Commits that the client knew were acknowledged when it sent the read, ascending. An omitted one never counts as a
+   * violation.
+   */
   readonly acknowledged: readonly SequenceRange[];
   /** The newest state that an answer had come from when it sent the read; null: it had none. */
   readonly seen: Bookmark | null;
   /**
-   * Of a client that cannot say what it was told, so that the nodes remember it: whoever it asked. Absent: it says so itself. Never on
-   * the wire.
+   * Set for a client that cannot report what it has seen, so the nodes track that for it, whichever node it called.
+   * Absent if the client reports it. Never on the wire.
    */
   readonly remembered?: RememberedClient;
 }
@@ -40,7 +43,7 @@ export interface RememberedClient {
   readonly askedAtMs: InstantMs;
 }
 
-/** How far a session has seen that has been answered from a state that ends with `versionstamp`. */
+/** The session's bookmark after a response from a state that ends at `versionstamp`. */
 export function seenAfter(seen: Bookmark | null, versionstamp: Versionstamp): Bookmark {
   const { epoch, index } = partsOfVersionstamp(versionstamp);
   const isBehind = seen !== null && (epoch < seen.epoch || (epoch === seen.epoch && index <= seen.index));

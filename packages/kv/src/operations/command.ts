@@ -1,4 +1,4 @@
-// The domain types of the state machine: what a client commits, and what became of it.
+// The state machine's domain types: commands and their results.
 import type { ClientId, Epoch, LogIndex, WallMs } from "@kvorum/base";
 import type { EncodedValue, Versionstamp } from "@kvorum/keyspace";
 
@@ -46,7 +46,7 @@ export interface Enqueue {
   readonly deliverAtMs: WallMs;
   /** Where the payload is put when every attempt has failed. */
   readonly keysIfUndelivered: readonly Uint8Array[];
-  /** Pauses after failed attempts, in ms; after the last of them the message is undelivered. */
+  /** Backoff after each failed attempt, in ms; after the last one the message is undelivered. */
   readonly backoffMs: readonly number[];
 }
 
@@ -79,7 +79,7 @@ export interface DeliveryId {
   readonly delivery: number;
 }
 
-/** A message in the hands of a listener, until its deadline. */
+/** A message leased to a listener until its deadline. */
 export interface Delivery extends DeliveryId {
   readonly payload: Uint8Array;
 }
@@ -88,9 +88,12 @@ export interface Delivery extends DeliveryId {
 export type QueueStep =
   /** Up to `messagesMax` messages that are due, each for QUEUE_LEASE_MS. */
   | { readonly kind: "take"; readonly messagesMax: number }
-  /** They are still being worked on: their deadlines move. */
+  /** Keep-alive: extends their leases. */
   | { readonly kind: "keep"; readonly deliveries: readonly DeliveryId[] }
-  /** Done: gone for good; failed: again after the next pause, or undelivered. One that was taken over meanwhile stays. */
+  /**
+   * Success removes the message. Failure retries it after the next backoff, or marks it undelivered. Ignored if it was
+   * redelivered.
+   */
   | { readonly kind: "finish"; readonly deliveries: readonly (DeliveryId & { readonly ok: boolean })[] };
 
 /** What an entry of the log asks of the state machine. */
@@ -106,9 +109,11 @@ export type Command =
 
 export type CommandResult =
   | { readonly kind: "committed"; readonly versionstamp: Versionstamp }
-  /** Nothing was changed: a mutation does not fit what it meets, such as a sum on a string. The text is Deno's. */
+  /**
+   * Nothing was changed: a mutation is invalid for the current value, such as a sum on a string. The message is Deno's.
+   */
   | { readonly kind: "invalid"; readonly message: string }
-  /** Nothing was changed; the indexes of all checks that did not hold, ascending. */
+  /** Nothing was changed; the indexes of all failed checks, ascending. */
   | { readonly kind: "check_failed"; readonly failedChecks: readonly number[] }
   | { readonly kind: "sequence_reused" }
   /** Of a queue step; `deliveries` is empty except for a take. */
@@ -116,7 +121,7 @@ export type CommandResult =
   /** Of a sweep or a drop. */
   | { readonly kind: "done" };
 
-/** The position that a replica's state stands at. */
+/** A replica's applied position. */
 export interface AppliedPosition {
   readonly epoch: Epoch;
   readonly index: LogIndex;

@@ -9,8 +9,8 @@ export interface CommittedEntry {
   readonly index: LogIndex;
   readonly term: Term;
   /**
-   * A `noop` opens a leader's term and changes nothing but the applied position; a `configuration` says who takes part, and
-   * the state keeps its payload.
+   * A `noop` opens a leader's term and changes only the applied position. A `configuration` lists the members, and the
+   * state stores its payload.
    */
   readonly kind: "noop" | "commands" | "configuration";
   readonly leaderTimeMs: WallMs;
@@ -42,13 +42,13 @@ export interface WrittenVersion extends WrittenKey {
 export interface AppliedEntry {
   readonly epoch: Epoch;
   readonly index: LogIndex;
-  /** In the order of the payload: commands[i] stands at position i. Empty for a noop. */
+  /** In payload order: commands[i] is at position i. Empty for a noop. */
   readonly commands: readonly AppliedCommand[];
   /** Keys whose records were set or removed, also by expiry and undelivered messages, in order, repeats included. */
   readonly writtenKeys: readonly WrittenVersion[];
   /** Databases that were dropped: all of their keys are gone. */
   readonly droppedDatabases: readonly string[];
-  /** Databases whose queue may have messages that were not due before: who waits for one should look again. */
+  /** Databases whose queue may have newly due messages: waiting listeners should poll again. */
   readonly queuesChanged: readonly string[];
   /** Rolling digest after this entry: eight hex digits. */
   readonly digest: string;

@@ -1,9 +1,9 @@
-// Where an operation belongs: a client that knows who leads asks there at once what only the leader can answer.
+// Lets a client that knows the leader send leader-only operations directly to it.
 import type { Operation } from "./operation.ts";
 
 /**
- * Whether only the leader can answer it. A session read of nothing asks whether its bookmark still counts: who leads knows of the latest
- * failover.
+ * Whether only the leader can serve it. An empty session read validates its bookmark, and the leader knows of the
+ * latest failover.
  */
 export function isForLeader(operation: Operation): boolean {
   switch (operation.kind) {

@@ -1,4 +1,4 @@
-// What a client asks of any node, and what it is told: the same on the session stream, between nodes and in the simulator.
+// Client requests and their outcomes: the same on the session stream, between nodes and in the simulator.
 import type { DatacenterId, Epoch, ErrorCode, LogIndex, Region } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { AuditMetadata, ClientSource } from "./audit-metadata.ts";
@@ -39,7 +39,7 @@ type Asked =
   | {
       readonly kind: "commit";
       readonly write: AtomicWrite;
-      /** The same write as encodeCommand gives it, where it came encoded: it is not encoded again on its way to the log. */
+      /** The write as encoded by encodeCommand, if it arrived that way; avoids re-encoding it for the log. */
       readonly command?: Uint8Array;
       /** How long the client still waits, in ms. */
       readonly timeoutMs: number;
@@ -56,14 +56,14 @@ type Asked =
       readonly audit?: AuditMetadata;
     }
   /**
-   * Answers like a read of these keys, each a range of its own, as soon as one of them has another versionstamp than `seen` says;
-   * or with what is there, when the time is over. What changed several times meanwhile is answered once.
+   * A long poll. Returns like a read of these keys, one range each, as soon as a versionstamp differs from `seen`, or
+   * with the current values on timeout. Multiple changes are coalesced into one response.
    */
   | {
       readonly kind: "watch";
       /** At most 10. */
       readonly keys: readonly Uint8Array[];
-      /** Per key: its versionstamp, null for an absent key. Null: the asker knows nothing, and is answered at once. */
+      /** Per key: its versionstamp, or null if absent. A null list requests an immediate response. */
       readonly seen: readonly (Versionstamp | null)[] | null;
       /**
        * `session`: an answer is never older than the bookmark, whichever replica gives it. `strong`: the leader answers, each time
@@ -90,7 +90,7 @@ export interface DatabaseInfo {
   readonly bytes: number;
 }
 
-/** Who served a read, from which state, how old. */
+/** The replica that served a read, the state it used, and that state's age. */
 export interface Provenance {
   readonly region: Region;
   readonly datacenter: DatacenterId;
@@ -121,14 +121,14 @@ export type Outcome =
       readonly leader: DatacenterId | null;
     };
 
-/** Who asks. */
+/** The caller. */
 export interface ClientContext {
   readonly clientRegion: Region;
   /** Absent: the SDK in the same process. */
   readonly source?: ClientSource;
-  /** What it has shown to be let in. It stays at the node that it was shown to. */
+  /** The client's access token. It never leaves the node that received it. */
   readonly token?: string | undefined;
-  /** Whether it is still there for the answer: who is not is handed no message. Absent: it always is. */
+  /** Whether the client is still connected; a disconnected one is delivered no message. Absent: always connected. */
   readonly isThere?: () => boolean;
 }
 

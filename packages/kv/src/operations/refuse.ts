@@ -1,4 +1,4 @@
-// How a validation says no.
+// Throws a validation error.
 import { KvorumError } from "@kvorum/base";
 
 /** @throws KvorumError invalid_argument — always */

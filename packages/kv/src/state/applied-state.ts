@@ -1,5 +1,5 @@
-// Where a replica's state stands: kept in the same transaction as the data, so that no entry is applied twice or never
-// after a crash.
+// A replica's applied position. Stored in the data's transaction, so that each entry is applied exactly once across
+// crashes.
 import {
   ByteReader,
   ByteWriter,
@@ -41,7 +41,7 @@ const APPLIED_KEY = new TextEncoder().encode("applied");
 const CLUSTER_KEY = new TextEncoder().encode("cluster");
 const LINEAGE_ROW_BYTES = 8;
 
-/** A store in which nothing was applied yet stands before the first entry. */
+/** The position of a store to which nothing has been applied. */
 const NOTHING_APPLIED: AppliedState = {
   position: { epoch: createEpoch(0), index: createLogIndex(0) },
   term: createTerm(0),

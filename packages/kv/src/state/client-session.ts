@@ -1,9 +1,9 @@
-// What a replica remembers of one client, so that a commit sent twice is applied once.
+// A client's dedup session, which makes retried commits idempotent.
 //
-// The client says with every commit which sequences it has finished with; the results of the others are kept. A sequence
-// below that floor is refused rather than applied: its result may have been forgotten.
+// Every commit carries the sequences that the client has finished; results of the others are kept. A sequence below
+// that floor is rejected rather than applied, since its result may have been evicted.
 //
-// A session changes by drafts: a draft is what one transaction adds.
+// A session changes through drafts: a draft holds one transaction's changes.
 import { assert, ByteReader, ByteWriter } from "@kvorum/base";
 import { VERSIONSTAMP_BYTES, type Versionstamp, versionstampFromBytes } from "@kvorum/keyspace";
 import { readResult, writeResult } from "../codec/command-result-codec.ts";
@@ -33,7 +33,7 @@ export class SessionDraft {
   #lastUsed: Versionstamp;
   #floor: number;
 
-  /** Follows `session`, or opens one for a client whose first command stands at `at`. */
+  /** Continues `session`, or opens one for a client whose first command is at `at`. */
   constructor(session: ClientSession | undefined, at: Versionstamp) {
     this.#results = session?.results ?? new Map();
     this.#floor = session?.floor ?? 1;

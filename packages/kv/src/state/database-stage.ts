@@ -13,7 +13,7 @@ import {
 } from "./database-codec.ts";
 import type { StateReader, StateWriter } from "./state-access.ts";
 
-/** A database of this transaction. The sizes are kept by who writes its records. */
+/** A database in this transaction. The code that writes its records maintains the sizes. */
 export interface Database {
   readonly name: string;
   readonly number: number;

@@ -17,11 +17,11 @@ export interface MessageStatus {
   /** How often it has been handed out. */
   readonly deliveries: number;
   readonly failures: number;
-  /** Hand-outs that ended without a word of a listener. */
+  /** Deliveries whose lease expired without a listener's confirmation. */
   readonly silentDeliveries: number;
   readonly state:
     | { readonly kind: "waiting"; readonly dueAtMs: WallMs }
-    /** Invariant: a timer stands at `untilMs`. Confirmed: a listener has said that it has it. */
+    /** Invariant: a timer exists at `untilMs`. Confirmed: a listener has acknowledged receipt. */
     | { readonly kind: "leased"; readonly untilMs: WallMs; readonly isConfirmed: boolean };
 }
 

@@ -8,9 +8,9 @@ import type { StateReader } from "./state-access.ts";
 export type RangesReader = (ranges: readonly ReadRange[], database?: string) => KvEntry[][];
 
 /**
- * The entries of every range, in the order asked, all of the reader's snapshot. A range has as many entries as its limit
- * allows: fewer means that there are no more (a client ends its list there). What is returned are parts of the store's own
- * bytes, and a point read's key is the caller's: nobody may write to them. A database that was never written to is empty.
+ * Reads every range, in request order, from one snapshot. A range returns fewer entries than its limit only if there
+ * are no more (a client ends its list there). Results are views into the store's bytes, and a point read's key is the
+ * caller's: do not modify them. A database that was never written to is empty.
  * @throws KvorumError data_corrupt — a record that cannot be decoded
  */
 export function readRanges(reader: StateReader, ranges: readonly ReadRange[], database = ""): KvEntry[][] {

@@ -34,8 +34,8 @@ export function encodeRecord(record: StoredRecord, expireAtMs: WallMs | null): U
 }
 
 /**
- * The record in `bytes`, whose value is a part of them: nothing is copied that nobody may ever look at.
- * @throws KvorumError data_corrupt — too short, or a version or encoding not known here
+ * Decodes a record without copying: its value is a view into `bytes`.
+ * @throws KvorumError data_corrupt — too short, or an unknown version or encoding
  */
 export function decodeRecord(bytes: Uint8Array): StoredRecord {
   const valueOffset = valueOffsetOf(bytes);
@@ -50,8 +50,8 @@ export function decodeRecord(bytes: Uint8Array): StoredRecord {
 }
 
 /**
- * Whether a record stands at this versionstamp; reads nothing else of it.
- * @throws KvorumError data_corrupt — too short, or a version not known here
+ * Whether a record has this versionstamp; decodes nothing else.
+ * @throws KvorumError data_corrupt — too short, or an unknown version
  */
 export function recordIsAt(bytes: Uint8Array, versionstamp: Versionstamp): boolean {
   valueOffsetOf(bytes);

@@ -6,7 +6,7 @@
  */
 export type StateTable = "records" | "databases" | "queue" | "timers" | "dedup" | "meta";
 
-/** One consistent snapshot. Returned bytes never change, and outlast it; nobody may write to them. */
+/** One consistent snapshot. Returned bytes are immutable and outlive it; the caller must not modify them. */
 export interface StateReader {
   get(table: StateTable, key: Uint8Array): Uint8Array | undefined;
   /** At most `limit` pairs in [start, end), ascending, or descending from the end with `reverse`. */

@@ -10,7 +10,7 @@ export type Timer = {
   readonly databaseName: string;
 } & (
   | { readonly kind: "expiry"; readonly key: Uint8Array }
-  /** A message's listener has not been heard of in time. */
+  /** A message's lease has expired without a keep-alive. */
   | { readonly kind: "lease"; readonly messageId: MessageId }
   /** An ephemeral database may be idle. It is moved only when it is due: writes do not touch it. */
   | { readonly kind: "idle" }
@@ -35,7 +35,7 @@ export function removeTimer(writer: StateWriter, timer: Timer): void {
   writer.remove("timers", timerKey(timer));
 }
 
-/** Whether a timer still stands: what an earlier one did may have ended it. */
+/** Whether a timer still exists: handling an earlier one may have removed it. */
 export function isPending(reader: StateReader, timer: Timer): boolean {
   return reader.get("timers", timerKey(timer)) !== undefined;
 }

@@ -1,5 +1,5 @@
-// The state store of this package's own tests: ordered tables in memory, transactions that can fail, and no mercy for
-// code that writes to what it has read. Not the store of packages/storage, which this package cannot import.
+// An in-memory state store for this package's tests: ordered tables, transactions that can fail, and detection of
+// writes to returned bytes. This package cannot import the store of packages/storage.
 import { assert, bytesToHex, equalBytes, hexToBytes } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "../state/state-access.ts";
 

@@ -1,5 +1,5 @@
-// The state machine as one would write it on a whiteboard: Maps, one command at a time, no rows, no transactions, no timeline.
-// The property tests hold the real one against it.
+// A naive reference model of the state machine: Maps, one command at a time, no rows, transactions or timers. The
+// property tests compare the real one against it.
 import { bytesToHex, type ClientId } from "@kvorum/base";
 import { compareVersionstamps, type Versionstamp, versionstampedKey, versionstampToHex } from "@kvorum/keyspace";
 import { arithmeticResult } from "../apply/arithmetic.ts";

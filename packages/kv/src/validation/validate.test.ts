@@ -160,7 +160,7 @@ test("validateAtomicWrite: a KvU64 has eight bytes", () => {
   expect(() => validateAtomicWrite(write({ mutations }))).toThrow("a KvU64 has 8 bytes, found 7");
 });
 
-test("validateAtomicWrite: a client with a full window is told to slow down, not that it is wrong", () => {
+test("validateAtomicWrite: a full commit window gives backpressure, not a validation error", () => {
   const ahead = write({ commitId: commitId(1, COMMIT_WINDOW_MAX + 1, 1) });
   expect(() => validateAtomicWrite(ahead)).toThrow(
     expect.objectContaining({ code: "resource_exhausted", retryable: true }),
@@ -260,11 +260,11 @@ test("validateOperation: a database to be dropped has a name that it can have", 
   expect(() => validateOperation({ kind: "list_databases", timeoutMs: 5 })).not.toThrow();
 });
 
-test.each([0, 1, 3_600_000])("validateConsistency: a bound of %d ms is one", (maxStalenessMs) => {
+test.each([0, 1, 3_600_000])("validateConsistency: a bound of %d ms is valid", (maxStalenessMs) => {
   expect(() => validateConsistency({ level: "bounded", maxStalenessMs })).not.toThrow();
 });
 
-test.each([-1, 0.5, 3_600_001, Number.NaN])("validateConsistency: a bound of %d ms is none", (maxStalenessMs) => {
+test.each([-1, 0.5, 3_600_001, Number.NaN])("validateConsistency: a bound of %d ms is invalid", (maxStalenessMs) => {
   expect(() => validateConsistency({ level: "bounded", maxStalenessMs })).toThrow(
     `maxStalenessMs is an integer in 0..3600000, found ${maxStalenessMs}`,
   );

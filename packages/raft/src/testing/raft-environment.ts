@@ -42,7 +42,7 @@ export interface TestVoter {
   /** The write in flight. */
   writing: PersistRequest | undefined;
   applied: AppliedState;
-  /** Its disk was replaced by an empty one, and raft has not won back yet what was on it. */
+  /** Its disk was wiped, and Raft has not finished recovery. */
   isWiped: boolean;
 }
 
@@ -50,9 +50,9 @@ export interface TestVoter {
 export type ReadyListener = (voter: TestVoter, ready: Ready) => void;
 
 export interface EnvironmentOptions {
-  /** Everyone who runs raft. */
+  /** All nodes that run Raft. */
   readonly ids: readonly string[];
-  /** Who votes at first. */
+  /** The initial voters. */
   readonly voters: readonly string[];
   readonly seed: number;
   readonly timing: RaftTiming;
@@ -175,7 +175,7 @@ export class RaftEnvironment {
     return true;
   }
 
-  /** Hands out a voter's effects: messages onto the links, the write onto its way. */
+  /** Takes a voter's Ready: puts its messages on the links and starts its write. */
   takeReady(id: DatacenterId): void {
     const voter = this.voter(id);
     const ready = this.raft(id).takeReady();

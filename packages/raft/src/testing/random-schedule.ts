@@ -1,6 +1,6 @@
-// A run of a few voters under a schedule drawn from a seed: messages are late, lost or repeated, disks slow, clocks jump ahead,
-// voters crash or lose their disks, the configuration changes, leaders hand over, logs are compacted. The checker looks after every
-// step; at the end everything heals, and the voters must agree and go on.
+// Runs a few voters under a seeded random schedule: delayed, lost and duplicated messages, slow disks, clock jumps,
+// crashes, disk loss, membership changes, leadership transfers and compaction. The checker runs after every step. At
+// the end all faults are healed, and the voters must converge and make progress.
 import {
   assert,
   createInstantMs,
@@ -104,9 +104,9 @@ class Schedule {
     seed: (voter, peer) => this.#seed(voter, peer),
     wipe: (voter) => this.#wipe(voter),
   };
-  /** Who has a snapshot to fetch, and where. */
+  /** The voters that need a snapshot, and their sources. */
   readonly #wanted = new Map<DatacenterId, SnapshotWanted>();
-  /** Those about to stop: until they crash they take no lead. */
+  /** Voters that are shutting down: they decline leadership until they crash. */
   readonly #leaving = new Set<TestVoter>();
   #transfersBegun = 0;
   #snapshotsInstalled = 0;
@@ -161,7 +161,10 @@ class Schedule {
     };
   }
 
-  /** Everyone is back and connected, who was about to stop has stopped: a leader must be found, an entry commit, and all logs become equal. */
+  /**
+   * Completes shutdowns, restarts and reconnects all nodes: a leader must be elected, an entry must commit, and logs
+   * must converge.
+   */
   #recover(): void {
     this.#environment.heal();
     for (const voter of this.#voters) {
@@ -282,7 +285,7 @@ class Schedule {
     }
   }
 
-  /** Some of those who hold a log already: one with nothing on its disk becomes a learner first, and is seeded. */
+  /** Picks among nodes that already have a log: an empty one first becomes a learner and is seeded. */
   #change(voter: TestVoter): void {
     const candidates = this.#voters.filter((each) => each.disk.lastIndex > 0 && !isImpaired(each));
     const voters = candidates.filter(() => this.#random.float() < 0.6).map((each) => each.id);
@@ -317,7 +320,7 @@ class Schedule {
     this.#environment.compact(voter.id, index);
   }
 
-  /** A follower that wants a snapshot gets the state of whoever it was told has one, if that has applied as far. */
+  /** A follower that needs a snapshot gets the state of the indicated source, if that has applied far enough. */
   #install(voter: TestVoter): void {
     const wanted = this.#wanted.get(voter.id);
     if (wanted === undefined || voter.raft === undefined) {
@@ -375,7 +378,7 @@ class Schedule {
   }
 }
 
-/** It has no vote, or must not use it: a new disk, or one that has not won back what it lost. */
+/** It has no vote, or must not use it: its disk is new, or it is still recovering. */
 function isImpaired({ disk, isWiped }: TestVoter): boolean {
   return isWiped || disk.hardState.term === 0 || disk.hardState.commitIndex === LOG_INDEX_MAX;
 }

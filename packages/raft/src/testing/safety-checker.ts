@@ -36,7 +36,7 @@ export class SafetyChecker {
     return this.#leaders.size;
   }
 
-  /** A read was asked for: whoever confirms it must be at or past everything committed by now. */
+  /** Records a read request: its read index must cover everything committed so far. */
   readAsked(id: DatacenterId, readSequence: number): void {
     // A ticket that later callers share must satisfy the latest of them.
     this.#reads.set(`${id}/${readSequence}`, this.committedCount);

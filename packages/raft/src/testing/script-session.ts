@@ -19,7 +19,7 @@ import { describeConfiguration, describeMessage, describeStatus, describeWrite }
 type DiskAtStart = { readonly hardState: HardState; readonly terms: readonly number[] };
 type Handler = (command: ScriptCommand) => void;
 
-/** A turn of `settle` delivers everything once; a script that needs more than this many never comes to rest. */
+/** Each `settle` step delivers everything once; a script that needs more steps never quiesces. */
 const SETTLE_TURNS_MAX = 200;
 
 const RUN_STEP_MS = 5;
@@ -122,8 +122,8 @@ export class ScriptSession {
   }
 
   /**
-   * `start a b c [voters=a,b] [election=100] [heartbeat=10] [drift=0.1] [cold=yes]` — `drift`: with a lease. Voters with empty
-   * disks make sure that the cluster is new before the story begins, unless it starts cold.
+   * `start a b c [voters=a,b] [election=100] [heartbeat=10] [drift=0.1] [cold=yes]` — `drift`: with a lease. Unless it
+   * starts cold, voters with empty disks confirm that the cluster is new before the script continues.
    */
   #start(command: ScriptCommand): void {
     const { words, options } = command;
@@ -147,7 +147,7 @@ export class ScriptSession {
     this.#environment.onReady = (voter, ready) => this.#noteReady(voter, ready);
   }
 
-  /** `advance 50` — time passes for everyone who is up. */
+  /** `advance 50` — advances time on all running nodes. */
   #advance(durationMs: number): void {
     this.#env.now = createInstantMs(this.#env.now + durationMs);
     for (const { raft } of this.#env.voters.values()) {
@@ -377,7 +377,7 @@ export class ScriptSession {
     }
   }
 
-  /** Prints who has changed role, term or commit index since the last look, and checks the invariants. */
+  /** Prints the voters whose role, term or commit index changed since the last call, and checks the invariants. */
   #noteRoles(): void {
     for (const { id, raft } of this.#environment?.voters.values() ?? []) {
       raft?.assertInvariants();

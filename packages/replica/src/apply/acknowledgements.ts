@@ -1,5 +1,5 @@
-// What became of this leader's commits, held back while the region lease is not held: a commit that is applied may still be
-// lost to a later epoch, and must not be acknowledged by a region that may have been replaced.
+// Holds back commit results while the leader lacks the region lease. An applied commit may still be lost to a later
+// epoch, so a region that may have been replaced must not acknowledge it.
 import type { AppliedCommands } from "../requests/command-queue.ts";
 
 /** Applied entries in log order whose commits have not been answered. Their requests' deadlines bound how long one matters. */
@@ -10,7 +10,7 @@ export class Acknowledgements {
     this.#held.push(applied);
   }
 
-  /** The epoch is over: what was applied in it is answered without this. */
+  /** The epoch ended: its applied commits are answered elsewhere. */
   drop(): void {
     this.#held = [];
   }

@@ -1,4 +1,4 @@
-// Which commands a replica's log holds, and who sent them: what an acknowledged commit is looked up in.
+// The commands in a replica's log and their clients, for looking up acknowledged commits.
 import { type ClientId, createLogIndex, type LogIndex } from "@kvorum/base";
 import { createVersionstamp, type Versionstamp } from "@kvorum/keyspace";
 import { decodeCommand, decodePayload } from "@kvorum/kv";

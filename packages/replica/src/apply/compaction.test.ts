@@ -6,7 +6,7 @@ import { type CompactionView, nextCompaction } from "./compaction.ts";
 const OPTIONS = { logKeptBytesMax: 800, checkpointIntervalMsMin: 5000 };
 const at = createLogIndex;
 
-/** A log of one-byte entries 1..lastIndex, all applied and covered by a checkpoint; nobody receives it. */
+/** A log of one-byte entries 1..lastIndex, all applied and checkpointed, with no receivers. */
 function view(lastIndex: number, changes: Partial<CompactionView> = {}): CompactionView {
   return {
     firstIndex: at(1),
@@ -37,7 +37,7 @@ test("nextCompaction: what a receiver still needs stays while the bound allows",
   expect(nextCompaction(view(800, { acknowledged: () => [at(50)] }), OPTIONS)).toEqual({ kind: "none" });
 });
 
-test("nextCompaction: past the bound the slowest is outrun, but no more of them than need be", () => {
+test("nextCompaction: past the bound, as few slow receivers as possible lose their entries", () => {
   const slow = [at(0), at(150), at(700)];
   expect(nextCompaction(view(801, { acknowledged: () => slow }), OPTIONS)).toEqual({ kind: "compact", through: 150 });
 });
@@ -60,7 +60,7 @@ test("nextCompaction: without a checkpoint that covers enough one is taken first
   expect(nextCompaction(view(801, recent), OPTIONS)).toEqual({ kind: "checkpoint", through: 601 });
 });
 
-test("nextCompaction: one checkpoint serves two cuts of a log that goes on growing", () => {
+test("nextCompaction: one checkpoint serves two compactions of a growing log", () => {
   const steps: string[] = [];
   let [first, checkpoint] = [1, 0];
   for (let last = 1; last <= 1500; last++) {

@@ -1,8 +1,8 @@
-// When the log is shortened, and how far. A log that grows past half of its bound is cut to a quarter, but spares every
-// entry that a known learner still needs, as long as the bound in bytes allows; past the bound, it outruns as few of them as
-// it can. Cuts are large and rare, so that a learner that was outrun once has time to catch up by its snapshot.
+// Decides when and how far to compact the log. Past half of its bound, a log is cut to a quarter, but keeps every entry
+// that a known learner needs while the byte bound allows. Past the bound, it forces as few learners as possible to take
+// a snapshot. Compactions are large and rare, so that such a learner has time to catch up.
 //
-// Where in the log a byte count lies is estimated from the mean size of its entries.
+// Byte offsets in the log are estimated from the mean entry size.
 import { createLogIndex, type InstantMs, type LogIndex } from "@kvorum/base";
 
 /** What the decision is made from. */
@@ -21,7 +21,7 @@ export interface CompactionView {
 }
 
 export interface CompactionOptions {
-  /** Frames that the log may hold before it outruns learners, in bytes. */
+  /** Log size, in bytes, beyond which entries are dropped even if learners need them. */
   readonly logKeptBytesMax: number;
   /** Checkpoints start at least this far apart, unless the log is past its bound. */
   readonly checkpointIntervalMsMin: number;
@@ -34,7 +34,7 @@ export type CompactionStep =
   /** The newest checkpoint covers it already. */
   | { readonly kind: "compact"; readonly through: LogIndex };
 
-/** Shares of the bound: where cutting begins, what a cut leaves, and the least that it is worth its while for. */
+/** Fractions of the bound: where compaction starts, what it leaves, and the smallest worthwhile gain. */
 const START_SHARE = 1 / 2;
 const LEFT_SHARE = 1 / 4;
 const GAIN_SHARE_MIN = 1 / 8;
@@ -60,7 +60,7 @@ function cutIndex(view: CompactionView, logKeptBytesMax: number): LogIndex {
   const wanted = indexLeaving(view, logKeptBytesMax * LEFT_SHARE);
   const forced =
     view.sizeBytes > logKeptBytesMax ? indexLeaving(view, logKeptBytesMax * (1 - GAIN_SHARE_MIN)) : view.firstIndex - 1;
-  // Who is below the forced index is outrun in any case and does not count any more.
+  // Receivers below the forced index need a snapshot anyway, and are ignored.
   const needed = view.acknowledged().filter((index) => index >= forced);
   return createLogIndex(Math.min(wanted, ...needed));
 }

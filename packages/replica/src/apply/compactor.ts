@@ -1,4 +1,4 @@
-// Carries compaction out over the ports: a checkpoint of the state, then the cut of the log, one at a time.
+// Runs compaction over the ports: checkpoints the state, then truncates the log, one step at a time.
 import { createLogIndex, type InstantMs, type LogIndex } from "@kvorum/base";
 import { CHECKPOINT_RETRY_MS } from "../limits.ts";
 import { isOutOfSpace } from "../ports/disk-capacity.ts";
@@ -9,7 +9,7 @@ import { type CompactionOptions, nextCompaction } from "./compaction.ts";
 export interface CompactorOptions extends CompactionOptions {
   readonly log: Pick<LogStore, "base" | "firstIndex" | "lastIndex" | "sizeBytes" | "compact">;
   readonly state: Pick<StateStore, "checkpoint">;
-  /** A step ended: whoever waits for `isRunning` to become false may go on. */
+  /** Called when a step ends, to resume code that waits for `isRunning` to become false. */
   readonly onDone: () => void;
   /** A checkpoint or a cut failed: the node stops. */
   readonly onFatal: (error: unknown) => void;

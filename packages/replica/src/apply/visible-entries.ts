@@ -1,5 +1,5 @@
-// What happens when entries become visible: readers see them, the digest and the verdicts on stale reads move on, lag is
-// measured, and clients are told what became of their commits, as far as this region may.
+// Handles entries that become visible to readers: updates the digest and stale-read checks, measures lag, and
+// acknowledges commits if this region may.
 import type { InstantMs } from "@kvorum/base";
 import type { Membership } from "../cluster/membership.ts";
 import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
@@ -31,9 +31,9 @@ export interface VisibleEntriesOptions {
 export class VisibleEntries {
   readonly #options: VisibleEntriesOptions;
   readonly #acknowledgements = new Acknowledgements();
-  /** The state was empty, at the start or since it was given up, and has not caught up with what is committed yet. */
+  /** The state was empty, at startup or after being discarded, and has not caught up with the commit index. */
   #isFilling: boolean;
-  /** Applied entries whose commit times the leader is about to tell, in log order. */
+  /** Applied entries whose commit times the leader has yet to report, in log order. */
   #untold: EntryWrites[] = [];
 
   constructor(options: VisibleEntriesOptions) {
@@ -41,19 +41,19 @@ export class VisibleEntries {
     this.#isFilling = options.applier.appliedIndex === 0;
   }
 
-  /** Whether the state is a prefix of the log that readers may be shown: an empty one would take back what they have seen. */
+  /** Whether the state may serve reads: an emptied state would break monotonic reads. */
   get isPresentable(): boolean {
     return !this.#isFilling;
   }
 
-  /** The state was given up, and begins anew. */
+  /** The state was discarded and starts over. */
   stateReplaced(): void {
     this.#untold = [];
     this.#options.router.stateReplaced(this.#options.applier.appliedIndex);
     this.#isFilling = this.#isFilling || this.#options.applier.appliedIndex === 0;
   }
 
-  /** This replica is about to take part in a later epoch: what it remembers by index is of other entries there. */
+  /** This replica is about to join a later epoch, where remembered indexes refer to other entries. */
   epochEnded(): void {
     const { commitTimes, router } = this.#options;
     this.#untold = [];
@@ -126,7 +126,7 @@ export class VisibleEntries {
     });
   }
 
-  /** What was applied before its commit time was known here is checked by it now; or as unknown, if nobody will tell. */
+  /** Checks entries applied before their commit time was known; with an unknown time if none will be reported. */
   #learnCommitTimes(role: VoterRole | LearnerRole): void {
     const { commitTimes, readObserver, adversary } = this.#options;
     const { length } = this.#untold;
@@ -151,7 +151,7 @@ export class VisibleEntries {
     }
   }
 
-  /** Looked at as late as can be: a pause of the process may have outlasted the lease. */
+  /** Checks the lease as late as possible: it may have expired during a process pause. */
   #acknowledge(isLeader: boolean, now: InstantMs): void {
     const { clock, epochs, router, observer, leaderView } = this.#options;
     const mayServe = epochs.mayServe(isLeader, clock.now());

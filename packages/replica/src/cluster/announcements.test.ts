@@ -1,4 +1,4 @@
-// One datacenter's view of who lives in which epoch, with the log and the transport faked.
+// One datacenter's view of its peers' epochs, with a fake log and transport.
 import { createEpoch, createInstantMs, createLogIndex, parseDatacenterId } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { ANNOUNCEMENT_DELAY_MS, ANNOUNCEMENT_REPEAT_MS_MIN } from "../limits.ts";
@@ -35,20 +35,20 @@ function startInEpoch(epoch: number, { knowsItsEpoch = true } = {}) {
   return { announcements, told, wanted, line };
 }
 
-test("Announcements: an announcement of a later epoch makes a replica join it, and names whom to follow there", () => {
+test("Announcements: an announcement of a later epoch makes a replica join it, and names its source", () => {
   const { announcements, wanted } = startInEpoch(0);
   announcements.take(A, { lineage: lineageTo(1), voters: [B] }, at(0));
   expect(wanted).toEqual([{ kind: "rejoin", lineage: lineageTo(1) }]);
 });
 
-test("Announcements: who tells of an epoch is a source again, though it has just turned this replica away", () => {
+test("Announcements: the announcer is a source again, even if it just rejected this replica", () => {
   const { announcements, line } = startInEpoch(0);
   line.failed(A, at(0));
   announcements.take(A, { lineage: lineageTo(1), voters: [A] }, at(1));
   expect(line.first([A, B])).toBe(A);
 });
 
-test("Announcements: who speaks in a later epoch is asked, and makes nobody join anything", () => {
+test("Announcements: a message from a later epoch triggers a query, not a join", () => {
   const { announcements, wanted } = startInEpoch(1);
   announcements.heard(A, createEpoch(2), at(0));
   announcements.heard(B, createEpoch(2), at(0));
@@ -57,7 +57,7 @@ test("Announcements: who speaks in a later epoch is asked, and makes nobody join
   expect(announcements.laterAt).toBe(B);
 });
 
-test("Announcements: who lives in an earlier epoch is told, whatever it says, though not at every word", () => {
+test("Announcements: any message from an earlier epoch triggers an announcement, rate-limited", () => {
   const { announcements, told, wanted } = startInEpoch(1);
   announcements.heard(A, createEpoch(0), at(0));
   announcements.take(B, { lineage: lineageTo(0), voters: [] }, at(0));
@@ -75,7 +75,7 @@ test("Announcements: a new epoch is announced to its voters first, and in heartb
   expect(announcements.mayAnnounce(at(ANNOUNCEMENT_DELAY_MS))).toBe(true);
 });
 
-test("Announcements: a replica that has yet to see where its epoch began tells nobody", () => {
+test("Announcements: a replica that does not know where its epoch began sends none", () => {
   const { announcements, told } = startInEpoch(1, { knowsItsEpoch: false });
   announcements.heard(A, createEpoch(0), at(0));
   expect(told).toEqual([]);

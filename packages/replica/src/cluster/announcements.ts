@@ -24,7 +24,7 @@ export interface AnnouncementsOptions {
   readonly want: (change: { readonly kind: "rejoin"; readonly lineage: Lineage }) => boolean;
 }
 
-/** Who told last who votes, and in which epoch. */
+/** The sender, epoch and voters of the latest announcement. */
 interface Told {
   readonly by: DatacenterId;
   readonly epoch: Epoch;
@@ -42,17 +42,17 @@ export class Announcements {
     this.#options = options;
   }
 
-  /** Who told last of the epoch that this replica is in, and the voters that it named; null before anybody did. */
+  /** The sender of the latest announcement of this replica's epoch, and the voters it named; null if none arrived. */
   get told(): Told | null {
     return this.#told?.epoch === this.#options.log.lineage.epoch ? this.#told : null;
   }
 
-  /** Who speaks in a later epoch than this replica is in: the one to ask. */
+  /** A peer known to be in a later epoch, to query for an announcement. */
   get laterAt(): DatacenterId | null {
     return this.#later !== null && this.#later.epoch > this.#options.log.lineage.epoch ? this.#later.datacenter : null;
   }
 
-  /** A message came from another epoch: its sender has something to tell, or is to be told. */
+  /** Handles a message from another epoch: its sender is either queried or sent an announcement. */
   heard(from: DatacenterId, epoch: Epoch, now: InstantMs): void {
     const own = this.#options.log.lineage.epoch;
     if (epoch < own) {
@@ -70,7 +70,7 @@ export class Announcements {
       this.tell(from, now);
       return;
     }
-    // It may have turned this replica away a moment ago, while it was about to begin the epoch.
+    // It may have just rejected this replica, while it was about to begin the epoch.
     this.#options.line.answered(from);
     this.#told = { by: from, epoch, voters: voters.length === 0 ? (this.told?.voters ?? []) : voters };
     if (epoch > own) {
@@ -78,7 +78,7 @@ export class Announcements {
     }
   }
 
-  /** Tells one datacenter, if this replica knows where its own epoch began; at most once in a while. */
+  /** Sends a rate-limited announcement to one datacenter, if this replica knows where its own epoch began. */
   tell(to: DatacenterId, now: InstantMs): void {
     const { membership, transport } = this.#options;
     const toldAtMs = this.#toldAtMs.get(to);
@@ -96,8 +96,8 @@ export class Announcements {
   }
 
   /**
-   * An epoch has begun, and nobody can vote in it who has not heard of it. The others ask by themselves, or hear it from the leader a
-   * little later: learners of release 0.1 follow the new primary only if they have asked it before they are told.
+   * Announces a new epoch to its voters, which cannot vote in it before. The others query, or hear from the leader
+   * shortly after: learners of release 0.1 follow the new primary only if they query it before it announces.
    */
   tellVoters(voters: readonly DatacenterId[], now: InstantMs): void {
     this.#announceFromMs = addMs(now, ANNOUNCEMENT_DELAY_MS);

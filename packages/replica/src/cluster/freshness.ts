@@ -5,8 +5,8 @@ import type { CommitTimes } from "../log/commit-times.ts";
 import type { CommittedLog } from "../log/committed-log.ts";
 
 /**
- * now - commit time of the oldest entry known and not applied; 0 when caught up; null (unknown) when the source has been
- * silent for too long, or the oldest entry's commit time is not known.
+ * now - the commit time of the oldest known unapplied entry; 0 when caught up. Null (unknown) if the source has been
+ * silent too long or that commit time is unknown.
  */
 export function freshnessAgeMs(
   log: CommittedLog,

@@ -1,6 +1,6 @@
 // A replica's current view of the cluster: its members, the epoch, and where each epoch began.
 //
-// Two sources say it. The applied state has the configuration and the lineage as of the applied index; the log's own record
+// It has two sources. The applied state has the configuration and lineage as of the applied index; the log's own record
 // has the epoch that this replica has joined, which may be ahead of what it has applied.
 import { createLogIndex, type DatacenterId, type LogIndex, type Region } from "@kvorum/base";
 import type { ClusterState } from "@kvorum/kv";
@@ -13,7 +13,7 @@ import type { Member, Placement } from "./placement.ts";
 
 export class Membership {
   readonly #placement: Placement;
-  /** Replaced when it changes, so that others can tell. */
+  /** Replaced on change, so that callers can compare by identity. */
   #members: readonly Member[];
   #cluster: ClusterState;
   #configuration: Configuration;
@@ -50,7 +50,7 @@ export class Membership {
     return this.#log.lineage.epoch === currentEpoch(applied) ? applied : this.#lineageOfLog(applied);
   }
 
-  /** Whether the lineage reaches to the epoch that this replica has joined: it may tell others where epochs ended. */
+  /** Whether the lineage reaches the epoch that this replica has joined, so that it may announce where epochs ended. */
   get knowsItsEpoch(): boolean {
     return currentEpoch(this.lineage) === this.#log.lineage.epoch;
   }

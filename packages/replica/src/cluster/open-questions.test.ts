@@ -5,7 +5,7 @@ import { OpenQuestions } from "./open-questions.ts";
 
 const [A, B] = [parseDatacenterId("dc-a"), parseDatacenterId("dc-b")];
 
-test("OpenQuestions: an answer counts from whom was asked, with the number that it was asked with, until it is closed", () => {
+test("OpenQuestions: a response is accepted from the queried peer, with the request's id, until it is closed", () => {
   const questions = new OpenQuestions(createInstantMs(0));
   const [entries, announcements] = [questions.ask(A, "entries"), questions.ask(B, "announcement")];
   expect(questions.purposeOf(A, { subscription: entries })).toBe("entries");
@@ -17,14 +17,14 @@ test("OpenQuestions: an answer counts from whom was asked, with the number that 
   expect(questions.purposeOf(B, { subscription: announcements })).toBeNull();
 });
 
-test("OpenQuestions: those that are never answered are forgotten, the oldest first", () => {
+test("OpenQuestions: unanswered requests are evicted, oldest first", () => {
   const questions = new OpenQuestions(createInstantMs(0));
   const numbers = Array.from({ length: QUESTIONS_OPEN_MAX + 1 }, () => questions.ask(A, "announcement"));
   const open = numbers.filter((subscription) => questions.purposeOf(A, { subscription }) !== null);
   expect(open).toEqual(numbers.slice(1));
 });
 
-test("OpenQuestions: a later process asks with other numbers", () => {
+test("OpenQuestions: a restarted process uses different request ids", () => {
   const first = new OpenQuestions(createInstantMs(1_000)).ask(A, "announcement");
   expect(new OpenQuestions(createInstantMs(1_001)).ask(A, "announcement")).not.toBe(first);
 });

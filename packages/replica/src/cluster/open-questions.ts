@@ -1,11 +1,11 @@
-// What this replica has asked other datacenters and waits for, in its present part in the cluster. Whatever answers nothing of it is
-// dropped, of whatever kind it is and whatever it says: it is meant for what this replica was when it asked.
+// This replica's outstanding requests to peers, in its current role. A response that matches none is dropped, whatever
+// its kind: it is meant for an earlier role.
 import type { DatacenterId, InstantMs } from "@kvorum/base";
 import { QUESTIONS_OPEN_MAX } from "../limits.ts";
 
 /**
- * `entries`: a learner follows a source. `announcement`: a voter without a leader asks what it has missed. `snapshot`: a follower whose leader's
- * log does not reach back asks for its state.
+ * `entries`: a learner follows a source. `announcement`: a leaderless voter probes for what it missed. `snapshot`: a
+ * follower requests a snapshot because the leader's log is compacted.
  */
 export type Purpose = "entries" | "announcement" | "snapshot";
 
@@ -19,7 +19,7 @@ export class OpenQuestions {
     this.#next = Math.floor(now * 1000) % 2 ** 31;
   }
 
-  /** @returns the number that the question carries, and each of its answers */
+  /** @returns the request id, which each response carries */
   ask(to: DatacenterId, purpose: Purpose): number {
     const number = this.#next++;
     this.#open.set(number, { to, purpose });
@@ -30,7 +30,7 @@ export class OpenQuestions {
     return number;
   }
 
-  /** What for the question was asked that a message answers; null when nobody waits for it. */
+  /** The purpose of the request that a message answers; null if none is outstanding. */
   purposeOf(from: DatacenterId, { subscription }: { readonly subscription: number }): Purpose | null {
     const question = this.#open.get(subscription);
     return question?.to === from ? question.purpose : null;
@@ -40,7 +40,7 @@ export class OpenQuestions {
     this.#open.delete(number);
   }
 
-  /** This replica has become something else. */
+  /** Called on a role change. */
   closeAll(): void {
     this.#open.clear();
   }

@@ -1,17 +1,17 @@
-// What part this replica takes in its cluster at this moment: one state, and what follows from it, for everybody who must know.
+// The replica's current participation state, and the predicates derived from it.
 import type { DatacenterId } from "@kvorum/base";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
 import type { LogStore } from "../ports/log-store.ts";
 
-/** The first that holds, from top to bottom. */
+/** The first that applies, from top to bottom. */
 export type Part =
-  /** Its state differs from the others': it does nothing any more. */
+  /** Its state has diverged from its peers': it is permanently inactive. */
   | { readonly kind: "diverged" }
-  /** It is becoming something else: log and state belong to that change. */
+  /** Changing role: the change has exclusive use of log and state. */
   | { readonly kind: "changing" }
-  /** Its disk is empty, and it has yet to learn what it may have forgotten. */
+  /** Its disk is empty, and it has yet to learn what it may have lost. */
   | { readonly kind: "blank" }
-  /** It has promised a later epoch to a claimant: the present one is over for it. `isFetching`: as below. */
+  /** It has promised a later epoch to a claimant, and has left the current one. `isFetching`: as below. */
   | { readonly kind: "frozen"; readonly claimant: DatacenterId | null; readonly isFetching: boolean }
   /** It takes a snapshot in the place of its state. */
   | { readonly kind: "fetching" }
@@ -60,7 +60,7 @@ export class Participation {
     return { kind: ending.isEnding ? "leaving" : "active" };
   }
 
-  /** Whether time means anything to the role: elections, heartbeats, pulls. A frozen voter waits to become a learner. */
+  /** Whether the role is ticked: elections, heartbeats, pulls. A frozen voter waits to become a learner. */
   get hasTime(): boolean {
     const { part } = this;
     const isLearner = this.#options.roles().role.kind === "learner";
@@ -80,7 +80,7 @@ export class Participation {
     return kind === "active" || kind === "leaving" || kind === "fetching";
   }
 
-  /** Whether it can say how far its log reaches, and answer for it. */
+  /** Whether it can reliably report its log position. */
   get isSound(): boolean {
     const { part } = this;
     return part.kind === "frozen" ? !part.isFetching : !["diverged", "changing", "fetching"].includes(part.kind);
@@ -92,13 +92,16 @@ export class Participation {
     return kind === "active" || kind === "leaving";
   }
 
-  /** Its disk takes no entries while others may go on: its learners do better elsewhere. */
+  /** Its disk accepts no entries while others may advance: its learners should use another source. */
   get isFallingBehind(): boolean {
     const { capacity, roles, epochs } = this.#options;
     return capacity.isExhausted && !roles().role.isLeader && !epochs.isFrozen;
   }
 
-  /** Whether others may rely on it for entries and snapshots. What a frozen one has may be about to be given up: only its claimant takes it. */
+  /**
+   * Whether it may serve entries and snapshots. A frozen replica's data may be about to be discarded, so it serves only
+   * its claimant.
+   */
   isSourceFor(learner: DatacenterId): boolean {
     const { part } = this;
     return part.kind === "frozen"

@@ -1,4 +1,4 @@
-// Where a replica stands in the cluster, and who the others are.
+// A replica's place in the cluster, and its peers.
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
 
@@ -10,6 +10,6 @@ export interface Member {
 export interface Placement extends Member {
   /** Every datacenter of the cluster, this one included; those of one region in relay order. */
   readonly members: readonly Member[];
-  /** Who votes and who learns in a cluster whose logs are still empty; later the log itself says. */
+  /** The initial configuration, used while the logs are empty. After that, the log has it. */
   readonly configuration: Configuration;
 }

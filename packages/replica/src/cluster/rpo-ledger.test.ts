@@ -53,14 +53,14 @@ class Voter {
   }
 }
 
-test("RpoLedger: a region that has everything is exposed to nothing", () => {
+test("RpoLedger: a caught-up region has no exposure", () => {
   const voter = new Voter();
   voter.commit(5);
   voter.durable(ASIA_A, 5);
   expect(voter.exposures(50)).toEqual([{ region: "asia-southeast1", entries: 0, bytes: 0, ageMs: 0 }]);
 });
 
-test("RpoLedger: the exposure of a region that says nothing any more grows", () => {
+test("RpoLedger: the exposure of an unresponsive region grows", () => {
   const voter = new Voter();
   voter.commit(5);
   voter.durable(ASIA_A, 5);
@@ -120,7 +120,7 @@ test("RpoLedger: an age is remembered when the commit time is forgotten, and unk
   expect(other.exposures(10)[0]).toMatchObject({ entries: 1, ageMs: null });
 });
 
-test("RpoLedger: bytes are never too few, however long a region was away", () => {
+test("RpoLedger: bytes are never underestimated, however long a region was down", () => {
   const voter = new Voter();
   voter.commit(5);
   voter.durable(ASIA_A, 5);

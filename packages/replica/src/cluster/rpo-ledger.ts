@@ -1,8 +1,8 @@
-// What would be lost if the primary region vanished now (docs/reference/measurements.md, rpoExposure), as one voter knows it: per other region
-// what is committed and not known to be on disk there.
+// One voter's view of what would be lost if the primary region failed now (docs/reference/measurements.md,
+// rpoExposure): per other region, the committed entries not known to be durable there.
 //
-// What a learner has on disk it says with each credit; what it said is remembered after its subscription has ended, so that the
-// exposure of a region that is cut off grows. Bytes are counted by running totals over the log, so that nothing is read for them.
+// A learner reports its durable index with each credit. The value outlives its subscription, so the exposure of a
+// partitioned region grows. Bytes come from running totals, without reading the log.
 import { createLogIndex, type DatacenterId, type InstantMs, type LogIndex, type Region } from "@kvorum/base";
 import type { Entry, RaftStatus } from "@kvorum/raft";
 import { FRAME_TOTALS_KEPT } from "../limits.ts";
@@ -12,7 +12,10 @@ import type { Membership } from "./membership.ts";
 export interface RegionExposure {
   readonly region: Region;
   readonly entries: number;
-  /** Of what the log holds, never too few: who was away for longer than totals are kept is taken to have less than it has. */
+  /**
+   * An upper bound on the bytes in the log: a region that lags beyond the retained totals is assumed to have less than
+   * it does.
+   */
   readonly bytes: number;
   /** Of the oldest such commit, 0 when there is none; null: its commit time is not known here. */
   readonly ageMs: number | null;
@@ -49,7 +52,7 @@ export class RpoLedger {
     this.#options = options;
   }
 
-  /** This replica is a voter from now on, with this log: what it knew in another role or epoch says nothing. */
+  /** This replica has become a voter with this log. Discards data from earlier roles and epochs. */
   begin(log: { readonly lastIndex: LogIndex; readonly sizeBytes: number }): void {
     this.#shipped.clear();
     this.#totals = new FrameTotals(log);
@@ -62,7 +65,7 @@ export class RpoLedger {
     }
   }
 
-  /** A learner pulls from here: it has nothing of that any more, if it said so earlier. Its disk was wiped. */
+  /** A learner pulls from `fromIndex`. If it had reported more, its disk was wiped and those entries are gone. */
   pulled(learner: DatacenterId, fromIndex: LogIndex): void {
     const durableIndex = createLogIndex(fromIndex - 1);
     const known = this.#shipped.get(learner);
@@ -99,7 +102,7 @@ export class RpoLedger {
     }
   }
 
-  /** Of the regions whose datacenters have said something to this voter, by name. */
+  /** Exposure of the regions that have reported to this voter, by name. */
   exposures(commitIndex: LogIndex, now: InstantMs): readonly RegionExposure[] {
     const furthest = new Map<Region, Shipped>();
     for (const [datacenter, shipped] of this.#shipped) {

@@ -26,7 +26,7 @@ function answer(to: BlankStart, from: string, lastIndex: number, promised = 0): 
   });
 }
 
-test("blank start: a cluster is new once more than half of all datacenters are blank", () => {
+test("blank start: a cluster is new once a majority of all datacenters is blank", () => {
   const start = startOf({});
   answer(start, "eu-a", 0);
   answer(start, "eu-b", 0);
@@ -51,7 +51,7 @@ test("blank start: one log anywhere, and there is a cluster to join, however man
   expect(start.outcome(LATER)?.kind).toBe("existing");
 });
 
-test("blank start: a cluster to join is joined once a majority of regions has said what was promised", () => {
+test("blank start: an existing cluster is joined once a majority of regions has reported its promises", () => {
   const start = startOf({ self: "eu-a" });
   answer(start, "us-b", 17, 2);
   expect(start.outcome(LATER)).toBeNull();

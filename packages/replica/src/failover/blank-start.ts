@@ -1,14 +1,13 @@
-// What a replica with an empty disk finds out before it does anything: whether the cluster is as new as its disk is, and which
-// epochs it may have promised (epoch-recovery.ts).
+// Before a replica with an empty disk does anything, it learns whether the cluster is new, and which epochs it may have
+// promised (epoch-recovery.ts).
 //
-// A disk is empty at the first start, and after it was lost. Raft tells the two apart among the voters that it is told of
-// (recovery.ts there), but which those are stands in the log that was lost: after the primary region has moved, the
-// configuration that a cluster starts with names voters that are voters no more, and all of them wiped would take themselves
-// for a new cluster beside the old one. So everybody is asked whether there is a log. If anybody has one, this replica
-// starts as a learner, whatever it was meant to be, and the cluster makes of it what its configuration says.
+// A disk is empty on first start and after disk loss. Raft distinguishes the two among the voters it knows (its
+// recovery.ts), but the voter list was in the lost log. After the primary region has moved, the initial configuration
+// names former voters; if all were wiped, they would bootstrap a second cluster. So the replica asks every peer whether
+// it has a log. If any does, the replica starts as a learner, and the cluster's configuration decides its role.
 //
-// Assumed: fewer disks than half of all datacenters' are lost at once; and that a voter which hears only of other blank voters,
-// a majority of them, for a while, is in a cluster whose learners have not been started yet.
+// Assumptions: fewer than half of all datacenters lose their disks at once; and a voter that for a while hears only
+// from a majority of blank voters is in a cluster whose learners have not started yet.
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import type { Member } from "../cluster/placement.ts";
 import { BLANK_START_GRACE_MS } from "../limits.ts";
@@ -20,7 +19,7 @@ import { EpochRecovery } from "./epoch-recovery.ts";
 export interface BlankStartOptions {
   readonly self: DatacenterId;
   readonly members: readonly Member[];
-  /** Who votes in a new cluster. */
+  /** The voters of a new cluster. */
   readonly voters: readonly DatacenterId[];
   /** Whether there may be promises to remember. */
   readonly isLeaseNeeded: boolean;
@@ -49,7 +48,7 @@ export class BlankStart {
     return this.#promises.nextTickAtMs;
   }
 
-  /** The questions that are due. */
+  /** The queries that are due. */
   tick(now: InstantMs): readonly ClaimMessage[] {
     return this.#promises.tick(now);
   }

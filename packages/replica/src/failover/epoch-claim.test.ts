@@ -68,7 +68,7 @@ const promise = (
   );
 const EU_AND_ASIA = ["eu-a", "eu-b", "asia-a", "asia-b"];
 
-test("epoch claim: an epoch that has ended meanwhile needs no end: nothing is claimed", () => {
+test("epoch claim: nothing is claimed if the epoch has already ended", () => {
   const claim = claimOf();
   claim.tick(at(0));
   const moved = state();
@@ -77,7 +77,7 @@ test("epoch claim: an epoch that has ended meanwhile needs no end: nothing is cl
   expect(claim.tick(at(1e6))).toEqual([]);
 });
 
-test("epoch claim: everybody is asked first, and nothing is claimed while somebody of the majority is silent", () => {
+test("epoch claim: all peers are probed first, and nothing is claimed until the whole majority responds", () => {
   const claim = claimOf();
   expect(claim.tick(at(0)).map(({ to, message }) => [to, message.epoch])).toEqual(
     MEMBERS.map(({ datacenter }) => [datacenter, 0]),
@@ -87,7 +87,7 @@ test("epoch claim: everybody is asked first, and nothing is claimed while somebo
   expect(claim.tick(at(200)).every(({ message }) => message.epoch === 0)).toBe(true);
 });
 
-test("epoch claim: the epoch after the highest that anybody has seen is claimed, at once", () => {
+test("epoch claim: the epoch after the highest reported is claimed at once", () => {
   const claim = claimOf();
   claim.tick(at(0));
   seen(claim, ["eu-a", "eu-b", "asia-a"], 0);
@@ -97,7 +97,7 @@ test("epoch claim: the epoch after the highest that anybody has seen is claimed,
   expect(claims[0]?.message.epoch).toBe(5);
 });
 
-test("epoch claim: it is repeated to those that have not promised", () => {
+test("epoch claim: it is resent to peers that have not promised", () => {
   const claim = claimOf();
   seen(claim, EU_AND_ASIA);
   claim.tick(at(0));
@@ -175,7 +175,7 @@ test("epoch claim: promises to another claim, or of another epoch, count for not
   expect(claim.step(state(), at(0))).toMatchObject({ kind: "wait_for_promises", missing: EU_AND_ASIA });
 });
 
-test("epoch claim: it is given up when another claimant has the promise", () => {
+test("epoch claim: it is aborted when another claimant has the promise", () => {
   const claim = claimOf();
   seen(claim, EU_AND_ASIA);
   const refusal = {
@@ -195,7 +195,7 @@ test("epoch claim: it is given up when another claimant has the promise", () => 
   });
 });
 
-test("epoch claim: a claimant that promised a later epoch meanwhile gives its own up", () => {
+test("epoch claim: a claimant that promises a later epoch aborts its own claim", () => {
   const claim = claimOf();
   seen(claim, EU_AND_ASIA);
   for (const datacenter of EU_AND_ASIA) {
@@ -205,7 +205,7 @@ test("epoch claim: a claimant that promised a later epoch meanwhile gives its ow
   expect(claim.step(state(), at(5000))).toMatchObject({ kind: "refused" });
 });
 
-test("epoch claim: at the deadline it says who is missing", () => {
+test("epoch claim: on timeout it reports the missing datacenters", () => {
   const claim = claimOf();
   seen(claim, ["eu-a", "asia-a", "asia-b"]);
   const step = claim.step(state(), DEADLINE);

@@ -1,33 +1,33 @@
-// The claim of the next epoch: how a region takes over from a primary region that is gone, so that no two primaries ever
-// acknowledge at once. This is the claimant's half, at a learner of the region that is to take over; epoch-promises.ts is
-// the other.
+// Claims the next epoch: how a region takes over from a lost primary region such that two primaries never acknowledge
+// at the same time. This is the claimant's side, at a learner of the new region; epoch-promises.ts is the other.
 //
-// What it does, in order: it asks every datacenter which epochs it has promised or seen; claims the next one; has promises
-// of *every* datacenter of regions that form a majority of all regions, its own among them; fetches what the most advanced
-// of them has; and waits until every lease that they granted has run out. Then the epoch may begin.
+// In order, it probes every datacenter for the epochs it has promised or seen; claims the next one; collects promises
+// from *every* datacenter of a majority of regions, including its own; fetches the log of the most advanced of them;
+// and waits until every lease that they granted has expired. Then the epoch may begin.
 //
-// Why that is safe. An old leader serves while it holds the region lease: in a majority of regions some datacenter granted
-// it (its own region counts by itself). Any two majorities of regions share a region, in which every datacenter promised.
-// If that region is the old leader's own, the old leader itself promised, and serves no more. Otherwise the datacenter
-// that granted has promised: before the grant, then it would not have granted, since a promise is on disk before it is
-// sent and shuts out every earlier epoch for good; or after it, then its promise says how long the lease may still be in
-// force, and the claimant has waited for that. A granter that has forgotten its grants in a restart says a full lease.
+// Safety. An old leader serves while it holds the region lease, granted by some datacenter in each of a majority of
+// regions (its own counts implicitly). Any two majorities share a region, in which every datacenter promised. If that
+// is the old leader's region, the old leader itself promised, and no longer serves. Otherwise the granter promised. It
+// cannot have done so before the grant, since a promise is durable before it is sent and permanently rejects all
+// earlier epochs. So it promised afterwards, reported the remaining lease time, and the claimant waited that long. A
+// granter that has restarted reports a full lease.
 //
-// Clocks. With the rates of all clocks within 1 ± drift: granted at a real instant g for D, promised at p, received at
-// c ≥ p. The granter states at least D - (p - g)(1 + drift), the claimant waits at least that over (1 + drift), so until
-// c + D / (1 + drift) - (p - g) ≥ g + D / (1 + drift) or later, by when the leader's lease is over (region-lease.ts).
+// Clocks. Let all clock rates be within 1 ± drift, and a lease be granted at real time g for D, the promise made at p
+// and received at c ≥ p. The granter reports at least D - (p - g)(1 + drift), and the claimant waits at least that over
+// (1 + drift): until c + D / (1 + drift) - (p - g) ≥ g + D / (1 + drift) or later, when the leader's lease has expired
+// (region-lease.ts).
 //
-// Two claimants of one epoch need promises of every datacenter of two majorities of regions; those share one, and it
-// promises an epoch to one of them. So the number of an epoch stands for one history. A claimant that promises a later
-// epoch to another gives its own up.
+// Two claimants of one epoch need promises from every datacenter of two majorities of regions. Those share a region,
+// which promises each epoch to only one claimant. So an epoch number identifies one history. A claimant that promises a
+// later epoch to another aborts its own claim.
 //
-// With the primary declared down (isPrimaryDown) no lease is waited out, and promises of a majority of the own region's
-// datacenters are enough. What is proven above is then vouched for by the operator: that the old primary region is down,
-// stays down until the other regions have heard of the new epoch, and that nobody forces another region meanwhile.
-// A lease request that arrives during the claim shows that the primary is not down, and the leases are waited out after all.
+// With the primary declared down (isPrimaryDown), the claimant does not wait for leases, and needs promises only from a
+// majority of its own region's datacenters. The operator then asserts what is proven above: the old primary region is
+// down, stays down until the other regions know of the new epoch, and no other forced failover runs meanwhile. A lease
+// request during the claim shows that the primary is not down, and the claimant waits for the leases after all.
 //
-// Asking first is not needed for safety. A promise stands for good, so a claim that fails half-way would leave datacenters
-// that follow nobody; one that is only asked stays as it was.
+// The probe is not needed for safety. Promises are permanent, so a claim that fails halfway leaves datacenters without
+// a source; a probe changes nothing.
 import {
   addMs,
   assert,
@@ -49,7 +49,10 @@ type EpochClaimMessage = Extract<ControlMessage, { readonly kind: "epoch_claim" 
 type EpochPromise = Extract<ControlMessage, { readonly kind: "epoch_promise" }>;
 type EpochRefused = Extract<ControlMessage, { readonly kind: "epoch_refused" }>;
 
-/** No epoch: a claim of it is never granted, and the refusal says which epoch the receiver has promised or is in. */
+/**
+ * The epoch of a probe: it is never granted, and the rejection reports the epoch that the receiver has promised or is
+ * in.
+ */
 export const PROBE_EPOCH = createEpoch(0);
 
 export interface EpochClaimOptions {
@@ -90,7 +93,7 @@ export type ClaimStep =
   | { readonly kind: "wait_for_lease"; readonly remainingMs: number }
   /** The epoch may begin, with the entry after forkIndex. */
   | { readonly kind: "begin"; readonly epoch: Epoch; readonly forkIndex: LogIndex }
-  /** Given up: an epoch_refused with this message. Claiming again may succeed. */
+  /** Aborted: an epoch_refused with this message. A retry may succeed. */
   | { readonly kind: "refused"; readonly message: string };
 
 export interface ClaimMessage {
@@ -109,10 +112,10 @@ interface Promised {
 /** One attempt. Instants are of the claimant's monotonic clock. */
 export class EpochClaim {
   readonly #options: EpochClaimOptions;
-  /** What each datacenter answered to the question: the latest epoch that it has promised or is in. */
+  /** Each datacenter's probe response: the latest epoch that it has promised or is in. */
   readonly #seen = new Map<DatacenterId, Epoch>();
   readonly #promised = new Map<DatacenterId, Promised>();
-  /** The epoch claimed; null while asking. Never changes once it is set. */
+  /** The claimed epoch; null while probing. Never changes once set. */
   #epoch: Epoch | null = null;
   /** When the asking began, then the claiming. */
   #phaseBeganAtMs: InstantMs;
@@ -137,7 +140,7 @@ export class EpochClaim {
     return addMs(this.#lastSentAtMs, EPOCH_CLAIM_RETRY_MS);
   }
 
-  /** The claims that are due, to everybody who has not answered. Messages may be lost; they are repeated. */
+  /** The claim messages due to peers that have not responded. Lost messages are retried. */
   tick(now: InstantMs): readonly ClaimMessage[] {
     if (now < this.nextTickAtMs || this.#refusal !== null) {
       return [];
@@ -158,7 +161,7 @@ export class EpochClaim {
     if (promise.claimId !== this.#options.claimId || promise.epoch !== this.#epoch) {
       return;
     }
-    // Each statement holds by itself, so the one that ends the wait soonest counts; a restart makes a later one worse.
+    // Each report is valid on its own, so use the earliest expiry; a restart makes later reports more conservative.
     const leaseOverAtMs = Math.min(
       addMs(now, promise.leaseRemainingMs),
       this.#promised.get(from)?.leaseOverAtMs ?? Number.POSITIVE_INFINITY,
@@ -216,14 +219,14 @@ export class EpochClaim {
       : { kind: "begin", epoch, forkIndex: state.lastIndex };
   }
 
-  /** What the operator saw lost is over already, and whoever began the next epoch may be well. */
+  /** The epoch that the operator saw fail has already ended, and the next one's primary may be healthy. */
   #refuseIfEnded(epoch: Epoch): void {
     if (this.#epoch === null && epoch > this.#options.ends) {
       this.#refusal ??= `epoch ${epoch} has begun meanwhile, so epoch ${this.#options.ends} needs no end; look at the status again`;
     }
   }
 
-  /** Everybody who must promise has said what it has seen: the epoch after all of that is claimed. */
+  /** Once every required datacenter has answered the probe, claims the epoch after the highest reported. */
   #claimIfAnswered(now: InstantMs): void {
     if (this.#epoch !== null || this.#refusal !== null || this.#missing(now, this.#seen).length > 0) {
       return;
@@ -238,12 +241,15 @@ export class EpochClaim {
     this.#lastSentAtMs = createInstantMs(Number.NEGATIVE_INFINITY);
   }
 
-  /** Whose answers are needed and have not come: none once they are enough. */
+  /** The required datacenters that have not responded; empty once there are enough responses. */
   #missing(now: InstantMs, answers: ReadonlyMap<DatacenterId, unknown>): readonly DatacenterId[] {
     return this.#options.isPrimaryDown ? this.#missingOfRegion(now, answers) : this.#missingOfRegions(answers);
   }
 
-  /** Every datacenter of the own region and of as many others as make a majority: of those that lack least. */
+  /**
+   * Requires every datacenter of this region and of enough others for a majority, picking those with the fewest
+   * missing.
+   */
   #missingOfRegions(answers: ReadonlyMap<DatacenterId, unknown>): readonly DatacenterId[] {
     const { members, self } = this.#options;
     const missingBy = new Map<string, DatacenterId[]>();
@@ -257,7 +263,7 @@ export class EpochClaim {
     return [...own, ...others.slice(0, majorityOfRegions(members) - 1).flat()];
   }
 
-  /** Whoever can be reached, as far as a while shows; then a majority of the own region, this datacenter included. */
+  /** Waits a while for all reachable datacenters; then requires a majority of this region, this datacenter included. */
   #missingOfRegion(now: InstantMs, answers: ReadonlyMap<DatacenterId, unknown>): readonly DatacenterId[] {
     const { members, self } = this.#options;
     const missing = members.filter(({ datacenter }) => !answers.has(datacenter));

@@ -81,7 +81,7 @@ export class EpochCoordinator {
   #acquireUntilMs = createInstantMs(Number.NEGATIVE_INFINITY);
   #claim: RunningClaim | null = null;
   #isPromising = false;
-  /** Asked several times an iteration: worked out once per number of members. */
+  /** Cached per member count, since it is read several times per iteration. */
   #isNeeded = false;
   #neededOf = -1;
   #lastStep: ClaimStep["kind"] | null = null;
@@ -98,7 +98,7 @@ export class EpochCoordinator {
     this.#blankStart = this.#createBlankStart();
   }
 
-  /** Whether this replica, whose disk is empty, has yet to learn what it belongs to: it writes nothing until then. */
+  /** Whether this replica has an empty disk and has yet to discover its cluster. It writes nothing until then. */
   get isStartingBlank(): boolean {
     return this.#blankStart !== null;
   }
@@ -122,7 +122,7 @@ export class EpochCoordinator {
     if (promised === null || promised.epoch <= epoch) {
       return null;
     }
-    // A claim of its own that came to nothing leaves nobody to pull from; another one may follow.
+    // After its own claim has failed it has no source; another claim may follow.
     return { source: promised.claimant === this.#options.self.datacenter ? null : promised.claimant };
   }
 
@@ -144,7 +144,7 @@ export class EpochCoordinator {
     return !this.isLeaseNeeded || (isLeader && this.#lease?.isHeld(now) === true);
   }
 
-  /** Whether this leader has just begun to ask for the lease: what needs it may well wait for the answer. */
+  /** Whether this leader has just started acquiring the lease, so that operations may wait for it. */
   isAcquiring(now: InstantMs): boolean {
     const lease = this.#lease;
     return lease === null
@@ -152,7 +152,9 @@ export class EpochCoordinator {
       : lease.isNeeded && lease.expiresAtMs === Number.NEGATIVE_INFINITY && now < this.#acquireUntilMs;
   }
 
-  /** Whether this replica leads and its region has had no lease for long: it holds everything up, and a claim is welcome. */
+  /**
+   * Whether this replica leads but has long been without the region lease: it blocks progress, so it accepts a claim.
+   */
   isFencedForLong(now: InstantMs): boolean {
     return this.#lease !== null && this.isLeaseNeeded && now >= addMs(this.#servedAtMs, LEADERLESS_PROBE_AFTER_MS);
   }
@@ -172,7 +174,7 @@ export class EpochCoordinator {
     return createInstantMs(Math.min(lease, claim, recovery));
   }
 
-  /** Leadership began or ended, requests are due, or the claim can go on. */
+  /** Handles leadership changes, sends due requests, and advances the claim. */
   tick(view: EpochView): void {
     this.#tickBlankStart(view);
     this.#tickLease(view);
@@ -199,7 +201,7 @@ export class EpochCoordinator {
         this.#takeRefusal(from, message, now);
         return;
       case "epoch_notice":
-        // One that has yet to learn what it may have promised joins nothing before; it is told again.
+        // A blank replica joins no epoch before it has recovered its promises; the announcement is resent.
         if (!this.isStartingBlank) {
           this.#options.announcements.take(from, message, now);
         }
@@ -241,7 +243,7 @@ export class EpochCoordinator {
     });
   }
 
-  /** The role has changed: a claim that was to begin has begun, and those who are to vote in the epoch must hear of it first. */
+  /** Called after a role change. If a claimed epoch has begun, its voters are notified first. */
   roleChanged(now: InstantMs): void {
     const running = this.#claim;
     if (running?.begun != null && this.#options.log.lineage.epoch === running.begun.epoch) {
@@ -281,7 +283,7 @@ export class EpochCoordinator {
     }
   }
 
-  /** A promise that may have been forgotten is one again before this replica says or takes anything. */
+  /** Restores a possibly forgotten promise before this replica sends or accepts anything. */
   #endBlankStart({ kind, record }: BlankStartOutcome, isLearner: boolean): void {
     const { writes, log, onPersisted, onFatal } = this.#options;
     if (record.promised !== null) {

@@ -43,7 +43,7 @@ test("epoch promise: an epoch is promised to one claimant", () => {
   });
 });
 
-test("epoch promise: a later epoch is promised over an earlier one, to whoever claims it", () => {
+test("epoch promise: a later epoch supersedes an earlier promise, for any claimant", () => {
   expect(answerClaim(state(record(0, 1)), claim(2), OTHER)).toEqual({ kind: "promise", record: record(0, 2, OTHER) });
 });
 

@@ -1,10 +1,10 @@
-// The other half of a claim (epoch-claim.ts): what a datacenter answers to a claimant. A promise is a line on disk: once it
-// is there, this replica takes part in no earlier epoch any more, for good.
+// The promiser's side of a claim (epoch-claim.ts). Once a promise is on disk, this replica never again takes part in an
+// earlier epoch.
 //
-// From the promise on the replica is frozen: it takes no entries of the old epoch, grants no lease to it, and votes, leads
-// and acknowledges no more in it. So what it states of its log stays true. It may ship what it has to whoever asks.
+// From then on the replica is frozen: in the old epoch it accepts no entries, grants no lease, and does not vote, lead
+// or acknowledge. So the log position that it reports stays true. It may still ship its entries on request.
 //
-// A disk that was wiped has forgotten its promises: epoch-recovery.ts.
+// A wiped disk has lost its promises: see epoch-recovery.ts.
 import type { DatacenterId, Epoch, LogIndex } from "@kvorum/base";
 import { highestEpochOf, isFrozen } from "../log/lineage.ts";
 import type { LineageRecord } from "../ports/log-store.ts";
@@ -29,12 +29,12 @@ export type ClaimAnswer =
       readonly message: Extract<ControlMessage, { readonly kind: "epoch_promise" | "epoch_refused" }>;
     }
   /**
-   * Freeze, make this record durable, then ask again: the answer will be the promise, with the log and the lease as they are
-   * then. A claimant repeats its claim, so dropping it does no harm.
+   * Freeze, persist this record, then call again: the result is the promise, with the log and lease as of then. The
+   * claimant retries, so the claim may be dropped.
    */
   | { readonly kind: "promise"; readonly record: LineageRecord };
 
-/** An epoch is promised to the first who claims it, if it is later than any that was promised or has begun. */
+/** Promises an epoch to its first claimant, if it is later than any that was promised or has begun. */
 export function answerClaim(state: PromiserState, claim: EpochClaimMessage, from: DatacenterId): ClaimAnswer {
   const { record, logEpoch, lastIndex, leaseRemainingMs } = state;
   const { epoch, claimId } = claim;

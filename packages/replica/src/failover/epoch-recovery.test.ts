@@ -16,7 +16,7 @@ const answer = (to: EpochRecovery, from: string, promised: number, claimId = REC
     lastIndex: createLogIndex(0),
   });
 
-test("epoch recovery: everybody else is asked, again and again until they answer", () => {
+test("epoch recovery: all peers are queried, with retries until they respond", () => {
   const asking = recovery();
   const asked = (ms: number) => asking.tick(createInstantMs(ms)).map(({ to }) => to);
   expect(asked(0)).toEqual(["us-a", "us-b", "eu-b", "asia-a"]);

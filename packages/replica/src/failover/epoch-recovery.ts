@@ -1,11 +1,10 @@
-// What a replica with an empty disk must learn before it may speak for itself: it may be one that was wiped, and then it has
-// forgotten promises. Granting a lease to an epoch that it had promised away, or promising an epoch a second time, would
-// undo what epoch-claim.ts proves.
+// A replica with an empty disk may have been wiped, and have lost its promises. Granting a lease to an epoch that it
+// had promised to reject, or promising an epoch twice, would break the proof in epoch-claim.ts.
 //
-// So it asks which epochs were promised, until another datacenter of each of a majority of regions has answered. Those share
-// a region with any claim that has succeeded, and all of that region's datacenters promised: the answer is no lower than
-// what was forgotten. Meanwhile it grants and promises nothing; nor does it write anything, so that a crash begins anew.
-// In a new cluster everybody asks, and everybody answers; what it assumes is that no other disk was lost at the same time.
+// So it asks which epochs were promised, until another datacenter in each of a majority of regions has responded. That
+// majority shares a region with any successful claim, and all of that region's datacenters promised, so the result is
+// at least the lost promise. Meanwhile it grants, promises and writes nothing, so a crash restarts recovery. In a new
+// cluster all replicas ask and respond. Assumes that no other disk was lost at the same time.
 import { addMs, createEpoch, createInstantMs, type DatacenterId, type Epoch, type InstantMs } from "@kvorum/base";
 import type { Member } from "../cluster/placement.ts";
 import { EPOCH_CLAIM_RETRY_MS } from "../limits.ts";
@@ -29,13 +28,13 @@ export class EpochRecovery {
     this.#members = members;
   }
 
-  /** Enough have answered: `record` may be written, and the replica speaks for itself from then on. */
+  /** Enough peers have responded: `record` may be written, and the replica may then grant and promise. */
   get isDone(): boolean {
     const heard = this.#members.filter(({ datacenter }) => this.#answered.has(datacenter));
     return new Set(heard.map(({ region }) => region)).size >= majorityOfRegions(this.#members);
   }
 
-  /** What to begin with: as if it had promised the highest epoch that it was told of, to whoever told. */
+  /** The initial record: a promise of the highest reported epoch, to the peer that reported it. */
   get record(): LineageRecord {
     const highest = this.#highest;
     const promised = highest === null ? null : { epoch: highest.epoch, claimant: highest.from };
@@ -46,7 +45,7 @@ export class EpochRecovery {
     return addMs(this.#lastSentAtMs, EPOCH_CLAIM_RETRY_MS);
   }
 
-  /** The questions that are due. */
+  /** The queries that are due. */
   tick(now: InstantMs): readonly ClaimMessage[] {
     if (now < this.nextTickAtMs) {
       return [];

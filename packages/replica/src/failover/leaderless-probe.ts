@@ -1,6 +1,6 @@
-// A voter that hears of no leader may have missed that the cluster continued without it: a configuration that no longer names
-// it, or a later epoch. It asks around, as a learner would, for the entries after those that it knows to be committed; and
-// whoever is in a later epoch answers with an announcement (announcements.ts). One that speaks in a later epoch is asked at once.
+// A voter without a leader may have missed its removal from the configuration, or a later epoch. Like a learner, it
+// asks peers for the entries after its commit index; a peer in a later epoch responds with an announcement
+// (announcements.ts). A peer known to be in a later epoch is queried at once.
 import {
   addMs,
   createInstantMs,
@@ -37,7 +37,7 @@ export class LeaderlessProbe {
   #asked = 0;
   /** How far the committed entries that were shipped in answer have been looked through. */
   #scanned: { readonly index: LogIndex; readonly epoch: Epoch } | null = null;
-  /** Who told, and at which index, that this replica is a voter no more; null once its own log says so. */
+  /** The peer that reported this voter's removal, and its index; null once the local log has the removal. */
   #removal: { readonly toldBy: DatacenterId; readonly index: LogIndex } | null = null;
 
   constructor(options: LeaderlessProbeOptions) {
@@ -45,20 +45,20 @@ export class LeaderlessProbe {
     this.#hadLeaderAtMs = options.now;
   }
 
-  /** Who told this replica of its removal, which its own log does not say yet: a source that knows. */
+  /** The peer that reported a removal that the local log lacks, and so a source that has it. */
   get removalToldBy(): DatacenterId | null {
     return this.#removal?.toldBy ?? null;
   }
 
   /**
-   * Whether this replica was told of its removal and does not have it in its log yet: candidates of the configuration that it
-   * knows may not know better themselves, and would make it a voter again and again.
+   * Whether this replica was notified of a removal that its log lacks. Candidates of its known configuration may be
+   * equally stale, and would keep making it a voter again.
    */
   get isRemoved(): boolean {
     return this.#removal !== null;
   }
 
-  /** Whether no leader was heard of for so long that this voter asks around. */
+  /** Whether this voter has been without a leader long enough to probe its peers. */
   isLong(now: InstantMs): boolean {
     return now >= addMs(this.#hadLeaderAtMs, LEADERLESS_PROBE_AFTER_MS);
   }
@@ -81,7 +81,7 @@ export class LeaderlessProbe {
     }
   }
 
-  /** Looks through committed entries that were shipped in answer: they may say that this voter is one no more. */
+  /** Scans the committed entries of a probe response for this voter's removal. */
   learn(from: DatacenterId, message: ShippedEntries, role: VoterRole): void {
     const [first] = message.entries;
     const last = message.entries.at(-1);
@@ -96,7 +96,7 @@ export class LeaderlessProbe {
     }
     const { self, membership } = this.#options;
     const newest = message.entries.findLast((entry) => entry.kind === "configuration");
-    // Where the logs part, this one holds what was never committed, such as the configuration that made it a voter.
+    // Where the logs diverge, this one has uncommitted entries, such as the configuration that made it a voter.
     const parted = message.entries.find((entry) => isOtherIn(role, entry));
     if (newest !== undefined && !isVoter(decodeConfiguration(newest.payload), self)) {
       this.#removal = { toldBy: from, index: newest.index };

@@ -1,8 +1,8 @@
-// The granting half of the region lease (region-lease.ts): what this datacenter has granted, and may still have to wait for.
+// The granter's side of the region lease (region-lease.ts): what this datacenter has granted, and until when.
 //
-// It is kept in memory. After a restart the replica has forgotten what it granted, and so takes it that it granted a full
-// lease just before: for one lease's duration it tells a claimant to wait. What it must not forget is its promise of a
-// later epoch, and that is on disk (LineageRecord).
+// Grants are kept in memory only. After a restart the replica assumes that it granted a full lease just before, and
+// tells claimants to wait for one lease duration. Its promise of a later epoch must survive, and is on disk
+// (LineageRecord).
 import { addMs, type Epoch, type InstantMs } from "@kvorum/base";
 import type { ControlMessage } from "../ports/peer-transport.ts";
 
@@ -36,8 +36,8 @@ export class LeasePromises {
   }
 
   /**
-   * Call only on a replica that may speak for its region: one that is caught up with the epoch it is in, has not diverged
-   * and is not replacing its state.
+   * Call only on a replica that may grant for its region: caught up with its epoch, not diverged, and not replacing its
+   * state.
    */
   answer(request: LeaseRequestMessage, now: InstantMs): LeaseAnswer {
     if (request.epoch < this.#epoch) {
@@ -52,7 +52,10 @@ export class LeasePromises {
     return { kind: "grant", message: { kind: "lease_grant", epoch, requestId } };
   }
 
-  /** A later epoch is being promised, or has begun: no earlier one is granted any more. Call before the promise is on disk. */
+  /**
+   * Rejects further grants to epochs before one that is being promised or has begun. Call before the promise is on
+   * disk.
+   */
   shutOutBefore(epoch: Epoch): void {
     if (epoch > this.#epoch) {
       this.#epoch = epoch;

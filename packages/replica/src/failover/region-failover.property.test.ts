@@ -1,6 +1,6 @@
-// Leases and claims against each other, on a seed: whatever is lost, late, restarted, frozen in mid-promise or wiped, and however
-// clocks run within the assumed drift, no two leaders may serve at one moment and no epoch is begun twice.
-// A failing run names its seed; `run(seed)` repeats it.
+// Seeded test of leases against claims. Under message loss and delay, restarts, pauses mid-promise, wiped disks and
+// clock drift within the bound, two leaders never serve at once and no epoch begins twice.
+// A failing run prints its seed; `run(seed)` reproduces it.
 import {
   addMs,
   createEpoch,
@@ -344,7 +344,7 @@ class World {
     }
   }
 
-  /** What a forced failover is for; in half of the worlds the power fails in all the others as well. */
+  /** The case that forced failover exists for. In half of the runs, all other regions also lose power. */
   #cutOffFirstRegion(): void {
     const [primary, ...rest] = [...this.#datacenters.values()];
     const others = rest.filter(({ member }) => member.region !== primary?.member.region);
@@ -389,7 +389,7 @@ class World {
 
 const run = (seed: number, isPrimaryDown = false): Outcome => new World(seed).run(isPrimaryDown);
 
-/** Worlds take milliseconds each; a busy machine may need many times that. */
+/** Each run takes milliseconds, but many times that on a busy machine. */
 const TEST_TIMEOUT_MS = 60_000;
 const SEEDS = fc.integer({ min: 1, max: 2 ** 31 - 1 });
 
@@ -415,7 +415,7 @@ test(
   TEST_TIMEOUT_MS,
 );
 
-test("region failover: in these worlds leaders do serve, and epochs do begin", () => {
+test("region failover: in these runs leaders do serve, and epochs do begin", () => {
   const outcomes = Array.from({ length: 20 }, (_, seed) => run(seed + 1));
   expect(outcomes.filter(({ begun }) => begun.length > 0).length).toBeGreaterThan(5);
   expect(outcomes.every(({ eventsServed }) => eventsServed > 0)).toBe(true);

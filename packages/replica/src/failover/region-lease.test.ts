@@ -32,13 +32,13 @@ const grantAll = (asked: RegionLease, from: readonly string[], now: InstantMs): 
   }
 };
 
-test("region lease: a new leader asks every datacenter of the other regions at once", () => {
+test("region lease: a new leader sends requests to all datacenters of other regions at once", () => {
   const asked = lease().tick(START);
   expect(asked.map(({ to }) => to)).toEqual(["eu-a", "eu-b", "asia-a"]);
   expect(asked[0]?.message).toMatchObject({ kind: "lease_request", epoch: 2, durationMs: DURATION_MS });
 });
 
-test("region lease: one datacenter speaks for its region, and the leader's own region counts", () => {
+test("region lease: one datacenter grants for its region, and the leader's own region counts", () => {
   const asked = lease();
   expect(asked.isHeld(START)).toBe(false);
   grantAll(asked, ["eu-b"], START);
@@ -71,7 +71,7 @@ test("region lease: a grant that comes late takes nothing from a newer one", () 
   expect(asked.expiresAtMs).toBeCloseTo(START + 150 + COUNTED_MS);
 });
 
-test("region lease: grants of another epoch, of a stranger, of the own region or to no request count for nothing", () => {
+test("region lease: grants from another epoch, a non-member or the own region, or without a request, are ignored", () => {
   const asked = lease();
   const requestId = asked.tick(START)[0]?.message.requestId ?? -1;
   asked.granted(parseDatacenterId("eu-a"), { epoch: createEpoch(1), requestId });
@@ -89,7 +89,7 @@ test("region lease: a grant to an earlier process of the replica is not taken fo
   expect(restarted.isHeld(addMs(START, 500))).toBe(false);
 });
 
-test("region lease: it is asked for often until it is held, then renewed before a fifth of it has passed twice", () => {
+test("region lease: it is retried often until held, then renewed before two fifths of it have passed", () => {
   const asked = lease();
   asked.tick(START);
   expect(asked.nextTickAtMs).toBe(START + 100);
@@ -98,7 +98,7 @@ test("region lease: it is asked for often until it is held, then renewed before 
   expect(asked.nextTickAtMs).toBe(START + 2100);
 });
 
-test("region lease: one that is about to run out is asked for often again", () => {
+test("region lease: one that is about to expire is retried often again", () => {
   const asked = lease();
   grantAll(asked, ["eu-a"], START);
   for (let now = START; now < START + 8000; now = addMs(now, 100)) {

@@ -78,7 +78,7 @@ export class RegionLease {
   readonly #sentAtMs = new Map<number, InstantMs>();
   /** The latest sending that a region has granted. */
   readonly #grantedAtMs = new Map<Region, InstantMs>();
-  /** Asked several times an iteration, so it is worked out when grants or members change. */
+  /** Cached when grants or members change, since it is read several times per iteration. */
   #expiresAtMs = NEVER;
   #lastRequestId = 0;
   #lastRoundAtMs = NEVER;
@@ -118,8 +118,8 @@ export class RegionLease {
   }
 
   /**
-   * The requests that are due, to every datacenter of the other regions: at once for a new leader, then often until the lease
-   * is held, then well before it runs out.
+   * The due requests to all datacenters of other regions: at once for a new leader, then often until the lease is held,
+   * then well before it expires.
    */
   tick(now: InstantMs): readonly LeaseRequest[] {
     if (now < this.nextTickAtMs) {
@@ -130,7 +130,7 @@ export class RegionLease {
     return [...this.#regionOf.keys()].map((to) => ({ to, message }));
   }
 
-  /** A datacenter has granted. Grants may come late, doubled or out of order. */
+  /** Records a grant. Grants may be late, duplicated or reordered. */
   granted(from: DatacenterId, grant: { readonly epoch: Epoch; readonly requestId: number }): void {
     const region = this.#regionOf.get(from);
     const sentAtMs = this.#sentAtMs.get(grant.requestId);

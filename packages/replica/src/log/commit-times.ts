@@ -1,4 +1,4 @@
-// When entries became durable in two datacenters, by the leader's clock: the zero point of every lag figure.
+// When entries became durable in two datacenters, by the leader's clock: the origin of every lag metric.
 import { createInstantMs, type InstantMs, type LogIndex } from "@kvorum/base";
 import { COMMIT_TIMES_KEPT } from "../limits.ts";
 
@@ -17,7 +17,7 @@ export class CommitTimes {
     }
   }
 
-  /** The log continues in another epoch, with other entries at these indexes. */
+  /** Clears the times: in the new epoch these indexes have other entries. */
   forget(): void {
     this.#indexes.fill(0);
   }

@@ -1,4 +1,4 @@
-// What a range read really looked at, as far as its reader can tell.
+// The range that a read actually covered, as observable by its client.
 import { successorOf } from "@kvorum/base";
 import { AFTER_EVERY_PART, isSingleKeyRange, isWholeKey, singleKeyRange } from "@kvorum/keyspace";
 import type { KvEntry, ReadRange } from "@kvorum/kv";

@@ -1,12 +1,12 @@
-// The hard state when a log changes hands: between a learner, whose log is committed as far as it goes, and a voter.
+// Hard state conversion between a learner, whose whole log is committed, and a voter.
 import { createLogIndex, LOG_INDEX_MAX, type LogIndex } from "@kvorum/base";
 import type { HardState } from "@kvorum/raft";
 import type { LogStore } from "../ports/log-store.ts";
 
 /**
- * A learner's log is committed as far as it goes, so a voter may start on it as it is. Its term stays what it was: one that
- * votes already, and has none, may have lost its disk, and must not look as if it had not (recovery.ts of raft), whatever the
- * configuration says that it knows. In an epoch of which it has nothing yet it cannot have voted.
+ * A learner's whole log is committed, so a voter can start on it as is. The term is unchanged: an existing voter
+ * without a term may have lost its disk, and must not hide that (recovery.ts of raft), whatever its known configuration
+ * says. It cannot have voted in an epoch of which it has no entry.
  */
 export function hardStateOfVoter(log: LogStore): HardState {
   const { hardState, lastIndex, lineage } = log;
@@ -17,12 +17,12 @@ export function hardStateOfVoter(log: LogStore): HardState {
   return isMarkedLost(hardState) ? hardState : { ...hardState, commitIndex: lastIndex };
 }
 
-/** That of a disk that may have been a voter's and has lost what it promised. */
+/** The hard state of a disk that may have been a voter's and has lost its promises. */
 export function markedLost(hardState: HardState): HardState {
   return { ...hardState, commitIndex: createLogIndex(LOG_INDEX_MAX) };
 }
 
-/** Whether a voter has yet to win back what its disk has lost: the mark must outlive whatever becomes of it meanwhile. */
+/** Whether a voter is still recovering from data loss. The mark must survive role changes. */
 export function isMarkedLost({ commitIndex }: HardState): boolean {
   return commitIndex === LOG_INDEX_MAX;
 }

@@ -37,7 +37,7 @@ test("lineage: it is extended only by a later epoch that starts no earlier", () 
   expect(() => extendLineage(LINEAGE, createEpoch(4), createLogIndex(20))).toThrow("cannot start");
 });
 
-test("lineage: a position is on it when the same epoch stands at the same index", () => {
+test("lineage: a position is on it if it has the same epoch at that index", () => {
   for (const position of [at(0, 0), at(0, 10), at(1, 11), at(3, 21), at(3, 500)]) {
     expect(placeOnLineage(LINEAGE, position)).toEqual({ kind: "on" });
   }

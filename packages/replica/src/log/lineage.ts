@@ -1,11 +1,12 @@
-// The lineage of the log: which epoch each of its indexes belongs to. A forced failover begins an epoch at an index, and
-// what the old primary region appended at and after that index under the epoch before is a branch, not history.
+// The lineage of the log: the epoch of each index. A forced failover begins an epoch at an index; whatever the old
+// primary region appended from that index on is a branch, not history.
 //
-// An epoch is begun once, by one claimant (epoch-claim.ts), so its number stands for everything before it too: two logs
-// that hold the same epoch at the same index agree up to there. Index alone says nothing.
+// An epoch is begun once, by one claimant (epoch-claim.ts), so its number also identifies everything before it: two
+// logs with the same epoch at the same index agree up to there. The index alone proves nothing.
 //
-// A restore cannot know which epochs were begun after its backup, or by other restores of it. So it also skips a random number of
-// indexes, which makes its versionstamps unique. Its epoch has two steps: the first covers the skipped indexes, the second its entries.
+// A restore cannot know which epochs were begun after its backup, or by other restores of it. So it also skips a random
+// number of indexes, which makes its versionstamps unique. Its epoch has two steps: the first covers the skipped
+// indexes, the second its entries.
 import { assert, createLogIndex, type Epoch, type LogIndex } from "@kvorum/base";
 import type { Bookmark } from "@kvorum/kv";
 import { REPLICATION_LAG_ENTRIES_MAX } from "../limits.ts";
@@ -18,7 +19,7 @@ export type LineagePlace =
   | { readonly kind: "on" }
   /** On a branch that a forced failover left behind. The lineage shares its log up to forkIndex at the most. */
   | { readonly kind: "branch"; readonly forkIndex: LogIndex }
-  /** In an epoch that this lineage does not know yet: whoever asks is the one that is behind. */
+  /** In an epoch that this lineage does not know yet: the local replica is behind. */
   | { readonly kind: "later" };
 
 /** A bookmark against what a replica knows. */

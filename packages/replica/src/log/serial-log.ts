@@ -1,5 +1,5 @@
-// The log's writes in a row. A role has one write in flight at most by itself; promises of epochs and changes of role come
-// between, and wait their turn here: the log store takes one append at a time.
+// Serializes log writes, since the log store accepts one append at a time. A role has at most one write in flight, but
+// epoch promises and role changes also write, and queue here.
 import type { LogBase } from "@kvorum/raft";
 import type { LogAppend, LogStore } from "../ports/log-store.ts";
 
@@ -18,8 +18,8 @@ export class SerialLog {
   }
 
   /**
-   * Resolves once it is durable, after everything that was asked for before.
-   * @param append made when its turn comes: it may build on what was written before it
+   * Resolves once the append is durable, after all earlier writes.
+   * @param append called when it reaches the head of the queue, so it may depend on earlier writes
    */
   append(append: () => LogAppend): Promise<void> {
     return this.#inTurn(() => this.#log.append(append()));
@@ -29,7 +29,7 @@ export class SerialLog {
     return this.#inTurn(() => this.#log.reset(base, change));
   }
 
-  /** Starts at once when nothing is in flight: an idle log costs a write no iteration of the loop. */
+  /** Starts at once if nothing is in flight, so a write to an idle log costs no loop iteration. */
   #inTurn(write: () => Promise<void>): Promise<void> {
     const started = this.#pending === 0 ? write() : this.#last.then(write);
     this.#pending += 1;

@@ -1,6 +1,7 @@
-// Which appends a follower still takes when only the reserve of its disk is left. To raft the others are lost on the way.
+// Limits the appends that a follower accepts when only its disk reserve is left. To Raft, the rest look like lost
+// messages.
 //
-// It takes what a new leader must commit before it can answer strong reads, and the few writes that were in flight.
+// It accepts what a new leader must commit before it can serve strong reads, and the few writes that were in flight.
 import type { Term } from "@kvorum/base";
 import type { Append } from "@kvorum/raft";
 import { APPEND_RATION_BYTES } from "../limits.ts";

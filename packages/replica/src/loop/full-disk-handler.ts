@@ -1,6 +1,7 @@
-// What a replica does about full disks, its own and those of the other voters (docs/operations/limits.md).
+// Handles full disks, locally and on the other voters (docs/operations/limits.md).
 //
-// Writes need room at the leader and at a majority of the voters. A full leader hands over if the others are such a majority.
+// Writes need free space on the leader and on a majority of the voters. A leader with a full disk transfers leadership
+// if the others form such a majority.
 //
 // A voter reports a full disk in its heartbeats (peer-heartbeats.ts).
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
@@ -21,11 +22,11 @@ export class FullDiskHandler {
   /** The replica has stopped: no write waits for space any more. */
   readonly stop: () => void;
   readonly #options: FullDiskHandlerOptions;
-  /** Other voters that said they are full, and until when that is believed. */
+  /** Other voters that reported a full disk, and when each report expires. */
   readonly #fullUntilMs = new Map<DatacenterId, InstantMs>();
   #wasFull = false;
   #handOverAtMs = Number.NEGATIVE_INFINITY;
-  /** The commit index when a hand-over was last thought of. */
+  /** The commit index when a leadership transfer was last considered. */
   #committedBefore = 0;
 
   constructor(options: FullDiskHandlerOptions) {
@@ -51,8 +52,8 @@ export class FullDiskHandler {
   }
 
   /**
-   * Hands leadership over if that helps; writes wait for the next leader then.
-   * @returns whose full disks stop writes; null: nobody's
+   * Transfers leadership if that helps; writes then wait for the next leader.
+   * @returns the datacenters whose full disks block writes, or null
    */
   clearWay(leader: VoterRole, now: InstantMs): readonly DatacenterId[] | null {
     if (!this.isFull && this.#fullUntilMs.size === 0) {
@@ -70,7 +71,10 @@ export class FullDiskHandler {
     return leader.status.transferTo === null ? full : null;
   }
 
-  /** A leader whose own log cannot take what is committed answers no strong read: then even a full voter does better. */
+  /**
+   * A leader whose log cannot store committed entries serves no strong reads, so even a voter with a full disk is
+   * better.
+   */
   #handOver(leader: VoterRole, now: InstantMs): void {
     const { status } = leader;
     const isStuck = status.persistedIndex < this.#committedBefore;

@@ -24,12 +24,12 @@ export class GracefulShutdown {
     this.#options = options;
   }
 
-  /** Nobody should begin to rely on this replica. */
+  /** Whether shutdown has begun: peers should not start to rely on this replica. */
   get isEnding(): boolean {
     return this.#phase.kind !== "running";
   }
 
-  /** For good: nothing is to be done any more. */
+  /** Stopped permanently. */
   get isStopped(): boolean {
     return this.#phase.kind === "stopped";
   }
@@ -39,7 +39,7 @@ export class GracefulShutdown {
     return this.#phase.kind === "handing_over" ? this.#phase.handOver.giveUpAtMs : Number.POSITIVE_INFINITY;
   }
 
-  /** Resolves when every operation is answered; harmless when repeated. */
+  /** Resolves when every operation is answered. Idempotent. */
   begin(now: InstantMs): Promise<void> {
     if (this.#phase.kind === "running") {
       this.#phase = { kind: "handing_over", handOver: new HandOver(this.#options, now) };
@@ -47,14 +47,14 @@ export class GracefulShutdown {
     return this.#drained.promise;
   }
 
-  /** From now on, with or without the rest. */
+  /** Stops immediately, whether or not draining has finished. */
   stop(): void {
     this.#phase = { kind: "stopped" };
   }
 
   /**
-   * Refuses an operation that comes too late, and says who leads now: a client asks there, and a peer sends it there.
-   * @returns whether it did
+   * Rejects an operation that arrives too late, with a leader hint for the client or peer to retry at.
+   * @returns whether it was rejected
    */
   refuse(request: Request, leader: DatacenterId | null): boolean {
     if (this.#phase.kind === "running" || this.#phase.kind === "handing_over") {
@@ -65,14 +65,14 @@ export class GracefulShutdown {
     return true;
   }
 
-  /** Early in an iteration. @param role null while nothing can be asked of it: then there is nothing to hand over */
+  /** Called early in an iteration. @param role null while it is unavailable: there is nothing to transfer */
   handOver(role: LeavingRole | null, now: InstantMs): void {
     if (this.#phase.kind === "handing_over" && (role === null || this.#phase.handOver.advance(role, now))) {
       this.#phase = { kind: "draining" };
     }
   }
 
-  /** Late in an iteration. Long polls are not waited for: whoever sent them continues elsewhere. */
+  /** Called late in an iteration. Does not wait for long polls: their callers retry elsewhere. */
   endIfDrained(): void {
     if (this.#phase.kind === "draining") {
       this.#options.router.failParked("shutting_down", this.#text);

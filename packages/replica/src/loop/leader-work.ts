@@ -1,4 +1,4 @@
-// What a leader proposes in an iteration: commands of clients, takes whose message is due, and the sweep that nobody asks for.
+// What a leader proposes in an iteration: client commands, takes whose message is due, and sweeps.
 import { createWallMs, type InstantMs, type WallMs } from "@kvorum/base";
 import { isLeaseOver, queueReadyAtMs } from "@kvorum/kv";
 import type { Applier } from "../apply/applier.ts";
@@ -23,7 +23,10 @@ export interface LeaderWorkOptions {
 export class LeaderWork {
   readonly #options: LeaderWorkOptions;
   readonly #sweeper = new Sweeper();
-  /** As of the last iteration. While false nothing is due: the region lease comes with an iteration, and so does room on a disk. */
+  /**
+   * As of the last iteration. While false, nothing is due: gaining the region lease or disk space triggers an
+   * iteration.
+   */
   #mayServe = false;
 
   constructor(options: LeaderWorkOptions) {
@@ -39,7 +42,7 @@ export class LeaderWork {
     return Math.min(this.#sweeper.wakeAtMs, router.takesWakeAtMs(clock.wallNow(), now));
   }
 
-  /** Of a voter that does not lead: what it would have proposed goes to whoever does. */
+  /** On a voter that is not the leader, pending proposals are rerouted to the leader. */
   propose(role: VoterRole, view: LeaderView, now: InstantMs): void {
     const { clock, router, applier, disk } = this.#options;
     const wallNow = clock.wallNow();

@@ -17,7 +17,7 @@ interface Part {
 
 const FOLLOWER: Part = { role: "follower", term: 3, epoch: 1, leader: OTHER, mayServe: false };
 
-/** What is told of these parts, one after the other; the first one is taken in silently. */
+/** The events emitted for this sequence of states; the first is the baseline. */
 function told(...parts: readonly Partial<Part>[]): readonly string[] {
   const events: string[] = [];
   let mayServe = false;
@@ -44,11 +44,11 @@ function roleOf({ role, leader, ...part }: Part): Parameters<LeadershipWatch["lo
     : { kind: "voter", term, epoch, leader, raftRole: role };
 }
 
-test("LeadershipWatch: nothing changes, nothing is told", () => {
+test("LeadershipWatch: emits nothing without a change", () => {
   expect(told({}, {})).toEqual([]);
 });
 
-test("LeadershipWatch: a failover is told in its steps", () => {
+test("LeadershipWatch: emits each step of a failover", () => {
   const term = 4;
   expect(
     told(
@@ -66,7 +66,7 @@ test("LeadershipWatch: a failover is told in its steps", () => {
   ]);
 });
 
-test("LeadershipWatch: a leader that hears of a later one has lost the lead", () => {
+test("LeadershipWatch: a leader that hears of a later one has lost leadership", () => {
   const leading = { role: "leader", leader: SELF, mayServe: true } as const;
   expect(told(leading, { role: "follower", leader: OTHER, term: 5 })).toEqual([
     'leadership_won {"term":3}',
@@ -85,6 +85,6 @@ test("LeadershipWatch: a learner that becomes a voter has not missed the leader 
   expect(told({ role: "learner" }, { leader: null })).toEqual([]);
 });
 
-test("LeadershipWatch: a later epoch is told with who leads it", () => {
+test("LeadershipWatch: a later epoch is reported with its leader", () => {
   expect(told({ epoch: 2 })).toEqual(['epoch_begun {"epoch":2,"leader":"us-east4-b"}']);
 });

@@ -1,5 +1,5 @@
-// Tells when this replica's part in the cluster changes: campaigns, leadership, whom it takes for the leader, epochs. Looked at
-// once per iteration, from outside, so that no role has to think of it; what comes and goes within one iteration is not told.
+// Emits events for campaigns and for changes of role, leader and epoch. Polls once per iteration, so that roles need
+// not emit them; a change that is reverted within one iteration is not reported.
 import type { DatacenterId, Epoch, InstantMs, Term } from "@kvorum/base";
 import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
 import type { ReplicaObserver } from "../observer.ts";
@@ -81,7 +81,7 @@ export class LeadershipWatch {
     if (leader === (before?.leader ?? null)) {
       return;
     }
-    // Who has just become a voter has yet to hear of the leader.
+    // A newly promoted voter has yet to hear from the leader.
     if (leader === null && role !== "learner" && before?.role !== "learner") {
       this.#options.observer.event("leader_missed", { term });
     } else if (leader !== null && leader !== this.#options.self) {

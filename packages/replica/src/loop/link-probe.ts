@@ -1,4 +1,4 @@
-// Round trips to other datacenters through the real data path: a ping on the forward lane, answered at once.
+// Measures round-trip times to other datacenters over the real data path: a ping on the forward lane, answered at once.
 import { addMs, type DatacenterId, type InstantMs, KvorumError } from "@kvorum/base";
 import { LINK_PROBE_SAMPLES_MAX, LINK_PROBE_SPACING_MS } from "../limits.ts";
 import type { Clock } from "../ports/clock.ts";

@@ -1,5 +1,5 @@
-// What other datacenters write to this one's role, by raft or in answer to its questions, and what follows from it: it is handed to
-// the role, or it makes the role become another. An answer that nobody waits for is dropped here, whatever it says.
+// Dispatches Raft messages and responses from peers: each goes to the current role or triggers a role change. Responses
+// without an outstanding request are dropped.
 import { addMs, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
 import { isVoter, type RaftMessage } from "@kvorum/raft";
 import type { Announcements } from "../cluster/announcements.ts";
@@ -53,7 +53,7 @@ export class RoleMessages {
     this.#ration = new AppendRation(options.capacity);
   }
 
-  /** However long a message takes on a slow link, who sends it is not silent meanwhile. */
+  /** A partially received message counts as a sign of life, however slow the link. */
   partOfMessage(from: DatacenterId, { lane }: MessagePart, now: InstantMs): void {
     const { roles, catchUp } = this.#options;
     const { role } = roles;
@@ -70,7 +70,7 @@ export class RoleMessages {
     const { roles, announcements, participation } = this.#options;
     const { role } = roles;
     if (message.kind === "commit_times") {
-      // Times go by index: those of a leader that is none any more are of other entries.
+      // Commit times are by index: a former leader's refer to other entries.
       if (role.kind === "voter" && role.leader === from) {
         role.learnCommitTimes(message);
       }
@@ -100,7 +100,7 @@ export class RoleMessages {
     }
   }
 
-  /** To be called when the role may have changed: takes what came too early for the one before. */
+  /** Call when the role may have changed: handles the message that arrived too early for the previous role. */
   takeHeld(now: InstantMs): void {
     const { roles, participation } = this.#options;
     const held = this.#held;
@@ -177,7 +177,7 @@ export class RoleMessages {
     }
   }
 
-  /** A voter that has found a leader since needs no state of those whom it asked for an announcement. */
+  /** A voter that has since found a leader needs no snapshot from the peers that it probed. */
   #isWanted(purpose: Purpose): boolean {
     return purpose !== "announcement" || this.#options.roles.role.leader === null;
   }

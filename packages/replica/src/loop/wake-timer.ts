@@ -1,4 +1,4 @@
-// The one timer of a replica: rings at the earliest instant that was asked for since it last rang.
+// The replica's single timer: fires at the earliest instant requested since it last fired.
 import type { InstantMs } from "@kvorum/base";
 import type { CancelTimer, Clock } from "../ports/clock.ts";
 
@@ -12,7 +12,10 @@ export class WakeTimer {
     this.#onRing = onRing;
   }
 
-  /** Rings at `atMs` at the latest. An earlier ring stays: an iteration too many does no harm, a new timer per iteration would cost. */
+  /**
+   * Fires by `atMs`. An earlier deadline is kept: a spurious iteration is harmless, and a new timer per iteration is
+   * costly.
+   */
   ringBy(atMs: InstantMs): void {
     if (this.#armed !== undefined && this.#armed.atMs <= atMs) {
       return;

@@ -1,4 +1,5 @@
-// Operators' requests in flight at this replica: each is begun once, and answered when the cluster has become what it asks.
+// Operator requests in flight at this replica. Each is started once, and answered when the cluster reaches the
+// requested state.
 import {
   addMs,
   assertNever,
@@ -40,7 +41,7 @@ interface Pending {
   readonly submittedAtMs: InstantMs;
   readonly deadlineAtMs: InstantMs;
   readonly settle: (answer: Answer) => void;
-  /** Looks whether it is done; null before it was begun. */
+  /** Polls for completion; null until the request has started. */
   isDone: ((view: ControlView) => Answer | null) | null;
 }
 
@@ -61,7 +62,7 @@ export class ControlHandler {
     });
   }
 
-  /** Whether requests are in flight: they want a look now and then. */
+  /** Whether requests are in flight and need periodic polling. */
   get isBusy(): boolean {
     return this.#pending.length > 0;
   }

@@ -8,7 +8,7 @@ export type ControlRequest =
       readonly voters: readonly DatacenterId[];
       readonly learners: readonly DatacenterId[];
     }
-  /** At the leader: another voter takes over once it has everything. Done when this replica leads no more. */
+  /** At the leader: transfers leadership once the target has caught up. Done when this replica no longer leads. */
   | { readonly kind: "transfer_leadership"; readonly to: DatacenterId }
   /**
    * At a learner of the region that is to take over, or at a voter there that has no leader any more: claims the next epoch from the other datacenters, fetches what any of
@@ -17,7 +17,9 @@ export type ControlRequest =
   | {
       readonly kind: "begin_epoch";
       readonly voters: readonly DatacenterId[];
-      /** The operator vouches that the old primary region is down: no promise is waited for that does not come, no lease waited out. */
+      /**
+       * The operator asserts that the old primary region is down: do not wait for missing promises or for the lease.
+       */
       readonly isPrimaryDown: boolean;
     }
   /** Makes a datacenter known to this replica that was not in the topology at its start. */

@@ -1,13 +1,13 @@
-// Which commits the entries after a fork made: the commands are applied again, to versionstamps alone. One whose checks
-// failed was refused, not lost; one that was sent twice counts once.
+// Determines which commands after a fork committed, by replaying them against versionstamps only. A command whose
+// checks failed was rejected, not lost; a retried one counts once.
 //
-// The versionstamps of keys that were written after the fork follow from the commands themselves. Those at the fork have to
-// be told; the surviving side knows most of them, since a record there that is older than the failover is what stood at the
-// fork. A command of which it stays open whether it was refused counts as a commit, and makes the versions of what it writes
-// open too. So does what no command names: the records that a sweep removes, and those that an undelivered message becomes.
+// Versionstamps of keys written after the fork follow from the commands. Those at the fork must be supplied; the
+// surviving side knows most, since a record older than the failover is unchanged since the fork. A command with an
+// inconclusive result counts as a commit, and makes the versions of its keys unknown. So do implicit writes: records
+// removed by a sweep or written for an undelivered message.
 //
-// Queue steps and sweeps are no commits: a lost take or finish means that a message is delivered again, a lost sweep is made up
-// for by the next.
+// Queue steps and sweeps are not commits: a lost take or finish causes a redelivery, and the next sweep redoes a lost
+// one.
 import { bytesToHex, hexToBytes, type WallMs } from "@kvorum/base";
 import { createVersionstamp, isSameVersion, type Versionstamp, versionstampedKey } from "@kvorum/keyspace";
 import {
@@ -21,11 +21,11 @@ import {
 } from "@kvorum/kv";
 import type { Entry } from "@kvorum/raft";
 
-/** What stood under a key: a record, or none (null); undefined when that is not known. */
+/** A key's record at the fork: null if absent, undefined if unknown. */
 export type KeyAtFork = { readonly versionstamp: Versionstamp; readonly isU64: boolean } | null | undefined;
 
 export interface LostCommitsOptions {
-  /** What stood at the fork. Asked only for keys that matter before anything after the fork wrote them. */
+  /** Looks up a key at the fork. Called only for keys that are needed before any later write to them. */
   readonly keyAtFork?: (written: WrittenKey) => KeyAtFork;
 }
 
@@ -44,9 +44,9 @@ export class LostCommits {
   readonly #keyAtFork: (written: WrittenKey) => KeyAtFork;
   /** By name (nameOf): keys that were written after the fork, as far as that is known. */
   readonly #known = new Map<string, Known>();
-  /** Databases of which nothing is left that stood at the fork. */
+  /** Databases with no records left from the time of the fork. */
   readonly #emptied = new Set<string>();
-  /** Records have come or gone that no command names: of what was not written since nothing is known. */
+  /** Records were written or removed implicitly, so keys not written since are unknown. */
   #isForkForgotten = false;
   readonly #commitIds = new Set<string>();
   readonly #keys = new Set<string>();
@@ -159,7 +159,7 @@ export class LostCommits {
     }
   }
 
-  /** Refused or committed, the first one's result is the result of all. */
+  /** A retry has the result of its first attempt, whether rejected or committed. */
   #isRepeated({ commitId }: AtomicWrite): boolean {
     if (commitId === null) {
       return false;
@@ -183,7 +183,9 @@ export class LostCommits {
     return verdict;
   }
 
-  /** A sum, min or max is refused where it does not fit what it meets; it fits an absent key, and a KvU64 any other. */
+  /**
+   * A sum, min or max is rejected if the current value is incompatible. An absent key always works, as do two KvU64s.
+   */
   #verifyMutations(mutations: readonly Mutation[], database: string): Verdict {
     const written = new Map<string, boolean>();
     let verdict: Verdict = "committed";

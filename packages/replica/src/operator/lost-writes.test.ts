@@ -98,7 +98,7 @@ test("lost writes: what only a minority holds was never committed", () => {
   expect(found.exact).toBe(true);
 });
 
-test("lost writes: an entry of an older term that a newer log does not have was never committed", () => {
+test("lost writes: an entry of an older term that a newer log lacks was never committed", () => {
   const old = [entry(3, 1, [write("old")]), entry(4, 1, [write("old")])];
   const found = certificate([
     voterLog("us-a", [...SHARED, ...old]),
@@ -158,7 +158,7 @@ test("lost writes: a commit whose check failed against a lost commit was refused
   expect(found.exact).toBe(true);
 });
 
-test("lost writes: checks of what stood at the fork are repeated where that is told", () => {
+test("lost writes: checks are replayed against the state at the fork, if it is supplied", () => {
   const logs = allHold(
     entry(3, 1, [write("a", { check: stamp(2) }), write("x", { check: null }), write("y", { check: null })]),
   );
@@ -173,7 +173,7 @@ test("lost writes: checks of what stood at the fork are repeated where that is t
   expect(certificate(logs, { keyAtFork })).toMatchObject({ commits: 2, exact: true });
 });
 
-test("lost writes: a commit whose checks cannot be repeated is listed, and so is what depends on it", () => {
+test("lost writes: a commit whose checks cannot be replayed is listed, and so are its dependents", () => {
   const found = certificate(
     allHold(entry(3, 1, [write("a", { check: stamp(2) }), write("a", { check: stamp(3, 0) }), write("b")])),
   );
@@ -216,7 +216,7 @@ test("lost writes: a sum that may not fit what it met may have been refused; one
   expect(certificate(fitting, { keyAtFork: counter(false) })).toMatchObject({ commits: 2, exact: false });
 });
 
-test("lost writes: sweeps and queue steps are no commits, and what they may have changed is open", () => {
+test("lost writes: sweeps and queue steps are not commits, and keys that they may have changed are unknown", () => {
   const delivery = { versionstamp: stamp(1), position: 0, delivery: 1, ok: false };
   const finish: Command = { kind: "queue", database: "", step: { kind: "finish", deliveries: [delivery] } };
   for (const command of [finish, { kind: "sweep" } as const]) {
@@ -228,7 +228,7 @@ test("lost writes: sweeps and queue steps are no commits, and what they may have
   expect(certificate(allHold(entryOf(3, [keep])))).toMatchObject({ entries: 0, commits: 0, exact: true });
 });
 
-test("lost writes: without any disk the surviving side says what it knew to be committed", () => {
+test("lost writes: without any disk, the estimate uses the commit index known to the surviving side", () => {
   const heard = { forkIndex: FORK, knownCommitIndex: createLogIndex(12), silentMs: 1500 };
   expect(estimateLostWrites(heard)).toMatchObject({ entries: 10, commits: null, exact: false });
   expect(estimateLostWrites({ ...heard, knownCommitIndex: createLogIndex(1) }).entries).toBe(0);

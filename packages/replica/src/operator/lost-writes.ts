@@ -1,14 +1,14 @@
-// The lost-write certificate of a forced failover: what the old primary region acknowledged, or may have, that the lineage
-// which continues does not have. Made from the disks of the old voters, as far as they can be read.
+// The lost-write certificate of a forced failover: writes that the old primary region acknowledged, or may have, and
+// that the surviving lineage lacks. Computed from the old voters' readable disks.
 //
-// What was acknowledged was committed, so it is on the disks of a majority of the old voters, and nothing that was committed
-// ever leaves a voter's log. Of the logs that can be read the newest by (last term, last index) decides: an entry of
-// another log that is not in it was never committed (Raft §5.4.1, §5.4.3). An entry of it certainly was when a majority of
-// all voters hold it, or when some voter knew so; it may have been when it could have a majority with the disks that
-// cannot be read. The certificate lists what may have been, and is exact when that is what certainly was.
+// An acknowledged write was committed, so it is on a majority of the old voters' disks, and committed entries never
+// leave a voter's log. The newest readable log by (last term, last index) decides: an entry of another log that is not
+// in it was never committed (Raft §5.4.1, §5.4.3). One of its entries was certainly committed if a majority of all
+// voters have it or some voter knew so, and possibly committed if the unreadable disks could complete a majority. The
+// certificate lists the possible commits, and is exact if all are certain.
 //
-// What is listed is committed, which is a little more than acknowledged: an answer may have been on its way, or have been
-// held back since the region lease had run out.
+// It lists committed writes, slightly more than the acknowledged ones: a response may have been in flight, or held back
+// because the region lease had expired.
 import { assert, createLogIndex, type DatacenterId, type Epoch, type LogIndex, type WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { WrittenKey } from "@kvorum/kv";
@@ -56,7 +56,7 @@ export interface LostWrites {
   readonly databasesDropped: readonly string[];
   /** False: the true loss may be smaller, or, where the reason says so, larger. */
   readonly exact: boolean;
-  /** What the figures rest on, as a sentence. */
+  /** A sentence that explains the evidence for these results. */
   readonly reason: string;
 }
 
@@ -78,7 +78,7 @@ export function lostWrites(given: LostWritesInput): LostWrites {
   }
   const reach = reachOf(input, newest);
   const firstIndex = Math.max(input.forkIndex + 1, newest.log.firstIndex);
-  // What was compacted away may have written any key: nothing is known of where keys stood before the first entry that is left.
+  // Compacted entries may have written any key, so the state before the first remaining entry is unknown.
   const lost = new LostCommits(firstIndex === input.forkIndex + 1 ? input : {});
   for (let from = firstIndex; from <= reach.possibleIndex; ) {
     const entries = newest.log.slice(createLogIndex(from), reach.possibleIndex, LOST_WRITES_SLICE_BYTES);
@@ -104,8 +104,8 @@ export function lostWrites(given: LostWritesInput): LostWrites {
 }
 
 /**
- * What the surviving side alone can say: entries that it knew to be committed and does not have.
- * @param knownCommitIndex the old leader's commit index as of the last heartbeat that arrived
+ * An estimate from the surviving side alone: entries that it knew to be committed and does not have.
+ * @param knownCommitIndex the old leader's commit index in the last heartbeat received
  * @param silentMs how long before the end that was
  */
 export function estimateLostWrites(heard: {

@@ -63,7 +63,7 @@ test("region move: the target region's datacenters join as voters beside the old
   });
 });
 
-test("region move: nobody joins who is far behind, or in another epoch, or silent", () => {
+test("region move: a lagging, unreachable or other-epoch datacenter does not join", () => {
   const cluster = { leader: US_A ?? null, configuration: START, lagEntries: { "eu-b": 5001 } };
   expect(toEurope(cluster)).toEqual({
     kind: "wait",
@@ -78,7 +78,7 @@ test("region move: nobody joins who is far behind, or in another epoch, or silen
   expect(nextRegionMove(parseRegion("eu"), MEMBERS, elsewhere).kind).toBe("wait");
 });
 
-test("region move: the lead goes to the target's datacenter that has the most", () => {
+test("region move: leadership goes to the target's most up-to-date datacenter", () => {
   const cluster = { leader: US_A ?? null, configuration: UNION, lagEntries: { "eu-a": 30, "eu-b": 3 } };
   expect(toEurope(cluster)).toEqual({
     kind: "ask",
@@ -101,13 +101,13 @@ test("region move: it is done when the target votes alone and leads", () => {
   expect(toEurope({ leader: US_A ?? null, configuration }).kind).toBe("wait");
 });
 
-test("region move: while a change is under way, or nobody leads, it waits", () => {
+test("region move: it waits while a change is in flight or there is no leader", () => {
   expect(toEurope({ leader: US_A ?? null, configuration: { ...UNION, outgoing: US } }).kind).toBe("wait");
   expect(toEurope({ leader: US_A ?? null, configuration: UNION, isCommitted: false }).kind).toBe("wait");
   expect(toEurope({ leader: null, configuration: UNION })).toEqual({ kind: "wait", why: "no leader can be reached" });
 });
 
-test("region move: of two that take themselves for the leader the one of the later term is asked", () => {
+test("region move: of two self-declared leaders, the one with the later term is asked", () => {
   const [old, ...rest] = statusesOf({ leader: US_A ?? null, configuration: START });
   const later = rest.map((status) =>
     status.datacenter === "us-b" ? ({ ...status, role: "leader", term: createTerm(4) } as const) : status,
@@ -121,7 +121,7 @@ test("region move: a region without datacenters cannot take over", () => {
   expect(nextRegionMove(parseRegion("mars"), MEMBERS, [])).toMatchObject({ kind: "impossible" });
 });
 
-test("configuration move: a leader that is to leave hands over first", () => {
+test("configuration move: a leader that is to be removed transfers leadership first", () => {
   const desired = { voters: ids("us-b", "us-c"), learners: [...EU, ...ASIA] };
   const move = nextConfigurationMove(desired, statusesOf({ leader: US_A ?? null, configuration: START }));
   expect(move).toMatchObject({ request: { kind: "transfer_leadership", to: "us-b" } });
@@ -133,7 +133,7 @@ test("configuration move: a learner that leaves needs no change of voters", () =
   expect(move).toMatchObject({ request: { kind: "change_configuration", ...desired } });
 });
 
-test("configuration move: from anywhere to anywhere it arrives within five requests, whoever leads on the way", () => {
+test("configuration move: any change completes within five requests, under any leader", () => {
   const split = fc
     .shuffledSubarray([...ALL], { minLength: ALL.length })
     .chain((shuffled) =>

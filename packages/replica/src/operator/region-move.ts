@@ -1,10 +1,9 @@
-// Changes of who votes, one step at a time: moving the primary to another region without losing anything, adding and
-// removing datacenters. A level-triggered rule, not a plan: it looks at what the replicas say of themselves now and names the
-// next request, so whoever runs it may crash, start over, or find that the leader has changed; every step may be repeated.
+// Stepwise membership changes: moving the primary region without data loss, and adding or removing datacenters. The
+// rule is level-triggered: it derives the next request from the replicas' current status, so the caller may crash or
+// restart, and the leader may change. Every step is idempotent.
 //
-// The way from one set of voters to another keeps the pause short and a majority of caught-up voters at every moment:
-// the new voters join beside the old ones once they have nearly caught up; then a voter that stays takes leadership, which is
-// the only pause; then the old voters leave and become learners.
+// The sequence keeps the pause short and a majority of voters caught up at all times: new voters join the old ones once
+// nearly caught up; a remaining voter takes leadership, which is the only pause; then the old voters become learners.
 import type { DatacenterId, Epoch, LogIndex, Region, Term } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
 import type { Member } from "../cluster/placement.ts";
@@ -12,7 +11,7 @@ import { VOTER_LAG_ENTRIES_MAX, VOTERS_JOINED_MAX } from "../limits.ts";
 import type { ControlRequest } from "./control.ts";
 import type { ReplicaStatus } from "./status.ts";
 
-/** What a replica that can be reached says of itself. */
+/** The status of a reachable replica. */
 export interface MemberStatus extends Member {
   readonly role: ReplicaStatus["role"];
   readonly epoch: Epoch;
@@ -24,21 +23,21 @@ export interface MemberStatus extends Member {
   readonly configurationIndex: LogIndex;
 }
 
-/** Who is to vote and who is to learn when the change is done. */
+/** The target voters and learners. */
 export type DesiredConfiguration = Pick<Configuration, "voters" | "learners">;
 
 export type Move =
-  /** Ask this datacenter, then look again. */
+  /** Send the request to this datacenter, then re-evaluate. */
   | { readonly kind: "ask"; readonly datacenter: DatacenterId; readonly request: ControlRequest }
-  /** Look again a little later. */
+  /** Re-evaluate after a short delay. */
   | { readonly kind: "wait"; readonly why: string }
   | { readonly kind: "done"; readonly leader: DatacenterId }
   | { readonly kind: "impossible"; readonly why: string };
 
 /**
- * The next step of a planned move of the primary: all datacenters of `region` are to vote, everybody else is to learn.
+ * The next step of a planned failover: all datacenters of `region` become voters, and all others learners.
  * @param members every datacenter of the cluster
- * @param statuses of those that can be reached
+ * @param statuses of the reachable datacenters
  */
 export function nextRegionMove(region: Region, members: readonly Member[], statuses: readonly MemberStatus[]): Move {
   const voters = members.filter((member) => member.region === region).map(({ datacenter }) => datacenter);
@@ -65,7 +64,7 @@ export function nextConfigurationMove(desired: DesiredConfiguration, statuses: r
   return isSame(configuration, desired) ? whenReached(desired, leader) : towards(desired, leader, statuses);
 }
 
-/** Of several that take themselves for the leader the one of the latest term is. */
+/** If several replicas claim leadership, the one with the latest term wins. */
 function findLeader(statuses: readonly MemberStatus[]): MemberStatus | undefined {
   return statuses
     .filter((status) => status.role === "leader")
@@ -73,7 +72,7 @@ function findLeader(statuses: readonly MemberStatus[]): MemberStatus | undefined
     .at(0);
 }
 
-/** A leader that is no voter any more steps down by itself. */
+/** A leader that is no longer a voter steps down by itself. */
 function whenReached(desired: DesiredConfiguration, leader: MemberStatus): Move {
   return desired.voters.includes(leader.datacenter)
     ? { kind: "done", leader: leader.datacenter }
@@ -103,7 +102,7 @@ function towards(desired: DesiredConfiguration, leader: MemberStatus, statuses: 
     : change(leader, desired);
 }
 
-/** The leader moves to the voter that stays and has the most: it has the least left to fetch during the pause. */
+/** Transfers leadership to the most up-to-date remaining voter, which has the least to fetch during the pause. */
 function transfer(desired: DesiredConfiguration, leader: MemberStatus, statuses: readonly MemberStatus[]): Move {
   const { voters } = leader.configuration;
   const [best] = desired.voters

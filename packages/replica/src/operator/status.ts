@@ -1,4 +1,4 @@
-// What a replica says of itself when asked.
+// A replica's status report.
 import {
   createLogIndex,
   type DatacenterId,
@@ -32,7 +32,7 @@ export interface Divergence {
   readonly datacenter: DatacenterId;
 }
 
-/** How a replica that lags comes up: entry by entry, or by a whole state. */
+/** How a lagging replica catches up: from the log or from a snapshot. */
 export type CatchUpStatus =
   | { readonly kind: "log"; readonly behindEntries: number }
   | { readonly kind: "snapshot"; readonly rows: number; readonly rowsTotal: number };
@@ -57,7 +57,7 @@ export interface ReplicaStatus {
   readonly lagBytes: number;
   /** Hex digest of the applied state; equal at equal applied index on every replica. */
   readonly stateDigest: string;
-  /** Whom a learner pulls from. */
+  /** A learner's source. */
   readonly shipSource: DatacenterId | null;
   /** In force here: at a voter the newest of its log, committed or not; at a learner as applied. */
   readonly configuration: Configuration;
@@ -75,7 +75,7 @@ export interface ReplicaStatus {
   readonly diverged: Divergence | null;
   /** Null when it is caught up, or nearly so. */
   readonly catchUp: CatchUpStatus | null;
-  /** A voter that lost its disk and has not won back yet what was on it: until then it votes for nobody. */
+  /** A voter that lost its disk and is still recovering (recovery.ts of raft). */
   readonly isRecovering: boolean;
   /** Of the other regions that this voter has heard of; empty at a learner. */
   readonly rpoExposure: readonly RegionExposure[];
@@ -90,7 +90,7 @@ export interface ReplicaView {
   readonly placement: Placement;
   readonly membership: Membership;
   readonly log: LogStore;
-  /** Of a snapshot on its way; null while none is. */
+  /** Progress of the snapshot transfer in flight, or null. */
   readonly snapshot: SnapshotProgress | null;
   readonly role: VoterRole | LearnerRole;
   readonly applied: AppliedPosition;

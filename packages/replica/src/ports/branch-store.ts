@@ -25,7 +25,7 @@ export interface Branch {
 export interface BranchStore {
   /** In the order of their forks. */
   list(): readonly Branch[];
-  /** Resolves once it is on disk, whole. What is kept for a person is never written over: an id is saved once. */
+  /** Resolves once the whole branch is on disk. A saved branch is never overwritten: each id is saved once. */
   save(branch: Branch, entries: readonly Entry[]): Promise<void>;
   /** Entries from..to of a branch, at least one if `from` is present, at most about `bytesMax`. Empty for an unknown branch. */
   entries(id: string, from: LogIndex, bytesMax: number): readonly Entry[];

@@ -10,6 +10,6 @@ export interface Clock {
   wallNow(): WallMs;
   /** Calls back once, at or shortly after `at` (production: within about 1 ms on an idle loop). */
   callAt(at: InstantMs, callback: () => void): CancelTimer;
-  /** Calls back in a later turn of the loop, after input that is already waiting: work that arrives together is done together. */
+  /** Calls back in a later event loop iteration, after pending input, so that work that arrives together is batched. */
   callSoon(callback: () => void): void;
 }

@@ -8,11 +8,14 @@ export interface DiskCapacity {
   readonly isExhausted: boolean;
   /** The size of all entries that are proposed and not yet applied. The space that they need counts as used. */
   expect(unappliedBytes: number): void;
-  /** After a `outOfSpace` error: resolves when that work would fit. @throws KvorumError disk_full — nobody attends */
+  /**
+   * After an `outOfSpace` error: resolves when that work would fit. @throws KvorumError disk_full — `attend` is not
+   * active
+   */
   untilDemandFits(): Promise<void>;
   /**
-   * Calls `onChange` when `isFull` changes. While somebody attends, a write to the log that finds no space waits for it.
-   * @returns ends that: what waits fails with `outOfSpace`
+   * Calls `onChange` when `isFull` changes. While subscribed, a log write without free space waits for it.
+   * @returns a function that unsubscribes: waiting writes fail with `outOfSpace`
    */
   attend(onChange: () => void): () => void;
 }

@@ -6,9 +6,9 @@ import type { Entry, HardState, LogBase, LogReader } from "@kvorum/raft";
 export interface LineageRecord {
   /** The epoch that this replica takes part in. */
   readonly epoch: Epoch;
-  /** A promise to take part in no epoch below this one any more, and to whom it was made. */
+  /** A promise never again to take part in an earlier epoch than this, and its claimant. */
   readonly promised: { readonly epoch: Epoch; readonly claimant: DatacenterId } | null;
-  /** The state and the log are being given up for those of a later epoch; the branch is safe. Finished at the next open. */
+  /** State and log are being discarded for those of a later epoch; the branch is saved. Completed at the next open. */
   readonly resetting: boolean;
 }
 
@@ -30,9 +30,9 @@ export interface LogStore extends LogReader {
   /** Bytes of the frames held; after a restart an estimate that is exact again once the log has been compacted. */
   readonly sizeBytes: number;
   /**
-   * Resolves once everything is flushed to disk: the promise on which acknowledgements, votes and terms stand.
-   * At most one append is outstanding. Within an epoch no term falls and no vote is taken back: that is a bug of the caller.
-   * @throws KvorumError disk_full — no space, and nobody waits for it (disk-capacity.ts); the node stops
+   * Resolves once everything is flushed; acknowledgements, votes and terms rely on this. At most one append is in
+   * flight. Within an epoch, the caller must never lower the term or retract a vote.
+   * @throws KvorumError disk_full — no free space, and waiting is not enabled (disk-capacity.ts); the node stops
    * @throws KvorumError disk_failed — a write or flush failed; never retried
    */
   append(append: LogAppend): Promise<void>;

@@ -80,7 +80,7 @@ export interface SnapshotManifest {
   readonly snapshotId: number;
   /** The last entry that it contains. */
   readonly base: LogBase;
-  /** Rows that it will have, about; for a figure of progress. */
+  /** Estimated row count, for progress reporting. */
   readonly rowsTotal: number;
 }
 
@@ -141,10 +141,10 @@ export type ShipLaneMessage =
   | {
       readonly kind: "ship_refused";
       readonly subscription: number;
-      /** `not_a_source`: it is catching up itself, or has diverged, or has promised away its epoch. */
+      /** `not_a_source`: it is catching up itself, has diverged, or has promised a later epoch. */
       readonly reason: "overloaded" | "not_a_source";
     }
-  /** The learner lives in an earlier epoch, or its log holds entries of an epoch after the end of it: this is the history to join. */
+  /** The learner is in an earlier epoch, or its log continues past the end of an epoch: this is the history to join. */
   | { readonly kind: "ship_diverged"; readonly subscription: number; readonly lineage: Lineage }
   /** Instead of entries that were compacted away. The learner pulls its chunks, then the log from base.index + 1 on. */
   | { readonly kind: "snapshot_offer"; readonly subscription: number; readonly manifest: SnapshotManifest }
@@ -159,14 +159,14 @@ export type ShipLaneMessage =
       readonly rows: readonly StateRow[];
       /** CRC-32 of the rows (snapshot-checksum.ts), over the bytes as the source read them. */
       readonly checksum: number;
-      /** CRC-32 chained over every chunk's checksum so far; with the last one it vouches for the whole. */
+      /** CRC-32 chained over all chunk checksums so far; the last one covers the whole snapshot. */
       readonly chainedChecksum: number;
       readonly isLast: boolean;
     }
   /** The source no longer has that snapshot: start over. */
   | { readonly kind: "snapshot_gone"; readonly snapshotId: number };
 
-/** Client operations on their way from the gateway that took them to the leader, and back. */
+/** Client operations forwarded from a gateway to the leader, and their responses. */
 export type ForwardLaneMessage =
   | {
       readonly kind: "forward_request";
@@ -188,7 +188,7 @@ export type SnapshotChunk = Extract<ShipLaneMessage, { kind: "snapshot_chunk" }>
 export type PeerMessage = RaftLaneMessage | ControlMessage | ShipLaneMessage | ForwardLaneMessage;
 export type PeerLane = "raft" | "ship" | "forward";
 
-/** On a slow link a large message takes its time. A part of it has arrived, not yet the last: whoever sends it lives. */
+/** Part of a large message has arrived over a slow link, which shows that its sender is alive. */
 export interface MessagePart {
   readonly kind: "part";
   readonly lane: PeerLane;
@@ -197,10 +197,10 @@ export interface MessagePart {
 export type MessageHandler = (from: DatacenterId, message: PeerMessage | MessagePart) => void;
 
 /**
- * Best effort, ordered per connection, of which there are several between two peers: one per lane and per side that dialed it. A message
- * may be lost with its connection; it is never duplicated or altered. Between connections nothing is promised: a message may arrive
- * after later ones of another connection, and after its sender or its receiver has become something else, or begun anew. A slow peer
- * never blocks another: past the bound of its queue, messages to it are dropped.
+ * Best-effort delivery, ordered per connection. Two peers have several connections: one per lane and dialing side. A
+ * message may be lost with its connection, but is never duplicated or altered. There is no ordering across connections:
+ * a message may arrive after later ones, and after its sender or receiver has changed role or restarted. A slow peer
+ * never blocks another: messages beyond its queue limit are dropped.
  */
 export interface PeerTransport {
   /** Never throws and never blocks; messages to an unknown or cut-off peer are dropped. */

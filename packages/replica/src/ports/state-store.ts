@@ -9,7 +9,7 @@ export interface StateRow {
   readonly value: Uint8Array;
 }
 
-/** The whole state at one moment. Transactions go on meanwhile and are not seen. Must be closed. */
+/** A point-in-time view of the whole state, unaffected by concurrent transactions. Must be closed. */
 export interface StateSnapshot {
   read<T>(work: (reader: StateReader) => T): T;
   /**
@@ -29,7 +29,7 @@ export interface StateInstall {
    * transactions see the new one once this resolves; none may run meanwhile.
    */
   finish(): Promise<void>;
-  /** Forgets it. Harmless when repeated or after finish. */
+  /** Discards the install. Idempotent, and a no-op after finish. */
   abort(): Promise<void>;
 }
 
@@ -47,8 +47,8 @@ export interface StateStore {
    */
   transact<T>(work: (writer: StateWriter) => T): T;
   /**
-   * Resolves once the state as of this call, or a later one, would survive a power cut: the log may be compacted up to what
-   * was applied then. Transactions and reads go on meanwhile. At most one at a time.
+   * Resolves once the state as of this call, or a later one, would survive power loss; the log may then be compacted up
+   * to that index. Does not block transactions or reads. At most one at a time.
    */
   checkpoint(): Promise<void>;
   openSnapshot(): StateSnapshot;

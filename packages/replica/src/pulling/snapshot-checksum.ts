@@ -1,4 +1,4 @@
-// What vouches for a snapshot on its way: a checksum per chunk, and one chained over them that vouches for the whole.
+// Snapshot transfer integrity: a checksum per chunk, and a chained checksum over the whole.
 import { crc32Of } from "@kvorum/base";
 import type { StateRow } from "../ports/state-store.ts";
 

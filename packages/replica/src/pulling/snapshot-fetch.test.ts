@@ -67,7 +67,7 @@ test("SnapshotFetch: a chunk that comes proves those pulled before it lost; they
   expect(install.rows).toEqual(rows);
 });
 
-test("SnapshotFetch: in a silence one chunk is asked for again and again; when the link is back the rest follows where it stood", () => {
+test("SnapshotFetch: on timeout one chunk is retried, and the transfer resumes when the link is back", () => {
   const { pulled, deliver, fetch } = fetchOf(40);
   pulled();
   deliver(0);
@@ -83,7 +83,7 @@ test("SnapshotFetch: in a silence one chunk is asked for again and again; when t
   expect(pulled()).toEqual(upTo(SNAPSHOT_WINDOW_CHUNKS).map((i) => i + 2));
 });
 
-test("SnapshotFetch: a source that stays silent is given up", () => {
+test("SnapshotFetch: an unresponsive source is abandoned", () => {
   const { fetch } = fetchOf(3);
   fetch.tick(addMs(NOW, SNAPSHOT_SOURCE_SILENCE_MS_MAX));
   expect(fetch.state.kind).toBe("receiving");
@@ -122,7 +122,7 @@ test("SnapshotFetch: chunks that are whole but not of one snapshot fail the chai
   expect(install.rows).toHaveLength(1);
 });
 
-test("SnapshotFetch: what is repeated, of another snapshot or of another source changes nothing", () => {
+test("SnapshotFetch: duplicates, and chunks of another snapshot or source, are ignored", () => {
   const { chunks, fetch, deliver, install, pulled } = fetchOf(3);
   pulled();
   deliver(0);

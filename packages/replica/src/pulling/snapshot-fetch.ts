@@ -1,9 +1,9 @@
-// The receiving end of snapshot transfer: pulls the chunks of one snapshot from one source, checks them, and writes their
-// rows in order into a state beside the one in use. Nothing of it is visible before the caller finishes the install.
+// The receiving side of snapshot transfer: pulls one snapshot's chunks from one source, verifies them, and writes their
+// rows in order into a staging state. Nothing is visible until the caller finishes the install.
 //
-// A loss shows in two ways. A source answers pulls in order, so a chunk that arrives proves that what was pulled before it
-// and has not come is lost. And when nothing arrives at all, one chunk is asked for again and again, until the link is back or
-// the source is given up; the transfer then continues where it stood.
+// Loss is detected in two ways. A source answers pulls in order, so an arriving chunk proves that earlier unanswered
+// pulls were lost. If nothing arrives, one chunk is retried until the link is back, and the transfer resumes, or the
+// source is abandoned.
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import type { LogBase } from "@kvorum/raft";
 import {
@@ -31,7 +31,7 @@ export type SnapshotFetchState =
   | { readonly kind: "receiving" }
   /** Every row was written: finish the install, and start the log after `base`. */
   | { readonly kind: "received"; readonly base: LogBase }
-  /** Abort the install, and begin anew, at another source if there is one. */
+  /** Abort the install and restart, from another source if there is one. */
   | { readonly kind: "failed"; readonly reason: "snapshot_gone" | "source_silent" | "snapshot_corrupt" | "disk_full" };
 
 export interface SnapshotProgress {
@@ -45,7 +45,7 @@ export interface SnapshotProgress {
 interface Pull {
   /** Rises by one per pull. */
   readonly order: number;
-  /** Pulled before: which of the pulls a chunk answers cannot be told. */
+  /** A retry: the response cannot be matched to a specific pull. */
   readonly isRepeated: boolean;
 }
 
@@ -57,7 +57,7 @@ export class SnapshotFetch {
   #lastChunk = Number.POSITIVE_INFINITY;
   #rows = 0;
   #chainedChecksum = CHAIN_START;
-  /** Chunks that arrived ahead of their turn. Invariant: in #nextChunk..#nextChunk + SNAPSHOT_WINDOW_CHUNKS - 1. */
+  /** Chunks that arrived out of order. Invariant: in #nextChunk..#nextChunk + SNAPSHOT_WINDOW_CHUNKS - 1. */
   readonly #ahead = new Map<number, SnapshotChunk>();
   /** Pulls without an answer, within the same bounds. Invariant: holds #nextChunk while receiving, from the first tick on. */
   readonly #pulled = new Map<number, Pull>();
@@ -113,13 +113,13 @@ export class SnapshotFetch {
     return this.#state;
   }
 
-  /** Something of the source has arrived, be it a part of a chunk: neither it nor what was pulled is lost. */
+  /** Records activity from the source, even a partial chunk: neither it nor the pulls are lost. */
   hear(now: InstantMs): void {
     this.#heardAtMs = now;
     this.#stirredAtMs = now;
   }
 
-  /** Pulls at first, pulls again what a silence swallowed, and gives a silent source up. */
+  /** Sends the first pulls, retries on timeout, and abandons an unresponsive source. */
   tick(now: InstantMs): SnapshotFetchState {
     if (this.#state.kind !== "receiving") {
       return this.#state;
@@ -137,7 +137,7 @@ export class SnapshotFetch {
     return this.#state;
   }
 
-  /** One expression for who waits and who looks: a sum and a difference may round apart. */
+  /** Shared by the timer and the check: a sum and a difference may round differently. */
   get #pullsAgainAtMs(): InstantMs {
     return addMs(this.#stirredAtMs, SNAPSHOT_CHUNK_SILENCE_MS_MAX);
   }
@@ -206,7 +206,7 @@ export class SnapshotFetch {
     }
   }
 
-  /** @returns whether there was room */
+  /** @returns whether there was enough free space */
   #put({ rows }: SnapshotChunk): boolean {
     try {
       this.#options.install.put(rows);

@@ -1,6 +1,5 @@
-// Whom a learner pulls from, best first: the siblings that stand before it in its region's order, the
-// first of which is the relay; then, over the WAN, the leader and the other voters; and when none of them answers any other
-// datacenter, which may know of an epoch that this one has missed.
+// A learner's sources, best first: its predecessors in the region's order, starting with the relay; then, over the WAN,
+// the leader and the other voters; then any other datacenter, which may know of a missed epoch.
 import type { DatacenterId } from "@kvorum/base";
 
 export interface SourceCandidates {

@@ -31,9 +31,9 @@ import type { SourceLine } from "./source-line.ts";
 export interface SourceFollowerOptions {
   readonly transport: PeerTransport;
   readonly observer: ReplicaObserver;
-  /** Whom to pull from, best first, given the leader as the learner knows it. */
+  /** The sources, best first, given the leader known to the learner. */
   readonly sources: (leader: DatacenterId | null) => SourceList;
-  /** Who of them has failed: remembered beyond this role. */
+  /** Tracks failed sources; outlives this role. */
   readonly line: SourceLine;
   readonly questions: OpenQuestions;
   readonly position: () => LogPosition;
@@ -44,7 +44,7 @@ export interface SourceFollowerOptions {
 
 export interface SourceList {
   readonly byPreference: readonly DatacenterId[];
-  /** Those whose word on how complete they are does not depend on another source. */
+  /** Sources whose freshness does not depend on another source. */
   readonly voters: readonly DatacenterId[];
 }
 
@@ -112,7 +112,7 @@ export class SourceFollower {
     this.#isIdle = isIdle;
   }
 
-  /** Lets go of every source: the learner has something else to do. */
+  /** Ends all subscriptions. */
   stop(): void {
     for (const subscription of [this.#active, this.#trial]) {
       if (subscription !== null) {
@@ -144,7 +144,7 @@ export class SourceFollower {
     return true;
   }
 
-  /** The source of a subscription serves it no more. */
+  /** The source has ended a subscription. */
   refused(message: Extract<ShipLaneMessage, { kind: "ship_refused" }>, now: InstantMs): void {
     if (message.subscription === this.#trial?.id) {
       this.#failed(this.#trial, now);
@@ -205,7 +205,7 @@ export class SourceFollower {
     }
     const better = this.#trial === null ? this.#options.line.better(sources, this.#active.source, now) : undefined;
     if (better === undefined) {
-      // An empty credit tells the source that this learner lives, also when nothing was shipped for a while.
+      // An empty credit is a keep-alive, sent even when nothing was shipped for a while.
       const isHealthy =
         now - this.#active.heardAtMs <= SHIP_HEARTBEAT_INTERVAL_MS && now - view.asOfMs <= IDLE_PROVEN_AGE_MS_MAX;
       const isIdle = this.#isIdle && isHealthy && this.#trial === null;
@@ -248,8 +248,8 @@ export class SourceFollower {
     }
     const { source, heardAtMs, broughtAtMs } = this.#active;
     const freshAtMs = asOfMs > broughtAtMs ? asOfMs : broughtAtMs;
-    // A source that answers may be cut off itself: a relay from its own source, a voter from whoever leads by now. One that brings
-    // entries, late as they may be, is not: to ask another for them would send them over a narrow link twice.
+    // A responsive source may itself be partitioned: a relay from its source, a voter from the current leader. One that
+    // delivers entries, however late, is not: pulling them elsewhere would send them twice over a slow link.
     const isCutOff = now - freshAtMs > (voters.includes(source) ? SHIP_VOTER_AGE_MS_MAX : SHIP_RELAY_AGE_MS_MAX);
     if (isSilent(this.#active, now) || isCutOff) {
       this.#options.observer.event("ship_source_lost", { source, silentMs: now - heardAtMs, isCutOff });
@@ -280,7 +280,7 @@ export class SourceFollower {
     return subscription;
   }
 
-  /** A pull may have been lost, to a source that was not listening yet; one that it has already it ignores. */
+  /** A pull may be lost if the source was not listening yet. The source ignores duplicates. */
   #repeatUnansweredPulls(now: InstantMs): void {
     for (const subscription of [this.#active, this.#trial]) {
       if (subscription !== null && subscription.heardAtMs === subscription.startedAtMs) {

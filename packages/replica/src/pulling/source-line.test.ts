@@ -7,7 +7,7 @@ const [A, B, C] = [parseDatacenterId("dc-a"), parseDatacenterId("dc-b"), parseDa
 const SOURCES = [A, B, C];
 const at = createInstantMs;
 
-test("SourceLine: who failed stands behind those who did not, and of those who did, the longest ago is first", () => {
+test("SourceLine: failed sources come last, ordered by oldest failure", () => {
   const line = new SourceLine();
   expect(line.first(SOURCES)).toBe(A);
   line.failed(A, at(1));
@@ -35,7 +35,7 @@ test("SourceLine: a better source is tried beside the present one, though not ri
   expect(line.better(SOURCES, A, at(SHIP_SUSPECT_MS))).toBeUndefined();
 });
 
-test("SourceLine: a source that is one no more gives way to anybody", () => {
+test("SourceLine: a source that is no longer eligible yields to any other", () => {
   const line = new SourceLine();
   line.failed(A, at(0));
   expect(line.better([A], B, at(1))).toBe(A);

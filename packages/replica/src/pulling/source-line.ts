@@ -1,5 +1,5 @@
-// The order in which a learner tries its sources when it has none: by preference, but who failed goes to the end of the line until it has
-// answered. So nobody who lives is passed over for ever, however many of those before it are dead.
+// The order in which a learner without a source tries candidates: by preference, but a failed source moves to the back
+// until it responds. A live source is thus never starved by dead ones before it.
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import { SHIP_SUSPECT_MS } from "../limits.ts";
 
@@ -25,7 +25,10 @@ export class SourceLine {
     );
   }
 
-  /** Whom to try beside `current`: a better one that has not failed lately; anybody, if `current` is no source any more. */
+  /**
+   * A source to try alongside `current`: a better one without a recent failure, or any if `current` is no longer
+   * eligible.
+   */
   better(byPreference: readonly DatacenterId[], current: DatacenterId, now: InstantMs): DatacenterId | undefined {
     const rank = byPreference.indexOf(current);
     if (rank === -1) {

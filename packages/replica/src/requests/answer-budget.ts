@@ -1,5 +1,5 @@
-// How much one iteration reads. A request of a few bytes may ask for 66 MB: a thousand of them at once would take all memory, and the loop
-// for seconds. Lists have a budget apart from single keys, so that those do not wait behind them.
+// Limits the bytes read per iteration. A tiny request may return 66 MB: a thousand at once would exhaust memory and
+// block the loop for seconds. Lists have a separate budget, so that point reads do not wait behind them.
 import type { Outcome } from "@kvorum/kv";
 import { ANSWER_ENTRY_BYTES, TURN_ANSWERS_BYTES_MAX } from "../limits.ts";
 import type { ReadOperation } from "./read-context.ts";

@@ -47,7 +47,7 @@ test("CommandQueue: a command above the cluster version is refused and never rea
   expect(outcomes).toMatchObject([{ code: "change_in_flight", message: expect.stringContaining("cluster version 1") }]);
 });
 
-test("CommandQueue: what waits together becomes one entry, and each commit gets the result at its position", () => {
+test("CommandQueue: waiting commands are batched into one entry, and each commit gets the result at its position", () => {
   const outcomes: Outcome[] = [];
   const queue = new CommandQueue({ current: 1 });
   queue.add(commitRequest(outcomes), COMMIT);
@@ -87,7 +87,7 @@ test("CommandQueue: no entry holds more commands than the limit", () => {
   expect(payloads.map((payload) => decodePayload(payload).length)).toEqual([ENTRY_COMMANDS_MAX, 1]);
 });
 
-test("CommandQueue: without leadership everything that waits is given back; overloaded it is refused, retryably", () => {
+test("CommandQueue: waiting commands are returned without leadership, and rejected as retryable on overload", () => {
   const outcomes: Outcome[] = [];
   const queue = new CommandQueue({ current: 1 });
   const request = commitRequest(outcomes);
@@ -98,7 +98,7 @@ test("CommandQueue: without leadership everything that waits is given back; over
   expect(outcomes).toMatchObject([{ kind: "failed", code: "resource_exhausted" }]);
 });
 
-test("CommandQueue: a commit that is refused while it waits for a hand-over never gets into the log", () => {
+test("CommandQueue: a commit rejected while waiting for a leadership transfer never reaches the log", () => {
   const outcomes: Outcome[] = [];
   const queue = new CommandQueue({ current: 1 });
   const refused = commitRequest(outcomes);

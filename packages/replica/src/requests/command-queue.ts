@@ -26,11 +26,11 @@ interface Proposed {
 interface NoSpace {
   readonly ok: false;
   readonly reason: "disk_full";
-  /** Whose disks. */
+  /** The datacenters whose disks are full. */
   readonly full: readonly DatacenterId[];
 }
 
-/** Appends a payload to the log, or says why not. */
+/** Appends a payload to the log, or returns why it cannot. */
 export type Propose = (payload: Uint8Array) => Proposal | NoSpace;
 
 /** An entry was applied: what became of its commands, in order. */
@@ -42,9 +42,9 @@ export interface AppliedCommands {
 }
 
 export interface Settled {
-  /** Commits whose success was told to whoever waited for it. */
+  /** Commits that were acknowledged to a waiting caller. */
   readonly acknowledged: number;
-  /** To be routed anew: they lost their place in the log, or took from a queue that another taker had emptied. */
+  /** To be rerouted: their entry was overwritten, or another take had emptied the queue. */
   readonly displaced: readonly Request[];
 }
 
@@ -74,7 +74,7 @@ export class CommandQueue {
     return this.#proposedBytes;
   }
 
-  /** Takes out what waits to be proposed: this replica leads no more. */
+  /** Removes the commands that wait to be proposed, on loss of leadership. */
   takeWaiting(): readonly Request[] {
     const requests = this.#waiting.map(({ request }) => request);
     this.#waiting = [];
@@ -109,7 +109,9 @@ export class CommandQueue {
     this.#waiting.push({ request, command });
   }
 
-  /** Proposes everything that waits, in as few entries as the limits allow. Returns what must be routed anew: no leader here. */
+  /**
+   * Proposes all waiting commands in as few entries as the limits allow. If not the leader, returns them for rerouting.
+   */
   propose(append: Propose): readonly Request[] {
     this.#dropAnswered();
     while (this.#waiting.length > 0) {
@@ -133,8 +135,8 @@ export class CommandQueue {
   }
 
   /**
-   * Answers the requests of an applied entry. If another leader's entry stands at that index, ours can never be
-   * committed (Raft §5.4): its requests are to be routed anew.
+   * Answers the requests of an applied entry. If another leader's entry is at that index, ours can never commit (Raft
+   * §5.4), and its requests must be rerouted.
    */
   settle(applied: AppliedCommands): Settled {
     const proposed = this.#proposed.get(applied.index);
@@ -157,8 +159,8 @@ export class CommandQueue {
   }
 
   /**
-   * An entry was applied, and this replica may not say so to its clients: it leads no more and cannot know that its region is
-   * still the primary one. Their outcome is unknown. Returns those that were never in the log.
+   * Handles an applied entry that this replica may not acknowledge: it no longer leads, and its region may no longer be
+   * the primary. The outcomes are unknown. Returns the requests that were never in the log.
    */
   disown(applied: AppliedCommands): readonly Request[] {
     const proposed = this.#proposed.get(applied.index);
@@ -173,12 +175,12 @@ export class CommandQueue {
     return [];
   }
 
-  /** The epoch is over, and what was proposed in it may be on a branch: nobody can tell its clients whether it is. */
+  /** The epoch ended, and its proposals may be on a branch: their outcomes are unknown. */
   epochEnded(): void {
     this.#forgetUpTo(Number.POSITIVE_INFINITY, "a forced failover ended the epoch in which it was proposed");
   }
 
-  /** The state is another one, which has taken in the log up to here: what became of these commits is not seen any more. */
+  /** The state was replaced by one that includes the log up to here: these commits' results will not be observed. */
   stateReplaced(appliedIndex: LogIndex): void {
     this.#forgetUpTo(appliedIndex, "this datacenter has taken a snapshot in the place of the entry that held it");
   }
@@ -199,7 +201,7 @@ export class CommandQueue {
     }
   }
 
-  /** What has passed its deadline while it waited was refused, and must not get into the log after that. */
+  /** A command that timed out while waiting was rejected, and must not reach the log afterwards. */
   #dropAnswered(): void {
     if (this.#waiting.some(({ request }) => request.answered)) {
       this.#waiting = this.#waiting.filter(({ request }) => !request.answered);
@@ -234,7 +236,7 @@ export class CommandQueue {
 
   #refuse(group: readonly Waiting[], reason: Extract<Proposal, { readonly ok: false }>["reason"]): readonly Request[] {
     if (reason === "change_in_flight") {
-      // Leadership is being handed over: whoever gets it takes these, or they are taken here when that fails.
+      // A leadership transfer is in flight: these go to the next leader, or are proposed here if it fails.
       this.#waiting = [...group, ...this.#waiting];
       this.#waitingBytes += group.reduce((sum, { command }) => sum + command.length, 0);
       return [];
@@ -261,7 +263,7 @@ function commandOf(operation: LoggedOperation): Uint8Array {
   }
 }
 
-/** A take that another one was faster than. */
+/** A take that lost the race to another. */
 function hasTakenNothing({ operation }: Request, result: CommandResult): boolean {
   return isLongPoll(operation) && result.kind === "queue" && result.deliveries.length === 0;
 }

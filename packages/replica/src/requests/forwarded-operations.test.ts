@@ -8,7 +8,7 @@ const gateway = parseDatacenterId("europe-west3-a");
 const operation: Operation = { kind: "read", ranges: [], consistency: { level: "strong" }, timeoutMs: 5000 };
 const busy: Outcome = { kind: "failed", code: "resource_exhausted", message: "busy", leader: null };
 
-test("guest operations: a gateway that asks is told of what is not here, and after the answer of what was", () => {
+test("forwarded operations: an inquiry is answered only for an unknown or already answered operation", () => {
   const sent: PeerMessage[] = [];
   const forwarded = new ForwardedOperations({
     send: (_to, message) => void sent.push(message),

@@ -31,7 +31,7 @@ export class ForwardedOperations {
     return { operation, clientRegion, source: "peer", fromPeer: true, onOutcome };
   }
 
-  /** Asked after an operation: silence says that it is in flight. */
+  /** Handles an inquiry. No response means that the operation is in flight. */
   inquired(from: DatacenterId, requestId: number): void {
     if (this.#underWay.get(from)?.has(requestId) !== true) {
       this.#transport.send(from, { kind: "forward_missing", requestId });

@@ -41,7 +41,7 @@ function forwarderWithSent() {
   return { forwarder, sent, outcomes, request };
 }
 
-test("Forwarder: passes on the time that is left, and the answer back", () => {
+test("Forwarder: forwards the remaining timeout, and returns the response", () => {
   const { forwarder, sent, outcomes, request } = forwarderWithSent();
   forwarder.send(request(read), leader, addMs(startMs, 2000));
   expect(sent).toMatchObject([{ to: leader, message: { kind: "forward_request", operation: { timeoutMs: 3000 } } }]);
@@ -51,7 +51,7 @@ test("Forwarder: passes on the time that is left, and the answer back", () => {
   expect(outcomes).toEqual([answer]);
 });
 
-test("Forwarder: a receiver that does not lead gives the request back, with who does", () => {
+test("Forwarder: a receiver that is not the leader returns the request with a leader hint", () => {
   const { forwarder, outcomes, request } = forwarderWithSent();
   const forwarded = request(read);
   forwarder.send(forwarded, leader, startMs);
@@ -64,7 +64,7 @@ test("Forwarder: a receiver that does not lead gives the request back, with who 
   expect(outcomes).toEqual([]);
 });
 
-test("Forwarder: a leader that is silent is asked for the request, and sent it again only if it does not have it", () => {
+test("Forwarder: a silent leader gets an inquiry, and a resend only if it lacks the request", () => {
   const { forwarder, sent, request } = forwarderWithSent();
   const forwarded = request(read);
   forwarder.send(forwarded, leader, startMs);
@@ -76,7 +76,7 @@ test("Forwarder: a leader that is silent is asked for the request, and sent it a
   expect(forwarder.missing(FIRST_ID)).toBeUndefined();
 });
 
-test("Forwarder: what is repeatable is sent again when another leads, or when who was only guessed to lead is silent", () => {
+test("Forwarder: an idempotent operation is retried when the leader changes or a guessed leader is silent", () => {
   const { forwarder, request } = forwarderWithSent();
   const forwarded = request(read);
   forwarder.send(forwarded, leader, startMs);
@@ -124,7 +124,7 @@ test("Forwarder: a long poll travels in slices, and comes back for the next one 
   expect(outcomes).toEqual([nothing]);
 });
 
-test("Forwarder: once a commit was sent again without an answer, a refusal does not say that it is not applied", () => {
+test("Forwarder: after an unanswered commit is retried, a rejection leaves its outcome unknown", () => {
   const { forwarder, outcomes, request } = forwarderWithSent();
   const commit: Operation = {
     kind: "commit",

@@ -1,14 +1,14 @@
-// Operations on their way from this node to the leader's, and their answers back.
+// Forwards operations to the leader and returns their responses.
 //
-// A message may be lost, and the leader may change in flight. What is repeatable (a read, a commit with an id) is sent again once it
-// is known not to be where it was sent: another datacenter leads, the receiver says that it does not, or that it has no such
-// operation. For that the leader is asked when it has not answered for a while. Its silence alone proves nothing: whatever takes long
-// would be sent again and again, and take longer still. A datacenter that was only guessed to lead is not worth the question:
-// the next one is tried. A long poll travels in slices.
+// Messages may be lost, and the leader may change in flight. An idempotent operation (a read, a commit with an id) is
+// retried once it is known not to be at the receiver: another datacenter leads, or the receiver reports that it does
+// not lead or lacks the operation. To find out, the leader gets an inquiry after a timeout. Silence alone proves
+// nothing: retrying slow operations would only make them slower. A guessed leader gets no inquiry; the next guess is
+// tried. A long poll is forwarded in slices.
 //
-// The inquiry travels on the same stream as the operation, so that it does not overtake it. It is
-// answered when the operation is not there, or not any more; then its answer was sent before, and comes before. A node of an earlier version
-// answers every inquiry, and is sent everything again.
+// The inquiry uses the operation's stream, so it cannot overtake it. It is answered only if the operation is unknown or
+// finished; in the latter case the response arrives first. A node of an earlier version answers every inquiry, so
+// everything is resent to it.
 import type { DatacenterId, InstantMs } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import { FORWARD_QUIET_MS_MAX, LONG_POLL_FORWARD_MS } from "../limits.ts";
@@ -37,8 +37,8 @@ export class Forwarder {
   }
 
   /**
-   * An answer arrived. Returns the request if the receiver turned out not to lead, with the leader that it named: nothing was
-   * done there, so that it may be routed anew; or if it is a long poll of which a slice is over without a change.
+   * Handles a response. Returns the request for rerouting if the receiver was not the leader and did nothing, with its
+   * leader hint; or if it is a long poll whose slice ended without a change.
    */
   returned(
     requestId: number,
@@ -60,7 +60,7 @@ export class Forwarder {
     return undefined;
   }
 
-  /** The receiver has no such operation. Returns the request if it is to be sent again: it was lost, or its answer was. */
+  /** The receiver has no such operation: it or its response was lost. Returns the request if it is to be retried. */
   missing(requestId: number): Request | undefined {
     const request = this.#pending.get(requestId);
     this.#pending.delete(requestId);
@@ -72,8 +72,8 @@ export class Forwarder {
   }
 
   /**
-   * Forgets answered requests, asks after those that the leader has not answered for long, and takes out those to be sent again: to
-   * another leader, or to the next guess.
+   * Drops answered requests, sends inquiries for overdue ones, and removes those to retry at another leader or the next
+   * guess.
    */
   takeMisled(leader: DatacenterId | null, now: InstantMs): readonly Request[] {
     const misled: Request[] = [];
@@ -105,12 +105,12 @@ export class Forwarder {
   }
 }
 
-/** How long an operation may be without an answer before it is asked after, in ms. */
+/** How long to wait for a response before sending an inquiry, in ms. */
 export function quietMsMax(operation: Operation): number {
   return FORWARD_QUIET_MS_MAX + (isLongPoll(operation) ? LONG_POLL_FORWARD_MS : 0);
 }
 
-/** Whether a long poll was answered only since its time was over. */
+/** Whether a long poll returned only because it timed out. */
 function saysNothing(operation: Operation, outcome: Outcome): boolean {
   return operation.kind === "watch"
     ? !isNews(operation, outcome)

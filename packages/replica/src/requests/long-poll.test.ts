@@ -1,4 +1,4 @@
-// Watches and takes on their way through a Router: where they wait, what wakes them, and what ends them.
+// Watches and takes in a Router: where they wait, what wakes them, and what ends them.
 import { addMs, createEpoch, createLogIndex, createWallMs } from "@kvorum/base";
 import { createVersionstamp } from "@kvorum/keyspace";
 import type { Consistency, Delivery, Operation, Outcome } from "@kvorum/kv";
@@ -33,7 +33,7 @@ function delivery({ now }: RouterHarness): Delivery {
   return { versionstamp: createVersionstamp({ ...parts, position: 0 }), position: 0, delivery: 1, payload: KEY };
 }
 
-test("watch: one whose client knows nothing is answered at once", () => {
+test("watch: without known versionstamps it is answered at once", () => {
   const harness = new RouterHarness();
   const answer = harness.submit(watch("eventual", null));
   harness.iterate();
@@ -57,7 +57,7 @@ test("watch: reads once, and again only when one of its keys was written", () =>
   expect([harness.snapshots, answer.length]).toEqual([2, 0]);
 });
 
-test("watch: at its time it is answered with what is there, after a last read", () => {
+test("watch: on timeout it returns the current values, after a last read", () => {
   const harness = new RouterHarness();
   const answer = harness.submit(watch("eventual"));
   harness.iterate();
@@ -71,7 +71,7 @@ test("watch: at its time it is answered with what is there, after a last read", 
   expect([kindsOf(answer), harness.snapshots, harness.router.openCount]).toEqual([["read"], 2, 0]);
 });
 
-test("watch: one that reads once more asks for no turn while turns read nothing", () => {
+test("watch: a pending re-read schedules no iteration while reads are suspended", () => {
   const harness = new RouterHarness();
   harness.submit(watch("eventual"));
   harness.iterate();
@@ -80,7 +80,7 @@ test("watch: one that reads once more asks for no turn while turns read nothing"
   expect(harness.router.wakeAtMs(false)).toBeGreaterThan(harness.now);
 });
 
-test("watch: while all that is open waits, nobody looks after it until its time is over", () => {
+test("watch: while only parked polls are open, no sweep runs until one times out", () => {
   const harness = new RouterHarness();
   harness.submit(watch("eventual"));
   harness.iterate();
@@ -129,7 +129,7 @@ test("take: waits at the leader until a message is due, and is a command then", 
   expect(answer).toEqual([{ kind: "queue", deliveries }]);
 });
 
-test("take: one that another taker was faster than waits on, and is told of nothing when its time is over", () => {
+test("take: one that loses a race keeps waiting, and returns empty on timeout", () => {
   const harness = leadingHarness();
   const answer = harness.submit(TAKE);
   expect(harness.propose(createWallMs(harness.now))).toBe(1);
@@ -151,7 +151,7 @@ test("take: when the leader steps down it goes to the next one; one from another
   expect(kindsOf(forwarded)).toEqual(["not_leader"]);
 });
 
-test("queue steps: a finish goes to the log at once, and a drop is told that it is done", () => {
+test("queue steps: a finish is proposed at once, and a drop returns done", () => {
   const harness = leadingHarness();
   const finish = harness.submit({ kind: "queue", step: { kind: "finish", deliveries: [] }, timeoutMs: TIMEOUT_MS });
   const drop = harness.submit({ kind: "drop_database", database: "orders", timeoutMs: TIMEOUT_MS });

@@ -66,7 +66,7 @@ test("QueueWaiters: a few of those that wait go at once, the longest waiting fir
   expect(handler.takeReady(ready(READY), WALL_NOW)).toEqual([requests[TAKES_PROPOSED_MAX]]);
 });
 
-test("QueueWaiters: a message goes to a client that is there, however long another one has waited", () => {
+test("QueueWaiters: a message goes to a connected client, however long another has waited", () => {
   const gone = take(() => false);
   const present = take();
   const { handler, ready } = handlerWith(gone, present);

@@ -1,9 +1,9 @@
-// Takes that wait at the leader for a message to become due. None of them is in the log while it waits: a take becomes a
-// command once the applied state says that there is something to take (design: queues are in the log, waiting is not).
+// Takes that wait at the leader for a message to become due. Waiting is not logged: a take becomes a command only once
+// the applied state has a due message.
 //
-// Another taker may be faster; a take that comes back with nothing waits on. So a few of those that wait go to the log at once
-// and not all, which would all but the first come back with nothing. One whose client has gone is dropped: what it took would be
-// nobody's until its lease is over.
+// A take that loses a race returns empty and keeps waiting. So only a few waiters are proposed at once; otherwise all
+// but the first would return empty. A disconnected client's take is dropped: its messages would be stuck until their
+// leases expire.
 import { addMs, type InstantMs, type WallMs } from "@kvorum/base";
 import type { Operation } from "@kvorum/kv";
 import { TAKES_PROPOSED_MAX } from "../limits.ts";
@@ -35,7 +35,7 @@ export class QueueWaiters {
     queue.readyAtMs = undefined;
   }
 
-  /** Takes out one that was answered; harmless if it is not here. */
+  /** Removes an answered take, if present. */
   remove(request: Request): void {
     const { operation } = request;
     const database = operation.kind === "queue" ? (operation.database ?? "") : "";
@@ -78,7 +78,7 @@ export class QueueWaiters {
     return ready;
   }
 
-  /** Takes out every take, since this replica leads no more: whoever does shall keep them. */
+  /** Removes all takes on loss of leadership, to be rerouted to the new leader. */
   takeAll(): readonly Request[] {
     const requests = [...this.#queues.values()].flatMap(({ waiting }) => [...waiting]);
     this.#queues.clear();

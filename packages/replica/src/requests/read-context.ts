@@ -35,7 +35,7 @@ export interface ReadContext {
   checkBookmark(bookmark: Bookmark): BookmarkCheck;
 }
 
-/** What is to become of a read now. */
+/** The decision for a read at this moment. */
 export type ReadDecision =
   | { readonly kind: "serve" }
   /** Apply, or the region lease, may make it possible here. */
@@ -67,8 +67,8 @@ export function verifyLocalRead(operation: ReadOperation, context: ReadContext):
 }
 
 /**
- * Whether a read that this leader confirmed, at an index that is applied by now, may be answered. A session's bookmark may
- * be of a later epoch than this leader's, which then is the last to know: it is not served behind it.
+ * Whether a confirmed read whose index is applied may be answered. A session's bookmark may be of a later epoch than
+ * this leader knows of; the read is never served behind the bookmark.
  */
 export function verifyConfirmedRead(operation: ReadOperation, context: ReadContext): ReadDecision {
   if (!context.canServe) {

@@ -1,5 +1,5 @@
-// Reads on their way: local ones wait for this iteration, sessions' also for apply, strong ones for the leader's confirmation
-// and then for apply.
+// Pending reads: local ones wait for this iteration, session reads also for apply, and strong reads for leadership
+// confirmation and then apply.
 import { addMs, type Epoch, type InstantMs, type LogIndex } from "@kvorum/base";
 import type { ConfirmedRead, ReadTicket } from "@kvorum/raft";
 import { SESSION_WAIT_MS_MAX } from "../limits.ts";
@@ -36,10 +36,10 @@ export class ReadQueue {
   /** By the read sequence of the heartbeat round that will confirm them. */
   readonly #confirming = new Map<number, Read[]>();
   #confirmed: ConfirmedAt[] = [];
-  /** Some were due, and too much for their turn. */
+  /** Some due reads exceeded their iteration's budget. */
   #isAnyPutOff = false;
 
-  /** Whether another turn can bring a read further without anything else happening. */
+  /** Whether another iteration can advance a read without further input. */
   get wantsTurn(): boolean {
     return this.#unconfirmed.length > 0 || this.#local.length > 0 || (this.#isAnyPutOff && this.#confirmed.length > 0);
   }
@@ -60,8 +60,8 @@ export class ReadQueue {
   }
 
   /**
-   * Asks for one read point for all strong reads that wait: a round that starts after they arrived.
-   * Returns what must be routed anew: no leader here.
+   * Requests one ReadIndex round for all waiting strong reads, starting after they arrived. If not the leader, returns
+   * them for rerouting.
    */
   confirm(readIndex: () => ReadTicket): readonly Read[] {
     if (this.#unconfirmed.length === 0) {
@@ -87,14 +87,14 @@ export class ReadQueue {
     this.#confirming.delete(round.readSequence);
   }
 
-  /** Leadership was lost before the round ended: these must be routed anew. */
+  /** Leadership was lost before the round ended: returns the reads to reroute. */
   abandoned(readSequence: number): readonly Read[] {
     const reads = this.#confirming.get(readSequence) ?? [];
     this.#confirming.delete(readSequence);
     return reads;
   }
 
-  /** Takes out every strong read, since this replica leads no more: whoever does shall answer. */
+  /** Removes all strong reads on loss of leadership, to be rerouted to the new leader. */
   takeStrong(): readonly Read[] {
     if (this.#unconfirmed.length + this.#confirming.size + this.#confirmed.length === 0) {
       return [];
@@ -107,8 +107,8 @@ export class ReadQueue {
   }
 
   /**
-   * Takes out what the state may serve as it is. What it may never serve is refused on the way, what only the leader can
-   * answer is handed to `askLeader`, and the rest waits on.
+   * Removes the reads that the state can serve. Rejects those it never can, passes leader-only reads to `askLeader`,
+   * and keeps the rest waiting.
    */
   takeDue(context: ReadContext, askLeader: (read: Read) => void): DueReads {
     this.#isAnyPutOff = false;
@@ -121,7 +121,7 @@ export class ReadQueue {
     return { local, strong: this.#takeConfirmed(context) };
   }
 
-  /** A read that was taken out as due and may not be answered any more: it is looked at again in the next `takeDue`. */
+  /** Requeues a due read that can no longer be answered, for the next `takeDue`. */
   putBack(read: Read | ConfirmedAt): void {
     if ("index" in read) {
       this.#confirmed.push(read);
@@ -136,7 +136,7 @@ export class ReadQueue {
     this.putBack(read);
   }
 
-  /** Sessions that have waited here for as long as is reasonable. */
+  /** Removes session reads whose local wait has timed out. */
   takeImpatientSessions(now: InstantMs): readonly Read[] {
     if (!this.#sessions.some(({ untilMs }) => untilMs <= now)) {
       return [];
@@ -201,7 +201,7 @@ export class ReadQueue {
   }
 }
 
-/** Half of the time that is left is the leader's, should it come to that. A read waits here once: its limit stays. */
+/** Reserves half of the remaining time for forwarding to the leader. The limit is set once per read. */
 function waitUntil(request: Request, now: InstantMs): InstantMs {
   request.waitsHereUntilMs ??= addMs(now, Math.min(SESSION_WAIT_MS_MAX, (request.deadlineAtMs - now) / 2));
   return request.waitsHereUntilMs;

@@ -80,7 +80,7 @@ export class ReadServer {
     request.answer(outcome);
   }
 
-  /** A watch whose time is over without a change shows nobody anything. */
+  /** A watch that timed out without a change exposes no data. */
   #toBeChecked(
     { clientRegion, source }: Request,
     operation: RangeOperation,

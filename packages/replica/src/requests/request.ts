@@ -3,14 +3,14 @@ import { addMs, type DatacenterId, type ErrorCode, type InstantMs, KvorumError, 
 import type { AtomicWrite, ClientSource, Mutation, Operation, Outcome } from "@kvorum/kv";
 import { LONG_POLL_RESERVE_MS } from "../limits.ts";
 
-/** How far an operation has got; decides what may be said of it when its deadline passes. */
+/** An operation's progress, which determines its outcome on timeout. */
 export type RequestStage =
   | { readonly kind: "waiting" }
   /** A long poll waits for something to happen. */
   | { readonly kind: "parked" }
   | { readonly kind: "proposed" }
   | { readonly kind: "confirming" }
-  /** `askedAtMs`: when it was sent there, or asked after for the last time. */
+  /** `askedAtMs`: when it was forwarded, or last inquired about. */
   | { readonly kind: "forwarded"; readonly to: DatacenterId; readonly askedAtMs: InstantMs };
 
 /** Mutable, owned by the replica's routing; answered exactly once. */
@@ -18,12 +18,12 @@ export class Request {
   readonly operation: Operation;
   readonly clientRegion: Region;
   readonly source: ClientSource;
-  /** Whether its client is still there for the answer. */
+  /** Whether the client is still connected. */
   readonly isThere: () => boolean;
   readonly deadlineAtMs: InstantMs;
   /**
-   * From here on a long poll waits no more and is answered with what is there: early enough for a last read to be back by the
-   * deadline. Of any other operation the deadline itself.
+   * When a long poll stops waiting and returns the current result: early enough for a last read to finish by the
+   * deadline. For other operations, the deadline itself.
    */
   readonly pollEndsAtMs: InstantMs;
   /** True for an operation that another node forwarded here: it is never forwarded again. */
@@ -31,13 +31,13 @@ export class Request {
   /** Of the keys and values that a commit writes; 0 for everything else. */
   readonly sizeBytes: number;
   stage: RequestStage = { kind: "waiting" };
-  /** An operation that changes something left this node's hands once: at the deadline its outcome is unknown, not refused. */
+  /** A write was proposed or forwarded at least once: on timeout its outcome is unknown, not rejected. */
   exposed = false;
-  /** It was sent again without an answer to the first time, which may have had its effect: no refusal is certain any more. */
+  /** It was retried after an unanswered attempt that may have taken effect, so a rejection is not definitive. */
   isDoubtful = false;
   /** A session's read waits here until then for its bookmark to be applied, and goes to the leader after. */
   waitsHereUntilMs: InstantMs | undefined;
-  /** Called once it is answered, by whoever keeps count of open requests. */
+  /** Called when it is answered; set by the owner of the open-request count. */
   onAnswered: ((request: Request) => void) | undefined;
   #onOutcome: ((outcome: Outcome) => void) | undefined;
 
@@ -84,8 +84,8 @@ export class Request {
   }
 
   /**
-   * Whether sending the operation a second time can do no harm. A take can be: what it took is delivered again. The second
-   * copy of a drop could come late, and take what was written since the first.
+   * Whether the operation is safe to retry. A take is: its messages are redelivered. A drop is not: a late duplicate
+   * could delete data written since the first.
    */
   get repeatable(): boolean {
     const { operation } = this;
@@ -98,12 +98,12 @@ function doubtful(refusal: Extract<Outcome, { readonly kind: "failed" }>): Outco
   return refusal.code === "outcome_unknown" ? refusal : { ...refusal, code: "outcome_unknown", message };
 }
 
-/** Whether an operation waits for something to happen, and is answered with what is there when its time is over. */
+/** Whether an operation waits for an event, and returns the current result on timeout. */
 export function isLongPoll(operation: Operation): boolean {
   return operation.kind === "watch" || (operation.kind === "queue" && operation.step.kind === "take");
 }
 
-/** Whether an operation asks for something that stays: without an answer nobody can say whether it is there. */
+/** Whether an operation has a lasting effect, so that its outcome is unknown without a response. */
 export function isChange(operation: Operation): boolean {
   switch (operation.kind) {
     case "commit":

@@ -18,7 +18,7 @@ function commit(valueBytes = 1): Operation {
   return { kind: "commit", timeoutMs: 5000, write: { commitId: null, checks: [], mutations } };
 }
 
-/** What a client was told, in a word each. */
+/** The client's outcomes, one word each. */
 function told(outcomes: readonly Outcome[]): readonly string[] {
   return outcomes.map((outcome) => {
     if (outcome.kind === "failed") {
@@ -34,7 +34,7 @@ function leadingHarness(): RouterHarness {
   return harness;
 }
 
-test("reads: all that are due in a turn are served from one snapshot", () => {
+test("reads: all that are due in one iteration are served from one snapshot", () => {
   const harness = leadingHarness();
   const answers = [harness.read(eventual), harness.read(session(10)), harness.read(bounded(50)), harness.read(strong)];
   harness.confirm(10);
@@ -78,7 +78,7 @@ test("session: half of a short timeout is left to the leader", () => {
   expect(harness.forwarded).toEqual([`session to ${elsewhere}`]);
 });
 
-test("session: a bookmark of a lost branch is refused at once, and in words", () => {
+test("session: a bookmark of a lost branch is rejected at once, with an explanation", () => {
   const harness = new RouterHarness();
   const message = "epoch 0 ended at index 9, epoch 1 goes on";
   harness.context = { ...harness.context, checkBookmark: () => ({ ok: false, message }) };
@@ -214,7 +214,7 @@ test("diverged: nothing is read from the state, whatever the level; what the lea
   expect(harness.forwarded).toEqual([`strong to ${elsewhere}`]);
 });
 
-test("diverged: a session that waits is told, and so is a confirmed strong read", () => {
+test("diverged: a waiting session read fails, and so does a confirmed strong read", () => {
   const harness = leadingHarness();
   const waiting = harness.read(session(12));
   const confirmed = harness.read(strong);
@@ -242,7 +242,7 @@ test("overload: a stalled leader refuses at once past its bounds, by number and 
   expect(told(stalled.read(eventual))).toEqual([]);
 });
 
-test("overload: what is answered makes room again", () => {
+test("overload: answered operations free capacity", () => {
   const harness = leadingHarness();
   for (let i = 0; i < OPERATIONS_OPEN_MAX; i++) {
     harness.submit(commit());

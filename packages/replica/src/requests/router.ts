@@ -1,8 +1,8 @@
-// Where an operation goes: a read stays where its level allows it, everything else goes to the leader, here or
-// elsewhere. Holds every unanswered operation of this node and ends each at its deadline.
+// Routes operations: a read is served locally if its consistency level allows, and everything else goes to the leader.
+// Holds this node's open operations and enforces their deadlines.
 //
-// A long poll goes the same ways. A watch is read like any read, and waits in `Watches` while the answer is unchanged; a take
-// waits at the leader's queue desk until there is something to take.
+// Long polls follow the same routes. A watch is a read that waits in `Watches` while its result is unchanged; a take
+// waits in the leader's `QueueWaiters` until a message is due.
 import {
   addMs,
   createInstantMs,
@@ -27,14 +27,14 @@ import type { PreparedAnswer, ReadServer } from "./read-server.ts";
 import { isChange, isLongPoll, nameOf, type Request } from "./request.ts";
 import { isNews, type VisibleChanges, Watches } from "./watches.ts";
 
-/** Who leads, as this node knows it. */
+/** The leader as known to this node. */
 export interface LeaderView {
   readonly self: DatacenterId;
   readonly isLeader: boolean;
   /** This leader's region holds its lease, or none is needed: it takes operations that must be linearizable. */
   readonly mayServe: boolean;
   readonly leader: DatacenterId | null;
-  /** Whom to ask when no leader is known; empty at a voter, which will hear of one by itself. */
+  /** Datacenters to try when no leader is known. Empty at a voter, which learns of the leader through Raft. */
   readonly guesses: readonly DatacenterId[];
 }
 
@@ -89,8 +89,8 @@ export class Router {
   }
 
   /**
-   * When the next iteration must come, at once if it is in the past; undefined while nothing is open.
-   * @param servesReads false: turns bring no read further now
+   * When the next iteration is due (at once if in the past); undefined while no request is open.
+   * @param servesReads false if iterations cannot advance reads at present
    */
   wakeAtMs(servesReads: boolean): InstantMs | undefined {
     if (this.#open.size === 0) {
@@ -100,7 +100,7 @@ export class Router {
     return wantsTurn && servesReads ? this.#sweptAtMs : this.#sweepAtMs;
   }
 
-  /** When a message becomes due that somebody waits for here; infinite when none is known to. */
+  /** When the next message with a local waiter is due; infinite if none is known. */
   takesWakeAtMs(wallNow: WallMs, now: InstantMs): number {
     return this.#takes.wakeAtMs(wallNow, now);
   }
@@ -137,7 +137,7 @@ export class Router {
     this.#routeAll(displaced, view, now);
   }
 
-  /** What an entry changed is to be looked at by who waits for it. */
+  /** Wakes the requests that wait for what an entry changed. */
   entryVisible(entry: AppliedEntry): void {
     this.rowsVisible(entry);
     this.#takes.changed(entry.queuesChanged);
@@ -164,7 +164,7 @@ export class Router {
     this.#routeAll(this.#commands.disown(applied), view, now);
   }
 
-  /** Ends every open operation with the same failure: this replica serves nothing any more. */
+  /** Fails every open operation with the same error: this replica has stopped serving. */
   failAll(code: ErrorCode, message: string): void {
     for (const request of [...this.#open]) {
       request.fail(request.exposed && isChange(request.operation) ? "outcome_unknown" : code, message);
@@ -204,8 +204,8 @@ export class Router {
   }
 
   /**
-   * Answers what the applied state may answer: all of it from one snapshot, and after a second look at the context. A pause
-   * of the process may have outlasted the region lease, or a proof of age.
+   * Serves all servable reads from one snapshot, then rechecks the context before responding: the region lease or an
+   * age proof may have expired during a process pause.
    */
   serveReads(server: ReadServer, look: () => ReadContext, view: LeaderView, now: InstantMs): void {
     const woken = this.#woken;
@@ -234,7 +234,7 @@ export class Router {
     }
   }
 
-  /** Whether a watch that was read has nothing new to say and goes back to wait. */
+  /** Whether a watch's read found no change, so that it is parked again. */
   #waitsOn(request: Request, outcome: Outcome, now: InstantMs): boolean {
     const { operation } = request;
     if (operation.kind !== "watch" || request.answered || now >= request.pollEndsAtMs || isNews(operation, outcome)) {
@@ -244,7 +244,7 @@ export class Router {
     return true;
   }
 
-  /** The answer to a forwarded operation; a receiver that did not lead may have named who does. */
+  /** Handles the response to a forwarded operation, which may carry a leader hint. */
   forwardReturned(requestId: number, outcome: Outcome, view: LeaderView, now: InstantMs): void {
     const unserved = this.#forwarder.returned(requestId, outcome, now);
     if (unserved === undefined) {
@@ -258,7 +258,7 @@ export class Router {
     }
   }
 
-  /** Whoever was sent a forwarded operation does not have it. */
+  /** The receiver of a forwarded operation does not have it. */
   forwardMissing(requestId: number, view: LeaderView, now: InstantMs): void {
     const request = this.#forwarder.missing(requestId);
     if (request !== undefined) {
@@ -266,7 +266,7 @@ export class Router {
     }
   }
 
-  /** Ends what is past its deadline, sends again what was lost, and routes what waited for a leader. */
+  /** Expires overdue requests, retries lost ones, and routes those that waited for a leader. */
   sweep(view: LeaderView, now: InstantMs): void {
     this.#sweptAtMs = now;
     const leaderChanged = view.leader !== this.#leaderBefore;
@@ -297,7 +297,7 @@ export class Router {
     }
   }
 
-  /** The time of a long poll is over: a watch reads once more, a take is told that there is nothing. */
+  /** A long poll timed out: a watch reads once more, and a take returns empty. */
   #endPoll(request: Request): void {
     if (request.operation.kind === "watch") {
       this.#watches.remove(request);
@@ -400,7 +400,7 @@ function mayStillAnswer({ read }: PreparedAnswer, context: ReadContext): boolean
   return verify(read.operation, context).kind === "serve";
 }
 
-/** What can be said of an operation at its deadline depends on how far it got. */
+/** The outcome on timeout depends on the operation's stage. */
 function expire(request: Request, view: LeaderView): void {
   const { operation, stage, exposed } = request;
   const what = nameOf(operation);

@@ -77,7 +77,7 @@ function at(atMs: number): Pick<SweeperView, "now" | "wallNow"> {
   return { now: createInstantMs(NOW + atMs), wallNow: createWallMs(WALL_NOW + atMs) };
 }
 
-test("Sweeper: a new leader takes no message back before listeners had the time of a lease to be heard", () => {
+test("Sweeper: a new leader expires no lease until listeners have had a lease duration to renew", () => {
   const { sweeper, payloads, append } = sweeperWithLog();
   lead(sweeper, append, { fromMs: 0, untilMs: QUEUE_LEASE_MS - 1 });
   expect(payloads).toEqual([]);
@@ -105,7 +105,7 @@ test("Sweeper: neither does one that slept, or whose clock was set", () => {
   }
 });
 
-test("Sweeper: a listener that was silent while the leader listened has lost its message at once", () => {
+test("Sweeper: a listener that missed its keep-alive under an active leader loses its message at once", () => {
   const { sweeper, payloads, append } = sweeperWithLog();
   for (let atMs = 0; atMs <= 10_000; atMs += 1_000) {
     sweeper.tick({ ...LEASE_OVER, sweepDueAtMs: null, ...at(atMs) }, append);

@@ -1,11 +1,12 @@
-// Proposes sweeps while this replica leads: what expires, and the leases of lost listeners, end by an entry of the log, at the
-// same place on every replica, and never by a replica's own clock.
+// Proposes sweeps while this replica leads. Records and message leases expire through a log entry, at the same index on
+// every replica, and never by a replica's own clock.
 //
-// The leader's clock only says when to ask; the entry's leader time, which never goes back, decides at apply what is due. A new
-// leader finds in its state what its predecessor has not swept.
+// The leader's clock only decides when to propose; the entry's monotonic leader time decides at apply what is due. A
+// new leader finds its predecessor's unswept timers in the state.
 //
-// Silence counts against a listener only while somebody listened. A leader that has just begun, that has slept (a computing process, a
-// sleeping machine) or whose clock was set lets a whole lease pass before it takes messages back: who lives is heard in that time.
+// A missed keep-alive counts only if a leader was there to receive it. After an election, a pause (a busy process, a
+// suspended machine) or a clock step, the leader waits a full lease before it expires any, so that live listeners can
+// renew.
 import { addMs, type InstantMs, type LogIndex, type Term, type WallMs } from "@kvorum/base";
 import { encodeCommand, encodePayload, QUEUE_LEASE_MS } from "@kvorum/kv";
 import { LEADER_ASLEEP_MS_MIN, SWEEP_RETRY_MS } from "../limits.ts";
@@ -32,7 +33,7 @@ export class Sweeper {
   #wakeAtMs = Number.POSITIVE_INFINITY;
   /** By the wall clock; infinitely long ago while this replica does not lead. */
   #listenedAtMs = Number.NEGATIVE_INFINITY;
-  /** Before that no listener has had the time to be heard. */
+  /** Before this, listeners have not had time to renew their leases. */
   #mayEndLeasesAtMs = Number.POSITIVE_INFINITY;
 
   /** When the next look is due; infinite while nothing is to be swept, or a sweep is in flight and its apply comes first. */
@@ -40,7 +41,7 @@ export class Sweeper {
     return this.#wakeAtMs;
   }
 
-  /** This replica leads no more. */
+  /** Called on loss of leadership. */
   rest(): void {
     this.#listenedAtMs = Number.NEGATIVE_INFINITY;
     this.#inFlight = null;

@@ -39,7 +39,7 @@ function readOf(...versions: readonly (Versionstamp | null)[]): Outcome {
   return { kind: "read", ranges, provenance: { region, datacenter, versionstamp, ageMs: 0, strong: false } };
 }
 
-test("isNews: another versionstamp, one more or one less of a key; whoever knows nothing takes anything", () => {
+test("isNews: true for a changed versionstamp, a created or deleted key, or a client that has seen nothing", () => {
   const seen = watch(["a", "b"], { seen: [stamp(3), null] });
   expect(isNews(seen, readOf(stamp(3), null))).toBe(false);
   expect(isNews(seen, readOf(stamp(4), null))).toBe(true);
@@ -79,7 +79,7 @@ test("Watches: what only a leader may keep is handed out by itself", () => {
   expect(handler.size).toBe(1);
 });
 
-test("Watches: one that was answered elsewise is forgotten", () => {
+test("Watches: one that was answered by another path is removed", () => {
   const handler = new Watches();
   const request = park(handler, watch(["a"]));
   handler.remove(request);

@@ -1,9 +1,8 @@
-// Watches that wait at this replica: each has read its keys and found what its client knows already. An entry that writes one of
-// the keys, once it is applied and visible, has the watch read again; so no change is missed between the read and the wait,
-// for nothing is applied between the two.
+// Watches parked at this replica: each has read its keys and found no change. When an entry that writes one of the keys
+// becomes visible, the watch reads again. Nothing is applied between the read and parking, so no change is missed.
 //
-// A watch is a read, as often as it takes: this class only keeps what has to wait. The watch's level says which state its reads
-// may be served from (read-context.ts), and who serves them (router.ts).
+// This class only holds the waiting watches. A watch's consistency level decides which state may serve its reads
+// (read-context.ts), and which node (router.ts).
 import { isWatchChange, type Outcome, type WatchOperation, type WrittenKey } from "@kvorum/kv";
 import { WATCHES_PARKED_MAX } from "../limits.ts";
 import type { Request } from "./request.ts";
@@ -14,7 +13,7 @@ export interface VisibleChanges {
   readonly droppedDatabases: readonly string[];
 }
 
-/** Whether an answer says more than the watch's client knows. A failure always does. */
+/** Whether a response has anything that the client has not seen. A failure always does. */
 export function isNews(operation: WatchOperation, outcome: Outcome): boolean {
   return outcome.kind !== "read" || isWatchChange(outcome, operation);
 }
@@ -43,7 +42,7 @@ export class Watches {
     }
   }
 
-  /** Takes out one that was answered elsewise; harmless if it does not wait here. */
+  /** Removes a watch that was answered by another path, if present. */
   remove(request: Request): void {
     const operation = this.#parked.get(request);
     if (operation === undefined) {
@@ -84,7 +83,7 @@ export class Watches {
     return this.#takeOut([...this.#parked.keys()]);
   }
 
-  /** Takes out what only a leader may keep. */
+  /** Removes the watches that only a leader may hold. */
   takeStrong(): readonly Request[] {
     if (this.#parked.size === 0) {
       return [];

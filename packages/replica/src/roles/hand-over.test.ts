@@ -99,7 +99,7 @@ class Leaving {
   }
 }
 
-test("nextInLine: who has most of the log comes first", () => {
+test("nextInLine: the voter with the longest log comes first", () => {
   expect(
     order([
       [B, { matchIndex: createLogIndex(9_990) }],
@@ -123,7 +123,7 @@ test("nextInLine: another region comes after the own one, however much it has", 
   ).toEqual([B, FAR]);
 });
 
-test("nextInLine: nobody who is silent, leaving, far behind, not known to agree, or no voter", () => {
+test("nextInLine: excludes unresponsive, leaving, lagging and unmatched followers, and non-voters", () => {
   expect(
     order([
       [B, { recentlyActive: false }],
@@ -140,7 +140,7 @@ test("nextInLine: nobody who is silent, leaving, far behind, not known to agree,
   expect(order([[B, {}]], [SELF, C])).toEqual([]);
 });
 
-test("hand-over: one that does not lead has nothing to hand over, and takes no lead any more", () => {
+test("hand-over: a follower has nothing to transfer, and declines leadership from then on", () => {
   const role = new Leaving([]);
   role.raftRole = "follower";
   role.leader = null;
@@ -150,7 +150,7 @@ test("hand-over: one that does not lead has nothing to hand over, and takes no l
   expect(learner.advance({ kind: "learner" }, NOW)).toBe(true);
 });
 
-test("hand-over: one that is being elected waits for it, and then hands over what it has just been given", () => {
+test("hand-over: a candidate waits for its election, then transfers leadership", () => {
   const role = new Leaving([[B, {}]]);
   role.raftRole = "candidate";
   expect(role.isOver()).toBe(false);
@@ -165,7 +165,7 @@ test("hand-over: a lone voter stops at once", () => {
   expect(role.events).toEqual([]);
 });
 
-test("hand-over: it is over when another one is known to lead, not when the old one leads no more", () => {
+test("hand-over: it ends when another leader is known, not when the old one steps down", () => {
   const role = new Leaving([[B, {}]]);
   expect(role.isOver()).toBe(false);
   expect(role.isOver()).toBe(false);
@@ -179,7 +179,7 @@ test("hand-over: it is over when another one is known to lead, not when the old 
   expect(role.events).toEqual(['hand_over {"to":"us-east4-b","term":3}', 'handed_over {"to":"us-east4-b"}']);
 });
 
-test("hand-over: a voter that does not take it is not asked again, the next one is, and then it is over", () => {
+test("hand-over: a voter that declines is not retried, the next one is tried, and then it ends", () => {
   const role = new Leaving([
     [B, {}],
     [C, {}],
@@ -202,7 +202,7 @@ test("hand-over: while the configuration changes it waits, and tries again", () 
   expect([role.asked, role.transferTo]).toEqual([[B, B], B]);
 });
 
-test("hand-over: nobody is waited for longer than the limit", () => {
+test("hand-over: times out at the limit", () => {
   const role = new Leaving([[B, {}]]);
   expect(role.isOver()).toBe(false);
   role.now = addMs(NOW, HAND_OVER_MS_MAX - 1);

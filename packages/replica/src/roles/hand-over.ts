@@ -1,9 +1,9 @@
-// A replica that is about to stop first hands its leadership over: lost, it costs everybody an election timeout, given, a few round
-// trips (ADR 0018).
+// A leader transfers leadership before it shuts down: that costs a few round trips instead of an election timeout (ADR
+// 0018).
 //
-// Voters are asked one after the other, those with most of the log first, each once. One that is about to stop as well has said so, or
-// says so when it is asked: when a whole cluster stops nobody passes leadership around, and nobody waits. One that is silent costs
-// the time that a transfer is tried for, until HAND_OVER_MS_MAX; then this replica stops all the same.
+// Each voter is tried once, longest log first. A voter that is also shutting down has reported that, or does so when
+// asked, so a full cluster shutdown neither passes leadership around nor waits. An unresponsive voter costs one
+// transfer timeout. After HAND_OVER_MS_MAX the replica stops regardless.
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import type { RaftStatus } from "@kvorum/raft";
 import type { Membership } from "../cluster/membership.ts";
@@ -25,7 +25,7 @@ export type LeavingRole =
 
 export class HandOver {
   readonly #options: HandOverOptions;
-  /** When this replica stops whoever leads. */
+  /** When this replica stops, whether or not the transfer succeeded. */
   readonly giveUpAtMs: InstantMs;
   readonly #asked = new Set<DatacenterId>();
   #hasLeft = false;
@@ -36,8 +36,8 @@ export class HandOver {
   }
 
   /**
-   * Takes the next step, if one is due; to be called every iteration until it is over.
-   * @returns whether it is over: another voter leads, nobody is left who might, or this replica did not lead
+   * Takes the next step, if due. Call on every iteration until it is done.
+   * @returns whether it is done: another voter leads, no candidate is left, or this replica was not the leader
    */
   advance(role: LeavingRole, now: InstantMs): boolean {
     if (role.kind === "learner") {
@@ -72,7 +72,7 @@ export class HandOver {
     return false;
   }
 
-  /** While nobody is known to lead, this voter's own vote may still be needed. */
+  /** While no leader is known, this voter's vote may still be needed. */
   #isTaken(leader: DatacenterId | null): boolean {
     if (leader !== null) {
       this.#options.observer.event("handed_over", { to: leader });
@@ -87,8 +87,8 @@ export class HandOver {
 }
 
 /**
- * Who may take leadership: voters that are heard, stay, and lag by little; those of this region first, for another region leads only
- * while the primary region moves; then by how much of the log they have.
+ * Transfer targets: responsive, nearly caught-up voters that are not shutting down. This region comes first, since
+ * another leads only during a planned failover; then the longest log.
  */
 export function nextInLine(
   { configuration, lastIndex, progress }: Pick<RaftStatus, "configuration" | "lastIndex" | "progress">,

@@ -33,7 +33,10 @@ export interface LearnerRoleOptions {
   readonly commitTimes: CommitTimes;
   readonly observer: ReplicaObserver;
   readonly now: InstantMs;
-  /** Whether a promise lets it take entries from this source: once a later epoch is promised, only from whom it claims to catch up with. */
+  /**
+   * Whether it may accept entries from this source. Once a later epoch is promised, only its catch-up source is
+   * allowed.
+   */
   readonly mayTakeFrom: (source: DatacenterId) => boolean;
   /** As of when the log was last proven complete, by the own clock; NaN unknown. */
   readonly provenAsOfMs: (now: InstantMs) => InstantMs;
@@ -129,9 +132,9 @@ export class LearnerRole implements CommittedLog {
   }
 
   /**
-   * Takes in entries of a source that was asked. Where this log ends the source has compared with its own history, in its own epoch: from
-   * one that has gone on to another since, or is in another at all, nothing is taken.
-   * @returns whether they were taken in
+   * Accepts entries from a subscribed source. The source checked this log's end against its own epoch's history, so
+   * entries from a source in any other epoch are rejected.
+   * @returns whether they were accepted
    */
   receive(source: DatacenterId, message: ShippedEntries, now: InstantMs): boolean {
     const mayTake = message.epoch === this.epoch && this.#options.mayTakeFrom(source);
@@ -139,7 +142,7 @@ export class LearnerRole implements CommittedLog {
       return false;
     }
     if (this.#options.capacity.isExhausted) {
-      // It still learns who leads and how far it lags. With room it finds the gap, and pulls again.
+      // It still learns the leader and its lag. Once there is free space, it detects the gap and pulls again.
       this.#learn(message);
       return true;
     }
@@ -163,7 +166,7 @@ export class LearnerRole implements CommittedLog {
     this.#follower.hear(source, now);
   }
 
-  /** Lets go of its sources: it is about to become something else, or takes a snapshot instead. */
+  /** Ends its subscriptions, before a role change or a snapshot transfer. */
   stop(): void {
     this.#follower.stop();
   }
@@ -176,7 +179,7 @@ export class LearnerRole implements CommittedLog {
     this.#follower.setIdle(isIdle && this.#durableIndex === this.#commitIndex);
   }
 
-  /** Starts the next disk write if none is on its way: what arrived meanwhile forms one group. */
+  /** Starts the next disk write if none is in flight: entries received meanwhile form one group. */
   iterate(): void {
     const { writes, onPersisted, onDiskFailure } = this.#options;
     if (this.#writing !== null || this.#unwritten.length === 0) {

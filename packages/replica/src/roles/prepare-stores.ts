@@ -1,5 +1,5 @@
-// What a crash in the middle of a change of lineage, or of a snapshot's installation, left to be done before a replica may
-// start on its stores: log and state are two files, and each of the two changes atomically by itself only.
+// Crash recovery for an interrupted lineage change or snapshot install, run before a replica starts. Log and state are
+// separate files, and each is atomic only on its own.
 import { createEpoch, createLogIndex, createTerm, createWallMs, KvorumError } from "@kvorum/base";
 import { createStateMachine } from "@kvorum/kv";
 import type { LogBase } from "@kvorum/raft";
@@ -43,7 +43,7 @@ export async function prepareStores({
   }
 }
 
-/** Empties state and log, for a lineage that they are no part of. The branch is safe by now. */
+/** Clears state and log, which are not part of the new lineage. The branch is already saved. */
 export async function giveUp({ log, state }: { readonly log: LogStore; readonly state: StateStore }): Promise<void> {
   await emptyState(state);
   const { epoch, promised } = log.lineage;

@@ -1,5 +1,5 @@
-// How a replica becomes something else: the durable steps, in an order in which a crash between any two of them does no
-// harm. Whoever calls sees to it that no other write is in flight and none is begun meanwhile.
+// The durable steps of a role change, ordered so that a crash between any two is safe. The caller ensures that no other
+// write is in flight or starts meanwhile.
 import {
   createLogIndex,
   createTerm,
@@ -28,8 +28,8 @@ export interface RoleChangeStores {
 }
 
 /**
- * A voter that votes no more keeps what it knows to be committed: a learner's log holds nothing else. One that gives its vote up for
- * a later epoch may hold commits of which it has not heard; nobody can tell it any more, so they become a quarantined branch.
+ * A demoted voter keeps only entries known to be committed, as a learner must. One demoted for a later epoch may hold
+ * commits that it can no longer learn of, so those entries become a quarantined branch.
  */
 export async function prepareLearner(stores: RoleChangeStores, former: FormerPosition): Promise<Branch | null> {
   const { log, writes } = stores;
@@ -55,12 +55,13 @@ export interface Rejoined {
 }
 
 /**
- * Leaves an epoch that is over for the last one of `lineage`, to go on as its learner. What the log holds after the fork
- * becomes a quarantined branch, on disk before anything is dropped. State that has applied such entries cannot go back:
- * it is given up, with the log, for a snapshot of the new lineage.
+ * Leaves an ended epoch and joins the last one of `lineage` as a learner. Entries after the fork are saved durably as a
+ * quarantined branch before anything is dropped. A state that applied them cannot roll back: it is discarded, with the
+ * log, for a snapshot of the new lineage.
  *
- * A later epoch has terms of its own, and nobody has voted in it who was there before it, with a log. An empty disk may be that of
- * one of its voters, and is marked as lost. Within an epoch, where only a log that should not be is replaced, term and vote stay.
+ * A later epoch has its own terms, and a replica with an earlier log cannot have voted in it. An empty disk may belong
+ * to one of its voters, and is marked as lost. Within an epoch, where only an invalid log is replaced, term and vote
+ * are kept.
  */
 export async function rejoin(stores: RoleChangeStores, lineage: Lineage, former: FormerPosition): Promise<Rejoined> {
   const { log, writes } = stores;

@@ -1,7 +1,7 @@
-// What this replica is, voter or learner, and how it becomes the other (role-change.ts has the durable steps).
+// The replica's role, voter or learner, and changes between them (role-change.ts has the durable steps).
 //
-// A change is wanted first: the role takes in nothing more and its writes run out. Then the change runs, and nothing else
-// touches log or state. When it is done the replica continues as what it has become.
+// A change is first requested: the role stops accepting input and its writes drain. The change then runs with exclusive
+// access to log and state, and the replica resumes in its new role.
 import { assert, createLogIndex, type DatacenterId, type Epoch, type InstantMs, type Prng } from "@kvorum/base";
 import {
   type Configuration,
@@ -35,7 +35,7 @@ import { VoterRole } from "./voter-role.ts";
 export type RoleChange =
   /** A voter of its epoch has written to this learner as to another voter. */
   | { readonly kind: "vote" }
-  /** The committed configuration has no vote for this voter any more. */
+  /** The committed configuration no longer includes this voter. */
   | { readonly kind: "learn" }
   /** A later epoch has begun. */
   | { readonly kind: "rejoin"; readonly lineage: Lineage }
@@ -66,7 +66,7 @@ export interface RolesOptions {
   readonly provenAsOfMs: (now: InstantMs) => InstantMs;
   readonly mayTakeFrom: (source: DatacenterId) => boolean;
   readonly appliedIndex: () => number;
-  /** This change will be made: nothing that stands in its way is begun or continues. */
+  /** The change was accepted: conflicting work must neither start nor continue. */
   readonly onWanted: (change: RoleChange) => void;
   /** This replica is about to take part in a later epoch. */
   readonly onEpochEnding: () => void;
@@ -99,17 +99,17 @@ export class Roles {
     return this.#role;
   }
 
-  /** From a change being wanted until it is done: the role takes in nothing. */
+  /** From the request for a change until it completes: the role accepts no input. */
   get isChanging(): boolean {
     return this.#wanted !== null;
   }
 
-  /** The change has begun: log and state are its own. */
+  /** The change has started, and has exclusive access to log and state. */
   get isRunning(): boolean {
     return this.#isRunning;
   }
 
-  /** The first change that is wanted is done; others meanwhile are dropped, and wanted again if they still make sense. */
+  /** Requests a change. The first request wins; others are dropped meanwhile, and requested again if still needed. */
   want(change: RoleChange): boolean {
     if (this.#wanted !== null) {
       return false;
@@ -195,7 +195,7 @@ export class Roles {
     const wallNowMs = clock.wallNow();
     const { hardState } = await beginEpoch(this.#options, { epoch, voters, learners: others, wallNowMs });
     const role = this.#createVoter(hardState);
-    // Nobody leads this epoch: there is no leader to be patient with.
+    // This epoch has no leader yet, so skip the election timeout.
     role.step({ kind: "timeout_now", from: self, to: self, term: hardState.term }, clock.now());
     this.#role = role;
   }

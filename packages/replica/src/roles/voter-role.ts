@@ -55,7 +55,7 @@ export interface VoterRoleOptions {
   readonly random: Prng;
   readonly appliedIndex: LogIndex;
   readonly now: InstantMs;
-  /** A persist request became durable, at this moment: another turn is due. */
+  /** Called when a persist request becomes durable: another iteration is due. */
   readonly onPersisted: () => void;
   /** The disk failed: the node must stop. */
   readonly onDiskFailure: (error: unknown) => void;
@@ -81,7 +81,7 @@ export class VoterRole implements CommittedLog {
   #writesPending = 0;
   #committedBefore: LogIndex;
   #leaderHeardAtMs: InstantMs;
-  /** The leader's last word on how far its commits were complete. */
+  /** The leader's latest report of its commit index, and as of when. */
   #complete = { commitIndex: createLogIndex(0), asOfMs: createInstantMs(Number.NaN) };
   /** The commit index when this voter last did not lead: it reports the commit times of later entries. */
   #ledFromIndex: LogIndex;
@@ -163,7 +163,7 @@ export class VoterRole implements CommittedLog {
     return this.#raft.wakeAtMs;
   }
 
-  /** The leader is complete now; a follower as of the leader's last word that it has caught up with. */
+  /** The leader is up to date as of now; a follower as of the latest leader report that it has caught up with. */
   asOfMs(now: InstantMs): InstantMs {
     if (this.isLeader) {
       return now;
@@ -211,7 +211,7 @@ export class VoterRole implements CommittedLog {
     this.#complete = { commitIndex: message.commitIndex, asOfMs: message.asOfMs };
   }
 
-  /** Whether the leader may still say when this entry was committed: the commit has come before the word of it. */
+  /** Whether the leader may still report this entry's commit time: the commit index arrived first. */
   awaitsCommitTime(index: LogIndex): boolean {
     return !this.isLeader && !Number.isNaN(this.#complete.asOfMs) && index > this.#complete.commitIndex;
   }
@@ -239,7 +239,7 @@ export class VoterRole implements CommittedLog {
     return this.#raft.readIndex(now);
   }
 
-  /** For an operator's request; raft says no where it must (raft.ts). */
+  /** For an operator's request; Raft rejects it where necessary (raft.ts). */
   changeConfiguration(
     change: Pick<Configuration, "voters" | "learners">,
     leaderTimeMs: WallMs,
@@ -277,7 +277,7 @@ export class VoterRole implements CommittedLog {
       : Math.floor(this.status.configuration.voters.length / 2) + 1;
   }
 
-  /** Does what raft asks until it asks no more; disk writes complete later and bring another turn. */
+  /** Processes Raft's Ready until none is left. Disk writes complete later and trigger another iteration. */
   iterate(now: InstantMs): VoterIteration {
     const confirmed: ConfirmedRead[] = [];
     const abandoned: number[] = [];

@@ -1,5 +1,5 @@
-// How old this replica's state is, proven by its own clock: by the leader's confirmed heartbeats where it leads, by its
-// source's answers where it learns (complete-age.ts). A follower proves nothing: its leader is next door.
+// The age of this replica's state, proven by its own clock: from confirmed heartbeats at a leader, and from source
+// responses at a learner (complete-age.ts). A follower needs no proof: its leader is nearby.
 import { createInstantMs, type InstantMs } from "@kvorum/base";
 import type { Applier } from "../apply/applier.ts";
 import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";

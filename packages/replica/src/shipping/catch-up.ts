@@ -1,5 +1,5 @@
-// Replaces a state that lags behind what any log still holds: takes the snapshot that a source offers, chunk by chunk, beside
-// the state in use, and wants it installed when it is whole. One at a time.
+// Snapshot catch-up for a state that lags behind every log: fetches an offered snapshot in chunks into a staging state,
+// and requests its install when complete. One at a time.
 import { createInstantMs, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
 import type { OpenQuestions } from "../cluster/open-questions.ts";
 import { SNAPSHOT_ASK_INTERVAL_MS } from "../limits.ts";
@@ -45,12 +45,12 @@ export class CatchUp {
     this.#options = options;
   }
 
-  /** Whether a snapshot is on its way: the log needs no source meanwhile. */
+  /** Whether a snapshot transfer is in flight: the log needs no source meanwhile. */
   get isBusy(): boolean {
     return this.#progress.kind !== "idle";
   }
 
-  /** Null while none is on its way. */
+  /** Null unless a transfer is in flight. */
   get snapshotProgress(): SnapshotProgress | null {
     return this.#progress.kind === "fetching" ? this.#progress.transfer.progress : null;
   }
@@ -117,7 +117,7 @@ export class CatchUp {
     }
   }
 
-  /** Gives up what is on its way: this replica is to become something else. */
+  /** Cancels the transfer in flight, before a role change. */
   cancel(): void {
     if (this.#progress.kind === "fetching") {
       this.#abort(this.#progress.install);

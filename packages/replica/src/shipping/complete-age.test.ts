@@ -45,7 +45,7 @@ test("CompleteAge: a later proof about a lower index makes the earlier one worth
   expect(age.provenAsOfMs(at(40))).toBe(200);
 });
 
-test("CompleteAge: an echo of a stamp that this life did not send proves nothing, nor does a source that cannot say", () => {
+test("CompleteAge: an echo from before a restart proves nothing, nor does a source of unknown age", () => {
   const age = asking(100, 200);
   age.answered(answer(99, 0, 1));
   age.answered(answer(201, 0, 1));

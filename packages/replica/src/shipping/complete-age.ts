@@ -1,19 +1,19 @@
-// How old a learner's state is, proven without comparing two clocks.
+// Proves the age of a learner's state without comparing clocks.
 //
-// The learner stamps what it sends to its source with its own clock. The source gives the latest stamp back, together with
-// how old its own knowledge was when that stamp came in. Whatever was acknowledged that long before the stamp was made is
-// then at or below the commit index of the answer: once the learner has applied so far, its state is complete as of that
-// moment, on its own clock. The way there and back only makes the proof older, never wrong.
+// The learner timestamps its messages with its own clock. The source echoes the latest timestamp, with the age of its
+// own knowledge on receipt. Everything acknowledged that long before the timestamp is at or below the response's commit
+// index: once the learner has applied that index, its state is complete as of that instant, on its own clock. The
+// round-trip time only makes the proof older, never wrong.
 //
-// Assumes that clocks run at about the same rate: a duration measured by another clock counts for up to 1 + drift of itself.
-// Offsets between clocks do not matter, and neither does the wall clock.
+// Assumes that clocks run at about the same rate: a duration measured by another clock is scaled by 1 + drift. Clock
+// offsets and the wall clock do not matter.
 import { createInstantMs, type InstantMs, type LogIndex } from "@kvorum/base";
 import { AGE_PROOFS_PENDING_MAX } from "../limits.ts";
 import type { ShippedEntries } from "../ports/peer-transport.ts";
 
 const UNKNOWN = createInstantMs(Number.NaN);
 
-/** What a source says of age, in every ship_entries. */
+/** The age fields that a source sends in every ship_entries. */
 export type AgeAnswer = Pick<ShippedEntries, "echoMs" | "completeAgeMs" | "commitIndex">;
 
 /** Every commit that was acknowledged before `asOfMs` is at or below `index`. */
@@ -42,7 +42,7 @@ export class CompleteAge {
     this.#options = options;
   }
 
-  /** A message stamped with `now` is sent. Only echoes of such stamps prove anything: not those of an earlier life. */
+  /** Records a message timestamped `now`. Only echoes of such timestamps are valid, not those from before a restart. */
   asked(now: InstantMs): void {
     this.#askedFirstAtMs = Number.isNaN(this.#askedFirstAtMs) ? now : this.#askedFirstAtMs;
     this.#askedLastAtMs = now;

@@ -51,7 +51,7 @@ test("DigestWatch: a voter that two others contradict has diverged, and the earl
   });
 });
 
-test("DigestWatch: a voter whom one contradicts and one supports is right, once the supporter speaks of that index or later", () => {
+test("DigestWatch: a voter with one mismatch and one match is right, once the match is at that index or later", () => {
   const watch = watchAt(VA, 10);
   watch.stated(VC, right(5), NOW);
   watch.stated(VB, wrong(9), NOW);
@@ -67,14 +67,14 @@ test("DigestWatch: one against one decides nothing, however long it lasts", () =
   expect(watch.verdict(VOTERS, AFTER_GRACE)).toMatchObject({ kind: "suspect", index: 9 });
 });
 
-test("DigestWatch: a learner whom a voter contradicts has diverged when no other voter supports it in time", () => {
+test("DigestWatch: a learner that a voter contradicts has diverged unless another voter agrees in time", () => {
   const watch = watchAt(LA, 10);
   watch.stated(VA, wrong(10), NOW);
   expect(watch.verdict(VOTERS, NOW)).toEqual({ kind: "pending" });
   expect(watch.verdict(VOTERS, AFTER_GRACE)).toMatchObject({ kind: "diverged", index: 10 });
 });
 
-test("DigestWatch: a sibling's word against a learner is a suspicion that a voter settles", () => {
+test("DigestWatch: a sibling's mismatch is a suspicion that a voter resolves", () => {
   const contradicted = () => {
     const watch = watchAt(LA, 10);
     watch.stated(LB, wrong(8), NOW);

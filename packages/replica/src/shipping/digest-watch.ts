@@ -1,11 +1,10 @@
-// Compares this replica's state with the others', index by index, by their rolling digests.
+// Compares this replica's rolling digest with its peers', index by index.
 //
-// Digests are chained: replicas that agree at an index agree at every index before it, and once they have parted they never
-// agree again. So the latest comparison with each peer is all that needs to be remembered, and comparisons at different
-// indexes can be weighed against each other.
+// Digests are chained: replicas that agree at an index agree at all earlier ones, and never agree again after
+// diverging. So only the latest comparison per peer is kept, and comparisons at different indexes can be combined.
 //
-// The voters decide: a replica has diverged when more of them contradict it than agree with it. A sibling's word is only a
-// reason to ask them. Peers of another epoch must be kept away by the caller: on a branch, states differ rightly.
+// The voters decide: a replica has diverged if more voters contradict it than agree. A sibling's mismatch is only a
+// reason to ask them. The caller must exclude peers of another epoch, since states on a branch legitimately differ.
 import { addMs, createInstantMs, createLogIndex, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
 import { DIGEST_GRACE_MS, DIGEST_STATEMENTS_AHEAD_MAX, DIGESTS_KEPT } from "../limits.ts";
 import type { DigestStatement } from "../ports/peer-transport.ts";
@@ -27,7 +26,7 @@ interface Difference {
 }
 
 export type DigestVerdict =
-  /** Nobody contradicts, or fewer voters than agree: then it is they who have diverged. */
+  /** No voter disagrees, or fewer than agree, in which case they have diverged. */
   | { readonly kind: "agrees" }
   /** Contradicted, and voters that would decide it may still speak. */
   | { readonly kind: "pending" }
@@ -58,7 +57,7 @@ export class DigestWatch {
   readonly #digests: string[] = new Array(DIGESTS_KEPT).fill("");
   readonly #peers = new Map<DatacenterId, Peer>();
   #newest: DigestStatement | null = null;
-  /** Whether anybody ever did since the state was replaced: most turns need to know no more. */
+  /** Whether any peer has disagreed since the state was replaced: a fast path for most iterations. */
   #isContradicted = false;
   /** When the newest contradiction came up; meaningless while there is none. */
   #contradictedAtMs: InstantMs = createInstantMs(0);
@@ -84,7 +83,7 @@ export class DigestWatch {
     }
   }
 
-  /** A peer told its digest. */
+  /** Records a peer's digest. */
   stated(from: DatacenterId, statement: DigestStatement, now: InstantMs): void {
     if (from === this.#self) {
       return;
@@ -99,8 +98,8 @@ export class DigestWatch {
   }
 
   /**
-   * How this replica's state stands, for its caller to act on and to alarm about.
-   * @param voters of the configuration in force, this replica among them if it is one
+   * The divergence verdict, for the caller to act and alert on.
+   * @param voters of the current configuration, including this replica if it is one
    */
   verdict(voters: readonly DatacenterId[], now: InstantMs): DigestVerdict {
     if (!this.#isContradicted) {
@@ -165,7 +164,9 @@ export class DigestWatch {
     }
   }
 
-  /** How the voters stand to this replica's state at `index` and before; itself for it, if it is one. */
+  /**
+   * Counts the voters' verdicts on this replica's state up to `index`. If it is a voter, it counts in its own favor.
+   */
   #countVotes(voters: readonly DatacenterId[], index: LogIndex): Readonly<Record<Vote, number>> {
     const counts = { agreeing: 0, contradicting: 0, silent: 0 };
     for (const voter of voters) {

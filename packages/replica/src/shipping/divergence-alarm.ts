@@ -1,5 +1,5 @@
-// The divergence alarm: voters tell everybody their digests, and whoever hears that a majority of them differ from its own says so once and
-// for all. Learners hear all voters too: their source may have what they have, and be wrong itself.
+// The divergence alarm. Voters broadcast their digests, and a replica that a majority of them contradicts raises the
+// alarm permanently. Learners also hear from all voters, since their source may have diverged in the same way.
 import { type DatacenterId, type InstantMs, mustExist } from "@kvorum/base";
 import type { Membership } from "../cluster/membership.ts";
 import type { ReplicaObserver } from "../observer.ts";
@@ -46,7 +46,7 @@ export class DivergenceAlarm {
     this.#watch.applied({ index: statement.index, digest: statement.digest }, now);
   }
 
-  /** Another replica of this epoch told its digest. */
+  /** Records the digest of another replica in this epoch. */
   stated(from: DatacenterId, statement: DigestStatement, now: InstantMs): void {
     this.#watch.stated(from, statement, now);
   }

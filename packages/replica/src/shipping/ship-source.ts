@@ -41,7 +41,7 @@ type LearnerMessage = Pull | Extract<ShipLaneMessage, { kind: "ship_credit" | "s
 export type PullVerdict =
   | { readonly kind: "serve" }
   | { readonly kind: "refuse" }
-  /** It lives in an earlier epoch, or its log has left the lineage. `isPart`: all that it has is part of it. */
+  /** It is in an earlier epoch, or its log has left the lineage. `isPart`: its whole log is part of the lineage. */
   | { readonly kind: "elsewhere"; readonly lineage: Lineage; readonly isPart: boolean };
 
 /** The source as it is at this moment. */
@@ -124,7 +124,7 @@ export class ShipSource {
     }
   }
 
-  /** Sends what each window allows, and a heartbeat to whom nothing was sent for a while. */
+  /** Sends what each window allows, and a heartbeat to learners that were sent nothing for a while. */
   pump(state: SourceState): void {
     const { log, now } = state;
     for (const subscription of this.#subscriptions.values()) {
@@ -145,7 +145,7 @@ export class ShipSource {
     }
   }
 
-  /** Lets go of every learner: this replica is no source any more. They find another. */
+  /** Ends all subscriptions: this replica is no longer a source, and its learners find another. */
   stop(): void {
     for (const { learner, id } of this.#subscriptions.values()) {
       this.#options.transport.send(learner, { kind: "ship_refused", subscription: id, reason: "not_a_source" });
@@ -164,7 +164,8 @@ export class ShipSource {
     const verdict = verify(learner, pull);
     if (verdict.kind === "elsewhere") {
       if (verdict.isPart) {
-        // Learners of release 0.1 follow whoever ships to them in a later epoch, be it nothing, and find the new primary in no other way.
+        // Learners of release 0.1 find the new primary only by following a source that ships in a later epoch, even an
+        // empty batch.
         this.#send(createSubscription(learner, pull, state), { entries: [], commitAtMs: [] }, state);
       }
       transport.send(learner, { kind: "ship_diverged", subscription, lineage: verdict.lineage });

@@ -1,5 +1,5 @@
-// The sending end towards learners: the log to those that pulled, the state to those whose entries were compacted away, and
-// to nobody while this replica cannot vouch for what it has.
+// Serves learners: the log to subscribers, and a snapshot to those whose entries were compacted. Serves nothing while
+// this replica is not a valid source.
 import { createLogIndex, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
 import type { Applier } from "../apply/applier.ts";
 import type { Membership } from "../cluster/membership.ts";
@@ -64,7 +64,7 @@ export class Shipping {
     return this.#entries.wakeAtMs;
   }
 
-  /** Whether chunks are due in another turn. */
+  /** Whether chunks are waiting for another iteration. */
   get hasWork(): boolean {
     return this.#snapshots.hasWork;
   }
@@ -115,7 +115,7 @@ export class Shipping {
     this.#snapshots.closeAll();
   }
 
-  /** This replica is no source any more. */
+  /** Stops serving as a source. */
   stop(): void {
     this.#entries.stop();
     this.#snapshots.closeAll();
@@ -135,8 +135,8 @@ export class Shipping {
   }
 
   /**
-   * A source serves learners of its own epoch whose log is a part of its own history. Who lives in an earlier epoch is answered with that
-   * history, and asks again once it has joined this epoch.
+   * A source serves learners of its own epoch whose log is part of its history. A learner in an earlier epoch is sent
+   * that history, and retries once it has joined this epoch.
    */
   #verifyPull(learner: DatacenterId, pull: Extract<ShipLaneMessage, { kind: "ship_pull" }>): PullVerdict {
     const { membership, participation, roles } = this.#options;

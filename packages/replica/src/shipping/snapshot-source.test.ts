@@ -43,7 +43,7 @@ function pull(snapshotId: number, chunk: number) {
   return { kind: "snapshot_pull", snapshotId, chunk } as const;
 }
 
-test("SnapshotSource: receivers share a snapshot that both can go on from, and an offer repeated is the same", () => {
+test("SnapshotSource: receivers share a snapshot that suits both, and offers are idempotent", () => {
   const { sent, state, source } = sourceOf(3);
   source.offer(A, offerAt(10, 5), NOW);
   source.offer(A, offerAt(11, 5), NOW);
@@ -119,7 +119,7 @@ test("SnapshotSource: an empty state is one empty chunk", () => {
   expect(sent.takeKind("snapshot_chunk")).toMatchObject([{ chunk: 0, rows: [], isLast: true }]);
 });
 
-test("SnapshotSource: a turn sends so many chunks and no more; a pull repeated before its answer is one", () => {
+test("SnapshotSource: chunks per iteration are limited, and duplicate pending pulls are merged", () => {
   const { sent, source } = sourceOf(20);
   source.offer(A, offerAt(10, 10), NOW);
   const snapshotId = sent.takeKind("snapshot_offer")[0]?.manifest.snapshotId ?? -1;

@@ -26,7 +26,7 @@ export interface SnapshotOffer {
   readonly subscription: number;
   /** The applied position at this moment: what a snapshot opened now contains. */
   readonly base: LogBase;
-  /** A snapshot that was opened before serves as well if its base is not below: the learner can go on from it. */
+  /** An already open snapshot is reused if its base is at least this: the learner can resume from it. */
   readonly baseIndexMin: LogIndex;
   /** Rows of the state, about. */
   readonly rowsTotal: number;
@@ -68,8 +68,8 @@ export class SnapshotSource {
   }
 
   /**
-   * Offers the newest open snapshot that the learner can go on from, or a new one; repeated offers are the same. Refuses as
-   * overloaded when too many are open, or the disk has no space to open one.
+   * Offers the newest open snapshot that the learner can resume from, or a new one. Idempotent. Rejects as overloaded
+   * if too many are open or the disk is full.
    */
   offer(learner: DatacenterId, { subscription, base, baseIndexMin, rowsTotal }: SnapshotOffer, now: InstantMs): void {
     this.#closeIdle(now);
@@ -106,7 +106,7 @@ export class SnapshotSource {
   }
 
   /**
-   * Sends an iteration's worth of chunks, and closes what nobody pulls from any more.
+   * Sends one iteration's chunks, and closes idle snapshots.
    * @throws KvorumError data_corrupt, disk_failed — the state cannot be read; the node stops
    */
   pump(now: InstantMs): void {

@@ -1,5 +1,6 @@
-// Whom this learner may pull from at the moment, best first: by region and role (source-choice.ts), unless a promise binds it to
-// a claimant. Who votes it knows from its state, and before that from whoever told it of its epoch, who is also the surest source.
+// This learner's eligible sources, best first: by region and role (source-choice.ts), unless a promise binds it to a
+// claimant. It knows the voters from its state or, before that, from the epoch's announcer, which is also the most
+// reliable source.
 import type { DatacenterId } from "@kvorum/base";
 import type { Announcements } from "../cluster/announcements.ts";
 import type { Membership } from "../cluster/membership.ts";

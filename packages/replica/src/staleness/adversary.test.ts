@@ -37,14 +37,14 @@ function shown(entries: readonly EntryWrites[]): readonly number[] {
   return entries.map(({ index }) => index);
 }
 
-test("Adversary: a turn that comes when it is to wake finds an entry due, whatever sums come to", () => {
+test("Adversary: an entry is due at the wake-up time, regardless of rounding", () => {
   const held = adversary();
   apply(held, 1, at(0.1 + 0.2));
   expect(shown(held.advance(at(held.wakeAtMs)))).toEqual([1]);
   expect(held.wakeAtMs).toBe(Number.POSITIVE_INFINITY);
 });
 
-test("Adversary: an entry whose commit time is on its way is held from when it was applied, then from its commit", () => {
+test("Adversary: an entry with a pending commit time is held from its apply time, then from its commit time", () => {
   const held = adversary();
   apply(held, 1, UNKNOWN, { untoldAtMs: at(50) });
   apply(held, 2, UNKNOWN, { untoldAtMs: at(51) });
@@ -73,7 +73,7 @@ test("Adversary: what does not fit is shown early, the oldest first", () => {
   expect(shown(many.advance(at(10)))).toEqual([1, 2]);
 });
 
-test("Adversary: turned off it shows everything at the next turn, and so does a state that is replaced", () => {
+test("Adversary: disabling it shows everything at the next iteration, and so does replacing the state", () => {
   const held = adversary();
   apply(held, 1, at(10));
   held.configure(null);

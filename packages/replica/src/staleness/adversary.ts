@@ -1,14 +1,14 @@
-// The adversarial mode: eventual reads get the worst value that the model allows within a bound, so that a bug in an
-// application shows on a quiet machine too (docs/guides/audit.md).
+// Adversarial mode: eventual reads return the stalest value that the model allows within a bound, so that application
+// bugs also show on an idle machine (docs/guides/audit.md).
 //
-// An eventual read is promised a prefix of the log that never goes back at one replica, and nothing more. While the adversary is
-// on, every one of them is answered from the oldest such prefix: all that was committed at least `boundMs` ago, and not an entry
-// more. The view begins where the replica stands and falls behind from there. Applied entries that are not shown yet are kept with
-// what they replaced; reads of every other level, replication and digests never come by here. Those may show more than the eventual
-// reads beside them: which replica answers an eventual read is not its client's choice, so it may always be one further behind.
+// An eventual read is guaranteed only a log prefix that is monotonic per replica. With the adversary on, each is served
+// from the oldest such prefix: exactly the entries committed at least `boundMs` ago. The view starts at the replica's
+// position and falls behind from there. Applied but hidden entries are kept with the rows that they replaced. Other
+// consistency levels, replication and digests are unaffected, and may show more than concurrent eventual reads: a
+// client does not choose the replica for an eventual read, so it could always be a staler one.
 //
-// An entry whose commit time is unknown is shown with the entry before it: the bound holds even so. One whose commit time is on
-// its way counts as committed when it was applied until then. What does not fit into memory is shown early.
+// An entry with an unknown commit time is shown with the previous entry, which keeps the bound. Until a pending commit
+// time arrives, the apply time is used. Entries that exceed the memory limit are shown early.
 import { type InstantMs, KvorumError } from "@kvorum/base";
 import type { AppliedPosition, StateReader } from "@kvorum/kv";
 import { ADVERSARY_BOUND_MS_MAX, HELD_BACK_BYTES_MAX, HELD_BACK_ENTRIES_MAX } from "../limits.ts";
@@ -33,7 +33,7 @@ interface HeldEntry {
   writes: EntryWrites;
   /** By this clock it was committed before that, whatever the leader's says. */
   readonly appliedAtMs: InstantMs;
-  /** Its commit time is on its way. */
+  /** Its commit time has not arrived yet. */
   isUntold: boolean;
   /** When it was committed, as far as it matters. Invariant: never decreases from entry to entry. */
   committedAtMs: number;
@@ -81,7 +81,7 @@ export class Adversary {
     this.#bytes += former.sizeBytes;
   }
 
-  /** The commit time of an applied entry has come, or will not come. Harmless if it is shown already. */
+  /** An applied entry's commit time has arrived, or never will. A no-op if the entry is already shown. */
   told(writes: EntryWrites): void {
     const position = this.#held.findIndex((entry) => entry.writes.index === writes.index);
     const told = this.#held[position];
@@ -151,7 +151,7 @@ export class Adversary {
   }
 }
 
-/** Clocks of hosts differ: by a leader's that runs ahead an entry would be held back for as long as that is, and longer. */
+/** Host clocks differ: a leader clock that runs ahead would otherwise hold an entry back longer by that offset. */
 function committedAtMs({ writes, appliedAtMs, isUntold }: HeldEntry, before: HeldEntry | undefined): number {
   const beforeMs = before?.committedAtMs ?? Number.NEGATIVE_INFINITY;
   const atMs = isUntold ? appliedAtMs : Math.min(writes.commitAtMs, appliedAtMs);

@@ -1,5 +1,5 @@
-// What an entry took the place of: the rows of `records` and `databases` as they were before it, dropped databases and expired
-// records included. Kept only while eventual reads are held back (adversary.ts): it costs a look at every row that is written.
+// The undo record of an entry: the previous rows of `records` and `databases`, including dropped databases and expired
+// records. Kept only while eventual reads are held back (adversary.ts), since it costs a read per written row.
 import type { AppliedPosition, StateReader, StateTable, StateWriter } from "@kvorum/kv";
 
 /** The tables that ranges are read from. */
@@ -13,7 +13,7 @@ export interface FormerRow {
   readonly value: Uint8Array | null;
 }
 
-/** The state right before an entry, told by what the entry changed. */
+/** The state just before an entry, expressed as the rows that the entry changed. */
 export interface FormerState {
   /** Of the entry before it. */
   readonly position: AppliedPosition;

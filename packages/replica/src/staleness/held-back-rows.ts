@@ -1,4 +1,5 @@
-// A state as it was some entries ago: the rows that those entries changed, as they were before, laid over a snapshot of now.
+// The state as of some entries ago: the previous versions of the rows that they changed, overlaid on a current
+// snapshot.
 import { compareBytes } from "@kvorum/base";
 import type { StateReader } from "@kvorum/kv";
 import { type FormerRow, type HeldTable, isHeldTable, rowText } from "./former-rows.ts";

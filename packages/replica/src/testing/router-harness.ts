@@ -1,4 +1,4 @@
-// A Router with everything around it as plain values: what a test says of the leader and of the state is so.
+// A Router with stubbed dependencies: the test sets the leader and the state directly.
 import {
   addMs,
   createEpoch,
@@ -51,7 +51,7 @@ export class RouterHarness {
   contexts: Partial<ReadContext>[] = [];
   context: ReadContext;
   snapshots = 0;
-  /** Where the next proposed entry stands. */
+  /** The index of the next proposed entry. */
   nextIndex = createLogIndex(11);
   readonly router: Router;
   readonly #server: ReadServer;
