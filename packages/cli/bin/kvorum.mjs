@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// The `kvorum` command's launcher: plain JavaScript that any Node can start. On a Node that is too old for the command it finds
-// one that npm installed beside kvorum and starts again with it.
+// Launcher of the `kvorum` command: plain JavaScript that runs on any Node. If this Node is too old, it re-executes
+// with one that npm installed next to kvorum.
 import { spawn, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import module from "node:module";
@@ -8,7 +8,7 @@ import { constants } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-// What the sources need. The build writes here what the published package needs.
+// The minimum for the sources. The build substitutes the minimum for the published package.
 const nodeMajorMin = globalThis.kvorumNodeMajorMin ?? 24;
 // The first that can require() an ES module.
 const node20MinorMin = 19;
@@ -17,23 +17,23 @@ const exitInternal = 4;
 const forwardedSignals = ["SIGINT", "SIGTERM", "SIGHUP"];
 
 if (isSupported(process.versions.node)) {
-  // Compiling takes longer than most commands. The result is kept in the folder for temporary files, where Node checks each file
-  // against what it was made from.
+  // Compiling takes longer than most commands. The cache is in the temporary directory, and Node validates it against
+  // the sources.
   module.enableCompileCache?.();
   const { main } = await import("../src/main.ts");
   let hasSeenEnough = false;
   process.stdout.on("error", (error) => {
-    // A reader that has seen enough (`kvorum list | head -1`) is no failure.
+    // A reader that closes the pipe early (`kvorum list | head -1`) is not a failure.
     hasSeenEnough ||= error.code === "EPIPE";
-    // A command that has something to clean up listens too, and ends by itself.
+    // A command that needs to clean up has its own listener, and exits by itself.
     if (process.stdout.listenerCount("error") === 1) {
       process.exit(hasSeenEnough ? 0 : exitInternal);
     }
   });
-  // What nobody reads there was said in vain, and the command continues.
+  // Ignore write errors on stderr: the command continues.
   process.stderr.on("error", () => {});
   const exitCode = await main(process.argv.slice(2));
-  // The answer is out: what is still in flight, such as a ping to a region that is cut off, holds nobody up.
+  // Exit once output is flushed, without waiting for in-flight calls such as a ping to a partitioned region.
   process.stdout.write("", () => process.exit(hasSeenEnough ? 0 : exitCode));
 } else {
   startAgain();

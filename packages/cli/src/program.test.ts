@@ -26,7 +26,7 @@ function leavesOf(command: Command, path: readonly string[] = []): readonly (rea
 
 const commands = leavesOf(createProgram(context));
 
-test("program: has the commands of the contract", () => {
+test("program: has the specified commands", () => {
   const expected = [
     "demo",
     "dev",

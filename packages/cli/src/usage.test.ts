@@ -7,7 +7,7 @@ import { runProgram } from "./frame/run-program.ts";
 import { createPaint } from "./output/paint.ts";
 import { createProgram } from "./program.ts";
 
-/** No cluster runs here: what is wrong with the words themselves is found before one is looked for. */
+/** No cluster runs here: usage errors are detected before the cluster lookup. */
 const folder = mkdtempSync(join(tmpdir(), "kvorum-usage-"));
 writeFileSync(join(folder, "some.ndjson"), '{"key":["a"],"value":1}\n');
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

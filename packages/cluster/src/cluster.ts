@@ -1,5 +1,5 @@
-// A cluster that somebody operates: its clients, its datacenters, what can be done to them, and its clock. Processes, containers, other
-// hosts and the emulated cluster of this process are all operated through this; who uses it does not know which it has.
+// The interface for operating a cluster: its clients, datacenters, faults and clock. Implemented for processes,
+// containers, remote hosts and the in-process emulated cluster; callers do not depend on which.
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { AdminConnection, BranchInfo, LinkMeasurement, NodeStatus, RpoExposure } from "@kvorum/protocol";
 import type { Configuration } from "@kvorum/raft";
@@ -15,13 +15,13 @@ export interface Cluster extends AsyncDisposable {
   readonly topology: Topology;
   readonly clock: ClusterClock;
   readonly nodes: readonly ClusterNode[];
-  /** What all datacenters say, side by side; one that is silent is down. */
+  /** The status of all datacenters; an unresponsive one is reported as down. */
   status(): Promise<ClusterStatus>;
-  /** How the links are changed now. */
+  /** The active link faults. */
   links(): Promise<LinksInForce>;
-  /** Which disks are slow on purpose: how much longer a flush takes there, in ms, by datacenter. */
+  /** The injected flush delay in ms, by datacenter. */
   slowDisks(): Promise<SlowDisks>;
-  /** @throws KvorumError unreachable, deadline_exceeded — no datacenter takes a client in */
+  /** @throws KvorumError unreachable, deadline_exceeded — no datacenter accepts the client */
   openClient(options: ClientOptions): Promise<ClusterKv>;
   /**
    * Injects one fault, without waiting for its consequences. To have faults tracked and healed, use a FaultRunner.
@@ -32,13 +32,13 @@ export interface Cluster extends AsyncDisposable {
   faultControls(run?: Partial<FaultRun>): FaultControls;
   /** Makes another region the primary one. @throws KvorumError no_leader, expectation_failed, epoch_refused, … — it cannot be done now */
   failOver(wanted: WantedFailover, run?: Partial<Run>): Promise<Failover>;
-  /** From now on every eventual read is answered from the oldest state allowed, up to `boundMs` old; null: no more. */
+  /** Serves every eventual read from the oldest allowed state, up to `boundMs` old; null disables it. */
   setAdversary(boundMs: number | null): Promise<void>;
-  /** Ends what was opened here: connections and, where it runs in this process, the cluster. */
+  /** Closes the connections and, if it runs in this process, the cluster. */
   close(): Promise<void>;
 }
 
-/** Something that takes a while, and whoever waits for it. */
+/** Cancellation and progress reporting for a long-running operation. */
 export interface Run {
   /** Ends the waiting. */
   readonly signal: AbortSignal;
@@ -53,13 +53,13 @@ export interface FaultRun extends Run {
 /** Monotonic time in ms, with a fraction, on the clock that commit times and lags are measured with. */
 export interface ClusterClock {
   nowMs(): number;
-  /** The time of day at the cluster, in ms since 1970: what audits date with. */
+  /** The cluster's wall time in ms since 1970, used for audit timestamps. */
   wallMs(): number;
   /** Resolves at the instant, never before it; at once when the signal is aborted. */
   sleepUntil(atMs: number, signal: AbortSignal): Promise<void>;
 }
 
-/** What a datacenter says of itself, but for what only a process has. */
+/** A node's status, without the process-specific fields. */
 export type ClusterNodeStatus = Omit<NodeStatus, "pid" | "version" | "uptimeMs" | "wanEnabled">;
 
 type NodeCall = "takeFigures" | "readCommits" | "traceEntries" | "startAudit" | "takeAudit";
@@ -70,7 +70,7 @@ export interface ClusterNode extends Pick<AdminConnection, NodeCall> {
   readonly region: Region;
   status(): Promise<ClusterNodeStatus & { readonly uptimeMs?: number }>;
   measureLinks(options: { readonly samples: number; readonly timeoutMs: number }): Promise<readonly LinkMeasurement[]>;
-  /** What forced failovers left behind and this datacenter keeps. */
+  /** The quarantined branches that this datacenter stores. */
   listBranches(): Promise<readonly BranchInfo[]>;
 }
 
@@ -81,9 +81,9 @@ export interface DatacenterStatus {
   readonly process: "running" | "paused" | "gone";
   /** null: the node did not answer. */
   readonly node: ClusterNodeStatus | null;
-  /** Why it did not, if it is there: a token or a certificate was refused. */
+  /** Why a running node did not answer: a token or certificate was rejected. */
   readonly refusal?: string;
-  /** Committed by the leader and not applied there; null where the node is. */
+  /** Entries committed by the leader and not applied on this node; null if `node` is null. */
   readonly lagEntries: number | null;
   /** Holds a copy of the log without a vote; known from the others, also when the node is down. */
   readonly learner: boolean;
@@ -95,9 +95,9 @@ export interface ClusterStatus {
   readonly term: number;
   readonly epoch: number;
   readonly primaryRegion: Region;
-  /** As the node with the newest one has it; as it was last known when none answered. */
+  /** The newest configuration that a node reports; the last known one if none responded. */
   readonly configuration: Configuration;
-  /** Of the regions that any voter has heard of. */
+  /** For the regions known to any voter. */
   readonly rpoExposure: readonly RpoExposure[];
   readonly datacenters: readonly DatacenterStatus[];
 }
@@ -105,9 +105,9 @@ export interface ClusterStatus {
 export type SlowDisks = Readonly<Record<string, number>>;
 
 export interface LinksInForce {
-  /** Whether links have the distances of the topology. */
+  /** Whether links emulate the topology's latencies. */
   readonly enabled: boolean;
-  /** Every change in force. */
+  /** All active link changes. */
   readonly active: readonly LinkChange[];
 }
 
@@ -115,7 +115,7 @@ export interface WantedFailover {
   readonly to: Region;
   /** The primary region is lost: begin a new epoch without it. Otherwise nothing is lost. */
   readonly force?: boolean | undefined;
-  /** With `force`: it is down and stays down, so its lease is not waited out. */
+  /** With `force`: asserts that the primary region is down and stays down, which skips waiting for its lease. */
   readonly isPrimaryDown?: boolean | undefined;
 }
 
@@ -123,27 +123,29 @@ export interface Failover {
   readonly fromRegion: Region;
   readonly toRegion: Region;
   readonly forced: boolean;
-  /** That holds now. */
+  /** The current epoch. */
   readonly epoch: number;
-  /** The longest time without an acknowledged write since the failover began, measured from outside; null: nobody measured it. */
+  /**
+   * The longest time without an acknowledged write since the failover began, as seen by a client; null if not measured.
+   */
   readonly pauseMs: number | null;
-  /** Of a forced one: for how long no other region had heard of the primary one when it began; null: nobody knows. */
+  /** Forced only: how long the primary region had been silent when the failover began; null if unknown. */
   readonly silenceMs: number | null;
-  /** What a forced one lost; a planned one loses nothing and has none. */
+  /** The writes that a forced failover lost; null for a planned one. */
   readonly lost: LostWrites | null;
-  /** Of a forced one on real datacenters: what a better certificate can be made from, once those voters are back. */
+  /** Forced, on real datacenters only: what is needed for a more exact certificate once the old voters are back. */
   readonly ended?: { readonly epoch: number; readonly voters: readonly DatacenterId[] };
 }
 
 export interface ClientOptions {
   readonly region: Region;
-  /** By which an audit knows it. */
+  /** Identifies the client in audits. */
   readonly name: string;
-  /** Of one operation, with all its attempts, in ms. */
+  /** Timeout of one operation including retries, in ms. */
   readonly timeoutMs: number;
-  /** The session continues from here: what another client's `bookmark` gave. */
+  /** Resumes the session from another client's `bookmark`. */
   readonly bookmark?: string | undefined;
-  /** Which database of the cluster. Default: the one without a name. */
+  /** The database to open. Default: the unnamed one. */
   readonly database?: string | undefined;
   readonly observer?: KvObserver | undefined;
 }
@@ -168,7 +170,7 @@ export type ClusterKv = Pick<
   | typeof Symbol.dispose
 >;
 
-/** How the clients of a run are audited: by the names of their workloads. Every read stands in a driver, so where says nothing. */
+/** Audits a run's clients by workload name. Call sites are omitted, since every read is made by a driver. */
 export function auditOf(clientName: string): KvAudit {
   return { clientName, callSites: false };
 }

@@ -36,12 +36,12 @@ async function start(cluster: ClusterRecord): Promise<ChildProcess> {
   return child;
 }
 
-test("cluster record: comes back as it was written", async () => {
+test("cluster record: round-trips", async () => {
   const written = await record("local-1", 5);
   expect(readClusterRecord(written.folder)).toEqual(written);
 });
 
-test("mustFindCluster: the newest that runs, from a folder below too", async () => {
+test("mustFindCluster: finds the newest running cluster, also from a subdirectory", async () => {
   await start(await record("old", 1));
   await start(await record("new", 2));
   await record("newest-but-dead", 3);
@@ -51,7 +51,7 @@ test("mustFindCluster: the newest that runs, from a folder below too", async () 
   expect(findClusters(below).map(({ id }) => id)).toEqual(["newest-but-dead", "new", "old"]);
 });
 
-test("mustFindCluster: a folder that is named wins, running or not", async () => {
+test("mustFindCluster: a named directory takes precedence, running or not", async () => {
   await start(await record("running", 2));
   const dead = await record("dead", 1);
   expect(mustFindCluster(folder, dead.folder).id).toBe("dead");
@@ -63,7 +63,7 @@ test("mustFindCluster: none runs", async () => {
   expect(() => mustFindCluster(folder, ".")).toThrow(expect.objectContaining({ code: "cluster_not_found" }));
 });
 
-test("mustFindCluster: follows the pointer to data that lies elsewhere", async () => {
+test("mustFindCluster: follows the pointer to an external data directory", async () => {
   const elsewhere = await record("elsewhere", 1, join(folder, "my-data"));
   await start(elsewhere);
   await writePointer(folder, elsewhere);

@@ -1,5 +1,5 @@
-// Which cluster a command means: the one named with --cluster, else the newest that runs and was started in this folder
-// or in one above it.
+// Finds a command's target cluster: the one named with --cluster, else the newest running one that was started in this
+// directory or a parent.
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
@@ -11,9 +11,9 @@ import { readClusterRecord } from "./processes/process-site.ts";
 import { findClusters } from "./processes/started-clusters.ts";
 
 /**
- * The cluster that a command means.
- * @param named what --cluster gives: the folder that `kvorum up` printed, `compose`, or a file that describes a cluster
- * @throws KvorumError cluster_not_found — none was named and none runs, or the named folder holds none
+ * Finds a command's target cluster.
+ * @param named the value of --cluster: the directory that `kvorum up` printed, `compose`, or a cluster file
+ * @throws KvorumError cluster_not_found — none was named and none runs, or the named directory holds none
  */
 export function mustFindCluster(startFolder: string, named: string | undefined): ClusterRecord {
   if (named === COMPOSE_CLUSTER) {
@@ -36,7 +36,7 @@ export function mustFindCluster(startFolder: string, named: string | undefined):
   return newest;
 }
 
-/** Clusters of processes that were started in this folder or above it; without a name commands mean the first. */
+/** Process clusters started in this directory or a parent; commands default to the first. */
 export function findRunningClusters(startFolder: string): readonly ClusterRecord[] {
   return findClusters(startFolder).filter(isClusterAlive);
 }

@@ -1,8 +1,8 @@
-// A cluster of real datacenters, wherever they run: clients are the SDK's, operators speak to each node's Admin service, and what only
-// who started the nodes can do (signals, disks) is its site's.
+// A cluster of real datacenters, wherever they run. Clients use the SDK, admin calls go to each node's Admin service,
+// and process and disk control is delegated to its site.
 //
-// What is told to several nodes at once (links, disks, the adversary) is told in the order in which it was asked for, and kept beside
-// the cluster for the nodes that are down.
+// Settings sent to several nodes (links, disks, the adversary) are applied in call order, and saved locally for nodes
+// that are down.
 
 import type { DatacenterId, Region } from "@kvorum/base";
 import { Kv, openSubmitter } from "@kvorum/sdk";
@@ -42,7 +42,7 @@ import { handOverLead } from "./steps/hand-over-lead.ts";
 import { failedOver } from "./steps/lost-writes-summary.ts";
 import { DEFAULT_RUN } from "./steps/operator.ts";
 
-/** Closing it ends its connections; the cluster stays its owner's. */
+/** Closing it closes its connections; the cluster keeps running. */
 export class LiveCluster implements Cluster {
   readonly mode = "live";
   readonly topology: Topology;
@@ -50,11 +50,11 @@ export class LiveCluster implements Cluster {
   readonly nodes: readonly ClusterNode[];
   readonly #initial: ClusterRecord;
   readonly #connections: ClusterConnections;
-  /** Ends when everybody has been told all that was asked for so far. Never rejects. */
+  /** Resolves when all settings requested so far have been sent. Never rejects. */
   #told: Promise<unknown> = Promise.resolve();
-  /** Until then a node on another host stands still. Nothing is kept for it, so what all must be told waits. */
+  /** A remote node is paused until then. Settings are not saved for it, so cluster-wide changes wait. */
   #deafUntilMs = 0;
-  /** Asked once: a scenario opens many clients. */
+  /** Cached: a scenario opens many clients. */
   #areLinksReal: boolean | undefined;
 
   constructor(record: ClusterRecord) {
@@ -64,7 +64,7 @@ export class LiveCluster implements Cluster {
     this.nodes = record.datacenters.map((node) => this.#nodeOf(node));
   }
 
-  /** Who takes part may have changed since it was opened. */
+  /** Membership may have changed since it was opened. */
   get record(): ClusterRecord {
     return this.#initial.site.reread(this.#initial);
   }
@@ -84,7 +84,7 @@ export class LiveCluster implements Cluster {
   async openClient({ region, name, timeoutMs, bookmark, database, observer }: ClientOptions): Promise<ClusterKv> {
     const { datacenters } = this.#initial;
     const ofRegion = datacenters.filter((node) => node.region === region);
-    // Without emulated distances the nearest datacenter is the one beside this machine, whichever region the client speaks for.
+    // Without emulated latency the nearest datacenter is the one closest to this machine, whatever the client's region.
     const isConfined = ofRegion.length > 0 && (await this.#hasRealLinks());
     const submitter = await openSubmitter(addressesOf(isConfined ? ofRegion : datacenters), {
       isConfined,
@@ -199,7 +199,7 @@ export class LiveCluster implements Cluster {
     });
   }
 
-  /** Those of them whose process is as wanted. */
+  /** Filters datacenters by process state. */
   async #only(
     datacenters: readonly DatacenterId[],
     isWanted: (state: ProcessState) => boolean,
@@ -209,7 +209,7 @@ export class LiveCluster implements Cluster {
     return datacenters.filter((id) => wanted.some(({ node }) => node.datacenter === id));
   }
 
-  /** Side by side; what went wrong is thrown when all have ended. */
+  /** Runs concurrently; errors are thrown once all calls have settled. */
   async #each(
     datacenters: readonly DatacenterId[],
     act: (site: Site, record: ClusterRecord, node: DatacenterRecord) => Promise<void>,
@@ -223,14 +223,14 @@ export class LiveCluster implements Cluster {
     }
   }
 
-  /** A change of links may have been in flight while they came back: told again, now that it is kept. */
+  /** A link change may have been in flight while they restarted: resend it now that it is saved. */
   #catchUp(datacenters: readonly DatacenterId[]): Promise<void> {
     return this.#inOrder(() => this.#each(datacenters, (_, record, { datacenter }) => catchUpNode(record, datacenter)));
   }
 
   #inOrder<T>(tell: () => Promise<T>): Promise<T> {
     const done = this.#told.then(() => this.clock.sleepUntil(this.#deafUntilMs, DEFAULT_RUN.signal)).then(tell);
-    this.#told = done.catch(() => {}); // whoever asked is told
+    this.#told = done.catch(() => {}); // the caller receives the error
     return done;
   }
 }

@@ -1,9 +1,9 @@
-// The smallest part of a list that still does it, found by leaving out ever smaller pieces, all of it first (Zeller's delta
-// debugging, without its complements: what is left out successfully stays out).
+// Shrinks a list while a predicate holds, by removing ever smaller chunks, starting with the whole list (Zeller's delta
+// debugging without complements: a successful removal is final).
 
 /**
- * @param stillDoes asked about lists that are shorter than `items`; `items` itself is known to do it
- * @returns a list from which no single item can be left out, unless `stillDoes` ran out of timeout
+ * @param stillDoes called only with lists shorter than `items`, which is assumed to satisfy it
+ * @returns a list from which no single item can be removed, unless `stillDoes` timed out
  */
 export async function minimalList<T>(
   items: readonly T[],

@@ -1,5 +1,5 @@
-// What kvorum uses of JavaScript that Node 20 lacks. The build replaces the built-ins by these (tsdown.config.ts), so an
-// application's globals stay as they are.
+// Polyfills for the JavaScript features that kvorum uses and Node 20 lacks. The build substitutes them for the
+// built-ins (tsdown.config.ts), so an application's globals are unchanged.
 
 export function withResolvers<T>(): PromiseWithResolvers<T> {
   let resolvers: Omit<PromiseWithResolvers<T>, "promise"> | undefined;

@@ -1,8 +1,7 @@
-// What one start makes at the engine, under one label: so that all of it can be found and removed, by this process or,
-// if it dies, by somebody else. Three nets, one below the other: the caller disposes; the guard, a small process that
-// outlives this one, removes what is left when this one ends in whatever way; and the next start removes what is left
-// when even the guard was killed. That is the work of testcontainers' Ryuk, whose image cannot be pulled everywhere: it is
-// not started for kvorum (`withAutoCleanup(true)` on a KvorumContainer has it as well).
+// Labels all resources of one start, so that this process or another can find and remove them. Cleanup has three
+// layers: the caller disposes; the guard, a small process that outlives this one, removes leftovers however this one
+// exits; and the next start removes them if the guard was killed too. This replaces testcontainers' Ryuk, whose image
+// cannot be pulled everywhere (`withAutoCleanup(true)` on a KvorumContainer enables Ryuk as well).
 import { randomBytes } from "node:crypto";
 import { type Guard, startGuard } from "./guard.ts";
 import { currentOwner } from "./owner.ts";
@@ -14,7 +13,7 @@ export class Claim {
   readonly id: string;
   readonly #guard: Guard;
 
-  /** Removes what earlier processes left, then starts this claim's guard: before anything is made under it. */
+  /** Removes leftovers of earlier processes, then starts this claim's guard before any resource is created. */
   static async open(): Promise<Claim> {
     await removeLeftovers();
     const id = randomBytes(ID_BYTES).toString("hex");
@@ -31,13 +30,13 @@ export class Claim {
     return { [CLAIM_LABEL]: this.id, [OWNER_LABEL]: currentOwner() };
   }
 
-  /** Removes everything. @throws KvorumError resource_exhausted — the engine refuses; the guard continues trying later */
+  /** Removes all resources. @throws KvorumError resource_exhausted — the engine refuses; the guard retries later */
   async removeAll(): Promise<void> {
     await removeClaimed(this.id);
     this.release();
   }
 
-  /** Says that nothing is left to remove, or that the caller wants to keep it. */
+  /** Stops the guard: nothing is left to remove, or the caller wants to keep it. */
   release(): void {
     this.#guard.stop();
   }

@@ -1,4 +1,4 @@
-// What every datacenter of a cluster says of itself, side by side.
+// The status of every datacenter of a cluster.
 import type { DatacenterId, Region } from "@kvorum/base";
 import { findLeader } from "@kvorum/cluster";
 import type { NodeStatus } from "@kvorum/protocol";
@@ -13,7 +13,7 @@ export interface DatacenterStatus {
 }
 
 export interface ClusterStatus {
-  /** The leader of the latest term in the latest epoch that answered; null: none of them leads. */
+  /** The leader of the latest term in the latest epoch among the responses; null if there is none. */
   readonly leader: DatacenterId | null;
   readonly datacenters: readonly DatacenterStatus[];
 }

@@ -1,4 +1,4 @@
-// Datacenters that are containers of a test: what can be done to them, by the engine.
+// Controls a test's datacenter containers through the engine.
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mustExist } from "@kvorum/base";
@@ -21,7 +21,7 @@ export interface ContainerClusterParts {
   readonly datacenters: readonly StartedDatacenter[];
 }
 
-/** The cluster as it is operated. Its folder holds what datacenters were told, for those that are away; it goes with the cluster. */
+/** The cluster's record. Its directory holds the settings for nodes that are down, and is removed with the cluster. */
 export function recordOf(parts: ContainerClusterParts): ClusterRecord {
   const { id, topology, seed, accessToken, datacenters } = parts;
   return {

@@ -18,7 +18,7 @@ export interface DatacenterContainerOptions {
   /** KVORUM_… variables on top of topology and datacenter. */
   readonly environment: Readonly<Record<string, string>>;
   readonly labels: Readonly<Record<string, string>>;
-  /** On which the others know it by its name. */
+  /** The network on which peers reach it by name. */
   readonly network: StartedNetwork;
   readonly ports: readonly PortWithBinding[];
 }

@@ -8,7 +8,7 @@ function countingFrom(port: number): { generatePort(): Promise<number> } {
   return { generatePort: async () => port++ };
 }
 
-test("onFreePorts: a port that somebody took meanwhile is replaced", async () => {
+test("onFreePorts: a port that was taken meanwhile is replaced", async () => {
   const tried: number[][] = [];
   const result = await onFreePorts(countingFrom(1), async (ports) => {
     tried.push(ports.map(({ host }) => host));
@@ -27,7 +27,7 @@ test("onFreePorts: a port that somebody took meanwhile is replaced", async () =>
   ]);
 });
 
-test("onFreePorts: three times in all, and never again for another reason", async () => {
+test("onFreePorts: makes three attempts at most, and does not retry other errors", async () => {
   for (const [error, times] of [
     [TAKEN, 3],
     [new Error("no space left on device"), 1],

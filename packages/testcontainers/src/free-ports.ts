@@ -1,8 +1,11 @@
-// Ports of this machine for a container, chosen before it starts so that they stay the same when it restarts.
+// Host ports for a container, chosen before it starts so that they are stable across restarts.
 import type { PortGenerator, PortWithBinding } from "testcontainers";
 import { GRPC_PORT, HTTP_PORT, PORT_ATTEMPTS } from "./limits.ts";
 
-/** Starts something on free ports. When somebody takes one before the engine does, again with others, three times in all. */
+/**
+ * Starts something on free ports. If one is taken before the engine binds it, retries with others, up to three
+ * attempts.
+ */
 export async function onFreePorts<T>(
   free: PortGenerator,
   start: (ports: readonly PortWithBinding[]) => Promise<T>,
@@ -22,7 +25,7 @@ export async function onFreePorts<T>(
   }
 }
 
-/** The engine has no code for it, only these words. */
+/** The engine reports this only in the message, without an error code. */
 function isPortTaken(error: unknown): boolean {
   return error instanceof Error && /port is already allocated|address already in use/.test(error.message);
 }

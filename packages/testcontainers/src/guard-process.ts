@@ -1,9 +1,9 @@
-// The guard of a claim, a process of its own: `guard-process.ts CLAIM`. It waits for the end of its standard input, which
-// is the end of the process that started it, and removes what that one has left. What removing needs is loaded only then.
+// A claim's guard process: `guard-process.ts CLAIM`. It waits for its standard input to close, which means that its
+// parent has exited, and removes the parent's leftovers. The removal code is loaded only then.
 import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 
-/** A container that the engine was asked for in the last moment is listed by then. */
+/** Time for a container that was requested just before the exit to be listed. */
 const LATE_MS = 2_000;
 
 const [claim = ""] = process.argv.slice(2);

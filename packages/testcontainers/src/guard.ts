@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 const GUARD_PROGRAM = fileURLToPath(new URL("./guard-process.ts", import.meta.url));
 
 export interface Guard {
-  /** Ends it without removing anything. */
+  /** Stops the guard without removing anything. */
   stop(): void;
 }
 

@@ -1,4 +1,4 @@
-// Which image the containers run. No registry has one: where it is missing it is built here, from the kvorum that runs.
+// The image that the containers run. It is in no registry: if missing, it is built locally from the running kvorum.
 import { extname, join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { KVORUM_FOLDER } from "@kvorum/cluster";
@@ -10,7 +10,7 @@ const TAG = extname(import.meta.filename) === ".ts" ? "dev" : manifest.version;
 const IMAGE_DEFAULT = `kvorum:${TAG}`;
 const DOCKERFILE = "deploy/docker/Dockerfile";
 
-/** The image that is used where none is named: that of the variable KVORUM_IMAGE, else `kvorum:` and the version, `kvorum:dev` in a clone. */
+/** The default image: KVORUM_IMAGE if set, else `kvorum:VERSION`, or `kvorum:dev` in a clone. */
 export function kvorumImage(): string {
   return process.env.KVORUM_IMAGE ?? IMAGE_DEFAULT;
 }
@@ -18,8 +18,8 @@ export function kvorumImage(): string {
 let building: Promise<unknown> | null = null;
 
 /**
- * Builds the default image where it is missing, which takes a minute once. Any other is for the engine to find.
- * @throws Error — it cannot be built: the message is the engine's
+ * Builds the default image if it is missing, which takes a minute once. Other images are left to the engine.
+ * @throws Error — the build failed; the message is the engine's
  */
 export async function ensureImage(image: string): Promise<void> {
   const client = await getContainerRuntimeClient();
@@ -39,7 +39,7 @@ async function buildImage(): Promise<void> {
     .build(IMAGE_DEFAULT, { deleteOnExit: false });
 }
 
-/** Why a start failed: of an image that nobody has, this says so; every other error stays as it is. */
+/** Explains a start failure caused by a missing image; other errors are returned unchanged. */
 export async function explainStartFailure(error: unknown, image: string): Promise<unknown> {
   const client = await getContainerRuntimeClient();
   if (await client.image.exists(ImageName.fromString(image))) {

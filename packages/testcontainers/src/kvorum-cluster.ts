@@ -1,8 +1,8 @@
-// A whole cluster in containers: one per datacenter, on a network of their own, with emulated distances between them.
+// A cluster in containers: one per datacenter, on their own network, with emulated WAN latency between them.
 //
-// The datacenters know each other by name on that network. Clients on this machine come in by ports that are mapped on
-// Docker's default network, which has no names: so cutting a datacenter off from the others leaves its clients connected.
-// The ports are chosen before the start and stay the same when a container restarts, so clients find it again.
+// Datacenters reach each other by name on that network. Local clients connect through ports mapped on Docker's default
+// network, which has no name resolution, so disconnecting a datacenter from its peers leaves its clients connected. The
+// ports are chosen before the start and are stable across restarts, so clients can reconnect.
 import { randomBytes } from "node:crypto";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { awaitReady } from "@kvorum/cluster";
@@ -18,15 +18,15 @@ import { StartedDatacenter } from "./started-datacenter.ts";
 import { StartedKvorumCluster } from "./started-kvorum-cluster.ts";
 
 export interface KvorumClusterOptions {
-  /** A preset's name (deploy, local, three-continents) or a topology, as of `parseTopology()`. Default: deploy. */
+  /** A preset's name (deploy, local, three-continents), or a topology from `parseTopology()`. Default: deploy. */
   readonly topology?: string | Topology;
-  /** Default: the variable KVORUM_IMAGE, else kvorum's own, which the first start builds. */
+  /** Default: KVORUM_IMAGE if set, else kvorum's own image, which is built on first start. */
   readonly image?: string;
-  /** Fixes the random draws of the emulated WAN. Default: 1. */
+  /** Random seed of the emulated WAN. Default: 1. */
   readonly seed?: number;
-  /** The emulated distances. Default: true. */
+  /** Whether to emulate WAN latency. Default: true. */
   readonly emulatedWan?: boolean;
-  /** What KV Connect clients must show. Default: one of the cluster's own. */
+  /** The access token that KV Connect clients must present. Default: a generated one. */
   readonly accessToken?: string;
 }
 
@@ -41,7 +41,7 @@ export class KvorumCluster {
   readonly #accessToken: string;
   readonly #settings: { readonly seed: number; readonly emulatedWan: boolean };
 
-  /** @throws KvorumError invalid_argument — there is no topology of that name */
+  /** @throws KvorumError invalid_argument — unknown topology name */
   constructor(options: KvorumClusterOptions = {}) {
     const { topology = "deploy", image = kvorumImage(), seed = 1, emulatedWan = true } = options;
     this.#topology = typeof topology === "string" ? mustFindPreset(topology) : topology;
@@ -83,7 +83,7 @@ export class KvorumCluster {
     return new StartedKvorumCluster({ record, claim, network, datacenters });
   }
 
-  /** All at once; ends only when none is starting any more, so that what was made can be removed. */
+  /** Starts all concurrently, and settles only after every start has, so that cleanup finds all containers. */
   async #startDatacenters(claim: Claim, network: StartedNetwork): Promise<readonly StartedDatacenter[]> {
     const starting = datacentersOf(this.#topology).map((name) => this.#startDatacenter(name, claim, network));
     await Promise.allSettled(starting);
@@ -122,7 +122,7 @@ function mustFindPreset(name: string): Topology {
   return preset;
 }
 
-/** Made by hand: testcontainers' own class takes no labels. */
+/** Created directly: testcontainers' own class does not support labels. */
 async function createNetwork({ id, labels }: Claim): Promise<StartedNetwork> {
   const client = await getContainerRuntimeClient();
   const name = `kvorum-${id}`;

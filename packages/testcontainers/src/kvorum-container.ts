@@ -1,4 +1,4 @@
-// One datacenter in a container: a store for tests that need no distances, or whose clients only are far away.
+// A single datacenter in a container, for tests that need no WAN latency, or only between clients and the server.
 import { parseRegion } from "@kvorum/base";
 import { GenericContainer, Wait } from "testcontainers";
 import { Claim } from "./claim.ts";
@@ -13,7 +13,7 @@ import { topologyFile } from "./topology-file.ts";
  * using kv = await container.openKv();
  */
 export class KvorumContainer extends GenericContainer {
-  /** @param image default: the variable KVORUM_IMAGE, else kvorum's own, which the first start builds */
+  /** @param image default: KVORUM_IMAGE if set, else kvorum's own image, which is built on first start */
   constructor(image: string = kvorumImage()) {
     super(image);
     this.withEnvironment(UNPROTECTED);
@@ -24,8 +24,8 @@ export class KvorumContainer extends GenericContainer {
   }
 
   /**
-   * Where it stands. Default: us-east4. The datacenter is called after it: `europe-west3-a`.
-   * @throws KvorumError invalid_argument — not a region's name
+   * Sets the region. Default: us-east4. The datacenter is named after it, e.g. `europe-west3-a`.
+   * @throws KvorumError invalid_argument — invalid region name
    */
   withRegion(region: string): this {
     const datacenter = `${parseRegion(region)}-a`;
@@ -35,17 +35,17 @@ export class KvorumContainer extends GenericContainer {
     return this.withEnvironment({ KVORUM_TOPOLOGY: target, KVORUM_DATACENTER: datacenter });
   }
 
-  /** Clients of other regions are as far away as in the real world. Without it everybody is near. */
+  /** Gives clients in other regions realistic WAN latency. By default no latency is added. */
   withEmulatedWan(): this {
     return this.withEnvironment({ KVORUM_WAN: "true" });
   }
 
-  /** What KV Connect clients must show. Without it any token is accepted. */
+  /** Sets the access token that KV Connect clients must present. By default any token is accepted. */
   withAccessToken(accessToken: string): this {
     return this.withEnvironment({ KVORUM_ACCESS_TOKEN: accessToken });
   }
 
-  /** Fixes the random draws of the emulated WAN. Default: 1. */
+  /** Sets the random seed of the emulated WAN. Default: 1. */
   withSeed(seed: number): this {
     return this.withEnvironment({ KVORUM_SEED: String(seed) });
   }
@@ -70,7 +70,7 @@ export class KvorumContainer extends GenericContainer {
   }
 }
 
-/** A datacenter by itself takes writes as soon as it leads. */
+/** A single datacenter accepts writes as soon as it is the leader. */
 function leads(health: string): boolean {
   const state: unknown = JSON.parse(health);
   return typeof state === "object" && state !== null && "role" in state && state.role === "leader";

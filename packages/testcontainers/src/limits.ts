@@ -1,4 +1,4 @@
-// Bounds of what is waited for, and the ports of the image.
+// Timeouts, retry limits and the image's ports.
 
 /** The image's gRPC port. */
 export const GRPC_PORT = 7400;
@@ -12,29 +12,29 @@ export const CONTAINER_START_TIMEOUT_MS = 60_000;
 /** From the last container's start until there is a leader and every datacenter has applied a first write. */
 export const CLUSTER_READY_TIMEOUT_MS = 60_000;
 
-/** Between two looks at something that is waited for. */
+/** Interval between polls. */
 export const POLL_INTERVAL_MS = 50;
 
-/** A datacenter that has not said its status by then is shown without one. */
+/** A datacenter that does not respond within this time is reported without a status. */
 export const STATUS_TIMEOUT_MS = 1_000;
 
 /** An election takes less than 5 s while a majority of voters is up; the rest is for a busy machine. */
 export const LEADER_TIMEOUT_MS = 15_000;
 
-/** Before a restart kills: the node gives itself nine seconds. */
+/** Grace period before a restart kills the node, whose own shutdown timeout is nine seconds. */
 export const STOP_GRACE_SECONDS = 12;
 
-/** Free ports are found here and bound by the engine a moment later: somebody else may be quicker. */
+/** Another process may take a free port before the engine binds it. */
 export const PORT_ATTEMPTS = 3;
 
-/** Removing is repeated until nothing is left: what the engine was just creating appears late. */
+/** Removal is retried until nothing is left: resources that are still being created appear late. */
 export const REMOVE_ATTEMPTS = 20;
 
 /** Between two attempts to remove. */
 export const REMOVE_PAUSE_MS = 250;
 
-/** Of an access token that is drawn: 128 bits. */
+/** Size of a generated access token: 128 bits. */
 export const ACCESS_TOKEN_BYTES = 16;
 
-/** What a datacenter of a test is told: it has neither TLS nor tokens, and listens beyond its container. */
+/** Required because a test datacenter has neither TLS nor tokens, and listens outside its container. */
 export const UNPROTECTED = { KVORUM_UNPROTECTED: "anybody-may-read-and-write" } as const;

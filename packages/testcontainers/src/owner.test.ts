@@ -22,12 +22,12 @@ test("owner: a process that is gone has ended", async () => {
   expect(hasEnded(ownerWith({ 2: String(await pidOfEnded()) }))).toBe(true);
 });
 
-test("owner: a pid that was given out again, or is from before a reboot, is another process", () => {
+test("owner: a reused pid, or one from before a reboot, is another process", () => {
   expect(hasEnded(ownerWith({ 1: "another-boot" }))).toBe(true);
   expect(hasEnded(ownerWith({ 3: "another-start" }))).toBe(true);
 });
 
-test("owner: what cannot be judged has not ended for certain", () => {
+test("owner: an owner that cannot be checked is not considered ended", () => {
   expect(hasEnded(ownerWith({ 0: "another-host", 1: "another-boot" }))).toBe(false);
   for (const text of ["", "a/b", "a/b/c/d/e", ownerWith({ 2: "0" }), ownerWith({ 2: "many" })]) {
     expect(hasEnded(text)).toBe(false);

@@ -1,16 +1,17 @@
-// The process that containers belong to, as text for a label, so that a later process can tell whether it still lives.
+// Identifies the process that owns containers, as a label, so that a later process can check whether it is still
+// running.
 //
-// A pid alone is not enough: it is given out again, and a reboot forgets it. Linux says when a process started and which
-// boot this is; elsewhere those two are left empty and the pid has to do.
+// A pid alone is not enough: pids are reused, and reset by a reboot. Linux provides the process start time and the boot
+// id; elsewhere these are empty and only the pid is used.
 import { hostname } from "node:os";
 import { findProcessInfo, readKernelBootId } from "@kvorum/runtime/platform";
 
-/** This process: host, boot, pid and start, with slashes between them. */
+/** Identifies this process: host, boot id, pid and start time, separated by slashes. */
 export function currentOwner(): string {
   return [hostname(), readKernelBootId(), process.pid, findProcessInfo(process.pid)?.startTicks].join("/");
 }
 
-/** Whether that process has ended for certain. One of another host, or of a form unknown here, is never said to have. */
+/** Whether that process has certainly exited. False for another host's process, or an unknown label format. */
 export function hasEnded(owner: string): boolean {
   const [host, boot, pidText, startedAt, ...rest] = owner.split("/");
   const pid = Number(pidText);

@@ -1,11 +1,11 @@
-// Removing containers and networks by their labels, whoever made them and in whatever state they are.
+// Removes containers and networks by label, regardless of their owner and state.
 import { setTimeout as delay } from "node:timers/promises";
 import { KvorumError } from "@kvorum/base";
 import { getContainerRuntimeClient } from "testcontainers";
 import { REMOVE_ATTEMPTS, REMOVE_PAUSE_MS } from "./limits.ts";
 import { hasEnded } from "./owner.ts";
 
-/** All that one start made has the same claim. */
+/** All resources of one start share a claim. */
 export const CLAIM_LABEL = "kvorum.testcontainers.claim";
 /** The process that made it: see owner.ts. */
 export const OWNER_LABEL = "kvorum.testcontainers.owner";
@@ -15,7 +15,7 @@ type Engine = Awaited<ReturnType<typeof getContainerRuntimeClient>>["container"]
 
 /**
  * Removes the containers of a claim with their volumes, then its networks.
- * @throws KvorumError resource_exhausted — something is still there after 5 s; the cause is what the engine said last
+ * @throws KvorumError resource_exhausted — resources remain after 5 s; the cause is the engine's last error
  */
 export async function removeClaimed(claim: string): Promise<void> {
   const engine = await openEngine();
@@ -31,7 +31,7 @@ export async function removeClaimed(claim: string): Promise<void> {
       ...containers.map(({ Id }) => engine.getContainer(Id).remove({ force: true, v: true })),
       ...networks.map(({ Id }) => engine.getNetwork(Id).remove()),
     ]);
-    // Gone already, or being removed by somebody else: the next look tells.
+    // It may be gone already, or being removed by another process: the next attempt checks.
     const refused = results.find((result) => result.status === "rejected");
     refusal = refused?.reason;
     if (refused !== undefined) {
@@ -43,7 +43,7 @@ export async function removeClaimed(claim: string): Promise<void> {
   });
 }
 
-/** Removes what processes of this machine left that ended without cleaning up, as one that was killed did. */
+/** Removes the resources of local processes that exited without cleaning up, e.g. because they were killed. */
 export async function removeLeftovers(): Promise<void> {
   const engine = await openEngine();
   const filters = { label: [OWNER_LABEL] };

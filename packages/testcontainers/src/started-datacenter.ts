@@ -1,4 +1,4 @@
-// One datacenter of a cluster in containers: its container, its addresses, and what can be done to it.
+// One datacenter of a container cluster: its container, addresses and controls.
 import { setTimeout as delay } from "node:timers/promises";
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import { type DatacenterRecord, EMPTY_DATA } from "@kvorum/cluster";
@@ -13,7 +13,7 @@ import {
   STOP_GRACE_SECONDS,
 } from "./limits.ts";
 
-/** What the engine says of a container; `stopped` also after a kill. */
+/** The container's state according to the engine; `stopped` also after a kill. */
 export type ContainerState = "running" | "paused" | "stopped";
 
 export interface StartedDatacenterParts {
@@ -29,7 +29,7 @@ type EngineContainer = ReturnType<Awaited<ReturnType<typeof getContainerRuntimeC
 export class StartedDatacenter {
   readonly datacenter: DatacenterId;
   readonly region: Region;
-  /** For logs and commands inside. Pause, kill and restart it by way of the cluster. */
+  /** For logs and for running commands. Use the cluster's methods to pause, kill or restart it. */
   readonly container: StartedTestContainer;
   readonly #network: StartedNetwork;
 
@@ -72,11 +72,11 @@ export class StartedDatacenter {
     try {
       return await this.withAdmin((admin) => admin.getStatus(STATUS_TIMEOUT_MS));
     } catch {
-      return null; // silence is the answer
+      return null; // an unresponsive node has no status
     }
   }
 
-  /** A connection of its own for each exchange: one that outlives a restart would first wait before it dials again. */
+  /** Uses a new connection per call: one that outlives a restart would back off before reconnecting. */
   async withAdmin<T>(exchange: (admin: AdminConnection) => Promise<T>): Promise<T> {
     const admin = connectAdmin(this.grpcAddress);
     try {
@@ -98,13 +98,13 @@ export class StartedDatacenter {
     return this.#do("kill", (container) => container.kill());
   }
 
-  /** Starts it again, with a clean stop first if it runs; resolves once it answers. */
+  /** Restarts it, shutting it down gracefully first if it is running; resolves once it responds. */
   async restart(): Promise<void> {
     await this.#do("restart", (container) => container.restart({ t: STOP_GRACE_SECONDS }));
     await this.#untilItAnswers();
   }
 
-  /** Ends it, empties its disk and starts it again; resolves once it answers. */
+  /** Kills it, erases its disk and restarts it; resolves once it responds. */
   async wipe(): Promise<void> {
     if ((await this.state()) !== "stopped") {
       await this.kill();

@@ -1,4 +1,4 @@
-// A cluster that runs in containers: clients in its regions, its state, and the faults that can be done to it.
+// A running container cluster: opens clients, reports status, and injects faults.
 import { rm } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
@@ -12,7 +12,7 @@ import { LEADER_TIMEOUT_MS, POLL_INTERVAL_MS } from "./limits.ts";
 import type { StartedDatacenter } from "./started-datacenter.ts";
 
 export interface StartedKvorumClusterParts {
-  /** As it is operated. */
+  /** The record used to operate the cluster. */
   readonly record: ClusterRecord;
   readonly claim: Claim;
   readonly network: StartedNetwork;
@@ -20,18 +20,18 @@ export interface StartedKvorumClusterParts {
 }
 
 /**
- * Places are names of regions or datacenters. Every method that takes one throws KvorumError invalid_argument for one
- * that the topology does not have, and for what the engine refuses (pausing what is paused).
+ * A place is the name of a region or a datacenter. Methods that take one throw KvorumError invalid_argument if it is
+ * not in the topology, or if the engine rejects the action (e.g. pausing a paused container).
  */
 export class StartedKvorumCluster implements AsyncDisposable {
   /** In the order of the topology. */
   readonly datacenters: readonly StartedDatacenter[];
-  /** Of the datacenters. A container of yours that joins it reaches each by its name, port 7400. */
+  /** The datacenters' network. A container that joins it reaches each datacenter by name, on port 7400. */
   readonly network: StartedNetwork;
-  /** What KV Connect clients must show. */
+  /** The access token that KV Connect clients must present. */
   readonly accessToken: string;
   readonly #topology: Topology;
-  /** As it is operated. */
+  /** The record used to operate the cluster. */
   readonly #record: ClusterRecord;
   readonly #claim: Claim;
   #linkChanges: readonly LinkChange[] = [];
@@ -45,14 +45,14 @@ export class StartedKvorumCluster implements AsyncDisposable {
     this.datacenters = datacenters;
   }
 
-  /** What openKv() takes to reach every datacenter from this machine; also by a program that a test starts. */
+  /** The openKv() target that reaches every datacenter from this machine, including from a test's subprocess. */
   get target(): string {
     return this.datacenters.map(({ datacenter, grpcAddress }) => `${datacenter}=${grpcAddress}`).join(",");
   }
 
   /**
-   * A client in a region, one with datacenters or without. The caller closes it.
-   * @throws KvorumError unreachable — no datacenter answers in time
+   * Opens a client in a region, which need not have a datacenter. The caller must close it.
+   * @throws KvorumError unreachable — no datacenter responds in time
    */
   async client(region: string, options: OpenKvOptions = {}): Promise<Kv> {
     this.#requirePlace(region, clientRegionsOf(this.#topology));
@@ -60,8 +60,8 @@ export class StartedKvorumCluster implements AsyncDisposable {
   }
 
   /**
-   * What a Deno program or @deno/kv in a region opens, at the nearest datacenter. Reads behind `eventualUrl` are that
-   * datacenter's, whatever the program asks for.
+   * The KV Connect URLs of the datacenter nearest to a region, for Deno or @deno/kv. With `eventualUrl`, that
+   * datacenter serves all reads, whatever consistency the program requests.
    */
   kvConnect(region: string): { readonly url: string; readonly eventualUrl: string } {
     this.#requirePlace(region, clientRegionsOf(this.#topology));
@@ -72,7 +72,7 @@ export class StartedKvorumCluster implements AsyncDisposable {
     return { url, eventualUrl: `${url}/eventual` };
   }
 
-  /** One datacenter: its addresses, its container. */
+  /** Returns a datacenter by name, with its addresses and container. */
   datacenter(name: string): StartedDatacenter {
     this.#requirePlace(name, this.#names());
     const found = this.datacenters.find(({ datacenter }) => datacenter === name);
@@ -82,7 +82,7 @@ export class StartedKvorumCluster implements AsyncDisposable {
     return found;
   }
 
-  /** What every datacenter says of itself now. */
+  /** The current status of every datacenter. */
   status(): Promise<ClusterStatus> {
     return readClusterStatus(this.datacenters);
   }
@@ -105,29 +105,29 @@ export class StartedKvorumCluster implements AsyncDisposable {
     }
   }
 
-  /** Every change of links that is in force. */
+  /** All active link changes. */
   get linkChanges(): readonly LinkChange[] {
     return this.#linkChanges;
   }
 
-  /** Cuts the emulated links between two places both ways, or between one and everyone else. A region stays whole. */
+  /** Partitions two places in both directions, or one place from all others. Links within a region are unaffected. */
   partition(a: string, b?: string): Promise<void> {
     return this.#changeLinks({ from: a, to: b ?? null, bothWays: true, partitioned: true });
   }
 
-  /** Gives the links between two places another round trip, in ms. */
+  /** Sets the round-trip time between two places, in ms. */
   slow(a: string, b: string, rttMs: number): Promise<void> {
     return this.#changeLinks({ from: a, to: b, bothWays: true, rttMs });
   }
 
-  /** Gives the links of a place, or all links, what the topology has for them. */
+  /** Removes the link faults of a place, or all link faults. */
   heal(place?: string): Promise<void> {
     return place === undefined
       ? this.#configureWan({ healAll: true })
       : this.#changeLinks({ from: place, to: null, bothWays: true, heal: true });
   }
 
-  /** Freezes a datacenter: its connections stay open and nothing answers. */
+  /** Pauses a datacenter: its connections stay open, but it does not respond. */
   async pause(datacenter: string): Promise<void> {
     await this.datacenter(datacenter).pause();
   }
@@ -139,31 +139,34 @@ export class StartedKvorumCluster implements AsyncDisposable {
     await this.#catchUpWan(resumed);
   }
 
-  /** Ends a datacenter at once, as a power failure would; its disk stays. */
+  /** Kills a datacenter, as a power failure would; its disk is kept. */
   async kill(datacenter: string): Promise<void> {
     await this.datacenter(datacenter).kill();
   }
 
-  /** Starts a killed datacenter again, or stops one cleanly first; resolves once it answers. Its addresses stay. */
+  /**
+   * Restarts a datacenter, shutting it down gracefully first if it is running; resolves once it responds. Its addresses
+   * are unchanged.
+   */
   async restart(datacenter: string): Promise<void> {
     const restarted = this.datacenter(datacenter);
     await restarted.restart();
     await this.#catchUpWan(restarted);
   }
 
-  /** Ends a datacenter, empties its disk and starts it again; resolves once it answers. It catches up from the others. */
+  /** Kills a datacenter, erases its disk and restarts it; resolves once it responds. It catches up from its peers. */
   async wipe(datacenter: string): Promise<void> {
     const wiped = this.datacenter(datacenter);
     await wiped.wipe();
     await this.#catchUpWan(wiped);
   }
 
-  /** Takes a datacenter off the network of the others, for real; clients of this machine still reach it. */
+  /** Disconnects a datacenter from the peers' Docker network; clients on this machine can still reach it. */
   async disconnect(datacenter: string): Promise<void> {
     await this.datacenter(datacenter).disconnect();
   }
 
-  /** Puts it back. */
+  /** Reconnects a disconnected datacenter. */
   async reconnect(datacenter: string): Promise<void> {
     await this.datacenter(datacenter).reconnect();
   }
@@ -185,7 +188,7 @@ export class StartedKvorumCluster implements AsyncDisposable {
     await this.#configureWan({ changes: [change] });
   }
 
-  /** Tells every datacenter that runs; the others are told when they are back. */
+  /** Sends the change to every running datacenter; the others get it when they return. */
   async #configureWan(change: WanChange): Promise<void> {
     this.#linkChanges = (await configureWan(this.#record, change)).active;
   }

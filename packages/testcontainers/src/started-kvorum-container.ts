@@ -13,22 +13,22 @@ export class StartedKvorumContainer extends AbstractStartedContainer {
     this.#claim = claim;
   }
 
-  /** host:port of gRPC, for openKv() and other gRPC clients of this machine. Another one after restart(). */
+  /** host:port of gRPC, for openKv() and other gRPC clients on this machine. Changes after restart(). */
   getGrpcAddress(): string {
     return `${this.getHost()}:${this.getMappedPort(GRPC_PORT)}`;
   }
 
   /**
-   * Base URL of `/healthz`, `/metrics` and KV Connect: what Deno.openKv() takes, with `/db/NAME` or `/:memory:` behind it
-   * for another database. Another one after restart().
+   * Base URL of `/healthz`, `/metrics` and KV Connect. Pass it to Deno.openKv(); append `/db/NAME` or `/:memory:` for
+   * another database. Changes after restart().
    */
   getHttpUrl(): string {
     return `http://${this.getHost()}:${this.getMappedPort(HTTP_PORT)}`;
   }
 
   /**
-   * A client, which the caller closes. Its region decides how far away it is where the WAN is emulated.
-   * @throws KvorumError unreachable — the datacenter does not answer in time
+   * Opens a client, which the caller must close. With the emulated WAN, its region determines its latency.
+   * @throws KvorumError unreachable — the datacenter does not respond in time
    */
   openKv(options?: OpenKvOptions): Promise<Kv> {
     return openKv(this.getGrpcAddress(), options);

@@ -1,4 +1,4 @@
-// A topology as a file in a container. JSON is YAML, so it is the file that people write by hand.
+// Writes a topology file into a container. JSON is valid YAML, so the format is that of a hand-written file.
 import type { Topology, TopologyInput } from "@kvorum/wan";
 
 export interface TopologyFile {

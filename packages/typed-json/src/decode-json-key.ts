@@ -1,4 +1,4 @@
-// From JSON, with the typed forms of json-form.ts, to a key.
+// Decodes a key from typed JSON (json-form.ts).
 import { KvorumError } from "@kvorum/base";
 import type { Key, KeyPart } from "@kvorum/keyspace";
 import { decodeJsonValue } from "./decode-json-value.ts";

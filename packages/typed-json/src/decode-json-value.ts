@@ -1,4 +1,4 @@
-// From JSON, with the typed forms of json-form.ts, to the value that it stands for.
+// Decodes a value from typed JSON (json-form.ts).
 
 import { KvorumError } from "@kvorum/base";
 import { convertNested, KvU64 } from "@kvorum/keyspace";
@@ -7,9 +7,9 @@ import { excerpt } from "./excerpt.ts";
 import { type Form, findForm, isJsonObject, type Json, type JsonObject, objectFrom } from "./json-form.ts";
 
 /**
- * The value that `document`, the result of parseJson, stands for.
- * @throws KvorumError invalid_argument — a typed form whose content is not what its name says, a number that is too large, or
- *   nesting that is too deep
+ * Decodes `document`, a result of parseJson.
+ * @throws KvorumError invalid_argument — a typed form with invalid content, a number that is too large, or nesting that
+ * is too deep
  */
 export function decodeJsonValue(document: Json): unknown {
   return convertNested(() => decode(document));
@@ -26,7 +26,7 @@ function decode(document: Json): unknown {
   return form === undefined ? decodeMembers(document) : decodeForm(form);
 }
 
-/** JSON has no infinity: there were more digits than a double reaches. */
+/** JSON has no infinity: the literal overflowed a double. */
 function refuseInfinite(): never {
   const wayOut = '{"$number":"Infinity"} is what it would have become';
   throw new KvorumError("invalid_argument", `a number is larger than any that can be stored: ${wayOut}`);
@@ -80,8 +80,8 @@ function u64From(content: Json): KvU64 {
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}(?:==)?|[A-Za-z0-9+/]{3}=?)?$/;
 
 /**
- * @param name of what holds them
- * @throws KvorumError invalid_argument — no base64
+ * @param name of the enclosing form
+ * @throws KvorumError invalid_argument — invalid base64
  */
 export function bytesFrom(name: string, content: Json): Buffer {
   return typeof content === "string" && BASE64.test(content)
@@ -90,12 +90,12 @@ export function bytesFrom(name: string, content: Json): Buffer {
 }
 
 /**
- * A day stands for its beginning in UTC, as everywhere in JavaScript. Any other time without a zone depends on who reads it. Databases
- * and Python write a space for the T.
+ * A date alone means midnight UTC, as in JavaScript. Any other time without a zone is ambiguous. Databases and Python
+ * write a space for the T.
  */
 const INSTANT = /^((?:[+-]\d{2})?\d{4}-\d{2}-\d{2})(?:[T ]\d{2}:\d{2}(?::\d{2}(?:\.\d+)?)?(?:Z|[+-]\d{2}:?\d{2}))?$/;
 
-/** @throws KvorumError invalid_argument — no instant in ISO 8601, or one of a day that no calendar has */
+/** @throws KvorumError invalid_argument — not an ISO 8601 instant, or a nonexistent date */
 export function dateFrom(content: Json): Date {
   const [text = "", day = ""] = INSTANT.exec(typeof content === "string" ? content : "") ?? [];
   const date = new Date(text.replace(" ", "T"));

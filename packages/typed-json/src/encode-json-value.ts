@@ -1,4 +1,4 @@
-// From a stored value to JSON that says all of it.
+// Encodes a stored value as JSON, losslessly.
 import { KvorumError } from "@kvorum/base";
 import { KvU64, VALUE_BYTES_MAX, VALUE_DEPTH_MAX } from "@kvorum/keyspace";
 import { bytesOfDeepValue, v8Serializer } from "@kvorum/sdk";
@@ -83,7 +83,7 @@ function throughV8(value: unknown): Json {
   return { $v8: Buffer.from(bytesOfDeepValue(value) ?? v8Serializer.serialize(value)).toString("base64") };
 }
 
-/** Holes and extra members of an array are beyond JSON. */
+/** JSON cannot represent an array's holes or extra properties. */
 function isDenseArray(value: object): value is readonly unknown[] {
   return Array.isArray(value) && Object.keys(value).length === value.length;
 }

@@ -1,4 +1,4 @@
-// The beginning of a text that may be very long, for a message.
+// Truncates long text for a message.
 
 const EXCERPT_CHARACTERS = 80;
 

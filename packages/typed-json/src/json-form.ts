@@ -1,6 +1,7 @@
-// Values as JSON, losslessly. What JSON has no word for is an object with one member whose name says what it is:
+// Lossless JSON for values. A type that JSON lacks is an object with one member that names the type:
 // {"$bigint":"1"}, {"$u64":"1"}, {"$bytes":"base64"}, {"$date":"2026-01-31T12:00:00.000Z"}, {"$map":[[key,value],…]},
-// {"$set":[value,…]}, {"$number":"NaN"}, {"$undefined":true}; {"$v8":"base64"} holds anything else that structured clone
+// {"$set":[value,…]}, {"$number":"NaN"}, {"$undefined":true}; {"$v8":"base64"} holds anything else that structured
+// clone
 // can. An object that only looks like one of these is wrapped: {"$object":{"$bigint":…}}.
 
 /** A document that JSON.stringify writes as it is. */
@@ -30,14 +31,14 @@ export interface Form {
   readonly content: Json;
 }
 
-/** The typed form that an object with exactly one member is. */
+/** The typed form of an object with exactly one member, if it is one. */
 export function findForm(document: JsonObject): Form | undefined {
   const [first, ...rest] = Object.entries(document);
   const name = FORMS.find((form) => form === first?.[0]);
   return name === undefined || first === undefined || rest.length > 0 ? undefined : { name, content: first[1] };
 }
 
-/** An object from its own members: a member called __proto__ is one like any other. */
+/** Builds an object from members, treating __proto__ as an ordinary name. */
 export function objectFrom<T>(members: readonly (readonly [string, T])[]): { readonly [name: string]: T } {
   return Object.fromEntries(members);
 }

@@ -28,7 +28,7 @@ const { value: values } = fc.letrec((tie) => ({
   ),
 }));
 
-test("encodeJsonValue: what goes through JSON comes back equal, whatever its type", () => {
+test("encodeJsonValue: a value of any type round-trips through JSON", () => {
   fc.assert(
     fc.property(values, (value) => {
       const document: Json = JSON.parse(JSON.stringify(encodeJsonValue(value)));
@@ -62,7 +62,7 @@ test.each<[string, (member: unknown) => unknown]>([
   expect(v8Serializer.serialize(decoded)).toEqual(v8Serializer.serialize(value));
 });
 
-test("encodeJsonValue: what was stored deeper than is allowed now is carried as its bytes", () => {
+test("encodeJsonValue: a stored value beyond the depth limit is encoded as bytes", () => {
   const levels = 13_000;
   const begin = Buffer.concat([Buffer.from([0xff, 15]), Buffer.alloc(2 * levels, "A\u0001")]);
   const data = Buffer.concat([begin, Buffer.from("0"), Buffer.alloc(3 * levels, "$\0\u0001")]);
@@ -70,7 +70,7 @@ test("encodeJsonValue: what was stored deeper than is allowed now is carried as 
   expect(() => decodeJsonValue(JSON.parse("[".repeat(60_000) + "]".repeat(60_000)))).toThrow(/max 1000 levels/);
 });
 
-test("encodeJsonValue: what only structured clone can hold is carried as its bytes", () => {
+test("encodeJsonValue: types that only structured clone supports are encoded as bytes", () => {
   expect(decodeJsonValue(encodeJsonValue(/a+/gi))).toEqual(/a+/gi);
   expect(decodeJsonValue(encodeJsonValue(new Float32Array([1.5])))).toEqual(new Float32Array([1.5]));
   // biome-ignore lint/suspicious/noSparseArray: the hole is what this is about

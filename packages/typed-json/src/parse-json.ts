@@ -1,13 +1,13 @@
-// JSON.parse, without what it changes in silence: a whole number that a double cannot hold is rounded, and of two members of one
-// name the first is dropped. Ids of 64 bits and files edited by hand have both.
+// JSON.parse without its silent data loss: rounding integers that a double cannot represent, and dropping the first of
+// two duplicate members. These occur with 64-bit ids and hand-edited files.
 import { KvorumError } from "@kvorum/base";
 import type { Json } from "./json-form.ts";
 
-/** A number of more digits than every double holds. What only looks like one, in a text, costs time and nothing else. */
+/** An integer that may exceed a double's precision. A false match inside a string only costs time. */
 const LONG_INTEGER = /(?:^|[\s[{:,])-?\d{16}/;
 
 /**
- * @throws SyntaxError — no JSON
+ * @throws SyntaxError — invalid JSON
  * @throws KvorumError invalid_argument — JSON.parse would have changed a number or dropped a member
  */
 export function parseJson(text: string): Json {
@@ -19,7 +19,7 @@ export function parseJson(text: string): Json {
   return document;
 }
 
-/** With what JSON.parse tells its reviver since V8 11.4, and TypeScript's library does not know yet. */
+/** Includes the context that JSON.parse passes since V8 11.4, which TypeScript's library does not declare yet. */
 type Reviver = (name: string, value: Json, context: { readonly source?: string }) => Json;
 
 function parseExactly(text: string): Json {
@@ -33,14 +33,14 @@ function parseExactly(text: string): Json {
   return JSON.parse(text, keepNumber as (name: string, value: Json) => Json);
 }
 
-/** Exactly, or in the digits that JavaScript itself writes for the number. Fractions are rounded everywhere. */
+/** Whether a double holds it exactly, or prints the same digits. Fractions are always rounded. */
 function isHeld(source: string, value: number): boolean {
   return !/^-?\d+$/.test(source) || source === `${value}` || BigInt(source) === BigInt(value);
 }
 
 const [QUOTE, COLON, BACKSLASH, BRACE_OPEN, BRACE_CLOSE] = [0x22, 0x3a, 0x5c, 0x7b, 0x7d];
 
-/** A name, with its quotes, that an object in `text`, which is JSON, has twice. */
+/** A duplicate member name, with its quotes, in any object of the JSON `text`. */
 function findRepeatedName(text: string): string | undefined {
   const outer: Set<string>[] = [];
   let names = new Set<string>();
@@ -66,7 +66,7 @@ function findRepeatedName(text: string): string | undefined {
   return undefined;
 }
 
-/** Where the quote stands that ends the text which begins at `start`. */
+/** The position of the closing quote of the string that begins at `start`. */
 function endOfText(text: string, start: number): number {
   for (let end = text.indexOf('"', start + 1); end !== -1; end = text.indexOf('"', end + 1)) {
     let escapes = 0;

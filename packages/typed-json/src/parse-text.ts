@@ -10,7 +10,7 @@ import { parseJson } from "./parse-json.ts";
 /** A string, which is left alone, or a bigint literal outside of one. */
 const STRING_OR_BIGINT = /"(?:[^"\\]|\\.)*"|-?\d+n\b/g;
 
-/** What Node puts where an argument is no UTF-8. */
+/** Node substitutes this for invalid UTF-8 in an argument. */
 const UNREADABLE_LETTER = "\uFFFD";
 
 /**

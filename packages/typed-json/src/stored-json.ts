@@ -51,7 +51,7 @@ function typedDocument(value: EncodedValue): Json | undefined {
     const again = encodeValue(decodeJsonValue(document), v8Serializer);
     return again.encoding === "v8" && isSameV8(again.data, value.data) ? document : undefined;
   } catch {
-    // Bytes that V8 does not read here, or a value that is too deep for JSON: they are carried as they are.
+    // Bytes that this V8 cannot decode, or a value too deep for JSON, are kept as bytes.
     return undefined;
   }
 }

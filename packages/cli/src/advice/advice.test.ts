@@ -1,4 +1,4 @@
-// What somebody reads who plays with a cluster and asks it for something that it cannot do at the moment.
+// The advice that a user gets when the cluster cannot currently serve a request.
 import { type DatacenterId, mustExist, parseDatacenterId, parseRegion, type Region } from "@kvorum/base";
 import type { ClusterStatus, DatacenterStatus } from "@kvorum/cluster";
 import { nodeStatus } from "@kvorum/cluster/testing/node-status";
@@ -66,7 +66,7 @@ function cutOff(region: Region): LinkChange {
   return { from: region, to: null, bothWays: true, partitioned: true };
 }
 
-/** What the command prints; null: nothing is in the way. */
+/** What the command prints; null if there is no obstacle. */
 function answer(story: Story, { region, wants }: Asker): string | null {
   const situation = situationOf(story);
   const obstacle = obstacleTo({ region, isForecast: true }, situation);
@@ -79,13 +79,13 @@ function answer(story: Story, { region, wants }: Asker): string | null {
 
 const VIRGINIA_DEAD = { killed: ["us-east4-a", "us-east4-b", "us-east4-c"] };
 
-test("obstacle: a healthy cluster, and one that has lost a voter or a learner, is in nobody's way", () => {
+test("obstacle: none in a healthy cluster, or in one that has lost a voter or a learner", () => {
   for (const killed of [[], ["us-east4-a"], ["asia-southeast1-a", "asia-southeast1-b"]]) {
     expect(answer({ killed }, { region: SINGAPORE, wants: "write" })).toBeNull();
   }
 });
 
-test("get while the primary region is dead: where eventual reads work, and how to write again", () => {
+test("get while the primary region is down: says where eventual reads work, and how to restore writes", () => {
   expect(answer(VIRGINIA_DEAD, { region: VIRGINIA, wants: "read" })).toBe(
     "us-east4 is down\n" +
       "eventual reads work: --region europe-west3 --consistency eventual\n" +
@@ -99,7 +99,7 @@ test("set while the primary region is dead: nothing about reads, and the cluster
   );
 });
 
-test("get while nobody runs: brings the primary region back as a whole", () => {
+test("get while no node runs: advises restarting the whole primary region", () => {
   const killed = TOPOLOGY.regions.flatMap(({ datacenters }) => datacenters);
   expect(answer({ killed }, { region: VIRGINIA, wants: "read" })).toBe(
     "us-east4 is down\nto write again: kvorum fault restart us-east4",
@@ -115,7 +115,7 @@ test("get while no container runs: how to start them all", () => {
   expect(answer({ ...VIRGINIA_DEAD, startCommand }, { region: VIRGINIA, wants: "write" })).toContain("kvorum failover");
 });
 
-test("two voters of three are killed or paused: they are named, with what brings one back", () => {
+test("two voters of three are killed or paused: names them, and the command that restores one", () => {
   const asker = { region: SINGAPORE, wants: "read" } as const;
   expect(answer({ killed: ["us-east4-a", "us-east4-b"] }, asker)).toBe(
     "us-east4 has no leader: us-east4-a, us-east4-b are down\n" +
@@ -125,7 +125,7 @@ test("two voters of three are killed or paused: they are named, with what brings
   expect(answer({ paused: ["us-east4-a", "us-east4-b"] }, asker)).toContain("kvorum fault resume us-east4-a");
 });
 
-test("a strong read from a region that is cut off: who leads, its own copy, and what mends the links", () => {
+test("a strong read from a partitioned region: names the leader, the local replica, and the heal command", () => {
   expect(answer({ cut: [cutOff(SINGAPORE)] }, { region: SINGAPORE, wants: "read" })).toBe(
     "asia-southeast1 does not reach the leader (us-east4-c)\n" +
       "its own copy: --consistency eventual\n" +
@@ -134,7 +134,7 @@ test("a strong read from a region that is cut off: who leads, its own copy, and 
   expect(answer({ cut: [cutOff(SINGAPORE)] }, { region: VIRGINIA, wants: "read" })).toBeNull();
 });
 
-test("obstacle: a region that is cut off from the primary one alone writes by way of the third", () => {
+test("obstacle: a region partitioned only from the primary writes through the third region", () => {
   const cut = [{ from: SINGAPORE, to: VIRGINIA, bothWays: true, partitioned: true }];
   expect(answer({ cut }, { region: SINGAPORE, wants: "write" })).toBeNull();
 });
@@ -150,7 +150,7 @@ test("the primary region is cut off: it serves until its lease has run out, then
   );
 });
 
-test("status in a partition: says which region is cut off, and who is down, with the command that mends it", () => {
+test("status in a partition: names the partitioned region, the nodes that are down, and the command that fixes it", () => {
   expect(clusterAdvice(situationOf({}))).toEqual([]);
   expect(clusterAdvice(situationOf({ cut: [cutOff(SINGAPORE)] }))).toEqual([
     "asia-southeast1 is cut off (kvorum fault heal)",

@@ -1,4 +1,4 @@
-// What to say of an obstacle, and what to type next. Every command that fails for the state of its cluster says it in these words.
+// Describes an obstacle and the command to run next. Shared by all commands that fail because of the cluster's state.
 import { type ErrorCode, KvorumError, type Region } from "@kvorum/base";
 import type { DatacenterStatus } from "@kvorum/cluster";
 import { isLeaderAlone, type Obstacle, obstacleTo, regionsCutOff } from "./obstacle.ts";
@@ -6,13 +6,13 @@ import { Ways } from "./reachability.ts";
 import type { Situation } from "./situation.ts";
 import { describeUnfinishedFailover, finishFailoverAdvice } from "./unfinished-failover.ts";
 
-/** Who asks, and for what. */
+/** The client and its request. */
 export interface Asker {
   readonly region: Region;
   readonly wants: "read" | "write";
 }
 
-/** The obstacle as an error of the command that met it. */
+/** Converts the obstacle to a command error. */
 export function obstacleError(obstacle: Obstacle, asker: Asker, situation: Situation): KvorumError {
   const copy = asker.wants === "read" ? copyAdvice(asker.region, situation) : [];
   return new KvorumError(codeOf(obstacle), describeObstacle(obstacle, asker.region, situation), {
@@ -21,7 +21,7 @@ export function obstacleError(obstacle: Obstacle, asker: Asker, situation: Situa
   });
 }
 
-/** What is wrong with the cluster as a whole, with the way out of it; a line each, none when nothing is. */
+/** Cluster-wide problems and their fixes, one per line; empty if there are none. */
 export function clusterAdvice(situation: Situation): readonly string[] {
   const { status, clusterWords } = situation;
   const refusals = status.datacenters.flatMap(({ datacenter, refusal }) =>
@@ -39,7 +39,7 @@ export function clusterAdvice(situation: Situation): readonly string[] {
   return [...cutOff, ...awayAdvice(status.datacenters, clusterWords)];
 }
 
-/** Datacenters that a healing of links does not bring back. */
+/** Advice for datacenters that healing the links does not bring back. */
 export function awayAdvice(
   datacenters: readonly Pick<DatacenterStatus, "datacenter" | "process">[],
   clusterWords: string,
@@ -74,7 +74,7 @@ function describeObstacle(obstacle: Obstacle, region: Region, { status }: Situat
   }
 }
 
-/** Where an eventual read is answered: next door if anybody is there, else in the nearest region. */
+/** Where an eventual read can be served: in the local region if a node runs there, else in the nearest one. */
 function copyAdvice(region: Region, situation: Situation): readonly string[] {
   const living = new Ways(situation).livingFrom(region);
   const [nearest] = living;

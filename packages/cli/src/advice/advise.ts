@@ -1,5 +1,5 @@
-// A command's work on the data of a cluster, with advice instead of a timeout: what the cluster's own notes say is known before
-// anything is sent, and the rest when it has failed.
+// Runs a data command, and gives advice instead of a timeout. Problems evident from the cluster's local records are
+// reported before anything is sent, others after the failure.
 import { type ErrorCode, KvorumError } from "@kvorum/base";
 import type { ClusterRecord } from "@kvorum/cluster";
 import { readWanSettings } from "@kvorum/cluster";
@@ -10,14 +10,14 @@ import { lookAt } from "./situation.ts";
 
 export interface Question extends Asker {
   readonly record: ClusterRecord;
-  /** What --cluster gave. */
+  /** The value of --cluster. */
   readonly named: string | undefined;
   /** Only the leader can answer. */
   readonly isForLeader: boolean;
   readonly timeoutMs: number;
 }
 
-/** These may come of the state of the cluster. */
+/** Error codes that the cluster's state may cause. */
 const CODES_OF_STATE: readonly ErrorCode[] = [
   "no_leader",
   "not_leader",
@@ -32,9 +32,9 @@ function isKnownAtOnce({ record }: Question): boolean {
   return record.site.kind === "processes";
 }
 
-/** @throws KvorumError no_leader, region_fenced — it cannot be served as things are: nothing was sent */
+/** @throws KvorumError no_leader, region_fenced — the cluster cannot currently serve the request; nothing was sent */
 export async function withAdvice<T>(question: Question, work: () => Promise<T>): Promise<T> {
-  // Who gives it more time than usual wants to wait until things are better.
+  // A longer timeout than the default means that the user wants to wait for recovery.
   if (question.isForLeader && isKnownAtOnce(question) && question.timeoutMs <= OPERATION_TIMEOUT_MS) {
     await foresee(question);
   }
@@ -45,7 +45,7 @@ export async function withAdvice<T>(question: Question, work: () => Promise<T>):
   }
 }
 
-/** For an operator's request. @throws KvorumError no_leader, region_fenced — nobody leads who could carry it out, and nobody will */
+/** For admin requests. @throws KvorumError no_leader, region_fenced — there is no leader, and none will be elected */
 export async function requireLeader(record: ClusterRecord, named: string | undefined): Promise<void> {
   await foresee({ record, named, region: record.topology.primaryRegion, wants: "write" });
 }
@@ -64,13 +64,13 @@ async function foresee(question: Omit<Question, "isForLeader" | "timeoutMs">): P
   }
 }
 
-/** The error with the reason that the cluster shows for it; itself where it shows none. */
+/** Adds the cause found in the cluster's status to the error; returns it unchanged if there is none. */
 async function explain(thrown: unknown, question: Question): Promise<unknown> {
   if (!(thrown instanceof KvorumError) || !CODES_OF_STATE.includes(thrown.code)) {
     return thrown;
   }
   const { record, named, region } = question;
-  // A token for data alone may not look, and a datacenter that refuses is not down: the error stands as it is then.
+  // A data-only token may not read the status, and a node that denies access is not down: keep the original error.
   const situation = await lookAt(record, named).catch(() => null);
   if (situation === null || situation.status.datacenters.some(({ refusal }) => refusal !== undefined)) {
     return thrown;

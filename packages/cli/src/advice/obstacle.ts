@@ -7,13 +7,13 @@ import { findUnfinishedFailover, type UnfinishedFailover } from "./unfinished-fa
 
 export type Obstacle =
   | ({ readonly kind: "unfinished_failover" } & UnfinishedFailover)
-  /** Too few voters are there to elect a leader. */
+  /** Too few voters are up to elect a leader. */
   | {
       readonly kind: "voters_away";
       readonly away: readonly DatacenterStatus[];
       readonly isWholeRegion: boolean;
     }
-  /** Somebody leads, and the region does not reach that datacenter. */
+  /** There is a leader, but the region cannot reach it. */
   | { readonly kind: "cut_off"; readonly leader: DatacenterId }
   /** The leader reaches no majority of the regions, and its lease has run out. */
   | { readonly kind: "leader_alone"; readonly leader: DatacenterId };
@@ -21,7 +21,7 @@ export type Obstacle =
 export interface Asked {
   /** Where the client is. */
   readonly region: Region;
-  /** Nothing else has failed yet: a datacenter that is merely silent may answer in a moment. */
+  /** No request has failed yet, so an unresponsive datacenter may still answer. */
   readonly isForecast: boolean;
 }
 
@@ -55,7 +55,7 @@ export function isLeaderAlone({ topology, status }: Situation, ways: Ways): bool
   return lease !== null && !lease.held && ways.livingFrom(status.primaryRegion).length * 2 <= topology.regions.length;
 }
 
-/** Regions that are apart from the leader; its own where none of the others reaches it. */
+/** Regions partitioned from the leader; the leader's own region if no other can reach it. */
 export function regionsCutOff(situation: Situation): readonly Region[] {
   const { topology, status, changes } = situation;
   const { leader } = status;

@@ -3,14 +3,14 @@ import { otherClusterText } from "./other-cluster.ts";
 
 const OTHER = { id: "deploy-60cdbbc2", folder: "/home/ada/play/.kvorum/clusters/deploy-60cdbbc2", startedAtMs: 0 };
 
-test("a second up: names the cluster that runs here, its age, and how to speak to either", () => {
+test("a second up: names the running cluster, its age, and how to address each", () => {
   expect(otherClusterText(OTHER, { startFolder: "/home/ada/play", nowMs: 250_000 })).toBe(
     "a cluster runs here already: deploy-60cdbbc2, started 4 minutes ago; another one starts, which commands will mean\n" +
       "  the one before: kvorum status --cluster .kvorum/clusters/deploy-60cdbbc2, kvorum down --cluster .kvorum/clusters/deploy-60cdbbc2\n",
   );
 });
 
-test("a second up: one that was started in a folder above is named in full", () => {
+test("a second up: a cluster started in a parent directory is named in full", () => {
   const text = otherClusterText(OTHER, { startFolder: "/home/ada/play/src", nowMs: 7_300_000 });
   expect(text).toContain("started 2 hours ago");
   expect(text).toContain(`kvorum status --cluster ${OTHER.folder}`);

@@ -1,10 +1,10 @@
-// A second cluster in one folder: how to tell the two apart.
+// Warns about a second cluster in one directory, and explains how to address each.
 import { relative } from "node:path";
 import type { ClusterRecord } from "@kvorum/cluster";
 import { counted } from "../output/counted.ts";
 import { clusterWordsOf } from "./situation.ts";
 
-/** What `up` says before it starts one more; ends with a newline. */
+/** What `up` prints before it starts another cluster; ends with a newline. */
 export function otherClusterText(
   { id, folder, startedAtMs }: Pick<ClusterRecord, "id" | "folder" | "startedAtMs">,
   { startFolder, nowMs }: { readonly startFolder: string; readonly nowMs: number },

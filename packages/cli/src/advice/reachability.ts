@@ -14,7 +14,7 @@ export class Ways {
     this.#status = status;
   }
 
-  /** Whether clients in `region` get an answer of `datacenter`: directly, or by way of another one that runs. */
+  /** Whether clients in `region` can reach `datacenter`, directly or through another running node. */
   leads(region: Region, datacenter: DatacenterId): boolean {
     return (
       this.#isOpen(region, datacenter) ||
@@ -22,14 +22,14 @@ export class Ways {
     );
   }
 
-  /** Regions with a datacenter that runs and that clients in `region` reach, the nearest first. */
+  /** Regions with a running datacenter that clients in `region` can reach, nearest first. */
   livingFrom(region: Region): readonly Region[] {
     const reached = this.#running().filter((datacenter) => this.#isOpen(region, datacenter));
     const nearest = reached.toSorted((a, b) => this.#rttMs(region, a) - this.#rttMs(region, b));
     return [...new Set(nearest.map((datacenter) => this.#regionOf(datacenter)))];
   }
 
-  /** Both ways: an answer has to come back. */
+  /** Both directions: the response has to get back. */
   #isOpen(a: string, b: string): boolean {
     const isCut = (from: string, to: string): boolean => this.#model.link({ from, to }).conditions.partitioned;
     return a === b || !(isCut(a, b) || isCut(b, a));

@@ -1,4 +1,4 @@
-// What a cluster is like at the moment, as far as advice needs it: who runs, who leads, and which links carry nothing.
+// The cluster state that advice is based on: running nodes, the leader, and partitioned links.
 import {
   type ClusterRecord,
   type ClusterStatus,
@@ -11,23 +11,23 @@ import type { LinkChange, Topology } from "@kvorum/wan";
 export interface Situation {
   readonly topology: Topology;
   readonly status: ClusterStatus;
-  /** Changes of links in force. */
+  /** Active link faults. */
   readonly changes: readonly LinkChange[];
-  /** Without three regions and their leases nobody but the operator can say that the primary region is gone. */
+  /** Without three regions and region leases, the operator must assert that the primary region is down. */
   readonly needsWordOfLoss: boolean;
-  /** What starts the cluster as a whole; null: no one command does. */
+  /** The command that starts the whole cluster; null if there is no single one. */
   readonly startCommand: string | null;
-  /** Somebody else starts and stops the datacenters, and one that is silent may run. */
+  /** The nodes are managed externally, so an unresponsive one may be running. */
   readonly isOnHosts?: boolean;
-  /** What commands need after them so that they mean this cluster: "", or ` --cluster DIR`. */
+  /** Suffix that points a command at this cluster: "" or ` --cluster DIR`. */
   readonly clusterWords: string;
 }
 
 export const REGIONS_FOR_PROMISES = 3;
 
-/** @param named what --cluster gave */
+/** @param named the value of --cluster */
 export async function lookAt(known: ClusterRecord, named: string | undefined): Promise<Situation> {
-  const record = known.site.reread(known); // who takes part may have changed
+  const record = known.site.reread(known); // membership may have changed
   const { topology, settings } = record;
   const status = await readClusterStatus(record);
   const isOnHosts = record.site.kind === "hosts";
@@ -44,7 +44,7 @@ export async function lookAt(known: ClusterRecord, named: string | undefined): P
   };
 }
 
-/** For the end of a command that is meant for the same cluster. */
+/** The suffix that points a command at the same cluster. */
 export function clusterWordsOf(named: string | undefined): string {
   if (named === undefined) {
     return "";

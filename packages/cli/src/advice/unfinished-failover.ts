@@ -5,7 +5,7 @@ import type { ClusterNodeStatus } from "@kvorum/cluster";
 
 export interface UnfinishedFailover {
   readonly epoch: number;
-  /** Of the claimant; if that does not answer, of a node that promised. */
+  /** The claimant's region or, if it does not respond, that of a node that promised. */
   readonly toRegion: Region;
   readonly frozen: readonly DatacenterId[];
 }

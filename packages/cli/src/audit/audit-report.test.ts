@@ -1,4 +1,4 @@
-// What an audit's report asks of the nodes, and what it makes of their answers.
+// The requests behind an audit report, and how the responses are interpreted.
 import {
   createEpoch,
   createLogIndex,
@@ -38,7 +38,7 @@ class FakeNode implements AuditCalls {
 
   async stopAudit(): Promise<void> {}
 
-  /** The last answer is given again and again. */
+  /** The last response repeats indefinitely. */
   async takeAudit(): Promise<NodeAudit> {
     if (this.isDown) {
       throw new KvorumError("unreachable", "down");
@@ -113,13 +113,13 @@ const example = {
   },
 };
 
-test("takeAudit: reads that came before the question are waited for, and later ones are not", async () => {
+test("takeAudit: waits for reads served before the call, but not for later ones", async () => {
   const node = new FakeNode({ openForMs: 500 }, { openForMs: 30 });
   const { waiting } = await takeAudit(connectionsTo({ "north-a": node }), SIGNAL);
   expect([waiting, node.answers.length]).toEqual([[], 1]);
 });
 
-test("takeAudit: who has started anew is told to go on with the audit, and is named as long as it lasts", async () => {
+test("takeAudit: a restarted node resumes the audit, and is reported until the audit ends", async () => {
   const named = (name: string): Partial<NodeAudit> => ({ datacenter: parseDatacenterId(name) });
   const forgetful = new FakeNode({ ...named("forgetful"), status: "none", plan: null, startedAtMs: createWallMs(0) });
   const late = new FakeNode({ ...named("late"), startedAtMs: createWallMs(STARTED_AT_MS + 60_000) });
@@ -141,7 +141,7 @@ test("takeAudit: without an audit, or without a node, there is nothing to report
   await expect(takeAudit(connectionsTo({ none }), SIGNAL)).rejects.toMatchObject({ code: "unreachable" });
 });
 
-test("reportAudit: names who read what and missed whose write, and fails on what it was told to fail on", async () => {
+test("reportAudit: names the reader, the read and the missed write's client, and fails on the requested condition", async () => {
   const examples = (["read_your_writes", "monotonic_reads", "stale"] as const).map((kind) => ({ ...example, kind }));
   const node = new FakeNode({ groups: [figures], examples, datacenter: parseDatacenterId("north-a") });
   const options = { minAge: 0, paint: createPaint(false), signal: SIGNAL };
@@ -165,7 +165,7 @@ test("reportAudit: names who read what and missed whose write, and fails on what
   expect(older).toMatchObject({ exitCode: 0, document: { reads: 20, groups: [], examples: [] } });
 });
 
-test("startAudit: whether an audit is given up for it is said, and who was not told", async () => {
+test("startAudit: reports whether it replaced an audit, and which nodes were unreachable", async () => {
   const down = new FakeNode();
   down.isDown = true;
   const start = (node: FakeNode) => startAudit(connectionsTo({ "north-a": node, down }), PLAN);
@@ -174,7 +174,7 @@ test("startAudit: whether an audit is given up for it is said, and who was not t
   await expect(startAudit(connectionsTo({ down }), PLAN)).rejects.toMatchObject({ code: "unreachable" });
 });
 
-test("reportAudit: what comes over KV Connect is told with what else it would need to be judged as one", async () => {
+test("reportAudit: KV Connect reads are reported with what is needed to check them as one client's", async () => {
   const nameless = { ...group, source: "kv-connect", clientName: "", callSite: "" } as const;
   const node = new FakeNode({ groups: [{ ...figures, group: nameless }], readsUncompared: 2 });
   const { text, document } = await reportAudit(connectionsTo({ "north-a": node }), {
@@ -187,7 +187,7 @@ test("reportAudit: what comes over KV Connect is told with what else it would ne
   expect(document).toMatchObject({ readsUncompared: 2 });
 });
 
-test("reportAudit: what a watch showed is told as that, with the one level that would help", async () => {
+test("reportAudit: watch results are labelled as such, with the one consistency level that would help", async () => {
   const shown = { ...group, readKind: "watch" } as const;
   const node = new FakeNode({
     groups: [{ ...figures, group: shown }],
@@ -203,7 +203,7 @@ test("reportAudit: what a watch showed is told as that, with the one level that 
   expect(text).toContain('"strong" asks the leader, and is the one level that helps a watch\n');
 });
 
-test("stopAudit: an audit that never began has not ended, and whoever asks is told so", async () => {
+test("stopAudit: fails if no audit was started", async () => {
   const never = new FakeNode({ plan: null });
   await expect(stopAudit(connectionsTo({ a: never }))).rejects.toMatchObject({ code: "invalid_argument" });
   await expect(stopAudit(connectionsTo({ a: new FakeNode({}), b: never }))).resolves.toEqual({

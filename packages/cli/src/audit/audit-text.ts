@@ -1,4 +1,4 @@
-// An audit's findings for people: a table of who read what, and the worst examples as sentences.
+// Formats an audit's findings as text: a table of reads by reader, and the worst examples.
 import type { AuditedReads, AuditFindings, FoundExample } from "@kvorum/measurements";
 import { AUDIT_EXAMPLES_SHOWN_MAX } from "../limits.ts";
 import { counted } from "../output/counted.ts";
@@ -56,7 +56,9 @@ function formatReads(found: AuditedReads, paint: Paint): readonly string[] {
   ];
 }
 
-/** The call site, with the client's name if it has one; without either, what it came by. Each watch is told from reads. */
+/**
+ * The call site, with the client's name if any; without either, the protocol. Watches are listed separately from reads.
+ */
 function readerOf({ group }: Pick<AuditedReads, "group">): string {
   const { callSite, clientName, source, readKind } = group;
   const named = [callSite, clientName].filter((text) => text !== "");
@@ -64,7 +66,7 @@ function readerOf({ group }: Pick<AuditedReads, "group">): string {
   return parts.join(" · ");
 }
 
-/** The worst of each place in a program and kind of finding, so that one place does not fill the list. */
+/** The worst example per call site and kind of finding, so that one call site does not fill the list. */
 function worstOf(examples: readonly FoundExample[]): readonly FoundExample[] {
   const first = new Map<string, FoundExample>();
   for (const example of examples) {
@@ -132,7 +134,7 @@ function notesOn({ silent, restarted, waiting }: ClusterAudit, findings: AuditFi
 
 function writerOf({ writerName, missed, clientId, group }: FoundExample): string {
   const { writer } = missed;
-  // A client of KV Connect has no id: its name stands for it.
+  // A KV Connect client has no id, so its name identifies it.
   const isItsOwn = clientId === null ? writerName !== null && writerName === group.clientName : writer === clientId;
   if (isItsOwn) {
     return "its own";

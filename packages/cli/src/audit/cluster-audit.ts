@@ -1,4 +1,4 @@
-// An audit over all nodes of a cluster: started and stopped everywhere, and taken once the reads so far have their verdict.
+// A cluster-wide audit: started and stopped on all nodes, and collected once the reads so far have a verdict.
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
@@ -11,34 +11,34 @@ import {
   AUDIT_VERDICTS_MS_MAX,
 } from "../limits.ts";
 
-/** As ClusterConnections has them. */
+/** A subset of ClusterConnections. */
 export interface AuditConnections {
   of(datacenter: DatacenterId): Pick<AuditCalls, "startAudit">;
   askAll<Answer>(question: (node: AuditCalls) => Promise<Answer>): Promise<readonly Answered<Answer>[]>;
 }
 
-/** What the nodes of a cluster say of the audit that began last. */
+/** The nodes' results for the most recent audit. */
 export interface ClusterAudit {
   readonly plan: AuditPlan;
   readonly status: "running" | "stopped";
   readonly audits: readonly NodeAudit[];
-  /** They do not answer: what they served is missing. */
+  /** Unresponsive nodes: their reads are missing. */
   readonly silent: readonly DatacenterId[];
-  /** They have started anew since it began: what they served before is missing. They are told to go on. */
+  /** Nodes that restarted during the audit: their earlier reads are missing. The audit is resumed on them. */
   readonly restarted: readonly DatacenterId[];
-  /** Some of their reads have no verdict yet: what is written there is not known to them. */
+  /** Nodes with reads that have no verdict yet, because they lack the latest writes. */
   readonly waiting: readonly DatacenterId[];
 }
 
-/** What became of the order to start or to stop one. */
+/** The result of starting or stopping an audit. */
 export interface AuditOrder {
-  /** Before it one ran. */
+  /** An audit was running before the call. */
   readonly wasRunning: boolean;
-  /** They do not answer, and were not told. */
+  /** Unresponsive nodes, which missed the request. */
   readonly silent: readonly DatacenterId[];
 }
 
-/** Starts one everywhere, in place of what runs. @throws KvorumError unreachable — nobody answers */
+/** Starts an audit on all nodes, replacing any running one. @throws KvorumError unreachable — no node responds */
 export async function startAudit(
   connections: AuditConnections,
   { prefixParts }: Pick<AuditPlan, "prefixParts">,
@@ -49,7 +49,7 @@ export async function startAudit(
   return { wasRunning: before?.status === "running", silent };
 }
 
-/** @throws KvorumError invalid_argument — no audit was started. unreachable — nobody answers */
+/** @throws KvorumError invalid_argument — no audit was started. unreachable — no node responds */
 export async function stopAudit(connections: AuditConnections): Promise<AuditOrder> {
   const { status } = await mustFindAudit(connections, 0);
   const silent = silentAmong(await connections.askAll((node) => node.stopAudit()));
@@ -57,8 +57,8 @@ export async function stopAudit(connections: AuditConnections): Promise<AuditOrd
 }
 
 /**
- * Waits until every read that was served before the call has its verdict, AUDIT_VERDICTS_MS_MAX at the most.
- * @throws KvorumError invalid_argument — no audit was started. unreachable — nobody answers
+ * Waits up to AUDIT_VERDICTS_MS_MAX until every read served before the call has a verdict.
+ * @throws KvorumError invalid_argument — no audit was started. unreachable — no node responds
  */
 export async function takeAudit(connections: AuditConnections, signal: AbortSignal): Promise<ClusterAudit> {
   const askedAtMs = performance.now();
@@ -81,7 +81,7 @@ async function mustFindAudit(connections: AuditConnections, waitedMs: number): P
   return found;
 }
 
-/** Null: none was started. @param waitedMs since it was asked first */
+/** Null if no audit was started. @param waitedMs time since the first request */
 async function findAudit(connections: AuditConnections, waitedMs: number): Promise<ClusterAudit | null> {
   const answers = await connections.askAll((node) => node.takeAudit());
   const silent = silentAmong(answers);
@@ -104,21 +104,21 @@ async function findAudit(connections: AuditConnections, waitedMs: number): Promi
     restarted: audits
       .filter((audit) => !own.includes(audit) || audit.startedAtMs > startedAtMs + AUDIT_LATE_START_MS)
       .map(({ datacenter }) => datacenter),
-    // Reads that came later than the question need not be waited for.
+    // Do not wait for reads served after the first request.
     waiting: own
       .filter(({ openForMs }) => openForMs !== null && openForMs >= waitedMs)
       .map(({ datacenter }) => datacenter),
   };
 }
 
-/** Tells the running audit to those who have forgotten it. */
+/** Resumes the running audit on restarted nodes. */
 async function goOn(connections: AuditConnections, { plan, status, audits, restarted }: ClusterAudit): Promise<void> {
   const knows = new Set(audits.map(({ datacenter }) => datacenter));
   const forgetful = status === "running" ? restarted.filter((datacenter) => !knows.has(datacenter)) : [];
   await Promise.allSettled(forgetful.map((datacenter) => connections.of(datacenter).startAudit(plan)));
 }
 
-/** @throws KvorumError unreachable — everybody is */
+/** @throws KvorumError unreachable — no node responds */
 function silentAmong(answers: readonly Answered<unknown>[]): readonly DatacenterId[] {
   const silent = answers.filter(({ answered }) => !answered).map(({ datacenter }) => datacenter);
   if (silent.length === answers.length) {

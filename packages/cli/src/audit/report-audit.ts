@@ -1,4 +1,4 @@
-// What `kvorum audit report` finds, as far as it was asked for.
+// The findings of `kvorum audit report`, filtered by its options.
 import { type AuditFindings, mergeAudits } from "@kvorum/measurements";
 import type { CommandReport } from "../frame/run-command.ts";
 import type { Paint } from "../output/paint.ts";
@@ -7,9 +7,9 @@ import { formatAudit } from "./audit-text.ts";
 import { type AuditConnections, takeAudit } from "./cluster-audit.ts";
 
 export interface ReportAuditOptions {
-  /** Groups and examples that stay below it are left out; the totals count them all the same. */
+  /** Groups and examples below this age are omitted; the totals still count them. */
   readonly minAge: number;
-  /** What makes the exit code 1. */
+  /** The condition that gives exit code 1. */
   readonly failOn?: "stale" | "violations";
   readonly paint: Paint;
   readonly signal: AbortSignal;

@@ -67,7 +67,7 @@ test("writeBackup: what it wrote is read back, row by row", async () => {
   expect(backup.header).toMatchObject({ versionstamp: "000100000000002affff", rows: 7, chunks: 3 });
 });
 
-test("verifyBackup: a flipped bit is refused, wherever it is", async () => {
+test("verifyBackup: a flipped bit is rejected at any offset", async () => {
   const bytes = readFileSync(whole.file);
   const copy = join(folder, "flipped");
   await fc.assert(
@@ -81,7 +81,7 @@ test("verifyBackup: a flipped bit is refused, wherever it is", async () => {
   );
 });
 
-test("verifyBackup: a file that was cut, or has more to it, is refused", async () => {
+test("verifyBackup: a truncated file, or one with trailing data, is rejected", async () => {
   const bytes = readFileSync(whole.file);
   for (const other of [bytes.subarray(0, -1), bytes.subarray(0, 10), Buffer.concat([bytes, Buffer.from("x")])]) {
     const file = join(folder, "other");
@@ -90,7 +90,7 @@ test("verifyBackup: a file that was cut, or has more to it, is refused", async (
   }
 });
 
-test("verifyBackup: an export, a folder and a truncated gzip stream are named", async () => {
+test("verifyBackup: an export, a directory and a truncated gzip stream each get a specific error", async () => {
   const file = join(folder, "other");
   writeFileSync(file, '{"kvorum":"records","version":1,"database":""}\n');
   await expect(verifyBackup(file)).rejects.toThrow(/other is no backup but an export \(kvorum import reads it\)$/);
@@ -99,7 +99,7 @@ test("verifyBackup: an export, a folder and a truncated gzip stream are named", 
   await expect(verifyBackup(folder)).rejects.toThrow(/is a folder/);
 });
 
-test("writeBackup: a state that was not sent to its end, or not as it was read, leaves no file", async () => {
+test("writeBackup: an incomplete or corrupted state stream leaves no file", async () => {
   async function* cut(): AsyncGenerator<StateChunk> {
     for await (const chunk of chunks()) {
       yield { ...chunk, isLast: false };
@@ -115,7 +115,7 @@ test("writeBackup: a state that was not sent to its end, or not as it was read, 
   expect(readdirSync(folder).filter((name) => /cut|changed/.test(name))).toEqual([]);
 });
 
-test("writeBackup: a folder that does not exist is the user's mistake", async () => {
+test("writeBackup: a missing directory is a usage error", async () => {
   await expect(write("none/file")).rejects.toMatchObject({ code: "invalid_argument" });
 });
 

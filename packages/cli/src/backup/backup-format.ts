@@ -1,10 +1,10 @@
-// The file of a backup: a header of fixed size, then the rows of a replica's state in chunks.
+// The backup file format: a fixed-size header, then the rows of a replica's state in chunks.
 //
-//   header   JSON filled up with spaces; in its last four bytes its CRC-32
+//   header   JSON padded with spaces; its CRC-32 in the last four bytes
 //   chunk    u32 bytes of the rows · u32 their CRC-32 · rows, each: table · key · value, with their lengths as varints
 //
-// The header is written last, so that a file that was not written to its end has none. It says how many rows and chunks there
-// are, and holds the checksums of all chunks, chained: a bit that was flipped anywhere is found.
+// The header is written last, so an incomplete file has none. It holds the row and chunk counts and the chained
+// checksum of all chunks, so a flipped bit is detected anywhere.
 import { crc32 } from "node:zlib";
 import {
   ByteReader,
@@ -28,20 +28,20 @@ const count = z.number().int().min(0);
 const headerSchema = z.object({
   kvorum: z.literal("backup"),
   version: z.literal(BACKUP_VERSION),
-  /** Where it was taken from. */
+  /** The source cluster. */
   cluster: z.string(),
   datacenter: z.string().transform(parseDatacenterId),
   takenAt: z.string(),
   /** The last commit that is in it. */
   versionstamp: z.string(),
-  /** Of the log entry that it stands at. */
+  /** Epoch of the last applied log entry. */
   epoch: count.transform(createEpoch),
   index: count.transform(createLogIndex),
   term: count.transform(createTerm),
   leaderTimeMs: z.number().transform(createWallMs),
   rows: count,
   chunks: count,
-  /** Of the whole file. */
+  /** Size of the whole file. */
   bytes: count,
   /** The checksums of all chunks, chained. */
   checksum: count.max(UINT32_MAX),
@@ -71,7 +71,7 @@ export function encodeHeader(facts: BackupFacts): Uint8Array {
   return block;
 }
 
-/** @throws KvorumError data_corrupt — it is no header of a whole backup that this version knows */
+/** @throws KvorumError data_corrupt — not the header of a complete backup in a supported format */
 export function decodeHeader(block: Uint8Array): BackupHeader {
   const bytes = Buffer.from(block);
   const checked = bytes.subarray(0, -CHECKSUM_BYTES);
@@ -107,7 +107,7 @@ export function decodeChunkHead(head: Uint8Array): { readonly bytes: number; rea
   return { bytes: reader.uint32(), checksum: reader.uint32() };
 }
 
-/** @throws KvorumError data_corrupt — bytes that encodeChunk did not write */
+/** @throws KvorumError data_corrupt — the bytes are not a valid chunk */
 export function decodeRows(body: Uint8Array): readonly StateRow[] {
   const reader = new ByteReader(body, { what: "rows of a backup", code: "data_corrupt" });
   const rows: StateRow[] = [];

@@ -1,4 +1,4 @@
-// The folder of a cluster that is to begin with a backup: made whole, or not left behind.
+// Prepares a cluster directory from a backup. A failure leaves nothing behind.
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
@@ -17,10 +17,10 @@ export interface PrepareOptions {
   readonly dataFolder: string;
   readonly topology: Topology;
   readonly seed: number;
-  /** Its datacenters get a data folder each, to be copied to them. Absent: a cluster of this machine is made. */
+  /** Prepares one data directory per datacenter, to be copied to its host. Absent: creates a local cluster. */
   readonly hosts?: ClusterRecord | undefined;
   readonly signal: AbortSignal;
-  /** Null while the backup is checked. */
+  /** `datacenter` is null while the backup is being verified. */
   readonly onProgress: (datacenter: DatacenterId | null) => void;
 }
 
@@ -30,9 +30,9 @@ export interface PreparedCluster {
 }
 
 /**
- * `kvorum up --data` continues with what this leaves.
- * @throws KvorumError invalid_argument — the folder is not empty, or there is no such backup
- * @throws KvorumError data_corrupt — the backup is not, byte for byte, what was written; disk_full, disk_failed
+ * `kvorum up --data` starts the result.
+ * @throws KvorumError invalid_argument — the directory is not empty, or the backup does not exist
+ * @throws KvorumError data_corrupt — the backup fails verification; disk_full, disk_failed
  */
 export function prepareRestoredCluster(options: PrepareOptions): Promise<PreparedCluster> {
   const { hosts, signal, onProgress } = options;
@@ -40,7 +40,7 @@ export function prepareRestoredCluster(options: PrepareOptions): Promise<Prepare
     const settings = { ...options, settings: {}, detached: true };
     const record = hosts === undefined ? await createRecord(planCluster(settings), settings) : { ...hosts, folder };
     await restoreCluster({ backup, record, signal, onProgress });
-    // Last: what has no record is no cluster yet.
+    // Written last: without a record the directory is not a cluster.
     if (hosts === undefined) {
       await writeClusterRecord(record);
     }
@@ -76,7 +76,7 @@ async function restoreInto<T>(
   try {
     return await fill(backup, folder);
   } catch (error) {
-    // A folder that was there stays, with its hidden files: it may be a mount point.
+    // Keep an existing directory and its hidden files: it may be a mount point.
     const made = isNew ? [folder] : listForeignFiles(folder).map((name) => join(folder, name));
     await Promise.all(made.map((path) => rm(path, { recursive: true, force: true })));
     throw error;

@@ -1,4 +1,4 @@
-// Reads the file of a backup and believes none of it: every row is checked before it is handed on.
+// Reads a backup file as untrusted input: every row is verified before it is returned.
 import { createReadStream } from "node:fs";
 import { type FileHandle, open, stat } from "node:fs/promises";
 import { addAbortSignal, type Readable } from "node:stream";
@@ -49,14 +49,14 @@ export class Backup implements AsyncDisposable {
     }
   }
 
-  /** Reads the whole file. @throws KvorumError data_corrupt — it is not, byte for byte, what was written */
+  /** Reads the whole file. @throws KvorumError data_corrupt — verification failed */
   async verify(): Promise<void> {
     for await (const _chunk of this.chunks()) {
-      // Reading checks.
+      // Reading a chunk verifies it.
     }
   }
 
-  /** In the order in which the rows were read. @throws KvorumError data_corrupt — at the first chunk that is not as written */
+  /** In the order in which the rows were read. @throws KvorumError data_corrupt — at the first corrupt chunk */
   async *chunks(): AsyncGenerator<BackupChunk> {
     try {
       yield* this.#checkedChunks();
@@ -153,7 +153,7 @@ async function readBeginning(handle: FileHandle): Promise<Uint8Array> {
   return (await handle.read(new Uint8Array(FILE_BEGINNING_BYTES), 0, FILE_BEGINNING_BYTES, 0)).buffer;
 }
 
-/** @throws KvorumError data_corrupt — the file ends before that */
+/** @throws KvorumError data_corrupt — unexpected end of file */
 async function readAt(handle: FileHandle, offset: number, length: number): Promise<Uint8Array> {
   const { buffer, bytesRead } = await handle.read(new Uint8Array(length), 0, length, offset);
   if (bytesRead !== length) {

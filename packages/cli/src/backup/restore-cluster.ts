@@ -1,9 +1,9 @@
-// A new cluster that begins with the state of a backup: the data folder of each of its datacenters is prepared before any of
-// them starts, as if each had installed the same snapshot. Versionstamps, databases, queues, expiries and the memory of
-// commits that clients may send again are what they were.
+// Restores a backup into a new cluster. Every datacenter's data directory is prepared before any starts, as if each had
+// installed the same snapshot. Versionstamps, databases, queues, expiries and the deduplication table are preserved.
 //
-// The cluster continues in the next epoch, at a random index far past the backup. The original cluster and other restores of the backup
-// may use that epoch too, but not those indexes: their versionstamps, bookmarks and nodes are rejected (replica/src/log/lineage.ts).
+// The cluster continues in the next epoch, at a random index far past the backup. The original cluster and other
+// restores of the backup may use that epoch too, but not those indexes: their versionstamps, bookmarks and nodes are
+// rejected (replica/src/log/lineage.ts).
 import { randomInt } from "node:crypto";
 import {
   createEpoch,
@@ -30,7 +30,9 @@ export interface RestoreOptions {
   readonly onProgress: (datacenter: DatacenterId) => void;
 }
 
-/** @throws KvorumError data_corrupt — the backup is not what was written; data_mismatch, data_locked, disk_full, disk_failed */
+/**
+ * @throws KvorumError data_corrupt — the backup fails verification; data_mismatch, data_locked, disk_full, disk_failed
+ */
 export async function restoreCluster({ backup, record, signal, onProgress }: RestoreOptions): Promise<void> {
   const voters = votersOf(record.topology);
   const startIndex = drawStartIndex(backup);
@@ -41,7 +43,7 @@ export async function restoreCluster({ backup, record, signal, onProgress }: Res
   }
 }
 
-/** Where the restored history begins: drawn once for all its nodes. */
+/** The random start index of the restored history, chosen once for all nodes. */
 export function drawStartIndex({ header: { index } }: Backup): LogIndex {
   const range = Math.floor((LOG_INDEX_MAX - index) * RESTORE_SKIP_SHARE);
   return createLogIndex(index + 2 + randomInt(Math.max(1, range)));
@@ -72,13 +74,13 @@ export async function restoreDatacenter(
   state.transact((writer) => beginHistory(writer, { epoch, index }, base));
   await state.checkpoint();
   await log.reset(base, {
-    // A voter that has a log has a term; a learner has none, and takes what it has as committed.
+    // A voter with a log has a term; a learner has none, and treats its log as committed.
     hardState: { term: isVoter ? term : createTerm(0), vote: null, commitIndex: base.index },
     lineage: { epoch: base.epoch, promised: null, resetting: false },
   });
 }
 
-/** Who takes part is as the new cluster's topology says, not as it was. */
+/** Membership comes from the new cluster's topology, not from the backup. */
 function beginHistory(writer: StateWriter, saved: Pick<LogBase, "epoch" | "index">, { epoch, index }: LogBase): void {
   const { lineage } = readClusterState(writer);
   const last = lineage.at(-1);

@@ -1,4 +1,4 @@
-// Writes what a node reads out of its state into the file of a backup. Under its own name the file is whole or not there.
+// Writes a node's state stream to a backup file. The file appears under its final name only when complete.
 import { write } from "node:fs";
 import { promisify } from "node:util";
 import { KvorumError } from "@kvorum/base";
@@ -13,7 +13,7 @@ import { openSpool, type Spool } from "./spool.ts";
 
 export interface BackupWriting {
   readonly chunks: AsyncIterable<StateChunk>;
-  /** The file's name, once it is known what is in it. */
+  /** Names the file once the state's position is known. */
   readonly nameFor: (position: StatePosition) => string;
   /** Aborted: nothing is kept. */
   readonly signal: AbortSignal;
@@ -26,9 +26,9 @@ export interface WrittenBackup {
 }
 
 /**
- * @throws KvorumError data_corrupt — what arrived is not what the node read
- * @throws KvorumError invalid_argument — there can be no such file; disk_full, disk_failed
- * @throws the error of the chunks
+ * @throws KvorumError data_corrupt — the received data differs from what the node read
+ * @throws KvorumError invalid_argument — the file cannot be created; disk_full, disk_failed
+ * @throws any error of the chunk stream
  */
 export async function writeBackup({ chunks, nameFor, signal, onProgress }: BackupWriting): Promise<WrittenBackup> {
   let draft: Draft | undefined;
@@ -117,7 +117,7 @@ class Draft {
       fd = this.#spool.handle.fd;
     }
     try {
-      // On a disk that is nearly full, a write takes only a part and reports no error.
+      // A nearly full disk causes short writes without an error.
       for (let done = 0; done < bytes.length; ) {
         done += (await promisify(write)(fd, bytes, done, bytes.length - done, offset + done)).bytesWritten;
       }
@@ -132,7 +132,7 @@ class Draft {
       cluster,
       datacenter,
       takenAt: new Date().toISOString(),
-      // As the provenance of a read has it: no commit of the entry is missing.
+      // As in a read's provenance: covers every commit of the entry.
       versionstamp: versionstampToHex(createVersionstamp({ epoch, index, position: POSITION_MAX })),
       epoch,
       index,

@@ -21,7 +21,7 @@ export function certificateDocument(lost: LostWrites): object {
   };
 }
 
-/** Of every other database that is concerned: the keys that were written, and whether its drop was lost. */
+/** For every other affected database: the keys written, and whether its drop was lost. */
 function databaseDocuments({ keys, databasesDropped }: LostWrites): readonly object[] {
   const written = keys.map(({ database }) => database).filter((database) => database !== DEFAULT_DATABASE);
   return [...new Set([...written, ...databasesDropped])].map((name) => ({

@@ -20,7 +20,7 @@ const BRANCH: BranchInfo = {
 const stampOf = (index: number): ReturnType<typeof createVersionstamp> =>
   createVersionstamp({ epoch: createEpoch(0), index: createLogIndex(index), position: 2 });
 
-test("commandDocument: keys and values are typed, checks and who sent it are told", () => {
+test("commandDocument: keys and values are typed, and checks and the client are included", () => {
   const write: AtomicWrite = {
     commitId: { clientId: parseClientId("ab".repeat(16)), sequence: 3, finishedBelow: 1 },
     checks: [{ key: encodeKey(["a"]), versionstamp: null }],
@@ -60,12 +60,12 @@ test("commandDocument: keys and values are typed, checks and who sent it are tol
   expect(commandDocument({ versionstamp: stampOf(8), command, leaderTimeMs }, BRANCH).committed).toBe(false);
 });
 
-test("commandDocument: what is no write tells its kind and its database", () => {
+test("commandDocument: a non-write command has its kind and database", () => {
   const command = encodeCommand({ kind: "drop_database", database: "shop" });
   const document = commandDocument({ versionstamp: stampOf(7), command, leaderTimeMs: createWallMs(0) }, BRANCH);
   expect(document).toMatchObject({ kind: "drop_database", database: "shop", client: null, mutations: [] });
 });
 
-test("keyDocument: bytes that are no key are shown as bytes", () => {
+test("keyDocument: bytes that are not a valid key are shown as bytes", () => {
   expect(keyDocument(new Uint8Array([255]))).toEqual({ $bytes: "/w==" });
 });

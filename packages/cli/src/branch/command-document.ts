@@ -17,17 +17,17 @@ import { encodeJsonValue } from "@kvorum/typed-json";
 
 /** A line of an export; names and meaning are in docs/operations/operate.md. */
 export interface CommandDocument {
-  /** Of anything but a write only the database is told: a listener's step in a queue, a sweep, a database that was dropped. */
+  /** Non-write commands (a queue listener's step, a sweep, a database drop) report only their database. */
   readonly kind: Command["kind"];
   /** "": the default one. */
   readonly database: string;
-  /** That it had on the branch. */
+  /** Its versionstamp on the branch. */
   readonly versionstamp: string;
-  /** When the leader took it, ISO 8601. */
+  /** When the leader accepted it, ISO 8601. */
   readonly takenAt: string;
   /** Whether the node that keeps the branch knew it to be committed; otherwise it may never have been acknowledged. */
   readonly committed: boolean;
-  /** Who sent it; null for a client that gives no ids. */
+  /** The client's id; null if it sends none. */
   readonly client: string | null;
   readonly sequence: number | null;
   readonly checks: readonly { readonly key: Json; readonly versionstamp: string | null }[];
@@ -35,7 +35,7 @@ export interface CommandDocument {
   readonly enqueues: readonly Json[];
 }
 
-/** @throws KvorumError data_corrupt — bytes that are no command */
+/** @throws KvorumError data_corrupt — the bytes are not a valid command */
 export function commandDocument(
   { versionstamp, command, leaderTimeMs }: BranchCommand,
   branch: BranchInfo,
@@ -70,7 +70,7 @@ function databaseOf(command: Command): string {
   }
 }
 
-/** A stored key as it is typed in a shell; one that is no tuple, which only a foreign client can write, as its bytes. */
+/** A stored key as typed in a shell. A non-tuple key, which only a third-party client can write, is shown as bytes. */
 export function keyDocument(key: Uint8Array): Json {
   try {
     return encodeJsonValue(decodeKey(key));

@@ -29,7 +29,7 @@ const FORCED: Failover = {
   lost: lostKeys(1),
 };
 
-test("failover --force: tells the region's silence from the failover's own time, and names the lost keys", () => {
+test("failover --force: separates the region's outage from the failover's duration, and names the lost keys", () => {
   expect(formatFailover(FORCED, createPaint(false))).toBe(
     "europe-west3 is the primary region, us-east4 was; moved by force, epoch 1\n" +
       "us-east4 had been silent for 21.0 s; 3.0 s from the command to the next acknowledged write\n" +

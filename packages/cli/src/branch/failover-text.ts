@@ -1,4 +1,4 @@
-// What a failover has done, as people read it: who was primary, how long nobody could write, and what was lost.
+// Formats a failover's result: the primary regions, how long writes were unavailable, and what was lost.
 import { TOKEN_DATABASE } from "@kvorum/access";
 import type { Failover } from "@kvorum/cluster";
 import { LOST_KEYS_SHOWN_MAX } from "../limits.ts";
@@ -21,7 +21,7 @@ export function formatFailover(failed: Failover, paint: Paint, clusterWords = ""
   return `${lines.join("\n")}\n`;
 }
 
-/** A lost region is silent before anybody forces a failover: that time and the failover's own are two things. */
+/** A lost region is down before the failover is forced: report that time and the failover's duration separately. */
 function formatPause({ fromRegion, forced, pauseMs, silenceMs }: Failover): string {
   if (pauseMs === null) {
     return "how long writes paused was not measured: this token may not write";
@@ -37,7 +37,7 @@ function formatSeconds(durationMs: number): string {
   return `${(durationMs / 1000).toFixed(1)} s`;
 }
 
-/** What can be done when the old region is back. */
+/** Next steps for when the old region is back. */
 function formatNext({ lost, ended, fromRegion }: Failover, clusterWords: string): readonly string[] {
   const lines: string[] = [];
   if (lost !== null && lost.keys.length > 0) {

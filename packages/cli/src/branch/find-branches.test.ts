@@ -16,7 +16,7 @@ function branchOf(epoch: number, forkIndex: number, lastIndex: number): BranchIn
   };
 }
 
-test("mergeCopies: one row per branch, told by the longest copy, in the order of the forks", () => {
+test("mergeCopies: one row per branch, from the longest copy, in fork order", () => {
   const [a, b, c] = ["dc-a", "dc-b", "dc-c"].map(parseDatacenterId) as [never, never, never];
   const merged = mergeCopies([
     { datacenter: a, branch: branchOf(1, 90, 95) },

@@ -1,10 +1,10 @@
-// The branches of a cluster: every node keeps its own copy of what a forced failover took from it.
+// Finds a cluster's quarantined branches. Each node keeps its own copy of the entries that a forced failover discarded.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { ClusterConnections, type ClusterRecord, runningNodes } from "@kvorum/cluster";
 import type { BranchInfo } from "@kvorum/protocol";
 
 export interface FoundBranch extends BranchInfo {
-  /** Who keeps it, the one with the longest copy first. What is said of the branch is of that one. */
+  /** The nodes that store it, longest copy first. The other fields describe that copy. */
   readonly datacenters: readonly DatacenterId[];
 }
 
@@ -13,7 +13,7 @@ interface Copy {
   readonly branch: BranchInfo;
 }
 
-/** Of every node that answers, in the order of their forks. @throws KvorumError unreachable — some run, and none does */
+/** From all responding nodes, in fork order. @throws KvorumError unreachable — nodes run, but none responds */
 export async function findBranches(record: ClusterRecord): Promise<readonly FoundBranch[]> {
   using connections = new ClusterConnections({ ...record, datacenters: await runningNodes(record) });
   const answers = await connections.askAll((admin) => admin.listBranches());
@@ -25,7 +25,7 @@ export async function findBranches(record: ClusterRecord): Promise<readonly Foun
   );
 }
 
-/** @throws KvorumError invalid_argument — no node that runs keeps it */
+/** @throws KvorumError invalid_argument — no running node stores it */
 export async function mustFindBranch(record: ClusterRecord, id: string): Promise<FoundBranch> {
   const branches = await findBranches(record);
   const found = branches.find((branch) => branch.id === id);

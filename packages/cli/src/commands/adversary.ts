@@ -1,4 +1,4 @@
-// kvorum adversary on | off: eventual reads return the worst value that the model allows, so that a bug shows today.
+// kvorum adversary on | off: eventual reads return the stalest value that the model allows, to expose bugs early.
 
 import { LiveCluster, mustFindCluster } from "@kvorum/cluster";
 import { Command, Option } from "commander";

@@ -1,4 +1,4 @@
-// kvorum audit start | stop | report: which of an application's eventual reads were stale, and where in its code they stand.
+// kvorum audit start | stop | report: which of an application's eventual reads were stale, and their call sites.
 
 import { ClusterConnections, mustFindCluster } from "@kvorum/cluster";
 import { Command, Option } from "commander";
@@ -104,7 +104,7 @@ async function stop(context: CliContext, options: AuditOptions): Promise<Command
 
 async function report(context: CliContext, options: ReportOptions, signal: AbortSignal): Promise<CommandReport> {
   using connections = new ClusterConnections(mustFindCluster(context.folder, options.cluster));
-  // Histograms are loaded by who reads them.
+  // Loads the histogram library on demand.
   const { reportAudit } = await import("../audit/report-audit.ts");
   return await reportAudit(connections, { ...options, paint: context.paint, signal });
 }

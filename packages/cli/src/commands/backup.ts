@@ -1,4 +1,4 @@
-// kvorum backup: the whole state of one replica in a file.
+// kvorum backup: writes the full state of one replica to a file.
 import { mkdirSync, statSync } from "node:fs";
 import { join, sep } from "node:path";
 import { KvorumError } from "@kvorum/base";
@@ -113,7 +113,7 @@ async function takeBackup(context: CliContext, { path, chunks, signal }: Taking)
   }
 }
 
-/** A name that ends in a slash is a folder, made if it is missing. */
+/** A path that ends in a slash is a directory, created if missing. */
 function fileIn(path: string, position: StatePosition): string {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined && path.endsWith(sep)) {

@@ -1,4 +1,4 @@
-// kvorum bench: what kvorum does on this machine, beside another store or the machine's floor in the same run.
+// kvorum bench: benchmarks kvorum on this machine, against another store or the machine's baseline in the same run.
 import { KvorumError } from "@kvorum/base";
 import type { BenchReport, GrowthBenchOptions } from "@kvorum/bench";
 import { Argument, Command } from "commander";

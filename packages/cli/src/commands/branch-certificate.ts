@@ -1,4 +1,4 @@
-// kvorum branch certificate: what a forced failover lost, asked of the old voters when they are back.
+// kvorum branch certificate: what a forced failover lost, queried from the old voters once they are back.
 
 import { EPOCH_MAX } from "@kvorum/base";
 import { certifyLater, mustFindCluster, mustFindDatacenter } from "@kvorum/cluster";

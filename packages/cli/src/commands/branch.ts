@@ -1,4 +1,4 @@
-// kvorum branch list | show | export | apply | certificate: what forced failovers left behind, and what can be done with it.
+// kvorum branch list | show | export | apply | certificate: inspects and recovers quarantined branches.
 
 import { type ClusterRecord, mustFindCluster, mustFindDatacenter, withAdmin } from "@kvorum/cluster";
 import type { BranchApplyProgress } from "@kvorum/protocol";
@@ -104,7 +104,7 @@ async function apply(context: CliContext, record: ClusterRecord, id: string): Pr
     for await (const progress of admin.applyBranch(id)) {
       last = progress;
       const done = progress.applied + progress.checkFailed + progress.alreadyThere + progress.refused;
-      // An entry may hold many commands or none: a share of the entries is the best guess at what is left.
+      // An entry may hold many commands or none, so the fraction of entries is the best progress estimate.
       line.show(`applying ${id}`, Math.min(1, done / (branch.lastIndex - branch.firstIndex + 1)));
     }
     return last;

@@ -1,4 +1,4 @@
-// kvorum cert: an authority, certificates and a root token for a topology.
+// kvorum cert: generates a CA, certificates and a root token for a topology.
 import { resolve } from "node:path";
 import { loadTopology } from "@kvorum/cluster";
 import { datacentersOf } from "@kvorum/wan";

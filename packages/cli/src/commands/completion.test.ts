@@ -5,7 +5,7 @@ import { Command } from "commander";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { addCompletionCommand } from "./completion.ts";
 
-test("completion: a command that plays scenarios is offered the files here and the names of the library", async () => {
+test("completion: a command that runs scenarios completes local files and library names", async () => {
   const folder = mkdtempSync(join(tmpdir(), "kvorum-completion-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, "lead-time.yaml"), "");

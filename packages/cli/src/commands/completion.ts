@@ -7,8 +7,9 @@ import { knownScenarios } from "../scenario/find-scenario.ts";
 const PLAYERS = ["run", "fidelity", "scenario describe", "scenario check"];
 
 /**
- * Adds `kvorum completion SHELL` and the hidden command that the scripts ask. Called once all other commands are there.
- * @param folder where the command is given
+ * Adds `kvorum completion SHELL` and the hidden command that the scripts call. Call it after all other commands are
+ * added.
+ * @param folder the working directory
  */
 export function addCompletionCommand(program: Command, folder: string): void {
   const { commands } = tab(program, { completionCommandName: "completion" });

@@ -1,4 +1,5 @@
-// kvorum console: a page on which a running cluster can be seen and broken. kvorum playground: the same for a cluster in the browser.
+// kvorum console: a web UI to inspect a running cluster and inject faults. kvorum playground: the same for an
+// in-browser cluster.
 import { once } from "node:events";
 import { mustFindCluster } from "@kvorum/cluster";
 import { Command, Option } from "commander";
@@ -69,7 +70,7 @@ async function runPlayground(context: CliContext, options: PageOptions): Promise
   });
 }
 
-/** Says where the page is, and lets it be there until the command is interrupted. */
+/** Prints the page's URL and serves it until the command is interrupted. */
 async function stayWith(
   context: CliContext,
   options: PageOptions & { readonly url: string; readonly signal: AbortSignal },

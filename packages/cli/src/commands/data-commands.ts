@@ -1,4 +1,4 @@
-// What is done with data: as commands of their own, and in a shell.
+// The data commands, both standalone and in a shell.
 import type { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { createAtomicCommand } from "./atomic.ts";

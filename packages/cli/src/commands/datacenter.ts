@@ -1,4 +1,4 @@
-// kvorum datacenter add | remove: a cluster grows and shrinks while it serves.
+// kvorum datacenter add | remove: online membership changes.
 import { type DatacenterId, KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
 import {
   addDatacenter,
@@ -80,7 +80,7 @@ function createAddCommand(context: CliContext): Command {
     );
 }
 
-/** Somebody else has started it. */
+/** The node was started externally. */
 async function addOnHosts(
   run: ChangeRun,
   datacenter: DatacenterId,

@@ -1,4 +1,4 @@
-// kvorum doctor: whether this machine can run a cluster, and what earlier ones left behind; or what is wrong with one that runs.
+// kvorum doctor: checks this machine and leftovers of earlier clusters, or diagnoses a running cluster.
 import { mustFindCluster } from "@kvorum/cluster";
 import { Command } from "commander";
 import { clusterWordsOf } from "../advice/situation.ts";

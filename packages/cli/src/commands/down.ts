@@ -1,4 +1,4 @@
-// kvorum down: stops a cluster and leaves nothing of it.
+// kvorum down: stops a cluster and cleans up after it.
 import { rm } from "node:fs/promises";
 import { KvorumError } from "@kvorum/base";
 import {
@@ -112,7 +112,7 @@ function formatEnded(ended: readonly EndedCluster[], dryRun: boolean): string {
   return lines.join("");
 }
 
-/** Somebody may have started two. */
+/** The user may have started two clusters. */
 function formatLeft({ id, folder }: ClusterRecord): string {
   return `still running here: ${id}; to stop it: kvorum down --cluster ${folder}\n`;
 }
@@ -122,7 +122,7 @@ function formatSpared({ cluster, launcherPid }: SparedCluster): string {
   return `left alone: ${cluster} ${why}; to stop it all the same: kvorum down --cluster ${cluster}\n`;
 }
 
-/** Containers are Compose's to stop, and other hosts' nodes theirs. */
+/** Containers are stopped by Compose, and remote nodes on their hosts. */
 function mustBeOurs(record: ClusterRecord): ClusterRecord {
   if (record.site.kind === "processes") {
     return record;

@@ -102,7 +102,10 @@ interface TargetName {
   readonly path: string;
 }
 
-/** @throws KvorumError invalid_argument — only an uncompressed file can be resumed; standard output takes no document beside the records */
+/**
+ * @throws KvorumError invalid_argument — only an uncompressed file can be resumed; --json and the records cannot share
+ * stdout
+ */
 function assertTarget({ file, path }: TargetName, { json, resume }: ExportOptions): void {
   if (path === STDOUT_PATH && (json === true || resume === true)) {
     throw new KvorumError("invalid_argument", `${json === true ? "--json" : "--resume"} needs a file to export to`);
@@ -129,7 +132,7 @@ interface Exported {
   readonly isResumable: boolean;
 }
 
-/** Whole lines only, each batch once the one before it has left: a slow reader holds up the reading. */
+/** Writes whole lines, each batch after the previous one has drained, so a slow reader applies backpressure. */
 async function writeLines(context: CliContext, writing: Writing): Promise<Exported> {
   const { target, batches, header, position, signal } = writing;
   const progress = createTransferProgress(context, "exported");
@@ -154,7 +157,7 @@ async function writeLines(context: CliContext, writing: Writing): Promise<Export
   }
 }
 
-/** Standard output holds the records: what is to be said about them goes beside it. */
+/** If the records go to stdout, the summary goes to stderr. */
 function report(
   context: CliContext,
   { file, path }: TargetName,

@@ -1,4 +1,4 @@
-// kvorum failover: the primary region moves, as planned or by force.
+// kvorum failover: moves the primary region, planned or forced.
 
 import { KvorumError } from "@kvorum/base";
 import { type Failover, LiveCluster, mustFindCluster } from "@kvorum/cluster";

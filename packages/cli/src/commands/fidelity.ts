@@ -1,4 +1,4 @@
-// kvorum fidelity: what a simulated figure is worth.
+// kvorum fidelity: how accurate simulated metrics are.
 import { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { OutputOptions } from "../frame/run-command.ts";

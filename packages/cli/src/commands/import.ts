@@ -114,7 +114,7 @@ function placeOf(context: CliContext, file: string, { fromDeno, resume }: Import
     : { kind: "pipe", name: file, open: () => createReadStream(path) };
 }
 
-/** @throws KvorumError invalid_argument — there is nothing, or a folder */
+/** @throws KvorumError invalid_argument — the path does not exist, or is a directory */
 function isFile(path: string, name: string): boolean {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined || found.isDirectory()) {

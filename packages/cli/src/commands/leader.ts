@@ -1,4 +1,4 @@
-// kvorum leader: who leads, and handing leadership to another voter.
+// kvorum leader: shows the leader, or transfers leadership to another voter.
 import { KvorumError, parseDatacenterId } from "@kvorum/base";
 import { ClusterConnections, findLeader, handOverLead, mustFindCluster, mustFindDatacenter } from "@kvorum/cluster";
 import { Command } from "commander";

@@ -1,5 +1,5 @@
-// kvorum fault partition | isolate | slow | loss | bandwidth | heal: changes of links. A place is a region or a datacenter. What heals
-// links heals the disks of the same places.
+// kvorum fault partition | isolate | slow | loss | bandwidth | heal: link faults. A place is a region or a datacenter.
+// Healing a place's links also heals its disks.
 import { KvorumError } from "@kvorum/base";
 import {
   type ClusterRecord,

@@ -1,4 +1,4 @@
-// kvorum links: the emulated WAN as it is meant to be, beside what messages measure on it.
+// kvorum links: the emulated WAN's configured and measured values.
 import { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { clusterOption, examplesText, jsonOption } from "../input/options.ts";
@@ -12,7 +12,7 @@ export function createLinksCommand(context: CliContext): Command {
     .addOption(jsonOption())
     .addHelpText("after", examplesText("kvorum links", "kvorum links --check --json"))
     .action(async (options: LinksOptions) => {
-      // What measures links is a part of the scenario runner: the other commands start sooner without it.
+      // Link measurement is part of the scenario runner; loaded on demand so that other commands start faster.
       const { runLinksCommand } = await import("../status/links-command.ts");
       await runLinksCommand(context, options);
     });

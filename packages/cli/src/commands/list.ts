@@ -63,7 +63,7 @@ export function createListCommand(context: CliContext): Command {
     });
 }
 
-/** Prints entries as they are read: there may be more of them than fit into memory, and `list | head` is quick. */
+/** Streams entries as they are read: they may not fit in memory, and `list | head` returns quickly. */
 async function list(
   context: CliContext,
   prefixText: string | undefined,

@@ -1,4 +1,4 @@
-// kvorum sum | min | max: numbers that change where they are, without being read first.
+// kvorum sum | min | max: atomic numeric mutations, without a read.
 
 import { parseKeyText } from "@kvorum/typed-json";
 import { Command, Option } from "commander";

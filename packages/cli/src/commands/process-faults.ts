@@ -1,5 +1,5 @@
-// kvorum fault pause | resume | kill | restart | wipe | slow-disk: what happens to the process of a datacenter, or to those of a
-// region, and to its disk.
+// kvorum fault pause | resume | kill | restart | wipe | slow-disk: process and disk faults for a datacenter or a
+// region.
 
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import {
@@ -32,7 +32,7 @@ interface ProcessFaultOptions extends OutputOptions {
 interface ProcessFault {
   readonly kind: "pause" | "resume" | "kill" | "restart" | "wipe";
   readonly description: string;
-  /** Done to a process that is there. */
+  /** The fault requires a running process. */
   readonly needsProcess: boolean;
 }
 
@@ -144,7 +144,7 @@ function actionOf(kind: ProcessFault["kind"], targets: readonly DatacenterProces
     : { kind, datacenters };
 }
 
-/** Of a datacenter, or of all that a region has. @throws KvorumError invalid_argument — there is neither of that name */
+/** The processes of a datacenter or a region. @throws KvorumError invalid_argument — unknown name */
 async function processesAt(record: ClusterRecord, name: string): Promise<readonly DatacenterProcess[]> {
   const here = datacentersAt(record, name);
   if (here.length === 0) {

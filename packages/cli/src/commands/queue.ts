@@ -1,4 +1,4 @@
-// kvorum enqueue | listen: messages into a database's queue, and out of it.
+// kvorum enqueue | listen: produces and consumes a database's queue messages.
 import { setTimeout as delay } from "node:timers/promises";
 import { isTransient, KvorumError } from "@kvorum/base";
 import { decodeValue } from "@kvorum/keyspace";
@@ -113,8 +113,8 @@ async function runListen(context: CliContext, options: ListenOptions): Promise<v
 }
 
 /**
- * One message at a time: it is printed, then it is done. One that was printed by a listener that died then comes again. While nobody
- * leads it listens on.
+ * Prints and then acknowledges one message at a time, so a message is redelivered if the listener dies in between.
+ * Keeps listening while there is no leader.
  */
 async function listen(
   context: CliContext,

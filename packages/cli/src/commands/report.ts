@@ -1,11 +1,11 @@
-// kvorum report open | show | compare: what runs have left on disk.
+// kvorum report open | show | compare: reads the saved reports of runs.
 import { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { OutputOptions } from "../frame/run-command.ts";
 import { examplesText, jsonOption } from "../input/options.ts";
 import type { CompareOptions } from "../report/report-commands.ts";
 
-// What reads reports is a part of the scenario runner: the other commands start sooner without it.
+// Report reading is part of the scenario runner; loaded on demand so that other commands start faster.
 const load = () => import("../report/report-commands.ts");
 
 export function createReportCommand(context: CliContext): Command {

@@ -1,4 +1,4 @@
-// kvorum restore: a new cluster, not started yet, that begins with a backup.
+// kvorum restore: creates a new cluster from a backup, without starting it.
 
 import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
@@ -80,12 +80,12 @@ async function restoreStore(
   };
 }
 
-/** Checks the backup and prepares the folder, telling a person how far it is. @throws as prepareRestoredCluster */
+/** Verifies the backup and prepares the directory, showing progress. @throws as prepareRestoredCluster */
 export async function restoreBackup(
   context: CliContext,
   options: Omit<RestoreOptions, "json"> & { readonly file: string; readonly interruption: Interruption },
 ): Promise<PreparedCluster> {
-  // Stores are loaded for those who restore: the other commands start sooner.
+  // Storage is loaded on demand, so that other commands start faster.
   const { prepareRestoredCluster } = await import("../backup/prepare-restored-cluster.ts");
   const progress = createProgressLine(context.stderr, context.errorPaint);
   try {

@@ -1,4 +1,4 @@
-// kvorum scenario list | describe | check | new: the stories that kvorum run plays.
+// kvorum scenario list | describe | check | new: manages the scenarios for kvorum run.
 import { Argument, Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
@@ -8,7 +8,7 @@ import type { NewScenarioOptions } from "../scenario/scenario-commands.ts";
 /** Files in scenario/templates/. */
 export const SCENARIO_TEMPLATES = ["bank", "failover", "lag", "leader-crash", "queue", "read-your-writes"];
 
-// What reads scenarios is a part of their runner: the other commands start sooner without it.
+// Scenario parsing is part of the runner; loaded on demand so that other commands start faster.
 const load = () => import("../scenario/scenario-commands.ts");
 
 export function createScenarioCommand(context: CliContext): Command {

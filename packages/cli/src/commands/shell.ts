@@ -1,4 +1,4 @@
-// kvorum shell: the data commands, one after the other on one client.
+// kvorum shell: runs data commands in sequence on one client.
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import {
@@ -32,7 +32,7 @@ export function createShellCommand(context: CliContext): Command {
       ),
     )
     .action(async (options: ShellOptions) => {
-      // The embedded store is loaded for those who want it: the other commands start sooner.
+      // The embedded store is loaded on demand, so that other commands start faster.
       const { runShellCommand } = await import("../shell/shell-command.ts");
       await runShellCommand(context, options, createDataCommands);
     });

@@ -1,4 +1,4 @@
-// kvorum status: who leads, who follows, who is how far behind; once, or until Ctrl-C.
+// kvorum status: roles and replication lag; once, or until Ctrl-C.
 
 import { grpcAddressOf, httpUrlOf, kvConnectUrlsOf, mustFindCluster, nameOfCluster } from "@kvorum/cluster";
 import { Command, Option } from "commander";
@@ -52,7 +52,7 @@ async function runWatch(context: CliContext, options: StatusOptions): Promise<vo
   using interruption = new Interruption();
   await runCommand(context, options, async () => {
     const record = mustFindCluster(context.folder, options.cluster);
-    // Histograms are loaded by who reads them.
+    // Loads the histogram library on demand.
     const { watchStatus } = await import("../status/watch-status.ts");
     await watchStatus(context, record, {
       json: options.json ?? false,

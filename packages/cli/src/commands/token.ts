@@ -1,4 +1,4 @@
-// kvorum token add | list | revoke: who may do what in a cluster.
+// kvorum token add | list | revoke: manages access tokens.
 import {
   createToken,
   EVERY_DATABASE,
@@ -98,7 +98,7 @@ async function revoke(context: CliContext, name: string, options: TokenOptions):
 
 async function openTokens({ folder }: CliContext, { cluster }: TokenOptions): Promise<ClusterTokens> {
   const record = mustFindCluster(folder, cluster);
-  // If the status is refused, so are the tokens, and that refusal names the right that is needed here.
+  // If the status is denied, so is the token call, and its error names the permission needed here.
   const status = await readClusterStatus(record).catch((error: unknown) => {
     if (KvorumError.from(error).code !== "permission_denied") {
       throw error;

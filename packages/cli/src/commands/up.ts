@@ -110,7 +110,7 @@ export function createUpCommand(context: CliContext): Command {
     .action((options: UpOptions) => runUp(context, options));
 }
 
-/** `on` is the default of the nodes: nothing is said. */
+/** `on` is the nodes' default, so no value is passed. */
 function regionLeaseMs(text: string): number | undefined {
   switch (text) {
     case "on":
@@ -139,7 +139,7 @@ async function runUp(context: CliContext, options: UpOptions): Promise<void> {
     await using shown = await showConsole(context, options, launched.record);
     writeReport(context, options, describe(context, launched, shown?.url ?? null));
     if (options.detach !== true) {
-      // A program may read the document and close the pipe. Whoever cuts the table short wants no cluster.
+      // A program may read the JSON and close the pipe. Closing it during the table aborts the start.
       if (options.json !== true) {
         await delay(READER_PAUSE_MS);
         context.stdout.write("\n");
@@ -150,7 +150,7 @@ async function runUp(context: CliContext, options: UpOptions): Promise<void> {
   });
 }
 
-/** Programs may want several clusters; a person who has forgotten one learns how to tell them apart. */
+/** Programs may want several clusters; a user who has forgotten one is shown how to address each. */
 function warnOfOthers({ folder, stderr, errorPaint }: CliContext, { data }: UpOptions): void {
   const others = findRunningClusters(folder);
   const [other] = others;
@@ -160,7 +160,7 @@ function warnOfOthers({ folder, stderr, errorPaint }: CliContext, { data }: UpOp
   }
 }
 
-/** @throws KvorumError invalid_argument — --restore without a folder to restore into */
+/** @throws KvorumError invalid_argument — --restore without a target directory */
 async function restoreFirst(context: CliContext, options: UpOptions, interruption: Interruption): Promise<void> {
   const { restore: file, data } = options;
   if (file === undefined) {
@@ -193,7 +193,7 @@ async function launch(context: CliContext, options: UpOptions, interruption: Int
   }
 }
 
-/** A page for as long as this command stays; null: it does not, or nobody wants one. */
+/** Serves the console while this command runs; null if it detaches or the console is disabled. */
 async function showConsole(
   context: CliContext,
   { console: isWanted, detach = false, open = false }: UpOptions,
@@ -209,7 +209,7 @@ async function showConsole(
   return shown;
 }
 
-/** Stays with the cluster until it is to end, then takes it away. */
+/** Waits until the cluster should stop, then tears it down. */
 async function stay(context: CliContext, record: ClusterRecord, interruption: Interruption): Promise<void> {
   const { faint, warning, bad } = context.errorPaint;
   context.stderr.write(faint("Ctrl-C stops the cluster.\n"));

@@ -1,4 +1,4 @@
-// kvorum watch: what some keys hold, now and whenever it changes.
+// kvorum watch: prints the values of keys, initially and on every change.
 import type { KvEntryMaybe } from "@kvorum/sdk";
 import { encodeJsonValue, parseKeyText } from "@kvorum/typed-json";
 import { Command, Option } from "commander";

@@ -1,4 +1,4 @@
-// The page of a running cluster, for as long as a command continues.
+// Serves the console of a running cluster for the duration of a command.
 import { type ClusterRecord, LiveCluster } from "@kvorum/cluster";
 import type { ConsoleOptions } from "@kvorum/console/server";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -9,8 +9,8 @@ export interface ShownCluster extends AsyncDisposable {
 }
 
 /**
- * @param port null: the usual one, or any where that is taken
- * @throws KvorumError port_busy — the port that was asked for is taken
+ * @param port null: the default port, or any free one if that is in use
+ * @throws KvorumError port_busy — the requested port is in use
  */
 export async function showCluster(
   context: CliContext,
@@ -18,12 +18,12 @@ export async function showCluster(
   port: number | null,
   profile?: ConsoleOptions["profile"],
 ): Promise<ShownCluster> {
-  // What it is made of is a part of the scenario runner: commands without a page start sooner.
+  // It depends on the scenario runner; loaded on demand so that other commands start faster.
   const { startConsole } = await import("@kvorum/console/server");
   await using opened = new AsyncDisposableStack();
   const cluster = opened.use(new LiveCluster(record));
   if (record.site.kind === "hosts") {
-    await cluster.status(); // a refused token is an error here, and not a page on which all are down
+    await cluster.status(); // report a rejected token as an error, not as a page with all nodes down
   }
   const { url } = opened.use(await startConsole({ cluster, port, profile, onMessage: pageMessages(context) }));
   const parts = opened.move();

@@ -37,7 +37,7 @@ test("denoSource: values come with the bytes and the encoding that Deno stored, 
   expect(expiries[2]).toBeLessThanOrEqual(Date.now() + EXPIRE_IN_MS);
 });
 
-test("denoSource: goes on after the key that it was stopped at", async () => {
+test("denoSource: resumes after the key at which it stopped", async () => {
   const [, second] = await Array.fromAsync(denoSource(file, null));
   const rest = await Array.fromAsync(denoSource(file, second?.position ?? null));
   expect(rest.map(({ position }) => position.records)).toEqual([3, 4]);

@@ -1,4 +1,4 @@
-// The records of a SQLite file that Deno KV wrote, read as they are stored: Deno's keys and values are ours, byte by byte.
+// Reads raw records from a Deno KV SQLite file: Deno's key and value encodings are byte-identical to kvorum's.
 import { existsSync } from "node:fs";
 import type { DatabaseSync, SQLOutputValue } from "node:sqlite";
 import { pathToFileURL } from "node:url";
@@ -39,11 +39,11 @@ export async function* denoSource(
 const LOG_SUFFIX = "-wal";
 
 /**
- * SQLite keeps files of its own beside one that it reads, unless it knows that nobody writes it: a folder that cannot be written to
- * would be in its way. A log beside it is of somebody who writes, or who was killed; it may hold the newest records.
+ * SQLite creates auxiliary files next to a database unless it is opened as immutable, which fails in a read-only
+ * directory. An existing write-ahead log belongs to a running or killed writer, and may hold the newest records.
  */
 async function openDatabase(file: string): Promise<DatabaseSync> {
-  // For those who import from Deno: the other commands start sooner.
+  // Loaded on demand, so that other commands start faster.
   const { DatabaseSync } = await import("node:sqlite").catch((cause: unknown) => {
     throw new KvorumError("invalid_config", `--from-deno needs node:sqlite, which Node ${process.version} lacks`, {
       cause,
@@ -71,7 +71,7 @@ type Row = Readonly<Record<string, SQLOutputValue>>;
 
 function rowsAfter(database: DatabaseSync, key: Uint8Array): Iterable<Row> {
   const columns = database.prepare("select name from pragma_table_info('kv')").all();
-  // The first versions of Deno KV knew no expiries.
+  // Early versions of Deno KV had no expiration.
   const expiry = columns.some(({ name }) => name === "expiration_ms") ? "expiration_ms" : "-1";
   return database.prepare(`select k, v, v_encoding, ${expiry} as expiry from kv where k > ? order by k`).iterate(key);
 }

@@ -1,5 +1,5 @@
-// The records of a database, read batch by batch as lines of an export. Each batch is one snapshot, the whole is not: what is
-// written meanwhile is in it where the reading had not come to it yet. `kvorum backup` is the consistent one.
+// Reads a database's records in batches, as export lines. Each batch is a snapshot, but the export is not: it includes
+// concurrent writes to keys not read yet. Use `kvorum backup` for a consistent copy.
 import { KvorumError, successorOf } from "@kvorum/base";
 import { encodeKey, type Key, prefixRange } from "@kvorum/keyspace";
 import type { Consistency, KvEntry } from "@kvorum/kv";
@@ -19,7 +19,7 @@ export interface ExportOptions {
 }
 
 /**
- * Batches of lines in the order of their keys; reads no further than its caller has got.
+ * Batches of lines in key order, read lazily.
  * @throws KvorumError of the read that failed
  */
 export async function* exportRecords(options: ExportOptions): AsyncGenerator<readonly string[]> {

@@ -1,4 +1,4 @@
-// What an import reads: a file of text, a pipe, or a SQLite file of Deno KV; and what of it can be gone on with later.
+// Import inputs (a text file, a pipe, or a Deno KV SQLite file), and their resume state.
 import { createReadStream, statSync } from "node:fs";
 import type { Readable } from "node:stream";
 import { KvorumError } from "@kvorum/base";
@@ -17,28 +17,28 @@ import { TEXT_BEGINNING, type TextPosition, type TextSourceSummary, textSource }
 export interface ImportInput<Position extends { readonly records: number }> {
   readonly name: string;
   readonly records: AsyncIterable<SourcedRecord<Position>>;
-  /** Null: what was read cannot be read again. */
+  /** Null if the input cannot be reread. */
   readonly memory: ImportMemory<Position> | null;
-  /** How much of it was read; null while nobody knows. */
+  /** The fraction read so far; null while unknown. */
   readonly fractionRead: () => number | null;
-  /** Whether it began like an export and did not end like one. */
+  /** Whether it has an export's header but no end marker. */
   readonly isCut: () => boolean;
 }
 
-/** How far an import has got, kept for --resume. */
+/** Import progress, saved for --resume. */
 export interface ImportMemory<Position> {
   readonly writer: PositionWriter;
   readonly positionAt: (position: Position) => ImportPosition;
 }
 
-/** A file that can be gone on with. */
+/** A resumable file import. */
 export interface FileImport {
   /** Absolute path. */
   readonly file: string;
   readonly target: { readonly cluster: string; readonly database: string };
-  /** Whether to go on where an earlier import has stopped. */
+  /** Whether to resume an earlier import. */
   readonly resume: boolean;
-  /** Called once when it cannot be kept how far the import is. */
+  /** Called once if progress cannot be saved. */
   readonly onForgotten: (positionFile: string) => void;
 }
 
@@ -65,7 +65,7 @@ function mustBeginAt(file: string, { lines, records }: ImportPosition): TextPosi
   return { ...lines, records };
 }
 
-/** @param stream standard input, or a pipe that has a name */
+/** @param stream standard input, or a named pipe */
 export function pipeInput(name: string, stream: Readable, signal: AbortSignal): ImportInput<TextPosition> {
   signal.addEventListener("abort", () => stream.destroy(), { once: true });
   return { ...textInput(name, stream, TEXT_BEGINNING), memory: null, fractionRead: () => null };

@@ -10,7 +10,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const target = { cluster: "c", database: "d" };
 const position = createPosition({ ...target, records: 500, after: "01" });
 
-test("PositionWriter: what was noted is there for --resume, until the import is done", async () => {
+test("PositionWriter: the position is kept for --resume until the import completes", async () => {
   const input = join(folder, "all.ndjson");
   const writer = new PositionWriter(input, () => expect.unreachable());
   await writer.note(position);
@@ -19,7 +19,7 @@ test("PositionWriter: what was noted is there for --resume, until the import is 
   expect(() => mustReadPosition(input, target)).toThrow("nothing to resume");
 });
 
-test("PositionWriter: where nothing can be written that is said once, and nothing fails", async () => {
+test("PositionWriter: an unwritable location is reported once, and nothing fails", async () => {
   writeFileSync(join(folder, "no-folder"), "");
   const failures: string[] = [];
   const writer = new PositionWriter(join(folder, "no-folder", "all.ndjson"), (file) => failures.push(file));

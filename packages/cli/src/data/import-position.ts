@@ -1,5 +1,5 @@
-// How far an import has got, in a small file beside its input: what --resume continues from. Being behind is harmless, since
-// writing a record again changes nothing.
+// Saves import progress for --resume in a small file next to the input. A stale position is harmless, since writing a
+// record is idempotent.
 import { existsSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { crc32 } from "node:zlib";
@@ -16,7 +16,7 @@ const positionSchema = z.object({
   cluster: z.string(),
   database: z.string(),
   records: z.number().int(),
-  /** Of a text: where in it, as UTF-8, and whether it begins with a header. */
+  /** For text input: the UTF-8 position, and whether it has a header. */
   lines: z
     .object({
       offset: z.number().int(),
@@ -40,9 +40,7 @@ function positionFileOf(input: string): string {
   return `${input}.import-position`;
 }
 
-/**
- * @throws KvorumError invalid_argument — there is none to go on from, or it is of an import into another cluster or database
- */
+/** @throws KvorumError invalid_argument — there is no saved position, or it is for another cluster or database */
 export function mustReadPosition(input: string, target: { cluster: string; database: string }): ImportPosition {
   const file = positionFileOf(input);
   if (!existsSync(file)) {
@@ -66,7 +64,7 @@ function parsePosition(file: string): ImportPosition {
   }
 }
 
-/** Writes the file every now and then, whole each time. Where nothing can be written the import continues without. */
+/** Periodically rewrites the whole file. If it is not writable, the import continues without it. */
 export class PositionWriter {
   readonly #file: string;
   readonly #onFailure: (file: string) => void;
@@ -80,7 +78,7 @@ export class PositionWriter {
     this.#onFailure = onFailure;
   }
 
-  /** Whether --resume will find what was noted. */
+  /** Whether the position was saved for --resume. */
   get isKept(): boolean {
     return !this.#hasFailed;
   }
@@ -92,7 +90,7 @@ export class PositionWriter {
     }
   }
 
-  /** Writes what was noted last. */
+  /** Writes the latest position. */
   async settle(): Promise<void> {
     if (this.#latest === null || this.#hasFailed) {
       return;
@@ -107,7 +105,7 @@ export class PositionWriter {
     }
   }
 
-  /** The import is done: there is nothing to go on from. */
+  /** Removes the file once the import is complete. */
   async remove(): Promise<void> {
     if (existsSync(this.#file)) {
       await rm(this.#file);
@@ -116,9 +114,9 @@ export class PositionWriter {
 }
 
 /**
- * What comes after a position, once the bytes before it have shown to be those that were read then.
+ * Yields the input after a position, once the preceding bytes are verified to be unchanged.
  * @param input its name, for errors
- * @throws KvorumError invalid_argument — the input was changed since
+ * @throws KvorumError invalid_argument — the input has changed
  */
 export async function* afterPosition(
   chunks: AsyncIterable<Uint8Array>,

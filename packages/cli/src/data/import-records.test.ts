@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { importRecords, type SourcedRecord } from "./import-records.ts";
 import type { ImportedRecord } from "./record-line.ts";
 
-/** Takes writes until there are `writesMax`, then fails. */
+/** Accepts `writesMax` writes, then fails. */
 class Sink {
   readonly writes: AtomicWrite[] = [];
   readonly positions: number[] = [];
@@ -81,14 +81,14 @@ test("importRecords: what comes before a record that cannot be read is written, 
   expect([sink.records, sink.positions]).toEqual([501, [500, 501]]);
 });
 
-test("importRecords: a write that fails is the end, and no position after it is told", async () => {
+test("importRecords: a failed write ends the import, and no later position is reported", async () => {
   const sink = new Sink(1);
   const error = await run(sink, numbered(new Array(1_200).fill(recordOf(1, 1)))).catch((thrown: unknown) => thrown);
   expect(error).toMatchObject({ code: "no_leader" });
   expect(sink.positions).toEqual([500]);
 });
 
-test("importRecords: aborted, it writes what it has read and reads no more", async () => {
+test("importRecords: on abort, writes what it has read and stops reading", async () => {
   const controller = new AbortController();
   let given = 0;
   async function* endless(): AsyncGenerator<SourcedRecord<number>> {

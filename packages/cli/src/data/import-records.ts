@@ -1,11 +1,11 @@
-// Writes records in batches, one after the other in the order of their source: a later line of the same key wins, and what is
-// written at any time is a prefix of the source. So it can be begun anew, or gone on with from any position that was reported.
+// Writes records in sequential batches, in source order: a later line for the same key wins, and the written records
+// are always a prefix of the source. So an import can be restarted, or resumed from any reported position.
 import { KvorumError } from "@kvorum/base";
 import type { Submitter } from "@kvorum/sdk";
 import type { ImportedRecord } from "./record-line.ts";
 import { WriteBatch } from "./write-batch.ts";
 
-/** A record, and from where its source continues after it. */
+/** A record, and the source position after it. */
 export interface SourcedRecord<Position> {
   readonly record: ImportedRecord;
   readonly position: Position;
@@ -23,7 +23,8 @@ export interface ImportOptions<Position> {
 
 /**
  * Resolves when the source has ended, or the signal was aborted.
- * @throws KvorumError of the source, once what came before is written; or of a write: nothing after it is
+ * @throws KvorumError of the source, after the preceding records are written; or of a write, after which nothing is
+ * written
  */
 export async function importRecords<Position>(
   source: AsyncIterable<SourcedRecord<Position>>,

@@ -43,7 +43,7 @@ test.for([
   expect(read([A], document)[1]).toEqual(value);
 });
 
-test("formFromKvUtils: a value that is none of its type is refused by the name of its format", () => {
+test("formFromKvUtils: a value that does not match its type is rejected, naming the format", () => {
   expect(() => read([A], { type: "string", value: 1 })).toThrow("a value of @deno/kv-utils was expected");
   expect(() => read([A], { name: "Ada" })).toThrow("a value of @deno/kv-utils was expected");
 });

@@ -4,14 +4,14 @@ import { KvorumError } from "@kvorum/base";
 import { v8Serializer } from "@kvorum/sdk";
 import { decodeJsonValue, excerpt, isJsonObject, type Json, type JsonObject } from "@kvorum/typed-json";
 
-/** Whether a key is written so: no other key has objects of such members. */
+/** Whether a key is in this format; no other key has objects with these members. */
 export function isKvUtilsKey(key: Json | undefined): key is readonly JsonObject[] {
   return (
     Array.isArray(key) && key.length > 0 && key.every((part) => isJsonObject(part) && typeof part.type === "string")
   );
 }
 
-/** @throws KvorumError invalid_argument — a type that those libraries do not write, or a value that is none of its type */
+/** @throws KvorumError invalid_argument — an unknown type, or a value that does not match its type */
 export function formFromKvUtils(document: Json): Json {
   const { type, value = null } = isJsonObject(document) ? document : refuse(document);
   switch (type) {
@@ -78,7 +78,7 @@ const ERRORS = new Map(
   [Error, EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError].map((Kind) => [Kind.name, Kind]),
 );
 
-/** What structured clone knows and JSON does not. */
+/** Types that structured clone supports and JSON does not. */
 function cloneableFrom(document: Json, type: string, value: Json): unknown {
   const ErrorKind = ERRORS.get(type);
   if (ErrorKind !== undefined && isJsonObject(value)) {

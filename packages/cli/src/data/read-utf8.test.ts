@@ -5,7 +5,7 @@ import { linesOf, readUtf8 } from "./read-utf8.ts";
 const TEXT = '{"key":["name"],"value":"Müller ✅"}\n';
 const UTF16 = Buffer.from(`\uFEFF${TEXT}`, "utf16le");
 
-/** The text that is read of a stream which brings a few bytes at a time. */
+/** Reads text from a stream that delivers a few bytes at a time. */
 async function textOf(bytes: Uint8Array, pieceBytes = 5): Promise<string> {
   async function* pieces(): AsyncGenerator<Uint8Array> {
     for (let start = 0; start < bytes.length; start += pieceBytes) {
@@ -27,17 +27,17 @@ test.for([
   expect(await textOf(bytes)).toBe(TEXT);
 });
 
-test("readUtf8: nothing is an empty text", async () => {
+test("readUtf8: empty input gives empty text", async () => {
   expect(await textOf(new Uint8Array())).toBe("");
 });
 
-test("readUtf8: what is cut, or no text, is named", async () => {
+test("readUtf8: truncated or non-text input gets a specific error", async () => {
   await expect(textOf(gzipSync(TEXT).subarray(0, 30))).rejects.toThrow(/^x\.ndjson cannot be unpacked to its end/);
   await expect(textOf(UTF16.subarray(0, 41))).rejects.toThrow(/^x\.ndjson begins like utf-16le/);
   await expect(textOf(Buffer.from("SQLite format 3\0 and more"))).rejects.toThrow(/^x\.ndjson is no text but a SQLite/);
 });
 
-test("linesOf: each line comes as soon as it is whole, and the last one needs no end", async () => {
+test("linesOf: yields each line once complete, and the last needs no newline", async () => {
   let given = 0;
   async function* typed(): AsyncGenerator<Uint8Array> {
     for (const text of ["\uFEFFone\r\n", "tw", "o\r", "\n\nfour"]) {

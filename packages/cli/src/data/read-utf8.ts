@@ -1,4 +1,4 @@
-// A stream of text as UTF-8, in whatever encoding that its bytes name, packed with gzip or not.
+// Converts a text stream to UTF-8, detecting its encoding and gzip compression.
 import { pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { detectEncoding, KvorumError, type TextEncoding } from "@kvorum/base";
@@ -9,9 +9,9 @@ type Chunks = AsyncGenerator<Uint8Array>;
 const BYTE_ORDER_MARK = Buffer.from("\uFEFF");
 
 /**
- * Without a byte-order mark; reads no further than its caller has got.
+ * Strips the byte-order mark, and reads lazily.
  * @param name of the source, for errors
- * @throws KvorumError invalid_argument — no text, or packed and damaged
+ * @throws KvorumError invalid_argument — not text, or corrupt gzip data
  */
 export async function* readUtf8(source: AsyncIterable<Uint8Array>, name: string): Chunks {
   const rest = chunksOf(source);
@@ -28,7 +28,7 @@ export async function* readUtf8(source: AsyncIterable<Uint8Array>, name: string)
   }
 }
 
-/** The lines of a text in UTF-8, without their ends, each as soon as it is whole. */
+/** Yields each line of UTF-8 text as soon as it is complete, without its terminator. */
 export async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   const decoder = new TextDecoder();
   let last = "";
@@ -53,7 +53,7 @@ async function* joined(beginning: Uint8Array, rest: Chunks): Chunks {
 
 const NEWLINE = 0x0a;
 
-/** Enough to tell what it is. A line is that: whoever has written one may wait for an answer before there is more. */
+/** Reads enough to detect the format. One line suffices: the writer may wait for a response before sending more. */
 async function takeBeginning(chunks: Chunks): Promise<Buffer> {
   let taken = Buffer.alloc(0);
   while (taken.length < FILE_BEGINNING_BYTES && !taken.includes(NEWLINE)) {
@@ -68,7 +68,7 @@ async function takeBeginning(chunks: Chunks): Promise<Buffer> {
 
 async function* unpack(chunks: Chunks, name: string): Chunks {
   try {
-    // Whoever reads on is told of errors; there is nobody else to tell.
+    // Errors reach the reader of the stream, so the callback ignores them.
     yield* pipeline(chunks, createGunzip(), () => undefined);
   } catch (cause) {
     throw new KvorumError("invalid_argument", `${name} cannot be unpacked to its end: it is cut or damaged`, { cause });

@@ -33,7 +33,7 @@ const { value: plain } = fc.letrec((tie) => ({
 }));
 const values: fc.Arbitrary<EncodedValue> = fc.oneof(
   plain.map((value) => encodeValue(value, v8Serializer)),
-  // As other clients write them, and bytes that nobody can read.
+  // Values as other clients write them, and undecodable bytes.
   plain.map((value): EncodedValue => ({ encoding: "v8", data: new Uint8Array(serialize(value)) })),
   fc.uint8Array().map((bytes): EncodedValue => ({ encoding: "v8", data: new Uint8Array([0xff, 15, ...bytes]) })),
 );
@@ -48,7 +48,7 @@ function throughLine(record: ImportedRecord): ImportedRecord {
   return parsed.record;
 }
 
-/** Bytes that V8 reads stand for the same value; others are the same. */
+/** Compares by value if V8 can deserialize the bytes, else bytewise. */
 function isSameValue(one: EncodedValue, other: EncodedValue): boolean {
   return one.encoding === other.encoding && isDeepStrictEqual(meaningOf(one), meaningOf(other));
 }
@@ -61,7 +61,7 @@ function meaningOf(value: EncodedValue): unknown {
   }
 }
 
-test("formatRecord: a record comes back, whatever its value, and byte for byte if nobody can read it", () => {
+test("formatRecord: any record round-trips, byte for byte if its value is undecodable", () => {
   fc.assert(
     fc.property(keys, values, (key, value) => {
       const line = throughLine({ key, value });
@@ -81,14 +81,14 @@ test("formatRecord: a value that Deno wrote comes back as the same value in the 
   ).toBe(true);
 });
 
-test("formatRecord: people can read what JSON can say", () => {
+test("formatRecord: values that JSON can represent are human-readable", () => {
   const record = { key: encodeKey(["user", 1n]), value: encodeValue({ at: new Date(0), n: 2n }, v8Serializer) };
   expect(formatRecord(record)).toBe(
     '{"key":["user",{"$bigint":"1"}],"value":{"at":{"$date":"1970-01-01T00:00:00.000Z"},"n":{"$bigint":"2"}}}\n',
   );
 });
 
-test("formatRecord: one object that stands in two places stays one", () => {
+test("formatRecord: an object referenced twice keeps its identity", () => {
   const shared = { inner: 1 };
   const value = encodeValue([shared, shared], v8Serializer);
   const line = formatRecord({ key: encodeKey(["a"]), value });
@@ -98,7 +98,7 @@ test("formatRecord: one object that stands in two places stays one", () => {
   expect(one).toBe(other);
 });
 
-test("formatRecord: a key that is none of ours is carried as its bytes", () => {
+test("formatRecord: a non-tuple key is exported as bytes", () => {
   const key = new Uint8Array([0x99, 1]);
   const line = formatRecord({ key, value: encodeValue(1, v8Serializer) });
   expect(line).toBe('{"keyBytes":"mQE=","value":1}\n');

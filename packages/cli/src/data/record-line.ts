@@ -1,15 +1,15 @@
-// One line of an export: a record as JSON, and back. The first line of a file says what it is (header), the last one that it
-// is whole (end); everything between is a record:
+// Encodes and decodes one JSON line of an export. The first line of a file is the header, the last one marks it as
+// complete (end), and the lines between are records:
 //
 //   {"kvorum":"records","version":1,"database":""}
 //   {"key":["user",1],"value":{"name":"Ada"},"versionstamp":"00000000000000070000"}
 //   {"key":["visits"],"value":{"$u64":"7"},"expireAtMs":1798761600000}
 //   {"end":{"records":2}}
 //
-// Nothing is lost on the way: a value is written in typed JSON (@kvorum/typed-json) only if that gives the same bytes again, and as
-// {"$v8":"base64"}, its bytes as they are stored, otherwise. Likewise a key that is no key of ours is `keyBytes`. What typed JSON
-// is read back to is the same value, but not always the same bytes: V8 writes a small whole number as an integer or as a double,
-// by how the engine happens to hold it.
+// The format is lossless: a value is written as typed JSON (@kvorum/typed-json) only if that round-trips to the same
+// bytes, and otherwise as its stored bytes, {"$v8":"base64"}. Likewise a non-tuple key is `keyBytes`. Typed JSON
+// decodes to the same value, but not always to the same bytes: V8 writes a small integer as an integer or a double,
+// depending on its internal representation.
 import { createWallMs, KvorumError, type WallMs } from "@kvorum/base";
 import { type EncodedValue, encodeKey, type Key, type Versionstamp, versionstampToHex } from "@kvorum/keyspace";
 import { validateAtomicWrite } from "@kvorum/kv";
@@ -35,7 +35,7 @@ const RECORDS_VERSION = 1;
 export interface RecordsHeader {
   /** "": the default one. */
   readonly database: string;
-  /** Of what the file holds; null: everything. */
+  /** The exported key prefix; null: all keys. */
   readonly prefix: Key | null;
 }
 
@@ -72,8 +72,8 @@ export function formatRecord(record: ImportedRecord & { readonly versionstamp?: 
 }
 
 /**
- * What a line, without its newline, says.
- * @throws KvorumError invalid_argument — it is not one of the three kinds, or a record that the store would not take
+ * Parses a line without its newline.
+ * @throws KvorumError invalid_argument — not one of the three kinds, or a record that the store would reject
  */
 export function parseRecordsLine(text: string): RecordsLine {
   const document = parseObject(text);
@@ -119,7 +119,7 @@ function endFrom(end: Json): number {
 
 const RECORD_FIELDS = ["key", "value", "expireAtMs", "versionstamp", "keyBytes"];
 
-/** A field that is passed over may be the one that mattered. */
+/** Rejects unknown fields: an ignored one might have mattered. */
 function assertFields(document: JsonObject): void {
   const unknown = Object.keys(document).find((name) => !RECORD_FIELDS.includes(name));
   if (unknown !== undefined) {

@@ -33,7 +33,7 @@ test.for(Object.entries(LAYOUTS))("readRecords: %s, the records are the same how
   ),
 );
 
-test("readRecords: gone on with behind any record, the rest is the same", async () => {
+test("readRecords: resuming after any record yields the same remaining records", async () => {
   const text = JSON.stringify([{ a: 1 }, { b: 2 }, { c: 3 }], null, 1);
   const all = await Array.fromAsync(readRecords(textInPieces(text)));
   for (const [at, { position }] of all.entries()) {
@@ -42,7 +42,7 @@ test("readRecords: gone on with behind any record, the rest is the same", async 
   }
 });
 
-test("readRecords: what was cut is told apart, and an array without its end is refused", async () => {
+test("readRecords: a truncated record is flagged, and an unterminated array is rejected", async () => {
   const read = await Array.fromAsync(readRecords(textInPieces('{"a":1}\n{"b":')));
   expect(read.map(({ text, line, isWhole }) => [text, line, isWhole])).toEqual([
     ['{"a":1}', 1, true],
@@ -51,12 +51,12 @@ test("readRecords: what was cut is told apart, and an array without its end is r
   await expect(Array.fromAsync(readRecords(textInPieces('[{"a":1},\n')))).rejects.toThrow(/^line 2: .* has no end/);
 });
 
-test("readRecords: a quote that is missing spoils its own line and none after it", async () => {
+test("readRecords: a missing quote affects only its own line", async () => {
   const read = await Array.fromAsync(readRecords(textInPieces('{"a":"x}\n{"b":1}\n')));
   expect(read.map(({ text }) => text)).toEqual(['{"a":"x}\n', '{"b":1}']);
 });
 
-test("readRecords: bytes that are no UTF-8, and a record without an end, are refused by their line", async () => {
+test("readRecords: invalid UTF-8 and an unterminated record are rejected with their line number", async () => {
   async function* endless(): AsyncGenerator<Uint8Array> {
     yield Buffer.from('{"a":1}\n{');
     for (;;) {

@@ -1,4 +1,4 @@
-// The records of a stream of bytes, each with where it ends: a position to go on from.
+// Splits a byte stream into records, each with its end position for resuming.
 import { crc32 } from "node:zlib";
 import { findForeignLine, KvorumError } from "@kvorum/base";
 import { RECORD_TEXT_BYTES_MAX } from "../limits.ts";
@@ -7,7 +7,7 @@ import { RecordScanner } from "./record-scanner.ts";
 export interface StreamPosition {
   /** Bytes before it. */
   readonly offset: number;
-  /** Line ends in them. */
+  /** Newlines in those bytes. */
   readonly lines: number;
   /** Their CRC-32. */
   readonly checksum: number;
@@ -19,7 +19,7 @@ export interface ReadRecord {
   readonly text: string;
   /** The line that it begins in; 1-based, of the whole stream. */
   readonly line: number;
-  /** Right behind it. */
+  /** The position just after the record. */
   readonly position: StreamPosition;
   /** False: the stream ended in the middle of it. */
   readonly isWhole: boolean;
@@ -30,9 +30,10 @@ export const STREAM_BEGINNING: StreamPosition = { offset: 0, lines: 0, checksum:
 const NEWLINE = 0x0a;
 
 /**
- * Reads no further than its caller has got.
+ * Reads lazily.
  * @param chunks UTF-8, from that position on
- * @throws KvorumError invalid_argument — a record longer than RECORD_TEXT_BYTES_MAX, or one that is no UTF-8; an array without an end
+ * @throws KvorumError invalid_argument — a record longer than RECORD_TEXT_BYTES_MAX, invalid UTF-8, or an unterminated
+ * array
  */
 export async function* readRecords(
   chunks: AsyncIterable<Uint8Array>,
@@ -40,7 +41,7 @@ export async function* readRecords(
 ): AsyncGenerator<ReadRecord> {
   const scanner = new RecordScanner({ isInArray: from.isInArray, isAtBeginning: from.offset === 0 });
   let { offset, lines, checksum } = from;
-  /** Of a record that began in an earlier chunk; what the stream gives may be a view into a buffer that it uses again. */
+  /** Pieces of a record that began in an earlier chunk; the stream may reuse its buffer. */
   let pending: Uint8Array[] = [];
   let line = lines + 1;
   let isInRecord = false;

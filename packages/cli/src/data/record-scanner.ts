@@ -1,5 +1,5 @@
-// Where in a text records begin and end, byte by byte: a JSON object from its first brace to its last. Between them stand blanks,
-// commas, and the brackets of one array that may hold them all.
+// Finds record boundaries byte by byte. A record is a JSON object; records are separated by whitespace and commas, and
+// may be enclosed in one array.
 
 const NEWLINE = 0x0a;
 const QUOTE = 0x22;
@@ -23,12 +23,14 @@ export class RecordScanner {
     this.#isAtBeginning = isAtBeginning;
   }
 
-  /** Whether the records stand in an array whose end has not come yet. */
+  /** Whether the scanner is inside an array of records. */
   get isInArray(): boolean {
     return this.#isInArray;
   }
 
-  /** What the next byte is to a record: its first, its last, or neither. What is no record reaches to the end of its line. */
+  /**
+   * Classifies the next byte as a record's first, its last, or neither. Non-record text extends to the end of its line.
+   */
   take(byte: number): "first" | "last" | "neither" {
     switch (this.#place) {
       case "between":
@@ -41,7 +43,7 @@ export class RecordScanner {
         } else if (byte === BACKSLASH) {
           this.#place = "after-backslash";
         }
-        // No text of JSON has a line end in it: a quote is missing, and not all that follows is to blame.
+        // A JSON string cannot contain a newline: a quote is missing, so confine the error to this line.
         return byte === NEWLINE ? this.#end() : "neither";
       case "after-backslash":
         this.#place = "in-text";

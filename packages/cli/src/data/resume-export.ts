@@ -1,4 +1,4 @@
-// Where an export that was interrupted stands: after the last whole record of its file.
+// Finds where to resume an interrupted export: after the last complete record of its file.
 import { createReadStream } from "node:fs";
 import { appendFile, truncate } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
@@ -10,13 +10,13 @@ export interface ExportPosition {
   readonly records: number;
   /** Of the last record; null while there is none. */
   readonly after: Uint8Array | null;
-  /** Nothing is left to do. */
+  /** The export is already complete. */
   readonly isWhole: boolean;
 }
 
 /**
- * Reads the file and cuts off a record that was not written to its end.
- * @throws KvorumError invalid_argument — it is no export, or one of another database or prefix
+ * Reads the file and truncates an incomplete last record.
+ * @throws KvorumError invalid_argument — not an export, or an export of another database or prefix
  */
 export async function resumeExport(file: string, wanted: RecordsHeader): Promise<ExportPosition> {
   let position: ExportPosition = { records: 0, after: null, isWhole: false };

@@ -11,20 +11,20 @@ async function read(...lines: readonly string[]): Promise<TextSourceSummary> {
   return summary;
 }
 
-test("textSource: an export is whole with its end, cut without; lines without a header are what they are", async () => {
+test("textSource: an export is whole with its end marker and cut without; headerless lines are plain", async () => {
   expect(await read(HEADER, record(1), record(2), '{"end":{"records":2}}')).toEqual({ records: 2, form: "whole" });
   expect(await read(HEADER, record(1))).toEqual({ records: 1, form: "cut" });
   expect(await read(record(1), "", record(2))).toEqual({ records: 2, form: "plain" });
 });
 
-test("textSource: what is out of place is refused by its line", async () => {
+test("textSource: a misplaced line is rejected with its line number", async () => {
   await expect(read(HEADER, HEADER)).rejects.toThrow(/^line 2: it is a second header/);
   await expect(read(HEADER, '{"end":{"records":0}}', record(1))).rejects.toThrow(/^line 3: it comes after the end/);
   await expect(read(HEADER, record(1), '{"end":{"records":2}}')).rejects.toThrow(/^line 3: .* 2 records, found 1/);
   await expect(read(record(1), "", "nonsense", "")).rejects.toThrow(/^line 3: not a record in JSON: nonsense$/);
 });
 
-test("textSource: a value that is nested beyond all measure is refused by its line", async () => {
+test("textSource: a value nested too deeply is rejected with its line number", async () => {
   const nested = (open: string, close: string): string => `${open.repeat(50_000)}${close.repeat(50_000)}`;
   const long = 1_234_567_890_123_456;
   for (const line of [
@@ -35,7 +35,7 @@ test("textSource: a value that is nested beyond all measure is refused by its li
   }
 });
 
-test("textSource: gone on with in the middle, an export still lacks its end, and lines without a header never had one", async () => {
+test("textSource: after resuming, an export still needs its end marker, and headerless input does not", async () => {
   const goOn = async (hasHeader: boolean, ...lines: readonly string[]): Promise<string> => {
     const summary: TextSourceSummary = { records: 0, form: "plain" };
     const from = { ...TEXT_BEGINNING, offset: 100, lines: 3, records: 2, hasHeader };

@@ -4,7 +4,7 @@ import type { SourcedRecord } from "./import-records.ts";
 import { parseRecordsLine, type RecordsLine } from "./record-line.ts";
 import { readRecords, STREAM_BEGINNING, type StreamPosition } from "./record-reader.ts";
 
-/** Where in a text an import stands. */
+/** An import's position in a text. */
 export interface TextPosition extends StreamPosition {
   readonly records: number;
   /** Whether it began with an export's header, and so has an end. */
@@ -14,9 +14,9 @@ export interface TextPosition extends StreamPosition {
 export const TEXT_BEGINNING: TextPosition = { ...STREAM_BEGINNING, records: 0, hasHeader: false };
 
 export interface TextSourceSummary {
-  /** Of the whole source, with those before the position that it began at. */
+  /** Total for the source, including records before the resume position. */
   records: number;
-  /** `cut`: it began like an export and did not end like one. */
+  /** `cut`: it has an export's header but no end marker. */
   form: "whole" | "cut" | "plain";
 }
 
@@ -34,7 +34,7 @@ export async function* textSource(
   summary.records = from.records;
   summary.form = hasHeader ? "cut" : "plain";
   for await (const { text, line, position } of readRecords(chunks, from)) {
-    // A blank that only people see as one, such as a no-break space.
+    // Whitespace that JSON does not recognize, such as a no-break space.
     if (text.trim() === "") {
       continue;
     }

@@ -13,7 +13,7 @@ export class WriteBatch {
     return this.#mutations.length;
   }
 
-  /** Whether one record more is still one atomic write; an empty batch takes any. */
+  /** Whether another record fits in the atomic write; an empty batch accepts any. */
   hasCapacityFor({ key, value }: ImportedRecord): boolean {
     return (
       this.#mutations.length === 0 ||
@@ -29,7 +29,7 @@ export class WriteBatch {
     this.#bytes += sizeOf(record.key, record.value.data);
   }
 
-  /** What was gathered; the batch is empty again. */
+  /** Returns the mutations and empties the batch. */
   take(): readonly Mutation[] {
     const mutations = this.#mutations;
     this.#mutations = [];

@@ -16,7 +16,7 @@ export interface CopyOptions {
   readonly output: "terminal" | "stderr" | ((stream: "stdout" | "stderr", line: string) => void);
 }
 
-/** They would lead some handles to another database. */
+/** These would redirect some handles to another database. */
 const UNSET_VARIABLES = ["KVORUM_KV_PATH", "DENO_KV_DEFAULT_PATH", "DENO_KV_PATH_PREFIX", "DENO_SERVE_ADDRESS"];
 
 export class Copy {

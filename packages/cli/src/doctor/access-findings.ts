@@ -1,4 +1,4 @@
-// Whether an operator gets in: ports, certificates and the token.
+// Checks operator access: ports, certificates and the token.
 import { hasPeerName, peerName } from "@kvorum/access";
 import { CERTIFICATE_DAYS_MIN, DAY_MS } from "../limits.ts";
 import { counted } from "../output/counted.ts";

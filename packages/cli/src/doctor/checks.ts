@@ -1,4 +1,4 @@
-// What `kvorum doctor` looks at, one function per question.
+// The checks of `kvorum doctor`, one function each.
 import { spawnSync } from "node:child_process";
 import { mkdtemp, open, rm } from "node:fs/promises";
 import { freemem, totalmem } from "node:os";
@@ -11,7 +11,7 @@ import { FSYNC_SLOW_MS, MEMORY_NEEDED_BYTES } from "../limits.ts";
 
 export interface Finding {
   readonly name: string;
-  /** bad: kvorum does not work here. warning: it does, worse than it could. */
+  /** bad: kvorum does not work here. warning: it works, but is degraded. */
   readonly verdict: "good" | "warning" | "bad";
   readonly detail: string;
   readonly remedy: string | null;
@@ -35,12 +35,12 @@ export const DOCTOR_CHECKS: readonly Check[] = [
   checkDocker,
 ];
 
-/** One that is too old never comes here: the launcher refuses it. */
+/** The launcher has already rejected a version that is too old. */
 async function checkNode(): Promise<Finding> {
   return { name: "Node.js", verdict: "good", detail: `${process.version} at ${process.execPath}`, remedy: null };
 }
 
-/** In a process of its own: a native module that does not fit the machine may end the process that loads it. */
+/** Runs in a subprocess: an incompatible native module may crash the process that loads it. */
 async function checkStorageEngine(): Promise<Finding> {
   const program = 'require("node:module").createRequire(process.argv[1])("lmdb")';
   const { status, stderr } = spawnSync(process.execPath, ["--input-type=commonjs", "-e", program, NODE_PROGRAM], {
@@ -132,14 +132,14 @@ async function checkLeftovers({ folder }: CliContext): Promise<Finding> {
   };
 }
 
-/** Nothing needs Docker: it is an option for those who want containers. */
+/** Docker is optional. */
 async function checkDocker(): Promise<Finding> {
   const { status, stdout } = spawnSync("docker", ["version", "--format", "{{.Server.Version}}"], { encoding: "utf8" });
   const detail = status === 0 ? `engine ${stdout.trim()}` : "no engine answers (optional)";
   return { name: "Docker", verdict: "good", detail, remedy: null };
 }
 
-/** The line that says what happened, out of a stack trace. */
+/** Extracts the error message from a stack trace. */
 function errorLine(text: string): string {
   return text.split("\n").find((line) => /^\w*Error\b/.test(line)) ?? text.trim();
 }

@@ -28,7 +28,7 @@ function complaints(said: Partial<NodeStatus>, found: Partial<Examined> = {}): s
     .join("\n");
 }
 
-test("clusterFindings: what a datacenter says of itself is judged", () => {
+test("clusterFindings: checks the status that each datacenter reports", () => {
   expect(complaints({})).toBe("");
   expect(complaints({ isDiskFull: true })).toMatch(/^bad disks: .*full$/);
   expect(complaints({ version: "0.0.1" })).toMatch(/^warning versions: .*0.0.1/);
@@ -37,7 +37,7 @@ test("clusterFindings: what a datacenter says of itself is judged", () => {
   expect(complaints({ freshnessAgeMs: 60_000 })).toMatch(/^warning lag: .*60 s old$/);
 });
 
-test("clusterFindings: certificates are judged by their names and their end", () => {
+test("clusterFindings: checks the names and expiry of certificates", () => {
   expect(complaints({}, { knocks: [{ ...TRUSTED, expiresAtMs: 1 }] })).toMatch(/^warning TLS: .*within 1 day$/);
   expect(complaints({}, { knocks: [{ ...TRUSTED, names: "DNS:host" }] })).toMatch(/^bad TLS: .*must name kvorum:/);
   expect(complaints({}, { knocks: [{ kind: "untrusted", address: "host:1", code: "CERT_HAS_EXPIRED" }] })).toMatch(
@@ -46,7 +46,7 @@ test("clusterFindings: certificates are judged by their names and their end", ()
   expect(complaints({}, { knocks: [{ kind: "plain", address: "host:1" }] })).toMatch(/^warning TLS: .*clear text$/);
 });
 
-test("clusterFindings: a clock is wrong only by more than the error of reading it", () => {
+test("clusterFindings: a clock offset counts only beyond the measurement error", () => {
   expect(complaints({}, { clock: { monotonicMs: 0, wallMs: -900, errorMs: 600 } })).toBe("");
   expect(complaints({}, { clock: { monotonicMs: 0, wallMs: -900, errorMs: 6 } })).toMatch(/0.9 s behind/);
 });

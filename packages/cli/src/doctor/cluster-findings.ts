@@ -1,4 +1,4 @@
-// What the doctor makes of a cluster's answers, one function per question. Pure.
+// Derives the doctor's findings from a cluster's responses, one pure function per check.
 import { findLeader } from "@kvorum/cluster";
 import type { NodeStatus } from "@kvorum/protocol";
 import { REGIONS_FOR_PROMISES } from "../advice/situation.ts";
@@ -17,13 +17,13 @@ import { findingsOf, type Problem } from "./problems.ts";
 interface Answers extends Examination {
   /** At least one. */
   readonly statuses: readonly NodeStatus[];
-  /** For the end of a command that is meant for this cluster. */
+  /** Suffix that points a command at this cluster. */
   readonly clusterWords: string;
 }
 
 const QUESTIONS = [members, versions, history, failover, leader, lag, peerLinks, clocks, disks, faults];
 
-/** In the order in which they are shown. Of a cluster that lets nobody in, only why. */
+/** In display order. If the cluster is inaccessible, only the reason. */
 export function clusterFindings(examination: Examination, clusterWords: string): readonly Finding[] {
   const statuses = examination.datacenters.flatMap(({ status }) => status ?? []);
   const questions = statuses.length === 0 ? [] : QUESTIONS;
@@ -169,7 +169,7 @@ function lagProblems({
   return [{ verdict: "warning", where, what, remedy: "look at its links to the leader, and at its disk" }];
 }
 
-/** A link to a datacenter that does not listen says nothing new. */
+/** Links to a datacenter that is not listening add no information. */
 function peerLinks({ datacenters }: Answers): readonly Finding[] {
   const gone = datacenters.filter(({ knocks: [grpc] }) => grpc?.kind === "closed" && grpc.code === "ECONNREFUSED");
   const links = datacenters
@@ -194,7 +194,7 @@ function peerLinks({ datacenters }: Answers): readonly Finding[] {
   );
 }
 
-/** Against the middle one, so that the clock that is wrong is named; it may be this machine's. */
+/** Compares with the median to identify the wrong clock, which may be this machine's. */
 function clocks({ datacenters }: Answers): readonly Finding[] {
   const read = datacenters.flatMap(({ datacenter, clock }) =>
     clock !== undefined && Number.isFinite(clock.errorMs) ? [{ where: datacenter, ...clock }] : [],

@@ -1,4 +1,4 @@
-// Everything that the doctor asks a cluster, of all datacenters at once. It changes nothing and checks nothing.
+// Collects the doctor's data from all datacenters in parallel. Read-only; the checks are elsewhere.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import {
   type ClockOffset,
@@ -27,7 +27,7 @@ export interface Examined {
   readonly status?: NodeStatus;
   readonly clock?: ClockOffset;
   readonly links?: readonly LinkMeasurement[];
-  /** Of a call; a port's is in its knock. */
+  /** A call's failure; a port's failure is in its `Knock`. */
   readonly failure?: KvorumError;
 }
 

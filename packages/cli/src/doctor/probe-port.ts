@@ -1,4 +1,4 @@
-// What a port does when it is connected to, step by step: gRPC would say only that it failed.
+// Probes a port step by step, since gRPC would report only that the connection failed.
 import { once } from "node:events";
 import { connect, isIP } from "node:net";
 import { connect as connectTls } from "node:tls";
@@ -11,7 +11,7 @@ import { DOCTOR_TIMEOUT_MS } from "../limits.ts";
 export type Knock = { readonly address: string } & (
   | { readonly kind: "closed" | "untrusted"; readonly code: string }
   | { readonly kind: "plain" }
-  /** It ends with the first certificate of its chain that does. */
+  /** `expiresAtMs` is the earliest expiry in the chain. */
   | { readonly kind: "trusted"; readonly names: string; readonly expiresAtMs: number }
 );
 

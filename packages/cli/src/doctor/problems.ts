@@ -1,4 +1,4 @@
-// From what is wrong at each datacenter to the doctor's lines: what several have in common is said once.
+// Turns per-datacenter problems into the doctor's findings, merging identical ones.
 import type { Finding } from "./checks.ts";
 
 export interface Problem {
@@ -9,7 +9,7 @@ export interface Problem {
   readonly remedy: string;
 }
 
-/** @param good what to say when there is no problem; null: nothing, for it could not be looked at */
+/** @param good the message if there is no problem; null: no message, because the check could not run */
 export function findingsOf(name: string, problems: readonly Problem[], good: string | null): readonly Finding[] {
   if (problems.length === 0) {
     return good === null ? [] : [{ name, verdict: "good", detail: good, remedy: null }];

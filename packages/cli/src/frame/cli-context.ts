@@ -1,17 +1,17 @@
-// What a command knows of the cluster it was started in, and the way its exit code leaves it.
+// A command's execution context, and how it sets its exit code.
 import type { ClusterRecord } from "@kvorum/cluster";
 import type { Submitter } from "@kvorum/sdk";
 import { createPaint, type Paint } from "../output/paint.ts";
 import { sinkFrom, type TextSink } from "../output/sink.ts";
 
 /**
- * 0 ok, 1 a check or expectation failed, 2 usage, 3 unreachable, 4 internal. Of `kvorum sim` alone: 129 a
- * promise was broken, 128 stuck, 127 a crash in the simulated cluster.
+ * 0 ok, 1 a check or expectation failed, 2 usage, 3 unreachable, 4 internal. Only `kvorum sim`: 129 a guarantee was
+ * violated, 128 stuck, 127 a crash in the simulated cluster.
  */
 export type ExitCode = 0 | 1 | 2 | 3 | 4 | 127 | 128 | 129;
 
 export interface CliContext {
-  /** The folder the command was given in. */
+  /** The working directory. */
   readonly folder: string;
   readonly stdout: TextSink;
   readonly stderr: TextSink;
@@ -22,7 +22,7 @@ export interface CliContext {
   /** Whether stdout takes ANSI colours. */
   readonly colour: boolean;
   readonly setExitCode: (code: ExitCode) => void;
-  /** What a shell keeps open between its commands; null for a command of its own. */
+  /** The client that a shell keeps open between commands; null for a standalone command. */
   readonly shared: SharedClient | null;
 }
 
@@ -30,9 +30,9 @@ export interface CliContext {
 export interface SharedClient {
   /** Null: a store in this process. */
   readonly record: ClusterRecord | null;
-  /** Stays open. @param region undefined: where the shell stands */
+  /** Stays open. @param region undefined: the shell's current region */
   submitterIn(region: string | undefined): Promise<Submitter>;
-  /** What the commands before have seen: the next one sees nothing older, if it asks for that. */
+  /** The bookmark of earlier commands, for session reads. */
   readonly bookmark: string | undefined;
   saw(bookmark: string): void;
 }

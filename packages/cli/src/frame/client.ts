@@ -1,4 +1,4 @@
-// A client of a local cluster for the length of one command.
+// A client of a local cluster for the duration of one command.
 
 import { KvorumError, type Region } from "@kvorum/base";
 import { type ClusterRecord, grpcAddressOf, mustFindCluster, runningNodes } from "@kvorum/cluster";
@@ -18,7 +18,7 @@ export interface ClientOptions {
   readonly database?: string;
   /** Of commands that read; absent: the command writes. */
   readonly consistency?: ConsistencyOptions["consistency"];
-  /** It continues until somebody ends it, whatever happens to the cluster meanwhile. */
+  /** The command runs until interrupted, regardless of the cluster's state. */
   readonly goesOn?: boolean;
 }
 
@@ -26,9 +26,9 @@ type Work<T> = (kv: Kv, call: { readonly timeoutMs: number }, submitter: Submitt
 
 /**
  * Opens a client in the region that the user named, runs `work` with it and closes it.
- * @param work is given the time that is left to it: the user's timeout covers the opening too
- * @throws KvorumError cluster_not_found, unreachable — no node of it runs
- * @throws KvorumError no_leader, region_fenced — the cluster is in no state to answer; the error says what to do
+ * @param work receives the remaining time: the user's timeout includes connecting
+ * @throws KvorumError cluster_not_found, unreachable — no node is running
+ * @throws KvorumError no_leader, region_fenced — the cluster cannot serve the request; the error includes advice
  */
 export async function withClient<T>(context: CliContext, options: ClientOptions, work: Work<T>): Promise<T> {
   const { shared, folder } = context;
@@ -69,22 +69,22 @@ async function withOpenClient<T>(context: CliContext, options: ClientOptions, wo
 }
 
 /**
- * The first operation at a datacenter waits for the connection, which a program has open: without it the time that a command prints is
- * that of the distance. What goes wrong here goes wrong again.
+ * Connects first, so that the printed latency excludes connection setup, as in a long-running program. Errors are
+ * ignored: the real operation hits them again.
  */
 async function warmUp(kv: Kv, timeoutMs: number): Promise<void> {
   await kv.get(["kvorum"], { consistency: "strong", timeoutMs: Math.max(1, Math.floor(timeoutMs)) }).catch(() => null);
 }
 
-/** A way to the data, and what was seen on it before. */
+/** An open client and its initial bookmark. */
 interface OpenClient {
   readonly submitter: Submitter;
   readonly bookmark: string | undefined;
-  /** The command has ended, having seen this. */
+  /** Called when the command ends, with its final bookmark. */
   release(bookmark: string): void;
 }
 
-/** A command in a shell continues with the shell's client; one of its own opens one. */
+/** A command in a shell reuses the shell's client; a standalone command opens one. */
 async function openClient({ shared, folder }: CliContext, options: ClientOptions): Promise<OpenClient> {
   if (shared !== null) {
     const { bookmark } = shared;
@@ -95,8 +95,8 @@ async function openClient({ shared, folder }: CliContext, options: ClientOptions
 }
 
 /**
- * As withClient, for what speaks in encoded keys and values of the cluster as a whole.
- * @throws KvorumError cluster_not_found, unreachable — no node of it runs
+ * Like withClient, for cluster-wide commands that use encoded keys and values.
+ * @throws KvorumError cluster_not_found, unreachable — no node is running
  */
 export async function withSubmitter<T>(
   context: CliContext,
@@ -138,13 +138,13 @@ async function addressesOf(record: ClusterRecord): Promise<readonly string[]> {
       ...(record.keepsData ? { remedy } : {}),
     });
   }
-  // By name: behind port mappings (containers) the cluster's own idea of its addresses leads nowhere.
+  // By name: behind port mappings (containers) the cluster's advertised addresses are unreachable.
   return running.map((node) => `${node.datacenter}=${grpcAddressOf(node)}`);
 }
 
 /**
- * Who answered, in a sentence for people.
- * @param tookMs how long the client waited; absent: nobody did, or for several answers
+ * Describes which replica served a read.
+ * @param tookMs the client's latency; absent if not measured, or for several responses
  */
 export function formatProvenance({ datacenter, ageMs, strong }: KvProvenance, tookMs?: number): string {
   const age = ageMs === null ? "of unknown age" : `${ageMs.toFixed(1)} ms old`;

@@ -19,7 +19,7 @@ test("reportCommit: says how long a commit took and where it is durable", async 
   expect(alone.text).toMatch(/durable in 1 datacenter\n$/);
 });
 
-test("reportCommit: one whose check did not hold is exit code 1", async () => {
+test("reportCommit: a failed check gives exit code 1", async () => {
   const report = await reportCommit(KV, async () => ({ ok: false }));
   expect(report).toMatchObject({ exitCode: 1, document: { ok: false, versionstamp: null } });
 });

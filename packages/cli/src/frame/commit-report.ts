@@ -1,10 +1,10 @@
-// What a command that commits has to say about it.
+// Reports the result of a commit.
 import type { Kv, KvCommitError, KvCommitResult } from "@kvorum/sdk";
 import { counted } from "../output/counted.ts";
 import { formatTook, timed } from "../output/took.ts";
 import type { CommandReport } from "./run-command.ts";
 
-/** Commits, and says how it went. One whose check did not hold has exit code 1. */
+/** Commits and prints the result. A failed check gives exit code 1. */
 export async function reportCommit(
   kv: Pick<Kv, "bookmark">,
   commit: () => Promise<KvCommitResult | KvCommitError>,

@@ -33,7 +33,7 @@ test("JsonEntries: what is printed piece by piece is one document", () => {
   );
 });
 
-test("EntryLines: an entry is a line, and the last one says how many there were and who answered", () => {
+test("EntryLines: prints a line per entry, then the count and the serving replica", () => {
   const printer = new EntryLines(createPaint(false));
   expect(entries.map((entry) => printer.entry(entry))).toEqual([
     "[ 'user', 1 ]  { name: 'Ada' }  00000000000000070000\n",

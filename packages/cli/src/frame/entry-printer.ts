@@ -1,4 +1,4 @@
-// Entries of a list, printed one after the other: as lines for people, as one JSON document for programs.
+// Streams list entries as text lines or as one JSON document.
 import type { KvEntry, KvProvenance } from "@kvorum/sdk";
 import { encodeJsonValue } from "@kvorum/typed-json";
 import { counted } from "../output/counted.ts";

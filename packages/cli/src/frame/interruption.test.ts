@@ -15,7 +15,7 @@ function interrupted(cluster: Cluster): Interruption {
   return interruption;
 }
 
-test("interruption: the first request only asks the command to wind up", () => {
+test("interruption: the first request only starts a graceful shutdown", () => {
   const cluster: Cluster = { nowMs: 10, happened: [] };
   using interruption = interrupted(cluster);
   expect(interruption.signal.aborted).toBe(false);
@@ -34,7 +34,7 @@ test("interruption: copies of one Ctrl-C, passed on by launchers, are one reques
   expect(cluster.happened).toEqual([]);
 });
 
-test("interruption: a second request is the last resort, then the end", () => {
+test("interruption: a second request runs the last resort and exits", () => {
   const cluster: Cluster = { nowMs: 10, happened: [] };
   using _interruption = interrupted(cluster);
   process.emit("SIGINT");
@@ -43,7 +43,7 @@ test("interruption: a second request is the last resort, then the end", () => {
   expect(cluster.happened).toEqual(["last resort", "exit 130"]);
 });
 
-test("interruption: output that nobody can read is a request to wind up, however often it fails", () => {
+test("interruption: closed output starts a graceful shutdown, however many writes fail", () => {
   const cluster: Cluster = { nowMs: 10, happened: [] };
   using interruption = interrupted(cluster);
   process.stderr.emit("error", new Error("write EIO"));

@@ -1,7 +1,7 @@
-// Ctrl-C and its relatives, for commands that run long. The first request aborts a signal and the command winds up in its
-// own order; a second one, from a user who does not want to wait, runs the last resort and ends the process.
+// Handles Ctrl-C and similar signals for long-running commands. The first request aborts a signal and the command shuts
+// down gracefully; a second runs the last-resort handler and exits.
 //
-// Output that cannot be written is such a request too: `| head` has seen enough, or the terminal was closed.
+// Unwritable output also counts as a request: `| head` has exited, or the terminal was closed.
 import { INTERRUPT_REPEAT_MS } from "../limits.ts";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;

@@ -70,7 +70,7 @@ test("runCommand: an error after half of a document is its last member", async (
   expect(JSON.parse(`{"entries":[1${stdout}`)).toMatchObject({ entries: [1], error: { code: "no_leader" } });
 });
 
-test("runCommand: the SDK's TypeError is the usage error that it was made from", async () => {
+test("runCommand: the SDK's TypeError is reported as its underlying usage error", async () => {
   const { stderr, exitCode } = await run({}, async () => {
     throw new TypeError("key cannot be empty", { cause: new KvorumError("invalid_argument", "key cannot be empty") });
   });
@@ -88,7 +88,7 @@ test("runCommand: an unknown error is internal and shows where it came from", as
   expect(stderr).toMatch(/kvorum: unheard of[\s\S]*at failUnheardOf .*run-command\.test\.ts/);
 });
 
-test("runCommand: causes are told, unless they say the same again", async () => {
+test("runCommand: causes are printed unless they repeat the message", async () => {
   const failBecause = (why: string) => async (): Promise<CommandReport> => {
     throw new KvorumError("unreachable", "nobody answers", { cause: new Error(why) });
   };

@@ -1,14 +1,14 @@
-// The frame around every command: what it found goes to stdout, as text or as one JSON document; what went wrong goes to
-// stderr as text, and with --json to stdout as a document too; both decide the exit code.
+// Wraps every command. Results go to stdout, as text or one JSON document. Errors go to stderr as text, and with --json
+// also to stdout as a document. Both determine the exit code.
 import { ERROR_CODES, type ErrorCode, KvorumError } from "@kvorum/base";
 import type { CliContext } from "./cli-context.ts";
 import type { Interruption } from "./interruption.ts";
 
-/** What a command has to say. */
+/** A command's result. */
 export interface CommandReport {
   /** For --json. */
   readonly document: unknown;
-  /** For people; ends with a newline unless it is empty. */
+  /** Human-readable output; ends with a newline unless empty. */
   readonly text: string;
   /** 1 when the command ran and a check that it makes failed. */
   readonly exitCode?: 0 | 1;
@@ -18,13 +18,13 @@ export interface OutputOptions {
   readonly json?: boolean;
 }
 
-/** What a command prints as it finds it, with --json. */
+/** A JSON document that a command streams, with --json. */
 export interface OpenDocument {
-  /** What is missing before another member of the document can follow; null while nothing of it is printed. */
+  /** The text needed before another member can be appended; null if nothing has been printed. */
   missing: string | null;
 }
 
-/** Runs `work` and reports what came of it; null means that it has reported already. Never throws. */
+/** Runs `work` and reports its result; null means that it has already reported. Never throws. */
 export async function runCommand(
   context: CliContext,
   options: OutputOptions & { readonly interruption?: Interruption; readonly openDocument?: OpenDocument },
@@ -51,7 +51,7 @@ export function writeReport(context: CliContext, options: OutputOptions, report:
   context.stdout.write(options.json ? `${JSON.stringify(report.document)}\n` : report.text);
 }
 
-/** Whatever an interrupted command fails with, the reason is the interruption. */
+/** Reports any error of an interrupted command as the interruption. */
 function reportInterruption(context: CliContext, options: OutputOptions): void {
   if (options.json) {
     context.stdout.write(`${JSON.stringify({ interrupted: true })}\n`);
@@ -67,7 +67,7 @@ export interface ErrorReport {
   readonly openDocument?: OpenDocument | undefined;
 }
 
-/** Says what went wrong and sets the exit code of its kind. */
+/** Prints the error and sets the matching exit code. */
 export function reportError(context: CliContext, { json, error, openDocument }: ErrorReport): void {
   const { exitCode } = ERROR_CODES[error.code];
   const { code, message, remedy, retryable, details } = error;
@@ -81,12 +81,12 @@ export function reportError(context: CliContext, { json, error, openDocument }: 
   context.setExitCode(exitCode);
 }
 
-/** The code stands before what it means in general; what is known of this case speaks for itself. */
+/** Prefixes a generic remedy with its error code; a specific remedy is printed alone. */
 function remedyText({ code, remedy }: KvorumError): string {
   return remedy === ERROR_CODES[code].remedy ? `${code}: ${remedy}` : remedy.replaceAll("\n", "\n  ");
 }
 
-/** What the operating system refuses is no bug: the user can do something about it. */
+/** Operating system errors that the user can fix: these are not bugs. */
 const SYSTEM_REFUSALS: Readonly<Record<string, ErrorCode>> = {
   ENOSPC: "disk_full",
   EDQUOT: "disk_full",
@@ -98,7 +98,7 @@ const SYSTEM_REFUSALS: Readonly<Record<string, ErrorCode>> = {
   EROFS: "invalid_argument",
 };
 
-/** The SDK reports refused arguments as Deno does, by a TypeError around the KvorumError that says the same. */
+/** Like Deno, the SDK reports invalid arguments as a TypeError, which wraps the equivalent KvorumError. */
 function errorFrom(thrown: unknown): KvorumError {
   if (!(thrown instanceof Error) || thrown instanceof KvorumError) {
     return KvorumError.from(thrown);
@@ -122,7 +122,7 @@ function causesOf(error: KvorumError): string {
     origin = cause;
     cause = cause.cause;
   }
-  // A bug deserves its stack, from where it first showed; anything else is explained by its messages.
+  // Print the original stack trace for a bug, and only the messages for other errors.
   return error.code === "internal" || error.code === "invariant_broken"
     ? `${lines.join("")}${origin.stack ?? ""}\n`
     : lines.join("");

@@ -1,11 +1,11 @@
-// Runs one command of a tree of commands: arguments in, what it does reported by it, what is wrong with them reported here.
+// Parses the arguments and runs one command. The command reports its own result; usage errors are reported here.
 import { KvorumError } from "@kvorum/base";
 import { nearestName } from "@kvorum/wan";
 import { type Command, CommanderError } from "commander";
 import type { CliContext } from "./cli-context.ts";
 import { reportError } from "./run-command.ts";
 
-/** Never throws: the exit code says how it went. */
+/** Never throws: the exit code reports the outcome. */
 export async function runProgram(context: CliContext, program: Command, argv: readonly string[]): Promise<void> {
   prepare(program, context);
   const unknown = unknownTopicOf(program, argv);
@@ -20,7 +20,7 @@ export async function runProgram(context: CliContext, program: Command, argv: re
   }
 }
 
-/** Commander throws instead of ending the process, and leaves what is said about errors to us. */
+/** Makes Commander throw instead of exiting, and suppresses its error output. */
 function prepare(command: Command, context: CliContext): void {
   command.exitOverride().configureOutput({
     writeOut: context.stdout.write,
@@ -32,7 +32,7 @@ function prepare(command: Command, context: CliContext): void {
   }
 }
 
-/** `kvorum help TOPIC`: commander prints the whole help for a command that there is none of. */
+/** `kvorum help TOPIC`: Commander would print the full help for an unknown command. */
 function unknownTopicOf(program: Command, [first, topic]: readonly string[]): KvorumError | null {
   const names = program.commands.map((command) => command.name());
   if (first !== "help" || topic === undefined || topic.startsWith("-") || [...names, "help"].includes(topic)) {
@@ -67,7 +67,7 @@ function reportUsageError(context: CliContext, { program, argv, error }: UsageEr
   reportError(context, { json: argv.includes("--json"), error: new KvorumError("invalid_argument", message) });
 }
 
-/** What commander says, as one sentence. */
+/** Commander's message as one sentence. */
 function sentenceFrom(message: string): string {
   return message
     .replace(/^error: /, "")

@@ -1,10 +1,10 @@
-// How many records an export or import has moved: shown to a person who waits, and to nobody else.
+// Shows the record count of an export or import, only to an interactive user.
 
 import { createProgressLine } from "../output/progress-line.ts";
 import type { CliContext } from "./cli-context.ts";
 
 export interface TransferProgress {
-  /** @param fraction how much of it that is; null while nobody knows */
+  /** @param fraction the fraction completed; null while unknown */
   show(records: number, fraction?: number | null): void;
   clear(): void;
 }

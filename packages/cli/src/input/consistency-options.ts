@@ -1,4 +1,4 @@
-// The options that say what a read promises, shared by the commands that read.
+// Consistency options shared by the read commands.
 import { KvorumError } from "@kvorum/base";
 import type { Consistency } from "@kvorum/kv";
 import { type Kv, type KvConsistencyLevel, STALENESS_MS_MAX } from "@kvorum/sdk";
@@ -28,7 +28,7 @@ export function addConsistencyOptions(command: Command): Command {
     );
 }
 
-/** @throws KvorumError invalid_argument — an option that the level needs is missing, or one that it has no use for is given */
+/** @throws KvorumError invalid_argument — an option is missing, or does not apply to the level */
 export function levelFrom({ consistency, maxStaleness, bookmark }: ConsistencyOptions): KvConsistencyLevel {
   if (bookmark !== undefined && consistency !== "session") {
     throw new KvorumError("invalid_argument", `--bookmark goes with --consistency session, found ${consistency}`);
@@ -43,8 +43,8 @@ export function levelFrom({ consistency, maxStaleness, bookmark }: ConsistencyOp
 }
 
 /**
- * The session of a command: continues from the bookmark that it was given, else from where its shell was, and has one to give.
- * @throws KvorumError invalid_argument — a bookmark that is none
+ * A command's session: resumes from the given bookmark, else from the shell's, and provides a new one.
+ * @throws KvorumError invalid_argument — invalid bookmark
  */
 export function sessionOf(kv: Kv, { bookmark }: Pick<ConsistencyOptions, "bookmark">): Kv {
   if (bookmark === undefined) {
@@ -57,7 +57,7 @@ export function sessionOf(kv: Kv, { bookmark }: Pick<ConsistencyOptions, "bookma
   }
 }
 
-/** Of a command that reads batch after batch and has no session. */
+/** For commands that read in batches, without a session. */
 export function addBatchConsistencyOptions(command: Command): Command {
   return command
     .addOption(
@@ -72,7 +72,7 @@ export function addBatchConsistencyOptions(command: Command): Command {
     );
 }
 
-/** What a batch asks of the node. @throws KvorumError invalid_argument — as levelFrom */
+/** The consistency of each batch. @throws KvorumError invalid_argument — as levelFrom */
 export function batchConsistencyFrom(options: ConsistencyOptions): Exclude<Consistency, { level: "session" }> {
   const level = levelFrom(options);
   if (level === "session") {

@@ -21,7 +21,7 @@ export function timeoutOption(): Option {
     .argParser(wholeMsBetween(1, OPERATION_TIMEOUT_MS_MAX));
 }
 
-/** Of each read or write of a command that makes many. */
+/** The per-operation timeout of a command that makes many reads or writes. */
 export function transferTimeoutOption(): Option {
   return new Option("--timeout <duration>", "timeout of each read or write")
     .default(TRANSFER_TIMEOUT_MS)
@@ -92,7 +92,7 @@ export function numberBetween(low: number, high: number): (text: string) => numb
   };
 }
 
-/** Examples under a command's help; each line is a command that works as it stands. */
+/** Examples for a command's help; each line is a runnable command. */
 export function examplesText(...lines: readonly string[]): string {
   return `\nExamples:\n${lines.map((line) => `  $ ${line}`).join("\n")}\n`;
 }

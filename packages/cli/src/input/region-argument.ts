@@ -1,8 +1,8 @@
-// The region that a command names, held against those of its cluster.
+// Validates a region argument against the cluster's regions.
 import { KvorumError, type Region } from "@kvorum/base";
 import { meantPlaceText } from "@kvorum/wan";
 
-/** @throws KvorumError invalid_argument — there is none of that name; the message says which was meant, or which there are */
+/** @throws KvorumError invalid_argument — unknown region; the message suggests a match, or lists the regions */
 export function mustBeRegion(name: string, known: readonly Region[]): Region {
   const region = known.find((candidate) => candidate === name);
   if (region === undefined) {

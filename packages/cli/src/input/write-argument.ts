@@ -24,7 +24,7 @@ export function parseOperandText(text: string, isNumber = false): Operand {
   return value instanceof KvU64 || typeof value === "bigint" ? value : refuseOperand(text);
 }
 
-/** min and max know no other type. @throws KvorumError invalid_argument — no KvU64 */
+/** min and max accept only this type. @throws KvorumError invalid_argument — not a KvU64 */
 export function parseU64Text(text: string): KvU64 {
   const operand = parseOperandText(text);
   return operand instanceof KvU64 ? operand : refuseOperand(text);
@@ -48,8 +48,8 @@ export const STEPS_TEXT = Object.entries(STEP_ARGUMENTS)
   .join(", ");
 
 /**
- * Adds steps such as `check ["a"] null set ["a"] 1` to an atomic write, each with as many words as it takes.
- * @throws KvorumError invalid_argument — a step that there is not, or one that lacks a word
+ * Adds steps such as `check ["a"] null set ["a"] 1` to an atomic write; each consumes its own arguments.
+ * @throws KvorumError invalid_argument — an unknown step, or a missing argument
  */
 export function gatherSteps(atomic: AtomicOperation, words: readonly string[], expireIn?: number): AtomicOperation {
   for (let at = 0; at < words.length; ) {

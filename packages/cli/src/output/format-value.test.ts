@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { formatValue } from "./format-value.ts";
 
-test("formatValue: what is nested deeper than anybody reads is shown as far as that", () => {
+test("formatValue: output is cut off at the depth limit", () => {
   let value: object = {};
   for (let i = 0; i < 10_000; i++) {
     value = { a: value };

@@ -1,4 +1,4 @@
-// A value as people read it: as deep as anybody looks. --json has all of it.
+// Formats a value for display, up to a depth limit. --json has the full value.
 import { inspect } from "node:util";
 import { SHOWN_DEPTH_MAX } from "../limits.ts";
 

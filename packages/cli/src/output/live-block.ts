@@ -1,7 +1,7 @@
-// A block of text that is shown again and again: alone on the screen of a terminal, one block after the other anywhere else.
+// A repeatedly updated block of text: redrawn on a terminal, appended elsewhere.
 import type { TextSink } from "./sink.ts";
 
-/** To the first line, and nothing below: a block may be longer than the screen and its lines wider. */
+/** Moves the cursor home and clears the screen: a block may be taller or wider than the screen. */
 const CLEAR_SCREEN = "\u001b[H\u001b[0J";
 
 export interface LiveBlock {

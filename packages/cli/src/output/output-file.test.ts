@@ -23,7 +23,7 @@ function createFolder(): string {
   return folder;
 }
 
-test("openOutputFile: replaces a file, or goes on behind it", async () => {
+test("openOutputFile: replaces a file, or appends to it", async () => {
   const path = join(createFolder(), "out");
   for (const [flags, text] of [
     ["w", "a"],
@@ -38,14 +38,14 @@ test("openOutputFile: replaces a file, or goes on behind it", async () => {
   expect(readFileSync(path, "utf8")).toBe("bc");
 });
 
-test("openOutputFile: a folder, or a file in none, is refused at once", () => {
+test("openOutputFile: a directory, or a file in a missing directory, is rejected immediately", () => {
   const folder = createFolder();
   expect(() => openOutputFile(folder, "w")).toThrow(expect.objectContaining({ code: "invalid_argument" }));
   expect(() => openOutputFile(join(folder, "none", "out"), "a")).toThrow(/nothing can be written to .*none.out/);
 });
 
 test.skipIf(!existsSync("/dev/full"))(
-  "openOutputFile: a disk that is full is disk_full, and no end of the process",
+  "openOutputFile: a full disk gives disk_full and does not crash the process",
   async () => {
     const file = openOutputFile("/dev/full", "w");
     file.stream.write("text");

@@ -70,8 +70,8 @@ export function resumedPathOf(path: string): string {
 }
 
 /**
- * @param flags w: replace a file of the same name; a: continue `resumedPathOf(path)`
- * @throws KvorumError invalid_argument — there can be no such file, or it is a backup or a database
+ * @param flags w: replace a file of the same name; a: append to `resumedPathOf(path)`
+ * @throws KvorumError invalid_argument — the file cannot be created, or it is a backup or a database
  */
 export function openOutputFile(path: string, flags: "w" | "a", options: OutputFileOptions = {}): OutputFile {
   const { sink, file } = openDestination(path, flags, options);
@@ -184,7 +184,7 @@ function openDestination(path: string, flags: "w" | "a", { isPrivate = false }: 
 function createStdoutSink(): Writable {
   return new Writable({
     write: (chunk: Buffer, _encoding, done) => {
-      // When the reader has seen enough (`| head`), the command is interrupted; that is no write error.
+      // A closed pipe (`| head`) interrupts the command, and is not a write error.
       process.stdout.write(chunk, (error) => done(error && "code" in error && error.code === "EPIPE" ? null : error));
     },
   });

@@ -1,4 +1,4 @@
-// Colours by what they say, so that every command says it the same way.
+// Semantic colours, consistent across commands.
 import { styleText } from "node:util";
 
 export interface Paint {

@@ -9,7 +9,7 @@ function record(isTty: boolean): { readonly written: string[]; readonly line: Re
   return { written, line: createProgressLine(sink, createPaint(false)) };
 }
 
-test("progress line: without a terminal each step is said once, without control characters", () => {
+test("progress line: without a terminal each step is printed once, without control characters", () => {
   const { written, line } = record(false);
   line.show("measuring", 0.1);
   line.show("measuring", 0.5);

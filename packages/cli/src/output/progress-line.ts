@@ -1,9 +1,9 @@
-// Progress of something long: one line that is redrawn on a terminal, one line per step anywhere else.
+// Progress of a long operation: one redrawn line on a terminal, one line per step elsewhere.
 import type { Paint } from "./paint.ts";
 import type { TextSink } from "./sink.ts";
 
 export interface ProgressLine {
-  /** @param fraction how much is done, 0..1; null while nobody knows */
+  /** @param fraction the fraction completed, 0..1; null while unknown */
   show(message: string, fraction: number | null): void;
   /** Clears the line: what is written next starts at its beginning. */
   clear(): void;
@@ -27,7 +27,7 @@ function createRedrawnLine(sink: TextSink, paint: Paint): ProgressLine {
   };
 }
 
-/** Says each message once, however often its fraction changes. */
+/** Prints each message once, however often its fraction changes. */
 function createPlainLines(sink: TextSink): ProgressLine {
   let shown = "";
   return {

@@ -7,13 +7,13 @@ function seen(isTTY: boolean, columns: number, rows: number): object {
   return { columns: sink.columns, rows: sink.rows };
 }
 
-test("sinkFrom: a terminal is as large as it says, and of a usual width when it does not know", () => {
+test("sinkFrom: uses the terminal's reported size, or a default width if it has none", () => {
   expect(seen(true, 40, 12)).toEqual({ columns: 40, rows: 12 });
   expect(seen(true, 0, 0)).toEqual({ columns: 100, rows: undefined });
   expect(seen(false, 40, 12)).toEqual({ columns: 100, rows: undefined });
 });
 
-test("sinkFrom: who writes more than is read can wait until it is read", async () => {
+test("sinkFrom: a writer can wait for a slow reader", async () => {
   const pipe = new PassThrough({ highWaterMark: 1 });
   const sink = sinkFrom(Object.assign(pipe, { isTTY: false, columns: 0, rows: 0 }));
   sink.write("much");

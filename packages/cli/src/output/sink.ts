@@ -1,21 +1,21 @@
-// Where the command writes: a stream with what is known about the other end of it.
+// A command's output stream, with the properties of its terminal.
 import type { Writable } from "node:stream";
 
 export interface TextSink {
   write(text: string): void;
-  /** Resolves when a reader that is slower than the command has caught up. Absent: nothing waits to be read. */
+  /** Resolves when the stream has drained. Absent: the stream does not buffer. */
   readonly caughtUp?: () => Promise<void>;
-  /** A person looks at it: lines may be redrawn. */
+  /** The output is a terminal, so lines may be redrawn. */
   readonly isTty: boolean;
   readonly columns: number;
-  /** Lines of the terminal; undefined where nobody knows. */
+  /** Terminal height; undefined if unknown. */
   readonly rows?: number | undefined;
 }
 
 /** Columns of output that goes to a file or pipe, or to a terminal that does not know its size and says 0 (as in some containers). */
 const COLUMNS_DEFAULT = 100;
 
-/** A stream of this process as a sink: as large as its window is at the moment. */
+/** Wraps a stream of this process as a sink, with its current window size. */
 export function sinkFrom(stream: Writable & Pick<NodeJS.WriteStream, "isTTY" | "columns" | "rows">): TextSink {
   return {
     write: (text) => {

@@ -1,4 +1,4 @@
-// Tables for people: aligned columns, no frame, the same look in every command.
+// Text tables: aligned columns, no borders, the same style in every command.
 import { NO_FRAME } from "@kvorum/scenario/no-frame";
 import Table from "cli-table3";
 import type { Paint } from "./paint.ts";

@@ -1,4 +1,4 @@
-// The page of a report: where it was said to be, or the newest one that runs have left below reports/.
+// Finds a report's HTML page: in the given directory, or the newest under reports/.
 import { readdir, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
@@ -7,8 +7,8 @@ const REPORTS_FOLDER = "reports";
 const PAGE = "report.html";
 
 /**
- * @param folder where the command was given @param directory the report's; undefined: the newest
- * @throws KvorumError invalid_argument: there is none
+ * @param folder the working directory @param directory the report's; undefined: the newest
+ * @throws KvorumError invalid_argument: not found
  */
 export async function mustFindPage(folder: string, directory: string | undefined): Promise<string> {
   if (directory === undefined) {

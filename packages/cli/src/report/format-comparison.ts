@@ -1,4 +1,4 @@
-// Two runs side by side on a terminal: what makes them hard to compare first, then every figure, then what else changed.
+// Compares two runs on a terminal: caveats first, then every metric, then other changes.
 import type { Comparison } from "@kvorum/scenario";
 import type { Paint } from "../output/paint.ts";
 import { type Column, formatTable } from "../output/table.ts";

@@ -1,4 +1,4 @@
-// Shows a file in the browser of whoever sits here, with what the platform has for it.
+// Opens a file in the local browser, using the platform's opener.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 
@@ -12,7 +12,7 @@ export interface OpenerSituation {
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
-/** Null where nobody could see a window. */
+/** Null if there is no display. */
 export function openerFor(file: string, { platform, environment }: OpenerSituation): Opener | null {
   switch (platform) {
     case "darwin":
@@ -26,7 +26,7 @@ export function openerFor(file: string, { platform, environment }: OpenerSituati
   }
 }
 
-/** Whether the program could be started; what it then does is its own affair, and outlives this process. */
+/** Returns whether the program started. It is not monitored, and outlives this process. */
 export async function startOpener(opener: Opener): Promise<boolean> {
   const child = spawn(opener.program, opener.arguments, { stdio: "ignore", detached: true });
   try {

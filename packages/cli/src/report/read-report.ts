@@ -5,8 +5,8 @@ import { KvorumError } from "@kvorum/base";
 import { type Report, reportSchema } from "@kvorum/scenario";
 
 /**
- * @param folder where the command was given @param path the folder of a report, or its report.json
- * @throws KvorumError invalid_argument: there is none, or it is not one that this kvorum can read
+ * @param folder the working directory @param path a report's directory, or its report.json
+ * @throws KvorumError invalid_argument: not found, or not readable by this version
  */
 export async function mustReadReport(folder: string, path: string): Promise<Report> {
   const file = await reportFileAt(resolve(folder, path));

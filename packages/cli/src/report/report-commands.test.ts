@@ -15,7 +15,7 @@ import { runReportOpen } from "./report-commands.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "kvorum-reports-"));
 
-/** As the sample, but the clients of Virginia wait twice as long, and what was well is not. */
+/** The sample with doubled client latency in Virginia, and a failing result. */
 const SLOWER: Report = {
   ...SAMPLE_REPORT,
   seed: 8,
@@ -74,7 +74,7 @@ async function run(...words: readonly string[]): Promise<Outcome> {
   return outcome;
 }
 
-test("report show: prints the table of a report again, from its folder or its file", async () => {
+test("report show: reprints a report's table, from its directory or its file", async () => {
   const fromFolder = await run("show", "reports/before");
   expect(fromFolder.stdout).toContain("1 of 2 checks failed.");
   expect(fromFolder.exitCode).toBe(0);
@@ -82,12 +82,12 @@ test("report show: prints the table of a report again, from its folder or its fi
   expect(JSON.parse((await run("show", "reports/before", "--json")).stdout)).toEqual(SAMPLE_REPORT);
 });
 
-test("report show: what is no report is refused with exit code 2", async () => {
+test("report show: a file that is not a report is rejected with exit code 2", async () => {
   expect((await run("show", "reports/nowhere")).exitCode).toBe(2);
   expect((await run("show", "reports/before/summary.md")).exitCode).toBe(2);
 });
 
-test("report compare: says first what is not the same, then marks what differs by more than chance", async () => {
+test("report compare: lists setup differences first, then marks significant differences", async () => {
   const { stdout, exitCode } = await run("compare", "reports/before", "reports/after");
   expect(stdout.split("\n")[0]).toBe("not the same: seed: 7 in A, 8 in B");
   expect(stdout).toMatch(/writeMs +101 → 5000 +6\.1 → 12\.2 +2\.00 ≠/);

@@ -1,4 +1,4 @@
-// What kvorum report open | show | compare do.
+// Implements kvorum report open | show | compare.
 import { pathToFileURL } from "node:url";
 import { compareReports, formatReportTable, formatVerdict } from "@kvorum/scenario";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -8,7 +8,7 @@ import { formatComparison } from "./format-comparison.ts";
 import { type OpenerSituation, openerFor, startOpener } from "./open-page.ts";
 import { mustReadReport } from "./read-report.ts";
 
-/** Opens the page, or says where it is when nobody could see it open. */
+/** Opens the page, or prints its path if there is no display. */
 export async function runReportOpen(
   context: CliContext,
   directory: string | undefined,
@@ -39,7 +39,7 @@ export interface CompareOptions extends OutputOptions {
   readonly failOnDifference?: boolean;
 }
 
-/** With `failOnDifference`, exit code 1 when there is one beyond the noise. */
+/** With `failOnDifference`, exit code 1 if a difference exceeds the noise. */
 export async function runReportCompare(
   context: CliContext,
   { a, b }: { readonly a: string; readonly b: string },

@@ -1,4 +1,4 @@
-// kvorum scenario describe: what a scenario tells, does and expects, before anybody runs it.
+// kvorum scenario describe: a scenario's description, steps and expectations, without running it.
 import { votersOf } from "@kvorum/wan";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { CommandReport } from "../frame/run-command.ts";
@@ -21,7 +21,7 @@ export async function describeScenario({ folder, paint }: CliContext, name: stri
   };
 }
 
-/** The comment that a file begins with, without its marks and without the line for editors; ends with a newline unless it is empty. */
+/** A file's leading comment, without comment markers and the editor directive; ends with a newline unless empty. */
 export function headerOf(text: string): string {
   const lines = text.replace(/^---\n/, "").split("\n");
   const end = lines.findIndex((line) => !/^(#|\/\/)/.test(line));

@@ -1,5 +1,5 @@
-// kvorum fidelity FILE: the same scenario on processes and on virtual time, figure by figure, so that one knows what a simulated
-// figure is worth.
+// kvorum fidelity FILE: runs a scenario on processes and on virtual time, and compares each metric to show how accurate
+// the simulation is.
 
 import { join, relative, resolve } from "node:path";
 import { requireOutputFolder } from "@kvorum/cluster";
@@ -19,7 +19,7 @@ export interface FidelityOptions extends OutputOptions {
   readonly seed?: number | undefined;
   readonly out?: string | undefined;
   readonly command: string;
-  /** Exit code 1 when a figure is further from the measured one than its tolerance. */
+  /** Exit code 1 when a simulated metric is outside its tolerance. */
   readonly failOnDifference?: boolean | undefined;
 }
 

@@ -1,9 +1,9 @@
-// Which file a scenario's name means: a file in this folder, or one of those that kvorum comes with.
+// Resolves a scenario name to a local or bundled file.
 import { existsSync, readdirSync } from "node:fs";
 import { basename, extname, join, resolve } from "node:path";
 import { KVORUM_FOLDER } from "@kvorum/cluster";
 
-/** Where the scenarios lie that kvorum comes with. */
+/** The directory of the bundled scenarios. */
 export const LIBRARY_FOLDER: string = join(KVORUM_FOLDER, "scenarios");
 
 /** Of scenarios that are programs. */
@@ -12,8 +12,8 @@ const SUFFIXES = [".yaml", ...MODULE_SUFFIXES];
 const BARE_NAME = /^[a-z0-9][a-z0-9-]*$/;
 
 /**
- * Absolute path of the file that is meant: the path itself, or for a bare name NAME the first of NAME.yaml, NAME.ts, NAME.js and
- * NAME.mjs, here, in scenarios/, or in the library. Where there is none, what loadScenarioFile then says.
+ * Resolves to an absolute path: the path itself, or for a bare NAME the first of NAME.yaml, NAME.ts, NAME.js and
+ * NAME.mjs, here, in scenarios/, or in the library. loadScenarioFile reports a missing file.
  */
 export function findScenario(folder: string, name: string): string {
   const path = resolve(folder, name);
@@ -25,7 +25,7 @@ export function findScenario(folder: string, name: string): string {
   return candidates.find((candidate) => existsSync(candidate)) ?? path;
 }
 
-/** What `kvorum run` may be given in `folder`: the files of scenarios there, and the names of those that kvorum comes with. */
+/** Valid arguments of `kvorum run` in `folder`: its scenario files, and the names of the bundled scenarios. */
 export function knownScenarios(folder: string): readonly string[] {
   return [...readdirSync(folder).filter((file) => file.endsWith(".yaml")), ...libraryNames()];
 }

@@ -1,4 +1,4 @@
-// A history on its way to a file: one JSON line per event, written while the run continues.
+// Streams a history to a file during the run, one JSON line per event.
 import { encodeHistoryEvent, type HistoryEvent } from "@kvorum/checker";
 import { openOutputFile } from "../output/output-file.ts";
 
@@ -18,7 +18,7 @@ export interface HistoryFile {
 export function openHistoryFile(path: string): HistoryFile {
   const { stream, close } = openOutputFile(path, "w");
   return {
-    // A run must not die half-way because of its record: what fails is told when the file is closed.
+    // A write error must not abort the run: it is reported on close.
     write: (event) => {
       stream.write(`${encodeHistoryEvent(event)}\n`);
     },

@@ -1,12 +1,12 @@
-// Loads the module of a scenario as its author expects it. `kvorum` and `kvorum/scenario` are those of the command that runs, so
-// that a file needs no installation beside it. TypeScript is a module whatever the nearest package.json says, and has its types
-// stripped in node_modules too, where the scenarios lie that an installed kvorum comes with.
+// Imports a scenario module. `kvorum` and `kvorum/scenario` resolve to the running command's own, so the file needs no
+// local installation. TypeScript is loaded as a module regardless of package.json, and its types are stripped even in
+// node_modules, which holds the bundled scenarios of an installed kvorum.
 import { readFileSync } from "node:fs";
 import module from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
 const KVORUM_MODULE = /^kvorum(?:\/|$)/;
-/** In a clone kvorum itself is TypeScript, and Node's business. */
+/** In a clone kvorum itself is TypeScript, which is left to Node. */
 const KVORUM_SOURCES = new URL("../../../", import.meta.url).href;
 
 /** @throws whatever the module throws, or Node when there is none or it cannot be parsed */
@@ -29,7 +29,7 @@ export async function importScenario(file: string): Promise<unknown> {
   }
 }
 
-/** Node warns whoever runs a scenario that this function is experimental. Nothing else is said while it works. */
+/** Suppresses Node's warning that this function is experimental; no other warning occurs during the call. */
 function stripTypes(source: string): string {
   const { emitWarning } = process;
   process.emitWarning = () => undefined;

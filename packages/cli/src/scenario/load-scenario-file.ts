@@ -1,4 +1,4 @@
-// A scenario from its file, in YAML, TypeScript or JavaScript, together with the topology that it plays in.
+// Loads a YAML, TypeScript or JavaScript scenario file, with its topology.
 import { statSync } from "node:fs";
 import { basename, dirname, extname, relative } from "node:path";
 import { KvorumError } from "@kvorum/base";
@@ -22,7 +22,7 @@ export interface LoadedScenario {
   readonly scenario: Scenario;
   /** The scenario as it was written, before defaults and validation. */
   readonly input: unknown;
-  /** What a scenario that is a program does beside its workloads; null: it has none, or it is in YAML. */
+  /** A scripted scenario's own steps besides its workloads; null if it has none, or is YAML. */
   readonly play: PlayedScenario["play"] | null;
   /** Every region and place that the scenario names exists in it. */
   readonly topology: Topology;
@@ -47,7 +47,7 @@ export function withSettings(loaded: LoadedScenario, settings: Settings): Loaded
   return { ...loaded, ...applySettings(source, settings, (name) => loadTopology(dirname(file), name)) };
 }
 
-/** A file as messages name it: relative where it lies below the folder of the command. */
+/** A path for messages: relative if it is under the working directory. */
 export function shownPath(file: string): string {
   const path = relative(process.cwd(), file);
   return path === "" || path.startsWith("..") ? file : path;
@@ -80,7 +80,7 @@ function topologyOfYaml(
     : fail(found.problems.map((problem) => ({ ...problem, path: ["topology", ...problem.path] })));
 }
 
-/** A file that is found and wrong says so itself, with its own lines. */
+/** An invalid topology file reports its own errors and line numbers. */
 function topologyNamed(file: string, name: string, fail: (message: string) => never): Topology {
   try {
     return loadTopology(dirname(file), name);
@@ -140,7 +140,7 @@ function requireFile(file: string): void {
   }
 }
 
-/** The scenario that was meant, or all there are. */
+/** Suggests a matching scenario, or lists them all. */
 function whatIsThere(name: string): string {
   const names = libraryNames();
   const nearest = nearestName(name, names);

@@ -1,5 +1,5 @@
-// How a run goes, as a block of lines for a terminal: a bar, a row per client region, what is broken now. Pure: a progress in, lines
-// out, none of them wider than the terminal.
+// Renders a run's progress as terminal lines: a bar, a row per client region, and the active faults. Pure; no line is
+// wider than the terminal.
 import type { LiveRegion, Progress } from "@kvorum/scenario";
 import type { Paint } from "../output/paint.ts";
 import { BAR_COLUMNS, formatBar } from "../output/progress-line.ts";
@@ -55,10 +55,10 @@ const FAILED: Column = {
   isBad: ({ failed }) => failed > 0,
 };
 
-/** The most telling that fit. */
+/** The first set that fits is used. */
 const COLUMN_SETS: readonly (readonly Column[])[] = [[WRITE, EVENTUAL, FAILED], [WRITE, FAILED], [WRITE]];
 
-/** One line: where the run is. */
+/** The run's current step, as one line. */
 export function formatStep({ step, phase, loadMs, acknowledgedWrites }: Progress): string {
   if (step !== "load") {
     return STEP_TEXTS[step];
@@ -107,7 +107,7 @@ function regionLines(all: readonly LiveRegion[], { columns, paint }: BlockOption
   ];
 }
 
-/** How many columns fit into the room beside the region's name, and how wide their sparklines are; 0: none. */
+/** The columns that fit next to the region's name, and the width of their sparklines; 0: none. */
 function layOut(room: number): { readonly set: readonly Column[]; readonly sparkColumns: number } {
   const sparkIn = (set: readonly Column[]): number => Math.floor(room / set.length) - NUMBER_COLUMNS - GAP.length;
   const withSparks = COLUMN_SETS.find((set) => sparkIn(set) >= SPARK_COLUMNS_MIN);

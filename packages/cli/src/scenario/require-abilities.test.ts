@@ -22,13 +22,13 @@ function judge(record: ClusterRecord, scenario: Scenario, primaryRegion?: Region
   return requireAbilities({ record, primaryRegion: primaryRegion ?? topology.primaryRegion }, { scenario, topology });
 }
 
-test("requireAbilities: the primary region is where the scenario has it", async () => {
+test("requireAbilities: the primary region must match the scenario's", async () => {
   const scenario = scenarioWith("{ at: 0s, fault: { kind: heal } }");
   await expect(judge(CONTAINERS, scenario)).resolves.toBeUndefined();
   await expect(judge(CONTAINERS, scenario, parseRegion("europe-west3"))).rejects.toThrow("failover --to us-east4");
 });
 
-test("requireAbilities: processes are broken by who started them, and drawn faults count", async () => {
+test("requireAbilities: process faults, including random ones, need control of the processes", async () => {
   for (const step of [
     "{ at: 0s, fault: { kind: kill, target: leader } }",
     "{ random: { until: 1s, count: 1, kinds: [loss, pause] } }",
@@ -39,7 +39,7 @@ test("requireAbilities: processes are broken by who started them, and drawn faul
   }
 });
 
-test("requireAbilities: other hosts pause for a given time and fail over by force, and are not killed", async () => {
+test("requireAbilities: remote hosts support timed pauses and forced failovers, but not kills", async () => {
   const judged = (fault: string, more = ""): Promise<void> =>
     judge(REMOTE, scenarioWith(`{ at: 0s, ${more} fault: { ${fault} } }`));
   await expect(judged("kind: pause, target: leader", "for: 500ms,")).resolves.toBeUndefined();
@@ -48,7 +48,7 @@ test("requireAbilities: other hosts pause for a given time and fail over by forc
   await expect(judged("kind: kill, target: leader")).rejects.toThrow("the datacenters run on other hosts");
 });
 
-test("requireAbilities: links, disks, the lead and planned failovers are everybody's", async () => {
+test("requireAbilities: every cluster supports link and disk faults, leadership transfer and planned failover", async () => {
   for (const step of [
     "{ at: 0s, fault: { kind: partition, a: us-east4 } }",
     "{ at: 0s, fault: { kind: slow-disk, target: leader, flushMs: 10 } }",
@@ -67,7 +67,7 @@ test("requireAbilities: a forced failover needs the disks of the old voters, for
   await expect(judge(INSIDE, scenario)).rejects.toThrow(/read from the old voters' disks/);
 });
 
-test("requireAbilities: a region lease is what a cluster was started with", async () => {
+test("requireAbilities: the region lease must match the cluster's start setting", async () => {
   const scenario = scenarioWith("{ at: 0s, fault: { kind: heal } }", "regionLease: 2s");
   const quick: ClusterRecord = { ...PROCESSES, settings: { regionLeaseMs: 2_000 } };
   await expect(judge(quick, scenario)).resolves.toBeUndefined();

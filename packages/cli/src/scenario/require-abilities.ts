@@ -1,5 +1,5 @@
-// What a scenario needs of a cluster that it did not start itself, looked at before anything is done to it: a run that finds out in its
-// middle has broken something by then, and measured nothing.
+// Checks up front that an existing cluster supports a scenario. Failing midway would leave faults injected and nothing
+// measured.
 
 import { KvorumError, type Region } from "@kvorum/base";
 import { type ClusterRecord, type FaultName, faultKind, REGION_LEASE_MS_DEFAULT } from "@kvorum/cluster";
@@ -60,7 +60,7 @@ function kindsOf(step: Scenario["timeline"][number]): readonly FaultName[] {
   return step.kind === "random" ? step.kinds : [step.fault.kind];
 }
 
-/** Without a certificate that names the lost writes, the best run of such a scenario is one that fails. */
+/** Without a lost-write certificate, such a scenario cannot pass. */
 function problemOfForcedFailovers({ site }: ClusterRecord, { timeline }: Scenario): string | null {
   const isForced = timeline.some(
     (step) => step.kind !== "random" && step.fault.kind === "failover" && step.fault.force,
@@ -70,7 +70,7 @@ function problemOfForcedFailovers({ site }: ClusterRecord, { timeline }: Scenari
     : null;
 }
 
-/** Nodes are started with it. Those of other hosts are taken as they are. */
+/** The lease is a start setting. Remote nodes are not checked. */
 function problemOfRegionLease({ site, settings }: ClusterRecord, { regionLeaseMs }: Scenario): string | null {
   const leaseMs = settings.regionLeaseMs ?? REGION_LEASE_MS_DEFAULT;
   return regionLeaseMs === null || regionLeaseMs === leaseMs || site.kind === "hosts"
@@ -78,7 +78,7 @@ function problemOfRegionLease({ site, settings }: ClusterRecord, { regionLeaseMs
     : `it needs a region lease of ${regionLeaseMs} ms, and this cluster was started with ${leaseMs} ms; leave out --cluster`;
 }
 
-/** The same of how many operations they hold; what nobody said is as packages/node has it. */
+/** Likewise for the limit on open operations; the default is that of packages/node. */
 function problemOfOpenOperations({ site, settings }: ClusterRecord, { operationsOpenMax }: Scenario): string | null {
   return operationsOpenMax === null || operationsOpenMax === settings.operationsOpenMax || site.kind === "hosts"
     ? null

@@ -14,14 +14,14 @@ export interface ClockedRun {
   readonly loaded: LoadedScenario;
   /** Replaces the scenario's own. */
   readonly seed: number | undefined;
-  /** What repeats the run. */
+  /** The command that reproduces the run. */
   readonly command: string;
   readonly interruption: Interruption;
   readonly onProgress?: (progress: Progress) => void;
   /** Before and after the run itself. */
   readonly onMessage?: (message: string) => void;
   readonly onHistoryEvent?: ((event: HistoryEvent) => void) | undefined;
-  /** Hears where the run can be watched, if it runs live; without it there is no such page. */
+  /** Receives the console URL of a live run; without it no console is served. */
   readonly onPage?: (url: string) => void;
 }
 
@@ -37,7 +37,7 @@ export async function runOnSim(run: ClockedRun): Promise<Report> {
   return await runScenario({ ...runOptions(run), cluster });
 }
 
-/** On a cluster that runs, or on one of its own. */
+/** Runs on an existing cluster, or on a temporary one. */
 export async function runLive(context: CliContext, run: ClockedRun, named: string | undefined): Promise<Report> {
   if (named !== undefined) {
     const record = mustFindCluster(context.folder, named);
@@ -67,7 +67,7 @@ export async function runLive(context: CliContext, run: ClockedRun, named: strin
   return report;
 }
 
-/** The page shows how the run goes, and at the end how it was checked. */
+/** The console shows the run's progress, and finally its check results. */
 async function runWatched(run: ClockedRun, cluster: LiveCluster): Promise<Report> {
   const options = { ...runOptions(run), cluster };
   const { onPage, onProgress, onMessage = () => {} } = run;

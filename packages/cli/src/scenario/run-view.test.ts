@@ -91,7 +91,7 @@ function screenOf(written: readonly string[]): readonly string[] {
   return lines;
 }
 
-test("run view: on a terminal a bar, a row per region with its sparklines, and the faults in force", () => {
+test("run view: on a terminal a bar, a row per region with its sparklines, and the active faults", () => {
   const { view, written } = viewOn({ isTty: true });
   view.show(progress({ faults: [FAULT] }));
   const screen = screenOf(written);
@@ -114,7 +114,7 @@ test("run view: a redrawn block takes the place of the one before, and nothing i
   expect(screenOf(written)).toEqual([""]);
 });
 
-test("run view: it is redrawn a few times a second, however often it is told", () => {
+test("run view: redraws a few times a second, however often it is updated", () => {
   const { view, written, pass } = viewOn({ isTty: true });
   for (let i = 0; i < 1_000; i++) {
     view.show(progress());

@@ -1,4 +1,4 @@
-// How a run goes, while it goes: on a terminal a block that is redrawn in place and gone at the end; anywhere else a line for every
+// Live progress of a run: on a terminal a block that is redrawn in place and finally cleared; elsewhere a line per
 // step, phase and fault.
 import type { Progress } from "@kvorum/scenario";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -6,12 +6,12 @@ import { PLAIN_LINE_INTERVAL_MS, REDRAW_INTERVAL_MS } from "../limits.ts";
 import type { TextSink } from "../output/sink.ts";
 import { formatBlock, formatStep } from "./progress-block.ts";
 
-/** Its functions may be handed on by themselves. */
+/** Its methods may be passed around unbound. */
 export interface RunView {
   show(progress: Progress): void;
-  /** What continues before and after the run itself. */
+  /** Shows activity before and after the run itself. */
   message(text: string): void;
-  /** Takes the block away; what is written next starts at the beginning of a line. Harmless when repeated. */
+  /** Clears the block, leaving the cursor at the start of a line. Idempotent. */
   clear(): void;
 }
 
@@ -30,7 +30,7 @@ export function createRunView(
     : createPlainView(stderr, nowMs);
 }
 
-/** The smallest screen that anybody has. */
+/** The smallest common terminal height. */
 const ROWS_DEFAULT = 24;
 
 interface RedrawnOptions {
@@ -64,7 +64,7 @@ function createRedrawnView(sink: TextSink, { nowMs, format }: RedrawnOptions): R
   };
 }
 
-/** What was last told. */
+/** The last printed state. */
 interface Told {
   readonly place: string;
   readonly faults: readonly string[];
@@ -97,7 +97,7 @@ function createPlainView(sink: TextSink, nowMs: Clock): RunView {
   };
 }
 
-/** What has changed, to stand after the step; null: nothing. What comes and goes within one interval is not told. */
+/** Describes the changes, printed after the step; null if none. Changes reverted within one interval are omitted. */
 function newsOf(before: Told, now: Told): string | null {
   const begun = now.faults.filter((fault) => !before.faults.includes(fault));
   const ended = before.faults.filter((fault) => !now.faults.includes(fault));

@@ -22,14 +22,14 @@ export interface ScenarioOptions extends OutputOptions {
   /** Absolute path of the scenario file. */
   readonly file: string;
   readonly on: "live" | "sim";
-  /** Folder of the report, relative to where the command was given. */
+  /** The report's directory, relative to the working directory. */
   readonly out?: string | undefined;
   readonly seed?: number | undefined;
   /** Run on this cluster instead of one of its own. */
   readonly cluster?: string | undefined;
-  /** File for the history of the run, relative to where the command was given. */
+  /** File for the run's history, relative to the working directory. */
   readonly history?: string | undefined;
-  /** What repeats the run. */
+  /** The command that reproduces the run. */
   readonly command: string;
 }
 
@@ -69,7 +69,7 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
     try {
       const report = await (options.on === "sim" ? runOnSim(run) : runLive(context, run, options.cluster));
       view.clear();
-      // First what has been measured: a full disk takes the files, not the figures.
+      // Print the results first, so that a full disk loses only the files.
       if (options.json !== true) {
         const table = formatReportTable(report, {
           color: context.colour,
@@ -92,7 +92,7 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
   });
 }
 
-/** A scenario may be run on any clock; only on its own it is known to hold. */
+/** A scenario may run on any clock, but is known to pass only on those it declares. */
 function clockNote({ clocks }: Pick<Scenario, "clocks">, on: ScenarioOptions["on"]): string | null {
   return clocks.includes(on)
     ? null
@@ -108,7 +108,7 @@ async function keepReport(report: Report, folder: string): Promise<ReportPaths> 
   }
 }
 
-/** Few lines: what was measured is to stay on the screen. */
+/** Kept short, so that the results stay on the screen. */
 function describeFiles({ folder, paint }: CliContext, { html }: ReportPaths): string {
   const page = relative(folder, html);
   return `${paint.faint("page      ")}${page}\n${paint.faint("details   ")}npx kvorum report show ${dirname(page)}\n`;

@@ -1,4 +1,4 @@
-// kvorum scenario list | check | new: the library, and files of one's own.
+// kvorum scenario list | check | new: bundled scenarios and the user's own.
 import { existsSync, readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { basename, extname, join, relative } from "node:path";
@@ -11,7 +11,7 @@ import { loadScenarioFile, shownPath } from "./load-scenario-file.ts";
 import { scenarioFromProfile } from "./scenario-from-profile.ts";
 import { durationMsOf, durationText } from "./scenario-texts.ts";
 
-/** What kvorum comes with. @throws KvorumError invalid_config — one of them does not load */
+/** Lists the bundled scenarios. @throws KvorumError invalid_config — one of them does not load */
 export async function listScenarios({ paint }: CliContext): Promise<CommandReport> {
   const scenarios = await Promise.all(
     libraryFiles().map(async (file) => {
@@ -33,7 +33,7 @@ export async function listScenarios({ paint }: CliContext): Promise<CommandRepor
   return { document: { scenarios }, text: `${table}\nrun one with: kvorum run NAME, on virtual time with --on sim\n` };
 }
 
-/** Loads every file. @throws KvorumError invalid_config — what is wrong with those that are, a line each */
+/** Loads every file. @throws KvorumError invalid_config — the problems of the invalid files, one per line */
 export async function checkScenarios({ folder, paint }: CliContext, names: readonly string[]): Promise<CommandReport> {
   const files = names.map((name) => findScenario(folder, name));
   const outcomes = await Promise.allSettled(files.map(loadScenarioFile));
@@ -59,8 +59,8 @@ const TEMPLATES = new URL("./templates/", import.meta.url);
 const NAME = /^[a-z][a-z0-9-]{0,62}$/;
 
 /**
- * Writes NAME.yaml into scenarios/, where there is such a folder, or here.
- * @throws KvorumError invalid_argument — no name for a scenario, or the file is there already
+ * Writes NAME.yaml into scenarios/ if it exists, else into the working directory.
+ * @throws KvorumError invalid_argument — invalid name, or the file exists
  */
 export async function createScenario(
   { folder }: CliContext,

@@ -70,7 +70,7 @@ test("findScenario: a name means a file here, then in scenarios/, then in the li
   expect(findScenario(folder, "no-such-story")).toBe(join(folder, "no-such-story"));
 });
 
-test("loadScenarioFile: a file that is not there names the one that was meant, or those that are there", async () => {
+test("loadScenarioFile: a missing file gets a suggestion, or the list of scenarios", async () => {
   const { code, message } = await refusalOf(loadScenarioFile(join(folder, "nothing.yaml")));
   expect([code, message]).toEqual(["invalid_argument", expect.stringContaining("replication-lag")]);
   const mistyped = await refusalOf(loadScenarioFile(join(folder, "leader-crsh")));
@@ -79,7 +79,7 @@ test("loadScenarioFile: a file that is not there names the one that was meant, o
   expect([itsFolder.code, itsFolder.message]).toEqual(["invalid_argument", expect.stringContaining("is no file")]);
 });
 
-test("loadScenarioFile: places that the topology does not have are said with line and column", async () => {
+test("loadScenarioFile: unknown places are reported with line and column", async () => {
   const file = write(
     "x.yaml",
     `${MINIMAL}timeline:\n  - { at: 0s, fault: { kind: kill, target: leder } }\n  - { at: 0s, fault: { kind: pause, target: "relay:local" } }\n`,
@@ -94,7 +94,7 @@ test("loadScenarioFile: places that the topology does not have are said with lin
   expect(elsewhere.message).toMatch(/y\.yaml:6:21: topology local has no region "mars"/);
 });
 
-test("loadScenarioFile: a wrong topology is said where it stands: inline, by name, in its own file", async () => {
+test("loadScenarioFile: an invalid topology is reported at its source: inline, by name, or in its own file", async () => {
   const inline = write("a.yaml", MINIMAL.replace("topology: local", "topology: { extends: locl }"));
   expect((await refusalOf(loadScenarioFile(inline))).message).toMatch(/a\.yaml:3:22: .*did you mean local/);
   const named = write("b.yaml", MINIMAL.replace("topology: local", "topology: atlantis"));
@@ -104,7 +104,7 @@ test("loadScenarioFile: a wrong topology is said where it stands: inline, by nam
   expect((await refusalOf(loadScenarioFile(file))).message).toMatch(/^t\.yaml:1:1: primaryRegion is missing/);
 });
 
-test("loadScenarioFile: TypeScript plays itself; without the export, or when it throws, it is no scenario", async () => {
+test("loadScenarioFile: loads TypeScript, and rejects a module that lacks the export or throws", async () => {
   const runner = JSON.stringify(join(import.meta.dirname, "../../../scenario/src/index.ts"));
   const file = write(
     "played.ts",
@@ -130,7 +130,7 @@ test("scenario list: the library with titles, clocks and durations, and every on
   expect(text).toMatch(/replication-lag +live, sim +25 s {2}Replication lag/);
 });
 
-test("scenario describe: story, topology, phases, work, faults and expectations", async () => {
+test("scenario describe: description, topology, phases, workloads, faults and expectations", async () => {
   const { text } = await describeScenario(context(), "bank");
   for (const part of [
     "The bank: whatever happens",
@@ -144,7 +144,7 @@ test("scenario describe: story, topology, phases, work, faults and expectations"
   }
 });
 
-test("headerOf: comments of YAML and of TypeScript, without the line for editors", () => {
+test("headerOf: extracts YAML and TypeScript comments, without the editor directive", () => {
   expect(headerOf("# yaml-language-server: $schema=./schema.json\n#\n# One.\n#  - two\nname: x\n# three\n")).toBe(
     "One.\n - two\n",
   );
@@ -152,7 +152,7 @@ test("headerOf: comments of YAML and of TypeScript, without the line for editors
   expect(headerOf("name: x\n")).toBe("");
 });
 
-test("scenario check: good files are named, and of bad ones every problem of every file", async () => {
+test("scenario check: lists the valid files, and every problem of the invalid ones", async () => {
   write("good.yaml", MINIMAL);
   expect((await checkScenarios(context(), ["good", "bank"])).document).toMatchObject({ ok: true });
   write("one.yaml", MINIMAL.replace("duration", "durations"));
@@ -179,7 +179,7 @@ test("scenario new: every template is a scenario that an editor can check", asyn
   }
 });
 
-test("scenario new: into scenarios/ where there is one, over nothing that is there, and under no name that is none", async () => {
+test("scenario new: writes into scenarios/ if it exists, never overwrites, and rejects invalid names", async () => {
   mkdirSync(join(folder, "scenarios"));
   await createScenario(context(), { name: "mine", template: "lag" });
   expect(readdirSync(join(folder, "scenarios"))).toEqual(["mine.yaml"]);

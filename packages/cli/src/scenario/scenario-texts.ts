@@ -1,4 +1,4 @@
-// Parts of a scenario as sentences for people.
+// Human-readable descriptions of a scenario's parts.
 
 import { labelPlannedFault, type PlannedFault } from "@kvorum/cluster";
 import { describeCondition, formatExpectation, type Scenario, WORKLOAD_KINDS } from "@kvorum/scenario";
@@ -13,7 +13,7 @@ export function durationText(durationMs: number): string {
   return durationMs < SECOND_MS ? `${durationMs} ms` : `${durationMs / SECOND_MS} s`;
 }
 
-/** Of its load: what the steps around it take is not known beforehand. */
+/** Duration of the load phases only: that of the other steps is not known in advance. */
 export function durationMsOf({ phases }: Scenario): number {
   return phases.reduce((sum, { durationMs }) => sum + durationMs, 0);
 }
@@ -23,7 +23,7 @@ export function phaseText({ durationMs, load, recorded }: Scenario["phases"][num
   return [durationText(durationMs), ...notes.filter((note) => note !== "")].join(", ");
 }
 
-/** How much, and what: `30 a second from 2 clients in us-east4: …`. */
+/** A workload's rate and description: `30 a second from 2 clients in us-east4: …`. */
 export function workloadText(workload: Workload): string {
   const { clients, clientRegion, phases } = workload;
   const who = `${counted(clients, "client")} in ${clientRegion}`;

@@ -1,4 +1,4 @@
-// kvorum run SCENARIO… --on sim --seeds A..B: how scenarios go under many seeds, and the report of each one's worst.
+// kvorum run SCENARIO… --on sim --seeds A..B: runs scenarios under many seeds, and reports the worst seed of each.
 import { statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
@@ -20,11 +20,11 @@ export interface SeedsOptions extends OutputOptions {
   /** Absolute paths of the scenario files, one at least. */
   readonly files: readonly string[];
   readonly seeds: SeedRange;
-  /** Of one scenario its folder, of several the folder of their folders. */
+  /** The report directory of one scenario, or the parent directory for several. */
   readonly out?: string | undefined;
 }
 
-/** What came of one scenario. */
+/** The result of one scenario. */
 interface SeedsFound {
   readonly summary: SeedSummary;
   /** Of the worst seed. */
@@ -67,7 +67,7 @@ export async function runSeedsCommand(context: CliContext, options: SeedsOptions
   });
 }
 
-/** Every worker reads the scenario, and what comes through a pipe can be read once. */
+/** Every worker reads the scenario, but a pipe can be read only once. */
 export function refusePipe(file: string, what: string): void {
   const found = statSync(file, { throwIfNoEntry: false });
   if (found !== undefined && !found.isFile() && !found.isDirectory()) {
@@ -75,7 +75,7 @@ export function refusePipe(file: string, what: string): void {
   }
 }
 
-/** Keeps the reports of a scenario until its last seed has ended, and then what they come to. */
+/** Keeps a scenario's reports until its last seed completes, and then only their summary. */
 class FoundScenarios {
   readonly #context: CliContext;
   readonly #options: Pick<SeedsOptions, "files" | "out"> & { readonly seeds: number };
@@ -102,7 +102,7 @@ class FoundScenarios {
     }
   }
 
-  /** Those that were cut short, too. */
+  /** Includes interrupted scenarios. */
   async all(): Promise<readonly SeedsFound[]> {
     for (const file of [...this.#reports.keys()]) {
       await this.#conclude(file);

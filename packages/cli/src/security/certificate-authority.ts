@@ -1,4 +1,4 @@
-// A certificate authority for development: ECDSA on P-256, which every client takes.
+// A certificate authority for development: ECDSA on P-256, which every client supports.
 import "reflect-metadata";
 import { createPrivateKey, KeyObject, randomBytes } from "node:crypto";
 import { isIP } from "node:net";
@@ -25,7 +25,7 @@ export interface Certified {
 export interface Subject {
   readonly name: string;
   readonly expiresAt: Date;
-  /** What peers and clients know it by; null: it is a client. */
+  /** The names by which peers and clients verify it; null for a client certificate. */
   readonly datacenter: { readonly peerName: string; readonly hosts: readonly string[] } | null;
 }
 
@@ -34,7 +34,7 @@ const ALGORITHM = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 export async function createAuthority(): Promise<Certified> {
   const keys = await createKeys();
   const certificate = await X509CertificateGenerator.createSelfSigned({
-    // Two of them are trusted together while one replaces the other.
+    // Unique, since two CAs are trusted together during a rotation.
     name: [{ CN: [`kvorum development authority ${randomBytes(4).toString("hex")}`] }],
     notBefore: new Date(Date.now() - CERTIFICATE_BACKDATED_MS),
     notAfter: new Date(Date.now() + AUTHORITY_VALID_MS),

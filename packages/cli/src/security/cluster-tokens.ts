@@ -1,4 +1,4 @@
-// The tokens of a cluster as an operator changes them: at one datacenter, and then looked for at all.
+// Changes a cluster's tokens at one datacenter, then waits for the change to reach all of them.
 import { setTimeout as delay } from "node:timers/promises";
 import { type Grant, type KeptToken, TOKEN_BELIEVED_MS } from "@kvorum/access";
 import { type DatacenterId, isTransient, KvorumError, mustExist } from "@kvorum/base";
@@ -10,7 +10,7 @@ export class ClusterTokens implements Disposable {
   readonly #connections: ReadonlyMap<DatacenterId, TokenConnection>;
   readonly #leader: DatacenterId | null;
 
-  /** @param leader is asked if there is one: a datacenter that is cut off may answer first, and knows less */
+  /** @param leader preferred, if any: a partitioned datacenter may respond first with stale data */
   constructor({ datacenters, access }: ClusterRecord, leader: DatacenterId | null) {
     this.#connections = new Map(
       datacenters.map((node) => [node.datacenter, connectTokens(grpcAddressOf(node), access)]),
@@ -30,7 +30,7 @@ export class ClusterTokens implements Disposable {
 
   /**
    * @returns the datacenters that may still accept it
-   * @throws KvorumError invalid_argument — there is none of this name
+   * @throws KvorumError invalid_argument — no token has this name
    */
   async revoke(name: string): Promise<readonly DatacenterId[]> {
     const { connection, grants } = await this.#ask();

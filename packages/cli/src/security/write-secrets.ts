@@ -1,4 +1,5 @@
-// The folder that `kvorum cert` fills. An authority and a root token that are there stay, so running it again renews the certificates.
+// Writes the directory of `kvorum cert`. An existing CA and root token are kept, so rerunning it renews the
+// certificates.
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { existsSync } from "node:fs";
 import { chmod } from "node:fs/promises";
@@ -28,7 +29,7 @@ const LOOPBACK = ["localhost", "127.0.0.1", "::1"];
 const HOST_NAME = /^(?:\*\.)?[a-z0-9-]+(?:\.[a-z0-9-]+)*$/i;
 const READ_BY_ALL = 0o644;
 
-/** @throws KvorumError invalid_argument — a host that is none, or a folder that cannot be used; nothing was written then */
+/** @throws KvorumError invalid_argument — an invalid host, or an unusable directory; nothing was written */
 export async function writeSecrets(plan: SecretsPlan): Promise<WrittenSecrets> {
   const { folder, cluster, expiresAt } = plan;
   const datacenters = plan.datacenters.map((datacenter) => ({ datacenter, hosts: hostsOf(datacenter, plan) }));

@@ -1,4 +1,4 @@
-// What the Tab key adds to a line: names of commands, and what may follow them.
+// Tab completion of command names and their arguments.
 import type { Key, KeyPart } from "@kvorum/keyspace";
 import { encodeJsonValue, parseKeyText } from "@kvorum/typed-json";
 import { CONSISTENCY_LEVELS } from "./shell-place.ts";
@@ -53,7 +53,7 @@ async function completeKey(rest: string, { keys }: CompletionSources): Promise<C
   return startingWith([...new Set(candidates)], typed);
 }
 
-/** Undefined while the line is no key yet: half a string, say. */
+/** Undefined while the text is not a complete key, e.g. in an unterminated string. */
 function findKey(text: string): Key | undefined {
   try {
     return parseKeyText(text);

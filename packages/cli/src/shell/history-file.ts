@@ -1,4 +1,4 @@
-// The lines that were typed into earlier shells, newest first, for the arrow keys.
+// Shell history from earlier sessions, newest first.
 import { readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
@@ -15,7 +15,7 @@ export function readHistory(): string[] {
     const lines = readFileSync(historyFile(), "utf8").split("\n");
     return lines.filter((line) => line !== "").slice(0, SHELL_HISTORY_LINES_MAX);
   } catch {
-    // The first shell has none, and a home that cannot be read is no reason not to have a shell.
+    // History is optional: the file may not exist yet, or be unreadable.
     return [];
   }
 }

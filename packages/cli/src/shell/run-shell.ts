@@ -1,11 +1,11 @@
-// Lines into a shell: from a terminal, with history, completion and Ctrl-C; or from a pipe, one after the other.
+// Feeds lines to a shell: from a terminal, with history, completion and Ctrl-C, or from a pipe.
 import { createInterface, type Interface } from "node:readline";
 import { linesOf, readUtf8 } from "../data/read-utf8.ts";
 import { SHELL_HISTORY_LINES_MAX } from "../limits.ts";
 import { readHistory, writeHistory } from "./history-file.ts";
 import type { Shell } from "./shell.ts";
 
-/** Resolves with whether every line went well, when standard input ends. */
+/** Resolves when standard input ends, with whether every line succeeded. */
 export async function runPiped(shell: Shell): Promise<boolean> {
   const never = new AbortController().signal;
   let isOk = true;
@@ -55,7 +55,7 @@ async function readLines(shell: Shell, lines: Interface): Promise<void> {
       lines.prompt();
     } else {
       running.abort();
-      // What runs long listens for it.
+      // Long-running commands listen for this signal.
       process.emit("SIGINT");
     }
   });

@@ -1,4 +1,4 @@
-// What a shell talks to: a cluster, by a client per region that it stood in, or a store in its own process.
+// A shell's backend: a cluster, with one client per region used, or an embedded store.
 import { KvorumError } from "@kvorum/base";
 import type { ClusterRecord } from "@kvorum/cluster";
 import { openFolderStore, openMemoryStore } from "@kvorum/embedded";

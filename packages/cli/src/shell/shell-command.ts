@@ -1,4 +1,4 @@
-// What `kvorum shell` does: a client of a cluster or of a store in this process, and the loop that reads commands for it.
+// Implements `kvorum shell`: a client of a cluster or an embedded store, and its read loop.
 import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { mustFindCluster } from "@kvorum/cluster";

@@ -24,7 +24,7 @@ for (const command of createDataCommands(context)) {
 const place = { ...withConsistency(FIRST_PLACE, ["bounded", "500"]), region: "asia-southeast1", database: "shop" };
 const at = (...words: readonly string[]): string => wordsAt(place, { program, words, extra: ["--json"] }).join(" ");
 
-test("wordsAt: a command is given what it has an option for", () => {
+test("wordsAt: a command gets only the options that it supports", () => {
   const there = "--region asia-southeast1 --database shop";
   expect(at("get", '["a"]')).toBe(`get ${there} --consistency bounded --max-staleness 500 --json ["a"]`);
   expect(at("set", '["a"]', "1")).toBe(`set ${there} --json ["a"] 1`);
@@ -34,12 +34,12 @@ test("wordsAt: a command is given what it has an option for", () => {
   expect(at("nonsense", "x")).toBe("nonsense x");
 });
 
-test("wordsAt: a level that the line names itself is the one that counts", () => {
+test("wordsAt: an explicit level overrides the shell's", () => {
   const words = at("get", '["a"]', "--consistency", "strong");
   expect(words).toBe('get --region asia-southeast1 --database shop --json ["a"] --consistency strong');
 });
 
-test("withConsistency: a bound goes with bounded, and with nothing else", () => {
+test("withConsistency: only bounded takes a bound, and requires it", () => {
   expect(formatPlace(place)).toBe("asia-southeast1 bounded 500 ms shop");
   expect(formatPlace(FIRST_PLACE)).toBe("strong");
   for (const words of [[], ["weak"], ["bounded"], ["bounded", "soon"], ["strong", "5"], ["bounded", "5", "6"]]) {

@@ -1,5 +1,4 @@
-// Where a shell stands: in which region, at which consistency, in which database. Commands that have an option of that name
-// are given it, unless they name their own.
+// A shell's current region, consistency level and database. They are the defaults for commands with those options.
 import { KvorumError } from "@kvorum/base";
 import type { Command } from "commander";
 
@@ -22,7 +21,7 @@ export const FIRST_PLACE: ShellPlace = {
 
 export const CONSISTENCY_LEVELS = ["strong", "session", "bounded", "eventual"] as const;
 
-/** @throws KvorumError invalid_argument — no level, or a bound where none belongs or none where one does */
+/** @throws KvorumError invalid_argument — an unknown level, or a missing or unexpected bound */
 export function withConsistency(place: ShellPlace, [level, bound, ...rest]: readonly string[]): ShellPlace {
   const consistency = CONSISTENCY_LEVELS.find((known) => known === level);
   const isBounded = consistency === "bounded";

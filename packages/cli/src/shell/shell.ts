@@ -1,4 +1,4 @@
-// The shell: the data commands of the command line, one after the other on one client, and a few that say where they go.
+// The shell: runs the CLI's data commands on one client, and has a few commands that set their defaults.
 import { KvorumError } from "@kvorum/base";
 import type { Key } from "@kvorum/keyspace";
 import { Kv } from "@kvorum/sdk";
@@ -47,8 +47,8 @@ export class Shell {
   }
 
   /**
-   * Runs one line. Never throws: what went wrong has been reported.
-   * @param signal aborted: nothing more is printed of it
+   * Runs one line. Reports errors and never throws.
+   * @param signal aborting it suppresses further output
    */
   async run(line: string, signal: AbortSignal): Promise<LineEnd> {
     if (/^\s*(#.*)?$/.test(line)) {
@@ -70,7 +70,7 @@ export class Shell {
     return isFailed ? "failed" : "ok";
   }
 
-  /** For the Tab key; nothing is found while the cluster does not answer. */
+  /** Tab completion; finds nothing while the cluster does not respond. */
   async complete(line: string): Promise<Completion> {
     const commands = [
       ...this.#createProgram(this.#options.context).commands.map((command) => command.name()),
@@ -113,7 +113,7 @@ export class Shell {
     }
   }
 
-  /** Opens the way first: where nobody answers the shell does not go. */
+  /** Connects first: the region is unchanged if no node responds. */
   async #moveTo(region: string | undefined): Promise<void> {
     await this.#options.client.submitterIn(region);
     this.#place = { ...this.#place, region };
@@ -162,7 +162,7 @@ function formatCommands({ commands }: Command): string {
   return lines.join("");
 }
 
-/** The first thing that its description says. */
+/** The start of its description. */
 function purposeOf(command: Command): string {
   return command.description().split(/[;:,]/, 1)[0] ?? "";
 }

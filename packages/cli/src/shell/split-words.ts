@@ -1,5 +1,5 @@
-// The words of a line that was typed into the shell. Blanks separate words, except within JSON: `set ["user", 1] {"a": 1}` has
-// three. Single quotes around a word, as other shells want them, are taken off.
+// Splits a shell line into words. Whitespace separates words, except within JSON: `set ["user", 1] {"a": 1}` has three.
+// Single quotes around a word, as other shells require, are removed.
 import { KvorumError } from "@kvorum/base";
 
 const OPENING = "[{";

@@ -1,4 +1,4 @@
-// What many seeds came to. Corpora add up exactly, so a range has one result however it is cut into shards.
+// Aggregate results of many seeds. Corpora add up exactly, so a range's result does not depend on its sharding.
 import { CORPUS_PROBES, CORPUS_SEEDS_MIN } from "@kvorum/simulator";
 import { z } from "zod";
 import { type SeedSummary, seedSummarySchema, traceHashSchema } from "./seed-summary.ts";
@@ -17,7 +17,7 @@ export const corpusSchema = z.object({
 });
 export type Corpus = Readonly<z.output<typeof corpusSchema>>;
 
-/** Names the probes that must be met, so that a result shows those that were not. */
+/** Lists the required probes, so that a result shows those that were never hit. */
 export const EMPTY_CORPUS: Corpus = {
   runs: 0,
   operations: 0,
@@ -50,7 +50,7 @@ export function addCorpus(sum: Corpus, next: Corpus): Corpus {
   };
 }
 
-/** What had to be met and never was; empty for too few seeds to tell. */
+/** Required probes that were never hit; empty if there are too few seeds to tell. */
 export function probesMissedBy({ runs, probes }: Corpus): readonly string[] {
   return runs < CORPUS_SEEDS_MIN ? [] : CORPUS_PROBES.filter((name) => probes[name] === 0);
 }

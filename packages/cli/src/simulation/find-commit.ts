@@ -1,4 +1,4 @@
-// What the code was: a seed means nothing without it.
+// Identifies the code version, without which a seed is not reproducible.
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { VERSION } from "../version.ts";
 
 /** The commit in a clone, the version anywhere else. */
 export function findCommit(): string {
-  // An installed kvorum may lie in the repository of somebody's program.
+  // An installed kvorum may be inside an application's repository.
   if (!existsSync(join(KVORUM_FOLDER, ".git"))) {
     return `v${VERSION}`;
   }

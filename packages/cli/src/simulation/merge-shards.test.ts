@@ -26,7 +26,7 @@ test.each([1, 7, 200, 100_000])("shards: %i of them have every seed once, and di
   expect(parts.every((part) => Math.abs(countSeeds(part) - 100_000 / count) < 1)).toBe(true);
 });
 
-test("merge: a probe is missed only if no shard met it", () => {
+test("merge: a probe is missed only if no shard hit it", () => {
   const { corpus } = mergeShards([shard(0), shard(1, { corpus: { ...CORPUS, probes: { stale_read: 1 } } }), shard(2)]);
   expect(probesMissedBy(corpus)).toContain("fault_crash");
   expect(probesMissedBy(corpus)).not.toContain("stale_read");
@@ -37,7 +37,7 @@ test("merge: missing shards are named, many of them in short", () => {
   expect(() => mergeShards([shard(0, { whole: { ...WHOLE, shards: 100 } })])).toThrow(/ 20, and 79 more$/);
 });
 
-test("merge: a doubled shard counts once, and is refused if it came out otherwise", () => {
+test("merge: a duplicate shard counts once, and is rejected if its result differs", () => {
   const all = [shard(0), shard(1), shard(2)];
   const slower = shard(1, { corpus: { ...CORPUS, wallMs: 9 } });
   expect(mergeShards([...all, slower])).toEqual({ ...mergeShards(all), doubled: [slower] });

@@ -1,4 +1,5 @@
-// Shards become the result of their whole range, or are refused with all that is wrong. A part never passes for the whole.
+// Merges shards into the result of their whole range, or rejects them, listing every problem. An incomplete set is
+// never accepted.
 import { KvorumError } from "@kvorum/base";
 import { addCorpus, type Corpus, EMPTY_CORPUS } from "./corpus.ts";
 import type { FoundShard, Whole } from "./shard-result.ts";
@@ -9,13 +10,13 @@ const SHARDS_NAMED_MAX = 20;
 export interface MergedShards {
   readonly whole: Whole;
   readonly corpus: Corpus;
-  /** Results that came again and are not counted: Kubernetes may start two pods for one index. */
+  /** Duplicate results, which are not counted: Kubernetes may start two pods for one index. */
   readonly doubled: readonly FoundShard[];
 }
 
 /**
- * The range is the one that most of them belong to.
- * @throws KvorumError invalid_argument — shards are missing, foreign, or doubled with another result
+ * Uses the range that most shards belong to.
+ * @throws KvorumError invalid_argument — shards are missing, from another range, or duplicated with a different result
  */
 export function mergeShards(found: readonly FoundShard[]): MergedShards {
   const groups = Map.groupBy(found, ({ whole }) => describeWhole(whole));

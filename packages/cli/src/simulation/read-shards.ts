@@ -1,4 +1,4 @@
-// The results of shards, picked out of files or of what is piped in.
+// Extracts shard results from files or standard input.
 import { createReadStream } from "node:fs";
 import { resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";

@@ -1,4 +1,4 @@
-// How one seed's run went, as plain data: it is reported here, or travels in a shard's result.
+// One seed's result as plain data, reported locally or included in a shard's result.
 import { describeFailure, describeTopology, type RunPlan, type RunResult, run } from "@kvorum/simulator";
 import type { Topology } from "@kvorum/wan";
 import { z } from "zod";

@@ -1,4 +1,4 @@
-// What `kvorum sim --shard --json` prints: one line, which is found again among the other lines of a log.
+// The output of `kvorum sim --shard --json`: one line that can be extracted from a log.
 import { KvorumError } from "@kvorum/base";
 import { SEEDS_MAX } from "@kvorum/simulator/limits";
 import { z } from "zod";
@@ -16,7 +16,7 @@ const wholeSchema = z.object({
   minutes: z.number(),
   topology: z.string().nullable(),
   commit: z.string(),
-  /** Of the range's first seed, which every shard runs. It tells apart code and topologies that go by one name. */
+  /** Of the range's first seed, which every shard runs. Distinguishes code and topologies that share a name. */
   firstTraceHash: traceHashSchema,
 });
 export type Whole = Readonly<z.output<typeof wholeSchema>>;
@@ -40,8 +40,8 @@ export function createShardResult(result: Omit<ShardResult, "kvorumShard">): Sha
 }
 
 /**
- * The result that a line ends with. A pod's name or a time may stand before it.
- * @throws KvorumError invalid_argument — it begins like one and is none
+ * Parses the result at the end of a line, which may be prefixed by a pod name or a timestamp.
+ * @throws KvorumError invalid_argument — the result is malformed
  */
 export function findShardResult({
   line,

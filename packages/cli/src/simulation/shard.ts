@@ -1,4 +1,5 @@
-// A shard is one of the nearly equal parts that a range of seeds is cut into. They count from 0, as the pods of an indexed Job do.
+// A shard is one of the nearly equal parts of a seed range. Shards are numbered from 0, like the pods of an indexed
+// Job.
 import { KvorumError } from "@kvorum/base";
 import { InvalidArgumentError } from "commander";
 import type { SeedRange } from "../input/options.ts";

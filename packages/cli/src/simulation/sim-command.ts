@@ -50,7 +50,7 @@ export interface SimOptions extends OutputOptions {
 
 const SEED_DEFAULT = 1;
 const MS_PER_MINUTE = 60_000;
-/** Where the tests look for stories of failures; an installed kvorum has no such folder. */
+/** The directory of regression test cases; an installed kvorum has none. */
 const REGRESSIONS_FOLDER = join(KVORUM_FOLDER, "test", "fuzz", "regressions");
 
 export async function runSimCommand(context: CliContext, options: SimOptions): Promise<void> {
@@ -112,7 +112,7 @@ async function runOne(context: CliContext, options: SimOptions): Promise<SimRepo
   return reportSeed(summarizeSeed(timed, replay), { paint: context.paint, commit: findCommit() });
 }
 
-/** Writes the shortest story that fails likewise where tests find it, and reports that run. */
+/** Saves the shortest test case with the same failure as a regression test, and reports that run. */
 async function shrinkAndSave(context: CliContext, failed: RunResult): Promise<SimReport> {
   const startAtMs = performance.now();
   const { regression, result, runs, isCutShort } = await shrinkInTime(context, failed);
@@ -134,7 +134,7 @@ async function shrinkAndSave(context: CliContext, failed: RunResult): Promise<Si
   };
 }
 
-/** Ends with the shortest story so far when the time is over, or with Ctrl-C. */
+/** Returns the shortest test case so far on timeout or Ctrl-C. */
 async function shrinkInTime(context: CliContext, failed: RunResult): Promise<ShrunkRun> {
   using interruption = new Interruption();
   const progress = createProgressLine(context.stderr, context.errorPaint);
@@ -144,7 +144,7 @@ async function shrinkInTime(context: CliContext, failed: RunResult): Promise<Shr
       const timeShare = (performance.now() - startAtMs) / SHRINK_MS_MAX;
       const left = `${plan.faults.length} faults, ${plan.workloads.length} workloads left`;
       progress.show(context.stderr.isTty ? `${runs} runs: ${left}` : left, Math.min(timeShare, 1));
-      // Runs wait for promises only: without this turn of the event loop no signal would be heard.
+      // Runs await only promises: yield to the event loop so that signals are handled.
       await setImmediate();
       return timeShare < 1 && !interruption.signal.aborted;
     },
@@ -174,7 +174,7 @@ async function runRange(
   }
   const firstTraceHash = (await run(drawRunPlan({ ...settings, seed: seeds.first }))).traceHash;
   const whole = { seeds, shards: shard.count, minutes, topology, commit, firstTraceHash };
-  // What this shard never met another may have: the merge checks that.
+  // Another shard may have hit the probes that this one missed: the merge checks that.
   return {
     ...reportCorpus(corpus, [], { paint, commit }),
     document: createShardResult({ index: shard.index, whole, corpus }),

@@ -1,4 +1,4 @@
-// What `kvorum sim` says of a seed or of many: at length only where something broke.
+// Output of `kvorum sim` for one seed or many; detailed only for failures.
 import type { RunOutcome } from "@kvorum/simulator";
 import type { ExitCode } from "../frame/cli-context.ts";
 import type { Paint } from "../output/paint.ts";
@@ -18,7 +18,7 @@ export interface ReportOptions {
   readonly commit: string;
 }
 
-/** The simulator's own exit codes: scripts tell a broken promise from a cluster that does not get on. */
+/** The simulator's own exit codes, so that scripts can tell a safety violation from a liveness failure. */
 const EXIT_CODES = { ok: 0, wrong: 129, stuck: 128, crashed: 127 } as const satisfies Record<RunOutcome, ExitCode>;
 
 /** A line, or a failure with its last events. */

@@ -1,4 +1,4 @@
-// Where programs open a cluster: an address for openKv() and one for Deno in every region with datacenters.
+// The addresses for openKv() and for Deno in every region with datacenters.
 import {
   type ClusterRecord,
   type DatacenterRecord,

@@ -14,11 +14,11 @@ class Node {
   }
 }
 
-test("LagInterval: the first look says nothing yet", () => {
+test("LagInterval: the first poll yields nothing", () => {
   expect(new LagInterval().next(new Node().take())).toBeNull();
 });
 
-test("LagInterval: only what came in between counts", () => {
+test("LagInterval: counts only samples between polls", () => {
   const node = new Node();
   const interval = new LagInterval();
   node.figures.replicationLag(900);
@@ -34,7 +34,7 @@ test("LagInterval: only what came in between counts", () => {
   expect(interval.next(node.take())?.replicationLag).toMatchObject({ count: 0, p99: 0 });
 });
 
-test("LagInterval: a window that somebody reset meanwhile counts as it is", () => {
+test("LagInterval: a window that was reset between polls counts in full", () => {
   const node = new Node();
   const interval = new LagInterval();
   node.figures.replicationLag(900);

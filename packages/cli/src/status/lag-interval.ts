@@ -1,5 +1,5 @@
-// Lags of the time between two looks at a node. Nothing is reset there, since a scenario may be measuring at the same time: what
-// was there at the look before is subtracted.
+// A node's lag between two polls. Subtracts the previous sample instead of resetting the node's metrics, since a
+// scenario may be measuring at the same time.
 import type { DatacenterId } from "@kvorum/base";
 import { type Distribution, DurationHistogram } from "@kvorum/measurements";
 import type { NodeFigures } from "@kvorum/protocol";
@@ -12,14 +12,14 @@ export type IntervalLags = Readonly<Record<Lag, Distribution>>;
 export class LagInterval {
   readonly #before = new Map<DatacenterId, NodeFigures>();
 
-  /** Since the look before at this node; null at the first one. */
+  /** Since the previous poll of this node; null on the first. */
   next(figures: NodeFigures): IntervalLags | null {
     const before = this.#before.get(figures.datacenter);
     this.#before.set(figures.datacenter, figures);
     if (before === undefined) {
       return null;
     }
-    // Somebody began a new window since, or the node was started anew: what is in it is younger than the look before.
+    // If the window was reset or the node restarted, all its samples are newer than the previous poll.
     const isSameWindow = before.windowStartedAtMs === figures.windowStartedAtMs;
     const lagOf = (lag: Lag): Distribution => {
       const histogram = new DurationHistogram();

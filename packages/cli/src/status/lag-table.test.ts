@@ -24,6 +24,6 @@ test("formatLags: a line per learner, nothing where nothing arrived", () => {
   expect(b).toEqual(["asia-b", "0"]);
 });
 
-test("formatLags: nobody has answered twice, nothing is shown", () => {
+test("formatLags: shows nothing until a node has responded twice", () => {
   expect(formatLags(new Map(), createPaint(false))).toBe("");
 });

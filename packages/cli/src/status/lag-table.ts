@@ -1,4 +1,4 @@
-// The lags of a moment as people read them: a line per learner.
+// Formats current replication lag, one line per learner.
 import type { Distribution } from "@kvorum/measurements";
 import type { Paint } from "../output/paint.ts";
 import { type Column, formatTable } from "../output/table.ts";
@@ -18,7 +18,7 @@ const COLUMNS: readonly Column[] = [
   { title: "p99", align: "right" },
 ];
 
-/** How long after their commit entries arrived, since the last look; nothing when no learner has answered twice. */
+/** Time from commit to arrival since the last poll; empty until a learner has responded twice. */
 export function formatLags(lags: LagsByDatacenter, paint: Paint): string {
   const rows = [...lags].map(([datacenter, of]) => formatRow(datacenter, of));
   return rows.length === 0 ? "" : `\n${paint.faint("after the commit, in ms")}\n${formatTable(COLUMNS, rows, paint)}`;

@@ -1,4 +1,4 @@
-// What `kvorum links` does: measures every link through the real data path, and checks it.
+// Implements `kvorum links`: measures every link through the real data path, and checks it.
 
 import { ClusterConnections, type ClusterRecord, mustFindCluster, runningNodes } from "@kvorum/cluster";
 import { isLinkTrue, type LinkRow, measureLinks } from "@kvorum/scenario";
@@ -13,13 +13,13 @@ export interface LinksOptions extends OutputOptions {
   readonly check?: boolean;
 }
 
-/** A link as it was measured, and what is to be thought of it. */
+/** A link's measurement and its verdict. */
 interface CheckedLink extends LinkRow {
   readonly deviationMs: number | null;
   readonly ok: boolean;
 }
 
-/** With `check`, exit code 1 when a link is off. */
+/** With `check`, exit code 1 when a link is out of tolerance. */
 export async function runLinksCommand(context: CliContext, options: LinksOptions): Promise<void> {
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, () => links(context, options, interruption.signal));
@@ -45,7 +45,7 @@ interface Measured {
 async function measure(record: ClusterRecord, signal: AbortSignal): Promise<Measured> {
   using connections = new ClusterConnections(record);
   signal.addEventListener("abort", () => connections[Symbol.dispose](), { once: true });
-  // Of other hosts nobody knows which run: the links to one that is silent show as carrying nothing.
+  // Whether remote nodes run is unknown: links to an unresponsive one show as down.
   const statuses =
     record.site.kind === "hosts"
       ? await connections.mustGetStatuses()
@@ -55,7 +55,7 @@ async function measure(record: ClusterRecord, signal: AbortSignal): Promise<Meas
   return { wanEnabled, links: await measureLinks(admins, { signal, retry: wanEnabled, topology: record.topology }) };
 }
 
-/** With the WAN off there is nothing that a link should be: it is as it is, if anything comes back. */
+/** With the WAN off a link has no expected latency: any response passes. */
 function judge(link: LinkRow, wanEnabled: boolean): CheckedLink {
   const { configuredRttMs, measuredRttMs } = link;
   return {

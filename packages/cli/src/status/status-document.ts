@@ -1,4 +1,4 @@
-// The state of a cluster as programs read it.
+// The cluster status as JSON.
 import type { DatacenterStatus } from "@kvorum/cluster";
 import { clusterAdvice } from "../advice/advice.ts";
 import { regionsCutOff } from "../advice/obstacle.ts";
@@ -14,7 +14,7 @@ export function statusDocument(situation: Situation): object {
   };
 }
 
-/** What a datacenter that is down would have said is null. */
+/** Fields reported by the node are null if it is down. */
 function datacenterDocument({
   datacenter,
   region,

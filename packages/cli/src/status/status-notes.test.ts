@@ -33,7 +33,7 @@ test("statusNotes: a healthy cluster has none", () => {
   expect(statusNotes(clusterOf([nodeStatus()]))).toEqual([]);
 });
 
-test("statusNotes: what a replica catches up from is said, a snapshot with its share, never more than the whole", () => {
+test("statusNotes: names a replica's catch-up source, and a snapshot's progress, capped at completion", () => {
   const snapshot = (rows: number): NodeStatus =>
     nodeStatus({ datacenter: B, catchUp: { kind: "snapshot", rows, rowsTotal: 100 } });
   expect(statusNotes(clusterOf([snapshot(43)]))).toEqual(["dc-b: catching up: snapshot 43 %"]);
@@ -60,7 +60,7 @@ test("statusNotes: divergence names the index, recovery what it means, an old ep
   ]);
 });
 
-test("statusNotes: a change under way names both sets of voters", () => {
+test("statusNotes: a pending configuration change names both sets of voters", () => {
   const configuration = { voters: [B], outgoing: [A], learners: [] };
   expect(statusNotes(clusterOf([], { configuration }))).toEqual(["the configuration changes: voters dc-a become dc-b"]);
 });

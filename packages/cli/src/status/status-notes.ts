@@ -1,8 +1,8 @@
-// What is out of the ordinary in the state of a cluster, a sentence each.
+// Anomalies in the cluster status, one sentence each.
 
 import type { ClusterNodeStatus, ClusterStatus } from "@kvorum/cluster";
 
-/** In the order of the datacenters; none when all is as it should be. */
+/** In datacenter order; empty for a healthy cluster. */
 export function statusNotes({ configuration, datacenters, epoch }: ClusterStatus): readonly string[] {
   const { voters, outgoing } = configuration;
   const change =
@@ -17,7 +17,7 @@ export function statusNotes({ configuration, datacenters, epoch }: ClusterStatus
   ];
 }
 
-/** One when all that answer were told the same. */
+/** A single note if all responding nodes have the same setting. */
 function adversaryNotes(nodes: readonly ClusterNodeStatus[]): readonly string[] {
   const [bound, ...others] = new Set(nodes.map(({ adversaryBoundMs }) => adversaryBoundMs));
   if (others.length === 0) {

@@ -35,7 +35,7 @@ function exposure(region: string, given: Partial<RpoExposure>): RpoExposure {
   return { region: parseRegion(region), entries: 0, bytes: 0, ageMs: 0, ...given };
 }
 
-test("formatStatus: says of every other region what is not on disk there yet", () => {
+test("formatStatus: shows what is not yet durable in each other region", () => {
   const text = formatStatus(
     situationWith({ rpoExposure: [exposure("asia-southeast1", { entries: 1, bytes: 1_240, ageMs: 12.34 })] }),
     createPaint(false),
@@ -55,17 +55,17 @@ test("formatStatus: a region that has everything, and one that was cut off for l
   );
 });
 
-test("formatStatus: a cluster of one region has nobody elsewhere", () => {
+test("formatStatus: a single-region cluster lists no other regions", () => {
   const text = formatStatus(situationWith({ datacenters: [datacenter("us-east4")] }), createPaint(false));
   expect(text).not.toContain("elsewhere");
 });
 
-test("formatStatus: how far behind, in entries and in what waits to be applied", () => {
+test("formatStatus: shows lag in entries and in unapplied bytes", () => {
   const behind = datacenter("europe-west3", { lagEntries: 3, node: nodeStatus({ lagBytes: 2_500 }) });
   expect(formatStatus(situationWith({ datacenters: [behind] }), createPaint(false))).toContain("3 entries, 2.5 kB");
 });
 
-test("formatStatus: a region that is cut off is called that, not unknown", () => {
+test("formatStatus: a partitioned region is labelled as cut off, not as unknown", () => {
   const far = datacenter("asia-southeast1");
   const away = { ...far, node: nodeStatus({ freshnessAgeMs: null }) };
   const cut = { from: "asia-southeast1", to: null, bothWays: true, partitioned: true };

@@ -1,4 +1,4 @@
-// The state of a cluster as people read it.
+// The cluster status as text.
 import type { Region } from "@kvorum/base";
 import type { ClusterStatus, DatacenterStatus } from "@kvorum/cluster";
 import type { RpoExposure } from "@kvorum/protocol";
@@ -21,7 +21,7 @@ const COLUMNS: readonly Column[] = [
   { title: "ships from", align: "left" },
 ];
 
-/** A summary, a table of the datacenters, what is out of the ordinary and what to do about it; ends with a newline. */
+/** A summary, a table of the datacenters, anomalies and advice; ends with a newline. */
 export function formatStatus(situation: Situation, paint: Paint): string {
   const found = situation.status;
   const cutOff = regionsWithoutNews(situation);
@@ -35,7 +35,7 @@ export function formatStatus(situation: Situation, paint: Paint): string {
   return `${summary}\n${faint}\n${formatTable(COLUMNS, rows, paint)}${notes.join("")}`;
 }
 
-/** Where nothing new arrives: a region that is cut off, or all others when it is the primary one. */
+/** Regions that receive no new entries: a partitioned one, or all others if the primary is partitioned. */
 function regionsWithoutNews(situation: Situation): readonly Region[] {
   const { primaryRegion, datacenters } = situation.status;
   const cutOff = regionsCutOff(situation);
@@ -43,7 +43,7 @@ function regionsWithoutNews(situation: Situation): readonly Region[] {
   return cutOff.includes(primaryRegion) ? others : cutOff;
 }
 
-/** The primary region's right to serve, as its leader has it. */
+/** The region lease, as the leader reports it. */
 function formatLease({ datacenters, leader }: ClusterStatus): string | null {
   const lease = datacenters.find(({ datacenter }) => datacenter === leader)?.node?.lease ?? null;
   if (lease === null) {
@@ -54,7 +54,7 @@ function formatLease({ datacenters, leader }: ClusterStatus): string | null {
     : "region lease not held: the primary region acknowledges nothing until a majority of regions is reachable";
 }
 
-/** What every other region would lose; null where there is none, and while nobody leads who could say it. */
+/** The RPO exposure of every other region; null if there is no other region, or no leader to report it. */
 function formatExposures(
   { rpoExposure, datacenters, primaryRegion, leader }: ClusterStatus,
   cutOff: readonly Region[],
@@ -65,7 +65,7 @@ function formatExposures(
   return texts.length === 0 || leader === null ? null : `not on disk elsewhere yet: ${texts.join(" · ")}`;
 }
 
-/** No voter has heard of a region that was cut off since they started. */
+/** Voters have no data on a region that has been partitioned since they started. */
 function formatExposure(region: Region, exposures: readonly RpoExposure[], cutOff: readonly Region[]): string {
   const exposure = exposures.find((candidate) => candidate.region === region);
   if (exposure === undefined) {
@@ -111,7 +111,7 @@ function formatAge(ageMs: number | null, isCutOff: boolean): string {
   return `${ageMs.toFixed(1)} ms`;
 }
 
-/** Bytes are those that are there and not applied yet: none of what has not arrived. */
+/** Bytes count entries that were received and not yet applied, not those still to arrive. */
 function formatLag(entries: number, bytes: number): string {
   const text = counted(entries, "entry", "entries");
   return bytes === 0 ? text : `${text}, ${formatBytes(bytes)}`;

@@ -1,4 +1,4 @@
-// The state of a cluster again and again, each time with what its learners measured since the time before.
+// Polls the cluster status, with the learners' measurements since the previous poll.
 import { setTimeout as delay } from "node:timers/promises";
 import { mustExist } from "@kvorum/base";
 import { type ClusterRecord, type ClusterStatus, withAdmin } from "@kvorum/cluster";
@@ -11,7 +11,7 @@ import { formatLags, type LagsByDatacenter } from "./lag-table.ts";
 import { statusDocument } from "./status-document.ts";
 import { formatStatus } from "./status-text.ts";
 
-/** Shows it until the signal; a node that does not answer is down, and looked for again. */
+/** Runs until the signal aborts; an unresponsive node is shown as down, and polled again. */
 export async function watchStatus(
   context: CliContext,
   record: ClusterRecord,
@@ -44,7 +44,7 @@ async function readLags(
         record.datacenters.find((candidate) => candidate.datacenter === datacenter),
         "a datacenter of the record",
       );
-      // Silence is the answer: it has no lags to show this time.
+      // An unresponsive node has no lag to show for this poll.
       return withAdmin(node, (admin) => admin.takeFigures({ reset: false })).catch(() => null);
     }),
   );

@@ -1,6 +1,6 @@
-// A text as a stream gives it.
+// Delivers text in chunks, as a stream does.
 
-/** Its bytes in UTF-8, cut where `cuts` say, each piece in a buffer that is used again afterwards. */
+/** Its UTF-8 bytes, split at `cuts`, in a buffer that is reused for each chunk. */
 export async function* textInPieces(text: string, cuts: readonly number[] = []): AsyncGenerator<Uint8Array> {
   const bytes = Buffer.from(text);
   const edges = [0, ...cuts.map((cut) => cut % (bytes.length + 1)), bytes.length].sort((a, b) => a - b);

@@ -1,5 +1,5 @@
-// The cluster of docker-compose.yml. Nothing is recorded at its start: deploy/compose/cluster.json says where its
-// datacenters are, seen from this machine and seen from within the containers' networks.
+// The cluster of docker-compose.yml. Its start writes no record: deploy/compose/cluster.json lists the datacenters'
+// addresses, from this machine and from inside the container networks.
 import { readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,7 +10,7 @@ import { loadTopology } from "../files/load-topology.ts";
 import type { ClusterRecord } from "../live/cluster-record.ts";
 import { ComposeSite } from "./compose-site.ts";
 
-/** What `--cluster` names it by. */
+/** Its name for `--cluster`. */
 export const COMPOSE_CLUSTER = "compose";
 /** That of docker-compose.yml. */
 const ACCESS_TOKEN_DEFAULT = "development-only";
@@ -30,14 +30,14 @@ const fileSchema = z.object({
   ),
 });
 
-/** As it is seen from here: the service `scenario` sets KVORUM_CLUSTER_SIDE to `inside`. */
+/** With the addresses for this side: the service `scenario` sets KVORUM_CLUSTER_SIDE to `inside`. */
 export function readComposeCluster(): ClusterRecord & { readonly site: ComposeSite } {
   const side = process.env.KVORUM_CLUSTER_SIDE === "inside" ? "inside" : "outside";
   const folder = join(KVORUM_FOLDER, "deploy", "compose");
   const file = fileSchema.parse(JSON.parse(readFileSync(join(folder, "cluster.json"), "utf8")));
   return {
     id: file.id,
-    // Only the faults in force are kept there; the containers have the data.
+    // Holds only the active faults; the data is in the containers.
     folder: join(tmpdir(), `kvorum-compose-${file.compose.project}`),
     keepsData: true,
     startedAtMs: 0,

@@ -1,16 +1,16 @@
-// The containers of a Compose project: which of them run, and what an engine can do to them. They are found by the labels
-// that Compose gives them, whatever version named them.
+// Inspects and controls the containers of a Compose project. They are found by their Compose labels, since names vary
+// between versions.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { z } from "zod";
 import { type FoundNode, GONE, TAKEN_FOR_RUNNING } from "../live/site.ts";
 import { hasEngine, runDocker } from "./docker.ts";
 
-/** Where a cluster's containers are, and from where a command looks at them. */
+/** Identifies a cluster's containers, and whether the command runs inside their network. */
 export interface ComposeProject {
   readonly project: string;
   /** The network between regions. */
   readonly wanNetwork: string;
-  /** `inside`: the command runs in a container itself, has no engine to ask, and takes every datacenter for running. */
+  /** `inside`: the command runs in a container without engine access, and assumes that every datacenter is running. */
   readonly side: "inside" | "outside";
 }
 
@@ -19,8 +19,8 @@ const SERVICE_LABEL = "com.docker.compose.service";
 const inspectedSchema = z.array(z.object({ Id: z.string(), State: z.object({ Status: z.string(), Pid: z.number() }) }));
 
 /**
- * The containers of these datacenters, in their order, as the engine has them now; `pid` is the host's. Where no engine can
- * be asked, every datacenter is taken for running: whether it answers will show.
+ * The current containers of these datacenters, in order; `pid` is the host's. Without engine access, every datacenter
+ * is assumed to be running.
  */
 export async function findContainers(
   compose: ComposeProject,
@@ -34,7 +34,7 @@ export async function findContainers(
   return datacenters.map((datacenter) => nodes.get(ids.get(datacenter) ?? "") ?? GONE);
 }
 
-/** Whether containers can be looked at and broken from here. */
+/** Whether containers can be inspected and controlled from here. */
 export async function canReachEngine({ side }: ComposeProject): Promise<boolean> {
   return side === "outside" && (await hasEngine());
 }
@@ -75,7 +75,7 @@ export async function mustFindContainerId(compose: ComposeProject, datacenter: D
   return id;
 }
 
-/** Unplugs a container from a network; one that is not plugged in is left as it is. */
+/** Disconnects a container from a network. Idempotent. */
 export async function disconnect(compose: ComposeProject, datacenter: DatacenterId, network: string): Promise<void> {
   const id = await mustFindContainerId(compose, datacenter);
   if ((await networksOf(id)).includes(network)) {
@@ -83,7 +83,7 @@ export async function disconnect(compose: ComposeProject, datacenter: Datacenter
   }
 }
 
-/** Plugs a container into a network again, under the name that the others know it by. */
+/** Reconnects a container to a network, under the name that its peers use. */
 export async function reconnect(compose: ComposeProject, datacenter: DatacenterId, network: string): Promise<void> {
   const id = await mustFindContainerId(compose, datacenter);
   if (!(await networksOf(id)).includes(network)) {
@@ -91,7 +91,7 @@ export async function reconnect(compose: ComposeProject, datacenter: DatacenterI
   }
 }
 
-/** By service, which is a datacenter's name: running or not, the newest where an older one is on its way out. */
+/** By service (the datacenter's name), running or not; the newest if an older one is being removed. */
 async function containerIds({ project }: ComposeProject): Promise<ReadonlyMap<string, string>> {
   const filter = `label=com.docker.compose.project=${project}`;
   const format = `{{.Label "${SERVICE_LABEL}"}} {{.ID}}`;

@@ -17,7 +17,7 @@ afterEach(() => {
   rmSync(root, { recursive: true });
 });
 
-/** A docker command whose engine has these containers, a line each; null: no engine answers it. */
+/** Stubs a docker command that lists these containers, one per line; null: the engine is unreachable. */
 function stubDocker(containers: string | null): void {
   const answer = containers === null ? "exit 1" : `[ "$1" = version ] && echo 27 || printf '%s' '${containers}'`;
   const file = join(root, "docker");
@@ -26,7 +26,7 @@ function stubDocker(containers: string | null): void {
   vi.stubEnv("PATH", `${root}${delimiter}${process.env.PATH}`);
 }
 
-test("findComposeLeftover: notes on containers that are gone; a stopped container still needs them, and so may any while no engine tells", async () => {
+test("findComposeLeftover: finds the state of removed containers, but not while one is stopped or the engine is unreachable", async () => {
   stubDocker("");
   expect(await findComposeLeftover()).toBeNull();
   const { folder } = readComposeCluster();

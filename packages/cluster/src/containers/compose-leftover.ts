@@ -1,10 +1,12 @@
-// What commands noted about the cluster in containers, for containers that come back: `docker compose down` knows nothing of it, and the
-// next containers of the same name must not be told faults of those that are gone.
+// Local state kept for containers that restart. `docker compose down` does not remove it, and new containers of the
+// same name must not inherit the old ones' faults.
 import { existsSync } from "node:fs";
 import { readComposeCluster } from "./compose-cluster.ts";
 import { canReachEngine, hasContainers } from "./compose-containers.ts";
 
-/** The folder of those notes once the project has no container any more, not even a stopped one; null also where no engine tells. */
+/**
+ * The state directory, if the project has no containers, not even stopped ones; null also if the engine is unreachable.
+ */
 export async function findComposeLeftover(): Promise<string | null> {
   const { folder, site } = readComposeCluster();
   if (!existsSync(folder) || !(await canReachEngine(site.project))) {

@@ -1,5 +1,5 @@
-// Datacenters that are containers: the engine freezes, kills and starts them. A container comes back with the emulated WAN
-// on by itself (docker-compose.yml); faults of links that are in force are told to it again.
+// Datacenters in containers, which the engine pauses, kills and starts. A container restarts with the emulated WAN
+// enabled (docker-compose.yml); active link faults are reapplied to it.
 import { KvorumError } from "@kvorum/base";
 import { FREEZE_ATTEMPTS_MAX, NODE_START_TIMEOUT_MS } from "../limits.ts";
 import { catchUpNode } from "../live/catch-up-node.ts";
@@ -99,7 +99,7 @@ export class ComposeSite implements Site {
   }
 }
 
-/** A kernel under load may not get all processes of a container to stand still within runc's timeout; asked again, it does. */
+/** Under load, freezing all of a container's processes may exceed runc's timeout; a retry succeeds. */
 async function freeze(id: string): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     try {
@@ -121,8 +121,8 @@ async function awaitServing(record: ClusterRecord, node: DatacenterRecord, signa
 }
 
 /**
- * A container starts with the settings that it was made with: on an empty disk it takes the role that the topology gives
- * it, which must be the one that it has.
+ * A container keeps its original settings: on an empty disk it takes its role from the topology, which must match its
+ * current role.
  */
 async function requireRoleOfTopology(record: ClusterRecord, { datacenter, region }: DatacenterRecord): Promise<void> {
   const { configuration } = await readClusterStatus(record);

@@ -1,5 +1,5 @@
-// The docker command line, as far as a cluster in containers needs it. Nobody waits for it standing still: a command of a second in a
-// run would stop the run's clients for a second, and the report would call that an outage.
+// A minimal wrapper of the docker CLI. Calls are asynchronous: blocking for a second would stall a run's clients, and
+// the report would show an outage.
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { KvorumError } from "@kvorum/base";
@@ -7,8 +7,8 @@ import { KvorumError } from "@kvorum/base";
 const execute = promisify(execFile);
 
 /**
- * What a docker command printed.
- * @throws KvorumError unreachable — no docker here, no engine, or the command failed; the message has its own words
+ * Runs a docker command and returns its output.
+ * @throws KvorumError unreachable — no docker, no engine, or the command failed; the message includes docker's own
  */
 export async function runDocker(...words: readonly string[]): Promise<string> {
   try {

@@ -1,5 +1,5 @@
-// What clients read from a cluster whose adversary is turned up, down and off, against a model of the log: every answer is a state that
-// the log was in, whole, and each level keeps what it promises. The seed of a run that fails is in its name.
+// Checks client reads against a model of the log while the adversary's bound is raised, lowered and disabled: every
+// response is a complete past state, and each level keeps its guarantee. Test titles include the seed.
 import { assert, createPrng, hexToBytes, type LogIndex, mustExist, type Prng } from "@kvorum/base";
 import { partsOfVersionstamp, versionstampFromBytes } from "@kvorum/keyspace";
 import type { ReplicaObserver } from "@kvorum/replica";
@@ -11,7 +11,7 @@ import { SILENT_OBSERVER } from "./silent-observer.ts";
 const BOUNDS_MS = [null, 500, 2_000];
 /** Of bounded reads. */
 const STALENESS_MS_MAX = 300;
-/** An ocean, and its way back for what is asked for. */
+/** An intercontinental round trip: the pull and its response. */
 const LAG_MS_MAX = 450;
 const KEYS = [
   ["k", 0],
@@ -34,7 +34,7 @@ interface Answer {
 interface Read extends Answer {
   readonly level: (typeof LEVELS)[number];
   readonly askedAtMs: number;
-  /** How far the session had written and read when it asked. */
+  /** The session's position, from its writes and reads, when it sent the request. */
   readonly seen: number;
   readonly boundMs: number;
 }
@@ -73,7 +73,7 @@ class Model {
     return Math.max(0, ...[...this.#commitAtMs].flatMap(([index, commitAtMs]) => (commitAtMs <= atMs ? [index] : [])));
   }
 
-  /** The last entry of which a client had been told by then. */
+  /** The last entry acknowledged to a client by then. */
   acknowledgedBy(atMs: number): number {
     const told = this.#writes.filter((written) => written.atMs <= atMs);
     return Math.max(0, ...told.map(({ versionstamp }) => indexOf(versionstamp)));
@@ -123,7 +123,7 @@ test.each([1, 2, 3, 4, 5])(
   },
 );
 
-/** Of some keys, so that half of a write would show. */
+/** Changes several keys, so that a partial write would be visible. */
 function changesOf(random: Prng, step: number): Changes {
   const value = random.float() < 0.2 ? null : step;
   return new Map(KEYS.flatMap((_key, i) => (random.float() < 0.6 ? [[i, value] as const] : [])));

@@ -1,5 +1,5 @@
-// Reads that an adversary holds back, checked twice: by the replicas, as they do in production, and by whoever sees everything. The
-// seed of a run that fails is in its name.
+// Checks the adversary's stale reads twice: by the replicas, as in production, and by a global observer. Test titles
+// include the seed.
 import { createPrng, hexToBytes, type LogIndex, mustExist } from "@kvorum/base";
 import { encodeKey, partsOfVersionstamp, versionstampFromBytes } from "@kvorum/keyspace";
 import type { ReadVerdict, VerdictObserver } from "@kvorum/measurements";
@@ -11,7 +11,7 @@ const BOUND_MS = 2_000;
 const KEYS = ["a", "b", "c"];
 const REGIONS = ["us-east4", "europe-west3", "asia-southeast1"];
 
-/** What every replica told, in the order of time. */
+/** Records what every replica reports, in time order. */
 class Witness {
   readonly commitAtMs = new Map<LogIndex, number>();
   readonly verdicts: ReadVerdict[] = [];
@@ -27,7 +27,7 @@ class Witness {
 }
 
 test.each([1, 2, 3, 4])(
-  "adversary: seed %i: every verdict is that of one who sees everything, and no read is older than the bound",
+  "adversary: seed %i: every verdict matches a global observer's, and no read is older than the bound",
   async (seed) => {
     const random = createPrng(seed, "adversary-verdicts");
     const readObserver = new Witness();
@@ -65,7 +65,7 @@ test.each([1, 2, 3, 4])(
         versionsMissed: missed.length,
         stalenessMs: first === undefined ? 0 : readAtMs - commitAtMs(first.index),
       });
-      // The oldest prefix that is allowed, to the entry; what was there when it was turned on stays visible.
+      // Exactly the oldest allowed prefix; entries committed before the adversary was enabled stay visible.
       const shown = [...readObserver.commitAtMs].filter(([, atMs]) => atMs <= readAtMs - BOUND_MS || atMs <= onAtMs);
       expect(position.index).toBe(Math.max(...shown.map(([index]) => index)));
     }

@@ -1,4 +1,4 @@
-// What an application sees of a cluster whose eventual reads are held back (docs/guides/audit.md).
+// What an application observes when the adversary makes eventual reads stale (docs/guides/audit.md).
 import { hexToBytes, KvorumError, parseRegion } from "@kvorum/base";
 import { encodeKey, partsOfVersionstamp, singleKeyRange, versionstampFromBytes } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
@@ -29,7 +29,7 @@ test("shop: what a customer has just put into the basket is in it", async () => 
 });
 
 test.each(["us-east4", "europe-west3"])(
-  "adversary: in %s what is held back is seen once the bound is over",
+  "adversary: in %s a write becomes visible once the bound has passed",
   async (region) => {
     await using cluster = await createCluster("deploy", { adversaryBoundMs: 2_000 });
     const [home, client] = [cluster.client("us-east4"), cluster.client(region)];
@@ -40,7 +40,7 @@ test.each(["us-east4", "europe-west3"])(
       seen.push([cluster.nowMs - committedAtMs, (await client.get(["a"], EVENTUAL)).value]);
       await cluster.advance(90);
     }
-    // The commit itself lies a round trip of two datacenters before its acknowledgement.
+    // The commit precedes its acknowledgement by a round trip between two datacenters.
     expect(seen.filter(([ageMs, value]) => ageMs < 1_990 && value !== null)).toEqual([]);
     expect(seen.at(-1)?.[1]).toBe(1);
   },
@@ -57,7 +57,7 @@ test("adversary: strong, session and bounded reads see what they always see", as
   expect((await home.get(["a"], EVENTUAL)).value).toBeNull();
 });
 
-test("adversary: of two reads that are served together each is as its level says", async () => {
+test("adversary: two reads served together each get their own level", async () => {
   await using cluster = await createCluster("deploy", { adversaryBoundMs: 60_000 });
   const home = cluster.client("us-east4");
   const { versionstamp } = await home.set(["a"], 1);
@@ -114,7 +114,7 @@ test("adversary: lists and batches are of one old state, counters and deleted ke
   ).toEqual([1, null]);
 });
 
-test("adversary: a watch that waits is told once what it waits for may be seen, and not before", async () => {
+test("adversary: a pending watch fires once the change may be visible, and not before", async () => {
   await using cluster = await createCluster("deploy");
   const home = cluster.client("us-east4");
   const { versionstamp } = await home.set(["a"], 1);
@@ -137,7 +137,7 @@ test("adversary: a watch that waits is told once what it waits for may be seen, 
   expect((toldAtMs[0] ?? 0) - committedAtMs).toBeLessThanOrEqual(2_000);
 });
 
-test("adversary: a datacenter that is restarted holds reads back again", async () => {
+test("adversary: stays enabled on a restarted datacenter", async () => {
   await using cluster = await createCluster("deploy", { adversaryBoundMs: 2_000 });
   const [home, singapore] = [cluster.client("us-east4"), cluster.client("asia-southeast1")];
   await cluster.kill("asia-southeast1");

@@ -1,5 +1,5 @@
-// The lost-write certificate of a forced failover in an emulated cluster. Every disk of the old voters is at hand here, also of those
-// that run on behind a cut: the certificate is as exact as one can be.
+// The lost-write certificate of a forced failover in an emulated cluster. It is as exact as possible, since every old
+// voter's disk is readable, even behind a partition.
 import { createEpoch, KvorumError, type LogIndex, type WallMs } from "@kvorum/base";
 import { partsOfVersionstamp, singleKeyRange } from "@kvorum/keyspace";
 import { readRanges, type WrittenKey } from "@kvorum/kv";
@@ -14,7 +14,7 @@ import {
 import type { EmulatedDatacenter } from "./emulated-datacenter.ts";
 
 export interface EndedEpoch {
-  /** Who began the next epoch. */
+  /** The datacenter that began the next epoch. */
   readonly datacenter: EmulatedDatacenter;
   /** Of the claimant before that. */
   readonly status: ReplicaStatus;
@@ -32,7 +32,7 @@ export async function certify(
   const logs: VoterLog[] = [];
   for (const datacenter of datacenters.filter(({ id }) => voters.includes(id))) {
     const log = await findLog(datacenter, borrowed);
-    // A disk that was away during an earlier failover is of another lineage.
+    // A disk that was offline during an earlier failover has another lineage.
     if (log?.lineage.epoch === epoch) {
       logs.push({ datacenter: datacenter.id, commitIndex: log.hardState.commitIndex, log });
     }

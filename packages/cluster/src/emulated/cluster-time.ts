@@ -1,4 +1,4 @@
-// How time passes for an emulated cluster: as it does, or only as far as somebody waits for it.
+// Time in an emulated cluster: real time, or virtual time that advances only while a caller waits.
 import type { WallMs } from "@kvorum/base";
 import type { Clock } from "@kvorum/replica";
 
@@ -10,21 +10,21 @@ export type Demand = "foreground" | ((until: WallMs) => boolean);
 
 export interface ClusterTime {
   readonly clock: Clock;
-  /** Time must pass for what begins now. @returns its end, to be called once */
+  /** Requests that time advances for new work. @returns a function that ends the demand, to be called once */
   begin(demand: Demand): () => void;
-  /** Lets `durationMs` pass. */
+  /** Advances time by `durationMs`. */
   advance(durationMs: number): Promise<void>;
-  /** Lets time pass until an instant, or until `signal` is aborted, which is no error. Many may sleep at once. */
+  /** Advances time to an instant, or until `signal` is aborted, which is not an error. May be called concurrently. */
   sleepUntil(atMs: number, signal?: AbortSignal): Promise<void>;
-  /** Lets time pass until `work` has ended. */
+  /** Advances time until `work` settles. */
   passing<T>(work: Promise<T>): Promise<T>;
-  /** Lets time pass until `isDone`. @returns whether that was within `withinMs` */
+  /** Advances time until `isDone`. @returns whether that was within `withinMs` */
   until(isDone: () => boolean, withinMs: number): Promise<boolean>;
-  /** The running callback of the clock settled a promise: whoever waits for it continues before the next callback. */
+  /** The current clock callback settled a promise: its reactions run before the next callback. */
   promiseSettled(): void;
-  /** A disk of this machine is at work for the cluster: nothing else happens in it before `work` has ended. */
+  /** Suspends the cluster until `work`, a real disk operation, settles. */
   standStill(work: Promise<unknown>): void;
-  /** No time passes any more, and no timer is left. */
+  /** Stops time and cancels all timers. */
   stop(): void;
 }
 

@@ -1,4 +1,4 @@
-// createCluster(): an emulated cluster for whoever has Node: its data may be in memory or in a folder.
+// createCluster(): an emulated cluster for Node, with its data in memory or in a directory.
 
 import type { VerdictObserver } from "@kvorum/measurements";
 import type { ReplicaSettings } from "@kvorum/replica";
@@ -10,37 +10,40 @@ import { createSimCluster } from "./sim-cluster.ts";
 import { topologyFrom } from "./topology-from.ts";
 
 export interface CreateClusterOptions {
-  /** Fixes delays and elections: on virtual time, in memory, equal calls give equal runs. Default: 1. */
+  /** Seeds delays and elections: on virtual time and in memory, the same calls give the same run. Default: 1. */
   readonly seed?: number | undefined;
-  /** How long the primary region may serve after it heard a majority of regions, in ms; 0: for ever. Default: as `kvorum up`. */
+  /**
+   * How long the primary region may serve after hearing from a majority of regions, in ms; 0: indefinitely. Default: as
+   * `kvorum up`.
+   */
   readonly regionLeaseMs?: number | undefined;
-  /** Eventual reads are held back by up to this much, in ms, as `EmulatedCluster.adversary` says. Default: they are not. */
+  /** Makes eventual reads stale by up to this many ms; see `EmulatedCluster.adversary`. Default: off. */
   readonly adversaryBoundMs?: number | undefined;
-  /** Other settings of every replica, in place of production's. */
+  /** Overrides other production settings of every replica. */
   readonly replicaSettings?: Partial<Omit<ReplicaSettings, "regionLeaseMs">> | undefined;
   /** Observes the measurements of a datacenter's replica, across restarts. Default: none. */
   readonly observerOf?: ((datacenter: string) => VerdictObserver) | undefined;
   /**
-   * `virtual`: time passes only while a call of a client or of the cluster is waited for, and takes none.
-   * `real`: an ocean takes 200 ms to cross. Default: virtual.
+   * `virtual`: time advances only while a client or cluster call is awaited, without real waiting.
+   * `real`: a 200 ms link takes 200 ms. Default: virtual.
    */
   readonly time?: "virtual" | "real" | undefined;
-  /** Where the datacenters keep their data: in memory, or in LMDB below a folder. Default: memory. */
+  /** Where the datacenters store their data: in memory, or in LMDB under a directory. Default: memory. */
   readonly storage?: "memory" | { readonly directory: string } | undefined;
 }
 
 /**
- * Starts a whole cluster in this process and returns when it serves everywhere.
+ * Starts a whole cluster in this process, and resolves when every datacenter serves requests.
  *
- * @param topology the name of a preset ("deploy": three voters in Virginia, learners in Frankfurt and Singapore), or what a
- * topology file holds
- * @throws KvorumError invalid_argument, invalid_config — no such topology
- * @throws KvorumError data_mismatch, data_locked, disk_full, disk_failed — the folder
+ * @param topology the name of a preset ("deploy": three voters in Virginia, learners in Frankfurt and Singapore), or
+ * the contents of a topology file
+ * @throws KvorumError invalid_argument, invalid_config — unknown or invalid topology
+ * @throws KvorumError data_mismatch, data_locked, disk_full, disk_failed — the storage directory is unusable
  * @example
  * await using cluster = await createCluster("deploy");
  * const singapore = cluster.client("asia-southeast1");
  * await cluster.client("us-east4").set(["a"], 1);
- * await singapore.get(["a"], { consistency: "eventual" }); // null: it is still on its way
+ * await singapore.get(["a"], { consistency: "eventual" }); // null: not replicated yet
  */
 export async function createCluster(
   topology: string | TopologyInput | Topology,

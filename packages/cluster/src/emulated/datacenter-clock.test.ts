@@ -6,7 +6,7 @@ function gateOn(timeline: Timeline): Gate {
   return new Gate((callback) => void timeline.schedule(timeline.nowMs, callback));
 }
 
-test("gate: what is due while it is shut runs in order when it opens, and never once it is gone", async () => {
+test("gate: callbacks due while it is shut run in order when it opens, and never once it is gone", async () => {
   const timeline = new Timeline();
   const seen: string[] = [];
   const gate = gateOn(timeline);
@@ -23,7 +23,7 @@ test("gate: what is due while it is shut runs in order when it opens, and never 
   expect(seen).toEqual(["timer at 10", "message at 10", "on time at 11"]);
 });
 
-test("clock: a timer rings when its own clock shows the instant, whatever true time is", async () => {
+test("clock: a timer fires by its own clock, regardless of true time", async () => {
   const trueClock = new VirtualClock();
   const { timeline } = trueClock;
   const clock = new DatacenterClock(trueClock, { monotonicOffsetMs: 5000, wallOffsetMs: -70, driftShare: 0.01 });

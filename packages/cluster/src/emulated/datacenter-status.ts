@@ -1,4 +1,4 @@
-// What the datacenters of an emulated cluster are up to, as a test wants to see it.
+// The status of an emulated cluster's datacenters, for tests.
 import type { ReplicaStatus } from "@kvorum/replica";
 import type { EmulatedDatacenter } from "./emulated-datacenter.ts";
 
@@ -14,9 +14,9 @@ export interface DatacenterStatus {
   readonly lastIndex: number;
   readonly commitIndex: number;
   readonly appliedIndex: number;
-  /** Entries that the furthest datacenter knows to be committed and that are not applied here. */
+  /** Entries committed on the most advanced datacenter and not applied here. */
   readonly lagEntries: number;
-  /** How old the state served here is at most, in ms; null: unknown. */
+  /** Upper bound on the age of the state served here, in ms; null: unknown. */
   readonly freshnessAgeMs: number | null;
   /** Equal at equal applied index everywhere. */
   readonly stateDigest: string;

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { createCluster } from "./create-cluster.ts";
 import type { EmulatedCluster } from "./emulated-cluster.ts";
 
-/** For a test that waits for a disk that others use as well, in ms. */
+/** Timeout for tests that wait on a shared disk, in ms. */
 const DISK_TIMEOUT_MS = 60_000;
 
 /** How long a call takes on the cluster's clock. */
@@ -27,7 +27,7 @@ test("cluster: a call takes the time of its links", async () => {
   expect(strong).toBeGreaterThan(180);
 });
 
-test("cluster: what a datacenter takes to answer is part of a client's call, once", async () => {
+test("cluster: a datacenter's processing time counts once in a client's call", async () => {
   await using cluster = await createCluster({ extends: "deploy", profile: { serviceTimeMs: 20 } });
   const frankfurt = cluster.client("europe-west3");
   const eventual = await timeOf(cluster, () => frankfurt.get(["a"], { consistency: "eventual" }));
@@ -51,7 +51,7 @@ test("cluster: one seed gives one run, another seed another", async () => {
   expect(await run(8)).not.toEqual(first);
 });
 
-test("cluster: time stands still while nobody waits for anything", async () => {
+test("cluster: time does not advance while nothing is awaited", async () => {
   await using cluster = await createCluster("deploy");
   await cluster.client("us-east4").set(["a"], 1);
   const nowMs = cluster.nowMs;
@@ -60,7 +60,7 @@ test("cluster: time stands still while nobody waits for anything", async () => {
   expect(cluster.nowMs).toBe(nowMs);
 });
 
-test("cluster: a cut-off region serves what it has, and cannot write", async () => {
+test("cluster: a partitioned region serves its local state, and cannot write", async () => {
   await using cluster = await createCluster("deploy");
   await cluster.client("us-east4").set(["a"], 1);
   await cluster.caughtUp();
@@ -74,7 +74,7 @@ test("cluster: a cut-off region serves what it has, and cannot write", async () 
   expect((await frankfurt.get(["a"])).value).toBe(3);
 });
 
-test("cluster: without its nearest datacenter a client goes to the next, and comes back", async () => {
+test("cluster: a client fails over from its nearest datacenter to the next, and back", async () => {
   await using cluster = await createCluster("deploy");
   const client = cluster.client("asia-southeast1", { consistency: "eventual" });
   const servedBy = async (): Promise<string> => (await client.get(["a"])).provenance.datacenter;
@@ -94,7 +94,7 @@ test("cluster: a slow link slows down what crosses it", async () => {
   expect(await timeOf(cluster, () => cluster.client("asia-southeast1").get(["a"]))).toBeGreaterThan(590);
 });
 
-test("cluster: a planned failover loses nothing, and writes go on", async () => {
+test("cluster: a planned failover loses nothing, and writes continue", async () => {
   await using cluster = await createCluster("deploy");
   const client = cluster.client("us-east4");
   await client.set(["a"], 1);
@@ -106,7 +106,7 @@ test("cluster: a planned failover loses nothing, and writes go on", async () => 
   expect(digestsOf(cluster)).toBe(1);
 });
 
-test("cluster: a forced failover loses what had not been shipped, and the session that saw it is told", async () => {
+test("cluster: a forced failover loses unshipped writes, and a session that saw them gets an error", async () => {
   await using cluster = await createCluster("deploy");
   const client = cluster.client("us-east4");
   await client.set(["kept"], 1);
@@ -135,7 +135,7 @@ test("cluster: a watch far away sees a write once it has arrived", async () => {
   expect(cluster.nowMs - startMs).toBeGreaterThan(90);
 });
 
-test("cluster: what expires and what is enqueued goes by the cluster's clock", async () => {
+test("cluster: expiry and queue delivery follow the cluster's clock", async () => {
   await using cluster = await createCluster("local");
   const client = cluster.client("local");
   await client.set(["a"], 1, { expireIn: 60_000 });
@@ -145,7 +145,7 @@ test("cluster: what expires and what is enqueued goes by the cluster's clock", a
   expect((await client.get(["a"])).value).toBeNull();
 });
 
-test("cluster: places that there are not are refused by name", async () => {
+test("cluster: unknown places are rejected by name", async () => {
   await using cluster = await createCluster("local");
   await expect(cluster.kill("mars")).rejects.toThrow("mars");
   expect(() => cluster.pauseShipping("mars")).toThrow("mars");
@@ -153,7 +153,7 @@ test("cluster: places that there are not are refused by name", async () => {
   await expect(createCluster("mars")).rejects.toThrow("deploy");
 });
 
-test("cluster: closed, it answers nothing, and may be closed again", async () => {
+test("cluster: calls fail after close, and close is idempotent", async () => {
   const cluster = await createCluster("local");
   const client = cluster.client("local");
   await cluster.close();
@@ -161,7 +161,7 @@ test("cluster: closed, it answers nothing, and may be closed again", async () =>
   await expect(client.get(["a"])).rejects.toThrow("Bad resource ID");
 });
 
-test("cluster: a topology of one's own, on LMDB, whose time stands still while a disk works", {
+test("cluster: a custom topology on LMDB, with time suspended during disk I/O", {
   timeout: DISK_TIMEOUT_MS,
 }, async () => {
   const directory = await mkdtemp(join(tmpdir(), "kvorum-cluster-"));
@@ -183,14 +183,14 @@ test("cluster: a topology of one's own, on LMDB, whose time stands still while a
   expect((await again.client("europe-west3").get(["a"], { consistency: "eventual" })).value).toBe(1);
 });
 
-test("cluster: on real time an ocean takes as long as it takes", async () => {
+test("cluster: on real time a link's latency really elapses", async () => {
   await using cluster = await createCluster("deploy", { time: "real" });
   const startMs = performance.now();
   await cluster.client("asia-southeast1").get(["a"]);
   expect(performance.now() - startMs).toBeGreaterThan(180);
 });
 
-test("cluster: many sleep at once, wake in order, at their instants, and no later than their signal", async () => {
+test("cluster: concurrent sleeps wake in order, on time, and no later than their signal", async () => {
   await using cluster = await createCluster("local");
   const startMs = cluster.nowMs;
   const woken: number[] = [];

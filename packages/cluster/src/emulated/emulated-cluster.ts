@@ -12,34 +12,34 @@ import { type EmulatedDatacenter, slowDisksOf } from "./emulated-datacenter.ts";
 import type { SimCluster } from "./sim-cluster.ts";
 
 export interface ClientOptions {
-  /** Of reads that do not name one. Default: strong. */
+  /** Default consistency level of reads. Default: strong. */
   readonly consistency?: KvConsistencyLevel | undefined;
-  /** Of calls that do not name one, in ms. Default: 5000. */
+  /** Default timeout of calls, in ms. Default: 5000. */
   readonly timeoutMs?: number | undefined;
-  /** Default: the default one. */
+  /** The database to open. Default: the default database. */
   readonly database?: string | undefined;
-  /** Fixes the client's id, whatever other clients there are; no two have the same. Default: by the order of the calls. */
+  /** A unique name that fixes the client's id, regardless of other clients. Default: by creation order. */
   readonly name?: string | undefined;
-  /** Its eventual reads say where they stand and what it knows, for a ReadAudit. Default: they do not. */
+  /** Attaches the call site and client context to eventual reads, for a ReadAudit. Default: off. */
   readonly audit?: KvAudit | undefined;
 }
 
-/** Which way a fault of links acts. */
+/** The direction of a link fault. */
 export interface LinkDirection {
   /** From the first place to the second only. Default: false. */
   readonly oneWay?: boolean | undefined;
 }
 
-/** What can be seen of a datacenter of a cluster from outside. */
+/** A read-only view of a datacenter. */
 export type ObservedDatacenter = Pick<
   EmulatedDatacenter,
   "id" | "region" | "status" | "failure" | "isPaused" | "configuredRttMs" | "measureLink" | "commitRecords" | "branches"
 >;
 
 /**
- * Made by createCluster(). A place is a region or a datacenter.
+ * Created by createCluster(). A place is a region or a datacenter.
  *
- * Any method that takes a place throws KvorumError invalid_argument for one that there is not.
+ * Methods that take a place throw KvorumError invalid_argument if it is unknown.
  */
 export class EmulatedCluster {
   readonly topology: Topology;
@@ -53,12 +53,12 @@ export class EmulatedCluster {
     this.#cluster = cluster;
   }
 
-  /** Ms since some moment before the cluster was made, on its own clock. */
+  /** The cluster's monotonic time in ms, from an arbitrary origin before its creation. */
   get nowMs(): number {
     return this.#cluster.time.clock.now();
   }
 
-  /** Ms since 1970 on its own clock, by which keys expire. */
+  /** The cluster's wall time in ms since 1970, which determines key expiry. */
   get wallNowMs(): number {
     return Math.floor(this.#cluster.time.clock.wallNow());
   }
@@ -68,12 +68,12 @@ export class EmulatedCluster {
     return this.#closing.signal;
   }
 
-  /** The datacenter that leads, by the latest term in the latest epoch; null while none does. */
+  /** The leader of the latest term in the latest epoch; null if there is none. */
   get leader(): string | null {
     return findLeader(this.status)?.datacenter ?? null;
   }
 
-  /** What every datacenter says of itself, region by region. */
+  /** The status of every datacenter, ordered by region. */
   get status(): readonly DatacenterStatus[] {
     return statusesOf(this.#cluster.datacenters);
   }
@@ -83,7 +83,7 @@ export class EmulatedCluster {
     return this.#cluster.datacenters;
   }
 
-  /** A client in a region, with or without a datacenter in it. Closed with the cluster at the latest. */
+  /** Opens a client in a region, which need not have a datacenter. Closing the cluster closes the client. */
   client(region: string, options: ClientOptions = {}): Kv {
     const { consistency = "strong", timeoutMs = TIMEOUT_MS_DEFAULT, database, name, audit } = options;
     const submitter = this.#cluster.connect({
@@ -97,12 +97,12 @@ export class EmulatedCluster {
     return kv;
   }
 
-  /** Lets time pass. On virtual time that takes none, and nothing else lets time pass but a call that is waited for. */
+  /** Advances time. Virtual time advances without real waiting, and otherwise only while a call is awaited. */
   async advance(durationMs: number): Promise<void> {
     await this.#cluster.time.advance(durationMs);
   }
 
-  /** Lets time pass until its clock shows `atMs`, or until `signal` is aborted, which is no error. Many may sleep at once. */
+  /** Advances time to `atMs`, or until `signal` is aborted, which is not an error. May be called concurrently. */
   async sleepUntil(atMs: number, signal?: AbortSignal): Promise<void> {
     await this.#cluster.time.sleepUntil(atMs, signal);
   }
@@ -118,14 +118,16 @@ export class EmulatedCluster {
   }
 
   /**
-   * Lets time pass until `isDone`.
+   * Advances time until `isDone` returns true.
    * @throws KvorumError deadline_exceeded — not within `withinMs` (default: 60,000)
    */
   async until(isDone: () => boolean, withinMs?: number): Promise<void> {
     await this.#cluster.until(isDone, withinMs);
   }
 
-  /** Lets time pass until every datacenter that is up and not held back has everything that is committed. */
+  /**
+   * Advances time until every datacenter that is up, and whose replication is not paused, has all committed entries.
+   */
   async caughtUp(): Promise<void> {
     await this.until(() => this.#cluster.isCaughtUp);
   }
@@ -139,12 +141,12 @@ export class EmulatedCluster {
     this.#cluster.network.resumeShipping(this.#cluster.regionNamed(region));
   }
 
-  /** Every change of links that is in force. */
+  /** All active link changes. */
   get links(): readonly LinkChange[] {
     return this.#cluster.network.active;
   }
 
-  /** How much longer flushes take where they do, in ms, by datacenter. */
+  /** The injected flush delay in ms, by datacenter. */
   get slowDisks(): Readonly<Record<string, number>> {
     return slowDisksOf(this.#cluster.datacenters);
   }
@@ -154,27 +156,27 @@ export class EmulatedCluster {
     this.#cluster.network.change(change);
   }
 
-  /** Cuts the links between two places; `b` null: between one and everybody outside of it. */
+  /** Partitions two places from each other; if `b` is null, `a` from everything outside it. */
   partition(a: string, b: string | null, { oneWay = false }: LinkDirection = {}): void {
     this.changeLinks({ changes: [{ from: a, to: b, bothWays: !oneWay, partitioned: true }] });
   }
 
-  /** Cuts a place off from everybody else. A region stays whole, its clients included. */
+  /** Partitions a place from the rest of the cluster. Links within a region, including its clients', are unaffected. */
   isolate(place: string): void {
     this.partition(place, null);
   }
 
-  /** Gives the links between two places, or one and everybody outside of it, another round trip. */
+  /** Sets the round-trip time between two places, or between one and everything outside it. */
   slow(a: string, b: string | null, { rttMs }: { readonly rttMs: number }): void {
     this.changeLinks({ changes: [{ from: a, to: b, bothWays: true, rttMs }] });
   }
 
-  /** Packets between two places, or one and everybody outside of it, are lost: 0 to 100 percent. */
+  /** Sets packet loss (0 to 100 percent) between two places, or between one and everything outside it. */
   loss(a: string, b: string | null, { percent, oneWay = false }: LinkDirection & { readonly percent: number }): void {
     this.changeLinks({ changes: [{ from: a, to: b, bothWays: !oneWay, lossPercent: percent }] });
   }
 
-  /** The links between two places, or one and everybody outside of it, carry so much and no more. */
+  /** Limits the bandwidth between two places, or between one and everything outside it. */
   bandwidth(
     a: string,
     b: string | null,
@@ -184,7 +186,7 @@ export class EmulatedCluster {
   }
 
   /**
-   * Flushes take so much longer at a place, in ms, whichever process asks for them; null: no longer than they do.
+   * Adds this delay in ms to every flush at a place, across restarts; null removes it.
    * @throws KvorumError invalid_argument — more than 10,000 ms
    */
   slowDisk(place: string, flushMs: number | null): void {
@@ -212,8 +214,8 @@ export class EmulatedCluster {
   }
 
   /**
-   * Eventual reads return the worst value that the model allows, everywhere: nothing that was committed less than `boundMs` ago,
-   * be the replica as quick as it may. Null: no more.
+   * Makes eventual reads on every replica as stale as the model allows: they see nothing committed less than `boundMs`
+   * ago, even if the replica has it. Null disables this.
    * @throws KvorumError invalid_argument — not above 0, or above 60,000
    */
   adversary(boundMs: number | null): void {
@@ -222,43 +224,43 @@ export class EmulatedCluster {
     }
   }
 
-  /** The processes of a place are frozen: nothing runs in them, and what reaches them waits for them to wake. */
+  /** Pauses the processes of a place. Timers and incoming messages are queued until they resume. */
   pause(place: string): void {
     for (const datacenter of this.#datacentersAt(place)) {
       datacenter.pause();
     }
   }
 
-  /** They wake, late: timers and messages reach them now, in the order in which they were due. */
+  /** Resumes paused processes. Queued timers and messages are delivered in the order in which they were due. */
   resume(place: string): void {
     for (const datacenter of this.#datacentersAt(place)) {
       datacenter.resume();
     }
   }
 
-  /** The processes of a place end in order: each hands over what it leads, answers what it has taken, and is down. */
+  /** Shuts down the processes of a place gracefully: each transfers leadership and completes its in-flight requests. */
   async stop(place: string): Promise<void> {
     await Promise.all(this.#datacentersAt(place).map((datacenter) => datacenter.stop()));
   }
 
-  /** The processes of a place die: memory is lost, and what its disks had not flushed. */
+  /** Kills the processes of a place. Memory and unflushed writes are lost. */
   async kill(place: string): Promise<void> {
     await Promise.all(this.#datacentersAt(place).map((datacenter) => datacenter.kill()));
   }
 
-  /** Starts what is down at a place on its disks. It serves when it has caught up. */
+  /** Starts the nodes of a place that are down, on their existing disks. They serve once they have caught up. */
   async restart(place: string): Promise<void> {
     await this.#cluster.start(this.#datacentersAt(place));
   }
 
-  /** The processes of a place die, their disks are replaced by empty ones, and they are started again. */
+  /** Kills the processes of a place, erases their disks, and restarts them. */
   async wipe(place: string): Promise<void> {
     await Promise.all(this.#datacentersAt(place).map((datacenter) => datacenter.wipe()));
     await this.restart(place);
   }
 
   /**
-   * Another voter takes over from the leader: `to`, or the one that has most of the log. Returns when it leads.
+   * Transfers leadership to `to`, or to the voter with the longest log. Resolves when that voter is the leader.
    * @throws KvorumError no_leader — there is no leader; deadline_exceeded, unreachable — the transfer did not complete
    */
   async transferLeadership(to?: string): Promise<void> {
@@ -266,10 +268,10 @@ export class EmulatedCluster {
   }
 
   /**
-   * Makes another region the primary one: planned, losing nothing; or forced, when the primary region is gone: what had not
-   * been shipped is lost. Forced it waits until the old region's lease has run out, unless the old region is known to be down.
-   * @returns what was lost, as the disks of the old voters show it; null if it was planned
-   * @throws KvorumError deadline_exceeded — it does not come about
+   * Makes another region the primary. A planned failover loses nothing. A forced one, for a lost primary region, loses
+   * unshipped writes, and waits for the old region's lease to expire unless that region is known to be down.
+   * @returns the lost writes, according to the old voters' disks; null for a planned failover
+   * @throws KvorumError deadline_exceeded — the failover did not complete
    * @throws KvorumError epoch_refused — forced, and a majority of regions cannot be reached
    * @throws KvorumError expectation_failed — forced, and no datacenter of the region is up
    */
@@ -305,7 +307,7 @@ export class EmulatedCluster {
     return `client named ${name}`;
   }
 
-  /** None in a region of clients. */
+  /** Empty for a client-only region. */
   #datacentersIn(place: string): readonly EmulatedDatacenter[] {
     return this.#cluster.datacenters.filter(({ id, region }) => id === place || region === place);
   }
@@ -313,7 +315,7 @@ export class EmulatedCluster {
   #datacentersAt(place: string): readonly EmulatedDatacenter[] {
     const found = this.#datacentersIn(place);
     if (found.length === 0) {
-      regionOf(this.topology, parseDatacenterId(place)); // says what there is
+      regionOf(this.topology, parseDatacenterId(place)); // throws, listing the valid names
     }
     return found;
   }

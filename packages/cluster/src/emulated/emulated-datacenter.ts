@@ -125,7 +125,7 @@ export class EmulatedDatacenter {
     return this.#failure;
   }
 
-  /** Null while it answers nobody. */
+  /** Null while it is not serving. */
   get status(): EmulatedStatus | null {
     const { replica } = this;
     if (replica === null || this.#process === null) {
@@ -145,7 +145,7 @@ export class EmulatedDatacenter {
     return this.#flushDelayMs;
   }
 
-  /** What forced failovers left behind and it keeps; none while no process runs. */
+  /** Its quarantined branches; empty while no process runs. */
   get branches(): readonly Branch[] {
     return this.#process?.stores.branches.list() ?? [];
   }
@@ -154,14 +154,14 @@ export class EmulatedDatacenter {
     return this.#options.network.inboundCounters(this.id);
   }
 
-  /** The round trip that the links to and from another datacenter are to have now, in ms. */
+  /** The currently configured round-trip time to another datacenter, in ms. */
   configuredRttMs(to: string): number {
     return this.#options.network.configuredRttMs(this.id, to);
   }
 
   /**
-   * Round trips in ms to another datacenter through the real data path; fewer than asked when time runs out.
-   * @throws KvorumError unreachable — nobody answers here
+   * Measures round-trip times in ms to another datacenter over the real data path; returns fewer samples on timeout.
+   * @throws KvorumError unreachable — this node is not serving
    */
   measureLink(
     to: string,
@@ -171,8 +171,8 @@ export class EmulatedDatacenter {
   }
 
   /**
-   * The commands of applied entries from..to inclusive that the log still holds, about one megabyte of log per step; `to` null:
-   * all that is applied. None while it answers nobody.
+   * The commands of applied entries from..to inclusive that the log still holds, about one megabyte of log per step;
+   * `to` null: all that is applied. Empty while the node is not serving.
    */
   *commitRecords(from: number, to: number | null): Generator<readonly CommitRecord[]> {
     const { replica } = this;
@@ -184,7 +184,7 @@ export class EmulatedDatacenter {
     }
   }
 
-  /** @throws KvorumError unreachable — nobody answers here; or what the replica says */
+  /** @throws KvorumError unreachable — this node is not serving; or the replica's error */
   control(request: ControlRequest): Promise<ControlResult> {
     return this.#ask((replica) => replica.control(request));
   }
@@ -279,7 +279,7 @@ export class EmulatedDatacenter {
   }
 
   /**
-   * Eventual reads are held back by up to `boundMs` from now on, whichever process serves them; null: they are not.
+   * Makes eventual reads stale by up to `boundMs`, across restarts; null disables it.
    * @throws KvorumError invalid_argument — a bound out of range, if a process runs
    */
   configureAdversary(boundMs: number | null): void {
@@ -293,7 +293,7 @@ export class EmulatedDatacenter {
     return this.#offlineStores;
   }
 
-  /** What is on the disk, whether or not a process runs. To be given back before one is started. */
+  /** The disk's stores, whether or not a process runs. Dispose of them before starting one. */
   async borrowStores(): Promise<Pick<Stores, "log" | "state"> & AsyncDisposable> {
     if (this.#process !== null) {
       const { log, state } = this.#process.stores;

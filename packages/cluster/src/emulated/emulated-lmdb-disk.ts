@@ -1,11 +1,11 @@
-// The disk of an emulated datacenter in a folder of this machine: LMDB, which takes the time that it takes.
+// An emulated datacenter's disk in a local directory: real LMDB, with real latency.
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { openLmdbStores, SlowLogStore } from "@kvorum/storage";
 import type { ClusterTime } from "./cluster-time.ts";
 import type { DiskOptions, EmulatedDisk } from "./emulated-disk.ts";
 
-/** A killed process leaves its files to the page cache, whole: closing them comes to the same. */
+/** A killed process leaves its files intact in the page cache, so closing them is equivalent. */
 export function createEmulatedLmdbDisk(folder: string, { cluster, datacenter, time }: DiskOptions): EmulatedDisk {
   const directory = join(folder, datacenter);
   let log: SlowLogStore | undefined;
@@ -41,7 +41,7 @@ export function createEmulatedLmdbDisk(folder: string, { cluster, datacenter, ti
   };
 }
 
-/** The same store; while it writes, virtual time does not go on. */
+/** Wraps a store so that virtual time is suspended while it writes. */
 function standingStill<T extends object>(store: T, time: ClusterTime): T {
   return new Proxy(store, {
     get: (target, name) => {

@@ -143,7 +143,7 @@ export class EmulatedNetwork {
     return links.some(({ conditions }) => conditions.partitioned);
   }
 
-  /** Every link change in force. */
+  /** All active link changes. */
   get active(): readonly LinkChange[] {
     return this.#wan.active;
   }

@@ -1,4 +1,4 @@
-// What can be done to an emulated cluster, and what its clients see of it.
+// Faults in an emulated cluster, as its clients observe them.
 import { KvorumError } from "@kvorum/base";
 import type { ReplicaObserver } from "@kvorum/replica";
 import { expect, test } from "vitest";
@@ -20,7 +20,7 @@ function datacenterOf(cluster: EmulatedCluster, id: string): ObservedDatacenter 
   return found;
 }
 
-test("faults: a frozen leader is replaced, and wakes up as a follower that has missed nothing", async () => {
+test("faults: a paused leader is replaced, and resumes as a follower that has missed nothing", async () => {
   await using cluster = await createCluster("deploy");
   const client = cluster.client("us-east4");
   await client.set(["a"], 1);
@@ -36,7 +36,7 @@ test("faults: a frozen leader is replaced, and wakes up as a follower that has m
   expect(new Set(cluster.status.map(({ stateDigest }) => stateDigest)).size).toBe(1);
 });
 
-test("faults: a leader that is stopped in order hands over, and costs a region lease where its death costs an election", async () => {
+test("faults: a graceful shutdown transfers leadership, and costs a region lease where a crash costs an election", async () => {
   await using cluster = await createCluster("deploy");
   const client = cluster.client("us-east4");
   await client.set(["a"], 1);
@@ -52,7 +52,7 @@ test("faults: a leader that is stopped in order hands over, and costs a region l
   expect(await timeOf(cluster, () => client.set(["a"], 3))).toBeGreaterThan(900);
 });
 
-test("faults: what is stopped and then killed or frozen meanwhile is down all the same", async () => {
+test("faults: a node that is killed or paused during shutdown still ends up down", async () => {
   await using cluster = await createCluster("local", { regionLeaseMs: 0 });
   const frozen = cluster.leader ?? "";
   cluster.pause(frozen);
@@ -67,7 +67,7 @@ test("faults: what is stopped and then killed or frozen meanwhile is down all th
   expect(cluster.status.filter(({ up }) => up)).toHaveLength(1);
 });
 
-test("faults: a frozen process answers late, when it wakes, and no question to it waits for ever", async () => {
+test("faults: a paused process responds when it resumes, and no call to it hangs", async () => {
   await using cluster = await createCluster("local", { regionLeaseMs: 0 });
   const [frozen] = cluster.datacenters.filter(({ id }) => id !== cluster.leader);
   cluster.pause(frozen?.id ?? "");
@@ -91,7 +91,7 @@ test("faults: a wiped datacenter starts on an empty disk and catches up", async 
   expect(eventual).toMatchObject({ value: 1, provenance: { region: "asia-southeast1" } });
 });
 
-test("faults: one slow disk costs nothing, two cost every write, until they are healed", async () => {
+test("faults: one slow disk adds no latency, and two delay every write until they are healed", async () => {
   await using cluster = await createCluster("deploy");
   const client = cluster.client("us-east4");
   const write = (): Promise<number> => timeOf(cluster, () => client.set(["a"], 1));
@@ -111,7 +111,7 @@ test("faults: one slow disk costs nothing, two cost every write, until they are 
   expect(await write()).toBeLessThan(10);
 });
 
-test("faults: a narrow link, and one that loses packets, slow down what crosses them, one way only if asked", async () => {
+test("faults: a bandwidth limit and packet loss slow a link's traffic, in one direction if requested", async () => {
   await using cluster = await createCluster("deploy");
   const far = cluster.client("asia-southeast1");
   const undisturbedMs = await timeOf(cluster, () => far.get(["a"]));
@@ -124,7 +124,7 @@ test("faults: a narrow link, and one that loses packets, slow down what crosses 
   });
 });
 
-test("faults: a region behind a narrow link is sent everything once, and no datacenter there changes its source for being late", async () => {
+test("faults: a region behind a low-bandwidth link receives everything once, and lag does not make its nodes switch source", async () => {
   const sources: string[] = [];
   await using cluster = await createCluster("deploy", {
     observerOf: (id): ReplicaObserver => ({
@@ -146,7 +146,7 @@ test("faults: a region behind a narrow link is sent everything once, and no data
   expect(late).toBeLessThan(14_000);
 });
 
-test("faults: leadership goes where it is told, or to another voter", async () => {
+test("faults: leadership transfers to the named voter, or to another one", async () => {
   await using cluster = await createCluster("deploy");
   const before = cluster.leader;
   const target = before === "us-east4-b" ? "us-east4-c" : "us-east4-b";
@@ -166,7 +166,7 @@ test("datacenters: links are measured through the data path, beside what they ar
   expect(Math.abs((measured[2] ?? 0) - 300)).toBeLessThan(2);
 });
 
-test("datacenters: their logs tell which commits were made", async () => {
+test("datacenters: their logs list the commits", async () => {
   await using cluster = await createCluster("deploy");
   for (let number = 0; number < 3; number++) {
     await cluster.client("us-east4").set(["n", number], number);
@@ -178,7 +178,7 @@ test("datacenters: their logs tell which commits were made", async () => {
   }
 });
 
-test("observers: each datacenter's is told what its replicas measure, also after a restart", async () => {
+test("observers: each receives its datacenter's measurements, also after a restart", async () => {
   const lags = new Map<string, number[]>();
   const observerOf = (datacenter: string): ReplicaObserver => {
     const seen: number[] = [];
@@ -193,7 +193,7 @@ test("observers: each datacenter's is told what its replicas measure, also after
   expect(lags.get("asia-southeast1-a")?.at(-1)).toBeGreaterThan(90);
 });
 
-test("failover: forced, it says exactly what was lost, from the disks of the old voters", async () => {
+test("failover: a forced one reports exactly what was lost, from the old voters' disks", async () => {
   await using cluster = await createCluster("deploy");
   const client = cluster.client("us-east4");
   await client.set(["kept"], 1);
@@ -225,7 +225,7 @@ test("failover: once the region lease has run out a forced one needs a single el
   expect(cluster.nowMs - lostAtMs).toBeLessThan(regionLeaseMs + 600);
 });
 
-test("clients: a name fixes the client, and is given once", async () => {
+test("clients: a name fixes the client's id, and must be unique", async () => {
   await using cluster = await createCluster("local");
   cluster.client("local", { name: "probe" });
   expect(() => cluster.client("local", { name: "probe" })).toThrow("probe already");
@@ -256,7 +256,7 @@ test.each([
   },
 );
 
-test("clients: what the leader must answer goes to it wherever it has moved, and elsewhere while it is gone", async () => {
+test("clients: leader requests follow the leader, and go elsewhere while it is down", async () => {
   await using cluster = await createCluster("deploy");
   const client = cluster.client("asia-southeast1");
   const former = cluster.leader ?? "";
@@ -269,7 +269,7 @@ test("clients: what the leader must answer goes to it wherever it has moved, and
   expect(await timeOf(cluster, () => client.set(["a"], 3))).toBeLessThan(10);
 });
 
-test("clients: behind a region that is silent the one that took over is found, with timeouts too short to try twice", async () => {
+test("clients: find the new primary when the old one is unresponsive, even with timeouts too short for a retry", async () => {
   await using cluster = await createCluster("deploy", { regionLeaseMs: 2_000 });
   const client = cluster.client("us-west2", { timeoutMs: 250 });
   await client.set(["a"], 1);
@@ -287,7 +287,7 @@ test("clients: behind a region that is silent the one that took over is found, w
   expect(cluster.nowMs - tookOverAtMs).toBeLessThan(5_000);
 });
 
-test("faults: a full cluster refuses what it does not hold, and who is refused to the end is told so", async () => {
+test("faults: an overloaded cluster rejects excess operations, and a client that runs out of retries gets the error", async () => {
   await using cluster = await createCluster("deploy", { replicaSettings: { operationsOpenMax: 2 } });
   for (const { id } of cluster.datacenters) {
     cluster.slowDisk(id, 700);
@@ -305,7 +305,7 @@ test("faults: a full cluster refuses what it does not hold, and who is refused t
   expect(codes.filter((code) => code === "resource_exhausted").length).toBeGreaterThan(10);
 });
 
-test("clients: the connections of a process that is killed break, and a watch goes on elsewhere without waiting out its poll", async () => {
+test("clients: a killed process's connections break, and a watch resumes elsewhere before its poll times out", async () => {
   await using cluster = await createCluster("deploy");
   const client = cluster.client("europe-west3");
   const reader = client.watch<[number]>([["a"]], { consistency: "eventual" }).getReader();

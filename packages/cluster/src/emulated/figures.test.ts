@@ -1,4 +1,4 @@
-// What replicas measure of themselves, seen in a whole cluster on virtual time.
+// Replica metrics, observed in a whole cluster on virtual time.
 import { createInstantMs, mustExist } from "@kvorum/base";
 import { Figures, rpoExposureOf } from "@kvorum/measurements";
 import { expect, test } from "vitest";
@@ -40,7 +40,7 @@ function exposureOf(cluster: EmulatedCluster, region: string): ReturnType<typeof
   return rpoExposureOf(statuses).find((exposure) => exposure.region === region);
 }
 
-test("rpoExposure: grows while a region is cut off, ages by the clock, and is gone once it has caught up", async () => {
+test("rpoExposure: grows while a region is partitioned, ages with the clock, and clears once it has caught up", async () => {
   await using measured = await createMeasured();
   const { cluster } = measured;
   const writer = cluster.client("us-east4");
@@ -64,7 +64,7 @@ test("rpoExposure: grows while a region is cut off, ages by the clock, and is go
   expect(exposureOf(cluster, "asia-southeast1")).toMatchObject({ entries: 0, bytes: 0, ageMs: 0 });
 });
 
-test("events: a failover is told in its steps, in the order of time", async () => {
+test("events: a failover's steps are reported in time order", async () => {
   await using measured = await createMeasured();
   const { cluster, figuresOf } = measured;
   const former = must(cluster.leader);
@@ -85,7 +85,7 @@ test("events: a failover is told in its steps, in the order of time", async () =
   expect(told.find(({ name }) => name === "leader_seen")?.details).toMatchObject({ leader });
 });
 
-test("entry traces: a write is appended, durable, committed, and then received, durable and visible over the ocean", async () => {
+test("entry traces: a write is appended, durable, committed, and then received, durable and visible in a remote region", async () => {
   await using measured = await createMeasured();
   const { cluster, figuresOf } = measured;
   await cluster.client("us-east4").set(["cart", 1], "tea");

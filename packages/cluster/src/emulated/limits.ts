@@ -1,13 +1,13 @@
-// Bounds and fixed figures of the emulated cluster, each with its unit and reason.
+// Limits and constants of the emulated cluster, with units and rationale.
 import { OPERATIONS_OPEN_MAX, type ReplicaSettings } from "@kvorum/replica";
 
-/** What the clock of a cluster shows whose time is virtual at its zero, in ms since 1970: a fixed day, so that equal seeds give equal reports. */
+/** Wall time at virtual time zero, in ms since 1970: a fixed date, so that equal seeds give equal reports. */
 export const SIM_EPOCH_MS: number = Date.UTC(2026, 0, 1);
 
 /** Raft's timing in an emulated cluster: production's. */
 export const CLUSTER_RAFT_TIMING = { heartbeatIntervalMs: 100, electionTimeoutMs: 1_000 } as const;
 
-/** An emulated cluster is small and ships to everybody. */
+/** An emulated cluster is small and ships to every learner. */
 export const CLUSTER_SETTINGS: ReplicaSettings = {
   reads: { kind: "read_index" },
   regionLeaseMs: 0,
@@ -20,14 +20,14 @@ export const CLUSTER_SETTINGS: ReplicaSettings = {
 export const REGION_LEASE_MS = 10_000;
 export const LEASED_REGIONS_MIN = 3;
 
-/** A process that is stopped in order answers what it has taken, but ends after so long, in ms: as in node. */
+/** Timeout for draining in-flight operations during a graceful shutdown, in ms: as in node. */
 export const DRAIN_MS_MAX = 5_000;
 /** How long it then takes to close its servers, in ms. Its replica still responds to peers meanwhile. */
 export const CLOSE_MS = 2;
 
 /** How long a flush of an emulated disk takes, in ms: a common disk's median (docs/reference/benchmark.md). */
 export const FLUSH_MS = 0.3;
-/** What a client's request or answer weighs on a link, about; the model's bandwidth is for replication. */
+/** Approximate size of a client request or response; the model's bandwidth matters for replication. */
 export const CLIENT_MESSAGE_BYTES = 200;
 
 /** Timers fire this late, in ms, so that a drifting clock surely shows their instant; doubles resolve 1e-9 ms at 10^7 ms. */
@@ -35,13 +35,13 @@ export const CLOCK_ROUNDING_MS = 1e-6;
 /** The shortest timer of a node, in ms, as with Node's setTimeout. */
 export const TIMER_MS_MIN = 1;
 
-/** How far virtual time continues its own for a watch or a queue, in ms: every link and every retry of shipping is faster. */
+/** How far virtual time advances for a watch or a queue alone, in ms: longer than any link delay or shipping retry. */
 export const BACKGROUND_MS_MAX = 5_000;
-/** Events of virtual time after which the event loop gets a turn. */
+/** Virtual-time events to run before yielding to the event loop. */
 export const EVENTS_PER_TURN_MAX = 2_000;
-/** Virtual time between two looks at what is waited for, in ms. */
+/** Maximum virtual time between checks of an awaited condition, in ms. */
 export const STRETCH_MS_MAX = 60_000;
-/** How often something that is waited for is looked for, in ms. */
+/** Poll interval for an awaited condition, in ms. */
 export const LOOK_INTERVAL_MS = 5;
 
 /** How long a cluster may take to have a leader and to serve everywhere, in ms: several elections. */

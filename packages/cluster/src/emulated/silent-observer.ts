@@ -1,4 +1,4 @@
-// A replica without metrics and logs: whoever embeds one has the answers, and the status of an emulated cluster.
+// An observer that discards metrics and logs: embedders have the responses, and the emulated cluster's status.
 import type { ReplicaObserver } from "@kvorum/replica";
 
 export const SILENT_OBSERVER: ReplicaObserver = {

@@ -1,5 +1,5 @@
-// Whoever sleeps until an instant or until a signal, by the thousand: one signal tells all of its sleepers with one listener, since
-// a signal finds a listener that is to be removed by looking at all of them.
+// Tracks thousands of sleeps that end at an instant or on abort. All sleeps on a signal share one listener, since
+// removing an AbortSignal listener takes linear time.
 import { createInstantMs } from "@kvorum/base";
 import type { Clock } from "@kvorum/replica";
 
@@ -11,7 +11,7 @@ export class Sleepers {
     this.#clock = clock;
   }
 
-  /** Calls `onWake` once: when the clock shows `atMs`, in a later turn if that has passed, or when `signal` is aborted. */
+  /** Calls `onWake` once: at `atMs` (asynchronously if that has passed), or when `signal` is aborted. */
   add(atMs: number, signal: AbortSignal | undefined, onWake: () => void): void {
     if (signal?.aborted === true) {
       onWake();

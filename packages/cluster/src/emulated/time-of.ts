@@ -1,4 +1,4 @@
-// The kinds of time that an emulated cluster can live in, by their names.
+// Maps names to an emulated cluster's time implementations.
 import type { ClusterTime } from "./cluster-time.ts";
 import { RealTime } from "./real-time.ts";
 import { VirtualTime } from "./virtual-time.ts";

@@ -1,4 +1,4 @@
-// What goes over the emulated links, told as it happens.
+// Reports traffic on the emulated links as it happens.
 import type { FlowKind } from "@kvorum/measurements";
 
 /** A message, or a part of a large one. Ends are datacenters, and regions for the clients in them. */
@@ -9,8 +9,8 @@ export interface EmulatedMessage {
 }
 
 export interface TrafficObserver {
-  /** @param arrivesAtMs null: it is lost on the way. Also lost is what a process dies under. */
+  /** @param arrivesAtMs null if the message is dropped. A message in flight is also lost if its process dies. */
   sent(message: EmulatedMessage, sentAtMs: number, arrivesAtMs: number | null): void;
-  /** Before anything comes of it. */
+  /** Called before the message is handled. */
   arrived(message: EmulatedMessage, sizeBytes: number, atMs: number): void;
 }

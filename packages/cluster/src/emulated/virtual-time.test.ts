@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { VirtualTime } from "./virtual-time.ts";
 
-test("conducted time: it passes up to the moment that was said, whoever waits for a later one", async () => {
+test("conducted time: advances only to the given instant, even if a later one is awaited", async () => {
   const time = new VirtualTime();
   await time.conduct(10);
   let woken = 0;
@@ -15,7 +15,7 @@ test("conducted time: it passes up to the moment that was said, whoever waits fo
   expect([time.clock.now(), woken]).toEqual([50, 50]);
 });
 
-test("conducted time: it passes though nobody waits, and a callback can halt it", async () => {
+test("conducted time: advances when nothing is awaited, and a callback can halt it", async () => {
   const time = new VirtualTime();
   await time.conduct(1);
   const seen: number[] = [];

@@ -1,15 +1,15 @@
-// Virtual time for an emulated cluster: it jumps from event to event while somebody waits for something, and stands still while
-// the caller's own code runs. So nothing waits really, and one seed gives one run.
+// Virtual time for an emulated cluster: it jumps from event to event while a call is awaited, and is suspended while
+// the caller's own code runs. So there is no real waiting, and a seed determines the run.
 //
 // For background work alone, such as a watch, time advances only while that work has a result coming, and for at most
-// BACKGROUND_MS_MAX after the last foreground work, since a partition may hold the result back for ever.
+// BACKGROUND_MS_MAX after the last foreground work, since a partition may delay the result indefinitely.
 //
-// The caller's code runs before the next event: after whatever ends a call all promise reactions run, however deep, which costs a
-// tick of the process and not a turn of its event loop. A caller that waits for something outside of the cluster while other
-// calls are in flight does not hold up time.
+// The caller's code runs before the next event: when a call completes, all promise reactions run, however deep, which
+// costs a process tick and not an event loop iteration. A caller that awaits something outside the cluster while other
+// calls are in flight does not block time.
 //
-// It may also be conducted: then it passes as far as it is told to, whoever waits. What happens is the same whether it passes in one
-// stretch or in many.
+// A driver may also control time (`conduct`): it then advances exactly as far as requested, whatever is awaited. The
+// result is the same whether it advances in one step or in many.
 
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { addMs, assert, createWallMs } from "@kvorum/base";
@@ -25,16 +25,16 @@ export class VirtualTime implements ClusterTime {
   #foreground = 0;
   readonly #background = new Set<Exclude<Demand, "foreground">>();
   #isManual: boolean;
-  /** What the caller may now react to: its code runs before the next event. */
+  /** The caller has something to react to: its code runs before the next event. */
   #isCallersTurn = false;
   #backgroundUntilMs = 0;
-  /** Works that are waited for: any event may be the one that ends them. */
+  /** Number of awaited promises: any event may settle them. */
   #worksWatched = 0;
   #works: Promise<unknown>[] = [];
   #driving: Promise<void> | null = null;
-  /** Null: nobody conducts. */
+  /** Null unless driven by `conduct`. */
   #conductedUntilMs: number | null = null;
-  /** Since the event loop had a turn. */
+  /** Events since the last yield to the event loop. */
   #eventsInTurn = 0;
   #isStopped = false;
 
@@ -75,14 +75,14 @@ export class VirtualTime implements ClusterTime {
     }
   }
 
-  /** Lets time pass up to an instant, all that is due then included. From the first call on nothing else does. */
+  /** Advances time to an instant, including events due at it. After the first call, nothing else advances time. */
   async conduct(untilMs: number): Promise<void> {
     this.#isManual = true;
     this.#conductedUntilMs = untilMs;
     await this.#drive();
   }
 
-  /** While it is conducted: it passes no further than this, which is not before now. */
+  /** While driven by `conduct`: stops at this instant, which must not be in the past. */
   halt(atMs: number): void {
     assert(this.#conductedUntilMs !== null, "time that nobody conducts cannot be halted");
     this.#conductedUntilMs = Math.min(this.#conductedUntilMs, atMs);
@@ -151,7 +151,7 @@ export class VirtualTime implements ClusterTime {
   }
 
   async #driveOnce(): Promise<void> {
-    // In a turn of its own, the event loop's: by then the caller's code has run as far as it can.
+    // Yield to the event loop, so that the caller's code runs as far as it can.
     await nextTurn();
     while (!this.#isStopped) {
       const untilMs = this.#mayRunUntilMs();
@@ -209,8 +209,9 @@ export class VirtualTime implements ClusterTime {
   }
 
   /**
-   * Time that is conducted may stop between any two events, and then every reaction runs before the next. So they must where it does
-   * not stop: those of a replica are no deeper than Timeline drains; those of a work that is waited for may be of any depth.
+   * Driven time may stop between any two events, and then all reactions run before the next. So they must also run
+   * where it does not stop: a replica's are no deeper than Timeline drains, but those of awaited work may be of any
+   * depth.
    */
   #isConductorsTurn(untilMs: number, hasEventRun: boolean): boolean {
     if (this.#conductedUntilMs === null) {
@@ -221,7 +222,7 @@ export class VirtualTime implements ClusterTime {
   }
 }
 
-/** Resolves when no promise reaction is left to run, nor one that ticks of the process begin. */
+/** Resolves when no promise reactions remain, including those started by process ticks. */
 function reactions(): Promise<void> {
   const { nextTick } = realTime;
   return nextTick === undefined ? nextTurn() : new Promise((resolve) => nextTick(resolve));

@@ -1,5 +1,5 @@
-// The lost-write certificate of a forced failover, made from the logs of the old voters: at once, or later when they are back.
-// What no log can tell is said to be an estimate.
+// Computes a forced failover's lost-write certificate from the old voters' logs, immediately or once they are back.
+// Anything that the logs cannot establish is marked as an estimate.
 import { createEpoch, createLogIndex, createWallMs, type DatacenterId, KvorumError, type LogIndex } from "@kvorum/base";
 import type { WrittenKey } from "@kvorum/kv";
 import type { Fork } from "@kvorum/protocol";
@@ -38,9 +38,9 @@ export async function certify({ record, before, voters, forkIndex, endedAtMs }: 
 }
 
 /**
- * The certificate of an epoch that ended earlier. Nobody remembers when, so it has no age.
- * @param ended.epoch undefined: the one before the present
- * @throws KvorumError invalid_argument — no such epoch has ended; no_leader — the lineage that continues is not known
+ * The certificate of an earlier epoch. It has no age, since the end time is not recorded.
+ * @param ended.epoch undefined: the previous epoch
+ * @throws KvorumError invalid_argument — no such epoch has ended; no_leader — the surviving lineage is unknown
  */
 export async function certifyLater(
   record: ClusterRecord,

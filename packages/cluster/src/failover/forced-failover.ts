@@ -1,5 +1,5 @@
-// A region takes over from a primary region that is gone. Its most advanced datacenter claims the next epoch, which waits
-// out the old region's lease; what had been acknowledged and not shipped is lost, and the certificate says what.
+// Forced failover from a lost primary region. The target's most advanced datacenter claims the next epoch, after the
+// old region's lease expires. Acknowledged but unshipped writes are lost, and listed in the certificate.
 import { setTimeout as delay } from "node:timers/promises";
 import { KvorumError, type Region } from "@kvorum/base";
 import type { NodeStatus } from "@kvorum/protocol";
@@ -22,8 +22,9 @@ import { submitAt } from "./submit-at.ts";
 
 /**
  * Returns when the target region leads a new epoch and has acknowledged a write in it.
- * @throws KvorumError expectation_failed — the primary region serves, and the target region hears it: nothing needs forcing
- * @throws KvorumError unreachable — no datacenter of the target region answers
+ * @throws KvorumError expectation_failed — the primary region is serving and the target can reach it, so force is
+ * unnecessary
+ * @throws KvorumError unreachable — no datacenter of the target region responds
  * @throws KvorumError epoch_refused — datacenters that must promise did not
  */
 export async function forceFailover(
@@ -82,18 +83,20 @@ async function writeOnce(node: DatacenterRecord, signal: AbortSignal): Promise<b
   }
 }
 
-/** For how long nobody elsewhere has heard of the region; null: nobody ever did. */
+/** How long no other region has heard from this one; null if none ever did. */
 function silenceOf(region: Region, statuses: readonly NodeStatus[]): number | null {
   const heard = statuses.filter((status) => status.region !== region).flatMap(({ silenceMs }) => silenceMs ?? []);
   return heard.length === 0 ? null : Math.min(...heard);
 }
 
-/** What the nodes say, once it is certain that the primary region does not serve or that the target is cut off from it. */
+/**
+ * The nodes' statuses, once it is certain that the primary region is not serving or the target is partitioned from it.
+ */
 async function statusesOfLostPrimary(
   connections: ClusterConnections,
   { record, toRegion, signal }: Omit<FailoverRun, "onProgress">,
 ): Promise<readonly NodeStatus[]> {
-  // A cut that is younger than this does not show yet.
+  // A more recent partition is not detectable yet.
   const certainAtMs = performance.now() + CUT_OFF_MS + POLL_INTERVAL_MS;
   for (;;) {
     const askedAtMs = performance.now();
@@ -120,7 +123,7 @@ function isServing({ role, lease }: NodeStatus): boolean {
   return role === "leader" && (lease === null || lease.held);
 }
 
-/** Nobody in the region has heard for a while of what is committed. */
+/** No node in the region has recently received the commit index. */
 function isCutOff(statuses: readonly NodeStatus[], region: Region): boolean {
   return statuses
     .filter((status) => status.region === region)

@@ -39,7 +39,7 @@ function leaderWith(records: Readonly<Record<string, readonly (readonly [key: Ui
   return { submit, asked };
 }
 
-test("readKeysAtFork: a record older than the failover stood there then, in each database; of others nothing is known", async () => {
+test("readKeysAtFork: a record older than the failover existed at the fork, in each database; other keys are unknown", async () => {
   const [old, young, absent] = [encodeKey(["old"]), encodeKey(["young"]), encodeKey(["absent"])];
   const leader = leaderWith({ "": [[old, BEFORE]], shop: [[young, AFTER]] });
   const keys = ["", "shop"].flatMap((database) => [old, young, absent].map((key) => ({ database, key })));
@@ -52,7 +52,7 @@ test("readKeysAtFork: a record older than the failover stood there then, in each
   ).toEqual(STOOD);
 });
 
-test("readKeysAtFork: a key that is no tuple is read like any other, one that is named twice is read once", async () => {
+test("readKeysAtFork: a non-tuple key is read like any other, and a duplicate is read once", async () => {
   const key = new Uint8Array([0xff, 0xfe]);
   const leader = leaderWith({ shop: [[key, BEFORE]] });
   const keyAtFork = await readKeysAtFork(

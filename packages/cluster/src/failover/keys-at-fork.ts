@@ -1,5 +1,5 @@
-// Where keys stood when an epoch ended, as far as the side that continues can tell: a record that is older than the failover
-// stood there then. Whether a key that is absent now was absent then cannot be known.
+// The state of keys at the end of an epoch, as far as the surviving side can tell: a record older than the failover
+// existed then. Whether a key that is absent now was absent then cannot be known.
 
 import { partsOfVersionstamp, singleKeyRange, type Versionstamp } from "@kvorum/keyspace";
 import type { KvEntry, WrittenKey } from "@kvorum/kv";
@@ -11,7 +11,7 @@ import { PROBE_TIMEOUT_MS } from "../limits.ts";
 /** Keys of one read: as many as one snapshot takes. */
 const KEYS_PER_READ = 10;
 
-/** Of any other key, and of one that could not be read, the answer is that it is not known. */
+/** Other keys, and keys that could not be read, are reported as unknown. */
 export async function readKeysAtFork(
   submitter: Pick<Submitter, "submit">,
   keys: readonly WrittenKey[],

@@ -2,7 +2,7 @@ import { KvorumError } from "@kvorum/base";
 import { expect, test, vi } from "vitest";
 import { PauseProbe } from "./pause-probe.ts";
 
-/** A cluster that acknowledges at once, nothing while it is down, and then everything that waits. */
+/** A fake cluster that acknowledges immediately, or queues writes while it is down. */
 class Cluster {
   isUp = true;
   #waiting: (() => void)[] = [];
@@ -43,7 +43,7 @@ test("pause probe: the pause is the longest time between two acknowledgements", 
   });
 });
 
-test("pause probe: a write that fails for good ends the wait", async () => {
+test("pause probe: a permanently failed write ends the wait", async () => {
   await withVirtualTime(async (nowMs) => {
     const refusal = new KvorumError("deadline_exceeded", "60 s are over");
     using probe = new PauseProbe({ commit: () => Promise.reject(refusal), close: () => {} }, nowMs);

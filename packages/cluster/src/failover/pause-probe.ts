@@ -1,5 +1,5 @@
-// How long nobody could write while the primary region moved, as a client sees it: empty atomic writes are committed at a
-// steady pace, and the longest time between two acknowledgements is the pause.
+// Measures write unavailability during a failover, as a client sees it: commits empty atomic writes at a fixed rate,
+// and takes the longest gap between acknowledgements.
 import { KvorumError } from "@kvorum/base";
 import { type Kv, openKv } from "@kvorum/sdk";
 import { PROBE_INTERVAL_MS, PROBE_TIMEOUT_MS } from "../limits.ts";
@@ -14,8 +14,8 @@ export interface ProbedStore {
 }
 
 /**
- * The client stands beside whichever datacenter it writes to: its own distance is no part of the pause. A write that is
- * in flight is retried by the client until the cluster takes it, so an acknowledgement may be of an earlier attempt.
+ * The client has no emulated latency, so its distance is not part of the pause. It retries an in-flight write until the
+ * cluster accepts it, so an acknowledgement may be for an earlier attempt.
  */
 export class PauseProbe implements Disposable {
   readonly #store: ProbedStore;
@@ -46,8 +46,8 @@ export class PauseProbe implements Disposable {
   }
 
   /**
-   * Resolves when a write has been acknowledged that was begun after this call.
-   * @throws KvorumError (as a commit does) — a write begun after this call has failed for good
+   * Resolves when a write started after this call is acknowledged.
+   * @throws KvorumError (as a commit does) — such a write failed permanently
    */
   untilAcknowledged(): Promise<void> {
     return new Promise((resolve, reject) => this.#waiting.add({ afterMs: this.#nowMs(), resolve, reject }));

@@ -1,4 +1,4 @@
-// The primary region moves as planned, and nothing is lost; how long nobody could write is measured.
+// Planned failover: moves the primary region without data loss, and measures write unavailability.
 import { KvorumError } from "@kvorum/base";
 import type { Failover } from "../cluster.ts";
 import { ClusterConnections } from "../live/cluster-connections.ts";
@@ -9,8 +9,8 @@ import { PauseProbe } from "./pause-probe.ts";
 import { recordPrimaryRegion } from "./record-primary-region.ts";
 
 /**
- * Returns when a datacenter of the target region leads, the old voters learn, and a write has been acknowledged since.
- * @throws KvorumError no_leader — nobody leads: nothing can be moved without losing something
+ * Returns when a datacenter of the target region leads, the old voters are learners, and a write has been acknowledged.
+ * @throws KvorumError no_leader — without a leader the region cannot move without data loss
  * @throws KvorumError unreachable, deadline_exceeded — as reach does
  */
 export async function failOverAsPlanned({ record, toRegion, signal, onProgress }: FailoverRun): Promise<Failover> {
@@ -38,7 +38,7 @@ export async function failOverAsPlanned({ record, toRegion, signal, onProgress }
   };
 }
 
-/** A token that may operate and not write moves the region all the same; only the pause is not measured. */
+/** An operator token without write permission can still move the region; the pause is then not measured. */
 async function hasWritten(probe: PauseProbe): Promise<boolean> {
   try {
     await probe.untilAcknowledged();

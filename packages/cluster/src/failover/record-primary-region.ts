@@ -1,4 +1,4 @@
-// After a failover the cluster's record says who votes now, so that a node that starts with an empty disk knows it.
+// Records the new voters after a failover, for nodes that start with an empty disk.
 import type { Region } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
 import type { ClusterRecord } from "../live/cluster-record.ts";

@@ -1,11 +1,11 @@
-// Operations at one datacenter and no other. After a forced failover a client that looks for the leader may find the old one.
+// Submits operations to one specific datacenter. After a forced failover, leader discovery may find the old leader.
 import { KvorumError } from "@kvorum/base";
 import type { Outcome } from "@kvorum/kv";
 import { connectKv } from "@kvorum/protocol";
 import type { Submitter } from "@kvorum/sdk";
 import { type DatacenterRecord, grpcAddressOf } from "../live/cluster-record.ts";
 
-/** Tries once, and never rejects: what goes wrong is a failed outcome. */
+/** Does not retry, and never rejects: errors become failed outcomes. */
 export function submitAt(node: DatacenterRecord): Pick<Submitter, "submit"> & Disposable {
   const connection = connectKv({ address: grpcAddressOf(node), clientRegion: null }, node.access?.());
   return {

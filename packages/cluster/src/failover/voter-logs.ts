@@ -1,4 +1,4 @@
-// The logs of an epoch's voters after its fork: from a data folder that is on this machine and not in use, else from the node itself.
+// Reads the voters' logs after an epoch's fork: from a local data directory that is not in use, else from the node.
 import { createLogIndex, type DatacenterId, KvorumError } from "@kvorum/base";
 import type { EpochTailBatch, Fork } from "@kvorum/protocol";
 import { decodeEntry } from "@kvorum/raft";
@@ -9,9 +9,9 @@ import type { ClusterRecord } from "../live/cluster-record.ts";
 
 export interface VoterLogs extends AsyncDisposable {
   readonly logs: readonly VoterLog[];
-  /** They answer from a later epoch and keep nothing: they had nothing, or their disks were replaced. */
+  /** Voters that are in a later epoch and have no branch: they had no such entries, or their disks were replaced. */
   readonly emptyHanded: readonly DatacenterId[];
-  /** Why some that are there would not say. */
+  /** Why some running voters denied the request. */
   readonly refusal: KvorumError | undefined;
 }
 
@@ -26,7 +26,7 @@ export async function openVoterLogs(
   const emptyHanded: DatacenterId[] = [];
   for (const datacenter of voters) {
     const log = opened.use(await findOfflineLog(record, datacenter));
-    // A disk that was away during an earlier failover is of another lineage.
+    // A disk that was offline during an earlier failover has another lineage.
     if (log?.lineage.epoch === fork.epoch) {
       logs.push(voterLogOf(datacenter, log));
     }
@@ -37,7 +37,7 @@ export async function openVoterLogs(
     if (!unread.includes(datacenter)) {
       return;
     }
-    // First a short question: one that is silent is not waited for as long as a log may take.
+    // Probe with a status call first, so that an unresponsive node does not cost the longer log timeout.
     const { epoch } = await connections.statusOf(datacenter);
     const batches = await Array.fromAsync(admin.readEpochTail(fork));
     if (batches.length > 0) {
@@ -66,13 +66,13 @@ function voterLogFromTail(datacenter: DatacenterId, batches: readonly EpochTailB
   };
 }
 
-/** Null when it is not on this machine, or somebody has it open. */
+/** Null if the log is not on this machine, or another process has it open. */
 async function findOfflineLog(record: ClusterRecord, datacenter: DatacenterId): Promise<OfflineLog | null> {
   const folder = record.site.dataFolderOf(record, datacenter);
   if (folder === null) {
     return null;
   }
-  // Here and not above: other commands need no storage engine.
+  // Loaded on demand: other commands do not need the storage engine.
   const { openLogOffline } = await import("@kvorum/storage");
   try {
     return await openLogOffline(folder);

@@ -1,4 +1,4 @@
-// Files of other kinds, by how they begin: they are named where text or a backup belongs.
+// Detects file types by their signature, to name a wrong file given in place of text or a backup.
 import { KvorumError } from "@kvorum/base";
 
 type Kind = readonly [signature: string, what: string];
@@ -15,7 +15,7 @@ const NEITHER: readonly Kind[] = [
   ["BZh", "packed with bzip2 (unpack it with bunzip2)"],
 ];
 
-/** So many bytes tell all of them apart. */
+/** Enough bytes to distinguish all types. */
 export const FILE_BEGINNING_BYTES = 24;
 
 /** @throws KvorumError invalid_argument — it is a file of another kind */
@@ -24,8 +24,8 @@ export function assertText(beginning: Uint8Array, name: string): void {
 }
 
 /**
- * A backup that was damaged may pass: that is for its checksums to say.
- * @throws KvorumError invalid_argument — it is a file of another kind
+ * A corrupt backup may pass: its checksums detect that.
+ * @throws KvorumError invalid_argument — the file is of another type
  */
 export function assertBackup(beginning: Uint8Array, name: string): void {
   refuse([EXPORT, ...NEITHER], beginning, `${name} is no backup but`);

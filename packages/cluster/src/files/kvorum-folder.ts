@@ -1,4 +1,4 @@
-// Where kvorum lies, a clone or the installed package: scenarios and what containers need are found from there.
+// The root of the kvorum clone or installed package, from which scenarios and container files are located.
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 

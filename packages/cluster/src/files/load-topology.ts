@@ -8,9 +8,9 @@ import { readTextFile } from "./text-file.ts";
 export const TOPOLOGY_DEFAULT = "deploy";
 
 /**
- * The topology that the user means; a preset's name wins over a file of the same name.
- * @throws KvorumError invalid_argument — neither a preset nor a file that can be read
- * @throws KvorumError invalid_config — a file that is no topology
+ * Loads a topology; a preset takes precedence over a file of the same name.
+ * @throws KvorumError invalid_argument — neither a preset nor a readable file
+ * @throws KvorumError invalid_config — the file is not a valid topology
  */
 export function loadTopology(folder: string, nameOrFile: string): Topology {
   const preset = findPreset(nameOrFile);

@@ -10,14 +10,14 @@ function createFolder(): string {
   return folder;
 }
 
-test("requireOutputFolder: a folder, and one that can be made, are fine, and nothing is left", () => {
+test("requireOutputFolder: accepts an existing or creatable directory, and leaves nothing behind", () => {
   const folder = createFolder();
   requireOutputFolder(folder);
   requireOutputFolder(join(folder, "reports", "mine"));
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test("requireOutputFolder: a file, and a folder below a file, are refused with the reason", () => {
+test("requireOutputFolder: rejects a file, and a directory under a file, with the reason", () => {
   const file = join(createFolder(), "file");
   writeFileSync(file, "");
   for (const path of [file, join(file, "reports", "mine")]) {
@@ -28,7 +28,7 @@ test("requireOutputFolder: a file, and a folder below a file, are refused with t
 });
 
 test.skipIf(process.platform !== "linux")(
-  "requireOutputFolder: a place where nothing can be made is refused, also for root",
+  "requireOutputFolder: rejects an unwritable location, also for root",
   () => {
     expect(() => requireOutputFolder("/proc/reports")).toThrow(expect.objectContaining({ code: "invalid_argument" }));
   },

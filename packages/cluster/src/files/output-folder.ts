@@ -1,12 +1,12 @@
-// Where a command that works for long will leave its files: looked at before it begins, so that no result is lost for want of a place.
+// Checks a long-running command's output directory up front, so that its result is not lost.
 import { mkdtempSync, rmdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { noSuchPlace } from "./write-failure.ts";
 
 /**
- * Leaves nothing yet: a command that fails leaves no empty folder behind.
+ * Creates nothing, so a failed command leaves no empty directory.
  * @param path absolute
- * @throws KvorumError invalid_argument — something else than a folder stands there or on the way, or may not be written to
+ * @throws KvorumError invalid_argument — the path or a parent is not a directory, or is not writable
  */
 export function requireOutputFolder(path: string): void {
   let place = path;
@@ -17,7 +17,7 @@ export function requireOutputFolder(path: string): void {
     throw noSuchPlace(path, new Error(`${place} is no folder`));
   }
   try {
-    // What may be written to by its rights may refuse all the same, being read-only or no place for files (/proc).
+    // Permissions are not enough: the file system may be read-only or virtual (/proc).
     rmdirSync(mkdtempSync(join(place, ".kvorum-trial-")));
   } catch (cause) {
     throw noSuchPlace(path, cause);

@@ -15,7 +15,7 @@ function fileOf(bytes: Uint8Array | string): string {
   return path;
 }
 
-test("readTextFile: packed or not, in UTF-8 or UTF-16, the text is the same", () => {
+test("readTextFile: compressed or not, in UTF-8 or UTF-16, the text is the same", () => {
   const text = "title: Café\n";
   const utf16 = Buffer.from(`\uFEFF${text}`, "utf16le");
   for (const bytes of [Buffer.from(text), gzipSync(text), utf16, gzipSync(utf16)]) {
@@ -34,7 +34,7 @@ test.for([
   expect(() => readTextFile(fileOf(bytes), "x.yaml")).toThrow(message);
 });
 
-test("readTextFile: what is no file is named", () => {
+test("readTextFile: a path that is not a file gets a specific error", () => {
   expect(() => readTextFile(folder, "x")).toThrow(/^x is a folder$/);
   expect(() => readTextFile(join(folder, "nothing"), "x")).toThrow(/^there is no file x$/);
 });

@@ -1,5 +1,4 @@
-// Text files as users bring them: in any encoding that their bytes name, packed with gzip or not; or a pipe by its name, such as
-// /dev/stdin.
+// Reads user-supplied text, detecting its encoding and gzip compression, from a file or a pipe such as /dev/stdin.
 import { closeSync, openSync, readSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 import { decodeText, KvorumError } from "@kvorum/base";
@@ -10,11 +9,11 @@ import { assertText, isGzip } from "./file-kind.ts";
 export const STDIN_PATHS: readonly string[] = ["/dev/stdin", "/dev/fd/0"];
 
 /**
- * The text, its lines ended by \n.
+ * Returns the text with \n line endings.
  * @param path absolute
  * @param name of the file in errors
- * @throws KvorumError invalid_argument — there is nothing to read, or more than `bytesMax`, or a file of another kind
- * @throws KvorumError invalid_config — no text, or in an encoding that its bytes do not tell; with the line
+ * @throws KvorumError invalid_argument — unreadable, larger than `bytesMax`, or a file of another type
+ * @throws KvorumError invalid_config — not text, or in an undetectable encoding; includes the line
  */
 export function readTextFile(path: string, name: string, bytesMax: number = TEXT_FILE_BYTES_MAX): string {
   const bytes = readBytes(path, name, bytesMax);
@@ -24,7 +23,7 @@ export function readTextFile(path: string, name: string, bytesMax: number = TEXT
 
 const PIECE_BYTES = 64 * 1024;
 
-/** Piece by piece: of a pipe nobody knows beforehand how much will come. */
+/** Reads in chunks: a pipe's size is not known in advance. */
 function readBytes(path: string, name: string, bytesMax: number): Uint8Array {
   let descriptor: number | undefined;
   try {
@@ -51,7 +50,7 @@ function readBytes(path: string, name: string, bytesMax: number): Uint8Array {
 
 const STDIN_DESCRIPTOR = 0;
 
-/** What a program gives one that it starts may be a socket: it is open already, and cannot be opened by its name. */
+/** A child process's standard input may be a socket, which is already open and cannot be opened by path. */
 function open(path: string): number {
   try {
     return openSync(path, "r");

@@ -1,5 +1,5 @@
-// A datacenter that somebody has started on another host joins: everybody is told where it is, and it catches up as a learner.
-// One that takes part already keeps its role, so this also moves a datacenter to another address.
+// Adds a datacenter that was started on another host: all nodes get its address, and it catches up as a learner. An
+// existing member keeps its role, so this also changes a datacenter's address.
 import { type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
 import { connectKv, type MemberAddress, type NodeStatus } from "@kvorum/protocol";
 import type { Configuration } from "@kvorum/raft";
@@ -12,7 +12,7 @@ import { awaitCaughtUp } from "../live/promote-datacenter.ts";
 
 /**
  * Returns once it has caught up.
- * @throws KvorumError invalid_config — another one answers at its address, or it takes itself for a voter
+ * @throws KvorumError invalid_config — another datacenter responds at its address, or it considers itself a voter
  * @throws KvorumError unreachable, deadline_exceeded — it does not run; or as reach does
  */
 export async function admitDatacenter(
@@ -38,7 +38,7 @@ export async function admitDatacenter(
   return { isVoter };
 }
 
-/** Where the others reach it is in its own settings. The cluster file says only how it is reached from here. */
+/** Its peer address is in its own settings. The cluster file has only the address from this machine. */
 async function askAddress(node: DatacenterRecord): Promise<MemberAddress> {
   const connection = connectKv({ address: grpcAddressOf(node), clientRegion: null }, node.access?.());
   try {
@@ -58,7 +58,7 @@ async function askAddress(node: DatacenterRecord): Promise<MemberAddress> {
   }
 }
 
-/** Until its log says otherwise it goes by its topology, where all of the primary region vote. */
+/** Until its log has a configuration it follows its topology, in which all nodes of the primary region vote. */
 function requireLearner({ datacenter, configuration }: NodeStatus, { voters, learners }: Configuration): void {
   if (configuration.voters.includes(datacenter)) {
     const wanted = JSON.stringify({ voters, learners: [...learners, datacenter] });

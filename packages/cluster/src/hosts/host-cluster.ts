@@ -15,9 +15,9 @@ const fileSchema = z.strictObject({
   /** A preset, or a file beside this one. */
   topology: z.string(),
   seed: z.number().int().default(1),
-  /** Files, from the folder of this one. */
+  /** Paths relative to this file's directory. */
   tls: z.strictObject({ ca: z.string(), cert: z.string(), key: z.string() }).partial().optional(),
-  /** KVORUM_TOKEN wins. */
+  /** KVORUM_TOKEN takes precedence. */
   tokenFile: z.string().optional(),
   datacenters: z.array(
     z.strictObject({

@@ -1,4 +1,4 @@
-// Nodes that somebody else runs on other hosts: they can be talked to, and suffer only what they can do to themselves.
+// Externally managed nodes on other hosts: reachable by RPC, and limited to the faults that they can inject themselves.
 import { setTimeout as delay } from "node:timers/promises";
 import { KvorumError } from "@kvorum/base";
 import { PAUSE_LEAD_MS, PAUSE_MS_MAX } from "@kvorum/protocol";
@@ -27,7 +27,7 @@ async function pause(_: ClusterRecord, node: DatacenterRecord, forMs = HOST_PAUS
   await delay(PAUSE_LEAD_MS);
 }
 
-/** A node that stands still hears nothing: this waits until its pause is over. */
+/** A paused node receives nothing, so this waits for its pause to end. */
 async function resume(_: ClusterRecord, node: DatacenterRecord): Promise<void> {
   await withAdmin(node, (admin) => admin.getStatus(PAUSE_MS_MAX + HOST_DIAL_TIMEOUT_MS));
 }

@@ -1,5 +1,5 @@
-// The adversary of a cluster: the same bound at every node that runs, and a copy beside the cluster for the nodes that do not run
-// now (a killed or paused one is told when it comes back).
+// A cluster's adversary setting: sent to every running node, and saved locally for killed or paused nodes until they
+// return.
 import { existsSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -12,8 +12,8 @@ import { noteTold } from "./note-told.ts";
 const settingsSchema = z.object({ boundMs: z.number().nullable() });
 
 /**
- * Tells every node that runs by how much to hold eventual reads back; null: not at all.
- * @throws KvorumError unreachable — no node runs, or one that runs does not answer
+ * Sets the staleness bound for eventual reads on every running node; null disables it.
+ * @throws KvorumError unreachable — no node runs, or a running one does not respond
  */
 export async function configureAdversary(record: ClusterRecord, boundMs: number | null): Promise<void> {
   const nodes = await runningNodes(record);
@@ -26,7 +26,7 @@ export async function configureAdversary(record: ClusterRecord, boundMs: number 
   await noteTold(record, settingsFile(record), { boundMs });
 }
 
-/** Brings a node that has just started, or gone on after a pause, to what the others were told, if they were. */
+/** Applies the saved setting, if any, to a node that has just started or resumed. */
 export async function catchUpAdversary(record: ClusterRecord, datacenter: DatacenterId): Promise<void> {
   const file = settingsFile(record);
   if (!existsSync(file)) {
@@ -37,7 +37,7 @@ export async function catchUpAdversary(record: ClusterRecord, datacenter: Datace
   await Promise.all(behind.map((node) => withAdmin(node, (admin) => admin.configureAdversary(settings))));
 }
 
-/** A cluster that starts anew starts without one. */
+/** A restarted cluster has no adversary. */
 export async function forgetAdversary(record: ClusterRecord): Promise<void> {
   await rm(settingsFile(record), { force: true });
 }

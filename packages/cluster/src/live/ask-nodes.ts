@@ -1,4 +1,4 @@
-// Exchanges with the nodes of a cluster, one at a time, each over a connection of its own.
+// Admin calls to individual nodes, each over its own connection.
 import { KvorumError } from "@kvorum/base";
 import { connectAdmin, type OperatorConnection } from "@kvorum/protocol";
 import { type ClusterRecord, type DatacenterRecord, grpcAddressOf } from "./cluster-record.ts";
@@ -20,8 +20,8 @@ export async function withAdmin<T>(
 }
 
 /**
- * As withAdmin; null from a node that does not serve: it is being started, or has ended, and is told when it serves again.
- * On another host it starts without what it was told.
+ * Like withAdmin, but returns null for a node that is starting or has exited; it gets the setting once it serves again.
+ * A remote node restarts without its settings.
  */
 export async function tellNode<T>(
   record: ClusterRecord,
@@ -38,7 +38,7 @@ export async function tellNode<T>(
   }
 }
 
-/** The datacenters whose process runs and is not paused. */
+/** The datacenters whose process is running and not paused. */
 export async function runningNodes(record: ClusterRecord): Promise<readonly DatacenterRecord[]> {
   const located = await locateNodes(record);
   return located.filter(({ state }) => state === "running").map(({ node }) => node);

@@ -1,5 +1,4 @@
-// Waiting until a cluster that has just started does its job: it has a leader, has committed a write, and every replica
-// has applied it.
+// Waits until a new cluster is ready: it has a leader, has committed a write, and every replica has applied it.
 import { setTimeout as delay } from "node:timers/promises";
 import { KvorumError } from "@kvorum/base";
 import { openKv } from "@kvorum/sdk";
@@ -8,11 +7,11 @@ import { CLUSTER_READY_TIMEOUT_MS, POLL_INTERVAL_MS } from "../limits.ts";
 import { type ClusterRecord, grpcAddressOf } from "./cluster-record.ts";
 import { readClusterStatus } from "./cluster-status.ts";
 
-/** A key that nobody has: deleting it goes the whole way of a write and leaves nothing. */
+/** An unused key: deleting it exercises the full write path and leaves no data. */
 const READY_KEY = ["kvorum", "ready"];
 
 /**
- * Returns the status once everything above holds.
+ * Returns the status once the cluster is ready.
  * @throws KvorumError no_leader — not within a minute
  */
 export async function awaitReady(record: ClusterRecord, signal: AbortSignal): Promise<ClusterStatus> {

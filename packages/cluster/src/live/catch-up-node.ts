@@ -1,5 +1,4 @@
-// A node that has just started, or gone on after a pause, is told what the others were told: the faults that are in force, and
-// whether eventual reads are held back.
+// Applies the active faults and the adversary setting to a node that has just started or resumed.
 import type { DatacenterId } from "@kvorum/base";
 import { catchUpAdversary } from "./adversary-settings.ts";
 import type { ClusterRecord } from "./cluster-record.ts";

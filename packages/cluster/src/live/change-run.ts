@@ -1,4 +1,4 @@
-// One change of who takes part, while a command makes it.
+// One membership change made by a command.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
 import { type DesiredConfiguration, nextConfigurationMove } from "@kvorum/replica";
@@ -15,7 +15,7 @@ export interface ChangeRun extends Run {
 }
 
 /**
- * Brings the cluster to the configuration that `want` makes of the present one, and records it for nodes that start later.
+ * Applies the configuration that `want` derives from the current one, and records it for nodes that start later.
  * @throws KvorumError unreachable, deadline_exceeded — as reach does
  */
 export async function changeConfiguration(

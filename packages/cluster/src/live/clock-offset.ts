@@ -1,5 +1,5 @@
-// How far the clocks of a node are ahead of this machine's. It reads them somewhere between question and answer, so the middle is
-// wrong by half the round trip at most (Cristian's algorithm).
+// Estimates a node's clock offset from this machine. The node reads its clocks between request and response, so the
+// midpoint is off by at most half the round trip (Cristian's algorithm).
 import type { AdminConnection } from "@kvorum/protocol";
 import { CLOCK_SAMPLES } from "../limits.ts";
 import { liveClock } from "./live-clock.ts";
@@ -8,14 +8,14 @@ import { liveClock } from "./live-clock.ts";
 export interface ClockOffset {
   readonly monotonicMs: number;
   readonly wallMs: number;
-  /** Either way. */
+  /** The error bound, in both directions. */
   readonly errorMs: number;
 }
 
 /** Wall clocks count whole ms. */
 const WALL_STEP_MS = 1;
 
-/** No offset for a node of an earlier version, which does not say. @throws KvorumError unreachable, deadline_exceeded */
+/** No offset for an older node that does not report its clocks. @throws KvorumError unreachable, deadline_exceeded */
 export async function measureClockOffset(admin: Pick<AdminConnection, "getStatus">): Promise<ClockOffset> {
   let best: ClockOffset = { monotonicMs: 0, wallMs: 0, errorMs: Number.POSITIVE_INFINITY };
   for (let sample = 0; sample < CLOCK_SAMPLES; sample++) {

@@ -1,5 +1,4 @@
-// Operators' connections to every node of a cluster for the length of one command: what is asked again and again while a
-// change is in flight is asked over the same connections.
+// Admin connections to every node for the duration of one command, reused for polling while a change is in flight.
 
 import { type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
 import { connectAdmin, type LogPosition, type NodeStatus, type OperatorConnection } from "@kvorum/protocol";
@@ -17,7 +16,7 @@ export interface Answered<Answer> {
   readonly datacenter: DatacenterId;
   readonly answered: boolean;
   readonly answer: Answer | null;
-  /** It is there, and a token or a certificate was refused. */
+  /** The node is running, but a token or certificate was rejected. */
   readonly refusal?: KvorumError | undefined;
 }
 
@@ -84,7 +83,7 @@ export class ClusterConnections implements Operator, Disposable {
     return this.of(datacenter).getStatus(this.#undialed.delete(datacenter) ? HOST_DIAL_TIMEOUT_MS : STATUS_TIMEOUT_MS);
   }
 
-  /** What every node says that answers within a second. */
+  /** The status of every node that responds within a second. */
   async statuses(): Promise<readonly NodeStatus[]> {
     const answers = await this.askAll((_, datacenter) => this.statusOf(datacenter));
     return answers.flatMap(({ answer }) => answer ?? []);

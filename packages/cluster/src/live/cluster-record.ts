@@ -1,4 +1,4 @@
-// What is known of a cluster of real datacenters: who takes part, where they are reached, and where they run.
+// The record of a cluster of real datacenters: its members, their addresses, and where they run.
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import type { ClientAccess } from "@kvorum/protocol";
 import { meantPlaceText, type Topology } from "@kvorum/wan";
@@ -12,44 +12,44 @@ export interface DatacenterRecord {
   readonly host: string;
   readonly grpcPort: number;
   readonly httpPort: number;
-  /** That of its cluster. A function, so that a datacenter can be printed and saved without the secrets. */
+  /** Its cluster's credentials. A function, so that a datacenter can be printed and saved without the secrets. */
   readonly access?: () => ClientAccess;
 }
 
 export interface ClusterRecord {
   readonly id: string;
-  /** Absolute; what was told to the nodes is noted there, and a cluster of processes has its data in it. */
+  /** Absolute. Holds the settings sent to the nodes and, for a process cluster, the data. */
   readonly folder: string;
-  /** The user named the folder with --data: `down` keeps it. */
+  /** The user named the directory with --data: `down` keeps it. */
   readonly keepsData: boolean;
   readonly startedAtMs: number;
-  /** The command that stays with the cluster and stops it; null when it was detached. */
+  /** The foreground command that supervises and stops the cluster; null if detached. */
   readonly launcherPid: number | null;
   readonly seed: number;
   readonly topology: Topology;
   readonly datacenters: readonly DatacenterRecord[];
-  /** Who voted and who learned when an operator last changed it; null: as the topology has it. */
+  /** Voters and learners after the last membership change; null: as in the topology. */
   readonly configuration: Membership | null;
   readonly settings: NodeSettings;
   /**
-   * HTTP ports that the datacenters of a region share, so that a client finds one that lives; none where the machine
-   * cannot, or for a region that has joined later.
+   * HTTP ports shared by a region's datacenters, so that a client reaches a live one; none if the platform lacks
+   * support, or for a region added later.
    */
   readonly regionPorts: Readonly<Record<string, number>>;
-  /** What KV Connect clients must show; null: nobody here knows it, or none was drawn. */
+  /** The access token for KV Connect clients; null if unknown here, or none was generated. */
   readonly accessToken: string | null;
-  /** What a protected cluster is shown; it holds secrets, and is never printed or saved. */
+  /** Credentials for a protected cluster; never printed or saved. */
   readonly access?: ClientAccess;
   readonly site: Site;
 }
 
-/** What a datacenter with an empty disk needs to know before it takes part. */
+/** The membership that a datacenter with an empty disk needs before it joins. */
 export interface Membership {
   readonly voters: readonly DatacenterId[];
   readonly learners: readonly DatacenterId[];
 }
 
-/** For messages: its folder, which a cluster on other hosts has not. */
+/** For messages: its directory, unless it runs on other hosts. */
 export function nameOfCluster({ site, id, folder }: ClusterRecord): string {
   return site.kind === "hosts" ? id : folder;
 }
@@ -64,12 +64,12 @@ export function httpUrlOf(datacenter: DatacenterRecord): string {
   return `${speaksTls(datacenter) ? "https" : "http"}://${datacenter.host}:${datacenter.httpPort}`;
 }
 
-/** Whether both of its listeners do. */
+/** Whether both of its listeners use TLS. */
 export function speaksTls(datacenter: DatacenterRecord): boolean {
   return datacenter.access?.().tls !== undefined;
 }
 
-/** What clients are given. By name: behind port mappings (containers) the cluster's own idea of its addresses leads nowhere. */
+/** Addresses for clients. By name: behind port mappings (containers) the advertised addresses are unreachable. */
 export function addressesOf(nodes: readonly DatacenterRecord[]): readonly string[] {
   return nodes.map((node) => `${node.datacenter}=${grpcAddressOf(node)}`);
 }

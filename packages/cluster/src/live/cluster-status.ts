@@ -7,15 +7,16 @@ import type { ClusterRecord } from "./cluster-record.ts";
 import { locateNodes } from "./locate-nodes.ts";
 
 /**
- * Asks every node that runs; those that are paused, gone or silent for a second are down.
- * @throws KvorumError unauthenticated, permission_denied, unreachable — none answers, and a token or a certificate is why
+ * Queries every running node; those that are paused, gone or unresponsive for a second are down.
+ * @throws KvorumError unauthenticated, permission_denied, unreachable — none responds, because of a token or
+ * certificate
  */
 export async function readClusterStatus(record: ClusterRecord): Promise<ClusterStatus> {
   using connections = new ClusterConnections(record);
   return await readStatusOver(connections, record);
 }
 
-/** The same for who asks again and again. */
+/** The same over existing connections, for polling. */
 export async function readStatusOver(connections: ClusterConnections, record: ClusterRecord): Promise<ClusterStatus> {
   const { topology, configuration } = record;
   const located = await locateNodes(record);

@@ -1,5 +1,4 @@
-// Which disks of a local cluster are slow on purpose: told to the nodes that run, with a copy beside the cluster for those that are
-// started or go on later.
+// Slow-disk faults of a local cluster: sent to running nodes, and saved locally for nodes that start or resume later.
 import { existsSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -13,8 +12,8 @@ import { noteTold } from "./note-told.ts";
 const disksSchema = z.record(z.string(), z.number());
 
 /**
- * Flushes take so much longer at these datacenters from now on, in ms; 0: no longer. One that does not run is told when it is back.
- * @throws KvorumError unreachable — one that runs does not answer
+ * Sets the flush delay of these datacenters, in ms; 0 removes it. A node that is down gets it when it returns.
+ * @throws KvorumError unreachable — a running node does not respond
  */
 export async function configureDisks(
   record: ClusterRecord,
@@ -36,19 +35,19 @@ export async function configureDisks(
   await noteTold(record, settingsFile(record), slow);
 }
 
-/** Brings a node that has just started, or gone on after a pause, to what was last told of its disk. */
+/** Applies the saved flush delay to a node that has just started or resumed. */
 export async function catchUpDisk(record: ClusterRecord, datacenter: DatacenterId): Promise<void> {
   const flushDelayMs = readSlowDisks(record)[datacenter] ?? 0;
   const behind = (await runningNodes(record)).filter((node) => node.datacenter === datacenter);
   await Promise.all(behind.map((node) => withAdmin(node, (admin) => admin.configureDisk({ flushDelayMs }))));
 }
 
-/** A cluster that starts anew starts with disks as fast as they are. */
+/** A restarted cluster has no flush delays. */
 export async function forgetSlowDisks(record: ClusterRecord): Promise<void> {
   await rm(settingsFile(record), { force: true });
 }
 
-/** Those that are slow on purpose, as they were last told. */
+/** The saved flush delays. */
 export function readSlowDisks(record: ClusterRecord): SlowDisks {
   const file = settingsFile(record);
   return existsSync(file) ? disksSchema.parse(JSON.parse(readFileSync(file, "utf8"))) : {};

@@ -1,4 +1,4 @@
-// A datacenter leaves a running cluster: out of the configuration first, then out of what the others know.
+// Removes a datacenter from a running cluster: first from the configuration, then from its peers' member lists.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
 import type { ClusterNodeStatus } from "../cluster.ts";
@@ -9,13 +9,13 @@ import { ClusterConnections } from "./cluster-connections.ts";
 import { mustFindDatacenter } from "./cluster-record.ts";
 import { withoutMember } from "./membership.ts";
 
-/** Fewer voters do not outlive the loss of one. */
+/** Fewer voters cannot tolerate the loss of one. */
 const VOTERS_SAFE_MIN = 3;
 
 /**
- * Returns once the others have forgotten it.
- * @param options.stop ends its process, where that can be done from here
- * @throws KvorumError invalid_argument — it is the last voter, or, without `force`, one that should not go
+ * Returns once its peers have removed it.
+ * @param options.stop stops its process, if that is possible from here
+ * @throws KvorumError invalid_argument — it is the last voter, or removing it is unsafe and `force` is not set
  * @throws KvorumError unreachable, deadline_exceeded — as reach does
  */
 export async function dismissDatacenter(
@@ -35,7 +35,7 @@ export async function dismissDatacenter(
   await Promise.all(others.map((other) => tellNode(shrunk, other, (admin) => admin.removeMember(datacenter))));
 }
 
-/** A node that is far away has the change a moment later, and forgets nobody who takes part as far as it knows. */
+/** A distant node applies the change later, and does not forget a peer that is still in its configuration. */
 async function awaitForgotten(run: ChangeRun, datacenter: DatacenterId): Promise<void> {
   using connections = new ClusterConnections(run.record);
   const next = (statuses: readonly ClusterNodeStatus[]): NextStep => {

@@ -1,8 +1,8 @@
-// Which faults are in force. Beside a local cluster that is noted, for the nodes that are down. Nodes on other hosts are asked: anybody
-// may have told them something, or started them anew.
+// The active faults. A local cluster saves them for nodes that are down. Remote nodes are queried, since another
+// operator may have changed or restarted them.
 import type { ClusterStatus, LinksInForce, SlowDisks } from "../cluster.ts";
 
-/** By the node that knows most changes: one that was started anew knows none. */
+/** Uses the node that reports the most changes: a restarted one reports none. */
 export function linksFromStatus({ datacenters }: ClusterStatus): LinksInForce {
   const said = datacenters.flatMap(({ node }) => node?.runtime?.links ?? []);
   const [most] = said.toSorted((a, b) => b.active.length - a.active.length);

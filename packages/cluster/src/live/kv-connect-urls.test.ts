@@ -50,7 +50,7 @@ test("kvConnectUrlsOf: an address that the region's datacenters share comes firs
   expect(urls[parseRegion("us-east4")]?.url).toBe("http://127.0.0.1:8000/us-east4");
 });
 
-test("kvConnectUrlsOf: where others are as near, the leader's URL is not given out", () => {
+test("kvConnectUrlsOf: prefers an equally near node over the leader", () => {
   const urls = kvConnectUrlsOf(recordOf(), parseDatacenterId("us-east4-a"));
   expect(urls[parseRegion("us-east4")]?.url).toBe("http://127.0.0.1:8001/us-east4");
 });

@@ -1,4 +1,4 @@
-// Where a Deno program or npm's @deno/kv opens a cluster, for every region that it may be in: at the nearest datacenters.
+// The URLs for Deno programs and npm's @deno/kv: the nearest datacenters for each client region.
 import type { DatacenterId, Region } from "@kvorum/base";
 import { clientRegionsOf, WanModel } from "@kvorum/wan";
 import { type ClusterRecord, type DatacenterRecord, httpUrlOf } from "./cluster-record.ts";
@@ -9,15 +9,15 @@ export type KvConnectUrls = Readonly<
     {
       /** Reads are strong unless the program asks otherwise and its client can. */
       readonly url: string;
-      /** Reads are those of the nearest datacenter, whoever asks. */
+      /** All reads are served by the nearest datacenter, whatever the client requests. */
       readonly eventualUrl: string;
     }
   >
 >;
 
 /**
- * Both clients stay with the address that they opened. Where a region's datacenters share one, it leads to whichever of
- * them lives; else it is that of one datacenter, and of those that are equally near the leader comes last.
+ * Both clients stick to the address that they opened. A region's shared address reaches any live datacenter; otherwise
+ * it is one datacenter's, and the leader is the last choice among equally near ones.
  */
 export function kvConnectUrlsOf(record: ClusterRecord, leader: DatacenterId | null): KvConnectUrls {
   return Object.fromEntries(

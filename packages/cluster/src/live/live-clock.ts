@@ -9,7 +9,7 @@ function monotonicNowMs(): number {
   return seconds * 1e3 + nanoseconds / 1e6;
 }
 
-/** Timers are coarse, 1 ms: the timer covers the whole milliseconds, turns of the event loop the rest. */
+/** Timers have 1 ms resolution: a timer covers the whole milliseconds, and event loop iterations the rest. */
 async function sleepUntil(atMs: number, signal: AbortSignal): Promise<void> {
   const wholeMs = Math.floor(atMs - monotonicNowMs());
   if (wholeMs > 0) {

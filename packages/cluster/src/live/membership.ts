@@ -1,11 +1,11 @@
-// Who belongs to a cluster, as its record has it: what a node that starts later goes by.
+// Membership in the cluster record, which nodes that start later use.
 import type { DatacenterId } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
 import { withDatacenter, withoutDatacenter } from "@kvorum/wan";
 import type { ClusterRecord, DatacenterRecord } from "./cluster-record.ts";
 
 /**
- * The record with one datacenter more; it learns until it is made a voter.
+ * Adds a datacenter to the record, as a learner until it is promoted.
  * @throws KvorumError invalid_argument, invalid_config — as withDatacenter of @kvorum/wan does
  */
 export function withMember(record: ClusterRecord, node: DatacenterRecord): ClusterRecord {
@@ -25,7 +25,7 @@ export function withoutMember(record: ClusterRecord, datacenter: DatacenterId): 
   };
 }
 
-/** Who votes and who learns now, for nodes that start with an empty disk. Names that are no datacenters are left out. */
+/** Records the current voters and learners, for nodes that start with an empty disk. Unknown names are omitted. */
 export function withConfiguration(record: ClusterRecord, { voters, learners }: Configuration): ClusterRecord {
   const isMember = (id: DatacenterId): boolean => record.datacenters.some(({ datacenter }) => datacenter === id);
   return { ...record, configuration: { voters: voters.filter(isMember), learners: learners.filter(isMember) } };

@@ -1,4 +1,4 @@
-// What a cluster was started with and every node of it is told, at its first start and at each later one.
+// A cluster's start settings, passed to every node on each start.
 import { z } from "zod";
 
 export const nodeSettingsSchema = z.object({
@@ -6,11 +6,11 @@ export const nodeSettingsSchema = z.object({
   reads: z.enum(["read_index", "lease"]).exactOptional(),
   /** How long the primary region serves without hearing a majority of regions; 0: the region lease is off. */
   regionLeaseMs: z.number().int().exactOptional(),
-  /** Client operations that a node holds unanswered before it refuses more. */
+  /** In-flight client operations that a node accepts before it rejects more. */
   operationsOpenMax: z.number().int().exactOptional(),
-  /** Log that is kept for learners that are away. */
+  /** Log retained for learners that are offline. */
   logKeptBytes: z.number().int().exactOptional(),
 });
 
-/** What is left out is as packages/node has it. */
+/** Omitted settings use the defaults of packages/node. */
 export type NodeSettings = Readonly<z.output<typeof nodeSettingsSchema>>;

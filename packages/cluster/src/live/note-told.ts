@@ -1,8 +1,8 @@
-// What the nodes were told is noted beside their cluster, for those that are started later.
+// Saves settings sent to the nodes, for nodes that start later.
 import { writeJsonAtomic } from "../files/atomic-file.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
 
-/** Not of other hosts: nobody here sees them start. */
+/** Skipped for remote hosts, whose restarts are not observed here. */
 export async function noteTold({ site }: ClusterRecord, file: string, told: unknown): Promise<void> {
   if (site.kind !== "hosts") {
     await writeJsonAtomic(file, told);

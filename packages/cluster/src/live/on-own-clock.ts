@@ -1,5 +1,5 @@
-// A connection to a node of another machine whose events, traces and audits come by the clocks of this one. Only then can they be
-// held against each other, or against what clients saw.
+// A connection to a remote node that converts the timestamps of events, traces and audits to this machine's clocks, so
+// that they can be compared with each other and with clients' observations.
 import { createInstantMs, createWallMs } from "@kvorum/base";
 import type { NodeAudit, NodeFigures, NodeTraces, OperatorConnection } from "@kvorum/protocol";
 import { CLOCK_OFFSET_AGE_MS_MAX } from "../limits.ts";
@@ -8,7 +8,7 @@ import { liveClock } from "./live-clock.ts";
 
 export function onOwnClock(admin: OperatorConnection): OperatorConnection {
   let known: { readonly offset: ClockOffset; readonly atMs: number } | null = null;
-  // The answer comes first: it may close a window of figures, which must not be late.
+  // Await the response first: the call may close a metrics window, which must not be delayed.
   const shifted = async <T>(asked: Promise<T>, shift: (answer: T, offset: ClockOffset) => T): Promise<T> => {
     const answer = await asked;
     if (known === null || liveClock.nowMs() - known.atMs > CLOCK_OFFSET_AGE_MS_MAX) {
@@ -47,7 +47,7 @@ function shiftTraces(answer: NodeTraces, { monotonicMs }: ClockOffset): NodeTrac
 
 type Missed = NodeAudit["examples"][number]["missed"];
 
-/** A client is taken to have been told as late, and to have read as early, as the error allows: no violation is made up. */
+/** Assumes the latest acknowledgement and earliest read that the error allows, to avoid false violations. */
 function shiftAudit(audit: NodeAudit, { monotonicMs, wallMs, errorMs }: ClockOffset): NodeAudit {
   if (audit.plan === null) {
     return audit;

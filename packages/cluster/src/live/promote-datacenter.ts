@@ -1,4 +1,4 @@
-// A datacenter that learns is given a vote, once it has caught up.
+// Promotes a learner to a voter once it has caught up.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { type NextStep, reach } from "../steps/reach.ts";
@@ -6,7 +6,7 @@ import { findLeader } from "../steps/who-leads.ts";
 import { type ChangeRun, changeConfiguration, without } from "./change-run.ts";
 import { ClusterConnections } from "./cluster-connections.ts";
 
-/** Returns once a datacenter that learns votes. */
+/** Returns once the learner is a voter. */
 export async function promoteDatacenter(run: ChangeRun, datacenter: DatacenterId): Promise<void> {
   await awaitCaughtUp(run, datacenter);
   await changeConfiguration(run, ({ voters, learners }) => ({
@@ -15,7 +15,7 @@ export async function promoteDatacenter(run: ChangeRun, datacenter: DatacenterId
   }));
 }
 
-/** It has applied what the leader had committed when this was first asked. */
+/** Waits until it has applied what the leader had committed at the time of the call. */
 export async function awaitCaughtUp(run: ChangeRun, datacenter: DatacenterId): Promise<void> {
   using connections = new ClusterConnections(run.record);
   const leading = findLeader(await connections.mustGetStatuses());

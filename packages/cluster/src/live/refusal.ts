@@ -1,14 +1,14 @@
-// Why a call failed, as far as an operator must tell it apart: a node that turns the caller away is not down.
+// Classifies failed calls: a node that rejects the caller is not down.
 import { KvorumError } from "@kvorum/base";
 import { type DatacenterRecord, speaksTls } from "./cluster-record.ts";
 
-/** The error, if the node is there and a token or a certificate is what is wrong. */
+/** The error, if the node is running but a token or certificate was rejected. */
 export function findRefusal(thrown: unknown, node: DatacenterRecord): KvorumError | undefined {
   const error = KvorumError.from(thrown);
   if (error.code === "unauthenticated" || error.code === "permission_denied") {
     return error;
   }
-  // gRPC has only words for a failed handshake. A port mapping without a container behind it hangs up too.
+  // gRPC reports a failed handshake only as text. A port mapping without a container behind it also hangs up.
   const sign = speaksTls(node) ? /certificate|no TLS/ : /hung up/;
   return node.access !== undefined && sign.test(String(error.details.reason))
     ? new KvorumError(error.code, error.message, {
@@ -18,7 +18,7 @@ export function findRefusal(thrown: unknown, node: DatacenterRecord): KvorumErro
     : undefined;
 }
 
-/** Its host answers and nothing listens there: no process runs. */
+/** The host refuses the connection, so no process runs. */
 export function isGone(thrown: unknown): boolean {
   return KvorumError.from(thrown).details.reason === "connection refused";
 }

@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { HEALTH_TIMEOUT_MS, NODE_START_TIMEOUT_MS, POLL_INTERVAL_MS } from "../limits.ts";
 import { type DatacenterRecord, httpUrlOf } from "./cluster-record.ts";
 
-/** False when it is given up: by `signal`, or because the time is over. */
+/** False on abort or timeout. */
 export async function waitUntilServing(node: DatacenterRecord, signal: AbortSignal): Promise<boolean> {
   const giveUp = AbortSignal.any([signal, AbortSignal.timeout(NODE_START_TIMEOUT_MS)]);
   while (!giveUp.aborted) {

@@ -1,5 +1,5 @@
-// The emulated WAN of a local cluster: the same settings at every node that runs, and a copy beside the cluster for the
-// nodes that do not run now (a killed or paused one is told when it comes back).
+// A local cluster's emulated WAN settings: sent to every running node, and saved locally for killed or paused nodes
+// until they return.
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
@@ -11,16 +11,16 @@ import { noteTold } from "./note-told.ts";
 
 export interface WanSettings {
   readonly enabled: boolean;
-  /** Every change in force. */
+  /** All active link changes. */
   readonly active: readonly LinkChange[];
 }
 
 const settingsSchema = z.object({ enabled: z.boolean(), active: z.array(z.custom<LinkChange>()) });
 
 /**
- * Tells a change to every node that serves; one that is being started or has ended meanwhile is told when it serves again.
- * @returns what is in force now
- * @throws KvorumError unreachable — none serves, or one that serves does not answer
+ * Sends a change to every serving node; a node that is starting or has exited gets it once it serves again.
+ * @returns the active settings
+ * @throws KvorumError unreachable — no node serves, or a serving one does not respond
  * @throws KvorumError invalid_argument — a link that the topology does not have
  */
 export async function configureWan(record: ClusterRecord, change: WanChange): Promise<WanSettings> {
@@ -37,7 +37,7 @@ export async function configureWan(record: ClusterRecord, change: WanChange): Pr
   return settings;
 }
 
-/** Brings a node that has just started, or gone on after a pause, to the settings of the others. */
+/** Applies the saved settings to a node that has just started or resumed. */
 export async function catchUpWan(record: ClusterRecord, datacenter: DatacenterId): Promise<void> {
   const { enabled, active } = readWanSettings(record);
   const change: WanChange = { enabled, healAll: true, changes: active, seed: record.seed };
@@ -45,7 +45,7 @@ export async function catchUpWan(record: ClusterRecord, datacenter: DatacenterId
   await Promise.all(behind.map((node) => withAdmin(node, (admin) => admin.configureWan(change))));
 }
 
-/** What was last told to the nodes. */
+/** The settings last sent to the nodes. */
 export function readWanSettings(record: ClusterRecord): WanSettings {
   const file = settingsFile(record);
   const untold: WanSettings = { enabled: record.site.startsWithWan, active: [] };

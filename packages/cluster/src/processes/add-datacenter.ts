@@ -1,4 +1,5 @@
-// A datacenter joins a running cluster: everybody is told of it, its process starts, it catches up as a learner.
+// Adds a datacenter to a running cluster: its peers get its address, its process starts, and it catches up as a
+// learner.
 import { mkdir, rm } from "node:fs/promises";
 import type { DatacenterId, Region } from "@kvorum/base";
 import { runningNodes, withAdmin } from "../live/ask-nodes.ts";
@@ -15,9 +16,9 @@ import { startNode } from "./node-process.ts";
 const LOOPBACK = "127.0.0.1";
 
 /**
- * Returns once the datacenter is in the configuration as a learner and has caught up. One that cannot be started leaves
- * nothing.
- * @throws KvorumError invalid_argument, invalid_config — the name is taken, or nobody knows the way to the region
+ * Returns once the datacenter is a learner in the configuration and has caught up. A failed start leaves nothing
+ * behind.
+ * @throws KvorumError invalid_argument, invalid_config — the name is taken, or no link to the region is known
  * @throws KvorumError unreachable, deadline_exceeded — as reach does
  */
 export async function addDatacenter(
@@ -29,7 +30,7 @@ export async function addDatacenter(
   const node: DatacenterRecord = { ...place, host: LOOPBACK, grpcPort, httpPort };
   const present = await presentConfiguration(record);
   const { datacenter } = node;
-  // It learns before the log says so: without a vote nothing depends on it.
+  // It starts as a learner before the log says so, which is safe because it has no vote.
   const grown = withConfiguration(withMember(record, node), {
     ...present,
     learners: [...present.learners, datacenter],
@@ -59,7 +60,7 @@ async function presentConfiguration(record: ClusterRecord): Promise<ReturnType<t
   return configurationFrom(await connections.mustGetStatuses());
 }
 
-/** Whoever does not run now reads it in its settings when it starts. */
+/** Nodes that are down read it from their settings when they start. */
 async function tellOf(record: ClusterRecord, node: DatacenterRecord): Promise<void> {
   const { datacenter, region } = node;
   const member = { datacenter, region, grpc: grpcAddressOf(node), http: httpUrlOf(node) };

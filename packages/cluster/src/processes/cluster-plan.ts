@@ -1,4 +1,4 @@
-// What a cluster is going to be before anything of it runs: its id, its folder, its datacenters and their ports.
+// Plans a cluster before it starts: its id, directory, datacenters and ports.
 import { randomBytes } from "node:crypto";
 import { join, resolve } from "node:path";
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
@@ -13,7 +13,7 @@ import { isClusterFolder } from "./record-file.ts";
 import { clustersFolderOf } from "./started-clusters.ts";
 
 const LOOPBACK = "127.0.0.1";
-/** Whether several processes may listen on one port and be given connections only while they live. Node 20 lacks reusePort. */
+/** Whether processes can share a port, with connections going only to live ones. Node 20 lacks reusePort. */
 const CAN_SHARE_PORTS = process.platform === "linux" && Number.parseInt(process.versions.node, 10) >= 22;
 /** 128 bits. */
 const ACCESS_TOKEN_BYTES = 16;
@@ -22,10 +22,10 @@ const NAMES_SHOWN_MAX = 5;
 
 /** What the user decides about a cluster. */
 export interface ClusterSettings {
-  /** Where the command was given: commands in this folder and below find the cluster. */
+  /** The working directory: commands in it and its subdirectories find the cluster. */
   readonly startFolder: string;
   readonly topology: Topology;
-  /** Keep the data here, and go on with what it holds. */
+  /** Keep the data in this directory, and resume from any data in it. */
   readonly dataFolder?: string | undefined;
   readonly seed: number;
   readonly settings: NodeSettings;
@@ -41,16 +41,16 @@ export interface ClusterPlan {
   /** That of the earlier cluster, which may have grown or shrunk since it was first started. */
   readonly topology: Topology;
   readonly configuration: Membership | null;
-  /** That of the earlier cluster: programs that were given it go on with it. */
+  /** Kept from the earlier cluster, so that programs can continue to use it. */
   readonly accessToken: string;
-  /** Whose ports are taken again as far as they are free, for the same programs; null: there is none. */
+  /** The earlier cluster, whose ports are reused if free; null if there is none. */
   readonly earlier: ClusterRecord | null;
 }
 
 /**
- * A new cluster, or the earlier one whose data is to be gone on with.
- * @throws KvorumError data_locked — the data folder's cluster runs already
- * @throws KvorumError data_mismatch — the data folder holds other datacenters than the topology, or files and no cluster
+ * Plans a new cluster, or resumes the one in the data directory.
+ * @throws KvorumError data_locked — the data directory's cluster is already running
+ * @throws KvorumError data_mismatch — the data directory holds other datacenters than the topology, or unrelated files
  */
 export function planCluster({ startFolder, topology, dataFolder }: ClusterSettings): ClusterPlan {
   const id = `${topology.name}-${randomBytes(4).toString("hex")}`;

@@ -1,4 +1,4 @@
-// The processes of a local cluster: which of them exist now, and whether somebody is ending them.
+// The processes of a local cluster: which exist, and whether they are being stopped.
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -72,7 +72,7 @@ export function isClusterAlive(record: ClusterRecord): boolean {
   return record.datacenters.some(({ datacenter }) => findProcess(record, datacenter).state !== "gone");
 }
 
-/** Tells a launcher that watches the cluster that its nodes end because somebody stops them. */
+/** Tells a supervising launcher that its nodes are being stopped deliberately. */
 export function markStopping(record: ClusterRecord): Promise<void> {
   return writeFileAtomic(join(record.folder, STOPPING_FILE), "");
 }

@@ -10,7 +10,7 @@ import { clustersFolderOf } from "./started-clusters.ts";
 
 let root = "";
 let children: ChildProcess[] = [];
-/** Where the command is given; root is above it. */
+/** The working directory, below root. */
 const here = () => join(root, "project");
 const temporary = () => join(root, "temporary");
 
@@ -61,7 +61,7 @@ function namesIn({ ended, spared }: ClustersToEnd): object {
   };
 }
 
-test("findClustersToEnd: what was detached here ends, running or dead; what was detached above and runs is somebody else's", async () => {
+test("findClustersToEnd: includes clusters detached here, running or dead, but not running ones detached in a parent directory", async () => {
   await make({ id: "runs", startedIn: here(), runs: true });
   await make({ id: "dead", startedIn: here(), runs: false });
   await make({ id: "runs-above", startedIn: root, runs: true });

@@ -1,6 +1,6 @@
-// What `kvorum down --all` ends, and what it leaves alone. It ends what was started in its own folder and, wherever that is, what
-// nobody looks after any more. A cluster whose launcher lives is somebody's at this moment (`kvorum up` in another terminal, a run, a
-// test), and one that was started in a folder above may be another project's: whoever means those names them.
+// Selects the clusters that `kvorum down --all` stops: those started in its directory, and orphaned ones anywhere. A
+// cluster with a live launcher is in use (`kvorum up` in another terminal, a run, a test), and one started in a parent
+// directory may be another project's: these must be named explicitly.
 
 import type { ClusterRecord } from "../live/cluster-record.ts";
 import { isClusterAlive } from "./cluster-processes.ts";
@@ -15,13 +15,13 @@ export interface ClustersToEnd {
 /** A cluster of this user that is not ended unless it is named. */
 export interface SparedCluster {
   readonly cluster: string;
-  /** The command that started it and lives; null: it was detached, in a folder above. */
+  /** Its live launcher; null if it was detached in a parent directory. */
   readonly launcherPid: number | null;
 }
 
 /**
- * @param startFolder where the command was given
- * @param temporaryFolder where the clusters of runs stand
+ * @param startFolder the working directory
+ * @param temporaryFolder the directory of temporary clusters
  */
 export function findClustersToEnd(startFolder: string, temporaryFolder: string): ClustersToEnd {
   const ours = clustersIn(startFolder).filter((record) => !isLauncherAlive(record));

@@ -1,7 +1,7 @@
-// Where node processes keep their compiled code, so that the next ones start in half the time.
+// The compile cache of node processes, which halves their start time.
 //
-// A process writes down, when it ends, whatever was not there when it started. Seven that start together on a new machine would each
-// write the same two thousand files over the others', and a disk takes ten seconds for that: there only one of them does it.
+// On exit a process writes whatever was missing from the cache when it started. Seven that start together on a new
+// machine would each write the same two thousand files, which takes ten seconds, so only one of them does.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { temporaryStartFolder } from "./temporary-folder.ts";
@@ -13,7 +13,7 @@ export interface NodeEnvironments {
   readonly others: NodeJS.ProcessEnv;
 }
 
-/** As it is now, before the first one starts. */
+/** Call before the first process starts. */
 export function nodeEnvironments(): NodeEnvironments {
   const folder = join(process.env.NODE_COMPILE_CACHE ?? temporaryStartFolder(), "kvorum-node");
   const first = { ...process.env, NODE_COMPILE_CACHE: folder };

@@ -1,4 +1,4 @@
-// Where one datacenter of a local cluster keeps its things.
+// The file paths of one datacenter of a local cluster.
 import { join } from "node:path";
 import type { DatacenterId } from "@kvorum/base";
 import type { ClusterRecord } from "../live/cluster-record.ts";
@@ -8,7 +8,7 @@ export interface DatacenterPaths {
   readonly config: string;
   readonly data: string;
   readonly log: string;
-  /** What the process prints itself: nothing, unless it fails to start. */
+  /** The process's own output: empty unless it fails to start. */
   readonly stderr: string;
   readonly pid: string;
   /** Requests to stop or pause, on systems without /proc. */

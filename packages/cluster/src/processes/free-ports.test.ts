@@ -5,7 +5,7 @@ import { findFreePorts } from "./free-ports.ts";
 
 const HOST = "127.0.0.1";
 
-test("findFreePorts: what is wanted and free is given, what is taken is replaced, and none is given twice", async () => {
+test("findFreePorts: keeps requested ports that are free, replaces those in use, and returns no duplicates", async () => {
   const [free = 0] = await findFreePorts([0], HOST);
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, HOST, resolve));
@@ -17,13 +17,13 @@ test("findFreePorts: what is wanted and free is given, what is taken is replaced
   server.close();
 });
 
-test("findFreePorts: none is of those that outgoing connections have, which would take it while its node is down", async () => {
+test("findFreePorts: avoids ephemeral ports, which could be taken while a node is down", async () => {
   const ports = await findFreePorts(new Array<number>(50).fill(0), HOST);
   expect(Math.max(...ports)).toBeLessThanOrEqual(PORT_MAX);
   expect(Math.min(...ports)).toBeGreaterThanOrEqual(PORT_MIN);
 });
 
-test("findFreePorts: a cluster keeps the ports of its dead nodes for as long as one of it runs", async () => {
+test("findFreePorts: a cluster keeps the ports of its dead nodes while any of its nodes runs", async () => {
   const ofCluster = await findFreePorts([0, 0, 0], HOST);
   const survivor = createServer();
   await new Promise<void>((resolve) => survivor.listen(ofCluster[2], HOST, resolve));

@@ -1,8 +1,7 @@
-// Ports that nobody listens on at this moment. Another process may still take one before it is used: callers retry.
+// Finds ports that are currently free. Another process may take one before it is used, so callers retry.
 //
-// A node that was down must find its port free when it comes back. So ports are below those that systems give to outgoing
-// connections, and come in blocks: a block is taken only when nobody listens anywhere in it, and whoever of a cluster still runs
-// keeps the ports of the others for them.
+// A restarted node needs its port back. So ports are below the ephemeral range and allocated in blocks: a block is used
+// only if all its ports are free, so any running node reserves the ports of its whole cluster.
 import { randomInt } from "node:crypto";
 import { createServer, type Server } from "node:net";
 import { PORT_ATTEMPTS_MAX, PORT_BLOCK, PORT_MAX, PORT_MIN } from "../limits.ts";
@@ -10,10 +9,10 @@ import { PORT_ATTEMPTS_MAX, PORT_BLOCK, PORT_MAX, PORT_MIN } from "../limits.ts"
 const BLOCKS = (PORT_MAX + 1 - PORT_MIN) / PORT_BLOCK;
 
 /**
- * Different free TCP ports of `host`, one for each that is wanted: that one, if it is free, else any. All are held at once, so
- * none is handed out twice.
+ * Distinct free TCP ports of `host`: each requested port if it is free, else any. All are bound at once, so none is
+ * returned twice.
  * @param wanted 0: any
- * @param drawBlock which of so many blocks is tried next
+ * @param drawBlock picks the next block to try
  */
 export async function findFreePorts(
   wanted: readonly number[],
@@ -48,7 +47,7 @@ async function listenTogether(
   return Promise.all(Array.from({ length: count }, () => listen(host, 0)));
 }
 
-/** Null: somebody listens there. */
+/** Null if the port is in use. */
 function tryListen(host: string, port: number): Promise<Server | null> {
   return listen(host, port).catch(() => null);
 }

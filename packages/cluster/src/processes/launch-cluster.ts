@@ -1,5 +1,5 @@
-// Starts a cluster of local processes: folder, ports, one process per datacenter, all at once; waits until it serves;
-// switches the emulated WAN on. Whatever goes wrong half-way, nothing that it started is left.
+// Starts a local cluster: creates its directory, picks ports, starts one process per datacenter concurrently, waits
+// until it serves, and enables the emulated WAN. A failure stops everything that was started.
 import { mkdir } from "node:fs/promises";
 import { KvorumError } from "@kvorum/base";
 import type { ClusterStatus } from "../cluster.ts";
@@ -23,12 +23,12 @@ import { removeCluster } from "./stop-cluster.ts";
 export interface LaunchOptions extends ClusterSettings {
   /** Switch the emulated WAN on once the cluster serves. */
   readonly wan: boolean;
-  /** Hold eventual reads back by up to this much once the cluster serves; null: not at all. */
+  /** Make eventual reads stale by up to this much once the cluster serves; null: off. */
   readonly adversaryBoundMs: number | null;
   /** Aborted: everything started so far is stopped, and the launch fails. */
   readonly signal: AbortSignal;
   readonly onProgress: (message: string) => void;
-  /** Told as soon as there is something to stop. */
+  /** Called as soon as there is something to stop. */
   readonly onRecord: (record: ClusterRecord) => void;
 }
 
@@ -38,11 +38,11 @@ export interface LaunchedCluster {
 }
 
 /**
- * A cluster that serves.
- * @throws KvorumError invalid_argument — nothing can be written where its folder would stand
- * @throws KvorumError port_busy — five times in a row somebody took a port between finding and using it
- * @throws KvorumError data_locked — the data folder's cluster runs already
- * @throws KvorumError data_mismatch — the data folder holds other datacenters than the topology
+ * Starts a cluster and returns once it serves.
+ * @throws KvorumError invalid_argument — its directory is not writable
+ * @throws KvorumError port_busy — a chosen port was taken before use, five times in a row
+ * @throws KvorumError data_locked — the data directory's cluster is already running
+ * @throws KvorumError data_mismatch — the data directory holds other datacenters than the topology
  * @throws KvorumError unreachable — a node did not start; the message says which and why
  * @throws KvorumError no_leader — all started, none was elected
  */
@@ -64,7 +64,7 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
   const record = await createRecord(plan, options);
   options.onRecord(record);
   try {
-    // Half started, a cluster is its launcher's, also one that will be left to itself: nobody takes it for deserted meanwhile.
+    // The launcher owns even a detached cluster during start-up, so that it is not mistaken for an orphan.
     await writeClusterRecord({ ...record, launcherPid: process.pid });
     await clearStopping(record);
     await writePointerIfNeeded(record, options.startFolder);
@@ -83,7 +83,7 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
     await writeClusterRecord(record);
     return { record, status };
   } catch (error) {
-    // What failed by itself leaves its logs for the user to read; `kvorum down --all` removes them.
+    // A failed start keeps its logs for the user; `kvorum down --all` removes them.
     const keep = !options.signal.aborted && KvorumError.from(error).code !== "port_busy";
     await removeCluster(record, { keep });
     await removePointers(options.startFolder, record.id);
@@ -105,13 +105,13 @@ async function startAllNodes(record: ClusterRecord, signal: AbortSignal): Promis
     }),
   );
   const { first, others } = nodeEnvironments();
-  // All must have an outcome before one failure counts: a process that starts late would be overlooked by the clean-up.
+  // Wait for all starts before failing: the cleanup would miss a process that starts late.
   const outcomes = await Promise.allSettled(
     record.datacenters.map((node, i) => startNode(record, node, { signal, environment: i === 0 ? first : others })),
   );
   const failures = outcomes.flatMap((outcome) => (outcome.status === "rejected" ? [outcome.reason] : []));
   if (failures.length > 0) {
-    // A busy port is worth another attempt, so it stands for all that failed with it.
+    // A busy port is retryable, so it takes precedence over other failures.
     throw failures.find((failure) => KvorumError.from(failure).code === "port_busy") ?? failures[0];
   }
 }

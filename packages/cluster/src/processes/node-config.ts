@@ -3,7 +3,7 @@ import { writeJsonAtomic } from "../files/atomic-file.ts";
 import { type ClusterRecord, type DatacenterRecord, grpcAddressOf, httpUrlOf } from "../live/cluster-record.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 
-/** Writes the file that `kvorum-node --config` starts a datacenter from. The emulated WAN is off until it is told. */
+/** Writes a datacenter's file for `kvorum-node --config`. The emulated WAN starts disabled. */
 export async function writeNodeConfig(
   record: ClusterRecord,
   node: DatacenterRecord,

@@ -1,8 +1,8 @@
-// One node process: starting it, and waiting until it serves or has failed.
+// Starts one node process, and waits until it serves or fails.
 //
-// Every node leads a process group of its own: a Ctrl-C in the terminal reaches the command, and the command decides in
-// which order things stop. It writes to files only, so it can survive the command that started it. The cluster of a command that
-// stays does not: a channel breaks when the command ends, however it does, and the nodes at its other end stop.
+// Each node has its own process group, so Ctrl-C reaches only the command, which controls the shutdown order. A node
+// writes only to files, so it can outlive the command. A foreground cluster does not: its channel closes however the
+// command exits, and the nodes then stop.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";
@@ -21,7 +21,7 @@ const STDERR_SHOWN_CHARACTERS = 2_000;
 
 export interface StartOptions {
   readonly signal: AbortSignal;
-  /** Left out: that of a process that starts alone. */
+  /** Default: the environment of a process that starts alone. */
   readonly environment?: NodeJS.ProcessEnv;
 }
 

@@ -1,4 +1,5 @@
-// Datacenters that are processes of this machine, started by kvorum: signals, and a start from their configuration.
+// Datacenters that are local processes started by kvorum: controlled by signals, and restarted from their
+// configuration.
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -17,7 +18,7 @@ import { isClusterFolder, readRecordDocument, writeClusterRecord } from "./recor
 
 export const PROCESS_SITE: Site = {
   kind: "processes",
-  // A cluster elects its first leader without distances; then it is told of them.
+  // A cluster elects its first leader without emulated latency, which is enabled afterwards.
   startsWithWan: false,
   find: async (record) => record.datacenters.map(({ datacenter }) => findProcess(record, datacenter)),
   whyOutOfReach: async () => null,
@@ -42,12 +43,12 @@ export const PROCESS_SITE: Site = {
   },
   wipe: async (record, node, signal) => {
     const { data } = pathsOf(record, node.datacenter);
-    // What its log would have told it, its settings must: who votes may not be as the topology once had it.
+    // Without a log the node reads the voters from its settings, and they may differ from the original topology.
     await saveMembership(withConfiguration(record, (await readClusterStatus(record)).configuration));
     signalNode(record, node.datacenter, "SIGKILL");
     await waitUntil(record, node, { state: "gone", timeoutMs: NODE_KILL_TIMEOUT_MS });
     await mkdir(data, { recursive: true });
-    // The folder itself may be a mount point.
+    // The directory itself may be a mount point.
     await Promise.all(
       (await readdir(data)).map((name) =>
         rm(join(data, name), { recursive: true, force: true, maxRetries: REMOVE_RETRIES_MAX }),
@@ -58,7 +59,7 @@ export const PROCESS_SITE: Site = {
   },
   setWallOffset: (record, node, wallOffsetMs) => writeNodeConfig(record, node, { wallOffsetMs }),
   dataFolderOf: (record, datacenter) => pathsOf(record, datacenter).data,
-  // Of one that was taken away meanwhile nobody takes part any more: it stays as it was known.
+  // If the cluster was removed meanwhile, keep the last known record.
   reread: (record) => (isClusterFolder(record.folder) ? readClusterRecord(record.folder) : record),
   saveMembership,
 };
@@ -88,7 +89,7 @@ function mustSignal(
   signalNode(record, datacenter, signal);
 }
 
-/** A signal has its effect a moment later. */
+/** Signals take effect asynchronously. */
 async function waitUntil(
   record: ClusterRecord,
   { datacenter }: DatacenterRecord,

@@ -1,6 +1,6 @@
-// The record of a cluster of processes: cluster.json in its folder. Written at the start, and again, whole, when an operator changes
-// who takes part; what changes more often (a node's pid, the state of the emulated WAN) has files of its own beside it, so that
-// commands that run at the same time do not fight over it.
+// The record of a process cluster: cluster.json in its directory. Written at the start, and rewritten on membership
+// changes. Frequently changing state (pids, the emulated WAN) is in separate files, so that concurrent commands do not
+// conflict.
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
@@ -10,7 +10,7 @@ import { writeJsonAtomic } from "../files/atomic-file.ts";
 import type { ClusterRecord } from "../live/cluster-record.ts";
 import { nodeSettingsSchema } from "../live/node-settings.ts";
 
-/** All but what can be done to its datacenters. */
+/** The record without its site. */
 type RecordDocument = Omit<ClusterRecord, "site">;
 
 const RECORD_FILE = "cluster.json";

@@ -1,4 +1,4 @@
-// A datacenter of this machine leaves a running cluster, with its process and its data.
+// Removes a local datacenter from a running cluster, including its process and data.
 import { rm } from "node:fs/promises";
 import type { DatacenterId } from "@kvorum/base";
 import type { ChangeRun } from "../live/change-run.ts";

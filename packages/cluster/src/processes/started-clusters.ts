@@ -1,7 +1,6 @@
-// The clusters of processes that were started in a folder.
+// The process clusters that were started in a directory.
 //
-// They stand in FOLDER/.kvorum/clusters: the cluster's own folder, or, for one whose data lies elsewhere
-// (--data DIR), a pointer file to it.
+// They are listed in FOLDER/.kvorum/clusters: as the cluster's own directory or, with --data DIR, as a pointer file.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -14,12 +13,12 @@ import { readClusterRecord } from "./process-site.ts";
 const POINTER_SUFFIX = ".pointer.json";
 const pointerSchema = z.object({ folder: z.string() });
 
-/** Where the clusters that are started in `startFolder` stand. */
+/** The directory that lists the clusters started in `startFolder`. */
 export function clustersFolderOf(startFolder: string): string {
   return join(startFolder, ".kvorum", "clusters");
 }
 
-/** Lets commands in `startFolder` find a cluster whose own folder lies elsewhere. */
+/** Lets commands in `startFolder` find a cluster whose directory is elsewhere. */
 export function writePointer(startFolder: string, record: ClusterRecord): Promise<void> {
   return writeJsonAtomic(pointerFile(startFolder, record.id), { folder: record.folder });
 }
@@ -31,7 +30,7 @@ export async function removePointers(startFolder: string, id: string): Promise<v
   }
 }
 
-/** Every cluster started in `startFolder` or above, running or not, those of the nearest folder first, newest first. */
+/** Every cluster started in `startFolder` or a parent, running or not; nearest directory first, then newest first. */
 export function findClusters(startFolder: string): readonly ClusterRecord[] {
   return foldersUpwards(startFolder).flatMap((folder) => clustersIn(folder));
 }
@@ -48,7 +47,7 @@ export function clustersIn(folder: string): readonly ClusterRecord[] {
     .sort((a, b) => b.startedAtMs - a.startedAtMs);
 }
 
-/** None where another command has just taken it away. */
+/** Empty if another command has just removed it. */
 function recordsAt(folder: string): readonly ClusterRecord[] {
   try {
     return [readClusterRecord(folder)];

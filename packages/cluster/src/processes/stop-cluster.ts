@@ -1,4 +1,4 @@
-// Stopping the processes of a cluster so that none is left: gently first, then not.
+// Stops all processes of a cluster: gracefully, then by force.
 import { rm } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
@@ -20,8 +20,8 @@ export interface StoppedCluster {
 }
 
 /**
- * Ends every process of the cluster: SIGTERM, and SIGKILL for what is left after 10 s. Does nothing to one that is gone. Operations
- * in flight are not waited for as long as where one datacenter stops: with the others gone nobody can answer them.
+ * Stops every process of the cluster: SIGTERM, then SIGKILL after 10 s. Idempotent. In-flight operations get less time
+ * than when a single datacenter stops, since they cannot complete without the other nodes.
  * @throws KvorumError internal — a process outlives SIGKILL (it hangs in the kernel)
  */
 export async function stopCluster(record: ClusterRecord): Promise<StoppedCluster> {
@@ -32,7 +32,10 @@ export async function stopCluster(record: ClusterRecord): Promise<StoppedCluster
   return { stopped, killed: await stopProcesses(record, CLUSTER_STOP_GRACE_MS) };
 }
 
-/** @param gracePeriodMs after this, and again, whoever is left is told to leave at once @returns those that were killed */
+/**
+ * @param gracePeriodMs interval at which remaining processes are signalled to exit immediately @returns those that were
+ * killed
+ */
 async function stopProcesses(record: ClusterRecord, gracePeriodMs: number): Promise<readonly DatacenterId[]> {
   for (let waitedMs = 0; waitedMs < NODE_STOP_TIMEOUT_MS && isClusterAlive(record); waitedMs += gracePeriodMs) {
     signalAll(record, "SIGTERM");
@@ -57,7 +60,7 @@ export async function stopNode(record: ClusterRecord, node: DatacenterRecord): P
   await stopProcesses({ ...record, datacenters: [node] }, NODE_STOP_TIMEOUT_MS);
 }
 
-/** As stopCluster, and takes its folder away, unless the user named it or wants to keep it. */
+/** Like stopCluster, and removes its directory unless the user named it or asked to keep it. */
 export async function removeCluster(
   record: ClusterRecord,
   { keep }: { readonly keep: boolean },
@@ -69,7 +72,7 @@ export async function removeCluster(
   return result;
 }
 
-/** Kills every process of the cluster at once, without waiting: the last resort of an impatient user. */
+/** Kills every process of the cluster without waiting: the last resort on a second interrupt. */
 export function killNow(record: ClusterRecord): void {
   signalAll(record, "SIGKILL");
 }

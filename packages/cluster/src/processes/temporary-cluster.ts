@@ -1,4 +1,4 @@
-// A cluster for the length of one command: started, used, taken away, whatever happens in between.
+// A cluster for the duration of one command, removed however the command ends.
 import type { Topology } from "@kvorum/wan";
 import type { ClusterRecord } from "../live/cluster-record.ts";
 import type { NodeSettings } from "../live/node-settings.ts";

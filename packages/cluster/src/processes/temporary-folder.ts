@@ -1,5 +1,5 @@
-// Where the clusters of `demo`, `run` and `bench` stand: out of the way of those that the user started, and in one known
-// place, so that what a killed run leaves behind can be found.
+// The directory for the clusters of `demo`, `run` and `bench`: separate from the user's clusters, and fixed so that
+// leftovers of a killed run can be found.
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { currentUserName } from "@kvorum/runtime/platform";

@@ -1,5 +1,5 @@
-// Looks after the processes of a running cluster for the command that stays with it: says when one ends or comes back.
-// It restarts nothing: a datacenter that dies is what the user wants to see.
+// Monitors a running cluster's processes for the foreground command, and reports exits and restarts. It restarts
+// nothing: the user wants to observe a datacenter's failure.
 import { setTimeout as delay } from "node:timers/promises";
 import type { DatacenterId } from "@kvorum/base";
 import { WATCH_INTERVAL_MS } from "../limits.ts";

@@ -6,7 +6,7 @@ import { claimCandidates } from "./claim-candidates.ts";
 const [A, B, C] = [parseDatacenterId("dc-a"), parseDatacenterId("dc-b"), parseDatacenterId("dc-c")];
 const HERE = parseRegion("here");
 
-test("claimCandidates: the most advanced of the region comes first; an epoch counts before an index", () => {
+test("claimCandidates: the region's most advanced node comes first, by epoch and then index", () => {
   const statuses = [
     nodeStatus({ datacenter: A, lastIndex: 10 }),
     nodeStatus({ datacenter: B, lastIndex: 12 }),

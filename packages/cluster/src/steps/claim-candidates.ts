@@ -1,4 +1,4 @@
-// Who could begin an epoch for a region whose turn it is when the primary one is lost.
+// The nodes that could claim an epoch for the target region when the primary is lost.
 import type { Region } from "@kvorum/base";
 import type { ClusterNodeStatus } from "../cluster.ts";
 

@@ -6,15 +6,15 @@ import type { Cluster, ClusterNode, ClusterNodeStatus } from "../cluster.ts";
 import { LOOK_TIMEOUT_MS } from "../limits.ts";
 import { findLeader, findNewest } from "./who-leads.ts";
 
-/** What the datacenters said. */
+/** The result of one poll. */
 export interface PolledStatus {
-  /** By the cluster's clock: when everybody had answered or was given up. */
+  /** Cluster time at which every node had responded or timed out. */
   readonly atMs: number;
   /** Of those that answered. */
   readonly statuses: ReadonlyMap<DatacenterId, ClusterNodeStatus>;
-  /** Null: nobody leads. */
+  /** Null if there is no leader. */
   readonly leader: ClusterNodeStatus | null;
-  /** Who votes, and where they are, as the latest of those that answered knows it. */
+  /** The voters and their location, according to the most up-to-date response. */
   readonly voters: readonly DatacenterId[];
   readonly primaryRegion: Region;
 }
@@ -22,7 +22,7 @@ export interface PolledStatus {
 /** What a statusPoller needs of a cluster. */
 export type LookedAt = Pick<Cluster, "nodes" | "clock" | "topology">;
 
-/** Asks the datacenters. One that has not answered yet is not asked again meanwhile. */
+/** Polls the datacenters, with at most one request in flight to each. */
 export class ClusterPoller {
   readonly #cluster: LookedAt;
   readonly #underWay = new Map<DatacenterId, Promise<ClusterNodeStatus | null>>();
@@ -31,7 +31,7 @@ export class ClusterPoller {
     this.#cluster = cluster;
   }
 
-  /** Never rejects, and takes LOOK_TIMEOUT_MS at most: a datacenter that does not answer by then is as if it were down. */
+  /** Never rejects, and takes at most LOOK_TIMEOUT_MS: a datacenter that has not responded by then counts as down. */
   async look(): Promise<PolledStatus> {
     const { nodes, clock, topology } = this.#cluster;
     const answered = new AbortController();
@@ -57,7 +57,7 @@ export class ClusterPoller {
   }
 }
 
-/** What the answers come to. */
+/** Summarizes the responses. */
 export function sightOf(
   statuses: readonly ClusterNodeStatus[],
   { topology, atMs }: { readonly topology: Topology; readonly atMs: number },

@@ -1,14 +1,14 @@
-// The state of a cluster out of what its datacenters answered.
+// Builds the cluster status from the datacenters' responses.
 import { rpoExposureOf } from "@kvorum/measurements/rpo-exposure";
 import type { Configuration } from "@kvorum/raft";
 import type { Topology } from "@kvorum/wan";
 import type { ClusterStatus, DatacenterStatus } from "../cluster.ts";
 import { findLeader, findNewest, lagEntriesOf } from "./who-leads.ts";
 
-/** Of one datacenter, before it is held against the others. */
+/** One datacenter's response, before comparison with the others. */
 export type DatacenterAnswer = Omit<DatacenterStatus, "learner" | "lagEntries">;
 
-/** @param known what holds as long as nobody answers */
+/** @param known the fallback if no node responds */
 export function describeCluster(
   answered: readonly DatacenterAnswer[],
   known: { readonly topology: Topology; readonly configuration: Configuration },

@@ -15,13 +15,13 @@ const TRANSFER: NextStep = { kind: "ask", datacenter: A, request: { kind: "trans
 const CONFIGURATION = { voters: [A, B, C], outgoing: [], learners: [D] };
 const LEADER: NodeStatus = nodeStatus({ datacenter: A, role: "leader", configuration: CONFIGURATION });
 
-test("nextTransfer: the leader is asked until the target leads; without one it waits", () => {
+test("nextTransfer: retries the transfer until the target leads, and waits while there is no leader", () => {
   expect(nextTransfer([nodeStatus()], B)).toMatchObject({ kind: "wait" });
   expect(nextTransfer([nodeStatus({ role: "leader" })], B)).toEqual(TRANSFER);
   expect(nextTransfer([nodeStatus({ role: "leader", datacenter: B })], B)).toEqual({ kind: "done" });
 });
 
-test("nextInLine: of the voters that answer beside the leader the one that has most of the log", () => {
+test("nextInLine: picks the responding voter with the longest log, other than the leader", () => {
   const others = [
     nodeStatus({ datacenter: B, lastIndex: 8 }),
     nodeStatus({ datacenter: C, lastIndex: 9 }),
@@ -30,7 +30,7 @@ test("nextInLine: of the voters that answer beside the leader the one that has m
   expect(nextInLine([LEADER, ...others])).toBe(C);
 });
 
-test("nextInLine: without a leader, or without another voter, nobody can take the lead", () => {
+test("nextInLine: fails without a leader, or without another voter", () => {
   const codeOf = (statuses: readonly NodeStatus[]): string => {
     try {
       return nextInLine(statuses);

@@ -1,4 +1,4 @@
-// Another voter takes leadership, without anything being lost: the leader is asked until it does.
+// Transfers leadership to another voter without data loss, retrying until it succeeds.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
 import type { Operator } from "./operator.ts";
@@ -6,10 +6,10 @@ import { type NextStep, reach } from "./reach.ts";
 import { findLeader, findNewest } from "./who-leads.ts";
 
 /**
- * Returns when the voter leads.
- * @param to null: the voter that has most of the log beside the leader
- * @throws KvorumError invalid_argument — it has no vote
- * @throws KvorumError no_leader, unreachable — with `to` null: nobody leads, or no other voter answers
+ * Returns when the voter is the leader.
+ * @param to null: the voter with the longest log, other than the leader
+ * @throws KvorumError invalid_argument — it is not a voter
+ * @throws KvorumError no_leader, unreachable — with `to` null: there is no leader, or no other voter responds
  * @throws KvorumError unreachable, deadline_exceeded — as reach does
  */
 export async function handOverLead(operator: Operator, to: DatacenterId | null, run: Run): Promise<void> {
@@ -19,7 +19,7 @@ export async function handOverLead(operator: Operator, to: DatacenterId | null, 
   await reach(operator, (found) => nextTransfer(found, target), run);
 }
 
-/** The leader is asked until the target leads. */
+/** Retries the transfer until the target leads. */
 export function nextTransfer(statuses: readonly ClusterNodeStatus[], target: DatacenterId): NextStep {
   const leading = findLeader(statuses);
   if (leading === undefined) {
@@ -31,7 +31,7 @@ export function nextTransfer(statuses: readonly ClusterNodeStatus[], target: Dat
   return { kind: "ask", datacenter: leading.datacenter, request: { kind: "transfer_leadership", to: target } };
 }
 
-/** Of the voters that answer, the one whose log goes furthest beside the leader's. */
+/** The responding voter with the longest log, other than the leader. */
 export function nextInLine(statuses: readonly ClusterNodeStatus[]): DatacenterId {
   const leader = findLeader(statuses);
   if (leader === undefined) {

@@ -1,4 +1,4 @@
-// What a failover comes to in the story of a run.
+// Summarizes a failover for a run's report.
 import { versionstampToHex } from "@kvorum/keyspace";
 import type { Failover } from "../cluster.ts";
 import type { FaultEffect } from "../faults/fault-controls.ts";

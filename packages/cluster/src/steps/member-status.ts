@@ -1,4 +1,4 @@
-// What a node said over the wire, as the rules of @kvorum/replica for membership changes take it.
+// Converts a node's wire status for the membership rules of @kvorum/replica.
 import { createEpoch, createLogIndex, createTerm } from "@kvorum/base";
 import type { MemberStatus } from "@kvorum/replica";
 import type { ClusterNodeStatus } from "../cluster.ts";

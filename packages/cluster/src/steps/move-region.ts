@@ -13,7 +13,7 @@ export interface RegionMove {
   readonly members: readonly { readonly datacenter: DatacenterId; readonly region: Region }[];
 }
 
-/** Returns when a datacenter of the region leads and the old voters learn. @throws KvorumError as reach does */
+/** Returns when a datacenter of the region leads and the old voters are learners. @throws KvorumError as reach does */
 export function moveRegion(operator: Operator, { region, members }: RegionMove, run: Run): Promise<void> {
   return reach(operator, (statuses) => nextRegionMove(region, members, statuses.map(memberStatusFrom)), run);
 }

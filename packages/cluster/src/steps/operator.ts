@@ -1,4 +1,4 @@
-// Whom the steps of an operator go to: the datacenters of a cluster, wherever they run, and its clock.
+// The target of operator steps: a cluster's datacenters, wherever they run, and its clock.
 import type { DatacenterId } from "@kvorum/base";
 import type { LogPosition } from "@kvorum/protocol";
 import type { ControlRequest } from "@kvorum/replica";
@@ -8,9 +8,12 @@ export interface Operator {
   readonly clock: ClusterClock;
   /** Of the datacenters that answer now. */
   statuses(): Promise<readonly ClusterNodeStatus[]>;
-  /** Asks one datacenter, and returns where its log stood when it was done. @throws KvorumError — its own */
+  /**
+   * Sends a request to one datacenter, and returns its log position on completion. @throws KvorumError — the node's
+   * error
+   */
   ask(datacenter: DatacenterId, request: ControlRequest): Promise<LogPosition>;
 }
 
-/** Who waits for as long as it takes, and wants to hear nothing. */
+/** No cancellation and no progress reporting. */
 export const DEFAULT_RUN: Run = { signal: new AbortController().signal, onProgress: () => undefined };

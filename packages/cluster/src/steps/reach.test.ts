@@ -10,7 +10,7 @@ const [A, B] = [parseDatacenterId("dc-a"), parseDatacenterId("dc-b")];
 const DONE: LogPosition = { epoch: createEpoch(0), index: createLogIndex(1) };
 const TRANSFER: NextStep = { kind: "ask", datacenter: A, request: { kind: "transfer_leadership", to: B } };
 
-/** Datacenters that transfer their lead as told, each answer once, on a clock that jumps. */
+/** Fake datacenters that answer leadership transfers with each given response once, on a fake clock. */
 function operatorThat(answers: readonly (() => Promise<LogPosition>)[]): Operator & {
   readonly asked: readonly DatacenterId[];
 } {
@@ -33,7 +33,7 @@ function operatorThat(answers: readonly (() => Promise<LogPosition>)[]): Operato
   };
 }
 
-/** Gives out the steps in order, the last one again and again. */
+/** Returns the steps in order, repeating the last. */
 async function reachBy(operator: Operator, steps: readonly NextStep[]): Promise<readonly string[]> {
   const said: string[] = [];
   let position = 0;
@@ -43,14 +43,14 @@ async function reachBy(operator: Operator, steps: readonly NextStep[]): Promise<
   return said;
 }
 
-test("reach: waits and asks until nothing is left, and says what it does", async () => {
+test("reach: waits and sends requests until done, and reports progress", async () => {
   const operator = operatorThat([]);
   const said = await reachBy(operator, [{ kind: "wait", why: "dc-b is behind" }, TRANSFER, { kind: "done" }]);
   expect(said).toEqual(["dc-b is behind", "dc-a hands the lead to dc-b"]);
   expect(operator.asked).toEqual([A]);
 });
 
-test("reach: a refusal that passes is asked again, one that does not ends it", async () => {
+test("reach: retries transient errors, and fails on permanent ones", async () => {
   const notNow = operatorThat([() => Promise.reject(new KvorumError("change_in_flight", "another one"))]);
   await reachBy(notNow, [TRANSFER, TRANSFER, { kind: "done" }]);
   expect(notNow.asked).toEqual([A, A]);
@@ -58,12 +58,12 @@ test("reach: a refusal that passes is asked again, one that does not ends it", a
   await expect(reachBy(never, [TRANSFER])).rejects.toMatchObject({ code: "invalid_argument" });
 });
 
-test("reach: what cannot be done is said to be so", async () => {
+test("reach: reports an impossible goal", async () => {
   const impossible = reachBy(operatorThat([]), [{ kind: "impossible", why: "nobody is there" }]);
   await expect(impossible).rejects.toMatchObject({ code: "unreachable", message: "nobody is there" });
 });
 
-test("reach: what does not come about is given up, and the last step is named", async () => {
+test("reach: times out, naming the last step", async () => {
   await expect(reachBy(operatorThat([]), [{ kind: "wait", why: "dc-b is behind" }])).rejects.toMatchObject({
     code: "deadline_exceeded",
     message: expect.stringContaining("dc-b is behind"),

@@ -1,21 +1,21 @@
-// Brings a running cluster to where an operator wants it, step by step: looks at every node, does what is next, looks again.
-// A step may be repeated and the leader may change in between; whoever stops half-way leaves a cluster that serves.
+// Reconciles a running cluster with the operator's goal: polls every node, takes the next step, and repeats. Steps may
+// be retried and the leader may change in between; stopping midway leaves a working cluster.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { ControlRequest, Move } from "@kvorum/replica";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
 import { MOVE_POLL_INTERVAL_MS, MOVE_TIMEOUT_MS } from "../limits.ts";
 import type { Operator } from "./operator.ts";
 
-/** What is next; a move of @kvorum/replica is one. */
+/** The next step; includes the moves of @kvorum/replica. */
 export type NextStep = Exclude<Move, { readonly kind: "done" }> | { readonly kind: "done" };
 
-/** Refusals that pass by themselves: another step is not through yet, or somebody else leads by now. */
+/** Transient errors: another step is still in flight, or the leader has changed. */
 const PASSING = ["not_leader", "no_leader", "change_in_flight", "unreachable", "deadline_exceeded", "region_fenced"];
 
 /**
  * Returns when there is nothing left to do.
- * @param next what is next, from what the nodes that can be reached say
- * @throws KvorumError unreachable — it cannot be reached, and the message says why
+ * @param next derives the next step from the statuses of the reachable nodes
+ * @throws KvorumError unreachable — the goal cannot be reached; the message says why
  * @throws KvorumError deadline_exceeded — not within two minutes; the message says what it was waiting for
  */
 export async function reach(

@@ -1,15 +1,15 @@
-// Who leads, and who knows most, out of what several datacenters say. Answers come one by one, and a leader that was cut off goes
-// on calling itself one for a while: epochs decide, then terms.
+// Finds the leader and the most up-to-date node from several statuses. Responses are not simultaneous, and a
+// partitioned leader still reports itself as leader for a while, so epochs are compared, then terms.
 import type { NodeStatus } from "@kvorum/protocol";
 
-/** `role`: null where nobody answered. */
+/** `role` is null if the node did not respond. */
 interface Told {
   readonly role: NodeStatus["role"] | null;
   readonly epoch: number;
   readonly term: number;
 }
 
-/** Who leads, of the latest term in the latest epoch that answered. */
+/** The leader of the latest term in the latest epoch among the responses. */
 export function findLeader<Status extends Told>(statuses: readonly Status[]): Status | undefined {
   return statuses
     .filter(({ role }) => role === "leader")
@@ -17,7 +17,7 @@ export function findLeader<Status extends Told>(statuses: readonly Status[]): St
     .at(0);
 }
 
-/** Who knows most of who takes part: of the latest epoch the leader, else the one whose log goes furthest. */
+/** The node with the newest configuration: in the latest epoch the leader, else the one with the longest log. */
 export function findNewest<Status extends Told & Pick<NodeStatus, "lastIndex">>(
   statuses: readonly Status[],
 ): Status | undefined {
@@ -27,7 +27,9 @@ export function findNewest<Status extends Told & Pick<NodeStatus, "lastIndex">>(
     .at(0);
 }
 
-/** What the leader has committed and this node has not applied; a node that is cut off does not know the half of it itself. */
+/**
+ * Entries that the leader has committed and this node has not applied; a partitioned node underestimates this itself.
+ */
 export function lagEntriesOf(
   { lagEntries, appliedIndex }: Pick<NodeStatus, "lagEntries" | "appliedIndex">,
   leader: Pick<NodeStatus, "commitIndex"> | undefined,

@@ -1,4 +1,4 @@
-// What every cluster does, whoever runs its datacenters. One cluster takes all tests, one after the other; each leaves it whole.
+// Contract tests for every Cluster implementation. They run in sequence on one cluster, and each leaves it healthy.
 import { type DatacenterId, mustExist, type Region } from "@kvorum/base";
 import { datacentersOf } from "@kvorum/wan";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -12,7 +12,7 @@ export interface ContractOptions {
 }
 
 export function testCluster(name: string, { open, hasProcesses }: ContractOptions): void {
-  // Described, so that its cluster runs for its own tests only.
+  // A describe block, so that the cluster runs only for its own tests.
   describe(name, () => {
     let tested: TestedCluster;
     beforeAll(async () => {
@@ -146,7 +146,7 @@ const WITH_PROCESSES: Cases = {
     const after = await its.statusWhen((status) => status.leader !== null && status.leader !== leader);
     const dead = after.datacenters.find(({ datacenter }) => datacenter === leader);
     expect(dead).toMatchObject({ process: "gone", node: null });
-    // What is dead cannot die, and that is no failure.
+    // Killing a dead node is not an error.
     await its.cluster.inflict({ kind: "kill", datacenters });
     await its.cluster.inflict({ kind: "restart", datacenters, stopFirst: false });
     await its.whole();
@@ -199,7 +199,7 @@ const NEVER = new AbortController().signal;
 class TestedCluster {
   readonly cluster: Cluster;
   readonly home: Region;
-  /** Where no datacenter votes. */
+  /** A region without voters. */
   readonly away: Region;
   #clients = 0;
 
@@ -222,7 +222,7 @@ class TestedCluster {
     return mustExist(placement?.datacenters.at(-1), `a datacenter of ${region}`);
   }
 
-  /** The test's own timeout ends it, where time is real. */
+  /** On real time, the test's timeout bounds the wait. */
   async statusWhen(isWanted: (status: ClusterStatus) => boolean): Promise<ClusterStatus> {
     const { clock } = this.cluster;
     for (;;) {
@@ -234,7 +234,7 @@ class TestedCluster {
     }
   }
 
-  /** Everybody answers and has everything. */
+  /** Waits until every node responds and has caught up. */
   whole(): Promise<ClusterStatus> {
     return this.statusWhen(
       ({ leader, datacenters }) =>

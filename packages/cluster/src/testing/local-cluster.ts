@@ -12,7 +12,7 @@ import { writeClusterRecord } from "../processes/record-file.ts";
 /** The only one. */
 export const LOCAL_A: DatacenterId = parseDatacenterId("local-a");
 
-/** Writes the record of a cluster of which no process runs; everything else about it is of no account. */
+/** Writes the record of a cluster without processes; its other fields are arbitrary. */
 export async function writeLocalCluster(
   its: Pick<ClusterRecord, "id" | "folder"> & Partial<ClusterRecord>,
 ): Promise<ClusterRecord> {

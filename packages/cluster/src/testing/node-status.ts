@@ -1,4 +1,4 @@
-// A node's status for tests: a follower of a healthy cluster in all that a test does not say.
+// A node status for tests; defaults to a follower in a healthy cluster.
 import { parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { NodeStatus } from "@kvorum/protocol";
 
