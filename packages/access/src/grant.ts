@@ -15,7 +15,7 @@ export interface Grant {
   readonly rights: readonly Right[];
   /** Database names; "" is the default database. A trailing * matches by prefix. */
   readonly databases: readonly string[];
-  /** Since 1970; null: never. */
+  /** In ms since 1970; null: never expires. */
   readonly expiresAtMs: number | null;
 }
 

@@ -4,13 +4,13 @@
 export const SECRET_BYTES = 32;
 /** Minimum length of a user-chosen root token: 128 bits in hex digits. */
 export const ROOT_TOKEN_LENGTH_MIN = 32;
-/** Tokens of a cluster: one for each of its databases. */
+/** Maximum tokens per cluster: one for each database. */
 export const TOKENS_MAX = 10_000;
 /** Databases that one token names: each operation is compared with all of them. */
 export const TOKEN_DATABASES_MAX = 16;
 /** How long a token lookup is cached, in ms. Bounds both the delay of a replicated revocation and the hashing rate. */
 export const TOKEN_BELIEVED_MS = 100;
-/** How long a change of the tokens may wait for a leader, in ms: one election. */
+/** How long a token change may wait for a leader, in ms: one election. */
 export const TOKEN_COMMIT_TIMEOUT_MS = 4_000;
 /**
  * TLS file polling interval, in ms. The files are not watched, because Kubernetes and others swap a directory symlink.

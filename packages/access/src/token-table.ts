@@ -60,12 +60,12 @@ export class TokenTable {
     return applied.epoch > epoch || (applied.epoch === epoch && applied.index >= index);
   }
 
-  /** By name. */
+  /** Sorted by name. */
   list(): readonly Grant[] {
     return this.#read({ start: new Uint8Array(), end: Uint8Array.of(AFTER_EVERY_PART) }).map(({ grant }) => grant);
   }
 
-  /** @throws KvorumError invalid_argument — the name is taken, or there are too many; and what a commit fails with */
+  /** @throws KvorumError invalid_argument — the name is taken, or there are too many tokens; or any commit error */
   async add({ grant, hash }: KeptToken, caller?: TokenId): Promise<void> {
     if (hash.length !== TOKEN_HASH_BYTES) {
       throw new KvorumError("invalid_argument", `a token's hash has ${TOKEN_HASH_BYTES} bytes, found ${hash.length}`);

@@ -14,7 +14,7 @@ export interface AccessTokens {
   verifyAccess(authorization: string | undefined): Verdict;
   /** The client name appended to the access token, or null. */
   nameShown(authorization: string | undefined): string | null;
-  /** For the data path of one database, and the client that has this mark. */
+  /** Issues a data-path token for one database and client mark. */
   issue(databaseId: string, clientMark: string, authorization?: string): string;
   /** Whether this header authorizes the data path of a database. */
   verifyData(authorization: string | undefined, databaseId: string): Verdict;

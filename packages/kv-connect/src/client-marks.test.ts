@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { createAccessTokens } from "./access-tokens.ts";
 import { ClientMarks, clientIn, withoutMark } from "./client-marks.ts";
 
-test("ClientMarks: exchanges on one HTTP/2 connection are of one client, others each of its own", () => {
+test("ClientMarks: exchanges on one HTTP/2 connection share a client, and others each get their own", () => {
   const marks = new ClientMarks();
   const session = {};
   const mark = marks.markFor(session, null);

@@ -1,4 +1,4 @@
-// From outcomes to the messages of the data path. Value bytes and versionstamps leave as they came.
+// Encodes outcomes as data-path messages. Value bytes and versionstamps pass through unchanged.
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { KvEntry, Outcome, ValueEncoding } from "@kvorum/kv";
 import { encodeAnswer } from "./datapath-schema.ts";

@@ -92,7 +92,7 @@ export function decodeRequest<Name extends keyof Requests>(name: Name, bytes: Ui
   return type.toObject(type.decode(bytes), { defaults: true, arrays: true, longs: String }) as Requests[Name];
 }
 
-/** Fields that are left out have their default, which takes no bytes. */
+/** Omitted fields have their default value, which takes no bytes. */
 export function encodeAnswer(
   name: "SnapshotReadOutput" | "AtomicWriteOutput" | "WatchOutput",
   fields: object,

@@ -21,7 +21,7 @@ export interface HttpResponse extends Writable {
   setHeader(name: string, value: string | number): unknown;
 }
 
-/** What stays the same for all requests of one HTTP/2 connection; null for HTTP/1.1, whose clients share sockets. */
+/** The identity of an HTTP/2 connection; null for HTTP/1.1, whose clients share sockets. */
 export function sessionOf(request: HttpRequest): Http2Session | null {
   return request.stream?.session ?? null;
 }

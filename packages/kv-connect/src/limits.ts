@@ -3,7 +3,7 @@ import { assert } from "@kvorum/base";
 import { ATOMIC_WRITE_BYTES_MAX, READ_ENTRIES_MAX } from "@kvorum/keyspace";
 import { EPHEMERAL_IDLE_MS } from "@kvorum/kv";
 
-/** A data-path request, in bytes: the largest atomic write and as much again for its bounds and its framing. */
+/** Maximum data-path request, in bytes: twice the largest atomic write, to allow for bounds and framing. */
 export const BODY_BYTES_MAX = 2 * 1024 * 1024;
 /** Concurrent requests per HTTP/2 connection, raised for watches. Further requests queue in the client. */
 export const REQUESTS_UNDER_WAY_MAX = 1_000;
@@ -21,7 +21,7 @@ export const COMMIT_BYTES_MIN = 4 * 1024;
  * MB.
  */
 export const READS_UNDER_WAY_ENTRIES_MAX = READ_ENTRIES_MAX;
-/** A metadata exchange says which versions the client speaks, and nothing else. */
+/** A metadata request contains only the client's supported versions. */
 export const METADATA_BODY_BYTES_MAX = 4_096;
 
 /** Metadata lifetime, in ms. npm's client refreshes five minutes before expiry, and Deno every minute. */
@@ -38,7 +38,7 @@ export const COMMIT_MS_MAX = 60_000;
 /** Delay before a retry, in ms. */
 export const REPEAT_PAUSE_MS = 100;
 
-/** A watch is a long poll of this length, in ms; one that ends without a change is a ping, as the reference server's. */
+/** A watch's long-poll duration, in ms. A poll that ends without a change sends a ping, as in the reference server. */
 export const WATCH_POLL_MS = 5_000;
 /** In-flight frames per watch. Beyond this the next frame waits, and changes are coalesced. */
 export const WATCH_FRAMES_IN_FLIGHT_MAX = 32;
@@ -62,8 +62,8 @@ export const CLOCK_TOLERANCE_MS = 60_000;
 export const EXPIRE_AT_MS_MAX = 2 ** 48 - 1;
 
 /**
- * A call to an ephemeral database touches it if the last touch was this long ago, in ms, so that it outlives its idle time
- * while it is only read. Deno's exchange, once a minute, always does.
+ * Minimum interval between touches of an ephemeral database, in ms. Touches keep a read-only database from expiring.
+ * Deno's once-a-minute exchange always triggers one.
  */
 export const EPHEMERAL_TOUCH_INTERVAL_MS = 50_000;
 

@@ -32,7 +32,7 @@ test("commit: an unknown outcome is retried with the same commit id until it is 
 });
 
 test.each(["disk_full", "unauthenticated"] as const)(
-  "commit: %s at a second attempt says nothing of the first",
+  "commit: %s on a retry does not determine the first attempt's outcome",
   async (code) => {
     const gateway = new RecordingGateway();
     const answers = [failure("outcome_unknown"), failure(code), undefined];
@@ -71,7 +71,7 @@ test("drain: rejects new operations and waits for accepted ones, except watches"
   expect(await operationHandler.commit(write, asker)).toMatchObject({ code: "shutting_down" });
 });
 
-test("commit ids: a commit that stays open holds up its own window, and a full window is followed by another", () => {
+test("commit ids: a pending commit blocks only its own window, and a full window is followed by a new one", () => {
   const ids = new CommitIds();
   const open = ids.issue();
   const issued = Array.from({ length: COMMIT_WINDOW_MAX }, () => {

@@ -35,7 +35,7 @@ export class OperationHandler {
 
   /** The result of `work`, or null as soon as the node starts draining. */
   async untilDraining<Result>(work: Promise<Result>): Promise<Result | null> {
-    // One promise per wait: a promise that is still pending keeps the winner of every race that it ran in.
+    // One promise per wait: a pending promise retains the winner of every race it was in.
     const { promise, resolve } = Promise.withResolvers<null>();
     this.#onDrain.add(resolve);
     try {

@@ -15,7 +15,7 @@ export interface Reply {
 
 const TEXT = new TextEncoder();
 
-/** A refusal as both clients show it: `KV Connect failed to call … : <text>`. */
+/** An error response, which both clients show as `KV Connect failed to call … : <text>`. */
 export function textReply(status: number, text: string): Reply {
   return { status, contentType: "text/plain", body: TEXT.encode(text) };
 }

@@ -55,7 +55,7 @@ export class RequestBodies {
       };
       request.once("close", onClose);
       request.once("end", () => {
-        request.off("close", onClose); // every request closes, and an error costs its stack
+        request.off("close", onClose); // every request closes, and creating an error captures a stack
         resolve({ kind: "complete", bytes: Buffer.concat(chunks) });
       });
     });

@@ -35,10 +35,10 @@ export interface WatchOptions {
 type ReadOutcome = Extract<Outcome, { readonly kind: "read" }>;
 
 /**
- * Serves the watch to its end. Returns the failure of its first read, while nothing has been sent yet; else null.
+ * Serves the watch until it ends. Returns the failure of the first read if nothing was sent yet; otherwise null.
  *
- * Behind the strong door that first read is strong: a program sees what it has written before it began to watch. From
- * then on the nearest replica will do.
+ * On the strong door the first read is strong, so a program sees its earlier writes. Later reads use the nearest
+ * replica.
  */
 export async function streamWatch(
   options: WatchOptions,

@@ -9,7 +9,7 @@ const WIRE_TYPES = ["Varint", "SixtyFourBit", "LengthDelimited", "StartGroup", "
 type WireType = (typeof WIRE_TYPES)[number];
 
 const VARINT_BYTES_MAX = 10;
-/** Of 32 bits; what is negative takes VARINT_BYTES_MAX. */
+/** For 32 bits; negative values take VARINT_BYTES_MAX. */
 const VARINT32_BYTES_MAX = 5;
 const UINT32_MAX = 0xffff_ffff;
 /** Scalars of the schema that are not varints. */

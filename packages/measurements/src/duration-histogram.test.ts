@@ -25,13 +25,13 @@ test("DurationHistogram: a negative duration counts as zero", () => {
   expect(histogram.distribution()).toMatchObject({ count: 1, max: 0 });
 });
 
-test("DurationHistogram: it grows with what it is given", () => {
+test("DurationHistogram: grows to fit recorded values", () => {
   const histogram = new DurationHistogram();
   histogram.record(3_600_000);
   expect(histogram.percentileMs(100) / 3_600_000).toBeCloseTo(1, 2);
 });
 
-test("DurationHistogram: what nodes recorded adds up", () => {
+test("DurationHistogram: histograms from several nodes can be merged", () => {
   const node = new DurationHistogram();
   node.record(110.3);
   const encoded = node.encoded();

@@ -1,7 +1,10 @@
 // Classifies peer messages for traffic metrics, on both emulated and real links.
 import type { PeerMessage } from "@kvorum/replica";
 
-/** `request` and `answer` are of clients, and of datacenters that forward for them. An acknowledgement counts with what it acknowledges. */
+/**
+ * `request` and `answer` cover clients and forwarding datacenters. An acknowledgement counts with the message it
+ * acknowledges.
+ */
 export type FlowKind = "append" | "ship" | "request" | "answer" | "heartbeat" | "other";
 
 const OF_PEERS: Readonly<Record<Exclude<PeerMessage["kind"], "raft" | "ship_entries">, FlowKind>> = {

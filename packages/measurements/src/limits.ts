@@ -19,7 +19,7 @@ export const AUDIT_OPEN_VERSIONS_MAX = 20_000;
 /** Characters of a key or of a group's prefixes in an audit: longer ones are cut. */
 export const AUDIT_KEY_TEXT_LENGTH_MAX = 200;
 
-/** Events kept since the last reset: a failover makes some ten at each replica, a flapping link one a second. */
+/** Events kept since the last reset. A failover produces about ten per replica, and a flapping link one per second. */
 export const EVENTS_KEPT_MAX = 1_000;
 /** Entries whose steps are remembered: at 1,000 a second the last eight seconds, in 400 kB. */
 export const ENTRY_TRACES_KEPT = 8_192;

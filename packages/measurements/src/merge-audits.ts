@@ -103,7 +103,7 @@ function violationsAcross(audits: readonly NodeAudit[]): readonly PlacedExample[
   );
 }
 
-/** Of a group and kind of violation that a node has an example of, one is enough. */
+/** One example per group and kind of violation is enough. */
 function examplesOf(audits: readonly NodeAudit[], foundHere: readonly PlacedExample[]): readonly FoundExample[] {
   const examples = new Map<string, PlacedExample>();
   const ofNodes = audits.flatMap(({ datacenter, examples: kept }) => kept.map((each) => ({ ...each, datacenter })));

@@ -18,7 +18,7 @@ const HEARTBEAT: PeerMessage = {
   },
 };
 
-test("peer traffic: messages are handed on, and counted by where they go and what they are for", () => {
+test("peer traffic: messages are forwarded, and counted by destination and kind", () => {
   const sent: unknown[] = [];
   const transport: PeerTransport = { send: (to, message) => sent.push([to, message.kind]), onMessage: () => {} };
   const traffic = new PeerTraffic();

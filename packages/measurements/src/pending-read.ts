@@ -50,7 +50,7 @@ export class PendingRead implements ReadVerdict {
     return first === undefined ? KEY_PREFIX_OTHER : keyPrefixOf(first.start);
   }
 
-  /** Something that it read has this version; it counts if it was committed before the read, and not shown. */
+  /** Records a version of a key that was read. It counts if it was committed before the read and not returned. */
   miss(version: CommittedVersion): void {
     const { written, commitAtMs } = version;
     const isShown = partsOfVersionstamp(written.versionstamp).index <= this.position.index;

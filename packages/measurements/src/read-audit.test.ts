@@ -69,7 +69,7 @@ test("ReadAudit: of each group the oldest read is kept and the first of each vio
   expect(groups[0]).toMatchObject({ reads: 3, stale: 3, readYourWrites: 2, monotonicReads: 1 });
 });
 
-test("ReadAudit: what a watch shows counts at any level, and by itself", () => {
+test("ReadAudit: watch updates count at any level, separately", () => {
   const { audit } = audited();
   for (const kind of ["read", "watch"] as const) {
     audit.readChecked(verdictOf({ kind, level: "session" }));
@@ -110,7 +110,7 @@ test("ReadAudit: responses to clients are recorded while an audit runs", () => {
   expect(audit.take(NONE_WAITS).told).toEqual([]);
 });
 
-test("ReadAudit: reads that are too many to be compared later are counted", () => {
+test("ReadAudit: reads over the comparison limit are counted", () => {
   const { audit } = audited();
   const missedVersions = Array.from({ length: 100 }, () => VERSION);
   for (let i = 0; i < AUDIT_OPEN_VERSIONS_MAX / 100 + 2; i++) {
@@ -143,7 +143,7 @@ test("mergeAudits: one datacenter's responses are checked against another's read
   ]);
 });
 
-test("ReadAudit: what does not fit is counted, and no more examples are given than were asked for", () => {
+test("ReadAudit: overflow is counted, and examples are limited to the requested number", () => {
   const { audit } = audited({ ...PLAN, examplesMax: 2 });
   for (let i = 0; i < AUDIT_GROUPS_MAX + 3; i++) {
     audit.readChecked(staleVerdictOf(i, { key: [i] }));
@@ -165,7 +165,7 @@ test("ReadAudit: reports how long its oldest read has waited, and how many were 
   expect(audit.take(reads(100)).openForMs).toBeNull();
 });
 
-test("mergeAudits: what datacenters served of one group is one group, with violations before what is merely stale", () => {
+test("mergeAudits: a group is merged across datacenters, with violations before merely stale reads", () => {
   const [{ audit: one }, { audit: other }] = [audited(), audited()];
   one.readChecked(staleVerdictOf(10));
   one.readChecked(staleVerdictOf(80, { key: ["other"] }));

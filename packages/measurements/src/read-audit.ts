@@ -30,7 +30,7 @@ export interface ReadAuditOptions {
   readonly clock: Pick<Clock, "now" | "wallNow">;
 }
 
-/** What the replica knows of reads without a verdict. */
+/** The replica's counts of reads without a verdict. */
 export interface ReadsAtReplica {
   /** When the oldest read awaiting a verdict was served; null if there is none. */
   readonly awaitingSinceMs: InstantMs | null;
@@ -143,7 +143,7 @@ export class ReadAudit {
     };
   }
 
-  /** Of the audit's own reads: the oldest that waits is none that came before it or after it. */
+  /** Only the audit's own reads count, not those served before or after it. */
   #openForMs({ startedAtMs, stoppedAtMs }: Audit, { awaitingSinceMs }: ReadsAtReplica): number | null {
     if (awaitingSinceMs === null || awaitingSinceMs >= stoppedAtMs) {
       return null;

@@ -11,7 +11,7 @@ function voter(given: Partial<ExposedStatus>): ExposedStatus {
   return { role: "follower", epoch: 0, commitIndex: 50, rpoExposure: [], ...given };
 }
 
-test("rpoExposureOf: the voter that feeds a region knows", () => {
+test("rpoExposureOf: uses the report of the region's source voter", () => {
   const found = rpoExposureOf([
     voter({ role: "leader", rpoExposure: [exposure("asia", 30), exposure("europe", 1)] }),
     voter({ rpoExposure: [exposure("asia", 2)] }),
@@ -27,7 +27,7 @@ test("rpoExposureOf: a voter that is cut off does not hide what was committed wi
   expect(found[0]).toMatchObject({ entries: 10 });
 });
 
-test("rpoExposureOf: of two that know as much the one with more commits says how old and how large", () => {
+test("rpoExposureOf: on a tie, the voter with more commits gives age and size", () => {
   const found = rpoExposureOf([
     voter({ commitIndex: 40, rpoExposure: [exposure("asia", 2)] }),
     voter({ role: "leader", rpoExposure: [exposure("asia", 12)] }),

@@ -151,7 +151,7 @@ test("StaleReadLedger: past its bound the oldest read goes without a verdict, an
   });
 });
 
-test("StaleReadLedger: keys of different databases have nothing to do with each other; a drop takes all of one", () => {
+test("StaleReadLedger: databases are independent, and a drop affects all keys of one", () => {
   const ledger = new Ledger();
   for (const ranges of [[point("a")], [span("a", "d")]]) {
     ledger.read(10, ranges);

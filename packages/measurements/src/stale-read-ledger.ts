@@ -1,13 +1,13 @@
-// Checks every eventual read exactly and after the fact, from the log itself.
+// Checks every eventual read exactly, after the fact, against the log.
 //
-// It keeps the eventual reads that a replica served. When that later applies an entry that wrote something a read covered,
-// with a commit time before the read, that read was stale by (read time - commit time). Commit times never decrease along
-// the log, so a read is checked for good once an entry with a commit time at or after the read has been applied, or the
-// replica knows itself complete as of an instant after the read. Reads are put under their keys only when a late entry
-// makes that necessary: a replica that keeps up pays nothing but the queue.
+// It keeps the eventual reads that a replica served. If the replica later applies a write that a read covered, with a
+// commit time before the read, that read was stale by (read time - commit time). Commit times never decrease along the
+// log, so a verdict is final once an entry committed at or after the read is applied, or the replica is known to be
+// complete as of a later instant. Reads are indexed by key only when a late entry requires it, so a replica that keeps
+// up pays only for the queue.
 //
-// Whether a missed version breaks a promise that a session would have kept follows from what the client said of itself
-// (missed-version.ts). That costs nothing as long as a read is not stale.
+// Whether a missed version violates a session guarantee follows from the client's metadata (missed-version.ts). Fresh
+// reads incur no such cost.
 import { compareBytes, type InstantMs } from "@kvorum/base";
 import { createVersionstamp, isSingleKeyRange } from "@kvorum/keyspace";
 import type { ReadRange, WrittenKey, WrittenVersion } from "@kvorum/kv";

@@ -27,7 +27,7 @@ test("ToldClients: only the client's own commits count, from their acknowledgeme
   ]);
 });
 
-test("ToldClients: a state shows whatever it had, from when it was seen, in its own epoch", () => {
+test("ToldClients: a seen state covers its versions from then on, within its epoch", () => {
   const node = new ToldClients([
     told("saw", stamp(5), 100),
     told("saw", stamp(4), 150),

@@ -45,13 +45,13 @@ export class ToldClients {
     }
   }
 
-  /** Whether the commit was the client's, and had been acknowledged to it by then. */
+  /** Whether the commit was this client's, and had been acknowledged by `byMs`. */
   hadAcknowledged(client: string, { versionstamp }: Missed, byMs: InstantMs): boolean {
     const atMs = this.#clients.get(client)?.commits.get(versionstampToHex(versionstamp));
     return atMs !== undefined && atMs <= byMs;
   }
 
-  /** Whether the client had been answered from a state that had this version; states are compared within an epoch. */
+  /** Whether the client had seen a state with this version. States are compared within an epoch. */
   hadShown(client: string, { versionstamp }: Missed, byMs: InstantMs): boolean {
     const { epoch, index } = partsOfVersionstamp(versionstamp);
     const newest = this.#clients.get(client)?.states.findLast(({ atMs }) => atMs <= byMs);

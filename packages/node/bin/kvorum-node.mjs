@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Starts one datacenter process. Plain JavaScript, so that an old Node can say what is missing in one line.
+// Starts one datacenter process. Plain JavaScript, so that an old Node can print a one-line error.
 import * as nodeModule from "node:module";
 import { setFlagsFromString } from "node:v8";
 

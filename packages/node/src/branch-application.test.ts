@@ -16,7 +16,7 @@ class Cluster implements Gateway {
   readonly log: SurvivingLog;
   /** Keys' sequences in the order in which they took effect. */
   readonly applied: number[] = [];
-  /** What the next commits are answered instead of being taken. */
+  /** Outcomes to return for the next commits instead of applying them. */
   readonly failures: Outcome[] = [];
   /** First index that the log still holds. */
   firstIndex = createLogIndex(1);

@@ -38,9 +38,10 @@ export interface BranchApplicationParts {
 const CLIENT_ID_HEX_DIGITS = 32;
 
 /**
- * Yields the counts, at first and after each entry; the commands of one entry were in flight together and are again.
+ * Yields the counts initially and after each entry. An entry's commands were concurrent, and are submitted
+ * concurrently.
  * @throws KvorumError invalid_argument — there is no such branch
- * @throws KvorumError (transient) — the cluster does not take commits now; to be applied again from the start
+ * @throws KvorumError (transient) — the cluster is not accepting commits; retry from the start
  */
 export async function* applyBranch(parts: BranchApplicationParts, id: string): AsyncGenerator<BranchApplyProgress> {
   const branch = mustFindBranch(parts.branches, id);
@@ -65,7 +66,7 @@ export async function* applyBranch(parts: BranchApplicationParts, id: string): A
 
 type Fate =
   | { readonly kind: "applied" | "checkFailed" | "alreadyThere" }
-  /** No commit of a client. */
+  /** Not a client commit. */
   | { readonly kind: "passedOver" }
   | { readonly kind: "refused"; readonly why: string };
 
@@ -218,7 +219,7 @@ async function newestIndex(parts: BranchApplicationParts): Promise<LogIndex> {
     : new KvorumError("internal", `a read was answered with ${outcome.kind}`);
 }
 
-/** @throws KvorumError deadline_exceeded — this node does not get there */
+/** @throws KvorumError deadline_exceeded — this node does not reach the index in time */
 async function readUpTo(log: SurvivingLog, surviving: SurvivingCommits, index: LogIndex): Promise<void> {
   const giveUpAtMs = performance.now() + BRANCH_COMMIT_TIMEOUT_MS;
   while (log.status.appliedIndex < index) {

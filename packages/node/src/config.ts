@@ -45,7 +45,7 @@ export interface NodeConfig {
   readonly sharedHttpPort: number | undefined;
   /** Every datacenter of the topology, this one included. */
   readonly peers: readonly MemberAddress[];
-  /** Fixes the random draws of the emulated WAN and of election timeouts. */
+  /** Seeds the emulated WAN and the election timeouts. */
   readonly seed: number;
   readonly wanEnabled: boolean;
   /** Initial bound on the deliberate staleness of eventual reads. Absent: off until enabled. */
@@ -56,7 +56,7 @@ export interface NodeConfig {
   readonly reads: ReadConfirmation;
   /** How long the primary region serves without contact with a majority of regions. 0: as long as it has its voters. */
   readonly regionLeaseMs: number;
-  /** Client operations that this node holds unanswered; past it they are refused with resource_exhausted. */
+  /** Maximum pending client operations. Further ones fail with resource_exhausted. */
   readonly operationsOpenMax: number;
   /** On each port. Absent: the default, which depends on the limit of open files. */
   readonly connectionsMax: number | undefined;
@@ -65,7 +65,7 @@ export interface NodeConfig {
   /** The token that KV Connect clients must present, the same on all nodes. Absent: any token is accepted. */
   readonly accessToken: string | undefined;
   readonly protection: ProtectionConfig;
-  /** Added to the wall clock, in ms: a wrong clock, for tests. Nothing but leader time may notice. */
+  /** An injected wall-clock offset for tests, in ms. It may affect only leader time. */
   readonly wallOffsetMs: number;
   readonly logLevel: LogLevel;
   /** Absent: standard output. */

@@ -11,7 +11,7 @@ function memberAt(datacenter: MemberAddress["datacenter"], port: number): Member
   return { datacenter, region: HERE, grpc: `127.0.0.1:${port}`, http: `http://127.0.0.1:${port + 1}` };
 }
 
-test("directory: a member that comes back at another address is known by that one alone", () => {
+test("directory: a member's new address replaces its old one", () => {
   const directory = new Directory([memberAt(A, 10)]);
   directory.add(memberAt(B, 20));
   directory.add(memberAt(B, 30));

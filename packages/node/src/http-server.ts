@@ -42,7 +42,7 @@ export interface HttpServerOptions {
 
 export interface HttpServer {
   readonly port: number;
-  /** No new connections, no new requests; those in flight may end within HTTP_CLOSE_MS_MAX. */
+  /** Stops accepting connections and requests. In-flight requests get HTTP_CLOSE_MS_MAX to finish. */
   close(): Promise<void>;
 }
 
@@ -113,9 +113,9 @@ class Connections {
   readonly #http1: Http1Server;
   readonly #http2: Http2Server;
   readonly #sockets = new Set<Socket>();
-  /** Those beneath TLS, from before their handshake. */
+  /** The raw sockets under TLS, tracked from before the handshake. */
   readonly #carriers = new Set<Socket>();
-  /** Of HTTP/1.1, within a request. */
+  /** HTTP/1.1 sockets with a request in flight. */
   readonly #busy = new Set<Socket>();
   /** By socket: those of HTTP/2, whose sessions know what is in flight. */
   readonly #sessions = new Map<Socket, ServerHttp2Session>();

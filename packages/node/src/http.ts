@@ -1,5 +1,4 @@
-// The node's HTTP port: health for machines, metrics for Prometheus, and KV Connect for Deno programs, which is all that
-// is POSTed here.
+// The node's HTTP port: health checks, Prometheus metrics, and KV Connect, which receives all POST requests.
 
 import { TLSSocket } from "node:tls";
 import { findBearer, NO_CERTIFICATE, type Refusal } from "@kvorum/access";

@@ -4,7 +4,7 @@ import { REQUESTS_UNDER_WAY_MAX } from "@kvorum/kv-connect";
 import type { RaftTiming } from "@kvorum/raft";
 import { HAND_OVER_MS_MAX } from "@kvorum/replica";
 
-/** Operations in flight get this long to end when the node stops, in ms: the SDK's default timeout is as long. */
+/** Grace period for in-flight operations at shutdown, in ms. Equals the SDK's default timeout. */
 export const DRAIN_MS_MAX = 5_000;
 /** Terminals, npm and container engines each pass a signal on: copies that arrive within this time, in ms, are one request. */
 export const SIGNAL_REPEAT_MS = 500;
@@ -33,7 +33,7 @@ export const REGION_LEASE_MS_DEFAULT = 10_000;
 export const REGION_LEASE_MS_MAX = 60_000;
 /** Log retained for offline learners, in bytes: four minutes at 1 MB/s. Beyond it they need a snapshot. */
 export const LOG_KEPT_BYTES_DEFAULT = 256 * 1024 * 1024;
-/** Less would have every learner that pauses for a moment take a snapshot. */
+/** With less, any briefly paused learner would need a snapshot. */
 export const LOG_KEPT_BYTES_MIN = 64 * 1024;
 
 /** The largest injected wall-clock offset, in ms. More than an hour would test nothing new. */
@@ -86,7 +86,7 @@ export const HTTP_CLOSE_MS_MAX = 1_000;
 
 /** Minimum interval between log lines about rejected callers, in ms. */
 export const REFUSAL_LOG_INTERVAL_MS = 1_000;
-/** A datacenter that has more entries than this to apply is still catching up: above what a busy moment leaves. */
+/** A datacenter with more unapplied entries than this is catching up. Above the backlog of a normal burst. */
 export const CAUGHT_UP_LAG_ENTRIES_MAX = 1_000;
 
 /** Concurrent queue inspections. Each holds an LMDB read transaction and adds one batch to every event loop iteration. */

@@ -27,7 +27,7 @@ test("protection: opting out requires an explicit phrase, not a boolean", () => 
   expect(() => protectionOf("0.0.0.0", { unprotected: "true" })).toThrow("anybody-may-read-and-write");
 });
 
-test("protection: half of TLS, a weak root token and a second kind of token are refused", () => {
+test("protection: incomplete TLS, a weak root token and a second kind of token are rejected", () => {
   expect(() => protectionOf("::1", { tlsCert: "a.crt" })).toThrow("TLS needs all of");
   expect(() => protectionOf("::1", { clientCertificates: "required" })).toThrow("TLS needs all of");
   expect(() => protectionOf("::1", { rootToken: "" })).toThrow("32 or more");

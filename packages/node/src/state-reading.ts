@@ -45,7 +45,7 @@ export async function* readState({
   }
 }
 
-/** @throws KvorumError replica_diverged, resource_exhausted — the state is wrong, or still empty */
+/** @throws KvorumError replica_diverged, resource_exhausted — the state has diverged, or is still empty */
 export function assertStateReadable(datacenter: DatacenterId, { appliedIndex, diverged }: Replica["status"]): void {
   if (diverged !== null) {
     throw new KvorumError(

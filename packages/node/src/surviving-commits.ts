@@ -19,7 +19,7 @@ export type CommitFate =
   | "settled"
   /** Never retried, and the client declared it finished. It would be rejected under its own id. */
   | "finished"
-  /** Nothing is known against committing it under its own id. */
+  /** It can be committed under its own id, as far as is known. */
   | "open";
 
 interface Client {

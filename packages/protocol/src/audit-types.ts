@@ -1,4 +1,4 @@
-// The audit of an application's eventual reads, as the nodes keep it and an operator asks for it (docs/guides/audit.md).
+// The audit of an application's eventual reads: node state and operator requests (docs/guides/audit.md).
 import type { ClientId, DatacenterId, InstantMs, Region, WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { Bookmark, ClientSource } from "@kvorum/kv";
@@ -13,7 +13,7 @@ export interface AuditPlan {
   readonly examplesMax: number;
 }
 
-/** What the reads have in common that are counted together at one node. */
+/** The grouping key of reads at one node. */
 export interface AuditGroup {
   /** "": the default one. */
   readonly database: string;
@@ -38,7 +38,7 @@ export interface AuditGroupFigures {
   readonly versionsMissedMax: number;
   /** Reads that missed a write of their own client that had been acknowledged to it. */
   readonly readYourWrites: number;
-  /** Reads that missed what an earlier answer to their client had come from. */
+  /** Reads that missed a version that their client had already seen. */
   readonly monotonicReads: number;
 }
 
@@ -65,7 +65,7 @@ export interface AuditStaleRead {
 /** One stale read, and a version that it should have shown. */
 export interface AuditExample extends AuditStaleRead {
   readonly kind: "stale" | "read_your_writes" | "monotonic_reads";
-  /** Of the reader; null: it said none. */
+  /** The reader's id; null if it sent none. */
   readonly clientId: ClientId | null;
   readonly missed: AuditMissedVersion;
 }
@@ -111,13 +111,13 @@ export interface NodeAudit {
   /** In the order of time. */
   readonly told: readonly AuditTold[];
   readonly openReads: readonly AuditOpenRead[];
-  /** Would be open reads: there were too many. */
+  /** Reads not kept for cross-node comparison, because the limit was reached. */
   readonly readsUncompared: number;
 }
 
 /** All methods throw KvorumError unreachable or deadline_exceeded. */
 export interface AuditCalls {
-  /** Every eventual read that is served from now on is counted by name. Gives up the audit that runs, if any. */
+  /** Starts counting every eventual read by name. Discards the running audit, if any. */
   startAudit(plan: AuditPlan): Promise<void>;
   /** Reads already served still get their verdict. Does nothing if no audit is running. */
   stopAudit(): Promise<void>;

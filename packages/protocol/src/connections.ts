@@ -51,7 +51,7 @@ export interface KvConnection {
 /** A node's answer to a ping. */
 export interface Pong {
   readonly datacenter: DatacenterId;
-  /** It takes operations now. */
+  /** It is accepting operations. */
   readonly ready: boolean;
   /** The leader, as known to the node. */
   readonly leader: DatacenterId | null;
@@ -104,9 +104,9 @@ export interface NodeStatus {
   readonly lease: { readonly held: boolean; readonly expiresInMs: number } | null;
   /** Set if this replica's state diverged at an index; it then stops serving. The digests are hex. */
   readonly diverged: { readonly index: number; readonly own: string; readonly others: string } | null;
-  /** How it catches up, while it does. */
+  /** Catch-up progress, while catching up. */
   readonly catchUp: CatchUp | null;
-  /** A voter that lost its disk: it votes in nothing yet. */
+  /** A voter that lost its disk and cannot vote yet. */
   readonly isRecovering: boolean;
   /** Of the other regions that this voter has heard of; empty at a learner. */
   readonly rpoExposure: readonly RpoExposure[];
@@ -145,7 +145,7 @@ export interface NodeRuntime {
   readonly historyId: number;
 }
 
-/** How many messages went to another datacenter, by what they were for. */
+/** Messages sent to another datacenter, by kind. */
 export interface SentMessages {
   readonly to: DatacenterId;
   readonly append: number;

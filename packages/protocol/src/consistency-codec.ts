@@ -1,7 +1,8 @@
-// The packed form of a read's promise: its level as one byte, then what the level says.
+// The packed form of a read's consistency: the level as one byte, then its parameters.
 //
-// Level: 2 strong · 3 eventual · 4 session, u16 epoch and varint index of the bookmark · 5 bounded, varint maxStalenessMs.
-// The levels stay clear of the kinds of operations: in a read the level is the kind, which saves a byte of most operations.
+// Level: 2 strong · 3 eventual · 4 session, u16 epoch and varint index of the bookmark · 5 bounded, varint
+// maxStalenessMs.
+// Levels do not overlap with operation kinds: a read's level is its kind, which saves a byte in most operations.
 import {
   assertNever,
   type ByteReader,

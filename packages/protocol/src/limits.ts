@@ -23,7 +23,7 @@ export const MESSAGE_BYTES_MAX = OUTCOME_BYTES_MAX + SESSION_FRAME_BYTES + MEBIB
 /** Default operation timeout of a unary call (kv.proto). */
 export const TIMEOUT_MS_DEFAULT = 5_000;
 
-/** Entries of a range that names no limit (kv.proto). */
+/** The default limit of a range (kv.proto). */
 export const RANGE_LIMIT_DEFAULT = 100;
 
 /** Key parts that an audit groups reads by: more of them name single records. */
@@ -74,7 +74,7 @@ export const STREAM_WINDOW_BYTES = 8 * MEBIBYTE;
  */
 export const CONNECTION_WINDOW_BYTES = 2 * STREAM_WINDOW_BYTES;
 
-/** A name is looked up again this soon when its address does not answer: a node may have come back under another one. */
+/** How soon a name is resolved again when its address does not respond, since the node may have moved. */
 export const LOOKUP_INTERVAL_MS = 500;
 /** How long a lookup may take before the name's last addresses are used, in ms: more than DNS across an ocean, less than a dial. */
 export const LOOKUP_FALLBACK_MS = 400;

@@ -1,5 +1,5 @@
-// What an operator sees and does beyond the state of a node (connections.ts): the steps of membership changes and
-// failovers, and the branches that a forced failover left behind.
+// Operator types beyond node status (connections.ts): membership changes, failovers, and the branches left by a forced
+// failover.
 import type { DatacenterId, Epoch, LogIndex, Term, WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { StateTable } from "@kvorum/kv";
@@ -104,8 +104,8 @@ export interface StateChunk {
 }
 
 /**
- * An operator's connection to one node. Every method throws KvorumError unreachable or deadline_exceeded, and those of
- * the log's leader not_leader (details.leader) elsewhere.
+ * An operator's connection to one node. Every method throws KvorumError unreachable or deadline_exceeded. Leader-only
+ * methods throw not_leader (details.leader) on other nodes.
  */
 export interface OperatorConnection extends AdminConnection {
   /**
@@ -117,8 +117,8 @@ export interface OperatorConnection extends AdminConnection {
     readonly learners: readonly DatacenterId[];
   }): Promise<LogPosition>;
   /**
-   * Resolves when this node leads no more.
-   * @throws KvorumError change_in_flight — another transfer, or a change of the configuration, has not ended
+   * Resolves when this node is no longer the leader.
+   * @throws KvorumError change_in_flight — another transfer or a configuration change is in progress
    */
   transferLeadership(to: DatacenterId): Promise<LogPosition>;
   /**

@@ -1,4 +1,4 @@
-// The packed forms of operations and outcomes: read back as written, and nothing malformed is taken.
+// The packed forms of operations and outcomes round-trip, and malformed input is rejected.
 import {
   ByteWriter,
   createEpoch,

@@ -11,7 +11,7 @@ function received(error: KvorumError): ServiceError {
   return Object.assign(new Error(details), { code, details, metadata });
 }
 
-test("status codes: every error code survives the way to the client, with message and details", () => {
+test("status codes: every error code reaches the client, with message and details", () => {
   for (const code of codes) {
     const sent = new KvorumError(code, `about ${code}`, { details: { leader: "us-east4-a", text: "é\n", count: 3 } });
     const arrived = errorFromStatus(received(sent), "commit at x:1");

@@ -1,4 +1,4 @@
-// Versionstamps in unary messages: 10 bytes, and none where there is none to name.
+// Versionstamps in unary messages: 10 bytes, or empty if there is none.
 import { createEpoch, createLogIndex, KvorumError } from "@kvorum/base";
 import { partsOfVersionstamp, VERSIONSTAMP_BYTES, type Versionstamp, versionstampFromBytes } from "@kvorum/keyspace";
 import type { Bookmark } from "@kvorum/kv";

@@ -4,7 +4,7 @@ import { ByteReader, ByteWriter, createLogIndex, createTerm, parseDatacenterId }
 import type { HardState } from "@kvorum/raft";
 import { checkedBody, withChecksum } from "./checksummed.ts";
 
-/** Of a replica that never voted and has seen nothing. */
+/** The state of a replica that has never voted and has an empty log. */
 export const INITIAL_HARD_STATE: HardState = { term: createTerm(0), vote: null, commitIndex: createLogIndex(0) };
 
 export function encodeHardState(hardState: HardState): Uint8Array {

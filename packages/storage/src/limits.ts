@@ -29,7 +29,7 @@ export const QUICK_FLUSH_MS_MAX = 1;
 export const JOINED_MS_MAX = 50;
 /** Stores that keep a transaction open at once. On macOS a process can hold ten LMDB locks (kern.sysv.semume), in all its threads. */
 export const JOINED_STORES_MAX = 4;
-/** Bytes of rows after which they are committed at once: a few thousand small ones, each of which may hold a page in memory. */
+/** Row bytes that trigger an immediate commit: a few thousand small rows, each of which may pin a page in memory. */
 export const JOINED_BYTES_MAX: number = 256 * 1024;
 /** Rows that a snapshot fetches from a table at a time: few enough that rows past the wanted bytes cost little. */
 export const SNAPSHOT_FETCH_ROWS = 64;
@@ -64,11 +64,13 @@ export const SPACE_CHECK_INTERVAL_MS = 250;
 export const SPACE_CHECK_BYTES: number = 256 * 1024;
 /** Ballast size, in bytes: written in a millisecond, and enough for a quiet store's writes between two polls. */
 export const BALLAST_BYTES: number = 1024 * 1024;
-/** Bytes in which it is released: a few blocks of any file system, for the lock and state.json of a restart. */
+/**
+ * The ballast's release step, in bytes: a few blocks on any file system, enough for a restart's lock and state.json.
+ */
 export const BALLAST_STEP_BYTES: number = 32 * 1024;
-/** Bytes of it that no large write gets: several restarts and their elections. */
+/** Ballast bytes withheld from large writes: enough for several restarts and their elections. */
 export const BALLAST_KEPT_BYTES: number = 8 * BALLAST_STEP_BYTES;
-/** Bytes of zeros in one write: the cost of the call vanishes. */
+/** Bytes of zeros per write: enough to amortize the system call. */
 export const PAD_WRITE_BYTES: number = 1024 * 1024;
 /** Pages that a commit may take whatever its rows: the paths to the roots of its tables, and LMDB's list of free pages. */
 export const COMMIT_PAGES = 16;

@@ -4,7 +4,7 @@ import { ByteReader, ByteWriter, createEpoch, parseDatacenterId } from "@kvorum/
 import type { LineageRecord } from "@kvorum/replica";
 import { checkedBody, withChecksum } from "./checksummed.ts";
 
-/** Of a replica that has heard of no other epoch than the first. */
+/** The record of a replica that knows only the first epoch. */
 export const INITIAL_LINEAGE: LineageRecord = { epoch: createEpoch(0), promised: null, resetting: false };
 
 export function encodeLineage({ epoch, promised, resetting }: LineageRecord): Uint8Array {

@@ -42,7 +42,7 @@ test("offline log: it shows what a stopped node had, and changes nothing", async
   expect(JSON.parse(await readFile(join(folder.path, "lock"), "utf8"))).toMatchObject({ pid: 0 });
 });
 
-test("offline log: a folder that a running process has open is refused, one without a log too", async () => {
+test("offline log: a directory that is in use or has no log is rejected", async () => {
   await using folder = await createTemporaryFolder();
   await expect(openLogOffline(folder.path)).rejects.toMatchObject({ code: "invalid_argument" });
   await writeLog(folder.path);

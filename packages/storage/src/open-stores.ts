@@ -34,11 +34,11 @@ export interface LmdbStores extends Stores {
 }
 
 /**
- * @throws KvorumError data_mismatch — the folder belongs to another cluster or datacenter
+ * @throws KvorumError data_mismatch — the directory belongs to another cluster or datacenter
  * @throws KvorumError data_locked — another live process has it open
- * @throws KvorumError data_corrupt — a record of the log fails its checksum, a file is damaged, or the state is lost and the
- *   log does not reach back far enough to make it again
- * @throws KvorumError disk_full, disk_failed — the operating system refused
+ * @throws KvorumError data_corrupt — a log record fails its checksum, a file is damaged, or the state is lost and the
+ * log is too short to rebuild it
+ * @throws KvorumError disk_full, disk_failed — an operating system error
  */
 export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbStores> {
   const folder = await openDataFolder(options.directory, options.identity);

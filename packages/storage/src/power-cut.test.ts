@@ -82,7 +82,7 @@ test("power cut: a process killed before it had restored the state leaves that t
   expect([second.stateOrigin, valueIn(second)]).toEqual(["restored", 1]);
 });
 
-test("power cut: after a clean end nothing is lost, whatever the boot", async () => {
+test("power cut: nothing is lost after a clean shutdown, in any boot", async () => {
   await using folder = await createTemporaryFolder();
   const first = await openIn(folder.path);
   write(first, 1);

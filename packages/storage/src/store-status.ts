@@ -21,7 +21,7 @@ export class StoreStatus {
     }
   }
 
-  /** Ends the store with a failure and returns the error that every later call gets: the first one. */
+  /** Marks the store as failed, and returns the first error, which every later call throws. */
   fail(error: KvorumError): KvorumError {
     this.#refusal ??= error;
     return this.#refusal;

@@ -1,7 +1,8 @@
-// Bounds the connections of one port, so that they cannot use up the process's memory or file descriptors.
+// Limits the connections of one port, so that they cannot exhaust memory or file descriptors.
 //
-// Refusing new connections would let idle sockets lock out peers and operators. So a new connection is always accepted, and at the
-// limit the oldest one without a place is closed. A connection gets a place with its first authorized request, while there is one.
+// Rejecting new connections would let idle sockets lock out peers and operators. So a new connection is always
+// accepted, and at the limit the oldest one without a slot is closed. A connection gets a slot, if one is free, with
+// its first authorized request.
 import type { Socket } from "node:net";
 import { CLIENT_CONNECTIONS_SHARE, CONNECTION_LIMIT_MEMORY_MS } from "./limits.ts";
 
@@ -51,7 +52,7 @@ export class ConnectionLimit {
     });
   }
 
-  /** Clients get a share of the places, and peers all but one: a new connection must find one to replace. */
+  /** Clients get a share of the slots, and peers all but one, so a new connection can always evict another. */
   keep(key: string, caller: "client" | "peer"): void {
     const socket = this.#evictable.get(key);
     const places = caller === "peer" ? this.#max - 1 : Math.floor(this.#max * CLIENT_CONNECTIONS_SHARE);

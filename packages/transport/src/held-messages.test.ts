@@ -84,7 +84,7 @@ test("held messages: finished messages and those of a disconnected listener are 
   }
 });
 
-test("held messages: a listener that comes back over another connection claims what it works on", async () => {
+test("held messages: a listener that reconnects reclaims its messages", async () => {
   const connection = connect();
   connection.step({ kind: "keep", deliveries: [MESSAGE] });
   connection.link.computes = true;

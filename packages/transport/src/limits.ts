@@ -15,7 +15,10 @@ export const PEER_FRAME_BYTES = 64 * KIBIBYTE;
 /** Queued bytes per peer and lane; further messages are dropped. A stopped peer costs this much memory per lane. */
 export const LANE_QUEUE_BYTES_MAX = 64 * MEBIBYTE;
 
-/** Handed to a lane's socket and not yet taken by the kernel: enough to keep it busy, little enough to pack what waits. */
+/**
+ * Bytes written to a lane's socket but not yet accepted by the kernel: enough to keep it busy, and few enough to batch
+ * the rest.
+ */
 export const LANE_SOCKET_BYTES = 512 * KIBIBYTE;
 
 /** Per-frame overhead on an emulated link: HTTP/2, gRPC and protobuf headers. */
@@ -39,16 +42,16 @@ export const SESSION_OUTGOING_BYTES_MAX = 8 * MEBIBYTE;
 /** Unread response bytes per client. Beyond this its pending reads are rejected. About the largest response. */
 export const UNTAKEN_BYTES_MAX = 64 * MEBIBYTE;
 
-/** A watch of a foreign client asks the replica again after this: a client that went away leaves no more behind, in ms. */
+/** Long-poll duration of a plain gRPC client's watch, in ms. Bounds how long a poll outlives its client. */
 export const WATCH_POLL_MS = 10_000;
 
-/** States that a watching client has not taken; past it no further changes are looked for. Ten of the largest values fit. */
+/** Unread bytes per watch. Beyond this polling pauses. Fits ten of the largest values. */
 export const WATCH_OUTGOING_BYTES_MAX = MEBIBYTE;
 
 /** A stopping server waits this long for streams to close once every operation is answered: a cut-off client never does. */
 export const CLOSE_MS_MAX = 1_000;
 
-/** Weight on an emulated link of a unary message that carries no keys or values. */
+/** The size on an emulated link of a unary message without keys or values. */
 export const SMALL_MESSAGE_BYTES = 64;
 
 /** Of a port's connection limit. The rest is for peers, and for new connections until their first request. */
@@ -88,7 +91,7 @@ assert(SESSION_FRAME_BYTES < SESSION_OUTGOING_BYTES_MAX, "a frame of outcomes do
 assert(DIAL_TIMEOUT_ALIVE_MS < DIAL_TIMEOUT_MS, "who is known to live has less time to answer");
 assert(REDIAL_MS_MIN <= REDIAL_MS_MAX, "the first pause is the shortest");
 
-/** Two monotonic clocks that began within this, in ms, are one: the wall clock that says so counts whole ms. */
+/** Monotonic clocks whose origins are within this many ms count as one, since the wall clock has 1 ms resolution. */
 export const SAME_CLOCK_MS_MAX = 5;
 /** How often a node checks for a wall-clock step, in ms. Cross-host lag is off by the step until then. */
 export const CLOCK_LOOK_INTERVAL_MS = 10_000;

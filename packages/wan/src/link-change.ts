@@ -27,7 +27,7 @@ export interface LinkChange {
 /** What an operator changes in one go, in this order: heal everything, the switch, the seed, the changes. */
 export interface WanChange {
   readonly healAll?: boolean;
-  /** Off: links have no delay of their own; changes in force act all the same. */
+  /** Off: links have no baseline delay, but active changes still apply. */
   readonly enabled?: boolean;
   /** Restarts the random streams of every link. */
   readonly seed?: number;

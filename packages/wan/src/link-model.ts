@@ -13,7 +13,7 @@ export interface LinkConditions {
   readonly oneWayMs: number;
   /** Standard deviation of the quiet body of the delay, ms, before it is bounded by a tenth of `oneWayMs`. */
   readonly jitterMs: number;
-  /** What the sender takes to have the message ready, over and above the link, ms: without jitter. */
+  /** The sender's processing time on top of the link delay, in ms, without jitter. */
   readonly serviceTimeMs: number;
   /** Probability that the link is 10-20 ms slower during one jitter interval. */
   readonly spikeProbability: number;

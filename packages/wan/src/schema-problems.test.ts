@@ -30,7 +30,7 @@ function problemsOf(timeline: readonly unknown[], rest: Record<string, unknown> 
   );
 }
 
-test("schemaProblems: of several forms the one is meant whose fields were written, however much else is wrong", () => {
+test("schemaProblems: the variant whose fields were written is chosen, whatever else is wrong", () => {
   expect(problemsOf([{ at: 5, fault: { kind: "kill" } }])).toEqual([
     "timeline/0/at value: timeline[0].at: expected a text, found 5",
     "timeline/0/fault/target value: timeline[0].fault.target is missing",
@@ -44,7 +44,7 @@ test("schemaProblems: of several forms the one is meant whose fields were writte
   ]);
 });
 
-test("schemaProblems: a mistyped field names the one that was meant, which is then not missing as well", () => {
+test("schemaProblems: a mistyped field suggests the intended one, which is not also reported missing", () => {
   expect(problemsOf([{ at: "3s", fault: { kind: "kill", taget: "a" } }])).toEqual([
     "timeline/0/fault/taget key: unknown field timeline[0].fault.taget; did you mean target?",
   ]);

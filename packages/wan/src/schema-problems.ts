@@ -139,11 +139,11 @@ function problemsOfUnion(issue: UnionIssue, path: ConfigPath, value: unknown): r
     : problemsOf(nearest?.issues ?? [], path, value);
 }
 
-/** How far a value is from one of its possible forms. */
+/** How far a value is from one variant of a union. */
 interface Misfit {
   /** It is not even an object, or not even a text. */
   readonly isOfOtherType: boolean;
-  /** Its own fields that the form does not have, and those of the form that it does not have. */
+  /** The number of unknown and missing fields. */
   readonly fields: number;
   readonly problems: number;
 }

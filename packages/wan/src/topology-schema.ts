@@ -10,7 +10,7 @@ import {
 } from "./limits.ts";
 import { PRESET_NAMES } from "./preset-files.ts";
 
-/** As base parses names. Also ends the argument about capitals in a file. */
+/** Same rules as base's name parser, which also rules out capitals. */
 const name = z
   .string()
   .regex(/^[a-z][a-z0-9-]{0,62}$/, "a name is 1-63 lower-case letters, digits and hyphens, letter first");

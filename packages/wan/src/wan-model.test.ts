@@ -17,7 +17,7 @@ function isCut(wan: WanModel, from: string, to: string): boolean {
   return wan.link({ from, to }).conditions.partitioned;
 }
 
-test("configure: what a datacenter takes to answer delays answers to clients, and nothing else", () => {
+test("configure: service time delays only responses to clients", () => {
   const topology = createTopology({ extends: "deploy", profile: { serviceTimeMs: 6 } }, { source: "test" });
   const wan = new WanModel({ topology, seed: 1, enabled: true });
   expect(wan.configuredRttMs({ from: "us-east4", to: "us-east4-a" })).toBe(7);
@@ -48,7 +48,7 @@ test("link: clients have links to datacenters, not to each other, and no place l
   expect(() => wan.link({ from: "us-east4-a", to: "us-east4-a" })).toThrow(/no link/);
 });
 
-test("enabled: off means no delay, and faults all the same", () => {
+test("enabled: off removes delays, but faults still apply", () => {
   const wan = deployWan();
   wan.configure({ enabled: false });
   expect(wan.configuredRttMs({ from: "us-east4-a", to: "europe-west3-a" })).toBe(0);

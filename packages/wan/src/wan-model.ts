@@ -22,7 +22,7 @@ const UNDELAYED: LinkConditions = {
 
 export interface WanModelOptions {
   readonly topology: Topology;
-  /** Fixes the draws of every link. A link's draws do not depend on the traffic of the others. */
+  /** Seeds every link. A link's random stream is independent of the others' traffic. */
   readonly seed: number;
   readonly enabled: boolean;
 }
@@ -37,7 +37,7 @@ export interface LinkCounters {
 
 interface ModelledLink {
   readonly ends: LinkEnds;
-  /** What the topology says about it. */
+  /** The baseline conditions from the topology. */
   readonly undisturbed: LinkConditions;
   readonly model: LinkModel;
 }
@@ -152,7 +152,7 @@ export class WanModel {
   }
 }
 
-/** `isAnswer`: it leads from a datacenter to clients, so what the datacenter takes to answer is part of the way. */
+/** `isAnswer`: the link leads from a datacenter to clients, so it includes the service time. */
 function undisturbedConditions(
   { profile }: Topology,
   { figures, isAnswer }: { readonly figures: LinkFigures; readonly isAnswer: boolean },

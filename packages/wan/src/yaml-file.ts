@@ -82,8 +82,8 @@ function mistakeFrom({ code, pos: [offset], message }: YAMLError): Mistake {
 }
 
 /**
- * The first no-break space where YAML needs a space, as in text that was copied from a web page. It looks like one, and what YAML
- * or a schema then complains of is hard to understand.
+ * The first no-break space where YAML needs a space, as in text copied from a web page. It is invisible, and causes
+ * confusing YAML or schema errors.
  */
 function strayBlanks(text: string): readonly Mistake[] {
   const found = /(?<=^(?:[^#"'\n]*[:,[{-])?\s*)\u00a0/m.exec(text);

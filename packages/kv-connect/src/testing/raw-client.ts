@@ -1,5 +1,5 @@
-// Two clients that know HTTP and nothing of KV Connect: HTTP/1.1 with a socket per request, and one HTTP/2 connection
-// with prior knowledge, as Deno's client opens it.
+// Two plain HTTP clients: HTTP/1.1 with a socket per request, and one HTTP/2 connection with prior knowledge, as Deno
+// opens it.
 import { once } from "node:events";
 import { createServer as createHttp1Server, request } from "node:http";
 import { connect, createServer as createHttp2Server } from "node:http2";

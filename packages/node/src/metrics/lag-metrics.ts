@@ -7,13 +7,13 @@ import { DurationBuckets, registerHistogram } from "./duration-buckets.ts";
 /** In ms. Two datacenters of a region are 0.5 to 3 ms apart and a flush takes 0.1 to 10: fine up to there, then to an outage. */
 const QUORUM_BUCKETS_MS = [0.25, 0.5, 1, 2, 3, 5, 7.5, 10, 15, 25, 50, 100, 250, 1_000, 5_000];
 /**
- * In ms. A region is 5 to 200 ms of one-way delay away: steps of at most a third there, so that a doubled lag is never within one
- * bucket, and coarse ones up to a minute, where a region is cut off and only that matters.
+ * In ms. One-way delays between regions are 5 to 200 ms. Buckets there grow by at most a third, so a doubled lag always
+ * changes bucket. Coarse buckets up to a minute cover partitions.
  */
 const LAG_BUCKETS_MS = [
   1, 2, 5, 7.5, 10, 15, 20, 30, 40, 50, 60, 75, 100, 125, 150, 200, 250, 350, 500, 1_000, 2_500, 5_000, 15_000, 60_000,
 ];
-/** In ms. As of a lag, which it comes from; the reads in the bucket of 0 were fresh. */
+/** In ms. The lag buckets, plus a bucket of 0 for fresh reads. */
 const STALENESS_BUCKETS_MS = [0, ...LAG_BUCKETS_MS];
 
 type Measured = Pick<VerdictObserver, "quorum" | "shipLag" | "durableLag" | "replicationLag" | "readChecked">;

@@ -32,7 +32,7 @@ function statusOf(given: Partial<ReplicaStatus>): ReplicaStatus {
   return { ...STATUS, ...given } as unknown as ReplicaStatus;
 }
 
-test("metrics: what a region would lose has a gauge per region, and none once nothing is known of it", async () => {
+test("metrics: RPO exposure has a gauge per region, removed when it is unknown", async () => {
   const registry = new Registry();
   let status = statusOf({
     rpoExposure: [{ region: "asia" as never, entries: 3, bytes: 700, ageMs: null }],
@@ -56,7 +56,7 @@ test("metrics: an unknown age is not a number, and counters show their current v
   expect(lines).toContain("kvorum_reads_unjudged_total 2");
 });
 
-test("metrics: messages are counted by where they go and what they are for", async () => {
+test("metrics: messages are counted by destination and kind", async () => {
   const registry = new Registry();
   const sent = { to: parseDatacenterId("dc-b"), append: 7, ship: 0, request: 0, answer: 0, heartbeat: 2, other: 0 };
   registerMetrics(registry, {

@@ -28,7 +28,7 @@ export function registerCertificate(registry: Registry, certificates: Certificat
   }
 }
 
-/** @returns what counts one */
+/** @returns a function that counts one rejection */
 export function registerRefusals(registry: Registry): (refusal: Refusal) => void {
   const refusals = new Counter({
     name: "kvorum_access_refused_total",

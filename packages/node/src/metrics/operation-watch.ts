@@ -60,7 +60,7 @@ export class OperationWatch {
     }
   }
 
-  /** Those with a recorded trace are a kind of their own: the many without must not hide the few that can be looked up. */
+  /** Traced operations are rate-limited separately, so that the many untraced ones do not hide them. */
   #warn(name: string, answered: Answered): void {
     const { logger, nowMs } = this.#options;
     const kind = `${name} ${isRecorded(answered.operation)}`;

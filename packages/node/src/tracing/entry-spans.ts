@@ -1,7 +1,8 @@
-// The span `replicate`: what this datacenter did with the entry of a traced commit.
+// The `replicate` span: this datacenter's processing of a traced commit's entry.
 //
-// The log knows nothing of traces. The leader names entry and trace once it has answered, and by then a follower has done most of
-// its work. So the steps of all recent entries are kept, and the span is made when both the trace and the last step are there.
+// The log has no trace ids. The leader links entry and trace after responding, when a follower has done most of its
+// work. So the steps of recent entries are kept, and the span is created once both the trace and the last step are
+// known.
 
 import type { TraceContext } from "@kvorum/kv";
 import { EntryTraces } from "@kvorum/measurements";

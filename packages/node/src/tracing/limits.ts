@@ -1,6 +1,9 @@
 // Limits of what tracing may cost a node.
 
-/** Spans that wait for a request, an answer or an entry, of each. A second of heavy load; past it the oldest is forgotten. */
+/**
+ * Maximum spans waiting for a request, response or entry, each: a second of heavy load. Beyond it the oldest is
+ * dropped.
+ */
 export const SPANS_WAITING_MAX = 8_192;
 
 /** Traces that one entry is followed for. An entry may hold thousands of commits, and each costs a span at every datacenter. */

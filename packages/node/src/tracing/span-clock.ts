@@ -5,7 +5,7 @@ import { CLOCK_STEP_MS_MIN } from "./limits.ts";
 export class SpanClock {
   #offsetMs = performance.timeOrigin + performance.now() - monotonicNowMs();
 
-  /** Wall time less monotonic time. A span keeps the one that it began with, so its duration is right though the clock is set. */
+  /** Wall time minus monotonic time. A span keeps its initial offset, so its duration is correct across clock steps. */
   get offsetMs(): number {
     const offsetMs = Date.now() - monotonicNowMs();
     if (Math.abs(offsetMs - this.#offsetMs) >= CLOCK_STEP_MS_MIN) {

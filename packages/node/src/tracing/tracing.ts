@@ -19,7 +19,7 @@ export interface TracingParts {
   readonly logger: Logger;
 }
 
-/** Others may trace all the same: their notes are not for the replica. */
+/** Other nodes may still trace, and their notes must not reach the replica. */
 export function noTracing(transport: PeerTransport): Tracing {
   return {
     transport: {

@@ -27,12 +27,12 @@ test.each([
   });
 });
 
-test("disk error: what is a KvorumError already stays itself", () => {
+test("disk error: a KvorumError is passed through", () => {
   const error = new KvorumError("data_locked", "taken");
   expect(diskErrorFrom(error, CONTEXT)).toBe(error);
 });
 
-test("disk error: the cause of a failed commit is what lmdb-js promises beside it", async () => {
+test("disk error: a failed commit's cause comes from the promise that lmdb-js attaches", async () => {
   const cause = errorWithCode(constants.errno.ENOSPC);
   expect(await commitErrorOf(Object.assign(new Error("Commit failed"), { commitError: Promise.reject(cause) }))).toBe(
     cause,

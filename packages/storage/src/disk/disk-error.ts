@@ -41,7 +41,7 @@ export function isRefusedWrite(thrown: unknown): boolean {
   return isError(thrown) && "syscall" in thrown && WRITING_CALLS.has(thrown.syscall) && FULL_CODES.has(codeOf(thrown));
 }
 
-/** lmdb-js rejects a failed commit with an error that promises the real one. */
+/** lmdb-js rejects a failed commit with an error that holds a promise of the real one. */
 export async function commitErrorOf(thrown: unknown): Promise<unknown> {
   if (isError(thrown) && "commitError" in thrown) {
     try {

@@ -28,7 +28,7 @@ function leaveLock(directory: string, mark: ProcessMark | string): Promise<void>
   return writeFile(join(directory, "lock"), typeof mark === "string" ? mark : JSON.stringify(mark));
 }
 
-test("data folder: it is made with its parents, and a clean end leaves no lock", async () => {
+test("data folder: it is created with its parents, and a clean shutdown leaves no lock", async () => {
   await using folder = await createTemporaryFolder();
   const directory = join(folder.path, "deep", "data");
   await writeSomething(directory);
@@ -80,7 +80,7 @@ test("data folder: a live process's lock is respected, and a dead one's is taken
   expect(stores.state.read((reader) => reader.get("records", KEY))).toEqual(KEY);
 });
 
-test("data folder: a process that cannot be seen from here holds it too, as long as it lives", async () => {
+test("data folder: a live process that is invisible from here also holds the lock", async () => {
   await using folder = await createTemporaryFolder();
   const writer = fileURLToPath(new URL("../testing/crash-writer.ts", import.meta.url));
   const args = [writer, folder.path, "1", "0", `${Number.MAX_SAFE_INTEGER}`];
@@ -176,13 +176,13 @@ test("data folder: a path that is a file is refused as a failed disk, with the p
   await expect(refusal).rejects.toMatchObject({ code: "disk_failed", message: expect.stringContaining(file) });
 });
 
-test("data folder: a lock that names no process is no obstacle", async () => {
+test("data folder: a lock that names no process is ignored", async () => {
   await using folder = await createTemporaryFolder();
   await leaveLock(folder.path, "");
   await writeSomething(folder.path);
 });
 
-test("data folder: one of an earlier release is refused by that release once its log is in files, though it had none", async () => {
+test("data folder: an earlier release rejects it once its log is in files, even if it had no log", async () => {
   await using folder = await createTemporaryFolder();
   const identity = join(folder.path, "identity.json");
   await writeFile(identity, `${JSON.stringify({ formatVersion: 1, ...IDENTITY })}\n`);

@@ -12,8 +12,8 @@ const FORMAT_VERSION = 2;
 const FIELD_OFFSETS = { magic: 24, version: 28, pageSize: 48 } as const;
 
 /**
- * Passes over a file that is missing or empty: LMDB makes it.
- * @throws KvorumError data_corrupt — no LMDB file, or one of another page size
+ * Skips a missing or empty file, which LMDB creates.
+ * @throws KvorumError data_corrupt — not an LMDB file, or a different page size
  */
 export function checkDataFile(path: string): void {
   const file = openIfThere(path);

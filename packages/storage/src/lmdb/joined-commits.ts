@@ -40,7 +40,10 @@ export class JoinedCommits {
   readonly #spare: SparePages;
   #isHeld = false;
   #end: EndTransaction | undefined;
-  /** Since the last commit, to be done again when a later transaction fails. LMDB's nested transactions would copy the pages after all. */
+  /**
+   * Changes since the last commit, replayed if a later transaction fails. LMDB's nested transactions would copy the
+   * pages again.
+   */
   #changes: RowChange[] = [];
   #sizeBytes = 0;
 
@@ -95,7 +98,7 @@ export class JoinedCommits {
     return changes;
   }
 
-  /** Inside `transact`, where lmdb-js has done the change when it returns: the promise that it makes says nothing more. */
+  /** Call inside `transact`, where lmdb-js applies the change synchronously, so its promise can be ignored. */
   change(change: RowChange): void {
     const { table, key, value } = change;
     void (value === null ? table.remove(key) : table.put(key, value));

@@ -14,7 +14,7 @@ export interface RecoveredLog {
   readonly terms: TermRuns;
   /** Of the verified tail; 0 for an empty log. */
   readonly frameBytesMean: number;
-  /** What a compaction or a reset had dropped and not removed yet when the process ended; null when there is nothing. */
+  /** Entries dropped by a compaction or reset but not yet removed when the process ended; null if none. */
   readonly dropped: { readonly from: LogIndex; readonly to: LogIndex } | null;
   /** A reset has to be finished: see LogBaseRecord. */
   readonly isEmptying: boolean;

@@ -37,7 +37,7 @@ export class SparePages {
     this.#capacity = capacity;
   }
 
-  /** Up to the last committed page: what a copy takes. */
+  /** Bytes up to the last committed page: the size of a copy. */
   get usedBytes(): number {
     const stats: object = this.#environment.getStats();
     assert("lastPageNumber" in stats && typeof stats.lastPageNumber === "number", "lmdb-js tells its last page");

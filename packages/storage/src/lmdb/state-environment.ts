@@ -69,7 +69,7 @@ export class StateEnvironment {
     return this.#commits.isHeld;
   }
 
-  /** What a copy takes. */
+  /** The size of a copy. */
   get usedBytes(): number {
     return this.#spare.usedBytes;
   }

@@ -1,4 +1,4 @@
-// A state that is being received: an environment beside the one in use, which takes its place when all of it is there.
+// A state being received: a separate environment that replaces the active one when complete.
 import { assert, type KvorumError } from "@kvorum/base";
 import type { StateInstall, StateRow } from "@kvorum/replica";
 import { assertStateKey } from "../state-guard.ts";

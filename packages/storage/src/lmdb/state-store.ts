@@ -20,7 +20,10 @@ import type { StateFolders } from "./state-folders.ts";
 import { LmdbStateInstall } from "./state-install.ts";
 import { LmdbStateSnapshot } from "./state-snapshot.ts";
 
-/** A state that did not fit is fetched again once so many times its size are free: itself, its checkpoint, and more than the last time. */
+/**
+ * A state that did not fit is refetched once this multiple of its size is free: the state, its checkpoint, and
+ * headroom.
+ */
 const RETRY_SPACE_FACTOR = 3;
 
 export class LmdbStateStore implements StateStore {
@@ -198,7 +201,7 @@ export class LmdbStateStore implements StateStore {
     }
   }
 
-  /** Makes a copy of what is committed the checkpoint. Without space all stays as it was. */
+  /** Checkpoints the committed state. Changes nothing if there is no space. */
   async #putCopyInPlace(environment: StateEnvironment, change: { readonly state?: string }): Promise<void> {
     const { isHeld, usedBytes, directory } = environment;
     const noSpace = outOfSpace(`copy the state in ${directory}: no room for ${usedBytes} bytes`);

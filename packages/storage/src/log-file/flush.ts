@@ -5,7 +5,7 @@ import { QUICK_FLUSH_MS_MAX } from "../limits.ts";
 
 export type Flush = (descriptor: number) => Promise<void>;
 
-/** The event loop runs on meanwhile: a datacenter sends its appends and answers heartbeats, whatever its disk does. */
+/** The event loop keeps running, so a datacenter sends appends and answers heartbeats however slow its disk is. */
 export const flushOnThread: Flush = promisify(fdatasync);
 
 export interface FlushWays {
@@ -16,7 +16,10 @@ export interface FlushWays {
 
 const SYSTEM_WAYS: FlushWays = { inPlace: fdatasyncSync, onThread: flushOnThread, nowMs: () => performance.now() };
 
-/** For a store without peers: on the event loop while the disk is quick, on a thread from the first slow flush to the next quick one. */
+/**
+ * For a store without peers: flushes on the event loop while the disk is fast, and on a thread from a slow flush until
+ * the next fast one.
+ */
 export function createQuickFlush({ inPlace, onThread, nowMs }: FlushWays = SYSTEM_WAYS): Flush {
   let isQuick = false;
   return async (descriptor) => {

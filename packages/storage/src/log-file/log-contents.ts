@@ -24,7 +24,7 @@ export class LogContents {
   /** Invariant: has exactly the entries of `places`. */
   readonly terms: TermRuns = new TermRuns(INITIAL_LOG_BASE);
   places: EntryPlaces = new EntryPlaces(INITIAL_LOG_BASE.index);
-  /** As a group said last. While the first files of a log are missing, the entries that are found begin elsewhere. */
+  /** The base in the latest group. While a log's first files are missing, the entries found begin elsewhere. */
   #recordedBase: LogBase = INITIAL_LOG_BASE;
 
   get base(): LogBase {

@@ -22,7 +22,7 @@ export interface LogFile {
   read(offset: number, lengthBytes: number): Uint8Array;
   /** Over what is there, and past its end. */
   write(offset: number, parts: readonly Uint8Array[]): void;
-  /** Cuts off what lies behind `sizeBytes`. */
+  /** Truncates the file to `sizeBytes`. */
   truncate(sizeBytes: number): void;
   /** Resolves when all that was written before is on disk. */
   flush(): Promise<void>;

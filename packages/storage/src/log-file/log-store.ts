@@ -60,8 +60,8 @@ export class FileLogStore implements LogStore {
 
   /**
    * Opens or creates the log in `folder`.
-   * @throws KvorumError data_corrupt — something that was acknowledged is missing, or damaged near the end
-   * @throws KvorumError disk_full, disk_failed — the operating system refused
+   * @throws KvorumError data_corrupt — acknowledged data is missing, or damaged near the end
+   * @throws KvorumError disk_full, disk_failed — an operating system error
    */
   static async open(
     folder: LogFolder,

@@ -1,4 +1,4 @@
-// A log whose disk loses its power a thousand times, at any flush: of an append, a compaction, a reset, or the beginning of a file.
+// A thousand power failures, at any flush: append, compaction, reset or segment rollover.
 import { createLogIndex, createPrng, createTerm, type Prng } from "@kvorum/base";
 import type { Entry } from "@kvorum/raft";
 import { expect, test } from "vitest";
@@ -61,7 +61,7 @@ function contentsOf(log: FileLogStore): Expected {
   return { term: log.hardState.term, baseIndex: log.base.index, entries };
 }
 
-test("power cuts: nothing acknowledged is lost, and what was not is there whole or not at all", async () => {
+test("power cuts: no acknowledged write is lost, and unacknowledged ones are atomic", async () => {
   const random = createPrng(SEED).stream("power cuts");
   const folder = new PowerCutFolder(random);
   let known = EMPTY;

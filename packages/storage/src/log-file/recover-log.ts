@@ -8,7 +8,7 @@ import { LogContents, type PlacedEntry } from "./log-contents.ts";
 import type { LogFolder } from "./log-folder.ts";
 import { firstGroupOf, segmentHeaderOf } from "./segment.ts";
 
-/** Of a file that has its first group alone, in bytes: a longer one was in use, and is missed if it cannot be read. */
+/** The maximum size of a file with only its first group, in bytes. A longer file was in use, so it must be readable. */
 const BEGINNING_BYTES_MAX = 1_024;
 
 export interface RecoveredLog {

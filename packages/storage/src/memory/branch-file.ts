@@ -1,4 +1,4 @@
-// Quarantined branches on the memory disk: there once they are saved, and a save that a crash cuts short is there or not.
+// Quarantined branches on the memory disk. A save is atomic across a crash.
 import type { Prng } from "@kvorum/base";
 import type { Entry } from "@kvorum/raft";
 import type { Branch } from "@kvorum/replica";

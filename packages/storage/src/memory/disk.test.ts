@@ -87,7 +87,7 @@ test("memory disk: a crash takes the state back to the last completed checkpoint
   expect(reopened.read((reader) => reader.get("meta", KEY))).toEqual(Uint8Array.of(1));
 });
 
-test("memory disk: a crash after a clean end takes nothing, one in use takes the state back to its checkpoint", async () => {
+test("memory disk: a crash loses nothing after a clean close, and otherwise restores the checkpoint", async () => {
   const disk = createMemoryDisk({ random: createPrng(1) });
   const stores = openMemoryStores(disk);
   stores.state.transact((writer) => writer.put("records", KEY, Uint8Array.of(1)));
@@ -100,7 +100,7 @@ test("memory disk: a crash after a clean end takes nothing, one in use takes the
   expect(openMemoryStores(disk).state.read(recordOf)).toBe(1);
 });
 
-test("memory disk: a crash leaves a compaction, a reset, an install and a save whole or not at all", async () => {
+test("memory disk: compaction, reset, install and save are atomic across a crash", async () => {
   const seen = new Set<string>();
   for (let seed = 1; seed <= SEEDS; seed++) {
     const { disk, pending } = createSlowDisk(seed);
@@ -191,7 +191,7 @@ test("memory disk: a corrupt entry is never returned, and fails the open if it i
   expect(() => openMemoryStores(disk)).toThrow(refused);
 });
 
-test("memory disk: it counts what was asked of it", async () => {
+test("memory disk: counts its operations", async () => {
   const disk = createMemoryDisk({ random: createPrng(1) });
   const stores = openMemoryStores(disk);
   await stores.log.append({ hardState: undefined, entries: createTestEntries(1, 5, 1) });

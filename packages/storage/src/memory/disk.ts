@@ -8,7 +8,7 @@ import { StateFile, sizeBytesOf } from "./state-file.ts";
 import { MemoryVolume } from "./volume.ts";
 
 export interface MemoryDiskOptions {
-  /** Decides what a crash leaves of what was being flushed. */
+  /** Decides how much of an in-flight flush survives a crash. */
   readonly random: Prng;
   /** Calls `done` once a flush that begins now is complete: later, or never. By default in a microtask. */
   readonly completeFlush?: (done: () => void) => void;

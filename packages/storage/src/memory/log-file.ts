@@ -117,8 +117,8 @@ export class LogFile {
   }
 
   /**
-   * What an open does: takes the tail that a crash left if it is whole, drops it if it is torn, and verifies the last entries.
-   * @throws KvorumError data_corrupt — one of them has rotted
+   * Recovery on open: keeps a complete tail, discards a torn one, and verifies the last entries.
+   * @throws KvorumError data_corrupt — one of them is corrupt
    */
   recover(): void {
     this.#recoverTail();

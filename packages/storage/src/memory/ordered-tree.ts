@@ -35,7 +35,7 @@ export class OrderedTree {
     return this.#tree.get(key);
   }
 
-  /** The tree with `key` set. Key and value are kept as they are: the caller gives them away. */
+  /** The tree with `key` set. Takes ownership of key and value, without copying. */
   with(key: Bytes, value: Bytes): OrderedTree {
     const tree = this.#tree.clone();
     tree.set(key, value, true);

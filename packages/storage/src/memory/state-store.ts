@@ -117,7 +117,7 @@ export class MemoryStateStore implements StateStore {
     this.#tables = { ...this.#file.current };
   }
 
-  /** Runs `complete` at the moment at which the disk has flushed: a crash right after it takes nothing back. */
+  /** Runs `complete` as soon as the disk has flushed, so a crash right after it loses nothing. */
   #flush(complete: () => void): Promise<void> {
     return new Promise((resolve) => {
       this.#session.flush(() => {

@@ -19,7 +19,7 @@ export interface Alarm {
   clear(): void;
 }
 
-/** How the alarm waits; tests bring their own. */
+/** The alarm's timer functions, replaceable in tests. */
 export interface AlarmTimers {
   /** If set, timers and naps end only on ticks of this length. */
   readonly coarseTickMs?: number | null;

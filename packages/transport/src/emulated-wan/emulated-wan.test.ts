@@ -188,7 +188,7 @@ test("openClientLink: a request and its response take half a round trip each", (
   expect(frankfurt.afterMsOf("response")).toBeCloseTo(200 + rttMs / 2, 0);
 });
 
-test("openClientLink: what the datacenter takes to answer is part of the way back only", () => {
+test("openClientLink: service time delays only the response", () => {
   const frankfurt = new Frankfurt({ ...TOPOLOGY, profile: { ...TOPOLOGY.profile, serviceTimeMs: 6 } });
   const link = frankfurt.wan.openClientLink(parseRegion("us-west2"));
   link.receive({ sizeBytes: 10, deliver: frankfurt.note("request") });

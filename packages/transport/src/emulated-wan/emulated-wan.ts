@@ -54,7 +54,7 @@ export interface ClientLink {
 }
 
 export interface EmulatedWan {
-  /** False at first: a cluster bootstraps without delays. Partitions and other changes act all the same. */
+  /** Initially false, so a cluster bootstraps without delays. Partitions and other changes still apply. */
   readonly enabled: boolean;
   /** Every change in force; replayed in this order at another node they give the same links. */
   readonly active: readonly LinkChange[];
@@ -89,7 +89,7 @@ export interface EmulatedWan {
 export interface EmulatedWanOptions {
   readonly topology: Topology;
   readonly localDatacenter: DatacenterId;
-  /** Fixes the random draws of every link. The same at all nodes. */
+  /** Seeds every link. The same on all nodes. */
   readonly seed: number;
   /** The machine's clock and timers unless a test brings its own. */
   readonly timers?: AlarmTimers;

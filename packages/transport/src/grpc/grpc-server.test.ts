@@ -333,7 +333,7 @@ test("gRPC server: a busy port is said to be busy", async () => {
   });
 });
 
-test("gRPC server: discover, ping and the admin calls give back what the node said", async () => {
+test("gRPC server: discover, ping and admin calls return the node's results", async () => {
   await using node = await run();
   const connection = node.connect();
   expect(await connection.discover(TIMEOUT_MS)).toEqual(createFakeServices().discover());
@@ -365,7 +365,7 @@ test("gRPC server: discover, ping and the admin calls give back what the node sa
   admin.close();
 });
 
-test("gRPC server: a node that is not there is unreachable, and the message says what was tried", async () => {
+test("gRPC server: an absent node is unreachable, and the error names the attempt", async () => {
   const silent = createServer();
   await new Promise<void>((resolve) => silent.listen(0, "127.0.0.1", resolve));
   const address = `127.0.0.1:${(silent.address() as { port: number }).port}`;

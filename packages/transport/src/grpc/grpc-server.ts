@@ -50,9 +50,9 @@ export interface GrpcServer {
   /** What health checks answer from now on; SERVING at first. */
   setServing(serving: boolean): void;
   /**
-   * Refuses new operations, finishes those taken, then ends sessions and peers' streams and closes the port. The replica
-   * must run on until this resolves.
-   * @param timeoutMs operations that have not finished by then are cut off
+   * Rejects new operations, completes accepted ones, then ends sessions and peer streams and closes the port. The
+   * replica must keep running until this resolves.
+   * @param timeoutMs operations still pending then are aborted
    */
   stop(timeoutMs: number): Promise<void>;
 }

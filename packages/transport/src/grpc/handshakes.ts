@@ -11,7 +11,7 @@ import { peerOf } from "./server-connections.ts";
 const CLIENT_ROUND_TRIPS = 1;
 /** TCP's handshake, and the HTTP/2 settings that grpc-js waits for. */
 const PEER_ROUND_TRIPS = 2;
-/** A peer sends the first frame of a lane when it has heard that the lane was accepted. */
+/** A peer sends a lane's first frame once it knows that the lane was accepted. */
 const ACCEPTING_ROUND_TRIPS = 1;
 
 export class Handshakes {

@@ -12,7 +12,7 @@ import { PeerConnection } from "./peer-connection.ts";
 
 const DATACENTER = parseDatacenterId("dc-a");
 
-/** Takes connections at an address and says nothing. */
+/** Accepts connections and never responds. */
 async function openVoid() {
   const server = createServer();
   server.listen(0, "127.0.0.1");

@@ -33,7 +33,7 @@ export interface PeerConnectionOptions {
   readonly historyId: () => HistoryId;
   /** Asked at every dial: certificates are replaced. */
   readonly access: () => DialOptions;
-  /** The peer has not accepted a stream, for another reason than the time before. */
+  /** Called when the peer does not accept a stream, if the reason has changed. */
   readonly onUnreached: (reason: string) => void;
   readonly nowMs: () => InstantMs;
   /** Called for each message dropped because the queue is full. */

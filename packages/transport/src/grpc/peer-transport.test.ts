@@ -139,7 +139,7 @@ test("gRPC peer transport: a caller of another cluster, or that is no peer, is r
   transport.close();
 });
 
-test("gRPC peer transport: a peer that was added is heard and answered, one that was removed is neither", async () => {
+test("gRPC peer transport: an added peer can exchange messages, and a removed one cannot", async () => {
   await using world = createGrpcWorld();
   const a = await world.start(A);
   const b: GrpcPeerTransport = await world.start(B, (from, message) => {

@@ -165,7 +165,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     this.#peers.set(address.datacenter, this.#createPeer(address));
   }
 
-  /** Ends its streams and forgets it: nothing comes from it and nothing goes to it any more. */
+  /** Ends the peer's streams and removes it. No further messages are sent or received. */
   removePeer(datacenter: DatacenterId): void {
     const peer = this.#peers.get(datacenter);
     if (peer !== undefined) {

@@ -1,5 +1,5 @@
-// The HTTP/2 connections of a gRPC server. grpc-js says nothing of them, and has an option for the flow-control windows of its clients
-// only, so its HTTP/2 servers are taken from where it keeps them.
+// Access to a gRPC server's HTTP/2 connections. grpc-js does not expose them and sets flow-control windows only for
+// clients, so this reads its internal HTTP/2 servers.
 import type { Http2Server, ServerHttp2Session } from "node:http2";
 import type { Socket } from "node:net";
 import type { Server } from "@grpc/grpc-js";

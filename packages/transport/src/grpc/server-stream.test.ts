@@ -20,7 +20,7 @@ test("server stream: a slow reader gets everything, and the waits for it leave n
   expect(call.listenerCount("cancelled")).toBe(0);
 });
 
-test("server stream: a reader that goes away while it is waited for closes the source", async () => {
+test("server stream: a reader that disconnects during backpressure closes the source", async () => {
   const closed = Promise.withResolvers<void>();
   function* endless(): Generator<string> {
     try {

@@ -1,5 +1,5 @@
-// A handler that answers with a stream, as a function from a request to what is to be sent; a thrown KvorumError is the
-// status. It waits for a slow reader and ends with a caller that goes away.
+// Adapts a function from request to messages into a server-streaming handler. A thrown KvorumError becomes the status.
+// It applies backpressure and stops when the caller disconnects.
 import { type EventEmitter, once } from "node:events";
 import type { handleServerStreamingCall, ServerWritableStream } from "@grpc/grpc-js";
 import { KvorumError } from "@kvorum/base";

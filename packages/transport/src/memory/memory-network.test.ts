@@ -67,7 +67,7 @@ test("memory network: delivery is asynchronous even without delay", () => {
   expect(sendAll([0])).toEqual([{ pingId: 0, atMs: createInstantMs(0) }]);
 });
 
-test("memory network: what is on its way to a process that stops is lost, also if another starts in its place", () => {
+test("memory network: messages in flight to a stopped process are lost, even if it restarts", () => {
   const clock = new VirtualClock();
   const network = new MemoryNetwork({ clock, transmit: ({ sentAtMs }) => addMs(sentAtMs, DELAY_MS) });
   const arrivals: string[] = [];

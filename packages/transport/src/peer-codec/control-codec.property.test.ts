@@ -1,4 +1,4 @@
-// Control messages over their codec: read back as written, and nothing malformed is taken.
+// Control messages round-trip through their codec, and malformed input is rejected.
 import { ByteReader, ByteWriter, createEpoch, createLogIndex, parseDatacenterId } from "@kvorum/base";
 import { createPlaceMemory } from "@kvorum/protocol";
 import type { ControlMessage } from "@kvorum/replica";

@@ -1,4 +1,4 @@
-// Peer messages over the codec: read back as written on every lane, and nothing malformed is taken.
+// Peer messages round-trip on every lane, and malformed input is rejected.
 import {
   createEpoch,
   createInstantMs,

@@ -29,7 +29,7 @@ export interface PeerMessageRow<Message extends PeerMessage = PeerMessage> {
   readonly isAnswer: boolean;
   /** @param memory of the frame that the message goes into */
   write(writer: ByteWriter, message: Message, memory: PlaceMemory): void;
-  /** About what it carries besides a few small fields, without encoding it: for the bandwidth of emulated links. */
+  /** The approximate payload size, without encoding, for the bandwidth of emulated links. */
   contentBytes(message: Message): number;
 }
 

@@ -2,7 +2,7 @@
 
 export interface ScheduledEvent {
   readonly atMs: number;
-  /** Of two events at one instant the one that was asked for first comes first. */
+  /** Breaks ties: of two events at one instant, the one scheduled first runs first. */
   readonly sequence: number;
   /** The length of the causal chain that led to this event at about the same instant. */
   readonly generation: number;

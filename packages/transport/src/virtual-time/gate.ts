@@ -45,7 +45,7 @@ export class Gate {
     }
   }
 
-  /** The process is dead: what waited for it is lost, and so is all that comes. */
+  /** The process is dead: held and future callbacks are dropped. */
   close(): void {
     this.#state = "gone";
     this.#waiting = [];

@@ -5,7 +5,10 @@
  * level).
  */
 export const MICROTASK_DEPTH_MAX = 12;
-/** After an event that says nothing of promises: stores may answer some without a flush, and those wait an event or two. */
+/**
+ * After an event that does not report a settled promise. Stores may settle some without a flush, and those wait an
+ * event or two.
+ */
 export const MICROTASK_DEPTH_ALWAYS = 2;
 /**
  * A long causal chain of events within this much virtual time, in ms, is a livelock. Busy simulations reach 22 events.
