@@ -46,7 +46,7 @@ export const QUEUE_LEASE_MS = 5_000;
 export const QUEUE_TAKE_MESSAGES_MAX = 100;
 /** Payload bytes of one take, at least one message apart from that: its answer is one frame. */
 export const QUEUE_TAKE_BYTES_MAX = 1 << 20;
-/** Deliveries that one keep or finish speaks of. */
+/** Deliveries in one keep or finish. */
 export const QUEUE_DELIVERIES_MAX = 1_000;
 /** Unconfirmed deliveries of a message, after which each further one counts as a failed attempt. */
 export const QUEUE_SILENT_DELIVERIES_MAX = 10;

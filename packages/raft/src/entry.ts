@@ -95,7 +95,7 @@ export function decodeEntry(frame: Uint8Array): Entry {
   };
 }
 
-/** Of a frame as it says itself, unchecked: to find one's way among many. */
+/** Reads a frame's index and term without verifying its checksum, for scanning many frames. */
 export function peekEntry(frame: Uint8Array): Pick<Entry, "index" | "term"> {
   const view = new DataView(frame.buffer, frame.byteOffset, frame.byteLength);
   return { index: createLogIndex(readUint48(view, 14)), term: createTerm(readUint48(view, 8)) };

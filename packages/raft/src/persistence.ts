@@ -13,7 +13,9 @@ export class Persistence {
   #term: Term;
   #vote: DatacenterId | null;
   #isBlank: boolean;
-  /** This disk has lost entries: a commit index past any log says so, also after a crash (recovery.ts). */
+  /**
+   * This disk lost entries. Persisted as a commit index past the end of any log, so it survives a crash (recovery.ts).
+   */
   #isLossMarked: boolean;
   /** Term and vote as they are on disk; `#writing` as they will be once the outstanding request is durable. */
   #durable: HardState;

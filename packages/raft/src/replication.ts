@@ -24,7 +24,7 @@ export function replicate(state: RaftState, role: LeaderRole): void {
   }
 }
 
-/** When a follower must be told of a commit that nothing has carried so far; infinite while all know. */
+/** When the next commit notice is due; infinite if every follower has been sent the commit index. */
 export function noticeDueAtMs(state: RaftState, role: LeaderRole): number {
   let dueAtMs = Number.POSITIVE_INFINITY;
   for (const progress of role.progress.values()) {

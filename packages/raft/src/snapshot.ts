@@ -1,4 +1,5 @@
-// The follower's side of a snapshot: raft says that a state is wanted, the driver fetches and installs it, raft continues from there.
+// The follower's side of a snapshot: Raft requests one, the driver fetches and installs it, and Raft resumes from
+// there.
 import { assert } from "@kvorum/base";
 import type { Configuration } from "./configuration.ts";
 import { acknowledge, becomeFollower } from "./follower.ts";

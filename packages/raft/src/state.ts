@@ -46,7 +46,7 @@ export class RaftState {
   readonly persistence: Persistence;
   readonly outbox = new Outbox();
   readonly rounds = new HeartbeatRounds();
-  /** The latest instant that the driver has told. */
+  /** The latest time supplied by the driver. */
   now: InstantMs;
   role: Role;
   /** Undefined unless this voter is recovering from data loss. */

@@ -6,8 +6,8 @@ export const ENTRY_COMMANDS_MAX = 4096;
 /** Bytes of commands in one entry: at most one append message, so that a slow follower gets small batches. */
 export const ENTRY_PAYLOAD_BYTES_MAX = 1024 * 1024;
 /**
- * Client operations that a node holds unanswered, unless its settings say fewer; past it resource_exhausted at once instead of growing
- * memory.
+ * Open client operations per node, unless configured lower. Beyond this, requests fail at once with resource_exhausted,
+ * to bound memory.
  */
 export const OPERATIONS_OPEN_MAX = 20_000;
 /** Keys and values of the commits among them; past it resource_exhausted. Twice what may wait at a leader to be proposed. */
@@ -69,7 +69,7 @@ export const SHIP_WINDOW_BYTES = 8 * 1024 * 1024;
  * that is larger goes by itself.
  */
 export const SHIP_BATCH_BYTES_MAX = 120 * 1024;
-/** A source without new entries says that it is alive, and as of when it is complete, this often, in ms. */
+/** Interval, in ms, of the heartbeats in which a source without new entries reports its freshness. */
 export const SHIP_HEARTBEAT_INTERVAL_MS = 100;
 /** The same for an idle learner, in ms. With the longest one-way delay (0.2 s) it stays below SHIP_SILENCE_MS_MAX. */
 export const SHIP_HEARTBEAT_IDLE_INTERVAL_MS = 500;
@@ -166,7 +166,10 @@ export const LEADERLESS_PROBE_AFTER_MS = 3_000;
 export const LEADERLESS_PROBE_INTERVAL_MS = 1_000;
 /** A voter detects that it is leaderless within this, in ms: two election timeouts plus the probe delay. */
 export const LEADER_MISSED_MS_MAX = LEADERLESS_PROBE_AFTER_MS + 2_000;
-/** How long a candidate's request waits for a replica that cannot vote yet, in ms: an election timeout later it has asked anew. */
+/**
+ * How long a vote request is held for a replica that cannot vote yet, in ms: the candidate retries after an election
+ * timeout.
+ */
 export const VOTE_REQUEST_HELD_MS_MAX = 1_000;
 
 /** Rows in one chunk of a snapshot, in bytes: about 2 ms to read, to check and to write. */

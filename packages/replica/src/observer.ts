@@ -11,7 +11,7 @@ export interface ServedRead {
   readonly source: ClientSource;
   readonly level: Consistency["level"];
   readonly readAtMs: InstantMs;
-  /** The last entry that the state had applied which it was served from. */
+  /** The last applied entry of the state that served it. */
   readonly position: AppliedPosition;
   /** "": the default one. */
   readonly database: string;

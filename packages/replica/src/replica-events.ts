@@ -1,6 +1,6 @@
 // Replica events, with stable names: for the log, and for reports that break down failover time.
 
-/** Every event, and what it says. */
+/** All events and their meanings. */
 export const REPLICA_EVENTS = {
   campaign_begun:
     "A voter asks for votes: `role` says whether for a trial round (pre_candidate) or in earnest (candidate).",

@@ -5,7 +5,7 @@ import type { WrittenVersion } from "../operations/entry.ts";
 import type { DatabaseStage } from "../state/database-stage.ts";
 import type { ChecksummedWriter } from "./write-checksum.ts";
 
-/** Of one entry. */
+/** The changes of one entry. */
 export interface EntryChanges {
   readonly writtenKeys: WrittenVersion[];
   readonly droppedDatabases: string[];
@@ -16,8 +16,8 @@ export interface ApplyContext {
   readonly writer: ChecksummedWriter;
   readonly databases: DatabaseStage;
   readonly changes: EntryChanges;
-  /** Of the command. */
+  /** The command's versionstamp. */
   readonly versionstamp: Versionstamp;
-  /** The leader's, as the entry has it: the only clock of the state machine. */
+  /** The entry's leader time: the state machine's only clock. */
   readonly nowMs: WallMs;
 }

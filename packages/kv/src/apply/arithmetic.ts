@@ -28,7 +28,7 @@ export function arithmeticResult(mutation: Arithmetic, current: EncodedValue | u
   return ofU64s(mutation, current);
 }
 
-/** Of KvU64s, wrapping. */
+/** Wrapping arithmetic on KvU64s. */
 function ofU64s({ kind, operand }: Arithmetic, current: EncodedValue | undefined): ArithmeticResult {
   if (operand.encoding !== "le64") {
     return refused(`Failed to perform '${kind}' mutation on a non-U64 operand`);

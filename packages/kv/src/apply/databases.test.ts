@@ -35,7 +35,7 @@ test("database: the same key in two of them is two records, and each is made by 
   ]);
 });
 
-test("database: written keys say which one they are of", () => {
+test("database: written keys carry their database's name", () => {
   const kv = new TestMachine();
   const write = { commitId: null, checks: [], mutations: [set(["a"], 1)], database: "orders" };
   expect(kv.applyAt(1, { kind: "write", write }).writtenKeys).toMatchObject([

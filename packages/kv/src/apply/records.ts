@@ -29,7 +29,7 @@ export function putRecord(
   changes.writtenKeys.push({ database: database.name, key, versionstamp });
 }
 
-/** Removes a record and its expiry; one that is not there is not missed. */
+/** Removes a record and its expiry; a no-op if it is absent. */
 export function removeRecord(context: ApplyContext, database: Database, key: Uint8Array): void {
   const storedKey = recordKey(database.number, key);
   if (endFormer(context, database, { storedKey, key })) {
@@ -39,7 +39,7 @@ export function removeRecord(context: ApplyContext, database: Database, key: Uin
   }
 }
 
-/** Takes the record that a key has out of the sizes and the timeline; false: it has none. */
+/** Removes a key's current record from the sizes and the timers; false if there is none. */
 function endFormer(
   { writer }: ApplyContext,
   database: Database,

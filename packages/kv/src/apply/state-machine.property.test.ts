@@ -132,7 +132,7 @@ test("stage: every changed key is reported, or its database is reported as dropp
   );
 });
 
-test("sweepDueAtMs: is what the store says after every transaction, and follows what sweeps leave", () => {
+test("sweepDueAtMs: matches the store after every transaction and sweep", () => {
   fc.assert(
     fc.property(historyPlan, (plan) => {
       const store = new MemoryState();

@@ -1,4 +1,4 @@
-// What applying promises, one example each; the property tests say it for all histories.
+// The guarantees of apply, one example each; the property tests check them for all histories.
 import { createEpoch, createWallMs, KvorumError } from "@kvorum/base";
 import { encodeKey, singleKeyRange, type Versionstamp, versionstampToHex } from "@kvorum/keyspace";
 import { expect, test } from "vitest";

@@ -82,7 +82,7 @@ export class StateMachine {
     return this.#state;
   }
 
-  /** What the applied entries say of the cluster: its epochs and its configuration. */
+  /** The cluster's epochs and configuration, as of the applied entries. */
   get cluster(): ClusterState {
     return this.#cluster;
   }

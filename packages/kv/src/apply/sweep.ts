@@ -103,7 +103,7 @@ function boundsOf({ databaseNumber }: Timer): { readonly start: Uint8Array; read
   return { start: recordKey(databaseNumber, new Uint8Array(0)), end: recordKey(databaseNumber + 1, new Uint8Array(0)) };
 }
 
-/** Does the work if the timer's database is still there; says whether. */
+/** Runs `work` if the timer's database still exists, and returns whether it did. */
 function withOwner(context: ApplyContext, timer: Timer, work: (database: Database) => void): boolean {
   const isOwned = context.databases.find(timer.databaseName)?.number === timer.databaseNumber;
   if (isOwned) {

@@ -1,5 +1,5 @@
-// A transaction's writer that keeps a checksum of the rows that go through it: what the digest of an entry chains, so that
-// two replicas that applied the same command to a different effect are told apart.
+// A transaction writer that checksums the rows that it writes. The entry's digest chains this checksum, which detects
+// replicas that applied the same command with different effects.
 import { crc32Of } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "../state/state-access.ts";
 

@@ -1,4 +1,4 @@
-// What metrics, spans and log lines say of an operation. Closed sets: never a database, a key or an error's message.
+// Operation labels for metrics, spans and logs. Closed sets: never a database, a key or an error message.
 import type { ErrorCode } from "@kvorum/base";
 import type { Operation, Outcome } from "./operation.ts";
 
@@ -42,7 +42,7 @@ export function labelOfOutcome(outcome: Outcome): OutcomeLabel {
   return outcome.kind === "check_failed" ? "check_failed" : "ok";
 }
 
-/** Watches and takes wait for something to happen. Their duration says nothing, so they have no span either. */
+/** Watches and takes are long polls. Their duration is meaningless, so they have no span either. */
 export function isTimed(label: OperationLabel): boolean {
   return label !== "watch" && label !== "queue_take";
 }

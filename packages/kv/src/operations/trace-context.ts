@@ -6,7 +6,7 @@ export interface TraceContext {
   readonly traceId: string;
   /** 16 hex digits. */
   readonly spanId: string;
-  /** One byte. Its lowest bit says that the trace is recorded. */
+  /** One byte. Its lowest bit is the sampled flag. */
   readonly traceFlags: number;
   /** The span is of another process. */
   readonly isRemote?: boolean;

@@ -27,7 +27,7 @@ export interface AppliedState {
   readonly digest: number;
 }
 
-/** What the applied entries say of the cluster itself; changes rarely, and a snapshot carries it. */
+/** Cluster metadata from the applied entries. Changes rarely, and is included in snapshots. */
 export interface ClusterState {
   /** Where each epoch began, ascending; the first is epoch 0 from index 1. */
   readonly lineage: readonly { readonly epoch: Epoch; readonly startIndex: LogIndex }[];

@@ -41,8 +41,9 @@ export class SessionDraft {
   }
 
   /**
-   * Raises the floor as the commit says, then finds what is known of it: its earlier result, or that its sequence is
-   * finished; undefined when it is new. A client ahead of its window drags the floor along, so memory stays bounded.
+   * Raises the floor from the commit id, then looks the commit up: returns its earlier result, a rejection if its
+   * sequence is finished, or undefined if it is new. A client ahead of its window raises the floor further, so memory
+   * stays bounded.
    */
   recall(commitId: CommitId, at: Versionstamp): CommandResult | undefined {
     const { sequence, finishedBelow } = commitId;

@@ -66,7 +66,7 @@ export class DatabaseStage {
     this.#markChanged(name);
   }
 
-  /** Ends an entry: hands over what it changed, in the order of first use. */
+  /** Ends an entry and reports its changes, in order of first use. */
   endEntry(count: CountRow): void {
     for (const name of this.#changedInEntry) {
       count(databaseKey(name), this.#rowOf(name));

@@ -1,4 +1,4 @@
-// What a snapshot says of the databases themselves.
+// Reads database metadata from a snapshot.
 
 import { DATABASES_MAX } from "../limits.ts";
 import type { DatabaseInfo } from "../operations/operation.ts";

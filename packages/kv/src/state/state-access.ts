@@ -16,7 +16,10 @@ export interface StateReader {
   ): readonly (readonly [key: Uint8Array, value: Uint8Array])[];
 }
 
-/** A transaction: its own writes are seen by its reads; nothing is seen by others until it ends. What it is given must not change any more. */
+/**
+ * A transaction: it reads its own writes, which are invisible to others until it ends. Bytes passed to it must not be
+ * modified afterwards.
+ */
 export interface StateWriter extends StateReader {
   put(table: StateTable, key: Uint8Array, value: Uint8Array): void;
   remove(table: StateTable, key: Uint8Array): void;

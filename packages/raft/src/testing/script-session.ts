@@ -1,4 +1,4 @@
-// The commands of the scripts in testdata: what a person says happens to a few voters, and what is seen of it.
+// The commands of the testdata scripts: the events that they apply to a few voters, and their output.
 
 import {
   createInstantMs,

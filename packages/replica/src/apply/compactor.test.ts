@@ -71,7 +71,7 @@ test("Compactor: the log is cut only after the checkpoint that covers the cut, o
   expect(compactor.isRunning).toBe(false);
 });
 
-test("Compactor: what a checkpoint covered beyond its cut is cut later without another", async () => {
+test("Compactor: the rest of what a checkpoint covers is compacted later without another checkpoint", async () => {
   const stores = new Stores();
   const compactor = compactorOf(stores);
   stores.lastIndex = at(500);

@@ -17,7 +17,7 @@ export type Part =
   | { readonly kind: "fetching" }
   /** It has been asked to stop. */
   | { readonly kind: "leaving" }
-  /** It votes or learns, as its role says. */
+  /** It acts as a voter or learner, according to its role. */
   | { readonly kind: "active" };
 
 export interface ParticipationOptions {

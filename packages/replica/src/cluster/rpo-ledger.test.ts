@@ -70,7 +70,7 @@ test("RpoLedger: the exposure of an unresponsive region grows", () => {
   expect(voter.exposures(20)).toEqual([{ region: "asia-southeast1", entries: 5, bytes: 500, ageMs: 14 }]);
 });
 
-test("RpoLedger: of a region its furthest datacenter counts", () => {
+test("RpoLedger: a region's most advanced datacenter counts", () => {
   const voter = new Voter();
   voter.commit(9);
   voter.durable(ASIA_A, 3);
@@ -96,7 +96,7 @@ test("RpoLedger: a voter of another region, as during a move, has on disk what i
   expect(voter.exposures(9)).toEqual([{ region: "europe-west3", entries: 1, bytes: 100, ageMs: 5 }]);
 });
 
-test("RpoLedger: a disk that was wiped has nothing any more", () => {
+test("RpoLedger: a wiped disk counts as empty", () => {
   const voter = new Voter();
   voter.commit(4);
   voter.durable(ASIA_A, 4);

@@ -156,7 +156,7 @@ test("epoch claim: it begins only after the last lease that a promiser granted h
   expect(claim.step(state(), at(8100)).kind).toBe("begin");
 });
 
-test("epoch claim: a promiser that restarted and says a full lease again does not prolong the wait", () => {
+test("epoch claim: a restarted promiser that reports a full lease again does not prolong the wait", () => {
   const claim = claimOf();
   seen(claim, EU_AND_ASIA);
   for (const datacenter of EU_AND_ASIA) {

@@ -59,7 +59,7 @@ export interface EpochClaimOptions {
   readonly self: Member;
   /** Every datacenter of the cluster, this one included. */
   readonly members: readonly Member[];
-  /** Told apart from earlier claims of this replica by this number. */
+  /** Distinguishes this claim from this replica's earlier ones. */
   readonly claimId: number;
   /** The epoch that is to end: the one that this replica was in when the operator asked. */
   readonly ends: Epoch;
@@ -67,7 +67,7 @@ export interface EpochClaimOptions {
   /** isLeaseNeeded of the cluster: without a lease nothing tells whether the old primary serves. */
   readonly isLeaseNeeded: boolean;
   readonly now: InstantMs;
-  /** When the claim is given up, by the own clock. */
+  /** When the claim times out, by the local clock. */
   readonly deadlineAtMs: InstantMs;
 }
 

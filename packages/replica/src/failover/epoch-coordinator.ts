@@ -53,7 +53,7 @@ export interface EpochView {
   readonly isLeader: boolean;
   readonly isLearner: boolean;
   readonly leader: DatacenterId | null;
-  /** A voter without a leader that could serve, for long. */
+  /** Whether this voter has long been without a leader that can serve. */
   readonly isLeaderless: boolean;
   /** Of the replica's part in the cluster (participation.ts). */
   readonly isSound: boolean;
@@ -76,7 +76,7 @@ export class EpochCoordinator {
   readonly #options: EpochCoordinatorOptions;
   readonly #promises: LeasePromises;
   #lease: RegionLease | null = null;
-  /** When this leader could serve last, or began to lead. */
+  /** When this leader could last serve, or was elected. */
   #servedAtMs = createInstantMs(Number.NEGATIVE_INFINITY);
   #acquireUntilMs = createInstantMs(Number.NEGATIVE_INFINITY);
   #claim: RunningClaim | null = null;
@@ -135,7 +135,7 @@ export class EpochCoordinator {
     return this.#isNeeded;
   }
 
-  /** Whether this region may serve what must be linearizable, as far as leases say. */
+  /** Whether the region lease allows this region to serve linearizable operations. */
   mayServe(isLeader: boolean, now: InstantMs): boolean {
     // With --primary-down a later epoch can begin while this lease is still valid.
     if (this.isFrozen || this.#options.announcements.laterAt !== null) {

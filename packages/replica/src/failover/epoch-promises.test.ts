@@ -59,7 +59,7 @@ test("epoch promise: an epoch that has begun, or one before a promised one, is r
   }
 });
 
-test("epoch promise: the claim of no epoch is a question", () => {
+test("epoch promise: a claim without an epoch is a probe", () => {
   expect(answerClaim(state(record(0, null)), claim(0), CLAIMANT)).toMatchObject({
     message: { kind: "epoch_refused", epoch: 0, promised: 0 },
   });

@@ -37,7 +37,7 @@ test("epoch recovery: another datacenter of each of a majority of regions must h
   expect(asking.record).toEqual({ epoch: 0, promised: null, resetting: false });
 });
 
-test("epoch recovery: it begins as if it had promised the highest epoch that it was told of", () => {
+test("epoch recovery: it starts as if it had promised the highest reported epoch", () => {
   const asking = recovery();
   answer(asking, "us-a", 0);
   answer(asking, "asia-a", 3);

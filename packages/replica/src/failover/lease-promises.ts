@@ -24,7 +24,7 @@ export interface LeasePromisesOptions {
 
 export class LeasePromises {
   readonly #durationMsMax: number;
-  /** Until when some lease that was granted here may be in force, by the own clock. Never decreases. */
+  /** The latest expiry of any lease granted here, by the local clock. Never decreases. */
   #grantedUntilMs: InstantMs;
   /** Grants are for this epoch or a later one. Never decreases. */
   #epoch: Epoch;

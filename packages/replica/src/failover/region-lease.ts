@@ -98,7 +98,7 @@ export class RegionLease {
     return this.#isNeeded;
   }
 
-  /** Until when it is held, by the own clock: -Infinity before the first grants, Infinity when none is needed. */
+  /** The expiry, by the local clock: -Infinity before the first grants, Infinity if no lease is needed. */
   get expiresAtMs(): InstantMs {
     return this.#expiresAtMs;
   }

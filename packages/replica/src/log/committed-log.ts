@@ -10,7 +10,7 @@ export interface CommittedLog {
   /** Highest index known to be committed anywhere. Invariant: shippableIndex ≤ commitIndex. */
   readonly commitIndex: LogIndex;
   readonly lastIndex: LogIndex;
-  /** Every commit acknowledged before this instant is at or below `commitIndex`; NaN when that cannot be said. */
+  /** Every commit acknowledged before this instant is at or below `commitIndex`; NaN if unknown. */
   asOfMs(now: InstantMs): InstantMs;
   readonly leader: DatacenterId | null;
   readonly term: Term;

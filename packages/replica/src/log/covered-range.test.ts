@@ -30,7 +30,7 @@ test("coveredRange: the first entry from a key on, as npm's client asks for one 
   expect([coveredRange(asked, []), coveredRange(asked, [entry("users", "grace")])]).toEqual([one, one]);
 });
 
-test("coveredRange: a page of one entry of everything begins with no key, and is what it says", () => {
+test("coveredRange: a one-entry page of a full list does not start at a key, and is not treated as a point read", () => {
   for (const start of [Uint8Array.of(0), successorOf(encodeKey(["users", "ada"]))]) {
     const page = { start, end: END, limit: 1, reverse: false };
     expect(coveredRange(page, [])).toEqual(page);

@@ -19,7 +19,7 @@ export interface FullDiskHandlerOptions extends HandOverOptions {
 }
 
 export class FullDiskHandler {
-  /** The replica has stopped: no write waits for space any more. */
+  /** The replica has stopped: writes no longer wait for free space. */
   readonly stop: () => void;
   readonly #options: FullDiskHandlerOptions;
   /** Other voters that reported a full disk, and when each report expires. */

@@ -26,7 +26,7 @@ export interface ControlHandlerOptions {
 /** The replica at this moment. */
 export interface ControlView {
   readonly role: VoterRole | LearnerRole;
-  /** A voter without a leader that could serve, for long. */
+  /** Whether this voter has long been without a leader that can serve. */
   readonly isLeaderless: boolean;
   /** A change of role is in flight: the request has to wait. */
   readonly isChanging: boolean;

@@ -69,7 +69,7 @@ interface CommittedReach {
 }
 
 export function lostWrites(given: LostWritesInput): LostWrites {
-  // A wiped disk looks like an empty log of epoch 0, but says nothing about what its voter had acknowledged.
+  // A wiped disk looks like an empty log of epoch 0, but is no evidence of what its voter had acknowledged.
   const input = { ...given, logs: given.logs.filter(({ log }) => log.lastIndex > 0) };
   const readable = input.logs.filter(({ log }) => log.lastIndex > input.forkIndex);
   const newest = newestOf(readable);

@@ -96,7 +96,7 @@ export type ShipLaneMessage =
       /** The epoch that the learner takes part in: it takes entries from sources of no other. */
       readonly epoch: Epoch;
       readonly windowBytes: number;
-      /** The learner's own clock, given back as echoMs. */
+      /** The learner's timestamp, returned as echoMs. */
       readonly askedAtMs: InstantMs;
     }
   /** Gives back window: everything up to `durableIndex` was received and flushed. */
@@ -123,7 +123,9 @@ export type ShipLaneMessage =
       readonly nextIndex: LogIndex;
       /** Highest index that the source knows to be committed. */
       readonly commitIndex: LogIndex;
-      /** Every commit acknowledged before this instant is at or below `commitIndex`; NaN when the source cannot say. */
+      /**
+       * Every commit acknowledged before this instant is at or below `commitIndex`; NaN if the source does not know.
+       */
       readonly asOfMs: InstantMs;
       /** The leader and its term as the source knows them: where strong operations are forwarded to. */
       readonly leader: DatacenterId | null;
@@ -131,8 +133,8 @@ export type ShipLaneMessage =
       /** The latest askedAtMs that the source had received, by the learner's clock; NaN when none. */
       readonly echoMs: InstantMs;
       /**
-       * When it received that, the source knew every commit that had been acknowledged this long before, in ms; NaN when it
-       * could not say. With echoMs it proves an age without comparing two clocks.
+       * On receiving that timestamp, the source knew every commit acknowledged this long before, in ms; NaN if unknown.
+       * With echoMs it proves an age without comparing clocks.
        */
       readonly completeAgeMs: number;
       /** The source's state at some applied index; null when it has none to state. */
@@ -148,7 +150,7 @@ export type ShipLaneMessage =
   | { readonly kind: "ship_diverged"; readonly subscription: number; readonly lineage: Lineage }
   /** Instead of entries that were compacted away. The learner pulls its chunks, then the log from base.index + 1 on. */
   | { readonly kind: "snapshot_offer"; readonly subscription: number; readonly manifest: SnapshotManifest }
-  /** Asks for a snapshot outright: a follower whose leader said that its log no longer reaches back. */
+  /** An explicit snapshot request, from a follower whose leader reported that its log is compacted. */
   | { readonly kind: "snapshot_ask"; readonly subscription: number }
   /** Chunks are numbered from 0; one that was lost is pulled again. */
   | { readonly kind: "snapshot_pull"; readonly snapshotId: number; readonly chunk: number }

@@ -4,7 +4,7 @@ import type { DatacenterId } from "@kvorum/base";
 
 export interface SourceCandidates {
   readonly self: DatacenterId;
-  /** The learners of this one's region, in relay order, itself included. */
+  /** The learners of this region in relay order, including this one. */
   readonly siblings: readonly DatacenterId[];
   readonly voters: readonly DatacenterId[];
   readonly leader: DatacenterId | null;

@@ -37,7 +37,7 @@ export interface SourceFollowerOptions {
   readonly line: SourceLine;
   readonly questions: OpenQuestions;
   readonly position: () => LogPosition;
-  /** A message with this stamp of the own clock is sent. */
+  /** Called when a message with this local timestamp is sent. */
   readonly onAsked: (at: InstantMs) => void;
   readonly now: InstantMs;
 }
@@ -75,7 +75,7 @@ interface Subscription {
 export interface SourceView {
   readonly now: InstantMs;
   readonly leader: DatacenterId | null;
-  /** As of when the log was last proven complete, by the own clock; NaN unknown. */
+  /** When the log was last proven complete, by the local clock; NaN if unknown. */
   readonly asOfMs: InstantMs;
 }
 

@@ -45,7 +45,7 @@ export class QueueWaiters {
     }
     queue.waiting.delete(request);
     if (queue.proposed.delete(request)) {
-      // What it took is not first in the queue any more.
+      // The messages that it took are no longer at the head of the queue.
       queue.readyAtMs = undefined;
     }
     if (queue.waiting.size + queue.proposed.size === 0) {

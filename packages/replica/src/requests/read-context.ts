@@ -1,4 +1,4 @@
-// What a replica may answer from its own state at one moment, and the rule that says so for each level.
+// The rules, per consistency level, for which reads a replica may serve from its own state.
 import { assertNever, type Epoch, type InstantMs } from "@kvorum/base";
 import type { AppliedPosition, Bookmark, Consistency, Operation } from "@kvorum/kv";
 
@@ -26,7 +26,10 @@ export interface ReadContext {
   readonly epoch: Epoch;
   /** freshnessAgeMs, for the provenance. */
   readonly ageMs: number | null;
-  /** Every commit acknowledged this long ago, in ms by the own clock, has been applied here; null: nothing can be proven. */
+  /**
+   * Every commit acknowledged this long ago, in ms by the local clock, has been applied here; null if there is no
+   * proof.
+   */
   readonly provenAgeMs: number | null;
   /** The region lease holds, or none is needed. While false a leader answers nothing that must be linearizable. */
   readonly mayServe: boolean;

@@ -30,7 +30,7 @@ interface WaitingSession extends Read {
 export class ReadQueue {
   #local: Read[] = [];
   #sessions: WaitingSession[] = [];
-  /** The state that the waiting sessions were last compared with: another look at the same one would find the same. */
+  /** The state against which waiting session reads were last checked, to skip redundant checks. */
   #sessionsSeen: { readonly index: LogIndex; readonly epoch: Epoch } | null = null;
   #unconfirmed: Read[] = [];
   /** By the read sequence of the heartbeat round that will confirm them. */

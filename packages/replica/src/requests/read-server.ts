@@ -32,7 +32,7 @@ export interface ReadServerOptions {
 export interface PreparedAnswer {
   readonly read: Read | ConfirmedAt;
   readonly outcome: Outcome;
-  /** What the applied state has and the answer was not shown, in log order: nothing unless an adversary holds reads back. */
+  /** Applied entries hidden from the response, in log order; empty unless the adversary holds reads back. */
   readonly missed: readonly EntryWrites[];
 }
 

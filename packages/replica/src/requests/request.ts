@@ -28,7 +28,7 @@ export class Request {
   readonly pollEndsAtMs: InstantMs;
   /** True for an operation that another node forwarded here: it is never forwarded again. */
   readonly fromPeer: boolean;
-  /** Of the keys and values that a commit writes; 0 for everything else. */
+  /** Size of the keys and values that a commit writes; 0 for other operations. */
   readonly sizeBytes: number;
   stage: RequestStage = { kind: "waiting" };
   /** A write was proposed or forwarded at least once: on timeout its outcome is unknown, not rejected. */
@@ -69,7 +69,7 @@ export class Request {
     return this.#onOutcome === undefined;
   }
 
-  /** The first answer counts; a later one (an operation that was sent twice) is dropped. */
+  /** The first answer wins; a later one, from a retry, is dropped. */
   answer(outcome: Outcome): void {
     const onOutcome = this.#onOutcome;
     this.#onOutcome = undefined;

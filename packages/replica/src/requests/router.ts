@@ -57,7 +57,7 @@ export class Router {
   readonly #openMax: number;
   /** Every request without an answer; bounded by #openMax. */
   #open = new Set<Request>();
-  /** Of the commits among them; bounded by REQUESTS_OPEN_BYTES_MAX. */
+  /** Bytes of the open commits; bounded by REQUESTS_OPEN_BYTES_MAX. */
   #openBytes = 0;
   readonly #close = (request: Request): void => {
     this.#watches.remove(request);
@@ -79,7 +79,7 @@ export class Router {
     this.#sweptAtMs = now;
   }
 
-  /** Of commands that are in the log and not applied. */
+  /** Bytes of commands that are in the log and not yet applied. */
   get proposedBytes(): number {
     return this.#commands.proposedBytes;
   }
@@ -148,7 +148,7 @@ export class Router {
     this.#woken.push(...this.#watches.takeTouched(changes));
   }
 
-  /** The state is another one: whatever a watch waits for may be in it. */
+  /** The state was replaced, so any watched key may have changed. */
   stateReplaced(appliedIndex: LogIndex): void {
     this.#commands.stateReplaced(appliedIndex);
     this.#woken.push(...this.#watches.takeAll());

@@ -78,7 +78,7 @@ export class Watches {
     return this.#takeOut([...touched]);
   }
 
-  /** Takes out every watch: the state is another one. */
+  /** Removes all watches, after the state was replaced. */
   takeAll(): readonly Request[] {
     return this.#takeOut([...this.#parked.keys()]);
   }

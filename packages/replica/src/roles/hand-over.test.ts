@@ -1,4 +1,4 @@
-// The rule by which a replica hands its leadership over, against a role that does what the test says. The whole of it is in
+// Tests the leadership transfer policy against a stub role. End-to-end tests are in
 // test/replica/graceful-shutdown.test.ts.
 import {
   addMs,
@@ -45,7 +45,7 @@ function order(followers: Followers, voters: readonly DatacenterId[] = [SELF, B,
   );
 }
 
-/** A voter that leads until the test says otherwise, and the hand-over at it. */
+/** A stub voter that leads until the test changes that, and its leadership transfer. */
 class Leaving {
   readonly events: string[] = [];
   readonly asked: DatacenterId[] = [];

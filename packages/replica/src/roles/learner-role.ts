@@ -38,7 +38,7 @@ export interface LearnerRoleOptions {
    * allowed.
    */
   readonly mayTakeFrom: (source: DatacenterId) => boolean;
-  /** As of when the log was last proven complete, by the own clock; NaN unknown. */
+  /** When the log was last proven complete, by the local clock; NaN if unknown. */
   readonly provenAsOfMs: (now: InstantMs) => InstantMs;
   readonly onAsked: SourceFollowerOptions["onAsked"];
   readonly onPersisted: () => void;
@@ -216,7 +216,7 @@ export class LearnerRole implements CommittedLog {
     this.#follower.flushed(bytes, now);
   }
 
-  /** Everything that a learner holds is committed; said on disk, since as a voter it may once have held more. */
+  /** A learner's whole log is committed. This is persisted, since as a voter it may once have held more. */
   #hardStateAfter({ entries }: LearnerWrite): HardState {
     const { hardState, lastIndex } = this.#options.log;
     return isMarkedLost(hardState) ? hardState : { ...hardState, commitIndex: entries.at(-1)?.index ?? lastIndex };

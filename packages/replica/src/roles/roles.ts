@@ -72,13 +72,13 @@ export interface RolesOptions {
   readonly onEpochEnding: () => void;
   /** The state is about to be replaced: what was opened on it must be closed. */
   readonly onStateLeaving: () => void;
-  /** The state store holds another state: it must be loaded anew before anything is applied or read. */
+  /** The state was replaced: reload it before anything is applied or read. */
   readonly onStateReplaced: () => void;
   /** A checkpoint, a compaction or a snapshot's transfer is in flight: the state must not be replaced. */
   readonly isStateBusy: () => boolean;
-  /** The role is another one now. */
+  /** Called after the role has changed. */
   readonly onChanged: () => void;
-  /** A message with this stamp of the own clock left for a source. */
+  /** Called when a message with this local timestamp is sent to a source. */
   readonly onAsked: (at: InstantMs) => void;
   readonly onPersisted: () => void;
   readonly onFatal: (error: unknown) => void;

@@ -77,7 +77,7 @@ export class VoterRole implements CommittedLog {
   readonly #appendedAtMs = new Map<LogIndex, InstantMs>();
   /** Requests whose flush has completed since the last iteration. */
   readonly #persisted: PersistRequest[] = [];
-  /** Disk writes that raft has asked for and not been told of. */
+  /** Disk writes that Raft requested and whose completion has not been reported to it. */
   #writesPending = 0;
   #committedBefore: LogIndex;
   #leaderHeardAtMs: InstantMs;

@@ -23,7 +23,7 @@ export class AgeProofs {
     this.#options = options;
   }
 
-  /** A message with this stamp of the own clock left for a source. */
+  /** Records that a message with this local timestamp was sent to a source. */
   asked(at: InstantMs): void {
     this.#learned.asked(at);
   }

@@ -26,7 +26,7 @@ interface Opening {
   readonly kind: "opening";
   readonly source: DatacenterId;
   readonly manifest: SnapshotManifest;
-  /** There once the store has made space. */
+  /** Set once the store has made space. */
   install: StateInstall | null;
 }
 

@@ -29,7 +29,7 @@ test("CompleteAge: nothing is proven before an answer was applied", () => {
   expect(age.provenAsOfMs(at(7))).toBe(80);
 });
 
-test("CompleteAge: each step of apply proves what was said of it, and never less than before", () => {
+test("CompleteAge: the proven instant follows the applied index, and never decreases", () => {
   const age = asking(100, 300);
   age.answered(answer(100, 0, 10));
   age.answered(answer(200, 0, 20));

@@ -116,7 +116,7 @@ test("DigestWatch: an index that is forgotten here is not compared", () => {
   expect(watch.verdict(VOTERS, AFTER_GRACE).kind).toBe("suspect");
 });
 
-test("DigestWatch: a peer that agrees again was repaired, and what it said before is void", () => {
+test("DigestWatch: a peer that agrees again was repaired, and its earlier mismatch is discarded", () => {
   const watch = watchAt(VA, 10);
   watch.stated(VB, wrong(5), NOW);
   watch.stated(VB, right(9), NOW);

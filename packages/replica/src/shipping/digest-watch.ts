@@ -28,11 +28,11 @@ interface Difference {
 export type DigestVerdict =
   /** No voter disagrees, or fewer than agree, in which case they have diverged. */
   | { readonly kind: "agrees" }
-  /** Contradicted, and voters that would decide it may still speak. */
+  /** Contradicted, and the deciding voters may still report. */
   | { readonly kind: "pending" }
   /** Contradicted, and the voters that spoke do not decide it. A learner asks those that it has not heard. */
   | ({ readonly kind: "suspect" } & Difference)
-  /** Contradicted by more voters than agree: this replica must serve nothing any more. */
+  /** Contradicted by more voters than agree: this replica must stop serving. */
   | ({ readonly kind: "diverged" } & Difference);
 
 interface Peer {
@@ -124,7 +124,7 @@ export class DigestWatch {
     return undecided > 0 ? { kind: "pending" } : { kind: "suspect", ...difference };
   }
 
-  /** The state was replaced by another: nothing that was compared holds any more. */
+  /** The state was replaced: discards all comparisons. */
   reset(applied: DigestStatement | null): void {
     this.#indexes.fill(0);
     this.#peers.clear();
@@ -147,7 +147,7 @@ export class DigestWatch {
     return this.#indexes[slot] === index ? this.#digests[slot] : undefined;
   }
 
-  /** Compares at an index that both have applied; one that is forgotten here, or older than the last, says nothing. */
+  /** Compares at an index that both have applied. Ignores an index that was evicted here or is older than the last. */
   #compare(peer: Peer, { index, digest: other }: DigestStatement, now: InstantMs): void {
     const own = this.#ownDigest(index);
     if (own === undefined || (peer.compared !== null && peer.compared.index > index)) {

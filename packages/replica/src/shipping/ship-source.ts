@@ -37,7 +37,7 @@ interface Subscription {
 type Pull = Extract<ShipLaneMessage, { kind: "ship_pull" }>;
 type LearnerMessage = Pull | Extract<ShipLaneMessage, { kind: "ship_credit" | "ship_stop" }>;
 
-/** What may be done for a learner whose log ends where its pull says. */
+/** The decision on a learner's pull, given where its log ends. */
 export type PullVerdict =
   | { readonly kind: "serve" }
   | { readonly kind: "refuse" }
@@ -50,7 +50,7 @@ export interface SourceState {
   /** First entry still present. */
   readonly firstIndex: LogIndex;
   readonly epoch: Epoch;
-  /** Every commit that was acknowledged before it is at or below the log's commit index, by the own clock; NaN unknown. */
+  /** Every commit acknowledged before this local instant is at or below the log's commit index; NaN if unknown. */
   readonly provenAsOfMs: InstantMs;
   readonly digest: DigestStatement | null;
   readonly now: InstantMs;

@@ -69,7 +69,7 @@ export class Shipping {
     return this.#snapshots.hasWork;
   }
 
-  /** How far those are that the log is kept for. */
+  /** The positions of the receivers for which the log is retained. */
   get acknowledged(): readonly LogIndex[] {
     return [...this.#entries.durableIndexes, ...this.#snapshots.baseIndexes];
   }

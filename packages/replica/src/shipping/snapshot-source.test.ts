@@ -99,7 +99,7 @@ test("SnapshotSource: a chunk is the same each time, even after later ones, and 
   expect(sent.takeKind("snapshot_chunk")).toEqual([first]);
 });
 
-test("SnapshotSource: the last chunk says so, and past it nothing is sent", () => {
+test("SnapshotSource: the last chunk is marked, and nothing is sent after it", () => {
   const { sent, source } = sourceOf(3);
   source.offer(A, offerAt(10, 10), NOW);
   const snapshotId = sent.takeKind("snapshot_offer")[0]?.manifest.snapshotId ?? -1;

@@ -141,7 +141,7 @@ class HeldBackReplica {
   }
 }
 
-/** What a state says that nothing but these entries was applied to. */
+/** Reads from a state to which only these entries were applied. */
 function readAt(entries: readonly Entry[], ranges: readonly ReadRange[]): KvEntry[][][] {
   const state = new MapState();
   applierOn(state).applyNext(logOf(entries), { keepsFormer: false });

@@ -31,7 +31,7 @@ export interface HeldBackView {
 interface HeldEntry {
   readonly former: FormerState;
   writes: EntryWrites;
-  /** By this clock it was committed before that, whatever the leader's says. */
+  /** By the local clock it was committed before this, regardless of the leader's clock. */
   readonly appliedAtMs: InstantMs;
   /** Its commit time has not arrived yet. */
   isUntold: boolean;
@@ -124,7 +124,7 @@ export class Adversary {
     return first === undefined ? Number.POSITIVE_INFINITY : this.#dueAtMs(first);
   }
 
-  /** The applied state is another one: nothing of it is held back. */
+  /** The applied state was replaced: nothing is held back. */
   stateReplaced(): void {
     this.#held = [];
     this.#rows = new HeldBackRows();

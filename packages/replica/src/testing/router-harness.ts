@@ -162,7 +162,7 @@ export class RouterHarness {
     this.router.settle(applied, this.view, this.now);
   }
 
-  /** Operations forwarded so far: to whom, and at which level. */
+  /** The operations forwarded so far, with their targets and consistency levels. */
   get forwarded(): readonly string[] {
     return this.sent.flatMap(({ to, message }) => {
       if (message.kind !== "forward_request") {
