@@ -96,16 +96,13 @@ test("page: on a phone nothing overflows, and no map labels overlap", async () =
   expect(await overlapping(shown.page, ".map-name, .map-middle:not(.map-idle) span, .map-named span")).toEqual([]);
 });
 
-test.each(["light", "dark"] as const)(
-  "page, %s: has no accessibility violations",
-  async (colorScheme) => {
-    await using shown = await server.open(browser, { ...DESKTOP, colorScheme });
-    await tell(shown.page, CUT);
-    expect(await barriers(shown.page)).toEqual([]);
-    await shown.page.getByRole("button", { name: /^Frankfurt/ }).click();
-    expect(await barriers(shown.page)).toEqual([]);
-  },
-);
+test.each(["light", "dark"] as const)("page, %s: has no accessibility violations", async (colorScheme) => {
+  await using shown = await server.open(browser, { ...DESKTOP, colorScheme });
+  await tell(shown.page, CUT);
+  expect(await barriers(shown.page)).toEqual([]);
+  await shown.page.getByRole("button", { name: /^Frankfurt/ }).click();
+  expect(await barriers(shown.page)).toEqual([]);
+});
 
 test("page: user input is rendered as text", async () => {
   const text = '<img src=x onerror="document.title=1">';

@@ -59,37 +59,28 @@ function valueAt(report: unknown, path: string): unknown {
   return names.reduce<unknown>((value, name) => Reflect.get(Object(value), name), report);
 }
 
-test.each(["sample", "run"])(
-  "report page, %s: every displayed number matches report.json",
-  async (name) => {
-    await using shown = await showPage(browser, join(folder, name, "report.html"));
-    const report: unknown = JSON.parse(readFileSync(join(folder, name, "report.json"), "utf8"));
-    const figures = await shownFigures(shown.page);
-    expect(figures.length).toBeGreaterThan(100);
-    expect(figures.filter(({ path, value }) => valueAt(report, path) !== value)).toEqual([]);
-    expect(figures.filter((figure) => !isReadAs(figure))).toEqual([]);
-  },
-);
+test.each(["sample", "run"])("report page, %s: every displayed number matches report.json", async (name) => {
+  await using shown = await showPage(browser, join(folder, name, "report.html"));
+  const report: unknown = JSON.parse(readFileSync(join(folder, name, "report.json"), "utf8"));
+  const figures = await shownFigures(shown.page);
+  expect(figures.length).toBeGreaterThan(100);
+  expect(figures.filter(({ path, value }) => valueAt(report, path) !== value)).toEqual([]);
+  expect(figures.filter((figure) => !isReadAs(figure))).toEqual([]);
+});
 
-test.each(["sample", "run"])(
-  "report page, %s: makes no network requests and logs no errors",
-  async (name) => {
-    await using shown = await showPage(browser, join(folder, name, "report.html"));
-    await shown.page.emulateMedia({ colorScheme: "dark" });
-    expect(shown.complaints).toEqual([]);
-  },
-);
+test.each(["sample", "run"])("report page, %s: makes no network requests and logs no errors", async (name) => {
+  await using shown = await showPage(browser, join(folder, name, "report.html"));
+  await shown.page.emulateMedia({ colorScheme: "dark" });
+  expect(shown.complaints).toEqual([]);
+});
 
-test.each(["sample", "run"])(
-  "report page, %s: on a phone nothing overflows, and no labels overlap",
-  async (name) => {
-    await using shown = await showPage(browser, join(folder, name, "report.html"));
-    expect(await overflowing(shown.page)).toEqual([]);
-    expect(await overlapping(shown.page, ".chart .tick")).toEqual([]);
-    expect(await overlapping(shown.page, ".space-time .step, .space-time .place")).toEqual([]);
-    expect(await overlapping(shown.page, ".map-label")).toEqual([]);
-  },
-);
+test.each(["sample", "run"])("report page, %s: on a phone nothing overflows, and no labels overlap", async (name) => {
+  await using shown = await showPage(browser, join(folder, name, "report.html"));
+  expect(await overflowing(shown.page)).toEqual([]);
+  expect(await overlapping(shown.page, ".chart .tick")).toEqual([]);
+  expect(await overlapping(shown.page, ".space-time .step, .space-time .place")).toEqual([]);
+  expect(await overlapping(shown.page, ".map-label")).toEqual([]);
+});
 
 test.each([
   { name: "sample", colorScheme: "light" },

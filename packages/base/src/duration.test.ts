@@ -15,9 +15,12 @@ test.for([
   expect(findDurationMs(text)).toBe(durationMs);
 });
 
-test.for(["", "5", "s", "-1s", "1e3s", "5 minutes", "1s and", "1,5s", "5S"])("findDurationMs: %j is not a duration", (text) => {
-  expect(findDurationMs(text)).toBeUndefined();
-});
+test.for(["", "5", "s", "-1s", "1e3s", "5 minutes", "1s and", "1,5s", "5S"])(
+  "findDurationMs: %j is not a duration",
+  (text) => {
+    expect(findDurationMs(text)).toBeUndefined();
+  },
+);
 
 test("formatDuration: the largest unit without a fraction", () => {
   expect([0, 1.5, 250, 1_500, 2_000, 90_000, 3_600_000].map(formatDuration)).toEqual([

@@ -27,9 +27,6 @@ test("requireOutputFolder: rejects a file, and a directory under a file, with th
   }
 });
 
-test.skipIf(process.platform !== "linux")(
-  "requireOutputFolder: rejects an unwritable location, also for root",
-  () => {
-    expect(() => requireOutputFolder("/proc/reports")).toThrow(expect.objectContaining({ code: "invalid_argument" }));
-  },
-);
+test.skipIf(process.platform !== "linux")("requireOutputFolder: rejects an unwritable location, also for root", () => {
+  expect(() => requireOutputFolder("/proc/reports")).toThrow(expect.objectContaining({ code: "invalid_argument" }));
+});
