@@ -1,6 +1,6 @@
 // Counters: sum, min and max run on the server, so writers in two regions need no read and never conflict.
 import { type Kv, type KvReadOptions, KvU64 } from "kvorum";
-import { type Example, lookFromAfar } from "./support/example.ts";
+import { type Example, readFromRemoteRegion } from "./support/example.ts";
 
 const VISITS_PER_REGION = 25;
 
@@ -15,14 +15,14 @@ export async function countVisit(kv: Kv, page: string, durationMs: number): Prom
     .commit();
 }
 
-export interface VisitFigures {
+export interface VisitCounts {
   readonly visits: number;
   readonly fastestMs: number;
   readonly slowestMs: number;
 }
 
 /** getMany reads all three from one snapshot. Returns zeros before the first visit. */
-export async function visitFigures(kv: Kv, page: string, options?: KvReadOptions): Promise<VisitFigures> {
+export async function visitCounts(kv: Kv, page: string, options?: KvReadOptions): Promise<VisitCounts> {
   const keys = [
     ["visits", page],
     ["visits_fastest_ms", page],
@@ -44,11 +44,11 @@ export const counters: Example = {
         await Promise.all([countVisit(near, "/", 10 + visit), countVisit(far, "/", 40 + visit)]);
       }),
     );
-    const { visits, fastestMs, slowestMs } = await visitFigures(near, "/");
+    const { visits, fastestMs, slowestMs } = await visitCounts(near, "/");
     say(`${visits} visits: 1000 from before, and ${VISITS_PER_REGION} from each of two regions at once`);
     say(`the fastest took ${fastestMs} ms, the slowest ${slowestMs} ms`);
     await countVisit(near, "/", 5);
-    await lookFromAfar(stage, "counters", (kv, options) => visitFigures(kv, "/", options));
+    await readFromRemoteRegion(stage, "counters", (kv, options) => visitCounts(kv, "/", options));
     say("No visit is lost or counted twice, also when its answer was lost and it was sent again.");
   },
 };

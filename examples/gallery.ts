@@ -2,7 +2,7 @@
 // commit then makes that version current. A reader sees the old picture or the new one, never a mix.
 import { createHash, randomUUID } from "node:crypto";
 import type { Kv, KvEntryMaybe, KvReadOptions } from "kvorum";
-import { type Example, lookFromAfar } from "./support/example.ts";
+import { type Example, readFromRemoteRegion } from "./support/example.ts";
 
 /** Below the value size limit. */
 const CHUNK_BYTES = 60_000;
@@ -91,9 +91,9 @@ export const gallery: Example = {
       const picture = await loadPicture(kv, "p1", options);
       return picture === null ? "not there yet" : { title: picture.title, whole: isWhole(picture) };
     };
-    await lookFromAfar(stage, "the picture is", look);
+    await readFromRemoteRegion(stage, "the picture is", look);
     say(`it is replaced: ${await savePicture(near, "p1", { title: "Dusk", bytes: drawPicture(11) })}`);
-    await lookFromAfar(stage, "the picture is", look);
+    await readFromRemoteRegion(stage, "the picture is", look);
     const left = await Array.fromAsync(near.list({ prefix: ["picture_chunks", "p1"] }));
     say(`chunks of the old picture that are left: ${left.length - (loaded?.chunks ?? 0)}`);
     say("A replica shows a prefix of the log: where a picture's description has arrived, its chunks arrived before.");

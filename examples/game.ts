@@ -1,7 +1,7 @@
 // A game of two players in two regions. Each watches the board at the nearest replica and moves when it is its turn; a move is
 // committed only if the board is still the one that the player saw, so no two moves ever count for one turn.
 import type { Kv } from "kvorum";
-import { type Example, lookFromAfar } from "./support/example.ts";
+import { type Example, readFromRemoteRegion } from "./support/example.ts";
 
 const BOARD = ["games", "tic-tac-toe"];
 const LINES = ["012", "345", "678", "036", "147", "258", "048", "246"].map((line) => [...line].map(Number));
@@ -58,7 +58,7 @@ export const game: Example = {
     say(`both saw the same end: ${JSON.stringify(seenByX) === JSON.stringify(seenByO)}`);
     await near.set(BOARD, EMPTY_BOARD);
     say("the board is cleared for another game");
-    await lookFromAfar(
+    await readFromRemoteRegion(
       stage,
       "the winner is",
       async (kv, options) => (await kv.get<Board>(BOARD, options)).value?.winner,

@@ -1,7 +1,7 @@
 // History: every version of a document is kept under the versionstamp of its commit, which the store appends to
 // the key. Key order is therefore commit order, across all clients and regions.
 import type { Kv, KvReadOptions } from "kvorum";
-import { type Example, lookFromAfar } from "./support/example.ts";
+import { type Example, readFromRemoteRegion } from "./support/example.ts";
 
 /** Writes the current text and its history entry in one commit. */
 export async function saveText(kv: Kv, id: string, text: string): Promise<void> {
@@ -34,7 +34,11 @@ export const history: Example = {
       say(`version ${number + 1}: ${text}`);
     }
     say(`as of the first commit: ${await textAsOf(near, "letter", versionstamp ?? "")}`);
-    await lookFromAfar(stage, "versions", async (kv, options) => (await versionsOf(kv, "letter", options)).length);
+    await readFromRemoteRegion(
+      stage,
+      "versions",
+      async (kv, options) => (await versionsOf(kv, "letter", options)).length,
+    );
     say("A replica that is behind has fewer versions, and never other ones, nor in another order.");
   },
 };

@@ -1,7 +1,7 @@
 // Primary and secondary indexes: a record is stored under its id, and each index entry is a separate key. Both
 // are written in one atomic write, so even a stale reader never sees one without the other.
 import type { Kv, KvReadOptions } from "kvorum";
-import { type Example, lookFromAfar } from "./support/example.ts";
+import { type Example, readFromRemoteRegion } from "./support/example.ts";
 
 export interface User {
   readonly id: string;
@@ -68,9 +68,9 @@ export const indexes: Example = {
     say(`another user takes Ada's address: ${await createUser(near, impostor)}`);
     say(`by address: ${(await findByEmail(near, ada.email))?.name}`);
     say(`in London, sorted by the index: ${(await namesInCity(near, "London")).join(", ")}`);
-    await lookFromAfar(stage, "in London:", (kv, options) => namesInCity(kv, "London", options));
+    await readFromRemoteRegion(stage, "in London:", (kv, options) => namesInCity(kv, "London", options));
     say(`Ada moves to Paris: ${await moveUser(near, ada.id, "Paris")}`);
-    await lookFromAfar(stage, "in London and Paris:", async (kv, options) => [
+    await readFromRemoteRegion(stage, "in London and Paris:", async (kv, options) => [
       await namesInCity(kv, "London", options),
       await namesInCity(kv, "Paris", options),
     ]);

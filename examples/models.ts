@@ -1,6 +1,6 @@
 // A typed model layer: unique indexes and relations that hold under concurrent writes (support/model.ts).
 import type { Kv } from "kvorum";
-import { type Example, lookFromAfar } from "./support/example.ts";
+import { type Example, readFromRemoteRegion } from "./support/example.ts";
 import { Model } from "./support/model.ts";
 
 export interface AuthorFields extends Readonly<Record<string, string | number>> {
@@ -40,11 +40,11 @@ export const models: Example = {
         .map(({ title }) => title)
         .toSorted();
     say(`Ada's books: ${(await titlesOfAda(near)).join(", ")}`);
-    await lookFromAfar(stage, "Ada's books", titlesOfAda);
+    await readFromRemoteRegion(stage, "Ada's books", titlesOfAda);
     const renamed = notes.ok && (await books.update(notes.record.id, { title: "Notes on the Engine" })).ok;
     say(`renamed: ${renamed}; under its old title: ${await books.findBy("title", "Notes")}`);
     say(`deleted: ${notes.ok && (await books.delete(notes.record.id))}; Ada's books: ${await titlesOfAda(near)}`);
-    await lookFromAfar(stage, "Ada's books", titlesOfAda);
+    await readFromRemoteRegion(stage, "Ada's books", titlesOfAda);
     say(
       "Eventual reads of an index and then of its record may straddle a change: who needs both of one moment reads a session.",
     );

@@ -1,7 +1,7 @@
 // Pagination: a list provides a cursor with each entry, and another list with the same selector resumes after it.
 // Each page is a separate snapshot; inserts between two pages do not change pages already returned.
 import type { Kv, KvReadOptions } from "kvorum";
-import { type Example, lookFromAfar } from "./support/example.ts";
+import { type Example, readFromRemoteRegion } from "./support/example.ts";
 
 const POSTS = 23;
 const PAGE_ENTRIES = 10;
@@ -48,7 +48,7 @@ export const pagination: Example = {
     const second = await readPage(near, first.cursor);
     say(`page 2, after an insertion before page 1: ${second.titles.at(0)} to ${second.titles.at(-1)}`);
     say(`pages from the start: ${(await readPages(near)).map(({ titles }) => titles.length).join(" + ")} posts`);
-    await lookFromAfar(stage, "posts per page", async (kv, options) =>
+    await readFromRemoteRegion(stage, "posts per page", async (kv, options) =>
       (await readPages(kv, options)).map(({ titles }) => titles.length),
     );
     say("A reader who must not miss anything between pages reads them all in one session.");

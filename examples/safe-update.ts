@@ -2,7 +2,7 @@
 // check on every key that the result depends on, a multi-key update is serializable.
 import { setTimeout as delay } from "node:timers/promises";
 import type { Kv, KvEntryMaybe, KvKey, KvReadOptions } from "kvorum";
-import { type Example, lookFromAfar } from "./support/example.ts";
+import { type Example, readFromRemoteRegion } from "./support/example.ts";
 
 const ATTEMPTS_MAX = 50;
 const PAUSE_MS_MAX = 50;
@@ -67,7 +67,7 @@ export const safeUpdate: Example = {
     say(`together still ${Object.values(after).reduce((sum, balance) => sum + balance, 0)}`);
     say(`Ada sends more than she has: ${await transfer(near, { from: "ada", to: "grace", amount: 1000 })}`);
     await transfer(near, { from: "ada", to: "grace", amount: 10 });
-    await lookFromAfar(stage, "balances", balances);
+    await readFromRemoteRegion(stage, "balances", balances);
     say(
       "An eventual read may be old, but it is of one moment: no money is seen twice or missing. Decide on strong reads.",
     );

@@ -19,7 +19,7 @@ export interface Example {
  * Shows what users in Singapore see right after a write: first an eventual read from their nearest replica, then
  * the same read in the writer's session, which waits until that replica has caught up with the writer.
  */
-export async function lookFromAfar<T>(
+export async function readFromRemoteRegion<T>(
   { near, far, say }: Stage,
   what: string,
   read: (kv: Kv, options: KvReadOptions) => Promise<T>,

@@ -13,7 +13,7 @@ interface Reader extends AsyncDisposable {
   readonly page: Page;
   /** Chooses a prediction or a proposed action. @returns the cluster's answer */
   answer(choice: string): Promise<string>;
-  goOn(): Promise<void>;
+  advance(): Promise<void>;
 }
 
 /** Uses a phone viewport, accelerated time and reduced motion, to keep rendering cheap on a busy machine. */
@@ -30,7 +30,7 @@ async function begin(lesson: string): Promise<Reader> {
       await next.waitFor();
       return (await page.locator(".lessons-told").textContent()) ?? "";
     },
-    goOn: () => next.click(),
+    advance: () => next.click(),
     [Symbol.asyncDispose]: () => page.close(),
   };
 }
@@ -61,7 +61,7 @@ test("lesson, a stale read: the local replica is fast but stale, and the latest 
   await using reader = await begin("A stale read");
   const [, crossedMs] = durationsIn(await reader.answer("Write blue in Virginia"));
   expect(crossedMs).toBeGreaterThan(50);
-  await reader.goOn();
+  await reader.advance();
   const stale = await reader.answer("green");
   expect(stale).toContain("Singapore answered blue");
   const [nearMs = 0, committedBeforeMs] = durationsIn(stale);
@@ -70,12 +70,12 @@ test("lesson, a stale read: the local replica is fast but stale, and the latest 
     "green",
     expect.stringContaining("blue"),
   ]);
-  await reader.goOn();
+  await reader.advance();
   const strong = await reader.answer("A trip to Virginia and back");
   expect(strong).toContain("As you said");
   expect(strong).toContain("green, after");
   expect(durationsIn(strong)[0]).toBeGreaterThan(50 * nearMs);
-  await reader.goOn();
+  await reader.advance();
   await reader.page.getByRole("button", { name: "Next: Read your own writes" }).waitFor();
   await untilInOrder(reader.page);
 });
@@ -83,14 +83,14 @@ test("lesson, a stale read: the local replica is fast but stale, and the latest 
 test("lesson, read your own writes: an eventual read misses the write, and a session read waits for it", async () => {
   await using reader = await begin("Read your own writes");
   await reader.answer("Save “draft 1”, then slow the link down");
-  await reader.goOn();
+  await reader.advance();
   expect(await reader.answer("draft 2")).toMatch(/showed draft 1, [\d.]+ ms after “draft 2” had been committed/);
-  await reader.goOn();
+  await reader.advance();
   const session = await reader.answer("draft 3, after a wait");
   expect(session).toMatch(/As you said.*draft 3, after/s);
   const [sessionMs, withoutMs = 0] = durationsIn(session);
   expect(sessionMs).toBeGreaterThan(50 * withoutMs);
-  await reader.goOn();
+  await reader.advance();
   await untilInOrder(reader.page);
 });
 
@@ -99,13 +99,13 @@ test("lesson, three voters: two continue without the leader, one alone does not"
   const one = await reader.answer("Yes, after a moment");
   expect(one).toMatch(/Saved after.*elected us-east4-[bc]/s);
   expect(durationsIn(one)[0]).toBeGreaterThan(200);
-  await reader.goOn();
+  await reader.advance();
   const two = await reader.answer("Yes, one is enough");
   expect(two).toMatch(/the client gave up.*Reading still works.*still here/s);
   expect(durationsIn(two)[0]).toBeGreaterThanOrEqual(10_000);
-  await reader.goOn();
+  await reader.advance();
   expect(durationsIn(await reader.answer("Switch them on again"))[0]).toBeLessThan(1_000);
-  await reader.goOn();
+  await reader.advance();
   await untilInOrder(reader.page);
 });
 
@@ -113,15 +113,15 @@ test("lesson, a cut cable: writers are unaffected, partitioned readers get a sta
   await using reader = await begin("A cut ocean cable");
   const [afterMs = 0, beforeMs = 0] = durationsIn(await reader.answer("Yes, as quickly as ever"));
   expect(afterMs).toBeLessThan(3 * beforeMs + 10);
-  await reader.goOn();
+  await reader.advance();
   expect(await reader.answer("20")).toMatch(/10, in [\d.]+ ms/);
   expect(await valueIn(reader.page, "Virginia")).toBe("20");
-  await reader.goOn();
+  await reader.advance();
   expect(durationsIn(await reader.answer("An error, after a while"))[0]).toBeGreaterThanOrEqual(10_000);
-  await reader.goOn();
+  await reader.advance();
   await reader.answer("Within seconds, by itself");
   expect(await valueIn(reader.page, "Singapore")).toBe("20");
-  await reader.goOn();
+  await reader.advance();
   await untilInOrder(reader.page);
 });
 
@@ -129,34 +129,34 @@ test("lesson, a lost region: the unreplicated order is lost, listed and quaranti
   await using reader = await begin("A lost region");
   expect(await reader.answer("Yes")).toContain("As you said");
   expect(await valueIn(reader.page, "Virginia")).toBe("order 2");
-  await reader.goOn();
+  await reader.advance();
   expect(await reader.answer("Frankfurt has it")).toMatch(/newest order is order 1.*lists 1 write/s);
-  await reader.goOn();
+  await reader.advance();
   expect(await reader.answer("order 1, and order 2 is kept aside")).toMatch(/As you said.*as the branch/s);
-  await reader.goOn();
+  await reader.advance();
   await untilInOrder(reader.page);
 });
 
 test("lesson, a queue: every order is delivered across a failover and a crash", async () => {
   await using reader = await begin("A queue through a failover");
   expect(await reader.answer("Let the warehouse listen, and send order 1")).toMatch(/order 1 arrived after .* once/);
-  await reader.goOn();
+  await reader.advance();
   expect(await reader.answer("It arrives")).toMatch(/order 2 arrived after .*The move took/s);
-  await reader.goOn();
+  await reader.advance();
   const crash = await reader.answer("Never");
   expect(crash).toMatch(/order 3 arrived after/);
   // Not how long it took: at this speed a busy page may send the order only after the election.
   expect(crash).toMatch(/was told “sent” after/);
-  await reader.goOn();
+  await reader.advance();
   await untilInOrder(reader.page);
 });
 
 test("lesson: after a rewind, the reader is returned to the lesson's current point", async () => {
   await using reader = await begin("A stale read");
   await reader.answer("Write blue in Virginia");
-  await reader.goOn();
+  await reader.advance();
   await reader.answer("green");
-  await reader.goOn();
+  await reader.advance();
   await reader.page.getByRole("slider").press("Home");
   await reader.page.getByText("0:00.00").waitFor();
   expect(await reader.answer("A trip to Virginia and back")).toContain("green, after");

@@ -27,7 +27,7 @@ async function tell(page: Page, ...updates: readonly Update[]): Promise<void> {
 }
 
 /** The faults injected from the page, in order. */
-async function faultsWished(page: Page): Promise<readonly unknown[]> {
+async function faultsRequested(page: Page): Promise<readonly unknown[]> {
   const commands: readonly unknown[] = await page.evaluate(() => Reflect.get(globalThis, "stage").channel.commands);
   return commands.flatMap((command) => {
     const act: unknown = Reflect.get(Object(command), "act");
@@ -48,12 +48,14 @@ test("page: a link is cut with the keyboard alone, seen as cut, and healed", asy
   await page.getByRole("dialog").waitFor();
   expect(await page.locator(":focus").getAttribute("aria-label")).toBe("Partition: Both ways");
   await page.keyboard.press("Enter");
-  expect(await faultsWished(page)).toEqual([{ kind: "partition", a: "us-east4", b: "asia-southeast1", oneWay: false }]);
+  expect(await faultsRequested(page)).toEqual([
+    { kind: "partition", a: "us-east4", b: "asia-southeast1", oneWay: false },
+  ]);
   expect(await page.locator(":focus").getAttribute("aria-label")).toMatch(/^Link Virginia – Singapore/);
   await tell(page, CUT);
   await page.getByRole("button", { name: "Link Virginia – Singapore: cut" }).waitFor();
   await page.getByRole("button", { name: "Heal: Virginia – Singapore: cut" }).press("Enter");
-  expect((await faultsWished(page)).at(-1)).toEqual({ kind: "heal", a: "us-east4", b: "asia-southeast1" });
+  expect((await faultsRequested(page)).at(-1)).toEqual({ kind: "heal", a: "us-east4", b: "asia-southeast1" });
   expect(shown.complaints).toEqual([]);
 });
 
@@ -66,7 +68,7 @@ test("page: Escape closes a menu and restores the focus", async () => {
   await page.keyboard.press("Escape");
   await page.getByRole("dialog").waitFor({ state: "detached" });
   expect(await page.locator(":focus").getAttribute("aria-label")).toBe(await opener.getAttribute("aria-label"));
-  expect(await faultsWished(page)).toEqual([]);
+  expect(await faultsRequested(page)).toEqual([]);
 });
 
 test("page: a forced failover requires confirming a warning", async () => {
@@ -75,9 +77,9 @@ test("page: a forced failover requires confirming a warning", async () => {
   await page.getByRole("button", { name: /^Frankfurt/ }).click();
   await page.getByRole("button", { name: /Force failover/ }).click();
   await page.getByText("has not received are lost").waitFor();
-  expect(await faultsWished(page)).toEqual([]);
+  expect(await faultsRequested(page)).toEqual([]);
   await page.getByRole("button", { name: "Force failover" }).click();
-  expect(await faultsWished(page)).toEqual([{ kind: "failover", to: "europe-west3", force: true }]);
+  expect(await faultsRequested(page)).toEqual([{ kind: "failover", to: "europe-west3", force: true }]);
 });
 
 test("page: the table behind the map opens the same menus", async () => {

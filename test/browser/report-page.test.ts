@@ -12,8 +12,8 @@ import {
   overflowing,
   overlapping,
   PAPER,
-  type ShownFigure,
-  shownFigures,
+  type ShownMetric,
+  shownMetrics,
   showPage,
 } from "./shown-page.ts";
 
@@ -49,7 +49,7 @@ function readNumber(text: string): { readonly value: number; readonly tolerance:
   return { value: Number(digits?.[0]?.replaceAll(",", "")) * factor, tolerance: (step / 2) * factor * 1.000_001 };
 }
 
-function isReadAs({ value, text }: ShownFigure): boolean {
+function isReadAs({ value, text }: ShownMetric): boolean {
   const read = readNumber(text);
   return text === "" || Math.abs(read.value - value) <= read.tolerance;
 }
@@ -62,7 +62,7 @@ function valueAt(report: unknown, path: string): unknown {
 test.each(["sample", "run"])("report page, %s: every displayed number matches report.json", async (name) => {
   await using shown = await showPage(browser, join(folder, name, "report.html"));
   const report: unknown = JSON.parse(readFileSync(join(folder, name, "report.json"), "utf8"));
-  const figures = await shownFigures(shown.page);
+  const figures = await shownMetrics(shown.page);
   expect(figures.length).toBeGreaterThan(100);
   expect(figures.filter(({ path, value }) => valueAt(report, path) !== value)).toEqual([]);
   expect(figures.filter((figure) => !isReadAs(figure))).toEqual([]);

@@ -3,7 +3,7 @@ import axe, { type AxeResults } from "axe-core";
 import type { Browser, Page } from "playwright-core";
 
 /** A number on the page, with its declared source. */
-export interface ShownFigure {
+export interface ShownMetric {
   readonly path: string;
   readonly value: number;
   /** The displayed text; empty for graphics. */
@@ -42,7 +42,7 @@ export async function showPage(browser: Browser, file: string): Promise<ShownPag
   return { page, complaints, [Symbol.asyncDispose]: () => page.close() };
 }
 
-export async function shownFigures(page: Page): Promise<readonly ShownFigure[]> {
+export async function shownMetrics(page: Page): Promise<readonly ShownMetric[]> {
   const found = await page.locator("[data-path]").evaluateAll((elements) =>
     elements.map((element) => ({
       path: element.getAttribute("data-path") ?? "",

@@ -145,9 +145,9 @@ test("import: a malformed line is reported, earlier lines are imported, and --re
   expect(failed.exitCode).toBe(2);
   expect(JSON.parse(failed.stdout).error.message).toMatch(/^line 5002: /);
   await using kv = await openDatabase("mended");
-  const sizeOfMended = async (): Promise<number | undefined> =>
+  const sizeOfRepaired = async (): Promise<number | undefined> =>
     (await kv.listDatabases()).find(({ name }) => name === "mended")?.records;
-  expect(await sizeOfMended()).toBe(5_000);
+  expect(await sizeOfRepaired()).toBe(5_000);
 
   writeFileSync(inFolder("mended.ndjson"), lines.join("\n"));
   const resumed = await workplace.json<{ records: number }>(
@@ -159,7 +159,7 @@ test("import: a malformed line is reported, earlier lines are imported, and --re
   );
   expect(resumed).toEqual({ ok: true, records: RECORDS - 5_000 });
   expect(existsSync(inFolder("mended.ndjson.import-position"))).toBe(false);
-  expect(await sizeOfMended()).toBe(RECORDS);
+  expect(await sizeOfRepaired()).toBe(RECORDS);
   expect((await kv.get(["many", 5_000])).value).toMatchObject({ number: 5_000 });
 });
 

@@ -6,7 +6,7 @@ import { Metadata, status } from "@grpc/grpc-js";
 import { CLUSTER_KEY, type ClientTls, DATACENTER_KEY, type DialOptions, dial, loadServices } from "@kvorum/protocol";
 import { type Kv, openKv } from "@kvorum/sdk";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { type Certified, certify, createAuthority } from "../../packages/cli/src/security/certificate-authority.ts";
+import { type Certified, certify, createCa } from "../../packages/cli/src/security/certificate-authority.ts";
 import { ProtectedCluster } from "../support/protected-cluster.ts";
 import { askHttps } from "./https.ts";
 import { TOPOLOGY } from "./topology.ts";
@@ -62,11 +62,7 @@ test("certificates: a client with none, an expired one or an untrusted one is un
     expiresAt: new Date(Date.now() + minutes * MINUTE_MS),
   });
   const url = `https://${cluster.addressOf("virginia", "httpPort")}`;
-  for (const tls of [
-    {},
-    await certify(pairOf("ca"), subject(-1)),
-    await certify(await createAuthority(), subject(60)),
-  ]) {
+  for (const tls of [{}, await certify(pairOf("ca"), subject(-1)), await certify(await createCa(), subject(60))]) {
     await expect(open(tls)).rejects.toMatchObject({ code: "unauthenticated" });
     await expect(open(tls, url)).rejects.toMatchObject({ code: "unauthenticated" });
   }
@@ -86,7 +82,7 @@ test("certificates: both ends identify a peer by its certificate, and no token c
 
 test("certificates: a client that uses plaintext, or trusts another CA, gets a clear error", async () => {
   await expect(openKv(cluster.addressOf("virginia"))).rejects.toThrow("kvorums://");
-  await expect(open({ ca: (await createAuthority()).cert })).rejects.toThrow(/certificate.*KVORUM_TLS_CA/);
+  await expect(open({ ca: (await createCa()).cert })).rejects.toThrow(/certificate.*KVORUM_TLS_CA/);
 });
 
 test("certificates: half of a replacement changes nothing, and a client checks the host's name in the new one", async () => {

@@ -112,28 +112,28 @@ test("layers: relative imports stay inside their package and name the whole file
 });
 
 /** Returns "" for a file outside the module directories. */
-function roomOf(path: string): string {
+function moduleOf(path: string): string {
   return path.split("/").slice(3, -1)[0] ?? "";
 }
 
 test.each(Object.entries(MODULES))("layers: the modules of %s import only lower modules", (name, rooms) => {
-  const files = production.filter(({ path }) => packageOf(path) === name && roomOf(path) !== "testing");
+  const files = production.filter(({ path }) => packageOf(path) === name && moduleOf(path) !== "testing");
   const targetsOf = ({ path, text }: SourceFile): readonly string[] =>
     importsOf(text)
       .filter((specifier) => specifier.startsWith("."))
       .map((specifier) => new URL(specifier, `file:///${path}`).pathname.slice(1));
   /** A file's level from the top: that of its module or, outside modules, just above the highest one it imports. */
   const heightOf = (path: string): number => {
-    if (roomOf(path) !== "") {
-      return rooms.indexOf(roomOf(path));
+    if (moduleOf(path) !== "") {
+      return rooms.indexOf(moduleOf(path));
     }
     const needed = files.filter((file) => file.path === path).flatMap(targetsOf);
     return Math.min(...needed.map(heightOf), rooms.length) - 0.5;
   };
-  const found = new Set(files.map(({ path }) => roomOf(path)).filter((room) => room !== ""));
+  const found = new Set(files.map(({ path }) => moduleOf(path)).filter((room) => room !== ""));
   expect([...found].sort()).toEqual([...rooms].sort());
   const wrong = findings(
-    files.filter(({ path }) => roomOf(path) !== ""),
+    files.filter(({ path }) => moduleOf(path) !== ""),
     (file) =>
       targetsOf(file)
         .filter((target) => heightOf(target) < heightOf(file.path))

@@ -100,7 +100,7 @@ export const DAY_MS: number = 24 * 60 * 60 * 1000;
 /** Maximum validity of a certificate or token, in days: Apple's clients reject longer-lived certificates. */
 export const VALID_DAYS_MAX = 825;
 /** Validity of a development CA, in ms: it outlasts several renewals of its certificates. */
-export const AUTHORITY_VALID_MS: number = 3650 * DAY_MS;
+export const CA_VALID_MS: number = 3650 * DAY_MS;
 /** Certificates are backdated by this much, in ms, since another host's clock may be behind. */
 export const CERTIFICATE_BACKDATED_MS: number = 60 * 60 * 1000;
 /** Timeout for a token change to reach each datacenter, in ms: many round trips of the longest link. */

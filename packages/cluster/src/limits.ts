@@ -43,7 +43,7 @@ export const CLOCK_SAMPLES = 5;
 /** How long a remote clock's offset is cached, in ms: quartz drifts by about 1 ms in this time. */
 export const CLOCK_OFFSET_AGE_MS_MAX = 20_000;
 /** Per-datacenter timeout of a status poll, in ms: a paused node must not delay the others' results. */
-export const LOOK_TIMEOUT_MS = 500;
+export const POLL_TIMEOUT_MS = 500;
 /** One /healthz request on loopback. */
 export const HEALTH_TIMEOUT_MS = 1_000;
 /** The maximum injected flush delay in ms, as in storage: every timeout has expired by then. */

@@ -5,15 +5,15 @@ import { WaitingLine } from "@kvorum/base";
 import type { ResponseWriter } from "./http-messages.ts";
 import {
   COMMIT_BYTES_MIN,
-  COMMITS_UNDER_WAY_BYTES_MAX,
-  READS_UNDER_WAY_ENTRIES_MAX,
+  COMMITS_IN_FLIGHT_BYTES_MAX,
+  READS_IN_FLIGHT_ENTRIES_MAX,
   REQUESTS_UNDER_WAY_MAX,
 } from "./limits.ts";
 
 export class ClientConnection {
   readonly #session: Http2Session | null;
-  readonly #commits = new WaitingLine(COMMITS_UNDER_WAY_BYTES_MAX);
-  readonly #reads = new WaitingLine(READS_UNDER_WAY_ENTRIES_MAX);
+  readonly #commits = new WaitingLine(COMMITS_IN_FLIGHT_BYTES_MAX);
+  readonly #reads = new WaitingLine(READS_IN_FLIGHT_ENTRIES_MAX);
   #watches = 0;
   #streamsMax = REQUESTS_UNDER_WAY_MAX;
 

@@ -40,7 +40,7 @@ import {
   OPERATION_TIMEOUT_MS,
 } from "./limits.ts";
 import { metadataOf, negotiateVersion } from "./metadata.ts";
-import { type Asker, OperationHandler } from "./operation-handler.ts";
+import { type Caller, OperationHandler } from "./operation-handler.ts";
 import { errorReply, jsonReply, protobufReply, type Reply, textReply } from "./reply.ts";
 import { RequestBodies } from "./request-bodies.ts";
 import { type DataCall, parseTarget, type Target } from "./target.ts";
@@ -73,7 +73,7 @@ interface Visit {
   readonly writer: ResponseWriter;
   readonly connection: ClientConnection;
   readonly target: Target;
-  readonly asker: Asker;
+  readonly asker: Caller;
   readonly link: ClientLink;
   readonly body: Uint8Array;
   /** null: no audit is running, or the client cannot be identified. */
@@ -326,7 +326,7 @@ export class KvConnect {
    * An empty write counts as use and creates the database. It is not awaited, since a missing database reads as empty.
    * A failed touch is retried on the next call.
    */
-  #touchIfEphemeral(database: string, asker: Asker): void {
+  #touchIfEphemeral(database: string, asker: Caller): void {
     if (!this.#ephemeral.needsTouch(database, performance.now())) {
       return;
     }

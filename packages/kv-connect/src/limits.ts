@@ -13,14 +13,14 @@ export const BODIES_BYTES_MAX = 256 * 1024 * 1024;
  * In-flight commit bytes per connection; the rest is queued. Covers the longest link's bandwidth-delay product (142
  * Mb/s × 191 ms = 3.4 MB). More would only queue elsewhere, with the timeout running.
  */
-export const COMMITS_UNDER_WAY_BYTES_MAX = 4 * 1024 * 1024;
+export const COMMITS_IN_FLIGHT_BYTES_MAX = 4 * 1024 * 1024;
 /** A commit counts as at least this much, in bytes: a thousand small ones are in flight at a time. */
 export const COMMIT_BYTES_MIN = 4 * 1024;
 /**
  * Entries requested by one connection's reads whose responses are undelivered. Equals the limit of one read: at most 66
  * MB.
  */
-export const READS_UNDER_WAY_ENTRIES_MAX = READ_ENTRIES_MAX;
+export const READS_IN_FLIGHT_ENTRIES_MAX = READ_ENTRIES_MAX;
 /** A metadata request contains only the client's supported versions. */
 export const METADATA_BODY_BYTES_MAX = 4_096;
 
@@ -36,7 +36,7 @@ export const OPERATION_TIMEOUT_MS = 5_000;
  */
 export const COMMIT_MS_MAX = 60_000;
 /** Delay before a retry, in ms. */
-export const REPEAT_PAUSE_MS = 100;
+export const RETRY_PAUSE_MS = 100;
 
 /** A watch's long-poll duration, in ms. A poll that ends without a change sends a ping, as in the reference server. */
 export const WATCH_POLL_MS = 5_000;

@@ -4,9 +4,9 @@ import { setTimeout as delay } from "node:timers/promises";
 import { isTransient } from "@kvorum/base";
 import type { AtomicWrite, ClientContext, Gateway, Operation, Outcome, TraceContext } from "@kvorum/kv";
 import { CommitIds } from "./commit-ids.ts";
-import { COMMIT_MS_MAX, REPEAT_PAUSE_MS } from "./limits.ts";
+import { COMMIT_MS_MAX, RETRY_PAUSE_MS } from "./limits.ts";
 
-export type Asker = Pick<ClientContext, "clientRegion" | "token"> & { readonly trace?: TraceContext | undefined };
+export type Caller = Pick<ClientContext, "clientRegion" | "token"> & { readonly trace?: TraceContext | undefined };
 
 type Failure = Extract<Outcome, { readonly kind: "failed" }>;
 
@@ -45,7 +45,7 @@ export class OperationHandler {
     }
   }
 
-  async submit(asked: Operation, { clientRegion, token, trace }: Asker): Promise<Outcome> {
+  async submit(asked: Operation, { clientRegion, token, trace }: Caller): Promise<Outcome> {
     if (this.#isDraining) {
       return STOPPING;
     }
@@ -68,7 +68,7 @@ export class OperationHandler {
    * Uses a node-generated commit id, so retries are idempotent. Once the outcome is unknown, only a definite result
    * ends the retries: an unreachable leader is not a rejection.
    */
-  async commit(write: Omit<AtomicWrite, "commitId">, asker: Asker): Promise<Outcome> {
+  async commit(write: Omit<AtomicWrite, "commitId">, asker: Caller): Promise<Outcome> {
     const { commitId, finish } = this.#commitIds.issue();
     const giveUpAtMs = performance.now() + COMMIT_MS_MAX;
     let unknown: Failure | null = null;
@@ -86,7 +86,7 @@ export class OperationHandler {
         finish();
         return unknown;
       }
-      await delay(REPEAT_PAUSE_MS);
+      await delay(RETRY_PAUSE_MS);
     }
   }
 

@@ -10,18 +10,18 @@ import type { ResponseWriter } from "./http-messages.ts";
 import {
   HEADERS_BYTES,
   OPERATION_TIMEOUT_MS,
-  REPEAT_PAUSE_MS,
+  RETRY_PAUSE_MS,
   WATCH_FRAMES_IN_FLIGHT_MAX,
   WATCH_POLL_MS,
 } from "./limits.ts";
-import type { Asker, OperationHandler } from "./operation-handler.ts";
+import type { Caller, OperationHandler } from "./operation-handler.ts";
 import type { Door } from "./target.ts";
 
 export interface WatchOptions {
   readonly keys: readonly Uint8Array[];
   readonly database: string;
   readonly door: Door;
-  readonly asker: Asker;
+  readonly asker: Caller;
   readonly link: ClientLink;
   readonly writer: ResponseWriter;
   readonly operationHandler: OperationHandler;
@@ -70,7 +70,7 @@ async function follow(options: WatchOptions, stream: FrameStream, first: ReadOut
     }
     if (outcome.kind !== "read") {
       await stream.pingIfSilent();
-      await delay(REPEAT_PAUSE_MS);
+      await delay(RETRY_PAUSE_MS);
       continue;
     }
     if (isWatchChange(outcome, { seen })) {

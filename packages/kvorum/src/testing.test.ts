@@ -36,7 +36,7 @@ test("shop: the test controls the replication delay to a region", async () => {
   expect((await singapore.get(["price"])).value).toBe(12);
 });
 
-test("shop: the leader dies, and an order is taken all the same, once", async () => {
+test("shop: an order commits exactly once when the leader crashes", async () => {
   await using cluster = await createCluster("deploy");
   const shop = cluster.client("us-east4");
   await cluster.kill(cluster.leader ?? "");

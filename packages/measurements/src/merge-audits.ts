@@ -11,8 +11,8 @@ import type {
   NodeAudit,
 } from "@kvorum/protocol";
 import { byWeight } from "./audit-order.ts";
+import { DeliveredResponses, promisesBroken } from "./delivered-responses.ts";
 import { DurationHistogram } from "./duration-histogram.ts";
-import { promisesBroken, ToldClients } from "./told-clients.ts";
 
 export interface AuditTotals {
   readonly reads: number;
@@ -83,7 +83,7 @@ type PlacedExample = AuditExample & Pick<FoundExample, "datacenter">;
 
 /** Cross-node violations, deduplicated. */
 function violationsAcross(audits: readonly NodeAudit[]): readonly PlacedExample[] {
-  const nodes = audits.map(({ told }) => new ToldClients(told));
+  const nodes = audits.map(({ told }) => new DeliveredResponses(told));
   return audits.flatMap(({ datacenter, openReads }) =>
     openReads.flatMap((read) => {
       const broken = promisesBroken(read, nodes);

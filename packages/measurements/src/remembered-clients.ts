@@ -3,12 +3,12 @@
 import type { RememberedClient } from "@kvorum/kv";
 import type { AuditOpenRead, AuditTold, NodeAudit } from "@kvorum/protocol";
 import type { AuditedGroup, BrokenPromises } from "./audited-group.ts";
+import { DeliveredResponses, promisesBroken } from "./delivered-responses.ts";
 import { AUDIT_OPEN_VERSIONS_MAX } from "./limits.ts";
 import type { ReadVerdict } from "./read-verdict.ts";
-import { promisesBroken, ToldClients } from "./told-clients.ts";
 
 export class RememberedClients {
-  readonly #told = new ToldClients();
+  readonly #told = new DeliveredResponses();
   readonly #openReads: AuditOpenRead[] = [];
   /** That the open reads have missed. */
   #openVersions = 0;

@@ -99,7 +99,7 @@ export const SESSION_SILENT_MS = 1_000;
  * Timeout of that ping: four times the longest round-trip time on earth. Failover from a paused node takes 2 s in
  * total.
  */
-export const PULSE_TIMEOUT_MS = 1_000;
+export const LIVENESS_TIMEOUT_MS = 1_000;
 /** A session that stays silent for this long while its node answers pings is replaced. */
 export const SESSION_STUCK_MS = 4_000;
 
@@ -108,7 +108,7 @@ assert(2 * QUEUE_KEEP_MS < QUEUE_LEASE_MS, "one lost keep loses no message");
 assert(SESSION_STUCK_MS < POLL_GRACE_MS, "a stuck session is found before a poll in it is given up");
 assert(RETRY_PAUSE_MS_MIN < RETRY_PAUSE_MS_MAX, "retry pauses grow");
 assert(
-  SESSION_SILENT_MS + PULSE_TIMEOUT_MS < SESSION_STUCK_MS,
+  SESSION_SILENT_MS + LIVENESS_TIMEOUT_MS < SESSION_STUCK_MS,
   "a silent session has been asked before it is replaced",
 );
 assert(OPERATIONS_IN_FLIGHT_MAX <= COMMIT_WINDOW_MAX, "commits in flight fit the window that replicas remember");

@@ -7,7 +7,7 @@ import { type ClientClock, createClientClock } from "./remote/client-clock.ts";
  * Whether polling again may help. Exceeding the client's poll limit is not transient: otherwise the caller would never
  * learn that its watch did not start.
  */
-export function isPassing(outcome: Outcome): boolean {
+export function isTransientFailure(outcome: Outcome): boolean {
   return outcome.kind === "failed" && isTransient(outcome.code) && outcome.code !== "resource_exhausted";
 }
 

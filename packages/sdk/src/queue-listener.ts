@@ -10,7 +10,7 @@ import { errorFromOutcome } from "./deno-errors.ts";
 import type { KvSession } from "./kv-session.ts";
 import { POLL_RETRY_MS, QUEUE_HANDLERS_MAX, QUEUE_KEEP_MS, QUEUE_POLL_MS } from "./limits.ts";
 import type { KvCall } from "./observers/observer.ts";
-import { isPassing } from "./polling.ts";
+import { isTransientFailure } from "./polling.ts";
 import { v8Serializer } from "./values/v8-serializer.ts";
 
 export type QueueHandler = (message: unknown) => unknown;
@@ -35,7 +35,7 @@ export class QueueListener {
   /** Resolves when the session or its client is closed; rejects on a non-retryable error. */
   async run(): Promise<void> {
     const kept = new AbortController();
-    const keeping = this.#goOnKeeping(AbortSignal.any([this.#ending, kept.signal]));
+    const keeping = this.#continueKeeping(AbortSignal.any([this.#ending, kept.signal]));
     try {
       while (!this.#ending.aborted) {
         await this.#takeSome();
@@ -46,7 +46,7 @@ export class QueueListener {
     }
   }
 
-  async #goOnKeeping(signal: AbortSignal): Promise<void> {
+  async #continueKeeping(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await this.#session.pause(QUEUE_KEEP_MS, signal);
       this.#keep();
@@ -66,7 +66,7 @@ export class QueueListener {
       }
     } else if (isClosed(outcome)) {
       this.#stopping.abort();
-    } else if (isPassing(outcome)) {
+    } else if (isTransientFailure(outcome)) {
       await this.#session.pause(POLL_RETRY_MS, this.#ending);
     } else {
       throw errorFromOutcome(outcome);
@@ -104,7 +104,7 @@ export class QueueListener {
     while (!this.#ending.aborted) {
       const outcome = await this.#step(step, this.#session.timeoutMs);
       const waitsForSpace = outcome.kind === "failed" && outcome.code === "disk_full";
-      if (!isPassing(outcome) && !waitsForSpace) {
+      if (!isTransientFailure(outcome) && !waitsForSpace) {
         return;
       }
       await this.#session.pause(POLL_RETRY_MS, this.#ending);

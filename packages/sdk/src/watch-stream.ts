@@ -9,7 +9,7 @@ import type { KvSession, ReadOutcome } from "./kv-session.ts";
 import type { KvEntryMaybe, KvKey, KvWatchConsistencyLevel } from "./kv-types.ts";
 import { POLL_RETRY_MS, WATCH_POLL_MS } from "./limits.ts";
 import type { KvCall } from "./observers/observer.ts";
-import { isPassing } from "./polling.ts";
+import { isTransientFailure } from "./polling.ts";
 
 export interface WatchPlan {
   readonly session: KvSession;
@@ -127,7 +127,7 @@ class Watch {
   async #recover(outcome: Outcome): Promise<void> {
     if (outcome.kind === "failed" && outcome.code === "bookmark_lost" && this.#plan.level === "eventual") {
       this.#bookmark = null;
-    } else if (!isPassing(outcome)) {
+    } else if (!isTransientFailure(outcome)) {
       throw errorFromOutcome(outcome);
     }
     await this.#plan.session.pause(POLL_RETRY_MS, this.#ending);

@@ -11,12 +11,12 @@ export interface ConfigProblem {
 }
 
 /** More problems than this usually share one cause, such as the wrong kind of file. */
-const PROBLEMS_TOLD_MAX = 20;
+const PROBLEMS_REPORTED_MAX = 20;
 const PROBLEM_CHARACTERS_MAX = 1_500;
 
 /** The error for a file with problems: one line each, `place: message`, the first of them; also in `details.problems`. */
 export function configError(problems: readonly { readonly place: string; readonly message: string }[]): KvorumError {
-  const lines = problems.slice(0, PROBLEMS_TOLD_MAX).map(({ place, message }) => shortened(`${place}: ${message}`));
+  const lines = problems.slice(0, PROBLEMS_REPORTED_MAX).map(({ place, message }) => shortened(`${place}: ${message}`));
   const more = problems.length - lines.length;
   const text = [...lines, ...(more > 0 ? [`and ${more} more`] : [])].join("\n");
   return new KvorumError("invalid_config", text, { details: { problems: lines } });

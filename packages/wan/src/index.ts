@@ -1,5 +1,5 @@
 export type { ConfigProblem } from "./config-problem.ts";
-export { createLatencyMatrix, type LatencyMatrix, type LinkFigures } from "./latency-matrix.ts";
+export { createLatencyMatrix, type LatencyMatrix, type LinkSettings } from "./latency-matrix.ts";
 export { BANDWIDTH_BYTES_PER_SECOND_MIN, RTT_MS_MAX } from "./limits.ts";
 export type { LinkChange, WanChange } from "./link-change.ts";
 export type { LinkEnds } from "./link-effect.ts";
@@ -11,13 +11,13 @@ export {
   LinkModel,
   type Transmission,
 } from "./link-model.ts";
-export { meantPlaceText } from "./meant-place.ts";
 export { nearestName } from "./nearest-name.ts";
 export { checkTopology, createTopology, parseTopology } from "./parse-topology.ts";
 export { PRESET_NAMES } from "./preset-files.ts";
 export { findPreset } from "./presets.ts";
 export { findRegionPlace, placeOf, type RegionPlace } from "./region-places.ts";
 export { schemaProblems } from "./schema-problems.ts";
+export { meantPlaceText } from "./suggest-place.ts";
 export {
   clientRegionsOf,
   datacentersOf,

@@ -3,11 +3,11 @@
 // A place is a datacenter, or a region representing its clients. The most specific setting wins: two datacenters, then
 // a datacenter and a region, then two regions, then the matrix.
 import { KvorumError } from "@kvorum/base";
-import { meantPlaceText } from "./meant-place.ts";
 import { findMeasuredRttMs, pairKey } from "./region-rtt.ts";
+import { meantPlaceText } from "./suggest-place.ts";
 import { clientRegionsOf, type Topology } from "./topology.ts";
 
-export interface LinkFigures {
+export interface LinkSettings {
   readonly rttMs: number;
   readonly lossPercent: number;
   readonly bandwidthBytesPerSecond: number;
@@ -25,18 +25,18 @@ export interface LatencyMatrix {
    * All settings of the link between two places, the same in both directions.
    * @throws KvorumError invalid_argument — an unknown place, or no known round-trip time between them
    */
-  figures(a: string, b: string): LinkFigures;
+  figures(a: string, b: string): LinkSettings;
 }
 
 /** The settings that a topology can give for a pair. */
-type GivenFigure = "rttMs" | "lossPercent" | "bandwidthBytesPerSecond";
+type GivenSetting = "rttMs" | "lossPercent" | "bandwidthBytesPerSecond";
 
 export function createLatencyMatrix(topology: Topology): LatencyMatrix {
   const regions = regionsByPlace(topology);
   const overrides = new Map(topology.links.map((link) => [pairKey(link.a, link.b), link]));
   const isWithinRegion = (a: string, b: string): boolean => mustFindRegion(a) === mustFindRegion(b);
   const mustFindRegion = (place: string): string => regionOfPlace(topology, regions, place);
-  const findGiven = (figure: GivenFigure, a: string, b: string): number | undefined => {
+  const findGiven = (figure: GivenSetting, a: string, b: string): number | undefined => {
     const [regionA, regionB] = [mustFindRegion(a), mustFindRegion(b)];
     const specificFirst = [pairKey(a, b), pairKey(regionA, b), pairKey(a, regionB), pairKey(regionA, regionB)];
     return specificFirst.map((pair) => overrides.get(pair)?.[figure]).find((value) => value !== undefined);

@@ -48,9 +48,9 @@ export function validateLinkChange(change: LinkChange): void {
     Number.MAX_VALUE,
   );
   const figures = [change.partitioned, change.rttMs, change.lossPercent, change.bandwidthBytesPerSecond];
-  const changesFigures = figures.some((figure) => figure !== undefined);
-  if (changesFigures === (change.heal === true)) {
-    const found = changesFigures ? "both" : "neither";
+  const changesSettings = figures.some((figure) => figure !== undefined);
+  if (changesSettings === (change.heal === true)) {
+    const found = changesSettings ? "both" : "neither";
     throw new KvorumError("invalid_argument", `a link change either sets figures or heals; found ${found}`);
   }
   if (change.from === change.to) {

@@ -2,7 +2,7 @@
 import { KvorumError } from "@kvorum/base";
 import { type LinkChange, validateLinkChange } from "./link-change.ts";
 import type { LinkConditions } from "./link-model.ts";
-import { meantPlaceText } from "./meant-place.ts";
+import { meantPlaceText } from "./suggest-place.ts";
 import { clientRegionsOf, datacentersOf, type Topology } from "./topology.ts";
 
 /** A directed link between two places: datacenters, or regions standing for the clients in them. */

@@ -2,11 +2,11 @@
 // in force. Pure: the emulated WAN of the transport and the simulator's network both ask it when a message arrives.
 import { createPrng, type DatacenterId, KvorumError, type Prng } from "@kvorum/base";
 import { ActiveChanges } from "./active-changes.ts";
-import { createLatencyMatrix, type LinkFigures } from "./latency-matrix.ts";
+import { createLatencyMatrix, type LinkSettings } from "./latency-matrix.ts";
 import type { LinkChange, WanChange } from "./link-change.ts";
 import { type LinkEnds, linksOf } from "./link-effect.ts";
 import { type LinkConditions, LinkModel } from "./link-model.ts";
-import { meantPlaceText } from "./meant-place.ts";
+import { meantPlaceText } from "./suggest-place.ts";
 import { clientRegionsOf, datacentersOf, type Topology } from "./topology.ts";
 
 /** A link that the WAN does not slow down: what a cluster bootstraps on. */
@@ -155,7 +155,7 @@ export class WanModel {
 /** `isAnswer`: the link leads from a datacenter to clients, so it includes the service time. */
 function undisturbedConditions(
   { profile }: Topology,
-  { figures, isAnswer }: { readonly figures: LinkFigures; readonly isAnswer: boolean },
+  { figures, isAnswer }: { readonly figures: LinkSettings; readonly isAnswer: boolean },
 ): LinkConditions {
   return {
     oneWayMs: figures.rttMs / 2,

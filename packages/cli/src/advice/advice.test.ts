@@ -4,7 +4,7 @@ import type { ClusterStatus, DatacenterStatus } from "@kvorum/cluster";
 import { nodeStatus } from "@kvorum/cluster/testing/node-status";
 import { findPreset, type LinkChange, votersOf } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import { type Asker, clusterAdvice, obstacleError } from "./advice.ts";
+import { type Caller, clusterAdvice, obstacleError } from "./advice.ts";
 import { obstacleTo } from "./obstacle.ts";
 import { clusterWordsOf, type Situation } from "./situation.ts";
 
@@ -12,7 +12,7 @@ const TOPOLOGY = mustExist(findPreset("deploy"), "the preset");
 const [VIRGINIA, SINGAPORE] = [parseRegion("us-east4"), parseRegion("asia-southeast1")];
 const LEADER = parseDatacenterId("us-east4-c");
 
-interface Story {
+interface Setup {
   readonly killed?: readonly string[];
   readonly paused?: readonly string[];
   readonly cut?: readonly LinkChange[];
@@ -29,7 +29,7 @@ function situationOf({
   isLeaseLost = false,
   cluster,
   startCommand = null,
-}: Story): Situation {
+}: Setup): Situation {
   const voters = votersOf(TOPOLOGY);
   const datacenters = TOPOLOGY.regions.flatMap(({ region, datacenters: names }) =>
     names.map((datacenter): DatacenterStatus => {
@@ -67,7 +67,7 @@ function cutOff(region: Region): LinkChange {
 }
 
 /** What the command prints; null if there is no obstacle. */
-function answer(story: Story, { region, wants }: Asker): string | null {
+function answer(story: Setup, { region, wants }: Caller): string | null {
   const situation = situationOf(story);
   const obstacle = obstacleTo({ region, isForecast: true }, situation);
   if (obstacle === null) {

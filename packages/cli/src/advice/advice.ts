@@ -2,18 +2,18 @@
 import { type ErrorCode, KvorumError, type Region } from "@kvorum/base";
 import type { DatacenterStatus } from "@kvorum/cluster";
 import { isLeaderAlone, type Obstacle, obstacleTo, regionsCutOff } from "./obstacle.ts";
-import { Ways } from "./reachability.ts";
+import { Reachability } from "./reachability.ts";
 import type { Situation } from "./situation.ts";
 import { describeUnfinishedFailover, finishFailoverAdvice } from "./unfinished-failover.ts";
 
 /** The client and its request. */
-export interface Asker {
+export interface Caller {
   readonly region: Region;
   readonly wants: "read" | "write";
 }
 
 /** Converts the obstacle to a command error. */
-export function obstacleError(obstacle: Obstacle, asker: Asker, situation: Situation): KvorumError {
+export function obstacleError(obstacle: Obstacle, asker: Caller, situation: Situation): KvorumError {
   const copy = asker.wants === "read" ? copyAdvice(asker.region, situation) : [];
   return new KvorumError(codeOf(obstacle), describeObstacle(obstacle, asker.region, situation), {
     details: detailsOf(obstacle, asker.region),
@@ -36,11 +36,11 @@ export function clusterAdvice(situation: Situation): readonly string[] {
     return [describeObstacle(obstacle, region, situation), ...wayOut(obstacle, situation)];
   }
   const cutOff = regionsCutOff(situation).map((name) => `${name} is cut off (${commandFor(situation, "fault heal")})`);
-  return [...cutOff, ...awayAdvice(status.datacenters, clusterWords)];
+  return [...cutOff, ...downAdvice(status.datacenters, clusterWords)];
 }
 
 /** Advice for datacenters that healing the links does not bring back. */
-export function awayAdvice(
+export function downAdvice(
   datacenters: readonly Pick<DatacenterStatus, "datacenter" | "process">[],
   clusterWords: string,
 ): readonly string[] {
@@ -76,7 +76,7 @@ function describeObstacle(obstacle: Obstacle, region: Region, { status }: Situat
 
 /** Where an eventual read can be served: in the local region if a node runs there, else in the nearest one. */
 function copyAdvice(region: Region, situation: Situation): readonly string[] {
-  const living = new Ways(situation).livingFrom(region);
+  const living = new Reachability(situation).livingFrom(region);
   const [nearest] = living;
   if (nearest === undefined) {
     return [];
@@ -100,11 +100,11 @@ function wayOut(obstacle: Obstacle, situation: Situation): readonly string[] {
       return failover.length > 0 ? failover : [restartAdvice(obstacle, situation)];
     }
     case "cut_off":
-      return [heal, ...(isLeaderAlone(situation, new Ways(situation)) ? failoverAdvice(situation) : [])];
+      return [heal, ...(isLeaderAlone(situation, new Reachability(situation)) ? failoverAdvice(situation) : [])];
     case "leader_alone":
       return [
         ...(situation.changes.length > 0 ? [heal, ...failoverAdvice(situation)] : []),
-        ...awayAdvice(situation.status.datacenters, situation.clusterWords),
+        ...downAdvice(situation.status.datacenters, situation.clusterWords),
       ];
   }
 }
@@ -115,7 +115,7 @@ function failoverAdvice(
   { isCertainlyDown = false }: { readonly isCertainlyDown?: boolean } = {},
 ): readonly string[] {
   const { primaryRegion, datacenters } = situation.status;
-  const away = new Ways({ ...situation, changes: [] }).livingFrom(primaryRegion);
+  const away = new Reachability({ ...situation, changes: [] }).livingFrom(primaryRegion);
   const target = away.find((region) => region !== primaryRegion);
   if (target === undefined || datacenters.every(({ region }) => region === primaryRegion)) {
     return [];

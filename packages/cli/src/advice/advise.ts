@@ -4,11 +4,11 @@ import { type ErrorCode, KvorumError } from "@kvorum/base";
 import type { ClusterRecord } from "@kvorum/cluster";
 import { readWanSettings } from "@kvorum/cluster";
 import { OPERATION_TIMEOUT_MS } from "../limits.ts";
-import { type Asker, obstacleError } from "./advice.ts";
+import { type Caller, obstacleError } from "./advice.ts";
 import { obstacleTo } from "./obstacle.ts";
-import { lookAt } from "./situation.ts";
+import { readSituation } from "./situation.ts";
 
-export interface Question extends Asker {
+export interface Question extends Caller {
   readonly record: ClusterRecord;
   /** The value of --cluster. */
   readonly named: string | undefined;
@@ -57,7 +57,7 @@ async function foresee(question: Omit<Question, "isForLeader" | "timeoutMs">): P
   if (isQuiet) {
     return;
   }
-  const situation = await lookAt(record, named);
+  const situation = await readSituation(record, named);
   const obstacle = obstacleTo({ region, isForecast: true }, situation);
   if (obstacle !== null) {
     throw obstacleError(obstacle, question, situation);
@@ -71,7 +71,7 @@ async function explain(thrown: unknown, question: Question): Promise<unknown> {
   }
   const { record, named, region } = question;
   // A data-only token may not read the status, and a node that denies access is not down: keep the original error.
-  const situation = await lookAt(record, named).catch(() => null);
+  const situation = await readSituation(record, named).catch(() => null);
   if (situation === null || situation.status.datacenters.some(({ refusal }) => refusal !== undefined)) {
     return thrown;
   }

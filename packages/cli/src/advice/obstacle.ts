@@ -1,7 +1,7 @@
 // Why a write or a strong read from a region cannot be served, if it cannot.
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { DatacenterStatus } from "@kvorum/cluster";
-import { Ways } from "./reachability.ts";
+import { Reachability } from "./reachability.ts";
 import type { Situation } from "./situation.ts";
 import { findUnfinishedFailover, type UnfinishedFailover } from "./unfinished-failover.ts";
 
@@ -42,7 +42,7 @@ export function obstacleTo({ region, isForecast }: Asked, situation: Situation):
   if (leader === null) {
     return null; // an election ends soon
   }
-  const ways = new Ways(situation);
+  const ways = new Reachability(situation);
   if (!ways.leads(region, leader)) {
     return { kind: "cut_off", leader };
   }
@@ -50,7 +50,7 @@ export function obstacleTo({ region, isForecast }: Asked, situation: Situation):
 }
 
 /** Whether the primary region has lost its lease and cannot win it back by itself. */
-export function isLeaderAlone({ topology, status }: Situation, ways: Ways): boolean {
+export function isLeaderAlone({ topology, status }: Situation, ways: Reachability): boolean {
   const lease = status.datacenters.find(({ datacenter }) => datacenter === status.leader)?.node?.lease ?? null;
   return lease !== null && !lease.held && ways.livingFrom(status.primaryRegion).length * 2 <= topology.regions.length;
 }
@@ -62,7 +62,7 @@ export function regionsCutOff(situation: Situation): readonly Region[] {
   if (leader === null || changes.length === 0) {
     return [];
   }
-  const ways = new Ways(situation);
+  const ways = new Reachability(situation);
   const others = topology.regions.map(({ region }) => region).filter((region) => region !== status.primaryRegion);
   const apart = others.filter((region) => !ways.leads(region, leader));
   return apart.length > 1 && apart.length === others.length ? [status.primaryRegion] : apart;

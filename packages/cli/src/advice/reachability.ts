@@ -4,7 +4,7 @@ import type { ClusterStatus, DatacenterStatus } from "@kvorum/cluster";
 import { WanModel } from "@kvorum/wan";
 import type { Situation } from "./situation.ts";
 
-export class Ways {
+export class Reachability {
   readonly #model: WanModel;
   readonly #status: ClusterStatus;
 

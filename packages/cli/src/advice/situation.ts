@@ -26,7 +26,7 @@ export interface Situation {
 export const REGIONS_FOR_PROMISES = 3;
 
 /** @param named the value of --cluster */
-export async function lookAt(known: ClusterRecord, named: string | undefined): Promise<Situation> {
+export async function readSituation(known: ClusterRecord, named: string | undefined): Promise<Situation> {
   const record = known.site.reread(known); // membership may have changed
   const { topology, settings } = record;
   const status = await readClusterStatus(record);

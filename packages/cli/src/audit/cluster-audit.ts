@@ -66,7 +66,7 @@ export async function takeAudit(connections: AuditConnections, signal: AbortSign
     const waitedMs = performance.now() - askedAtMs;
     const found = await mustFindAudit(connections, waitedMs);
     if (found.waiting.length === 0 || waitedMs >= AUDIT_VERDICTS_MS_MAX) {
-      await goOn(connections, found);
+      await resumeAudit(connections, found);
       return found;
     }
     await delay(AUDIT_POLL_INTERVAL_MS, undefined, { signal });
@@ -112,7 +112,10 @@ async function findAudit(connections: AuditConnections, waitedMs: number): Promi
 }
 
 /** Resumes the running audit on restarted nodes. */
-async function goOn(connections: AuditConnections, { plan, status, audits, restarted }: ClusterAudit): Promise<void> {
+async function resumeAudit(
+  connections: AuditConnections,
+  { plan, status, audits, restarted }: ClusterAudit,
+): Promise<void> {
   const knows = new Set(audits.map(({ datacenter }) => datacenter));
   const forgetful = status === "running" ? restarted.filter((datacenter) => !knows.has(datacenter)) : [];
   await Promise.allSettled(forgetful.map((datacenter) => connections.of(datacenter).startAudit(plan)));

@@ -102,14 +102,14 @@ function describe({ paint }: CliContext, { beside, rows, skipped }: BenchReport)
   ];
   const cells = rows.map(({ name, unit, value, floor, ratio }) => [
     name,
-    `${formatFigure(value)} ${unit}`,
-    floor === null ? "" : `${formatFigure(floor)} ${unit}`,
+    `${formatMetric(value)} ${unit}`,
+    floor === null ? "" : `${formatMetric(floor)} ${unit}`,
     ratio === null ? "" : `${ratio.toFixed(2)} ×`,
   ]);
   const notes = skipped.map((sentence) => `skipped: ${sentence}\n`).join("");
   return { document: { beside, rows, skipped }, text: `${formatTable(columns, cells, paint)}${notes}` };
 }
 
-function formatFigure(value: number): string {
+function formatMetric(value: number): string {
   return value >= 100 ? Math.round(value).toLocaleString("en-US") : value.toFixed(2);
 }

@@ -57,7 +57,7 @@ async function makeSecrets(
     ],
     context.paint,
   );
-  const authority = written.isAuthorityNew ? "a new authority" : "the authority that was there";
+  const authority = written.isCaNew ? "a new authority" : "the authority that was there";
   return {
     document: { folder, cluster: id, expiresAt: expiresAt.toISOString(), ...written },
     text: `${table}in ${folder}: for the cluster ${id}, by ${authority}, valid until ${expiresAt.toISOString().slice(0, 10)}\n`,

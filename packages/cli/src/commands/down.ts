@@ -3,8 +3,8 @@ import { rm } from "node:fs/promises";
 import { KvorumError } from "@kvorum/base";
 import {
   type ClusterRecord,
-  type ClustersToEnd,
-  findClustersToEnd,
+  type ClustersToStop,
+  findClustersToStop,
   findComposeLeftover,
   findRunningClusters,
   livingDatacenters,
@@ -80,9 +80,9 @@ async function down(context: CliContext, options: DownOptions): Promise<CommandR
   };
 }
 
-function clustersMeant(context: CliContext, { all, cluster }: DownOptions): ClustersToEnd {
+function clustersMeant(context: CliContext, { all, cluster }: DownOptions): ClustersToStop {
   if (all) {
-    return findClustersToEnd(context.folder, temporaryStartFolder());
+    return findClustersToStop(context.folder, temporaryStartFolder());
   }
   try {
     return { ended: [mustBeOurs(mustFindCluster(context.folder, cluster))], spared: [] };

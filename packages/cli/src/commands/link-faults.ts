@@ -19,7 +19,7 @@ import {
   type Topology,
 } from "@kvorum/wan";
 import { Command, Option } from "commander";
-import { awayAdvice } from "../advice/advice.ts";
+import { downAdvice } from "../advice/advice.ts";
 import { clusterWordsOf } from "../advice/situation.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
@@ -118,7 +118,7 @@ function betweenTwo(name: string, description: string): Command {
 async function stillAway(record: ClusterRecord, named: string | undefined): Promise<readonly string[]> {
   const located = await locateNodes(record);
   const processes = located.map(({ node: { datacenter }, state }) => ({ datacenter, process: state }));
-  return awayAdvice(processes, clusterWordsOf(named));
+  return downAdvice(processes, clusterWordsOf(named));
 }
 
 /** Checked here so that a typing mistake is a usage error with the names to choose from. */

@@ -1,5 +1,5 @@
 // kvorum fault disconnect | reconnect: a container is detached from its networks, for clusters in containers.
-import { ComposeSite, describeFault, LiveCluster, mustFindCluster, plugsOf } from "@kvorum/cluster";
+import { attachmentsOf, ComposeSite, describeFault, LiveCluster, mustFindCluster } from "@kvorum/cluster";
 import { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
@@ -28,7 +28,7 @@ export function createNetworkFaultCommands(context: CliContext): readonly Comman
           const action = { kind: "disconnect", a: place, isConnected: kind === "reconnect" } as const;
           await using cluster = new LiveCluster(record);
           await cluster.inflict(action);
-          const plugs = record.site instanceof ComposeSite ? plugsOf(record, record.site.project, place) : [];
+          const plugs = record.site instanceof ComposeSite ? attachmentsOf(record, record.site.project, place) : [];
           return { document: { ok: true, fault: kind, place, plugs }, text: `${describeFault(action)}\n` };
         }),
       ),

@@ -105,7 +105,7 @@ export function createListenCommand(context: CliContext): Command {
 async function runListen(context: CliContext, options: ListenOptions): Promise<void> {
   using interruption = new Interruption();
   await runCommand(context, options, () =>
-    withClient(context, { ...options, goesOn: true }, async (_kv, _call, submitter) => {
+    withClient(context, { ...options, isLongRunning: true }, async (_kv, _call, submitter) => {
       await listen(context, submitter, { ...options, signal: interruption.signal });
       return null;
     }),

@@ -2,7 +2,7 @@
 
 import { grpcAddressOf, httpUrlOf, kvConnectUrlsOf, mustFindCluster, nameOfCluster } from "@kvorum/cluster";
 import { Command, Option } from "commander";
-import { lookAt } from "../advice/situation.ts";
+import { readSituation } from "../advice/situation.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
@@ -30,7 +30,7 @@ export function createStatusCommand(context: CliContext): Command {
 
 async function status(context: CliContext, options: StatusOptions): Promise<CommandReport> {
   const record = mustFindCluster(context.folder, options.cluster);
-  const situation = await lookAt(record, options.cluster);
+  const situation = await readSituation(record, options.cluster);
   const kvConnect = kvConnectUrlsOf(record, situation.status.leader);
   const { paint } = context;
   const addresses = record.datacenters.map((node) => [

@@ -73,7 +73,7 @@ async function watch(
 ): Promise<void> {
   const keys = keyTexts.map(parseKeyText);
   const { consistency, count = Number.POSITIVE_INFINITY, signal } = options;
-  await withClient(context, { ...options, goesOn: true }, async (kv) => {
+  await withClient(context, { ...options, isLongRunning: true }, async (kv) => {
     const reader = sessionOf(kv, options).watch(keys, { consistency }).getReader();
     signal.addEventListener("abort", () => void reader.cancel(), { once: true });
     for (let seen = 0; seen < count; seen++) {

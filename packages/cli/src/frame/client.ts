@@ -19,7 +19,7 @@ export interface ClientOptions {
   /** Of commands that read; absent: the command writes. */
   readonly consistency?: ConsistencyOptions["consistency"];
   /** The command runs until interrupted, regardless of the cluster's state. */
-  readonly goesOn?: boolean;
+  readonly isLongRunning?: boolean;
 }
 
 type Work<T> = (kv: Kv, call: { readonly timeoutMs: number }, submitter: Submitter) => Promise<T>;
@@ -46,8 +46,8 @@ function questionFrom(record: ClusterRecord, options: ClientOptions): Question {
   return { record, named: cluster, region: regionFrom(record, options), wants, isForLeader, timeoutMs: timeout };
 }
 
-function needsLeaderNow({ consistency, goesOn = false }: ClientOptions): boolean {
-  return !goesOn && (consistency === undefined || consistency === "strong");
+function needsLeaderNow({ consistency, isLongRunning = false }: ClientOptions): boolean {
+  return !isLongRunning && (consistency === undefined || consistency === "strong");
 }
 
 async function withOpenClient<T>(context: CliContext, options: ClientOptions, work: Work<T>): Promise<T> {

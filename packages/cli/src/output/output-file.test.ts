@@ -32,7 +32,7 @@ test("openOutputFile: replaces a file, or appends to it", async () => {
   ] as const) {
     const file = openOutputFile(path, flags);
     file.stream.write(text);
-    file.mustWork();
+    file.throwIfFailed();
     await file.close();
   }
   expect(readFileSync(path, "utf8")).toBe("bc");
@@ -50,7 +50,7 @@ test.skipIf(!existsSync("/dev/full"))(
     const file = openOutputFile("/dev/full", "w");
     file.stream.write("text");
     await new Promise((resolve) => file.stream.on("close", resolve));
-    expect(() => file.mustWork()).toThrow(expect.objectContaining({ code: "disk_full" }));
+    expect(() => file.throwIfFailed()).toThrow(expect.objectContaining({ code: "disk_full" }));
     await expect(file.close()).rejects.toMatchObject({ code: "disk_full" });
   },
 );

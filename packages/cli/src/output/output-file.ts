@@ -1,7 +1,7 @@
 // The writer of every file that a user names as output. A regular file is written as FILE.partial and renamed when it is complete,
 // so a failed command leaves the previous one. `-` is standard output, pipes and devices are written directly, and `.gz` is compressed.
 //
-// The file is opened at once, so that no work starts without a place for its result. A write error is thrown by `mustWork` and
+// The file is opened at once, so that no work starts without a place for its result. A write error is thrown by `throwIfFailed` and
 // `close`: an unhandled error event would end the process.
 import {
   accessSync,
@@ -28,7 +28,7 @@ export interface OutputFile {
   /** For writes at a position, in place of `stream`; null unless it is an uncompressed regular file. */
   readonly seekableFd: number | null;
   /** @throws KvorumError disk_full, disk_failed — an earlier write failed */
-  mustWork(): void;
+  throwIfFailed(): void;
   /**
    * Resolves when every byte is flushed and the file has its name.
    * @throws KvorumError disk_full, disk_failed — the previous file is unchanged
@@ -86,7 +86,7 @@ export function openOutputFile(path: string, flags: "w" | "a", options: OutputFi
   return {
     stream,
     seekableFd: isCompressed ? null : (file?.fd ?? null),
-    mustWork: () => {
+    throwIfFailed: () => {
       if (sink.errored !== null) {
         throw writeFailure(path, sink.errored);
       }
@@ -133,11 +133,11 @@ export async function writeOutputFile(
  * @throws KvorumError disk_full, disk_failed
  */
 export async function writeChunk(
-  { stream, mustWork }: OutputFile,
+  { stream, throwIfFailed }: OutputFile,
   chunk: string | Uint8Array,
   signal?: AbortSignal,
 ): Promise<void> {
-  mustWork();
+  throwIfFailed();
   if (!stream.write(chunk) && !stream.destroyed && signal?.aborted !== true) {
     const { promise, resolve: resume } = Promise.withResolvers<void>();
     const onReady = (): void => resume();

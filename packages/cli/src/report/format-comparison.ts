@@ -19,8 +19,8 @@ const NOTES = [
   "distance: Kolmogorov-Smirnov, 0 to 1; shift: by how many ms the cases moved on average.",
 ];
 
-type FigureComparison = Comparison["figures"][number];
-type PercentileComparison = NonNullable<FigureComparison["p50"]>;
+type MetricComparison = Comparison["figures"][number];
+type PercentileComparison = NonNullable<MetricComparison["p50"]>;
 
 /** Ends with a line break. */
 export function formatComparison(comparison: Comparison, paint: Paint): string {
@@ -28,7 +28,7 @@ export function formatComparison(comparison: Comparison, paint: Paint): string {
   const regions = [...new Set(figures.map(({ region }) => region))];
   const sections = [
     cautions.map((caution) => `${paint.warning(`not the same: ${caution}`)}\n`).join(""),
-    ...regions.map((region) => `${paint.strong(region)}\n${figuresTable(comparison, region, paint)}`),
+    ...regions.map((region) => `${paint.strong(region)}\n${metricsTable(comparison, region, paint)}`),
     shares
       .map((row) => `${row.region}: ${row.share} ${percent(row.a)} → ${percent(row.b)}${mark(row, paint)}\n`)
       .join(""),
@@ -40,12 +40,12 @@ export function formatComparison(comparison: Comparison, paint: Paint): string {
   return sections.filter((section) => section !== "").join("\n");
 }
 
-function figuresTable({ figures }: Comparison, region: string, paint: Paint): string {
-  const rows = figures.filter((row) => row.region === region).map((row) => figureRow(row, paint));
+function metricsTable({ figures }: Comparison, region: string, paint: Paint): string {
+  const rows = figures.filter((row) => row.region === region).map((row) => metricRow(row, paint));
   return formatTable(COLUMNS, rows, paint);
 }
 
-function figureRow({ figure, countA, countB, p50, p99, distance }: FigureComparison, paint: Paint): readonly string[] {
+function metricRow({ figure, countA, countB, p50, p99, distance }: MetricComparison, paint: Paint): readonly string[] {
   return [
     figure,
     `${countA} → ${countB}`,

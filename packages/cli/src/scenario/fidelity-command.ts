@@ -58,14 +58,14 @@ export async function runFidelityCommand(context: CliContext, options: FidelityO
   });
 }
 
-const FIGURE_TITLES = ["live p50", "sim p50", "live p99", "sim p99", "mean distance", "KS"] as const;
+const METRIC_TITLES = ["live p50", "sim p50", "live p99", "sim p99", "mean distance", "KS"] as const;
 
 const LEGEND = "p50 and p99 in ms; KS: 0 where both distributions are the same, 1 where nothing of them overlaps";
 
 const COLUMNS: readonly Column[] = [
   { title: "region", align: "left" },
   { title: "figure", align: "left" },
-  ...FIGURE_TITLES.map((title) => ({ title, align: "right" as const })),
+  ...METRIC_TITLES.map((title) => ({ title, align: "right" as const })),
   { title: "", align: "left" },
 ];
 

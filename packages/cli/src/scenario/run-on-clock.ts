@@ -8,7 +8,7 @@ import type { CliContext } from "../frame/cli-context.ts";
 import type { Interruption } from "../frame/interruption.ts";
 import { VERSION } from "../version.ts";
 import type { LoadedScenario } from "./load-scenario-file.ts";
-import { requireAbilities } from "./require-abilities.ts";
+import { requireCapabilities } from "./require-capabilities.ts";
 
 export interface ClockedRun {
   readonly loaded: LoadedScenario;
@@ -42,7 +42,7 @@ export async function runLive(context: CliContext, run: ClockedRun, named: strin
   if (named !== undefined) {
     const record = mustFindCluster(context.folder, named);
     const { primaryRegion } = await readClusterStatus(record);
-    await requireAbilities({ record, primaryRegion }, run.loaded);
+    await requireCapabilities({ record, primaryRegion }, run.loaded);
     await using cluster = new LiveCluster(record);
     if (record.site.kind === "hosts" && !(await cluster.links()).enabled) {
       run.onMessage?.(

@@ -65,21 +65,21 @@ function createRedrawnView(sink: TextSink, { nowMs, format }: RedrawnOptions): R
 }
 
 /** The last printed state. */
-interface Told {
+interface Printed {
   readonly place: string;
   readonly faults: readonly string[];
 }
 
-const NOTHING_TOLD: Told = { place: "", faults: [] };
+const NOTHING_PRINTED: Printed = { place: "", faults: [] };
 
 function createPlainView(sink: TextSink, nowMs: Clock): RunView {
-  let told = NOTHING_TOLD;
+  let told = NOTHING_PRINTED;
   let message = "";
   let toldAtMs = Number.NEGATIVE_INFINITY;
   return {
     show: (progress) => {
-      const now: Told = { place: `${progress.step} ${progress.phase}`, faults: progress.faults };
-      const news = newsOf(told, now);
+      const now: Printed = { place: `${progress.step} ${progress.phase}`, faults: progress.faults };
+      const news = describeChanges(told, now);
       if (news !== null && nowMs() - toldAtMs >= PLAIN_LINE_INTERVAL_MS) {
         told = now;
         toldAtMs = nowMs();
@@ -89,7 +89,7 @@ function createPlainView(sink: TextSink, nowMs: Clock): RunView {
     message: (text) => {
       if (text !== message) {
         message = text;
-        told = NOTHING_TOLD;
+        told = NOTHING_PRINTED;
         sink.write(`${text}\n`);
       }
     },
@@ -98,7 +98,7 @@ function createPlainView(sink: TextSink, nowMs: Clock): RunView {
 }
 
 /** Describes the changes, printed after the step; null if none. Changes reverted within one interval are omitted. */
-function newsOf(before: Told, now: Told): string | null {
+function describeChanges(before: Printed, now: Printed): string | null {
   const begun = now.faults.filter((fault) => !before.faults.includes(fault));
   const ended = before.faults.filter((fault) => !now.faults.includes(fault));
   if (before.place === now.place && begun.length + ended.length === 0) {

@@ -155,7 +155,7 @@ function describe(context: CliContext, { found, wallMs, runs, runsPlanned }: All
   const ok = found.length > 0 && found.every(({ summary }) => summary.ok);
   const [only, ...others] = found;
   const isOne = only !== undefined && others.length === 0;
-  const table = isOne ? `${figuresTable(context, only.summary)}\n` : "";
+  const table = isOne ? `${metricsTable(context, only.summary)}\n` : "";
   const text = found.map((one) => verdictOn(context, one)).join("");
   const seconds = `in ${(wallMs / 1_000).toFixed(1)} s`;
   const took = complete
@@ -174,7 +174,7 @@ function documentsOf(found: readonly SeedsFound[]): readonly object[] {
   return found.map(({ summary, html }) => ({ ...summary, worstReport: html }));
 }
 
-function figuresTable(context: CliContext, { figures }: SeedSummary): string {
+function metricsTable(context: CliContext, { figures }: SeedSummary): string {
   const rows = figures.map(({ region, figure, min, median, max, maxSeed }) => [
     region,
     figure,

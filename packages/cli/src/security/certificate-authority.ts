@@ -14,7 +14,7 @@ import {
   X509Certificate,
   X509CertificateGenerator,
 } from "@peculiar/x509";
-import { AUTHORITY_VALID_MS, CERTIFICATE_BACKDATED_MS } from "../limits.ts";
+import { CA_VALID_MS, CERTIFICATE_BACKDATED_MS } from "../limits.ts";
 
 /** PEM. */
 export interface Certified {
@@ -31,13 +31,13 @@ export interface Subject {
 
 const ALGORITHM = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 
-export async function createAuthority(): Promise<Certified> {
+export async function createCa(): Promise<Certified> {
   const keys = await createKeys();
   const certificate = await X509CertificateGenerator.createSelfSigned({
     // Unique, since two CAs are trusted together during a rotation.
     name: [{ CN: [`kvorum development authority ${randomBytes(4).toString("hex")}`] }],
     notBefore: new Date(Date.now() - CERTIFICATE_BACKDATED_MS),
-    notAfter: new Date(Date.now() + AUTHORITY_VALID_MS),
+    notAfter: new Date(Date.now() + CA_VALID_MS),
     keys,
     signingAlgorithm: ALGORITHM,
     extensions: [

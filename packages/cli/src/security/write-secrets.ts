@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { createToken, peerName, readPemFile } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
 import { requireOutputFolder, writeFileAtomic } from "@kvorum/cluster";
-import { type Certified, certify, createAuthority } from "./certificate-authority.ts";
+import { type Certified, certify, createCa } from "./certificate-authority.ts";
 
 export interface SecretsPlan {
   readonly folder: string;
@@ -20,7 +20,7 @@ export interface SecretsPlan {
 }
 
 export interface WrittenSecrets {
-  readonly isAuthorityNew: boolean;
+  readonly isCaNew: boolean;
   readonly datacenters: readonly { readonly datacenter: string; readonly hosts: readonly string[] }[];
 }
 
@@ -34,11 +34,11 @@ export async function writeSecrets(plan: SecretsPlan): Promise<WrittenSecrets> {
   const { folder, cluster, expiresAt } = plan;
   const datacenters = plan.datacenters.map((datacenter) => ({ datacenter, hosts: hostsOf(datacenter, plan) }));
   requireOutputFolder(folder);
-  const isAuthorityNew = !["ca.crt", "ca.key"].some((file) => existsSync(join(folder, file)));
-  if (isAuthorityNew) {
-    await writePair(join(folder, "ca"), await createAuthority());
+  const isCaNew = !["ca.crt", "ca.key"].some((file) => existsSync(join(folder, file)));
+  if (isCaNew) {
+    await writePair(join(folder, "ca"), await createCa());
   }
-  const authority = readAuthority(folder);
+  const authority = readCa(folder);
   for (const { datacenter: name, hosts } of datacenters) {
     const datacenter = { peerName: peerName({ cluster, datacenter: name }), hosts };
     await writePair(join(folder, name), await certify(authority, { name, expiresAt, datacenter }));
@@ -46,7 +46,7 @@ export async function writeSecrets(plan: SecretsPlan): Promise<WrittenSecrets> {
   await writePair(join(folder, "client"), await certify(authority, { name: "client", expiresAt, datacenter: null }));
   await writeUnlessThere(join(folder, "root.token"), `${createToken("root")}\n`);
   await writeUnlessThere(join(folder, ".gitignore"), "*.key\n*.token\n");
-  return { isAuthorityNew, datacenters };
+  return { isCaNew, datacenters };
 }
 
 function hostsOf(datacenter: string, { hosts, datacenters }: SecretsPlan): readonly string[] {
@@ -74,7 +74,7 @@ function hostsOf(datacenter: string, { hosts, datacenters }: SecretsPlan): reado
   return [...new Set([datacenter, ...given, ...LOOPBACK])];
 }
 
-function readAuthority(folder: string): Certified {
+function readCa(folder: string): Certified {
   const authority = { cert: readPemFile(join(folder, "ca.crt")), key: readPemFile(join(folder, "ca.key")) };
   if (!canSign(authority)) {
     throw new KvorumError(

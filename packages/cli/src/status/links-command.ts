@@ -1,7 +1,7 @@
 // Implements `kvorum links`: measures every link through the real data path, and checks it.
 
 import { ClusterConnections, type ClusterRecord, mustFindCluster, runningNodes } from "@kvorum/cluster";
-import { isLinkTrue, type LinkRow, measureLinks } from "@kvorum/scenario";
+import { isLinkAsConfigured, type LinkRow, measureLinks } from "@kvorum/scenario";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
@@ -28,7 +28,7 @@ export async function runLinksCommand(context: CliContext, options: LinksOptions
 async function links(context: CliContext, options: LinksOptions, signal: AbortSignal): Promise<CommandReport> {
   const record = mustFindCluster(context.folder, options.cluster);
   const { wanEnabled, links: measured } = await measure(record, signal);
-  const rows = measured.map((link) => judge(link, wanEnabled));
+  const rows = measured.map((link) => checkLink(link, wanEnabled));
   const ok = rows.every((row) => row.ok);
   return {
     document: { wanEnabled, ok, links: rows },
@@ -56,12 +56,12 @@ async function measure(record: ClusterRecord, signal: AbortSignal): Promise<Meas
 }
 
 /** With the WAN off a link has no expected latency: any response passes. */
-function judge(link: LinkRow, wanEnabled: boolean): CheckedLink {
+function checkLink(link: LinkRow, wanEnabled: boolean): CheckedLink {
   const { configuredRttMs, measuredRttMs } = link;
   return {
     ...link,
     deviationMs: measuredRttMs === null || !wanEnabled ? null : measuredRttMs - configuredRttMs,
-    ok: wanEnabled ? isLinkTrue(link) : measuredRttMs !== null,
+    ok: wanEnabled ? isLinkAsConfigured(link) : measuredRttMs !== null,
   };
 }
 

@@ -24,7 +24,7 @@ const COLUMNS: readonly Column[] = [
 /** A summary, a table of the datacenters, anomalies and advice; ends with a newline. */
 export function formatStatus(situation: Situation, paint: Paint): string {
   const found = situation.status;
-  const cutOff = regionsWithoutNews(situation);
+  const cutOff = silentRegions(situation);
   const rows = found.datacenters.map((datacenter) => formatRow(datacenter, cutOff, paint));
   const leader = found.leader === null ? paint.bad("none") : paint.good(found.leader);
   const up = found.datacenters.filter(({ node }) => node !== null).length;
@@ -36,7 +36,7 @@ export function formatStatus(situation: Situation, paint: Paint): string {
 }
 
 /** Regions that receive no new entries: a partitioned one, or all others if the primary is partitioned. */
-function regionsWithoutNews(situation: Situation): readonly Region[] {
+function silentRegions(situation: Situation): readonly Region[] {
   const { primaryRegion, datacenters } = situation.status;
   const cutOff = regionsCutOff(situation);
   const others = datacenters.map(({ region }) => region).filter((region) => region !== primaryRegion);

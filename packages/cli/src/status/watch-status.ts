@@ -2,7 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { mustExist } from "@kvorum/base";
 import { type ClusterRecord, type ClusterStatus, withAdmin } from "@kvorum/cluster";
-import { lookAt, type Situation } from "../advice/situation.ts";
+import { readSituation, type Situation } from "../advice/situation.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { STATUS_WATCH_INTERVAL_MS } from "../limits.ts";
 import { createLiveBlock } from "../output/live-block.ts";
@@ -20,7 +20,7 @@ export async function watchStatus(
   const interval = new LagInterval();
   const block = createLiveBlock(context.stdout);
   while (!signal.aborted) {
-    const situation = await lookAt(record, named);
+    const situation = await readSituation(record, named);
     const lags = await readLags(record, situation.status, interval);
     if (json) {
       context.stdout.write(`${JSON.stringify(watchDocument(situation, lags))}\n`);

@@ -16,7 +16,7 @@ import {
   reconnect,
 } from "./compose-containers.ts";
 import { runDocker } from "./docker.ts";
-import { plugsOf } from "./plugs.ts";
+import { attachmentsOf } from "./network-attachments.ts";
 
 /** Empties the volume of a datacenter, in its image. */
 export const EMPTY_DATA = `const fs = require("node:fs"); for (const name of fs.readdirSync("/data")) fs.rmSync("/data/" + name, { recursive: true });`;
@@ -77,7 +77,7 @@ export class ComposeSite implements Site {
   }
 
   readonly setConnected = async (record: ClusterRecord, place: string, isConnected: boolean): Promise<void> => {
-    for (const { datacenter, network } of plugsOf(record, this.project, place)) {
+    for (const { datacenter, network } of attachmentsOf(record, this.project, place)) {
       await (isConnected ? reconnect : disconnect)(this.project, datacenter, network);
     }
   };

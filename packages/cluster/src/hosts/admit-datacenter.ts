@@ -4,7 +4,7 @@ import { type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
 import { connectKv, type MemberAddress, type NodeStatus } from "@kvorum/protocol";
 import type { Configuration } from "@kvorum/raft";
 import { HOST_DIAL_TIMEOUT_MS } from "../limits.ts";
-import { tellNode } from "../live/ask-nodes.ts";
+import { callNode } from "../live/ask-nodes.ts";
 import { type ChangeRun, changeConfiguration, configurationFrom } from "../live/change-run.ts";
 import { ClusterConnections } from "../live/cluster-connections.ts";
 import { type DatacenterRecord, grpcAddressOf, mustFindDatacenter } from "../live/cluster-record.ts";
@@ -30,7 +30,7 @@ export async function admitDatacenter(
     requireLearner(await connections.of(datacenter).getStatus(), present);
   }
   run.onProgress(`telling the others that ${datacenter} is at ${member.grpc}`);
-  await Promise.all(record.datacenters.map((node) => tellNode(record, node, (admin) => admin.addMember(member))));
+  await Promise.all(record.datacenters.map((node) => callNode(record, node, (admin) => admin.addMember(member))));
   if (isNew) {
     await changeConfiguration(run, () => ({ voters: present.voters, learners: [...present.learners, datacenter] }));
   }

@@ -5,9 +5,9 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { z } from "zod";
-import { runningNodes, tellNode, withAdmin } from "./ask-nodes.ts";
+import { callNode, runningNodes, withAdmin } from "./ask-nodes.ts";
 import { type ClusterRecord, nameOfCluster } from "./cluster-record.ts";
-import { noteTold } from "./note-told.ts";
+import { saveSettings } from "./save-settings.ts";
 
 const settingsSchema = z.object({ boundMs: z.number().nullable() });
 
@@ -18,12 +18,12 @@ const settingsSchema = z.object({ boundMs: z.number().nullable() });
 export async function configureAdversary(record: ClusterRecord, boundMs: number | null): Promise<void> {
   const nodes = await runningNodes(record);
   const told = await Promise.all(
-    nodes.map((node) => tellNode(record, node, (admin) => admin.configureAdversary({ boundMs }))),
+    nodes.map((node) => callNode(record, node, (admin) => admin.configureAdversary({ boundMs }))),
   );
   if (told.every((answer) => answer === null)) {
     throw new KvorumError("unreachable", `no node of ${nameOfCluster(record)} runs: there is nobody to tell`);
   }
-  await noteTold(record, settingsFile(record), { boundMs });
+  await saveSettings(record, settingsFile(record), { boundMs });
 }
 
 /** Applies the saved setting, if any, to a node that has just started or resumed. */

@@ -23,7 +23,7 @@ export async function withAdmin<T>(
  * Like withAdmin, but returns null for a node that is starting or has exited; it gets the setting once it serves again.
  * A remote node restarts without its settings.
  */
-export async function tellNode<T>(
+export async function callNode<T>(
   record: ClusterRecord,
   node: DatacenterRecord,
   exchange: (admin: OperatorConnection) => Promise<T>,

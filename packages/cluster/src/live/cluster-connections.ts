@@ -7,8 +7,8 @@ import type { ClusterClock } from "../cluster.ts";
 import { HOST_DIAL_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "../limits.ts";
 import type { Operator } from "../steps/operator.ts";
 import { type ClusterRecord, grpcAddressOf } from "./cluster-record.ts";
+import { convertTimestamps } from "./convert-timestamps.ts";
 import { liveClock } from "./live-clock.ts";
-import { onOwnClock } from "./on-own-clock.ts";
 import { findRefusal } from "./refusal.ts";
 
 /** `answer` is null where none came. */
@@ -33,7 +33,7 @@ export class ClusterConnections implements Operator, Disposable {
     this.#connections = new Map(
       record.datacenters.map((node) => {
         const admin = connectAdmin(grpcAddressOf(node), record.access);
-        return [node.datacenter, record.site.kind === "hosts" ? onOwnClock(admin) : admin];
+        return [node.datacenter, record.site.kind === "hosts" ? convertTimestamps(admin) : admin];
       }),
     );
   }

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { z } from "zod";
 import type { SlowDisks } from "../cluster.ts";
-import { runningNodes, tellNode, withAdmin } from "./ask-nodes.ts";
+import { callNode, runningNodes, withAdmin } from "./ask-nodes.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
-import { noteTold } from "./note-told.ts";
+import { saveSettings } from "./save-settings.ts";
 
 const disksSchema = z.record(z.string(), z.number());
 
@@ -22,7 +22,7 @@ export async function configureDisks(
 ): Promise<void> {
   const named = (await runningNodes(record)).filter(({ datacenter }) => datacenters.includes(datacenter));
   const told = await Promise.all(
-    named.map((node) => tellNode(record, node, (admin) => admin.configureDisk({ flushDelayMs }))),
+    named.map((node) => callNode(record, node, (admin) => admin.configureDisk({ flushDelayMs }))),
   );
   if (record.site.kind === "hosts" && flushDelayMs > 0 && told.includes(null)) {
     throw new KvorumError(
@@ -32,7 +32,7 @@ export async function configureDisks(
   }
   const changed = { ...readSlowDisks(record), ...Object.fromEntries(datacenters.map((id) => [id, flushDelayMs])) };
   const slow = Object.fromEntries(Object.entries(changed).filter(([, delayMs]) => delayMs > 0));
-  await noteTold(record, settingsFile(record), slow);
+  await saveSettings(record, settingsFile(record), slow);
 }
 
 /** Applies the saved flush delay to a node that has just started or resumed. */

@@ -3,7 +3,7 @@ import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { type NextStep, reach } from "../steps/reach.ts";
-import { runningNodes, tellNode } from "./ask-nodes.ts";
+import { callNode, runningNodes } from "./ask-nodes.ts";
 import { type ChangeRun, changeConfiguration, without } from "./change-run.ts";
 import { ClusterConnections } from "./cluster-connections.ts";
 import { mustFindDatacenter } from "./cluster-record.ts";
@@ -32,7 +32,7 @@ export async function dismissDatacenter(
   await shrunk.site.saveMembership(shrunk);
   await awaitForgotten({ ...run, record: shrunk }, datacenter);
   const others = await runningNodes(shrunk);
-  await Promise.all(others.map((other) => tellNode(shrunk, other, (admin) => admin.removeMember(datacenter))));
+  await Promise.all(others.map((other) => callNode(shrunk, other, (admin) => admin.removeMember(datacenter))));
 }
 
 /** A distant node applies the change later, and does not forget a peer that is still in its configuration. */

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { LinkChange, WanChange } from "@kvorum/wan";
 import { z } from "zod";
-import { runningNodes, tellNode, withAdmin } from "./ask-nodes.ts";
+import { callNode, runningNodes, withAdmin } from "./ask-nodes.ts";
 import { type ClusterRecord, nameOfCluster } from "./cluster-record.ts";
-import { noteTold } from "./note-told.ts";
+import { saveSettings } from "./save-settings.ts";
 
 export interface WanSettings {
   readonly enabled: boolean;
@@ -25,7 +25,7 @@ const settingsSchema = z.object({ enabled: z.boolean(), active: z.array(z.custom
  */
 export async function configureWan(record: ClusterRecord, change: WanChange): Promise<WanSettings> {
   const nodes = await runningNodes(record);
-  const answers = await Promise.all(nodes.map((node) => tellNode(record, node, (admin) => admin.configureWan(change))));
+  const answers = await Promise.all(nodes.map((node) => callNode(record, node, (admin) => admin.configureWan(change))));
   const settings = answers.find((answer) => answer !== null);
   if (settings === undefined) {
     throw new KvorumError(
@@ -33,7 +33,7 @@ export async function configureWan(record: ClusterRecord, change: WanChange): Pr
       `no node of ${nameOfCluster(record)} serves: there is nobody to tell the change to`,
     );
   }
-  await noteTold(record, settingsFile(record), settings);
+  await saveSettings(record, settingsFile(record), settings);
   return settings;
 }
 

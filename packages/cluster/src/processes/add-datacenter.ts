@@ -39,7 +39,7 @@ export async function addDatacenter(
     await mkdir(pathsOf(grown, datacenter).data, { recursive: true });
     await grown.site.saveMembership(grown);
     onProgress(`telling ${record.datacenters.length} datacenters of ${datacenter}`);
-    await tellOf(record, node);
+    await announceMember(record, node);
     onProgress(`starting ${datacenter}`);
     await startNode(grown, node, { signal: run.signal });
     await catchUpNode(grown, datacenter);
@@ -61,7 +61,7 @@ async function presentConfiguration(record: ClusterRecord): Promise<ReturnType<t
 }
 
 /** Nodes that are down read it from their settings when they start. */
-async function tellOf(record: ClusterRecord, node: DatacenterRecord): Promise<void> {
+async function announceMember(record: ClusterRecord, node: DatacenterRecord): Promise<void> {
   const { datacenter, region } = node;
   const member = { datacenter, region, grpc: grpcAddressOf(node), http: httpUrlOf(node) };
   const others = await runningNodes(record);

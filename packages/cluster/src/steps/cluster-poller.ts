@@ -3,7 +3,7 @@
 import type { DatacenterId, Region } from "@kvorum/base";
 import { type Topology, votersOf } from "@kvorum/wan";
 import type { Cluster, ClusterNode, ClusterNodeStatus } from "../cluster.ts";
-import { LOOK_TIMEOUT_MS } from "../limits.ts";
+import { POLL_TIMEOUT_MS } from "../limits.ts";
 import { findLeader, findNewest } from "./who-leads.ts";
 
 /** The result of one poll. */
@@ -20,25 +20,25 @@ export interface PolledStatus {
 }
 
 /** What a statusPoller needs of a cluster. */
-export type LookedAt = Pick<Cluster, "nodes" | "clock" | "topology">;
+export type PolledCluster = Pick<Cluster, "nodes" | "clock" | "topology">;
 
 /** Polls the datacenters, with at most one request in flight to each. */
 export class ClusterPoller {
-  readonly #cluster: LookedAt;
+  readonly #cluster: PolledCluster;
   readonly #underWay = new Map<DatacenterId, Promise<ClusterNodeStatus | null>>();
 
-  constructor(cluster: LookedAt) {
+  constructor(cluster: PolledCluster) {
     this.#cluster = cluster;
   }
 
-  /** Never rejects, and takes at most LOOK_TIMEOUT_MS: a datacenter that has not responded by then counts as down. */
-  async look(): Promise<PolledStatus> {
+  /** Never rejects, and takes at most POLL_TIMEOUT_MS: a datacenter that has not responded by then counts as down. */
+  async poll(): Promise<PolledStatus> {
     const { nodes, clock, topology } = this.#cluster;
     const answered = new AbortController();
-    const patience = clock.sleepUntil(clock.nowMs() + LOOK_TIMEOUT_MS, answered.signal).then(() => null);
+    const patience = clock.sleepUntil(clock.nowMs() + POLL_TIMEOUT_MS, answered.signal).then(() => null);
     const answers = await Promise.all(nodes.map((node) => Promise.race([this.#ask(node), patience])));
     answered.abort();
-    return sightOf(
+    return summarizeStatus(
       answers.filter((status) => status !== null),
       { topology, atMs: clock.nowMs() },
     );
@@ -58,7 +58,7 @@ export class ClusterPoller {
 }
 
 /** Summarizes the responses. */
-export function sightOf(
+export function summarizeStatus(
   statuses: readonly ClusterNodeStatus[],
   { topology, atMs }: { readonly topology: Topology; readonly atMs: number },
 ): PolledStatus {

@@ -3,14 +3,14 @@
 import type { NodeStatus } from "@kvorum/protocol";
 
 /** `role` is null if the node did not respond. */
-interface Told {
+interface RoleResponse {
   readonly role: NodeStatus["role"] | null;
   readonly epoch: number;
   readonly term: number;
 }
 
 /** The leader of the latest term in the latest epoch among the responses. */
-export function findLeader<Status extends Told>(statuses: readonly Status[]): Status | undefined {
+export function findLeader<Status extends RoleResponse>(statuses: readonly Status[]): Status | undefined {
   return statuses
     .filter(({ role }) => role === "leader")
     .toSorted((a, b) => b.epoch - a.epoch || b.term - a.term)
@@ -18,7 +18,7 @@ export function findLeader<Status extends Told>(statuses: readonly Status[]): St
 }
 
 /** The node with the newest configuration: in the latest epoch the leader, else the one with the longest log. */
-export function findNewest<Status extends Told & Pick<NodeStatus, "lastIndex">>(
+export function findNewest<Status extends RoleResponse & Pick<NodeStatus, "lastIndex">>(
   statuses: readonly Status[],
 ): Status | undefined {
   const leads = ({ role }: Status): number => (role === "leader" ? 1 : 0);

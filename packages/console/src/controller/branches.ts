@@ -16,7 +16,7 @@ export class Branches {
   }
 
   /** Only a later epoch can have created a branch. Never rejects. */
-  async look({ epoch, atMs }: Scene): Promise<void> {
+  async poll({ epoch, atMs }: Scene): Promise<void> {
     if (epoch <= FIRST_EPOCH) {
       return;
     }

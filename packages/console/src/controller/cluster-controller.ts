@@ -72,13 +72,13 @@ export class ClusterController {
     const everyMs = mode === "live" ? POLL_MS_LIVE : POLL_MS_SIM;
     while (!signal.aborted) {
       const startedAtMs = clock.nowMs();
-      await this.#look();
+      await this.#poll();
       // Poll at most half of the time: a container engine is slow to list its containers.
       const tookMs = clock.nowMs() - startedAtMs;
       await clock.sleepUntil(startedAtMs + Math.max(everyMs, tookMs * 2), signal);
     }
     // A final poll publishes the remaining changes, such as a scenario's check results.
-    await this.#look();
+    await this.#poll();
     this.scenarios.stop();
     await this.#clients.close();
   }
@@ -126,11 +126,11 @@ export class ClusterController {
     return { atMs: this.nowMs, outcome };
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const { topology } = this.#cluster;
     const [watched, status, links, slowDisks] = await Promise.all([
       // A scenario ends only after all reads have stopped.
-      this.scenarios.run?.step === "rest" ? this.#watched.latest : this.#watched.look(),
+      this.scenarios.run?.step === "rest" ? this.#watched.latest : this.#watched.poll(),
       this.#cluster.status(),
       this.#cluster.links(),
       this.#cluster.slowDisks(),
@@ -140,15 +140,15 @@ export class ClusterController {
     const scene = sceneOf({ atMs, topology, status, links: links.active, slowDisks, watched, run });
     const events = eventsBetween(this.#scene, scene);
     this.#scene = scene;
-    const flows = this.#liveFlows?.look({ atMs, status }, links) ?? [];
+    const flows = this.#liveFlows?.poll({ atMs, status }, links) ?? [];
     this.#onUpdates([
       ...events.map((event) => ({ kind: "event", event }) as const),
       { kind: "scene", scene },
       ...(flows.length > 0 ? [{ kind: "flows", flows } as const] : []),
     ]);
     this.#sample(scene);
-    this.#traces.look(status);
-    await this.#branches.look(scene);
+    this.#traces.poll(status);
+    await this.#branches.poll(scene);
   }
 
   #sample({ atMs, regions }: Scene): void {

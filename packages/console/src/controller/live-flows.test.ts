@@ -4,7 +4,7 @@ import { nodeStatus } from "@kvorum/cluster/testing/node-status";
 import type { SentMessages } from "@kvorum/protocol";
 import { findPreset, type Topology } from "@kvorum/wan";
 import { expect, test } from "vitest";
-import { flowsBetween, type Look, linkDelaysOf } from "./live-flows.ts";
+import { flowsBetween, linkDelaysOf, type Poll } from "./live-flows.ts";
 
 const HERE = nodeStatus().datacenter;
 const QUIET: SentMessages = {
@@ -17,7 +17,7 @@ const QUIET: SentMessages = {
   other: 0,
 };
 
-function look(atMs: number, sent: Partial<SentMessages> | null): Look {
+function look(atMs: number, sent: Partial<SentMessages> | null): Poll {
   const node = sent === null ? null : nodeStatus({ sentMessages: [{ ...QUIET, ...sent }] });
   return { atMs, status: { datacenters: [{ datacenter: HERE, node }] } as unknown as ClusterStatus };
 }
@@ -44,7 +44,7 @@ test("live flows: a restarted process counts from zero, and an unresponsive one 
 test("live flows: a write crosses the WAN once, to a region's relay, with the link's latency", async () => {
   const topology = findPreset("deploy") as Topology;
   await using cluster = await createSimCluster({ topology, seed: 7, regionLeaseMs: null });
-  const lookNow = async (): Promise<Look> => ({ atMs: cluster.clock.nowMs(), status: await cluster.status() });
+  const lookNow = async (): Promise<Poll> => ({ atMs: cluster.clock.nowMs(), status: await cluster.status() });
   const before = await lookNow();
   const region = topology.primaryRegion;
   using kv = await cluster.openClient({ region, name: "writer", timeoutMs: 5_000 });

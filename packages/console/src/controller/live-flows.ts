@@ -6,7 +6,7 @@ import { type Topology, WanModel } from "@kvorum/wan";
 import type { Flow } from "../protocol/update.ts";
 
 /** The result of one poll. Times are in ms since the start. */
-export interface Look {
+export interface Poll {
   readonly atMs: number;
   readonly status: ClusterStatus;
 }
@@ -21,14 +21,14 @@ const FLOWS_MAX = 3;
 
 export class LiveFlows {
   readonly #topology: Topology;
-  #before: Look | null = null;
+  #before: Poll | null = null;
 
   constructor(topology: Topology) {
     this.#topology = topology;
   }
 
   /** @returns the flows since the previous poll */
-  look(now: Look, links: LinksInForce): readonly Flow[] {
+  poll(now: Poll, links: LinksInForce): readonly Flow[] {
     const before = this.#before;
     this.#before = now;
     return before === null ? [] : flowsBetween(before, now, linkDelaysOf(this.#topology, links));
@@ -45,7 +45,7 @@ export function linkDelaysOf(topology: Topology, { enabled, active }: LinksInFor
 }
 
 /** Skips a datacenter that missed either poll, since its traffic is unknown. */
-export function flowsBetween(before: Look, after: Look, wayTimeMs: LinkDelays): readonly Flow[] {
+export function flowsBetween(before: Poll, after: Poll, wayTimeMs: LinkDelays): readonly Flow[] {
   return after.status.datacenters.flatMap(({ datacenter, node }) => {
     const nodeBefore = before.status.datacenters.find((one) => one.datacenter === datacenter)?.node ?? null;
     if (node === null || nodeBefore === null) {
@@ -75,7 +75,7 @@ function newMessages(kind: FlowKind, now: SentMessages, before: SentMessages | u
 }
 
 /** Spread evenly, since the exact send times are not recorded. */
-function momentsBetween(before: Look, after: Look, messages: number) {
+function momentsBetween(before: Poll, after: Poll, messages: number) {
   const count = Math.min(messages, FLOWS_MAX);
   const stepMs = (after.atMs - before.atMs) / count;
   return Array.from({ length: count }, (_, i) => ({

@@ -35,7 +35,7 @@ export class WatchedKey {
   }
 
   /** Reads in every region that has no read in flight. Never rejects. */
-  async look(): Promise<Scene["watched"]> {
+  async poll(): Promise<Scene["watched"]> {
     const key = this.#key;
     if (key === null) {
       return null;

@@ -32,7 +32,7 @@ export class WriteTracer {
   }
 
   /** Publishes the traces that the nodes' status shows to be complete. */
-  look(status: ClusterStatus): void {
+  poll(status: ClusterStatus): void {
     const nowMs = this.#options.cluster.clock.nowMs();
     const arrived = this.#followed.filter(({ write }) => isEverywhere(write, status));
     const late = this.#followed.filter(

@@ -139,7 +139,7 @@ export class Playback {
     const isRemembered = atMs <= recording.cache.untilMs;
     if (isRemembered) {
       const remembered = [{ kind: "world", world: recording.world } as const, ...recording.cache.at(atMs)];
-      this.#tellTime(remembered, { atMs, way: { atMs: 0, toMs: atMs } });
+      this.#explainTime(remembered, { atMs, way: { atMs: 0, toMs: atMs } });
     }
     if (momentAt(atMs) < world.atMs) {
       await this.#begin(recording);
@@ -180,7 +180,7 @@ export class Playback {
     let waitedMs = 0;
     const showWay = setInterval(() => {
       world.takeFlows();
-      this.#tellTime(isRemembered ? [] : updates.take(), {
+      this.#explainTime(isRemembered ? [] : updates.take(), {
         atMs: isRemembered ? toMs : world.atMs,
         way: { atMs: world.atMs, toMs },
       });
@@ -202,10 +202,10 @@ export class Playback {
   #tell(): void {
     const { world, updates } = this.#here;
     updates.add([{ kind: "flows", flows: world.takeFlows() }]);
-    this.#tellTime(updates.take(), { atMs: world.atMs, traceHash: world.traceHash });
+    this.#explainTime(updates.take(), { atMs: world.atMs, traceHash: world.traceHash });
   }
 
-  #tellTime(updates: readonly Update[], moment: Pick<TimeState, "atMs" | "way"> & Partial<TimeState>): void {
+  #explainTime(updates: readonly Update[], moment: Pick<TimeState, "atMs" | "way"> & Partial<TimeState>): void {
     const { endMs } = this.#here.recording;
     const time = { endMs, speed: this.#speed, isOurs: true, traceHash: null, ...moment };
     this.#options.onUpdates([...updates, { kind: "time", time }]);

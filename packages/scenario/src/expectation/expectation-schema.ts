@@ -3,16 +3,16 @@ import { ERROR_CODES } from "@kvorum/base";
 import { z } from "zod";
 import { durationText, nameText } from "../common-schema.ts";
 import {
-  EXPOSURE_FIGURES,
-  LINK_FIGURES,
-  OUTAGE_FIGURES,
+  EXPOSURE_METRICS,
+  LINK_METRICS,
+  OUTAGE_METRICS,
   REGION_COUNTS,
-  REGION_FIGURES,
-  RUN_FIGURES,
+  REGION_METRICS,
+  RUN_METRICS,
 } from "../report/metrics.ts";
 
-function namesOf<Figure extends string>(table: Readonly<Record<Figure, unknown>>): readonly Figure[] {
-  return Object.keys(table) as Figure[];
+function namesOf<Metric extends string>(table: Readonly<Record<Metric, unknown>>): readonly Metric[] {
+  return Object.keys(table) as Metric[];
 }
 
 const PERCENTILES = ["min", "p50", "p90", "p99", "p999", "max"] as const;
@@ -42,7 +42,7 @@ const regionFields = {
 
 const distributionExpectation = z
   .strictObject({
-    figure: z.enum(REGION_FIGURES.map(({ name }) => name)).describe("a distribution in ms"),
+    figure: z.enum(REGION_METRICS.map(({ name }) => name)).describe("a distribution in ms"),
     ...regionFields,
     percentile: z.enum([...PERCENTILES, "count"]),
     timesRttTo: z
@@ -74,7 +74,7 @@ const visibilityExpectation = z
 
 const exposureExpectation = z
   .strictObject({
-    figure: z.enum(namesOf(EXPOSURE_FIGURES)).describe("unreplicated data at its peak"),
+    figure: z.enum(namesOf(EXPOSURE_METRICS)).describe("unreplicated data at its peak"),
     region: z.string().describe("the region that is shipped to"),
     phase: regionFields.phase,
     ...boundFields,
@@ -84,7 +84,7 @@ const exposureExpectation = z
 const linkExpectation = z
   .strictObject({
     figure: z
-      .enum(namesOf(LINK_FIGURES))
+      .enum(namesOf(LINK_METRICS))
       .describe("traffic between datacenters; of several links the sum of bytes, or the highest utilization"),
     from: z.string().describe("a datacenter, or a region with datacenters"),
     to: z.string().describe("a datacenter, or a region with datacenters"),
@@ -113,7 +113,7 @@ const workloadExpectation = z
 
 const outageExpectation = z
   .strictObject({
-    figure: z.enum(namesOf(OUTAGE_FIGURES)).describe("a result of the availability probe, for the worst outage"),
+    figure: z.enum(namesOf(OUTAGE_METRICS)).describe("a result of the availability probe, for the worst outage"),
     fault: nameText.optional().describe("only outages attributed to the fault of this name"),
     ...boundFields,
   })
@@ -121,7 +121,7 @@ const outageExpectation = z
 
 const runExpectation = z
   .strictObject({
-    figure: z.enum(namesOf(RUN_FIGURES)).describe("a metric of the whole run"),
+    figure: z.enum(namesOf(RUN_METRICS)).describe("a metric of the whole run"),
     ...boundFields,
   })
   .readonly();

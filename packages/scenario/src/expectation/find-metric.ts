@@ -1,15 +1,15 @@
 // Looks up the metric of an expectation in a report.
 import {
   distributionOf,
-  EXPOSURE_FIGURES,
+  EXPOSURE_METRICS,
   isMeasured,
-  LINK_FIGURES,
+  LINK_METRICS,
   largest,
-  OUTAGE_FIGURES,
+  OUTAGE_METRICS,
   REGION_COUNTS,
-  RUN_FIGURES,
+  RUN_METRICS,
 } from "../report/metrics.ts";
-import type { RegionFigures } from "../report/region-schema.ts";
+import type { RegionMetrics } from "../report/region-schema.ts";
 import type { LinkRow, LinkTraffic, Report } from "../report/report.ts";
 import type { ExposurePoint } from "../report/series-schema.ts";
 import type { Expectation } from "./expectation-schema.ts";
@@ -30,10 +30,10 @@ export type CheckedReport = Pick<
   | "topology"
 >;
 
-type ExpectationAbout<Figure> = Extract<Expectation, { readonly figure: Figure }>;
+type ExpectationAbout<Metric> = Extract<Expectation, { readonly figure: Metric }>;
 
 /** The metric's value; null if it was not measured. */
-export function findFigure(expectation: Expectation, report: CheckedReport): number | null {
+export function findMetric(expectation: Expectation, report: CheckedReport): number | null {
   if ("percentile" in expectation) {
     return percentileIn(rowOf(expectation, report), expectation);
   }
@@ -41,19 +41,19 @@ export function findFigure(expectation: Expectation, report: CheckedReport): num
     const row = rowOf(expectation, report);
     return row === undefined ? null : REGION_COUNTS[expectation.figure](row);
   }
-  if (isAbout(EXPOSURE_FIGURES, expectation)) {
-    return largest(exposureIn(report, expectation).map(EXPOSURE_FIGURES[expectation.figure]));
+  if (isAbout(EXPOSURE_METRICS, expectation)) {
+    return largest(exposureIn(report, expectation).map(EXPOSURE_METRICS[expectation.figure]));
   }
-  if (isAbout(LINK_FIGURES, expectation)) {
+  if (isAbout(LINK_METRICS, expectation)) {
     const links = linksIn(report, expectation);
-    return links.length === 0 ? null : LINK_FIGURES[expectation.figure](links);
+    return links.length === 0 ? null : LINK_METRICS[expectation.figure](links);
   }
-  if (isAbout(OUTAGE_FIGURES, expectation)) {
+  if (isAbout(OUTAGE_METRICS, expectation)) {
     const { figure, fault } = expectation;
-    return OUTAGE_FIGURES[figure](report.outages.filter((outage) => fault === undefined || outage.fault === fault));
+    return OUTAGE_METRICS[figure](report.outages.filter((outage) => fault === undefined || outage.fault === fault));
   }
-  if (isAbout(RUN_FIGURES, expectation)) {
-    return RUN_FIGURES[expectation.figure](report);
+  if (isAbout(RUN_METRICS, expectation)) {
+    return RUN_METRICS[expectation.figure](report);
   }
   switch (expectation.figure) {
     case "visibleShare":
@@ -68,24 +68,24 @@ export function findFigure(expectation: Expectation, report: CheckedReport): num
 }
 
 /** Whether its metric is in the table. */
-function isAbout<Figure extends string>(
-  table: Readonly<Record<Figure, unknown>>,
+function isAbout<Metric extends string>(
+  table: Readonly<Record<Metric, unknown>>,
   expectation: Expectation,
-): expectation is ExpectationAbout<Figure> {
+): expectation is ExpectationAbout<Metric> {
   return Object.hasOwn(table, expectation.figure);
 }
 
 function rowOf(
   { region, phase }: { readonly region: string; readonly phase?: string | undefined },
   report: CheckedReport,
-): RegionFigures | undefined {
-  const regions: readonly RegionFigures[] =
+): RegionMetrics | undefined {
+  const regions: readonly RegionMetrics[] =
     phase === undefined ? report.regions : (report.phases.find(({ name }) => name === phase)?.regions ?? []);
   return regions.find((row) => row.region === region);
 }
 
 function percentileIn(
-  row: RegionFigures | undefined,
+  row: RegionMetrics | undefined,
   { figure, percentile }: Extract<Expectation, { readonly percentile: string }>,
 ): number | null {
   const distribution = row === undefined ? null : distributionOf(row, figure);
@@ -106,7 +106,7 @@ function visibleShare({ region, after }: ExpectationAbout<"visibleShare">, repor
 
 function linksIn(
   { links, phases, topology }: CheckedReport,
-  { from, to, phase }: ExpectationAbout<keyof typeof LINK_FIGURES>,
+  { from, to, phase }: ExpectationAbout<keyof typeof LINK_METRICS>,
 ): readonly (LinkRow | LinkTraffic)[] {
   const isIn = (end: string, place: string): boolean =>
     end === place ||

@@ -3,7 +3,7 @@
 import { formatMs } from "@kvorum/drawing";
 import { type Check, leaveUnchecked } from "../report/report.ts";
 import type { Expectation } from "./expectation-schema.ts";
-import { type CheckedReport, findFigure } from "./find-metric.ts";
+import { type CheckedReport, findMetric } from "./find-metric.ts";
 
 /** What an expectation may be about. */
 export interface CheckedMetrics {
@@ -28,7 +28,7 @@ export function verifyExpectation(expectation: Expectation, figures: CheckedMetr
   const unit = unitOf(expectation, figures);
   const bounds = boundsOf(expectation, unit.factor);
   const name = formatExpectation(expectation);
-  const found = findFigure(expectation, figures.report);
+  const found = findMetric(expectation, figures.report);
   if (found === null) {
     return { name, ok: false, detail: "nothing was measured" };
   }

@@ -41,13 +41,17 @@ export function verifyFidelity(live: Report, sim: Report): Fidelity {
     const other = sim.regions.find(({ region }) => region === row.region);
     return Object.entries(row.cdf).flatMap(([figure, liveCdf]) => {
       const simCdf = other?.cdf[figure];
-      return simCdf === undefined ? [] : [judge({ region: row.region, figure }, liveCdf, simCdf)];
+      return simCdf === undefined ? [] : [compareDistributions({ region: row.region, figure }, liveCdf, simCdf)];
     });
   });
   return { scenario: live.scenario, seed: live.seed, ok: rows.every(({ isFaithful }) => isFaithful), rows };
 }
 
-function judge(what: { readonly region: string; readonly figure: string }, liveCdf: Cdf, simCdf: Cdf): FidelityRow {
+function compareDistributions(
+  what: { readonly region: string; readonly figure: string },
+  liveCdf: Cdf,
+  simCdf: Cdf,
+): FidelityRow {
   const { ks, wassersteinMs } = twoSampleDistance(liveCdf, simCdf);
   const live = quantilesOf(liveCdf);
   const toleranceMs = Math.max(FIDELITY_TOLERANCE_MS, FIDELITY_TOLERANCE_FRACTION * live.p50);

@@ -3,7 +3,7 @@
 // A region's exposure is what would be lost with the primary region: entries that are committed and not known to be
 // durable there (remembered-exposure.ts). It is not recorded without a leader, since the commit index is then unknown.
 import type { DatacenterId, Region } from "@kvorum/base";
-import { type Cluster, ClusterPoller, type LookedAt, type PolledStatus } from "@kvorum/cluster";
+import { type Cluster, ClusterPoller, type PolledCluster, type PolledStatus } from "@kvorum/cluster";
 import { SAMPLE_MS_LIVE, SAMPLE_MS_SIM } from "../limits.ts";
 import type { ExposurePoint, ReplicaPoint, Series } from "../report/series-schema.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
@@ -11,7 +11,7 @@ import { RememberedExposure } from "./remembered-exposure.ts";
 import { largerOf, WorstPoints } from "./worst-points.ts";
 
 export interface ClusterSamplerOptions {
-  readonly cluster: LookedAt & Pick<Cluster, "mode">;
+  readonly cluster: PolledCluster & Pick<Cluster, "mode">;
   readonly plan: RunPlan;
 }
 
@@ -48,19 +48,19 @@ export class ClusterSampler {
     while (!signal.aborted) {
       const startedAtMs = clock.nowMs();
       // Rounded, or a floating-point error puts a sample on a boundary into the interval before it.
-      this.#note(await this.#statusPoller.look(), Math.round(startedAtMs - originAtMs));
+      this.#note(await this.#statusPoller.poll(), Math.round(startedAtMs - originAtMs));
       await clock.sleepUntil(startedAtMs + everyMs, signal);
     }
   }
 
-  #note(sight: PolledStatus, atMs: number): void {
-    if (sight.leader !== null) {
-      this.commits.push({ atMs, index: sight.leader.commitIndex });
+  #note(polled: PolledStatus, atMs: number): void {
+    if (polled.leader !== null) {
+      this.commits.push({ atMs, index: polled.leader.commitIndex });
     }
     for (const [datacenter, series] of this.#replicas) {
-      series.note(replicaPoint(sight, datacenter, atMs));
+      series.note(replicaPoint(polled, datacenter, atMs));
     }
-    for (const [region, point] of this.#remembered.note(sight, atMs)) {
+    for (const [region, point] of this.#remembered.note(polled, atMs)) {
       const series = this.#exposure.get(region) ?? new WorstPoints(this.#options.plan, worstExposure);
       series.note(point);
       this.#exposure.set(region, series);

@@ -4,11 +4,11 @@ import type { NodeFigures } from "@kvorum/protocol";
 import { CDF_POINTS } from "../limits.ts";
 import type { RegionRecorder } from "../recording/region-recorder.ts";
 import type { Cdf } from "../report/distribution-schema.ts";
-import type { RegionFigures, RegionRow, Visibility } from "../report/region-schema.ts";
+import type { RegionMetrics, RegionRow, Visibility } from "../report/region-schema.ts";
 import { lagOf, staleReadsOf } from "./cluster-measurements.ts";
 
 /** Violations of session guarantees that the audit found in a region's reads. */
-export interface SessionBreaches {
+export interface SessionViolations {
   readonly readYourWrites: number;
   readonly monotonicReads: number;
 }
@@ -20,7 +20,7 @@ export interface RegionFindings {
 }
 
 /** The metrics of one time interval. */
-export function regionFigures(findings: RegionFindings): RegionFigures {
+export function regionMetrics(findings: RegionFindings): RegionMetrics {
   const { recorder, figures } = findings;
   const { region, latency, timeToVisible } = recorder;
   return {
@@ -47,9 +47,9 @@ export function regionFigures(findings: RegionFindings): RegionFigures {
 /** The metrics of the whole run. */
 export function regionRow(
   findings: RegionFindings,
-  { breaches, visibility }: { readonly breaches: SessionBreaches; readonly visibility: Visibility },
+  { breaches, visibility }: { readonly breaches: SessionViolations; readonly visibility: Visibility },
 ): RegionRow {
-  const figures = regionFigures(findings);
+  const figures = regionMetrics(findings);
   return { ...figures, staleReads: { ...figures.staleReads, ...breaches }, cdf: cdfsOf(findings), visibility };
 }
 

@@ -3,7 +3,7 @@
 // Outages are derived from its samples. The timeout is short enough that a write without a leader fails quickly, which
 // resolves an outage to the probe interval, and long enough that no healthy write exceeds it.
 import { type ErrorCode, KvorumError, parseRegion, type Region } from "@kvorum/base";
-import { type ClusterKv, ClusterPoller, type LookedAt } from "@kvorum/cluster";
+import { type ClusterKv, ClusterPoller, type PolledCluster } from "@kvorum/cluster";
 import { createLatencyMatrix, relayOrder } from "@kvorum/wan";
 import {
   AVAILABILITY_MARGIN_MS,
@@ -42,7 +42,7 @@ export class AvailabilityProbe {
   #isLooking = false;
   #originAtMs = 0;
 
-  constructor(options: AvailabilityProbeOptions, context: WorkloadContext, cluster: LookedAt) {
+  constructor(options: AvailabilityProbeOptions, context: WorkloadContext, cluster: PolledCluster) {
     this.#options = options;
     this.#context = context;
     this.#primaryRegion = context.primaryRegion;
@@ -97,7 +97,7 @@ export class AvailabilityProbe {
       this.#note(sentAtMs, null);
     } catch (thrown) {
       this.#note(sentAtMs, KvorumError.from(thrown).code);
-      await this.#look();
+      await this.#poll();
     }
   }
 
@@ -107,10 +107,10 @@ export class AvailabilityProbe {
   }
 
   /** The primary region may have moved, which changes the write latency. */
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     if (!this.#isLooking) {
       this.#isLooking = true;
-      this.#primaryRegion = (await this.#statusPoller.look()).primaryRegion;
+      this.#primaryRegion = (await this.#statusPoller.poll()).primaryRegion;
       this.#isLooking = false;
     }
   }

@@ -2,7 +2,7 @@
 import { formatNumber, formatPercent } from "@kvorum/drawing";
 import type { Distribution } from "@kvorum/measurements";
 import { isMeasured } from "./metrics.ts";
-import type { RegionFigures } from "./region-schema.ts";
+import type { RegionMetrics } from "./region-schema.ts";
 
 const NOT_MEASURED = "–";
 
@@ -14,6 +14,6 @@ export function percentilesCell(distribution: Distribution | null): string {
 }
 
 /** How many of the eventual reads were stale. */
-export function staleCell({ staleReads: { reads, stale } }: RegionFigures): string {
+export function staleCell({ staleReads: { reads, stale } }: RegionMetrics): string {
   return reads === 0 ? NOT_MEASURED : `${formatPercent(stale, reads)} of ${reads}`;
 }

@@ -2,7 +2,7 @@ import { createPrng } from "@kvorum/base";
 import { DurationHistogram } from "@kvorum/measurements";
 import { expect, test } from "vitest";
 import { SAMPLE_REPORT, SINGAPORE, VIRGINIA } from "../testing/sample-report.ts";
-import { compareReports, type FigureComparison } from "./compare.ts";
+import { compareReports, type MetricComparison } from "./compare.ts";
 import { leaveUnchecked, type Report } from "./report.ts";
 
 test("compareReports: a report does not differ from itself", () => {
@@ -29,7 +29,7 @@ function reportWith(samples: { readonly seed: number; readonly count: number; re
   return { ...SAMPLE_REPORT, faults: [], regions: [row, SINGAPORE] };
 }
 
-function writesOf(a: Report, b: Report): FigureComparison | undefined {
+function writesOf(a: Report, b: Report): MetricComparison | undefined {
   return compareReports(a, b).figures.find(({ region, figure }) => region === "us-east4" && figure === "writeMs");
 }
 

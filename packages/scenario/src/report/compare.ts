@@ -12,7 +12,7 @@
 import { COMPARED_SAMPLES_MIN, DISTURBANCE_MS, LINK_TOLERANCE_FRACTION, LINK_TOLERANCE_MS } from "../limits.ts";
 import { type Bounds, boundsOf, type Curve, wilsonBounds } from "./bounds.ts";
 import { compareEvents, type EventComparison } from "./compare-events.ts";
-import { distributionOf, isMeasured, REGION_FIGURES } from "./metrics.ts";
+import { distributionOf, isMeasured, REGION_METRICS } from "./metrics.ts";
 import type { RegionRow } from "./region-schema.ts";
 import type { Check, Report } from "./report.ts";
 import { type TwoSampleDistance, twoSampleDistance } from "./two-sample-distance.ts";
@@ -26,7 +26,7 @@ export interface PercentileComparison {
   readonly beyondNoise: boolean;
 }
 
-export interface FigureComparison {
+export interface MetricComparison {
   readonly region: string;
   readonly figure: string;
   /** Samples. */
@@ -54,7 +54,7 @@ export interface CheckComparison {
 export interface Comparison {
   /** Warnings about what makes the runs hard to compare, one sentence each. */
   readonly cautions: readonly string[];
-  readonly figures: readonly FigureComparison[];
+  readonly figures: readonly MetricComparison[];
   readonly shares: readonly ShareComparison[];
   readonly events: readonly EventComparison[];
   /** Checks whose verdict changed, or that only one run has. */
@@ -69,7 +69,7 @@ export interface Comparison {
 const KS_99 = 1.63;
 export function compareReports(a: Report, b: Report): Comparison {
   const sides = regionPairs(a, b).map(([rowA, rowB]): Sides => [sideOf(a, rowA), sideOf(b, rowB)]);
-  const figures = sides.flatMap(figureComparisons);
+  const figures = sides.flatMap(metricComparisons);
   const shares = sides.flatMap(shareComparisons);
   const checksChanged = changedChecks(a.checks, b.checks);
   return {
@@ -79,7 +79,7 @@ export function compareReports(a: Report, b: Report): Comparison {
     events: compareEvents(a, b),
     checksChanged,
     isDifferent:
-      figures.some(isFigureDifferent) || shares.some(({ beyondNoise }) => beyondNoise) || checksChanged.length > 0,
+      figures.some(isMetricDifferent) || shares.some(({ beyondNoise }) => beyondNoise) || checksChanged.length > 0,
   };
 }
 
@@ -98,7 +98,7 @@ function sideOf({ faults, durationMs }: Report, row: RegionRow): Side {
 }
 
 /** A metric that only one run has is a difference if it has too many samples for chance. */
-function isFigureDifferent({ countA, countB, p50, p99, distance }: FigureComparison): boolean {
+function isMetricDifferent({ countA, countB, p50, p99, distance }: MetricComparison): boolean {
   return p50 === null
     ? Math.max(countA, countB) >= COMPARED_SAMPLES_MIN
     : p50.beyondNoise || p99?.beyondNoise === true || distance?.beyondNoise === true;
@@ -139,11 +139,11 @@ function topologyText({ topology }: Report): string {
   return `${topology.name} (${regions.join(", ")}; primary ${topology.primaryRegion})`;
 }
 
-function figureComparisons([
+function metricComparisons([
   { row: rowA, independentOf: ofA },
   { row: rowB, independentOf: ofB },
-]: Sides): readonly FigureComparison[] {
-  return REGION_FIGURES.flatMap(({ name }): readonly FigureComparison[] => {
+]: Sides): readonly MetricComparison[] {
+  return REGION_METRICS.flatMap(({ name }): readonly MetricComparison[] => {
     const [a, b] = [distributionOf(rowA, name), distributionOf(rowB, name)];
     if (!isMeasured(a) && !isMeasured(b)) {
       return [];
@@ -165,7 +165,7 @@ function figureComparisons([
   });
 }
 
-function distanceOf(a: Curve, b: Curve): FigureComparison["distance"] {
+function distanceOf(a: Curve, b: Curve): MetricComparison["distance"] {
   const distance = twoSampleDistance(a.cdf, b.cdf);
   const noise = KS_99 * Math.sqrt(1 / a.samples + 1 / b.samples) + 1 / Math.min(a.cdf.length, b.cdf.length);
   const isFelt = distance.wassersteinMs > linkToleranceMs(a.distribution.p50, b.distribution.p50);

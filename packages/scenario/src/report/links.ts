@@ -33,7 +33,7 @@ export function rttMsOf(link: LinkRow): number | null {
 }
 
 /** Whether a link's measurement matches its configuration. A real link only has to respond. */
-export function isLinkTrue(link: LinkRow): boolean {
+export function isLinkAsConfigured(link: LinkRow): boolean {
   const { configuredRttMs, measuredRttMs, transmissionMs = 0 } = link;
   if (measuredRttMs === null) {
     return false;
@@ -71,7 +71,7 @@ export async function measureLinks(
     }
     const settled = await measureStaggered(suspects, { clock, signal });
     suspects = settled.flatMap(({ node, links }) =>
-      links.map((link) => settleRow(rows, link, topology)).every(isLinkTrue) ? [] : [node],
+      links.map((link) => settleRow(rows, link, topology)).every(isLinkAsConfigured) ? [] : [node],
     );
   }
   return [...rows.entries()].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, row]) => row);
@@ -88,7 +88,7 @@ export async function remeasureLinks(
   },
 ): Promise<readonly LinkRow[]> {
   const rows = new Map(options.links.map((link) => [keyOf(link), link]));
-  const off = options.signal.aborted ? [] : options.links.filter((link) => !isLinkTrue(link));
+  const off = options.signal.aborted ? [] : options.links.filter((link) => !isLinkAsConfigured(link));
   const suspects = nodes
     .filter(({ datacenter }) => off.some(({ from }) => from === datacenter))
     .map((node): Measurer => ({ measureLinks: (request) => node.measureLinks(request).catch(() => []) }));
@@ -118,7 +118,7 @@ export function linksCheck(
   links: readonly LinkRow[],
   { mode, busy }: { readonly mode: "live" | "sim"; readonly busy: string | null },
 ): Check {
-  const off = links.filter((link) => !isLinkTrue(link));
+  const off = links.filter((link) => !isLinkAsConfigured(link));
   const wrong = mode === "sim" ? off : off.filter((link) => !isSchedulingNoise(link, busy !== null));
   const [worst] = (wrong.length > 0 ? wrong : off).toSorted((a, b) => distanceMsOf(b) - distanceMsOf(a));
   const check = {
@@ -160,7 +160,7 @@ function distanceMsOf({ configuredRttMs, measuredRttMs }: LinkRow): number {
 function settleRow(rows: Map<string, LinkRow>, link: LinkMeasurement, topology: Topology): LinkRow {
   const key = keyOf(link);
   const before = rows.get(key);
-  if (before !== undefined && isLinkTrue(before)) {
+  if (before !== undefined && isLinkAsConfigured(before)) {
     return before;
   }
   const transmissionMs = transmissionMsOf(link, topology);
@@ -172,7 +172,7 @@ function settleRow(rows: Map<string, LinkRow>, link: LinkMeasurement, topology: 
     ...(transmissionMs < LINK_TRANSMISSION_MS_MIN ? {} : { transmissionMs }),
   };
   const fastestRttMs = roundToMicroseconds(Math.min(before?.fastestRttMs ?? Infinity, ...link.roundTripsMs));
-  rows.set(key, isLinkTrue(row) || fastestRttMs === Infinity ? row : { ...row, fastestRttMs });
+  rows.set(key, isLinkAsConfigured(row) || fastestRttMs === Infinity ? row : { ...row, fastestRttMs });
   return row;
 }
 

@@ -22,7 +22,7 @@ export function renderMarkdown(report: Report): string {
     escapeText(saturationWarning(report)),
     escapeText(report.description),
     report.aborted ? "The run was stopped early; its figures cover what was done until then." : "",
-    figuresTable(report),
+    metricsTable(report),
     ...report.regions.map((row) => escapeText(regionSentence(row, report))),
     list("Failed", checksThat("failed")),
     list("Not judged", checksThat("not_judged")),
@@ -44,7 +44,7 @@ function checkLine({ name, detail }: Check): string {
   return `${name}: ${detail}`;
 }
 
-function figuresTable({ regions }: Report): string {
+function metricsTable({ regions }: Report): string {
   const columns = columnsFor(regions);
   const head = ["region", ...columns.map(({ heading }) => heading), "stale", "failed"];
   const rows = regions.map((row) => [

@@ -1,20 +1,20 @@
 // Defines every metric once: its name, how to read it from a report, and its labels. Tables, the page, run comparisons
 // and expectations use it. Almost every name is its path in report.json; docs/reference/measurements.md defines each.
 import type { Distribution } from "@kvorum/measurements";
-import type { RegionFigures, RegionRow } from "./region-schema.ts";
+import type { RegionMetrics, RegionRow } from "./region-schema.ts";
 import type { LinkRow, LinkTraffic, Report } from "./report.ts";
 import type { ExposurePoint } from "./series-schema.ts";
 import type { Outage } from "./trace-schema.ts";
 
 /** The distribution fields of a region's row, and one nested field. */
-type RegionFigureName =
+type RegionMetricName =
   | {
-      [Name in keyof RegionFigures]: RegionFigures[Name] extends Distribution | null ? Name : never;
-    }[keyof RegionFigures]
+      [Name in keyof RegionMetrics]: RegionMetrics[Name] extends Distribution | null ? Name : never;
+    }[keyof RegionMetrics]
   | "staleReads.stalenessMs";
 
-export interface RegionFigure {
-  readonly name: RegionFigureName;
+export interface RegionMetric {
+  readonly name: RegionMetricName;
   /** What it requires: active clients in the region, the visibility probe, or only replicas. */
   readonly measuredBy: "clients" | "probe" | "replicas";
   /** On the page and in tables; two lines on a terminal, broken where the space is. */
@@ -26,7 +26,7 @@ export interface RegionFigure {
 }
 
 /** The distributions of a client region, in the order in which a report shows them everywhere. */
-export const REGION_FIGURES: readonly RegionFigure[] = [
+export const REGION_METRICS: readonly RegionMetric[] = [
   {
     name: "writeMs",
     measuredBy: "clients",
@@ -117,7 +117,7 @@ export const REGION_FIGURES: readonly RegionFigure[] = [
   },
 ];
 
-export function distributionOf(row: RegionFigures, name: RegionFigureName): Distribution | null {
+export function distributionOf(row: RegionMetrics, name: RegionMetricName): Distribution | null {
   return name === "staleReads.stalenessMs" ? row.staleReads.stalenessMs : row[name];
 }
 
@@ -127,14 +127,14 @@ export function isMeasured(distribution: Distribution | null): distribution is D
 }
 
 /** The columns of a table with these rows: no details, and nothing of which no row has a sample. */
-export function columnsFor(rows: readonly RegionFigures[]): readonly RegionFigure[] {
-  return REGION_FIGURES.filter(
+export function columnsFor(rows: readonly RegionMetrics[]): readonly RegionMetric[] {
+  return REGION_METRICS.filter(
     ({ name, isDetail }) => isDetail !== true && rows.some((row) => isMeasured(distributionOf(row, name))),
   );
 }
 
 /** The session audit's counts cover the whole run, and are absent from a phase's row. */
-type CountedRow = RegionFigures & { readonly staleReads: Partial<RegionRow["staleReads"]> };
+type CountedRow = RegionMetrics & { readonly staleReads: Partial<RegionRow["staleReads"]> };
 
 /** Scalar metrics of a client region. */
 export const REGION_COUNTS = {
@@ -150,21 +150,21 @@ export const REGION_COUNTS = {
 } satisfies Readonly<Record<string, (row: CountedRow) => number | null>>;
 
 /** What would be lost with the primary region, per destination region: the worst sample. */
-export const EXPOSURE_FIGURES = {
+export const EXPOSURE_METRICS = {
   "rpoExposure.entries": ({ entries }) => entries,
   "rpoExposure.bytes": ({ bytes }) => bytes,
   "rpoExposure.ageMs": ({ ageMs }) => ageMs,
 } satisfies Readonly<Record<string, (point: ExposurePoint) => number | null>>;
 
 /** Of the links from one place to another: their sum, or the busiest. */
-export const LINK_FIGURES = {
+export const LINK_METRICS = {
   "link.bytes": (links) => links.reduce((sum, { bytes = 0 }) => sum + bytes, 0),
   "link.bytesPerSecond": (links) => links.reduce((sum, { bytesPerSecond = 0 }) => sum + bytesPerSecond, 0),
   "link.utilizationPercent": (links) => largest(links.map(({ utilizationPercent = 0 }) => utilizationPercent)),
 } satisfies Readonly<Record<string, (links: readonly (LinkRow | LinkTraffic)[]) => number | null>>;
 
 /** Write unavailability: the worst outage. One that never ended exceeds any bound. */
-export const OUTAGE_FIGURES = {
+export const OUTAGE_METRICS = {
   "outages.count": (outages) => outages.length,
   "outages.rtoMs": (outages) => largest(outages.map(({ rtoMs }) => rtoMs ?? Number.POSITIVE_INFINITY)),
   "outages.detectMs": (outages) => largest(outages.map(({ detectMs }) => detectMs)),
@@ -173,7 +173,7 @@ export const OUTAGE_FIGURES = {
 } satisfies Readonly<Record<string, (outages: readonly Outage[]) => number | null>>;
 
 /** Scalar metrics of the whole run. */
-export const RUN_FIGURES = {
+export const RUN_METRICS = {
   "durability.acknowledged": ({ durability }) => durability.acknowledged,
   "durability.lost": ({ durability }) => durability.lost,
   "durability.lostUncertified": ({ durability }) => durability.lostUncertified,

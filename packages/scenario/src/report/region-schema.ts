@@ -5,10 +5,10 @@ import { cdfSchema, countOf, distributionSchema, ms } from "./distribution-schem
 const staleReadFields = { reads: countOf, stale: countOf, stalenessMs: distributionSchema, versionsMissedMax: countOf };
 
 /** Reads that missed what their own client had written, or had seen before: audited over the whole run. */
-const breachFields = { readYourWrites: countOf, monotonicReads: countOf };
+const violationFields = { readYourWrites: countOf, monotonicReads: countOf };
 
 /** The metrics of a client region over some interval. */
-const figureFields = {
+const metricFields = {
   writeMs: distributionSchema,
   strongReadMs: distributionSchema,
   eventualReadMs: distributionSchema,
@@ -36,8 +36,8 @@ const figureFields = {
   probesUnseen: countOf,
 };
 
-export const regionFiguresSchema = z.strictObject({ region: z.string(), ...figureFields }).readonly();
-export type RegionFigures = z.output<typeof regionFiguresSchema>;
+export const regionMetricsSchema = z.strictObject({ region: z.string(), ...metricFields }).readonly();
+export type RegionMetrics = z.output<typeof regionMetricsSchema>;
 
 /** P(visible after t): how likely a read so long after the acknowledgement returns the write. */
 export const visibilitySchema = z
@@ -58,8 +58,8 @@ export type Visibility = z.output<typeof visibilitySchema>;
 export const regionSchema = z
   .strictObject({
     region: z.string(),
-    ...figureFields,
-    staleReads: z.strictObject({ ...staleReadFields, ...breachFields }).readonly(),
+    ...metricFields,
+    staleReads: z.strictObject({ ...staleReadFields, ...violationFields }).readonly(),
     /** By metric name; those without a sample are omitted. */
     cdf: z.record(z.string(), cdfSchema).readonly(),
     visibility: visibilitySchema,

@@ -2,9 +2,9 @@
 import { styleText } from "node:util";
 import Table from "cli-table3";
 import { percentilesCell, staleCell } from "./cells.ts";
-import { columnsFor, distributionOf, REGION_FIGURES, type RegionFigure } from "./metrics.ts";
+import { columnsFor, distributionOf, REGION_METRICS, type RegionMetric } from "./metrics.ts";
 import { NO_FRAME } from "./no-frame.ts";
-import type { RegionFigures } from "./region-schema.ts";
+import type { RegionMetrics } from "./region-schema.ts";
 import { outcomeOf, type Report } from "./report.ts";
 import {
   busiestLinkLine,
@@ -30,9 +30,9 @@ export interface ReportTableOptions {
 
 const WRAP_COLUMNS_MIN = 40;
 /** Metric columns that fit in 100 characters after the region's name. The rest go in a second table. */
-const TABLE_FIGURES_MAX = 5;
+const TABLE_METRICS_MAX = 5;
 /** The metrics that fit in a phase's row. */
-const PHASE_FIGURES: readonly string[] = ["writeMs", "strongReadMs", "eventualReadMs", "replicationLagMs"];
+const PHASE_METRICS: readonly string[] = ["writeMs", "strongReadMs", "eventualReadMs", "replicationLagMs"];
 /** A phase's name keeps to this many columns. */
 const PHASE_NAME_COLUMNS = 16;
 /** Groups of keys named here; the page has them all. */
@@ -48,7 +48,7 @@ export function formatReportTable(report: Report, options: ReportTableOptions): 
   const sections = [
     warning === "" ? [] : wrap(warning, columns).map((line) => paint("red", line)),
     [
-      ...figuresTables(report.regions, paint),
+      ...metricsTables(report.regions, paint),
       paint("dim", "p50 / p99 in ms; stale reads as a share of the eventual reads"),
     ],
     options.details ? phaseLines(report, paint) : [],
@@ -58,7 +58,7 @@ export function formatReportTable(report: Report, options: ReportTableOptions): 
         .flatMap((sentence) => (sentence === "" ? [] : wrap(sentence, columns))),
       ...report.regions.flatMap((row) => failureLines(row, paint)),
     ],
-    storyLines(report, { paint, columns, details: options.details }),
+    traceLines(report, { paint, columns, details: options.details }),
     checkLines(report, { paint, columns }),
   ];
   return sections
@@ -76,14 +76,14 @@ function paintFor({ color }: Pick<ReportTableOptions, "color">): Paint {
   return (style, text) => (color ? styleText(style, text, { validateStream: false }) : text);
 }
 
-function figuresTables(rows: readonly RegionFigures[], paint: Paint): readonly string[] {
+function metricsTables(rows: readonly RegionMetrics[], paint: Paint): readonly string[] {
   const figures = columnsFor(rows);
-  const tables = Array.from({ length: Math.max(1, Math.ceil(figures.length / TABLE_FIGURES_MAX)) }, (_, i) => {
-    const shown = figures.slice(i * TABLE_FIGURES_MAX, (i + 1) * TABLE_FIGURES_MAX);
-    const isLast = (i + 1) * TABLE_FIGURES_MAX >= figures.length;
+  const tables = Array.from({ length: Math.max(1, Math.ceil(figures.length / TABLE_METRICS_MAX)) }, (_, i) => {
+    const shown = figures.slice(i * TABLE_METRICS_MAX, (i + 1) * TABLE_METRICS_MAX);
+    const isLast = (i + 1) * TABLE_METRICS_MAX >= figures.length;
     return [
       ["client region", ...shown.map(({ heading }) => heading), ...(isLast ? ["stale reads"] : [])],
-      ...rows.map((row) => [row.region, ...figureCells(row, shown), ...(isLast ? [paintedStaleCell(row, paint)] : [])]),
+      ...rows.map((row) => [row.region, ...metricCells(row, shown), ...(isLast ? [paintedStaleCell(row, paint)] : [])]),
     ];
   });
   return tables.flatMap((table, i) => [...(i === 0 ? [] : [""]), formatTable(table, { paint, names: 1 })]);
@@ -95,19 +95,19 @@ function phaseLines({ phases }: Report, paint: Paint): readonly string[] {
   if (recorded.length < 2) {
     return [];
   }
-  const shown = REGION_FIGURES.filter(({ name }) => PHASE_FIGURES.includes(name));
+  const shown = REGION_METRICS.filter(({ name }) => PHASE_METRICS.includes(name));
   const rows = recorded.flatMap(({ name, regions }) =>
-    regions.map((row) => [shortened(name), row.region, ...figureCells(row, shown), paintedStaleCell(row, paint)]),
+    regions.map((row) => [shortened(name), row.region, ...metricCells(row, shown), paintedStaleCell(row, paint)]),
   );
   const head = ["phase", "region", ...shown.map(({ heading }) => heading), "stale reads"];
   return [formatTable([head, ...rows], { paint, names: 2 })];
 }
 
-function figureCells(row: RegionFigures, shown: readonly RegionFigure[]): readonly string[] {
+function metricCells(row: RegionMetrics, shown: readonly RegionMetric[]): readonly string[] {
   return shown.map(({ name }) => percentilesCell(distributionOf(row, name)));
 }
 
-function paintedStaleCell(row: RegionFigures, paint: Paint): string {
+function paintedStaleCell(row: RegionMetrics, paint: Paint): string {
   return row.staleReads.stale > 0 ? paint("yellow", staleCell(row)) : staleCell(row);
 }
 
@@ -140,7 +140,7 @@ interface Lines {
 }
 
 /** What happened: outages, failovers, and in detail stale keys and what the workloads counted. */
-function storyLines(
+function traceLines(
   report: Report,
   { paint, columns, details }: Lines & { readonly details: boolean },
 ): readonly string[] {
@@ -170,7 +170,7 @@ function checkLines({ checks }: Report, { paint, columns }: Lines): readonly str
   });
 }
 
-function failureLines(row: RegionFigures, paint: Paint): readonly string[] {
+function failureLines(row: RegionMetrics, paint: Paint): readonly string[] {
   return troublesOf(row).map((trouble) => paint("red", `${row.region}: ${trouble}`));
 }
 

@@ -1,7 +1,7 @@
 // The schema of report.json. Fields beyond the contract are for report.html and for people; consumers may ignore them.
 import { z } from "zod";
 import { countOf, distributionSchema, ms } from "./distribution-schema.ts";
-import { regionFiguresSchema, regionSchema } from "./region-schema.ts";
+import { regionMetricsSchema, regionSchema } from "./region-schema.ts";
 import { seriesSchema } from "./series-schema.ts";
 import {
   failoverSchema,
@@ -121,7 +121,7 @@ const phaseSchema = z
     toMs: ms,
     recorded: z.boolean(),
     /** Empty if it was not recorded. A stale-read result counts in the phase in which it was determined. */
-    regions: z.array(regionFiguresSchema).readonly(),
+    regions: z.array(regionMetricsSchema).readonly(),
     links: z.array(linkTrafficSchema.readonly()).readonly().optional(),
   })
   .readonly();

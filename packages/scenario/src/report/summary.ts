@@ -3,7 +3,7 @@
 import { formatBytes, formatCount, formatMoment, formatMs, formatNumber, formatPercent } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
 import { isMeasured } from "./metrics.ts";
-import type { RegionFigures } from "./region-schema.ts";
+import type { RegionMetrics } from "./region-schema.ts";
 import { outcomeOf, type Report, type Saturation } from "./report.ts";
 import type { FailoverRow, Outage, StaleGroup, WorkloadRow } from "./trace-schema.ts";
 
@@ -47,7 +47,7 @@ export function busiestLinkLine({ links }: Report): string {
 }
 
 /** Summarizes this region's client results against the primary region; empty if nothing was measured there. */
-export function regionSentence(row: RegionFigures, report: Report): string {
+export function regionSentence(row: RegionMetrics, report: Report): string {
   if (row.region === report.topology.primaryRegion) {
     return isMeasured(row.writeMs) ? primarySentence(row, report) : "";
   }
@@ -55,7 +55,7 @@ export function regionSentence(row: RegionFigures, report: Report): string {
 }
 
 /** What went wrong for the clients of a region; empty when nothing did. */
-export function troublesOf(row: RegionFigures): readonly string[] {
+export function troublesOf(row: RegionMetrics): readonly string[] {
   const { failed, errors } = row.operations;
   const codes = Object.entries(errors).map(([code, count]) => `${code} ${count}`);
   return [
@@ -64,7 +64,7 @@ export function troublesOf(row: RegionFigures): readonly string[] {
   ];
 }
 
-function primarySentence({ region, writeMs }: RegionFigures, report: Report): string {
+function primarySentence({ region, writeMs }: RegionMetrics, report: Report): string {
   const datacenters = formatCount(report.durability.datacentersDurableAtAckMin, "datacenter");
   const place = placeOf(region);
   const holds =
@@ -79,7 +79,7 @@ function sourceOf({ failovers, topology }: Report): string {
   return failovers.length === 0 ? placeOf(topology.primaryRegion) : "the primary region";
 }
 
-function visibilityOf(row: RegionFigures, report: Report): string {
+function visibilityOf(row: RegionMetrics, report: Report): string {
   const source = sourceOf(report);
   if (row.timeToVisibleMs !== null) {
     const { p50, p99 } = row.timeToVisibleMs;
@@ -90,7 +90,7 @@ function visibilityOf(row: RegionFigures, report: Report): string {
     : "";
 }
 
-function stalenessOf(row: RegionFigures): string {
+function stalenessOf(row: RegionMetrics): string {
   const { reads, stale, stalenessMs } = row.staleReads;
   if (reads === 0) {
     return "";

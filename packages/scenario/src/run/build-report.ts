@@ -9,7 +9,7 @@ import { datacentersDurableMinOf, quorumOf } from "../measurements/cluster-measu
 import { findSaturation } from "../measurements/find-saturation.ts";
 import { trafficOf } from "../measurements/link-sampler.ts";
 import { createPrediction } from "../measurements/predict-visibility.ts";
-import { regionFigures, regionRow, type SessionBreaches } from "../measurements/region-rows.ts";
+import { regionMetrics, regionRow, type SessionViolations } from "../measurements/region-rows.ts";
 import { visibilityOf } from "../measurements/visibility.ts";
 import { linksCheck } from "../report/links.ts";
 import type { Check, PhaseRow, Report, ReportTopology } from "../report/report.ts";
@@ -56,7 +56,7 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
 }
 
 /** The parts of a report that expectations refer to. */
-type Figured = Pick<
+type Measured = Pick<
   Report,
   | "topology"
   | "links"
@@ -74,7 +74,7 @@ type Figured = Pick<
   | "spaceTimes"
 >;
 
-function figuresOf({ scenario, cluster }: ReportSubject, findings: Findings): Figured {
+function figuresOf({ scenario, cluster }: ReportSubject, findings: Findings): Measured {
   const { recorder, samples, stories } = findings;
   const all = windowsOf(findings, () => true);
   const nodes = findings.windows.flatMap(({ figures }) => figures);
@@ -86,7 +86,7 @@ function figuresOf({ scenario, cluster }: ReportSubject, findings: Findings): Fi
     leader: findings.statuses.find(({ role }) => role === "leader")?.datacenter ?? null,
   });
   const regions = recorder.regions.map((region) => {
-    const breaches = breachesIn(findings, region.region);
+    const breaches = violationsIn(findings, region.region);
     return regionRow({ recorder: region, figures: all }, { breaches, visibility: visibilityOf(region, predict) });
   });
   return {
@@ -132,7 +132,7 @@ function linkRows({ links, linkIntervals, plan }: Findings): Report["links"] {
   return links.map((link) => ({ ...link, ...traffic.find(({ from, to }) => from === link.from && to === link.to) }));
 }
 
-function breachesIn({ stories }: Findings, region: string): SessionBreaches {
+function violationsIn({ stories }: Findings, region: string): SessionViolations {
   const found = stories.breaches.find((breaches) => breaches.region === region);
   return { readYourWrites: found?.readYourWrites ?? 0, monotonicReads: found?.monotonicReads ?? 0 };
 }
@@ -147,7 +147,7 @@ function phaseRows(findings: Findings): readonly PhaseRow[] {
     regions: recorded
       ? recorder
           .ofPhase(name)
-          .map((region) => regionFigures({ recorder: region, figures: windowsOf(findings, (phase) => phase === name) }))
+          .map((region) => regionMetrics({ recorder: region, figures: windowsOf(findings, (phase) => phase === name) }))
       : [],
     links: recorded ? trafficOf(findings.linkIntervals.filter(({ phase }) => phase === name)) : [],
   }));
@@ -192,7 +192,7 @@ function expected(expectations: readonly Expectation[], figures: CheckedMetrics)
 }
 
 /** What every run must satisfy, whatever its scenario expects. */
-function runChecks(findings: Findings, { durability, faults }: Figured): readonly Check[] {
+function runChecks(findings: Findings, { durability, faults }: Measured): readonly Check[] {
   const { acknowledged, lost, lostUncertified } = durability;
   const failed = faults.filter(({ failure }) => failure !== null);
   const { unrest } = findings;

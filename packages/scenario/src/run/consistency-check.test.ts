@@ -5,7 +5,7 @@ import type { Outcome } from "@kvorum/kv";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { isReportOk, outcomeOf, type Report } from "../report/report.ts";
-import { createLyingCluster, type Tamper } from "../testing/lying-cluster.ts";
+import { createFaultyCluster, type Tamper } from "../testing/faulty-cluster.ts";
 import { consistencyCheckOf } from "./consistency-check.ts";
 import { loadScenario } from "./load-scenario.ts";
 import { runScenario } from "./run-scenario.ts";
@@ -65,7 +65,7 @@ const LIES: readonly (readonly [string, string, Tamper])[] = [
 
 test.each(LIES)("consistency check: a cluster that %s fails (%s)", async (_, checker, tamper) => {
   await using cluster = await createSimCluster(DEPLOY);
-  const report = await run(createLyingCluster(cluster, { tamper }), `${SCENARIO}adversary: 1s`);
+  const report = await run(createFaultyCluster(cluster, { tamper }), `${SCENARIO}adversary: 1s`);
   expect(report.consistency?.violations[0]?.checker).toBe(checker);
   expect(isReportOk(report)).toBe(false);
 });

@@ -9,9 +9,9 @@ import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { ConsistencyRow, LinkRow } from "../report/report.ts";
 import type { FailoverRow, FaultRow } from "../report/trace-schema.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
-import type { Stories } from "../traces/collect-traces.ts";
+import type { Traces } from "../traces/collect-traces.ts";
 import type { WorkloadDriver } from "../workload/workload-driver.ts";
-import type { FigureWindow } from "./measurement-windows.ts";
+import type { MeasurementWindow } from "./measurement-windows.ts";
 import type { StageNotes } from "./stage.ts";
 
 export interface Findings {
@@ -27,7 +27,7 @@ export interface Findings {
   readonly links: readonly LinkRow[];
   readonly linkIntervals: readonly LinkInterval[];
   readonly recorder: RunRecorder;
-  readonly windows: readonly FigureWindow[];
+  readonly windows: readonly MeasurementWindow[];
   /** What kept the cluster from quiescing, and what could not be healed. */
   readonly unrest: readonly string[];
   readonly writes: AcknowledgedWrites;
@@ -39,6 +39,6 @@ export interface Findings {
   readonly faults: readonly FaultRow[];
   readonly failovers: readonly FailoverRow[];
   readonly samples: Pick<ClusterSampler, "replicas" | "exposure" | "commits">;
-  readonly stories: Stories;
+  readonly stories: Traces;
   readonly notes: StageNotes;
 }

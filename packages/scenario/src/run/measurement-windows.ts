@@ -3,21 +3,21 @@
 import type { ClusterNode } from "@kvorum/cluster";
 import type { NodeFigures } from "@kvorum/protocol";
 
-export interface FigureWindow {
+export interface MeasurementWindow {
   /** The phase that it covers. */
   readonly phase: string;
   readonly figures: readonly NodeFigures[];
 }
 
-export class FigureWindows {
+export class MeasurementWindows {
   readonly #nodes: readonly ClusterNode[];
-  readonly #windows: FigureWindow[] = [];
+  readonly #windows: MeasurementWindow[] = [];
 
   constructor(nodes: readonly ClusterNode[]) {
     this.#nodes = nodes;
   }
 
-  get all(): readonly FigureWindow[] {
+  get all(): readonly MeasurementWindow[] {
     return this.#windows;
   }
 

@@ -4,7 +4,7 @@ import { createSimCluster } from "@kvorum/cluster/emulated";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { isReportOk, type Report, reportSchema } from "../report/report.ts";
-import { createLyingCluster, type Lies } from "../testing/lying-cluster.ts";
+import { createFaultyCluster, type Lies } from "../testing/faulty-cluster.ts";
 import { loadScenario } from "./load-scenario.ts";
 import type { Progress } from "./progress.ts";
 import { type RunOptions, runScenario } from "./run-scenario.ts";
@@ -54,7 +54,7 @@ interface Setup extends Partial<RunOptions> {
 async function runSim({ lies = {}, ...options }: Setup = {}): Promise<{ report: Report; openClients: number }> {
   const topology = mustExist(findPreset("deploy"), "the preset deploy");
   await using cluster = await createSimCluster({ topology, seed: options.seed ?? 1, regionLeaseMs: null });
-  const lying = createLyingCluster(cluster, lies);
+  const lying = createFaultyCluster(cluster, lies);
   const report = await runScenario({
     scenario: SHORT,
     cluster: lying,
@@ -272,7 +272,7 @@ test("runScenario: a client region that the topology does not have is refused be
 test("runScenario: when one client cannot be opened the run fails and leaves no client behind", async () => {
   const topology = mustExist(findPreset("deploy"), "the preset deploy");
   await using cluster: Cluster & AsyncDisposable = await createSimCluster({ topology, seed: 1, regionLeaseMs: null });
-  const lying = createLyingCluster(cluster, { refusedRegion: "us-west2" });
+  const lying = createFaultyCluster(cluster, { refusedRegion: "us-west2" });
   const run = runScenario({ scenario: SHORT, cluster: lying, command: "", version: "" });
   await expect(run).rejects.toMatchObject({ code: "unreachable" });
   expect(lying.openClients).toBe(0);

@@ -20,7 +20,7 @@ import { collectTraces } from "../traces/collect-traces.ts";
 import { buildReport } from "./build-report.ts";
 import { ConsistencyCheck } from "./consistency-check.ts";
 import type { Findings } from "./findings.ts";
-import { FigureWindows } from "./measurement-windows.ts";
+import { MeasurementWindows } from "./measurement-windows.ts";
 import { statusOf } from "./node-status.ts";
 import { runOpenLoop } from "./open-loop.ts";
 import { Participants } from "./participants.ts";
@@ -74,7 +74,7 @@ class Run {
   readonly #timeline: Timeline;
   readonly #sampler: ClusterSampler;
   readonly #linkSampler: LinkSampler;
-  readonly #windows: FigureWindows;
+  readonly #windows: MeasurementWindows;
   readonly #notes = new StageNotes();
   readonly #ticker: ProgressTicker;
   readonly #wakeDelays: WakeDelays;
@@ -92,7 +92,7 @@ class Run {
     this.#signal = AbortSignal.any([...given, this.#broken.signal]);
     this.#plan = planRun(scenario);
     this.#recorder = new RunRecorder(this.#plan);
-    this.#windows = new FigureWindows(this.#cluster.nodes);
+    this.#windows = new MeasurementWindows(this.#cluster.nodes);
     const shared = {
       scenario,
       cluster: this.#cluster,

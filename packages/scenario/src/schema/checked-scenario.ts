@@ -3,7 +3,7 @@ import type { RunPlan } from "./run-plan.ts";
 import type { ScenarioFields } from "./scenario-fields.ts";
 
 /** Reports a problem at a path relative to the validated part. */
-export type Complain = (path: readonly (string | number)[], message: string) => void;
+export type ReportProblem = (path: readonly (string | number)[], message: string) => void;
 
 /** The context of a validator. */
 export interface CheckedScenario {
@@ -22,10 +22,10 @@ export function workloadNamesOf(scenario: Pick<ScenarioFields, "workloads">): re
 export function requireOneOf(
   names: readonly string[],
   { name, what }: { readonly name: string; readonly what: string },
-  complain: (message: string) => void,
+  reportProblem: (message: string) => void,
 ): void {
   if (!names.includes(name)) {
-    complain(`there is no ${what} ${JSON.stringify(name)}; there are ${names.join(", ") || "none"}`);
+    reportProblem(`there is no ${what} ${JSON.stringify(name)}; there are ${names.join(", ") || "none"}`);
   }
 }
 

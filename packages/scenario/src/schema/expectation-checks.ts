@@ -2,12 +2,12 @@
 // probe.
 
 import type { Expectation } from "../expectation/expectation-schema.ts";
-import { REGION_COUNTS, REGION_FIGURES, type RegionFigure } from "../report/metrics.ts";
+import { REGION_COUNTS, REGION_METRICS, type RegionMetric } from "../report/metrics.ts";
 import { WORKLOAD_KINDS } from "../workload/workload-schema.ts";
 import {
   type CheckedScenario,
-  type Complain,
   faultNamesOf,
+  type ReportProblem,
   requireOneOf,
   workloadNamesOf,
 } from "./checked-scenario.ts";
@@ -18,49 +18,53 @@ import { regionsOfWorkload } from "./scenario-regions.ts";
 export const PLAY = "play";
 
 /** @param complain takes paths relative to the expectation */
-export function checkExpectation(expectation: Expectation, checked: CheckedScenario, complain: Complain): void {
+export function checkExpectation(
+  expectation: Expectation,
+  checked: CheckedScenario,
+  reportProblem: ReportProblem,
+): void {
   const { scenario, plan, isPlayed } = checked;
   if ("phase" in expectation && expectation.phase !== undefined) {
     const recorded = plan.phases.flatMap((phase) => (phase.recorded ? [phase.name] : []));
-    requireNamed("phase", recorded, { name: expectation.phase, what: "recorded phase" }, complain);
+    requireNamed("phase", recorded, { name: expectation.phase, what: "recorded phase" }, reportProblem);
   }
   if ("region" in expectation && measuredByOf(expectation) === "clients" && !isPlayed) {
     const regions = clientRegionsOf(scenario);
-    requireNamed("region", regions, { name: expectation.region, what: "client in region" }, complain);
+    requireNamed("region", regions, { name: expectation.region, what: "client in region" }, reportProblem);
   }
   if ("fault" in expectation && expectation.fault !== undefined) {
-    requireNamed("fault", faultNamesOf(scenario), { name: expectation.fault, what: "named fault" }, complain);
+    requireNamed("fault", faultNamesOf(scenario), { name: expectation.fault, what: "named fault" }, reportProblem);
   }
   if (expectation.figure === "workload") {
-    checkCount(expectation, checked, complain);
+    checkCount(expectation, checked, reportProblem);
   }
-  checkFigure(expectation, scenario, complain);
-  checkBounds(expectation, complain);
+  checkMetric(expectation, scenario, reportProblem);
+  checkBounds(expectation, reportProblem);
 }
 
 /** Validates metrics that need a probe, or that are not per phase. */
-function checkFigure(expectation: Expectation, { probes }: ScenarioFields, complain: Complain): void {
+function checkMetric(expectation: Expectation, { probes }: ScenarioFields, reportProblem: ReportProblem): void {
   const { figure } = expectation;
   const isOfTheAudit = figure === "staleReads.readYourWrites" || figure === "staleReads.monotonicReads";
   if (isOfTheAudit && expectation.phase !== undefined) {
-    complain(["phase"], `${figure} is of the whole run: reads are audited as one`);
+    reportProblem(["phase"], `${figure} is of the whole run: reads are audited as one`);
   }
   if (measuredByOf(expectation) === "probe" && probes.timeToVisible === undefined) {
-    complain(["figure"], `${figure} needs probes.timeToVisible`);
+    reportProblem(["figure"], `${figure} needs probes.timeToVisible`);
   }
   if (figure.startsWith("outages.") && probes.availability === undefined) {
-    complain(["figure"], `${figure} needs probes.availability`);
+    reportProblem(["figure"], `${figure} needs probes.availability`);
   }
 }
 
 /** No metric is negative. A trivial bound on a percentile still requires samples; on a scalar it can never fail. */
-function checkBounds(expectation: Expectation, complain: Complain): void {
+function checkBounds(expectation: Expectation, reportProblem: ReportProblem): void {
   const { above, atLeast, below, atMost, equals, near } = expectation;
   const isOpenAbove = [below, atMost, equals, near].every((bound) => bound === undefined);
   const isOpenBelow = (atLeast ?? 0) <= 0 && (above ?? -1) < 0;
   const isBounded = atLeast !== undefined || above !== undefined;
   if (isBounded && isOpenBelow && isOpenAbove && !("percentile" in expectation)) {
-    complain([], `${expectation.figure} is never below 0: this holds whatever happens`);
+    reportProblem([], `${expectation.figure} is never below 0: this holds whatever happens`);
   }
 }
 
@@ -68,13 +72,23 @@ function checkBounds(expectation: Expectation, complain: Complain): void {
 function checkCount(
   { workload, count }: Extract<Expectation, { readonly figure: "workload" }>,
   { scenario, isPlayed }: CheckedScenario,
-  complain: Complain,
+  reportProblem: ReportProblem,
 ): void {
   const names = workloadNamesOf(scenario);
-  requireNamed("workload", [...names, ...(isPlayed ? [PLAY] : [])], { name: workload, what: "workload" }, complain);
+  requireNamed(
+    "workload",
+    [...names, ...(isPlayed ? [PLAY] : [])],
+    { name: workload, what: "workload" },
+    reportProblem,
+  );
   const kind = scenario.workloads[names.indexOf(workload)]?.kind;
   if (kind !== undefined) {
-    requireNamed("count", WORKLOAD_KINDS[kind].counts, { name: count, what: `count of a ${kind} workload` }, complain);
+    requireNamed(
+      "count",
+      WORKLOAD_KINDS[kind].counts,
+      { name: count, what: `count of a ${kind} workload` },
+      reportProblem,
+    );
   }
 }
 
@@ -82,19 +96,19 @@ function requireNamed(
   field: string,
   names: readonly string[],
   wanted: { readonly name: string; readonly what: string },
-  complain: Complain,
+  reportProblem: ReportProblem,
 ): void {
-  requireOneOf(names, wanted, (message) => complain([field], message));
+  requireOneOf(names, wanted, (message) => reportProblem([field], message));
 }
 
 /** Undefined if it is not per client region. Replication lag needs no clients in the region; client metrics do. */
-function measuredByOf({ figure }: Expectation): RegionFigure["measuredBy"] | undefined {
+function measuredByOf({ figure }: Expectation): RegionMetric["measuredBy"] | undefined {
   if (figure === "visibleShare" || figure === "probesUnseen") {
     return "probe";
   }
   return figure === "operations.errors" || Object.hasOwn(REGION_COUNTS, figure)
     ? "clients"
-    : REGION_FIGURES.find(({ name }) => name === figure)?.measuredBy;
+    : REGION_METRICS.find(({ name }) => name === figure)?.measuredBy;
 }
 
 function clientRegionsOf({ workloads }: ScenarioFields): readonly string[] {

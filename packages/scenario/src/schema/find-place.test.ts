@@ -1,5 +1,5 @@
 import { createPrng, mustExist, parseDatacenterId } from "@kvorum/base";
-import { type ClusterNodeStatus, sightOf } from "@kvorum/cluster";
+import { type ClusterNodeStatus, summarizeStatus } from "@kvorum/cluster";
 import { datacentersOf, findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { findPlace } from "./find-place.ts";
@@ -25,8 +25,8 @@ function find(
         configuration: { voters: topology.regions[0]?.datacenters ?? [], outgoing: [], learners: [] },
       }) as Partial<ClusterNodeStatus> as ClusterNodeStatus,
   );
-  const sight = sightOf(statuses, { topology, atMs: 0 });
-  return findPlace(name, { topology, sight, random: createPrng(seed) });
+  const polled = summarizeStatus(statuses, { topology, atMs: 0 });
+  return findPlace(name, { topology, polled, random: createPrng(seed) });
 }
 
 test("findPlace: regions, datacenters and client regions are found by name", () => {

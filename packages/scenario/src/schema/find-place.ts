@@ -6,7 +6,7 @@ import { clientRegionsOf, datacentersOf, regionOf, relayOrder, type Topology } f
 /** The context for resolving places. */
 export interface PlaceContext {
   readonly topology: Topology;
-  readonly sight: PolledStatus;
+  readonly polled: PolledStatus;
   /** For random places. */
   readonly random: Prng;
 }
@@ -17,14 +17,14 @@ export interface PlaceContext {
  * role
  */
 export function findPlace(name: string, context: PlaceContext): Place {
-  const { topology, sight, random } = context;
+  const { topology, polled, random } = context;
   switch (name) {
     case "leader":
-      return leaderOf(sight);
+      return leaderOf(polled);
     case "follower":
-      return followerOf(sight);
+      return followerOf(polled);
     case "primary-region":
-      return sight.primaryRegion;
+      return polled.primaryRegion;
     case "random":
       return drawn(upOf(context), random, name);
     case "random-learner":
@@ -51,7 +51,7 @@ export function placesIn(context: PlaceContext): Places {
     return found;
   };
   const candidateAt = (name: string): DatacenterId | null => {
-    const { leader, statuses } = context.sight;
+    const { leader, statuses } = context.polled;
     const candidates = datacentersAt(name);
     return candidates.find((id) => statuses.has(id) && id !== leader?.datacenter) ?? candidates[0] ?? null;
   };
@@ -98,15 +98,15 @@ function followerOf({ voters, leader, statuses }: PolledStatus): DatacenterId {
 }
 
 /** The replica that pulls from another region; if none does, the first in relay order that is up. */
-function relayOf(name: string, { topology, sight }: PlaceContext): Place {
+function relayOf(name: string, { topology, polled }: PlaceContext): Place {
   const placement = topology.regions.find((candidate) => candidate.region === name);
   if (placement === undefined) {
     const known = topology.regions.map((candidate) => candidate.region).join(", ");
     throw new KvorumError("invalid_argument", `no datacenter is in region ${name}: there are ${known}`);
   }
-  const up = relayOrder(topology, placement.region).filter((candidate) => sight.statuses.has(candidate));
+  const up = relayOrder(topology, placement.region).filter((candidate) => polled.statuses.has(candidate));
   const pulling = up.find((candidate) => {
-    const source = mustExist(sight.statuses.get(candidate), candidate).shipSource;
+    const source = mustExist(polled.statuses.get(candidate), candidate).shipSource;
     return source !== null && regionOf(topology, source) !== placement.region;
   });
   const relay = pulling ?? up[0];
@@ -117,12 +117,12 @@ function relayOf(name: string, { topology, sight }: PlaceContext): Place {
 }
 
 /** In the order of the topology, so that a draw depends on nothing else. */
-function upOf({ topology, sight }: PlaceContext): readonly DatacenterId[] {
-  return datacentersOf(topology).filter((candidate) => sight.statuses.has(candidate));
+function upOf({ topology, polled }: PlaceContext): readonly DatacenterId[] {
+  return datacentersOf(topology).filter((candidate) => polled.statuses.has(candidate));
 }
 
 function learnersUpOf(context: PlaceContext): readonly DatacenterId[] {
-  return upOf(context).filter((candidate) => !context.sight.voters.includes(candidate));
+  return upOf(context).filter((candidate) => !context.polled.voters.includes(candidate));
 }
 
 function drawn<T>(candidates: readonly T[], random: Prng, name: string): T {

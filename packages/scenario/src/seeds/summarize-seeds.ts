@@ -1,7 +1,7 @@
 // Summarizes one scenario over many seeds: each metric's range, the failed seeds, and the worst one. Virtual time only:
 // there a seed determines the run, so the worst one can be replayed.
-import { findFigure } from "../expectation/find-metric.ts";
-import { REGION_FIGURES } from "../report/metrics.ts";
+import { findMetric } from "../expectation/find-metric.ts";
+import { REGION_METRICS } from "../report/metrics.ts";
 import { isReportOk, type Report } from "../report/report.ts";
 
 /** A metric's minimum, median and maximum over all seeds. */
@@ -35,7 +35,7 @@ export interface SeedSummary {
 const PERCENTILES = ["p50", "p99"] as const;
 
 /** Of the whole run; those that were not measured are left out. */
-const RUN_FIGURES = [
+const RUN_METRICS = [
   "outages.count",
   "outages.rtoMs",
   "outages.detectMs",
@@ -70,12 +70,12 @@ function lagOf({ regions }: Report): number {
 }
 
 function regionRanges(reports: readonly Report[], region: string): readonly SeedRange[] {
-  const distributions = REGION_FIGURES.filter(({ isDetail }) => isDetail !== true).flatMap(({ name }) =>
+  const distributions = REGION_METRICS.filter(({ isDetail }) => isDetail !== true).flatMap(({ name }) =>
     PERCENTILES.map((percentile) =>
       rangeOf(reports, {
         region,
         figure: `${name}.${percentile}`,
-        valueIn: (report) => findFigure({ figure: name, region, percentile }, report),
+        valueIn: (report) => findMetric({ figure: name, region, percentile }, report),
       }),
     ),
   );
@@ -84,7 +84,7 @@ function regionRanges(reports: readonly Report[], region: string): readonly Seed
     figure: "staleReads.percent",
     valueIn: (report) =>
       report.regions.some((row) => row.region === region && row.staleReads.reads > 0)
-        ? findFigure({ figure: "staleReads.percent", region }, report)
+        ? findMetric({ figure: "staleReads.percent", region }, report)
         : null,
   });
   return [...distributions, stale].filter((range) => range !== null);
@@ -93,8 +93,8 @@ function regionRanges(reports: readonly Report[], region: string): readonly Seed
 /** Of scenarios that probe for outages or fail over. */
 function runRanges(reports: readonly Report[]): readonly SeedRange[] {
   const hasOutages = reports.some(({ outages }) => outages.length > 0);
-  return RUN_FIGURES.filter((figure) => hasOutages || !figure.startsWith("outages.")).flatMap((figure) => {
-    const range = rangeOf(reports, { region: "", figure, valueIn: (report) => findFigure({ figure }, report) });
+  return RUN_METRICS.filter((figure) => hasOutages || !figure.startsWith("outages.")).flatMap((figure) => {
+    const range = rangeOf(reports, { region: "", figure, valueIn: (report) => findMetric({ figure }, report) });
     return range === null ? [] : [range];
   });
 }

@@ -1,6 +1,6 @@
 // The pictures of a sweep: curves over one setting, heat maps over two, and bars for a ranking.
 import { CurveChart, type CurveSeries, formatNumber, HeatMap, type Markup, markup, regionClass } from "@kvorum/drawing";
-import { REGION_FIGURES } from "../report/metrics.ts";
+import { REGION_METRICS } from "../report/metrics.ts";
 import { isLogarithmic, magnitudeOf } from "./setting-values.ts";
 import { isPlacement, type Sweep } from "./sweep.ts";
 import { PERCENTILES } from "./sweep-metrics.ts";
@@ -40,7 +40,7 @@ export function sweepCharts(sweep: Sweep): readonly Markup[] {
 function chartsOf(sweep: Sweep): readonly Chart[] {
   const names = new Set(sweep.points.flatMap((point) => point.regions.map(({ region }) => region)));
   const regions = [...names].map((region) => ({ region, datacenters: [] }));
-  const byRegion = REGION_FIGURES.map(({ name, heading, meaning }) => ({
+  const byRegion = REGION_METRICS.map(({ name, heading, meaning }) => ({
     heading,
     meaning,
     unit: "ms",

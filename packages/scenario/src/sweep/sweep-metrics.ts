@@ -3,9 +3,9 @@ import {
   distributionOf,
   isMeasured,
   largest,
-  OUTAGE_FIGURES,
+  OUTAGE_METRICS,
   REGION_COUNTS,
-  REGION_FIGURES,
+  REGION_METRICS,
 } from "../report/metrics.ts";
 import type { Report } from "../report/report.ts";
 
@@ -29,7 +29,7 @@ export const PERCENTILES = ["p50", "p99"] as const;
 type Percentile = (typeof PERCENTILES)[number];
 
 /** What a client waits for. Watches and queue deliveries are not requests. */
-const REQUEST_FIGURES = [
+const REQUEST_METRICS = [
   "writeMs",
   "strongReadMs",
   "sessionReadMs",
@@ -94,14 +94,14 @@ export const CLUSTER_METRICS: readonly ClusterMetric[] = [
     heading: "outage",
     unit: "ms",
     meaning: "the longest time without an acknowledged write",
-    of: ({ outages }) => OUTAGE_FIGURES["outages.rtoMs"](outages),
+    of: ({ outages }) => OUTAGE_METRICS["outages.rtoMs"](outages),
   },
 ];
 
 /** Those that the run measured. */
 export function metricsOf(report: Report): readonly RunMetric[] {
   const ofRegions = report.regions.flatMap((row) => [
-    ...REGION_FIGURES.filter(({ isDetail }) => isDetail !== true).flatMap(({ name }) => {
+    ...REGION_METRICS.filter(({ isDetail }) => isDetail !== true).flatMap(({ name }) => {
       const distribution = distributionOf(row, name);
       return isMeasured(distribution)
         ? PERCENTILES.map((percentile) => ({
@@ -123,7 +123,7 @@ export function metricsOf(report: Report): readonly RunMetric[] {
 }
 
 function weightedLatencyMs({ regions }: Report, percentile: Percentile): number | null {
-  const distributions = regions.flatMap((row) => REQUEST_FIGURES.map((name) => row[name]));
+  const distributions = regions.flatMap((row) => REQUEST_METRICS.map((name) => row[name]));
   const count = distributions.reduce((sum, one) => sum + one.count, 0);
   return count === 0 ? null : distributions.reduce((sum, one) => sum + one.count * one[percentile], 0) / count;
 }

@@ -1,9 +1,9 @@
 // A small report with every section in it, each number different, for tests of what is made from a report.
 import type { Distribution } from "@kvorum/measurements";
-import type { RegionFigures, RegionRow } from "../report/region-schema.ts";
+import type { RegionMetrics, RegionRow } from "../report/region-schema.ts";
 import type { Report } from "../report/report.ts";
 import { SAMPLE_SERIES } from "./sample-series.ts";
-import { SAMPLE_STORY } from "./sample-traces.ts";
+import { SAMPLE_TRACES } from "./sample-traces.ts";
 
 /** A distribution whose numbers can be told from those of another: all derived from its p50. */
 function sampleDistribution(p50: number, count = 100): Distribution {
@@ -12,7 +12,7 @@ function sampleDistribution(p50: number, count = 100): Distribution {
 
 const EMPTY_DISTRIBUTION: Distribution = { count: 0, min: 0, p50: 0, p90: 0, p99: 0, p999: 0, max: 0 };
 
-const VIRGINIA_FIGURES: RegionFigures = {
+const VIRGINIA_METRICS: RegionMetrics = {
   region: "us-east4",
   writeMs: sampleDistribution(6.1, 101),
   strongReadMs: sampleDistribution(5.2, 102),
@@ -37,7 +37,7 @@ const VIRGINIA_FIGURES: RegionFigures = {
   probesUnseen: 0,
 };
 
-const SINGAPORE_FIGURES: RegionFigures = {
+const SINGAPORE_METRICS: RegionMetrics = {
   region: "asia-southeast1",
   writeMs: sampleDistribution(231, 109),
   strongReadMs: sampleDistribution(224, 110),
@@ -63,8 +63,8 @@ const SINGAPORE_FIGURES: RegionFigures = {
 };
 
 export const VIRGINIA: RegionRow = {
-  ...VIRGINIA_FIGURES,
-  staleReads: { ...VIRGINIA_FIGURES.staleReads, readYourWrites: 0, monotonicReads: 0 },
+  ...VIRGINIA_METRICS,
+  staleReads: { ...VIRGINIA_METRICS.staleReads, readYourWrites: 0, monotonicReads: 0 },
   cdf: {
     writeMs: [
       [5.1, 0.25],
@@ -83,8 +83,8 @@ export const VIRGINIA: RegionRow = {
 };
 
 export const SINGAPORE: RegionRow = {
-  ...SINGAPORE_FIGURES,
-  staleReads: { ...SINGAPORE_FIGURES.staleReads, readYourWrites: 4, monotonicReads: 1 },
+  ...SINGAPORE_METRICS,
+  staleReads: { ...SINGAPORE_METRICS.staleReads, readYourWrites: 4, monotonicReads: 1 },
   cdf: {
     writeMs: [
       [230, 0.5],
@@ -146,8 +146,8 @@ export const SAMPLE_REPORT: Report = {
       toMs: 9_000,
       recorded: true,
       regions: [
-        { ...VIRGINIA_FIGURES, writeMs: sampleDistribution(5.9, 51) },
-        { ...SINGAPORE_FIGURES, writeMs: sampleDistribution(229, 52) },
+        { ...VIRGINIA_METRICS, writeMs: sampleDistribution(5.9, 51) },
+        { ...SINGAPORE_METRICS, writeMs: sampleDistribution(229, 52) },
       ],
     },
     {
@@ -156,14 +156,14 @@ export const SAMPLE_REPORT: Report = {
       toMs: 22_000,
       recorded: true,
       regions: [
-        { ...VIRGINIA_FIGURES, writeMs: sampleDistribution(6.4, 54) },
-        { ...SINGAPORE_FIGURES, writeMs: sampleDistribution(431, 55) },
+        { ...VIRGINIA_METRICS, writeMs: sampleDistribution(6.4, 54) },
+        { ...SINGAPORE_METRICS, writeMs: sampleDistribution(431, 55) },
       ],
     },
   ],
   quorumMs: sampleDistribution(2.9, 1_241),
   durability: { acknowledged: 1_234, lost: 3, lostUncertified: 0, datacentersDurableAtAckMin: 2 },
-  ...SAMPLE_STORY,
+  ...SAMPLE_TRACES,
   series: SAMPLE_SERIES,
   checks: [
     { name: "asia-southeast1 eventualReadMs p50 < 10 ms", ok: true, detail: "found 3.7 ms" },

@@ -2,9 +2,9 @@
 import { SAMPLE_SPACE_TIME } from "@kvorum/drawing/testing/sample-space-time";
 import type { Report } from "../report/report.ts";
 
-type Story = Pick<Report, "faults" | "outages" | "failovers" | "workloads" | "staleGroups" | "spaceTimes">;
+type SampleTraces = Pick<Report, "faults" | "outages" | "failovers" | "workloads" | "staleGroups" | "spaceTimes">;
 
-export const SAMPLE_STORY: Story = {
+export const SAMPLE_TRACES: SampleTraces = {
   faults: [
     {
       atMs: 9_100,

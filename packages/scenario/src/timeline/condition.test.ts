@@ -24,7 +24,7 @@ function seen({ atMs = 0, term = 1, committed = 0, applied = {} }: Seen): Polled
   return { atMs, leader, voters, statuses: new Map(statuses), primaryRegion: topology.primaryRegion };
 }
 
-function conditionOf(condition: Condition, before: PolledStatus | null = null): (sight: PolledStatus) => boolean {
+function conditionOf(condition: Condition, before: PolledStatus | null = null): (polled: PolledStatus) => boolean {
   return createCondition({ condition, topology, before, hasFaultEnded: (name) => name === "ended" });
 }
 

@@ -37,7 +37,7 @@ export function describeCondition(condition: Condition): string {
  * responds and has applied what was committed CAUGHT_UP_WITHIN_MS ago, or when the wait began. behind: the most lagging
  * datacenter of the region, or of all learners, lacks the given number of committed entries.
  */
-export function createCondition(options: ConditionOptions): (sight: PolledStatus) => boolean {
+export function createCondition(options: ConditionOptions): (polled: PolledStatus) => boolean {
   const { condition, topology, hasFaultEnded } = options;
   let before = options.before;
   const commits: { readonly atMs: number; readonly index: number }[] = [];
@@ -45,22 +45,22 @@ export function createCondition(options: ConditionOptions): (sight: PolledStatus
     case "leader-elected":
       return ({ leader }) => leader !== null && isLaterLeader(leader, before?.leader ?? null);
     case "leader-lost":
-      return (sight) => {
-        before ??= sight;
+      return (polled) => {
+        before ??= polled;
         const led = before.leader;
-        return sight.leader === null || (led !== null && isLaterLeader(sight.leader, led));
+        return polled.leader === null || (led !== null && isLaterLeader(polled.leader, led));
       };
     case "caught-up":
-      return (sight) => {
-        commits.push({ atMs: sight.atMs, index: sight.leader?.commitIndex ?? Number.POSITIVE_INFINITY });
-        const due = commits.findLast(({ atMs }) => atMs <= sight.atMs - CAUGHT_UP_WITHIN_MS) ?? commits[0];
-        return meantBy(condition, topology, sight).every((id) => appliedAt(sight, id) >= (due?.index ?? 0));
+      return (polled) => {
+        commits.push({ atMs: polled.atMs, index: polled.leader?.commitIndex ?? Number.POSITIVE_INFINITY });
+        const due = commits.findLast(({ atMs }) => atMs <= polled.atMs - CAUGHT_UP_WITHIN_MS) ?? commits[0];
+        return meantBy(condition, topology, polled).every((id) => appliedAt(polled, id) >= (due?.index ?? 0));
       };
     case "behind":
-      return (sight) => {
-        const applied = meantBy(condition, topology, sight).map((id) => appliedAt(sight, id));
+      return (polled) => {
+        const applied = meantBy(condition, topology, polled).map((id) => appliedAt(polled, id));
         const reached = condition.region === undefined ? Math.min(...applied) : Math.max(...applied);
-        return sight.leader !== null && sight.leader.commitIndex - reached >= condition.entries;
+        return polled.leader !== null && polled.leader.commitIndex - reached >= condition.entries;
       };
     case "fault-ended":
       return () => hasFaultEnded(condition.fault);

@@ -15,8 +15,8 @@ function targets(
   const up = datacentersOf(topology).filter((id) => !down.includes(id));
   const statuses = new Map(up.map((id) => [id, { isRecovering: recovering.includes(id) } as ClusterNodeStatus]));
   const leader = mustExist(statuses.values().next().value, "somebody up");
-  const sight: PolledStatus = { atMs: 0, statuses, leader, voters, primaryRegion: topology.primaryRegion };
-  return targetsOf({ kind }, { sight, affected: new Set(affected.map(parseDatacenterId)), topology });
+  const polled: PolledStatus = { atMs: 0, statuses, leader, voters, primaryRegion: topology.primaryRegion };
+  return targetsOf({ kind }, { polled, affected: new Set(affected.map(parseDatacenterId)), topology });
 }
 
 test("drawFaults: the seed fixes what is injected when, within its time", () => {

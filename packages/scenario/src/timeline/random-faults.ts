@@ -43,7 +43,7 @@ export function drawFaults({ fromMs, untilMs, count, kinds, chaos }: RandomStep,
 }
 
 interface ClusterState {
-  readonly sight: PolledStatus;
+  readonly polled: PolledStatus;
   /** By active faults. */
   readonly affected: ReadonlySet<DatacenterId>;
   readonly topology: Topology;
@@ -52,26 +52,26 @@ interface ClusterState {
 /** The healthy datacenters; only learners while a voter is unhealthy, so that the quorum holds. */
 export function targetsOf(
   { kind }: Pick<DrawnFault, "kind">,
-  { sight, affected, topology }: ClusterState,
+  { polled, affected, topology }: ClusterState,
 ): readonly DatacenterId[] {
   const { losesDisk } = faultKind(kind);
   const isHealthy = (id: DatacenterId): boolean => {
-    const status = sight.statuses.get(id);
+    const status = polled.statuses.get(id);
     return status?.isRecovering === false && !affected.has(id) && (!losesDisk || hasRecovered(status));
   };
   const canSpareVoter =
-    sight.leader !== null &&
-    sight.voters.every(isHealthy) &&
-    (!losesDisk || sight.voters.length >= VOTERS_TO_LOSE_ONE_MIN);
+    polled.leader !== null &&
+    polled.voters.every(isHealthy) &&
+    (!losesDisk || polled.voters.length >= VOTERS_TO_LOSE_ONE_MIN);
   if (kind === "transfer-leadership" || kind === "failover" || kind === "rolling-restart") {
-    return canSpareVoter ? sight.voters : [];
+    return canSpareVoter ? polled.voters : [];
   }
-  return datacentersOf(topology).filter((id) => isHealthy(id) && (canSpareVoter || !sight.voters.includes(id)));
+  return datacentersOf(topology).filter((id) => isHealthy(id) && (canSpareVoter || !polled.voters.includes(id)));
 }
 
 /** Only lost disks are guarded. The leader is listed several times, so it gets about 40 % of the faults. */
 function chaosTargetsOf(drawn: DrawnFault, state: ClusterState): readonly DatacenterId[] {
-  const { leader, statuses } = state.sight;
+  const { leader, statuses } = state.polled;
   const targets = faultKind(drawn.kind).losesDisk
     ? targetsOf(drawn, { ...state, affected: new Set() })
     : [...statuses.keys()];

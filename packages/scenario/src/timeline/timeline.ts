@@ -162,7 +162,7 @@ export class Timeline {
       hasFaultEnded: (name) => this.#rows.some((row) => row.name === name && row.state.endedAtMs !== null),
     });
     while (!signal.aborted) {
-      if (holds(await this.#statusPoller.look())) {
+      if (holds(await this.#statusPoller.poll())) {
         return true;
       }
       await this.#clock.sleepUntil(this.#clock.nowMs() + CONDITION_POLL_MS, signal);
@@ -177,11 +177,11 @@ export class Timeline {
     for (const drawn of drawFaults(step, random)) {
       await this.#clock.sleepUntil(this.#originAtMs + drawn.atMs, signal);
       while (!signal.aborted && this.#elapsedMs <= step.untilMs) {
-        const sight = await this.#statusPoller.look();
+        const polled = await this.#statusPoller.poll();
         const affected = new Set(this.#runner.active.flatMap(({ datacenters }) => datacenters));
-        const action = actionOf(drawn, step, { sight, affected, topology }, random);
+        const action = actionOf(drawn, step, { polled, affected, topology }, random);
         if (action !== null) {
-          await this.#hold(action, step, sight, context);
+          await this.#hold(action, step, polled, context);
           break;
         }
         await this.#clock.sleepUntil(this.#clock.nowMs() + CONDITION_POLL_MS, signal);
@@ -191,26 +191,26 @@ export class Timeline {
 
   /** @returns the cluster's state before the injection */
   async #runFault(step: TimedStep | ConditionalStep, context: StepContext): Promise<PolledStatus> {
-    const sight = await this.#statusPoller.look();
+    const polled = await this.#statusPoller.poll();
     try {
-      const places = placesIn({ topology: this.#options.cluster.topology, sight, random: context.random });
-      await this.#hold(resolveFault(step.fault, places), step, sight, context);
+      const places = placesIn({ topology: this.#options.cluster.topology, polled, random: context.random });
+      await this.#hold(resolveFault(step.fault, places), step, polled, context);
     } catch (error) {
       this.#recordMissed(step, failureText(error));
-      context.onInjected(sight);
+      context.onInjected(polled);
     }
-    return sight;
+    return polled;
   }
 
   /** Injects a fault and heals it after its duration, unless the run stops first. */
   async #hold(
     action: FaultAction,
     step: TimelineStep,
-    sight: PolledStatus,
+    polled: PolledStatus,
     { signal, onInjected }: StepContext,
   ): Promise<void> {
     const fault = await this.#inject(action, step);
-    onInjected(sight);
+    onInjected(polled);
     if (step.forMs !== null && fault.failure === null) {
       await this.#clock.sleepUntil(this.#clock.nowMs() + step.forMs, signal);
       if (!signal.aborted) {
@@ -270,5 +270,5 @@ interface StepContext {
    * injection.
    */
   readonly before: Promise<PolledStatus | null>;
-  readonly onInjected: (sight: PolledStatus) => void;
+  readonly onInjected: (polled: PolledStatus) => void;
 }

@@ -9,7 +9,6 @@ import { STALE_SPACE_TIMES_MAX, VIOLATION_SPACE_TIMES_MAX } from "../limits.ts";
 import { type AcknowledgedWrites, type Acknowledgement, indexOf } from "../recording/acknowledged-writes.ts";
 import type { StaleGroup } from "../report/trace-schema.ts";
 import type { PlacedPhase } from "../schema/run-plan.ts";
-import { ordinaryWrites } from "./ordinary-writes.ts";
 import {
   type DrawnWrite,
   isBetterKnown,
@@ -19,22 +18,23 @@ import {
   tracesOf,
 } from "./space-time.ts";
 import {
-  breachesFrom,
-  type RegionBreaches,
+  type RegionViolations,
   type StaleReadsOptions,
   staleGroupsFrom,
+  violationsFrom,
   worstFirst,
 } from "./stale-reads.ts";
 import { staleSpaceTimeOf } from "./stale-space-time.ts";
+import { typicalWrites } from "./typical-writes.ts";
 
-export interface Stories {
+export interface Traces {
   /** A typical write, then the write missed by each kind of violation, then the worst other stale reads. */
   readonly spaceTimes: readonly SpaceTime[];
   readonly staleGroups: readonly StaleGroup[];
-  readonly breaches: readonly RegionBreaches[];
+  readonly breaches: readonly RegionViolations[];
 }
 
-export interface StoriesOptions {
+export interface TracesOptions {
   readonly writes: AcknowledgedWrites;
   readonly plan: { readonly phases: readonly PlacedPhase[] };
   /** The start of the load, by the cluster's clock. */
@@ -43,31 +43,31 @@ export interface StoriesOptions {
 }
 
 /** Queries the nodes that respond. Never rejects. */
-export async function collectTraces(cluster: Cluster, options: StoriesOptions): Promise<Stories> {
+export async function collectTraces(cluster: Cluster, options: TracesOptions): Promise<Traces> {
   const { clock, nodes, topology } = cluster;
   const { originAtMs, clientNameOf } = options;
   const audits = await answersOf(nodes.map((node) => node.takeAudit()));
   const originWallMs = clock.wallMs() - (clock.nowMs() - originAtMs);
   const staleGroups = staleGroupsFrom({ audits, originWallMs, clientNameOf });
-  const { voters } = await new ClusterPoller(cluster).look();
+  const { voters } = await new ClusterPoller(cluster).poll();
   const context: SpaceTimeContext = { topology, voters, originAtMs };
   return {
     spaceTimes: [
-      ...(await ordinaryWrite(cluster, options, context)),
+      ...(await typicalWrite(cluster, options, context)),
       ...(await missedWrites(cluster, { ...options, staleGroups }, context)),
     ],
     staleGroups,
-    breaches: breachesFrom(audits),
+    breaches: violationsFrom(audits),
   };
 }
 
 /** The typical write with the most complete trace; none if no node has one. */
-async function ordinaryWrite(
+async function typicalWrite(
   { nodes }: Cluster,
-  options: StoriesOptions,
+  options: TracesOptions,
   context: SpaceTimeContext,
 ): Promise<readonly SpaceTime[]> {
-  const candidates = ordinaryWrites(options);
+  const candidates = typicalWrites(options);
   const traces = await tracesFrom(nodes, candidates);
   const drawn = candidates.map((write) => ({ write, traces: tracesOf(traces, indexOf(write.versionstamp)) }));
   const best = drawn.reduce<DrawnWrite | null>(
@@ -83,7 +83,7 @@ async function ordinaryWrite(
  */
 async function missedWrites(
   { nodes }: Cluster,
-  { writes, staleGroups }: StoriesOptions & { readonly staleGroups: readonly StaleGroup[] },
+  { writes, staleGroups }: TracesOptions & { readonly staleGroups: readonly StaleGroup[] },
   context: SpaceTimeContext,
 ): Promise<readonly SpaceTime[]> {
   const byVersionstamp = new Map(writes.all.map((write) => [write.versionstamp, write]));

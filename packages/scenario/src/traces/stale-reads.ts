@@ -4,11 +4,11 @@ import { createVersionstamp, versionstampToHex } from "@kvorum/keyspace";
 import { DurationHistogram } from "@kvorum/measurements";
 import type { AuditExample, AuditGroupFigures, NodeAudit } from "@kvorum/protocol";
 import { PROBE_KEY_PART, STALE_EXAMPLES_MAX } from "../limits.ts";
-import type { SessionBreaches } from "../measurements/region-rows.ts";
+import type { SessionViolations } from "../measurements/region-rows.ts";
 import type { StaleExample, StaleGroup } from "../report/trace-schema.ts";
 
 /** Of the clients in a region. */
-export interface RegionBreaches extends SessionBreaches {
+export interface RegionViolations extends SessionViolations {
   readonly region: string;
 }
 
@@ -31,7 +31,7 @@ export function staleGroupsFrom(options: StaleReadsOptions): readonly StaleGroup
 }
 
 /** Per client region. */
-export function breachesFrom(audits: readonly NodeAudit[]): readonly RegionBreaches[] {
+export function violationsFrom(audits: readonly NodeAudit[]): readonly RegionViolations[] {
   const byRegion = Map.groupBy(groupsOf(audits), ({ group }) => group.clientRegion);
   return [...byRegion].map(([region, groups]) => ({
     region,

@@ -32,7 +32,7 @@ export interface DirectionsOptions extends ClientAccess {
  * @throws KvorumError unreachable — no response in time
  * @throws KvorumError invalid_argument — the token or path is rejected, or the server is not kvorum
  */
-export async function askForDirections(options: DirectionsOptions): Promise<Directions> {
+export async function fetchDirections(options: DirectionsOptions): Promise<Directions> {
   const { url } = options;
   const { response, text } = await post(options);
   const { statusCode = 0, headers } = response;

@@ -24,7 +24,6 @@ import {
 import { pause } from "../polling.ts";
 import type { Submitter } from "../submitter.ts";
 import { Attempts } from "./attempts.ts";
-import { AttentiveClock } from "./attentive-clock.ts";
 import type { CancelTimer, ClientClock } from "./client-clock.ts";
 import { CommitSequence } from "./commit-sequence.ts";
 import { CommitWindow } from "./commit-window.ts";
@@ -32,6 +31,7 @@ import { failedOutcome, givenUpOutcome, isRetryable, isWorthTryingElsewhere, lea
 import { OperationQueue } from "./operation-queue.ts";
 import { changesData, isPoll, nameOfOperation, PendingOperation } from "./pending-operation.ts";
 import type { RemoteDatacenter } from "./remote-datacenter.ts";
+import { ResponsiveClock } from "./responsive-clock.ts";
 import type { Router } from "./router.ts";
 import { Session, type SessionEnd } from "./session.ts";
 
@@ -50,7 +50,7 @@ export class RemoteSubmitter implements Submitter {
   readonly clientId: ClientId;
   readonly #router: Router;
   readonly #timers: ClientClock;
-  readonly #clock: AttentiveClock;
+  readonly #clock: ResponsiveClock;
   readonly #random: () => number;
   readonly #sequence = new CommitSequence();
   readonly #queue = new OperationQueue();
@@ -72,7 +72,7 @@ export class RemoteSubmitter implements Submitter {
     this.clientId = options.clientId;
     this.#router = options.router;
     this.#timers = options.clock;
-    this.#clock = new AttentiveClock(() => options.clock.nowMs());
+    this.#clock = new ResponsiveClock(() => options.clock.nowMs());
     this.#random = options.random;
   }
 
@@ -147,7 +147,7 @@ export class RemoteSubmitter implements Submitter {
     const pending = new PendingOperation({ operation, deadlineAtMs, resolve });
     this.#pending.add(pending);
     if (this.#cancelSweep === null) {
-      this.#clock.look();
+      this.#clock.tick();
       this.#cancelIdleTimer?.();
       this.#scheduleSweep();
     }
@@ -294,7 +294,7 @@ export class RemoteSubmitter implements Submitter {
   }
 
   #sweep(): void {
-    this.#clock.look();
+    this.#clock.tick();
     if (this.#pending.size === 0) {
       this.#stopSweeping();
       this.#cancelIdleTimer = this.#timers.callAfter(SESSION_IDLE_MS, () => this.#closeSessions(), { unref: true });
@@ -309,7 +309,7 @@ export class RemoteSubmitter implements Submitter {
       }
     }
     for (const session of [...this.#sessions.values()]) {
-      session.checkPulse();
+      session.checkLiveness();
     }
   }
 

@@ -50,7 +50,7 @@ export class Router {
   #leader: DatacenterId | null;
   /** Whether a request for the leader was sent since the last leader lookup. */
   #leaderUsed = false;
-  #askingWhoLeads = false;
+  #queryingLeader = false;
   /** Set after a failure, or when a response names an unknown datacenter. */
   #viewDoubtful = false;
   #refreshing = false;
@@ -143,7 +143,7 @@ export class Router {
 
   /** Records that a datacenter served a request that another could not, so it knows the current leader. */
   reportServed(datacenter: RemoteDatacenter): void {
-    void this.#askWhoLeads(datacenter, (leader) => this.confirmLeader(leader));
+    void this.#queryLeader(datacenter, (leader) => this.confirmLeader(leader));
   }
 
   /** Resolves once some datacenter answers; never, when the router is closed first. */
@@ -286,7 +286,7 @@ export class Router {
       this.#leaderUsed = false;
       const asked = this.#pickForLeader(NOWHERE);
       if (asked !== null) {
-        void this.#askWhoLeads(asked, (leader) => this.reportLeader(leader));
+        void this.#queryLeader(asked, (leader) => this.reportLeader(leader));
       }
     }
     if (remeasure || this.#viewDoubtful) {
@@ -299,13 +299,13 @@ export class Router {
    * Asks the current target for the leader, so that a leader change is noticed within RECHECK_MS even if the target
    * forwards.
    */
-  async #askWhoLeads(asked: RemoteDatacenter, onLeader: (leader: DatacenterId) => void): Promise<void> {
-    if (this.#askingWhoLeads) {
+  async #queryLeader(asked: RemoteDatacenter, onLeader: (leader: DatacenterId) => void): Promise<void> {
+    if (this.#queryingLeader) {
       return;
     }
-    this.#askingWhoLeads = true;
+    this.#queryingLeader = true;
     const pong = await asked.connection.ping(PING_TIMEOUT_MS).catch(() => null);
-    this.#askingWhoLeads = false;
+    this.#queryingLeader = false;
     if (this.#closed || pong === null) {
       return; // its session detects whether it is down
     }

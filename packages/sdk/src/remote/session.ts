@@ -6,7 +6,7 @@
 import { type DatacenterId, KvorumError, renewed } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { KvConnection, SessionStream } from "@kvorum/protocol";
-import { PULSE_TIMEOUT_MS, SESSION_SILENT_MS, SESSION_STUCK_MS } from "../limits.ts";
+import { LIVENESS_TIMEOUT_MS, SESSION_SILENT_MS, SESSION_STUCK_MS } from "../limits.ts";
 import type { ClientClock } from "./client-clock.ts";
 import type { PendingOperation } from "./pending-operation.ts";
 
@@ -25,7 +25,7 @@ export interface SessionHandlers {
 }
 
 /** The probe state of a silent stream's node: not probed, ping in flight, or ping answered. */
-type Pulse =
+type Liveness =
   | { readonly status: "unknown" }
   | { readonly status: "asked" }
   | { readonly status: "felt"; readonly atMs: number };
@@ -46,7 +46,7 @@ export class Session {
   #heardAtMs = 0;
   /** Operations have timed out since then, so the silence keeps counting while nothing is in flight. */
   #owesAnswers = false;
-  #pulse: Pulse = { status: "unknown" };
+  #liveness: Liveness = { status: "unknown" };
 
   constructor(options: {
     readonly datacenter: DatacenterId;
@@ -69,7 +69,7 @@ export class Session {
     const owedAnyway = this.#owesAnswers || (pending.poll ? this.#unanswered.size : this.#unansweredSoon) > 0;
     if (!owedAnyway) {
       this.#heardAtMs = this.#clock.nowMs();
-      this.#pulse = { status: "unknown" };
+      this.#liveness = { status: "unknown" };
     }
     pending.session = this;
     pending.requestId = this.#requestIdNext++;
@@ -91,22 +91,22 @@ export class Session {
    * Call periodically. Pings the node if the session is silent with operations in flight. The session ends if the ping
    * fails, or if the node is alive but the stream has owed a response for too long.
    */
-  checkPulse(): void {
+  checkLiveness(): void {
     this.#unanswered = renewed(this.#unanswered);
-    if (this.#ended || this.#unanswered.size === 0 || this.#pulse.status === "asked") {
+    if (this.#ended || this.#unanswered.size === 0 || this.#liveness.status === "asked") {
       return;
     }
     const nowMs = this.#clock.nowMs();
     const silentMs = nowMs - this.#heardAtMs;
     const owing = this.#owesAnswers || this.#unansweredSoon > 0;
-    if (owing && this.#pulse.status === "felt" && silentMs >= SESSION_STUCK_MS) {
+    if (owing && this.#liveness.status === "felt" && silentMs >= SESSION_STUCK_MS) {
       const text = `the stream said nothing for ${Math.round(silentMs)} ms although the node answers pings`;
       this.#end(new KvorumError("unreachable", text), { reachable: true });
       return;
     }
-    const quietMs = this.#pulse.status === "felt" ? nowMs - this.#pulse.atMs : silentMs;
+    const quietMs = this.#liveness.status === "felt" ? nowMs - this.#liveness.atMs : silentMs;
     if (quietMs >= SESSION_SILENT_MS) {
-      void this.#askForPulse();
+      void this.#sendPing();
     }
   }
 
@@ -117,15 +117,15 @@ export class Session {
   }
 
   /** A message on the stream in the meantime invalidates the ping's result. */
-  async #askForPulse(): Promise<void> {
-    const asked: Pulse = { status: "asked" };
-    this.#pulse = asked;
-    const error = await this.#connection.ping(PULSE_TIMEOUT_MS).then(() => null, KvorumError.from);
-    if (this.#pulse !== asked) {
+  async #sendPing(): Promise<void> {
+    const asked: Liveness = { status: "asked" };
+    this.#liveness = asked;
+    const error = await this.#connection.ping(LIVENESS_TIMEOUT_MS).then(() => null, KvorumError.from);
+    if (this.#liveness !== asked) {
       return;
     }
     if (error === null) {
-      this.#pulse = { status: "felt", atMs: this.#clock.nowMs() };
+      this.#liveness = { status: "felt", atMs: this.#clock.nowMs() };
     } else {
       this.#end(error, { reachable: false });
     }
@@ -142,7 +142,7 @@ export class Session {
   #receive(outcomes: readonly { readonly requestId: number; readonly outcome: Outcome }[]): void {
     this.#heardAtMs = this.#clock.nowMs();
     this.#owesAnswers = false;
-    this.#pulse = { status: "unknown" };
+    this.#liveness = { status: "unknown" };
     for (const { requestId, outcome } of outcomes) {
       const pending = this.#unanswered.get(requestId);
       if (pending !== undefined) {

@@ -84,7 +84,7 @@ function StageView({ play, stage }: { readonly play: LessonRunner; readonly stag
           <Choices step={stage.step} chosen={stage.kind === "asking" ? undefined : stage.chosen} play={play} />
           <div role="status">
             {stage.kind === "acting" ? <p class="lessons-acting">{stage.says}…</p> : null}
-            {stage.kind === "explanation" ? <Told {...stage} /> : null}
+            {stage.kind === "explanation" ? <Feedback {...stage} /> : null}
           </div>
           {stage.kind === "explanation" ? (
             <p class="lessons-buttons">
@@ -127,13 +127,13 @@ function Choices({ step: { asks }, chosen, play }: ChoicesProps) {
   );
 }
 
-interface ToldProps {
+interface FeedbackProps {
   readonly step: Step;
   readonly chosen: number | null;
   readonly explanation: Explanation;
 }
 
-function Told({ step: { asks }, chosen, explanation: { isTrue, says } }: ToldProps) {
+function Feedback({ step: { asks }, chosen, explanation: { isTrue, says } }: FeedbackProps) {
   const choice = typeof asks === "string" || chosen === null ? null : (asks.choices[chosen] ?? null);
   const isRight = chosen === isTrue;
   return (

@@ -71,11 +71,11 @@ function race({ cast: { home, far } }: Observations): Step {
       // Regions are polled, so pause once the poll shows green at home, before it has crossed the WAN.
       until("green at home", "green is being replicated", (seen) => seen.valueIn(home) === "green", 60),
     ],
-    tells: tellRace,
+    tells: explainRace,
   };
 }
 
-function tellRace(seen: Observations): Explanation {
+function explainRace(seen: Observations): Explanation {
   const { home, far } = seen.cast;
   const answer = seen.outcome("race", "read");
   if (answer === null) {

@@ -16,7 +16,7 @@ export class ClusterClock {
   }
 
   /** @param pageMs of the page's own clock, as for `at` */
-  hear(updates: ClockUpdate, pageMs: number): void {
+  sync(updates: ClockUpdate, pageMs: number): void {
     if (updates.speed === 0) {
       this.restart(); // paused at exactly that time
     }

@@ -1,5 +1,5 @@
 // Draws dots on a canvas, with one path per kind, so that thousands cost only a few calls.
-import type { Way } from "@kvorum/drawing";
+import type { Arc } from "@kvorum/drawing";
 import type { FlowKind } from "../../protocol/update.ts";
 import type { Dot } from "./flow-field.ts";
 
@@ -10,7 +10,7 @@ const STEP = 0.02;
 const TAIL_ALPHA = 0.35;
 const RADIUS_PX = 2.1;
 
-export interface DotLook {
+export interface DotStyle {
   readonly kinds: readonly FlowKind[];
   readonly color: string;
 }
@@ -26,13 +26,13 @@ interface Spot {
 export function drawDots(
   context: CanvasRenderingContext2D,
   dots: readonly Dot[],
-  looks: readonly DotLook[],
-  findPath: (from: string, to: string) => Way | null,
+  looks: readonly DotStyle[],
+  findPath: (from: string, to: string) => Arc | null,
 ): void {
   for (const { kinds, color } of looks) {
     const spots = dots.flatMap((dot) => {
-      const way = !kinds.includes(dot.kind) || dot.travelled === 0 ? null : findPath(dot.from, dot.to);
-      return way === null ? [] : [spotOn(way, dot)];
+      const arc = !kinds.includes(dot.kind) || dot.travelled === 0 ? null : findPath(dot.from, dot.to);
+      return arc === null ? [] : [spotOn(arc, dot)];
     });
     context.fillStyle = color;
     context.strokeStyle = color;
@@ -55,9 +55,9 @@ export function drawDots(
   }
 }
 
-function spotOn(way: Way, { travelled, messages }: Dot): Spot {
+function spotOn(arc: Arc, { travelled, messages }: Dot): Spot {
   const share = Math.min(1, travelled);
-  const [at, before] = [way.pointAt(share), way.pointAt(Math.max(0, share - STEP))];
+  const [at, before] = [arc.pointAt(share), arc.pointAt(Math.max(0, share - STEP))];
   const [dx, dy] = [at.x - before.x, at.y - before.y];
   const length = Math.hypot(dx, dy) || 1;
   const tail = Math.min(TAIL_PX, (length * share) / STEP);

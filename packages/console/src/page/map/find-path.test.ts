@@ -7,14 +7,14 @@ const LAYOUT = layoutMap(TOPOLOGY, { width: 940, height: 440 });
 
 test("findPath: it begins at one datacenter and ends at the other", () => {
   const spots = LAYOUT.regions.flatMap(({ datacenters }) => datacenters);
-  const way = findPath(LAYOUT, "asia-southeast1-b", "us-east4-c");
+  const arc = findPath(LAYOUT, "asia-southeast1-b", "us-east4-c");
   for (const [share, name] of [
     [0, "asia-southeast1-b"],
     [1, "us-east4-c"],
   ] as const) {
     const spot = spots.find(({ datacenter }) => datacenter === name);
-    expect(way?.pointAt(share).x).toBeCloseTo(spot?.x ?? 0, 0);
-    expect(way?.pointAt(share).y).toBeCloseTo(spot?.y ?? 0, 0);
+    expect(arc?.pointAt(share).x).toBeCloseTo(spot?.x ?? 0, 0);
+    expect(arc?.pointAt(share).y).toBeCloseTo(spot?.y ?? 0, 0);
   }
 });
 

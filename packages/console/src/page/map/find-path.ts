@@ -1,5 +1,5 @@
 // A message's path on the map: from its sender onto the link that the two regions share, and on to its receiver.
-import { type Point, type Way, wayBetween } from "@kvorum/drawing";
+import { type Arc, arcBetween, type Point } from "@kvorum/drawing";
 import type { MapLayout, PlacedRegion } from "./map-layout.ts";
 
 interface End {
@@ -8,7 +8,7 @@ interface End {
 }
 
 /** Null: one of the ends is not on the map. */
-export function findPath(layout: MapLayout, from: string, to: string): Way | null {
+export function findPath(layout: MapLayout, from: string, to: string): Arc | null {
   const [source, target] = [findEnd(layout, from), findEnd(layout, to)];
   if (source === null || target === null) {
     return null;
@@ -18,10 +18,10 @@ export function findPath(layout: MapLayout, from: string, to: string): Way | nul
     return isThere || (a === target.region && b === source.region);
   });
   if (link === undefined) {
-    return inLane(wayBetween(source.spot, target.spot).pointAt);
+    return inLane(arcBetween(source.spot, target.spot).pointAt);
   }
   const isThere = link.a === source.region;
-  return inLane(alongLink((share) => link.way.pointAt(isThere ? share : 1 - share), source, target));
+  return inLane(alongLink((share) => link.arc.pointAt(isThere ? share : 1 - share), source, target));
 }
 
 /** The region of a message's endpoint. */
@@ -38,7 +38,7 @@ function findEnd(layout: MapLayout, place: string): End | null {
     : { region, spot: region.datacenters.find(({ datacenter }) => datacenter === place) ?? region };
 }
 
-type PointAt = Way["pointAt"];
+type PointAt = Arc["pointAt"];
 
 /** The fraction of the path over which a message merges onto the link. */
 const RAMP = 0.3;
@@ -56,16 +56,16 @@ function alongLink(linkAt: PointAt, { region: a, spot: from }: End, { region: b,
 
 const LANE_PX = 3.5;
 /** A path is evaluated per dot and frame, so it is precomputed as a polyline. */
-const WAY_POINTS = 48;
+const ARC_POINTS = 48;
 
 /** Offsets each direction into its own lane; the lanes meet at both ends. */
-function inLane(middleAt: PointAt): Way {
-  const points = Array.from({ length: WAY_POINTS + 1 }, (_, i): Point => {
-    const share = i / WAY_POINTS;
+function inLane(middleAt: PointAt): Arc {
+  const points = Array.from({ length: ARC_POINTS + 1 }, (_, i): Point => {
+    const share = i / ARC_POINTS;
     const [before, at, after] = [
-      middleAt(Math.max(0, share - 1 / WAY_POINTS)),
+      middleAt(Math.max(0, share - 1 / ARC_POINTS)),
       middleAt(share),
-      middleAt(Math.min(1, share + 1 / WAY_POINTS)),
+      middleAt(Math.min(1, share + 1 / ARC_POINTS)),
     ];
     const [dx, dy] = [after.x - before.x, after.y - before.y];
     const aside = (LANE_PX * Math.min(1, 8 * share, 8 * (1 - share))) / (Math.hypot(dx, dy) || 1);
@@ -74,7 +74,7 @@ function inLane(middleAt: PointAt): Way {
   return {
     path: `M${points.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`).join("L")}`,
     pointAt: (share) => {
-      const position = Math.max(0, Math.min(1, share)) * WAY_POINTS;
+      const position = Math.max(0, Math.min(1, share)) * ARC_POINTS;
       const [a, b] = [points[Math.floor(position)], points[Math.ceil(position)]];
       const rest = position % 1;
       return a === undefined || b === undefined

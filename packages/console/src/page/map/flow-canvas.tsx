@@ -1,14 +1,14 @@
 // Animates the messages in flight. It draws only while something moves.
-import type { Way } from "@kvorum/drawing";
+import type { Arc } from "@kvorum/drawing";
 import { effect } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import type { Flow, FlowKind } from "../../protocol/update.ts";
 import type { Model } from "../model.ts";
 import { ClusterClock } from "./cluster-clock.ts";
-import { type DotLook, drawDots } from "./draw-dots.ts";
+import { type DotStyle, drawDots } from "./draw-dots.ts";
 import { findPath } from "./find-path.ts";
 import { FlowField } from "./flow-field.ts";
-import { FLOW_LOOKS } from "./flow-kinds.ts";
+import { FLOW_STYLES } from "./flow-kinds.ts";
 import type { MapLayout } from "./map-layout.ts";
 
 interface FlowCanvasProps {
@@ -40,7 +40,7 @@ function animate({ context, model, layout, hidden }: Animation): () => void {
   const density = Math.min(2, window.devicePixelRatio);
   canvas.width = layout.width * density;
   canvas.height = layout.height * density;
-  const ways = rememberWays(layout);
+  const ways = cacheArcs(layout);
   let frame: number | null = null;
   let drawnAtMs = 0;
   /** Received but not drawn yet: by the next frame the clock is updated too. */
@@ -55,7 +55,7 @@ function animate({ context, model, layout, hidden }: Animation): () => void {
     drawnAtMs = pageMs;
     context.setTransform(density, 0, 0, density, 0, 0);
     context.clearRect(0, 0, layout.width, layout.height);
-    drawDots(context, field.dots, dotLooks(canvas), ways);
+    drawDots(context, field.dots, dotStyles(canvas), ways);
     frame = field.dots.length > 0 && clock.isRunning ? requestAnimationFrame(draw) : null;
   };
   const wake = (): void => {
@@ -73,7 +73,7 @@ function animate({ context, model, layout, hidden }: Animation): () => void {
   const endTime = effect(() => {
     const time = model.time.value;
     if (time !== null) {
-      clock.hear(time, performance.now());
+      clock.sync(time, performance.now());
       wake();
     }
   });
@@ -92,18 +92,18 @@ function animate({ context, model, layout, hidden }: Animation): () => void {
   };
 }
 
-function rememberWays(layout: MapLayout): (from: string, to: string) => Way | null {
-  const known = new Map<string, Way | null>();
+function cacheArcs(layout: MapLayout): (from: string, to: string) => Arc | null {
+  const known = new Map<string, Arc | null>();
   return (from, to) => {
     const key = `${from} ${to}`;
-    const way = known.get(key) ?? findPath(layout, from, to);
-    known.set(key, way);
-    return way;
+    const arc = known.get(key) ?? findPath(layout, from, to);
+    known.set(key, arc);
+    return arc;
   };
 }
 
 /** Colours come from the style sheet, which handles dark mode. */
-function dotLooks(canvas: HTMLCanvasElement): readonly DotLook[] {
+function dotStyles(canvas: HTMLCanvasElement): readonly DotStyle[] {
   const style = getComputedStyle(canvas);
-  return FLOW_LOOKS.map(({ kinds, color }) => ({ kinds, color: style.getPropertyValue(color) }));
+  return FLOW_STYLES.map(({ kinds, color }) => ({ kinds, color: style.getPropertyValue(color) }));
 }

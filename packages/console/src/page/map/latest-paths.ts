@@ -1,5 +1,5 @@
 // The path of each client's latest operation, with the duration of each leg.
-import type { Point, Way } from "@kvorum/drawing";
+import type { Arc, Point } from "@kvorum/drawing";
 import type { Leg } from "../../protocol/update.ts";
 import type { ClientName } from "../../protocol/user-action.ts";
 import { durationText } from "../labels/place-labels.ts";
@@ -15,7 +15,7 @@ export interface OperationPath {
 }
 
 export interface ShownLeg {
-  readonly way: Way;
+  readonly arc: Arc;
   /** Animation delay, in slow motion. */
   readonly beginsAfterMs: number;
   readonly lastsMs: number;
@@ -51,24 +51,24 @@ export function showLegs(legs: readonly Leg[], layout: MapLayout): readonly Show
   const tookMs = Math.max(...legs.map(({ arrivedAtMs }) => arrivedAtMs)) - beginsAtMs;
   const slower = Math.min(SLOWER_MAX, DRAWN_MS / Math.max(1, tookMs));
   return legs.flatMap(({ from, to, sentAtMs, arrivedAtMs }) => {
-    const way = findPath(layout, from, to);
-    if (way === null) {
+    const arc = findPath(layout, from, to);
+    if (arc === null) {
       return [];
     }
     const isNear = findRegion(layout, from) === findRegion(layout, to);
     return [
       {
-        way,
+        arc,
         beginsAfterMs: (sentAtMs - beginsAtMs) * slower,
         lastsMs: (arrivedAtMs - sentAtMs) * slower,
-        label: isNear ? null : labelOf(way, arrivedAtMs - sentAtMs),
+        label: isNear ? null : labelOf(arc, arrivedAtMs - sentAtMs),
       },
     ];
   });
 }
 
-function labelOf(way: Way, durationMs: number): ShownLeg["label"] {
-  const isEastwards = way.pointAt(1).x >= way.pointAt(0).x;
+function labelOf(arc: Arc, durationMs: number): ShownLeg["label"] {
+  const isEastwards = arc.pointAt(1).x >= arc.pointAt(0).x;
   const time = durationText(durationMs);
-  return { ...way.pointAt(LABEL_AT), text: isEastwards ? `${time} →` : `← ${time}` };
+  return { ...arc.pointAt(LABEL_AT), text: isEastwards ? `${time} →` : `← ${time}` };
 }

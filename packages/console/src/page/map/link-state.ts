@@ -30,10 +30,10 @@ export function linkStateOf(
     if (!isThere && !isBack) {
       return state;
     }
-    const way = bothWays ? "both" : isThere ? "there" : "back";
+    const arc = bothWays ? "both" : isThere ? "there" : "back";
     const isHealthy = [from, ...(to === null ? [] : [to])].every((place) => place === a || place === b);
     return {
-      cut: partitioned === true ? joined(state.cut, way) : state.cut,
+      cut: partitioned === true ? joined(state.cut, arc) : state.cut,
       rttMs: rttMs ?? state.rttMs,
       lossPercent: lossPercent ?? state.lossPercent,
       bytesPerSecond: bandwidthBytesPerSecond ?? state.bytesPerSecond,
@@ -42,8 +42,8 @@ export function linkStateOf(
   }, WHOLE);
 }
 
-function joined(before: LinkState["cut"], way: "there" | "back" | "both"): LinkState["cut"] {
-  return before === "no" || before === way ? way : "both";
+function joined(before: LinkState["cut"], arc: "there" | "back" | "both"): LinkState["cut"] {
+  return before === "no" || before === arc ? arc : "both";
 }
 
 interface Named {

@@ -51,5 +51,5 @@ function Line({ link, topology, scene }: LineProps) {
     bytesPerSecond === null ? "" : "map-narrow",
     isPartly ? "map-partly" : "",
   ];
-  return <path class={looks.filter((look) => look !== "").join(" ")} d={link.way.path} />;
+  return <path class={looks.filter((look) => look !== "").join(" ")} d={link.arc.path} />;
 }

@@ -53,7 +53,7 @@ test.each(cases)("layoutMap: $name on $width px: no region covers another", ({ t
 function linkFrom(topology: Topology, a: string, b: string): readonly { readonly x: number; readonly y: number }[] {
   const layout = layoutMap(topology, { width: 940, height: 440 });
   const link = layout.links.find((one) => one.a.region === a && one.b.region === b);
-  return Array.from({ length: 21 }, (_, i) => link?.way.pointAt(i / 20) ?? { x: 0, y: 0 });
+  return Array.from({ length: 21 }, (_, i) => link?.arc.pointAt(i / 20) ?? { x: 0, y: 0 });
 }
 
 test("layoutMap: the link from Virginia to Singapore avoids Frankfurt", () => {

@@ -1,6 +1,6 @@
 // Pixel positions on the map: the visible part of the world, and each region's datacenters in a ring around its clients.
 import type { DatacenterId, Region } from "@kvorum/base";
-import { layOutMap, type Point, ringAround, type Way, wayBetween } from "@kvorum/drawing";
+import { type Arc, arcBetween, layOutMap, type Point, ringAround } from "@kvorum/drawing";
 import { placeOf, type Topology } from "@kvorum/wan";
 import { type ClientRegion, placeClientRegions } from "./client-regions.ts";
 import { type Box, freestOf, spotsAround } from "./free-space.ts";
@@ -25,7 +25,7 @@ export interface PlacedRegion extends Point {
 export interface PlacedLink {
   readonly a: PlacedRegion;
   readonly b: PlacedRegion;
-  readonly way: Way;
+  readonly arc: Arc;
   /** The centre of its label. */
   readonly label: Point;
 }
@@ -118,8 +118,8 @@ function labelled(
 ): readonly PlacedLink[] {
   const written = [...taken];
   return links.map((link) => {
-    const onLink = LABEL_SHARES.map((share) => link.way.pointAt(share));
-    const boxes = [...onLink, ...spotsAround(link.way.pointAt(0.5))].map((spot) => boxOfLabel(spot, size));
+    const onLink = LABEL_SHARES.map((share) => link.arc.pointAt(share));
+    const boxes = [...onLink, ...spotsAround(link.arc.pointAt(0.5))].map((spot) => boxOfLabel(spot, size));
     const label = freestOf(boxes, written) ?? link.a;
     written.push(boxOfLabel(label, size));
     return { ...link, label };
@@ -158,7 +158,7 @@ function linksBetween(regions: readonly PlacedRegion[]): readonly Omit<PlacedLin
   return regions.flatMap((a, i) =>
     regions.slice(i + 1).map((b) => {
       const others = regions.filter((region) => region !== a && region !== b);
-      return { a, b, way: clearWay(a, b, others) };
+      return { a, b, arc: unobstructedArc(a, b, others) };
     }),
   );
 }
@@ -166,22 +166,22 @@ function linksBetween(regions: readonly PlacedRegion[]): readonly Omit<PlacedLin
 const BENDS = [1 / 12, -1 / 12, 1 / 6, -1 / 6, -1 / 4];
 
 /** The first curve that avoids the circles and labels of all other regions, or else the best one. */
-function clearWay(a: Point, b: Point, others: readonly PlacedRegion[]): Way {
+function unobstructedArc(a: Point, b: Point, others: readonly PlacedRegion[]): Arc {
   const ways = BENDS.map((bend) => {
-    const way = wayBetween(a, b, bend);
-    const free = others.map(({ x, y, radius }) => distanceTo(way, { x, y: y + LABEL_HEIGHT / 2 }) - radius);
-    return { way, freePx: Math.min(...free) - LABEL_HEIGHT / 2 };
+    const arc = arcBetween(a, b, bend);
+    const free = others.map(({ x, y, radius }) => distanceTo(arc, { x, y: y + LABEL_HEIGHT / 2 }) - radius);
+    return { arc, freePx: Math.min(...free) - LABEL_HEIGHT / 2 };
   });
   const best = ways.find(({ freePx }) => freePx >= 0) ?? ways.sort((one, other) => other.freePx - one.freePx)[0];
-  return best?.way ?? wayBetween(a, b);
+  return best?.arc ?? arcBetween(a, b);
 }
 
 const SHARES = Array.from({ length: 11 }, (_, i) => i / 10);
 
-function distanceTo(way: Way, { x, y }: Point): number {
+function distanceTo(arc: Arc, { x, y }: Point): number {
   return Math.min(
     ...SHARES.map((share) => {
-      const point = way.pointAt(share);
+      const point = arc.pointAt(share);
       return Math.hypot(point.x - x, point.y - y);
     }),
   );

@@ -3,15 +3,15 @@
 import type { Role } from "../../protocol/scene.ts";
 import { ROLE_HINTS, ROLE_LABELS } from "../labels/place-labels.ts";
 import { DatacenterMark } from "./datacenter-mark.tsx";
-import { FLOW_LOOKS, type FlowLook } from "./flow-kinds.ts";
+import { FLOW_STYLES, type FlowStyle } from "./flow-kinds.ts";
 
 const PARTS: readonly Role[] = ["leader", "voter", "relay", "learner"];
 
 interface MapLegendProps {
   /** Whether there are regions without datacenters. */
   readonly hasClientRegions: boolean;
-  readonly hidden: ReadonlySet<FlowLook>;
-  readonly onToggle: (look: FlowLook) => void;
+  readonly hidden: ReadonlySet<FlowStyle>;
+  readonly onToggle: (look: FlowStyle) => void;
 }
 
 export function MapLegend({ hasClientRegions, hidden, onToggle }: MapLegendProps) {
@@ -33,7 +33,7 @@ export function MapLegend({ hasClientRegions, hidden, onToggle }: MapLegendProps
       </ul>
       <fieldset>
         <legend class="unseen">Messages that the map shows</legend>
-        {FLOW_LOOKS.map((look) => (
+        {FLOW_STYLES.map((look) => (
           <label key={look.name} title={look.hint}>
             <input type="checkbox" checked={!hidden.has(look)} onChange={() => onToggle(look)} />
             <span class="map-sample" style={{ background: `var(${look.color})` }} />

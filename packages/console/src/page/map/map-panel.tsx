@@ -8,7 +8,7 @@ import type { OpenMenu } from "../faults/open-menu.ts";
 import type { Model } from "../model.ts";
 import { FlowCanvas } from "./flow-canvas.tsx";
 import { FlowCounts } from "./flow-counts.tsx";
-import { type FlowLook, HIDDEN_AT_FIRST, hiddenKinds } from "./flow-kinds.ts";
+import { type FlowStyle, HIDDEN_AT_FIRST, hiddenKinds } from "./flow-kinds.ts";
 import { MapBackground } from "./map-background.tsx";
 import { layoutMap } from "./map-layout.ts";
 import { MapLegend } from "./map-legend.tsx";
@@ -40,7 +40,7 @@ export function MapPanel({ model, topology, scene, openMenu, children }: MapPane
   const isStill = useMedia("(prefers-reduced-motion: reduce)");
   const layout = useMemo(() => layoutMap(topology, size ?? SIZE_FIRST), [topology, size]);
   const seriesOf = useMemo(() => regionColors(topology), [topology]);
-  const toggle = (look: FlowLook): void =>
+  const toggle = (look: FlowStyle): void =>
     setHidden(new Set(hidden.has(look) ? [...hidden].filter((one) => one !== look) : [...hidden, look]));
   return (
     <section class="map" aria-label="Map of the cluster">

@@ -11,7 +11,7 @@ export function MapPaths({ model, layout }: { readonly model: Model; readonly la
   return (
     <svg class="map-way" viewBox={`0 0 ${layout.width} ${layout.height}`} aria-hidden="true">
       {journeys.map((journey) => (
-        <Way key={journey.id} journey={journey} layout={layout} />
+        <Path key={journey.id} journey={journey} layout={layout} />
       ))}
     </svg>
   );
@@ -20,15 +20,15 @@ export function MapPaths({ model, layout }: { readonly model: Model; readonly la
 /** Offsets, since both clients may be in one region. */
 const CLIENT_ASIDE_PX: Readonly<Record<ClientName, number>> = { a: -5, b: 5 };
 
-function Way({ journey, layout }: { readonly journey: OperationPath; readonly layout: MapLayout }) {
+function Path({ journey, layout }: { readonly journey: OperationPath; readonly layout: MapLayout }) {
   const shown = useMemo(() => showLegs(journey.legs, layout), [journey.id, layout]);
-  const start = shown[0]?.way.pointAt(0);
+  const start = shown[0]?.arc.pointAt(0);
   return (
     <g>
-      {shown.map(({ way, beginsAfterMs, lastsMs }, i) => (
+      {shown.map(({ arc, beginsAfterMs, lastsMs }, i) => (
         <path
-          key={`${i} ${way.path}`}
-          d={way.path}
+          key={`${i} ${arc.path}`}
+          d={arc.path}
           pathLength="1"
           style={{ animationDelay: `${beginsAfterMs}ms`, animationDuration: `${lastsMs}ms` }}
         />

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Sample } from "../../protocol/update.ts";
-import { ageCurves, latencyCurves, thinned } from "./curves.ts";
+import { ageCurves, downsample, latencyCurves } from "./curves.ts";
 
 const sample = (atMs: number, more: Partial<Sample> = {}): Sample => ({ atMs, regions: [], latencies: [], ...more });
 
@@ -33,7 +33,7 @@ test("latency curves: samples without operations are omitted", () => {
 
 test("thinned curves: at most the requested points, including the latest", () => {
   const samples = Array.from({ length: 1_001 }, (_, i) => sample(i, { regions: [{ region: "local", ageMs: i }] }));
-  const { atMs, curves } = thinned(ageCurves(samples), 50);
+  const { atMs, curves } = downsample(ageCurves(samples), 50);
   expect(atMs.length).toBeLessThanOrEqual(50);
   expect(atMs.at(-1)).toBe(1_000);
   expect(curves[0]?.valuesMs).toEqual(atMs);

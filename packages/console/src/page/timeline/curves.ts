@@ -60,7 +60,7 @@ export function latencyCurves(samples: readonly Sample[]): Curves {
 }
 
 /** Downsamples to at most `most` points, including the last. */
-export function thinned({ atMs, curves }: Curves, most: number): Curves {
+export function downsample({ atMs, curves }: Curves, most: number): Curves {
   const every = Math.max(1, Math.ceil(atMs.length / most));
   const isKept = (_: unknown, i: number): boolean => (atMs.length - 1 - i) % every === 0;
   return {

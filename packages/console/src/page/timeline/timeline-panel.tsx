@@ -5,7 +5,7 @@ import { useMemo } from "preact/hooks";
 import { formatDuration, formatTime } from "../clients/format.ts";
 import type { Model } from "../model.ts";
 import { Annotations } from "./annotations.tsx";
-import { ageCurves, type Curves, latencyCurves, thinned } from "./curves.ts";
+import { ageCurves, type Curves, downsample, latencyCurves } from "./curves.ts";
 import { CurvesChart } from "./curves-chart.tsx";
 import { PlaybackControls } from "./playback-controls.tsx";
 import { reachOf, type TimeRange, timeRangeTo } from "./time-range.ts";
@@ -71,8 +71,8 @@ function AsTable({ ages, latencies }: { readonly ages: Curves; readonly latencie
       <summary>The charts as tables</summary>
       {isOpen.value ? (
         <>
-          <CurvesTable title="Replication lag by region" curves={thinned(ages, TABLE_ROWS_MAX)} />
-          <CurvesTable title="Read and write latency" curves={thinned(latencies, TABLE_ROWS_MAX)} />
+          <CurvesTable title="Replication lag by region" curves={downsample(ages, TABLE_ROWS_MAX)} />
+          <CurvesTable title="Read and write latency" curves={downsample(latencies, TABLE_ROWS_MAX)} />
         </>
       ) : null}
     </details>

@@ -32,7 +32,7 @@ function workloadItem({ name, kind, region, counts }: WorkloadRow, path: string)
 }
 
 /** How to reproduce the run. */
-export function repeatSection(report: Report): Markup {
+export function reproductionSection(report: Report): Markup {
   return markup`<pre>${report.command}</pre>
 <p class="note">Seed ${figure({ path: "seed", value: report.seed, text: String(report.seed) })} fixes the schedule, the keys and the emulated links; ${report.mode === "live" ? "real processes add their own timing" : "virtual time repeats exactly"}.</p>`;
 }

@@ -4,7 +4,7 @@
 import { CdfChart, type CdfSeries, type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
 import { rttMsOf } from "../links.ts";
-import { distributionOf, isMeasured, REGION_FIGURES, type RegionFigure } from "../metrics.ts";
+import { distributionOf, isMeasured, REGION_METRICS, type RegionMetric } from "../metrics.ts";
 import type { RegionRow, Visibility } from "../region-schema.ts";
 import type { Report } from "../report.ts";
 import { coloredRegions } from "./colored-regions.ts";
@@ -12,7 +12,7 @@ import { duration, figure, member } from "./metric.ts";
 
 /** Null when nothing was measured. */
 export function distributionsSection(report: Report): Markup | null {
-  const figures = REGION_FIGURES.filter(({ name }) => report.regions.some(({ cdf }) => (cdf[name]?.length ?? 0) > 0));
+  const figures = REGION_METRICS.filter(({ name }) => report.regions.some(({ cdf }) => (cdf[name]?.length ?? 0) > 0));
   if (figures.length === 0) {
     return null;
   }
@@ -26,7 +26,7 @@ function floorNote({ failovers, regions, topology }: Report): string {
     : ` Where entries cross an ocean, the dotted line is the one-way delay from ${placeOf(topology.primaryRegion)}: nothing can be faster.`;
 }
 
-function distributionFigure(report: Report, words: RegionFigure): Markup {
+function distributionFigure(report: Report, words: RegionMetric): Markup {
   return markup`<figure id="${words.name}">
 <figcaption><strong>${capitalized(words.heading)}</strong> ${words.meaning}.</figcaption>
 ${CdfChart({
@@ -55,7 +55,7 @@ function cdfSeries(
 function legendItem(
   report: Report,
   row: RegionRow,
-  { i, words: { name } }: { readonly i: number; readonly words: RegionFigure },
+  { i, words: { name } }: { readonly i: number; readonly words: RegionMetric },
 ): readonly Markup[] {
   const distribution = distributionOf(row, name);
   if (!isMeasured(distribution)) {

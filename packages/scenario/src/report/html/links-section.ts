@@ -1,6 +1,6 @@
 // The busiest links, and round trips measured against configured for every directed pair of datacenters.
 import { formatBytes, formatPercent, type Markup, markup, ScrollArea } from "@kvorum/drawing";
-import { isLinkTrue } from "../links.ts";
+import { isLinkAsConfigured } from "../links.ts";
 import type { LinkRow, Report } from "../report.ts";
 import { figure } from "./metric.ts";
 
@@ -61,5 +61,5 @@ function linkCell(links: readonly LinkRow[], from: string, to: string): Markup {
     measuredRttMs === null
       ? "nothing"
       : figure({ path: `links[${i}].measuredRttMs`, value: measuredRttMs, text: measuredRttMs.toFixed(1) });
-  return markup`<td class="${isLinkTrue(link) ? "" : "off"}">${measured}<br/><small>${figure({ path: `links[${i}].configuredRttMs`, value: configuredRttMs, text: configuredRttMs.toFixed(1) })}</small></td>`;
+  return markup`<td class="${isLinkAsConfigured(link) ? "" : "off"}">${measured}<br/><small>${figure({ path: `links[${i}].configuredRttMs`, value: configuredRttMs, text: configuredRttMs.toFixed(1) })}</small></td>`;
 }

@@ -1,6 +1,7 @@
 // The regions on a world map.
 
 import {
+  arcBetween,
   type ColoredRegion,
   formatMs,
   Land,
@@ -11,7 +12,6 @@ import {
   placeLabels,
   regionClass,
   ringAround,
-  wayBetween,
 } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
 import { rttMsOf } from "../links.ts";
@@ -47,7 +47,7 @@ export function mapSection(report: Report): Markup {
   return markup`<p class="note">${placeOf(primaryRegion)} is the primary region. Filled: datacenters, with the configured round trip to it; hollow: regions with clients only.</p>
 <svg class="map" viewBox="${frame.left} ${frame.top} ${frame.width} ${frame.height}" role="img" aria-label="Map: ${points.map(({ text }) => text).join(", ")}">
 ${Land()}
-${primary === undefined ? null : replicated.map((to) => markup`<path class="way" d="${wayBetween(primary, to).path}"/>`)}
+${primary === undefined ? null : replicated.map((to) => markup`<path class="way" d="${arcBetween(primary, to).path}"/>`)}
 ${points.map((point) => markup`<g class="${regionClass(regions, point.region)}">${regionMark(point, point.region === primaryRegion)}</g>`)}
 ${placeLabels(points, frame).map(({ x, y, anchor, text }) => markup`<text class="map-label" x="${x}" y="${y}" text-anchor="${anchor}">${text}</text>`)}
 </svg>`;

@@ -3,7 +3,7 @@ import { formatMoment, formatMs, formatNumber, type Markup, markup } from "@kvor
 import type { Distribution } from "@kvorum/measurements";
 import { isMeasured } from "../metrics.ts";
 
-export interface FigureOptions {
+export interface MetricOptions {
   /** Its path in report.json, in JavaScript syntax: regions[0].writeMs.p50. */
   readonly path: string;
   readonly value: number;
@@ -11,7 +11,7 @@ export interface FigureOptions {
   readonly text?: string;
 }
 
-export function figure({ path, value, text = formatNumber(value) }: FigureOptions): Markup {
+export function figure({ path, value, text = formatNumber(value) }: MetricOptions): Markup {
   return markup`<span class="figure" data-path="${path}" data-value="${value}">${text}</span>`;
 }
 

@@ -2,7 +2,7 @@
 import { type Markup, markup } from "@kvorum/drawing";
 import type { PhaseRow, Report } from "../report.ts";
 import { moment } from "./metric.ts";
-import { figuresTable } from "./regions-section.ts";
+import { metricsTable } from "./regions-section.ts";
 
 /** Null for a single phase, whose metrics are those of the run. */
 export function phasesSection(report: Report): Markup | null {
@@ -16,5 +16,5 @@ ${report.phases.map((phase, i) => phaseTable(report, phase, i))}`;
 function phaseTable(report: Report, phase: PhaseRow, i: number): Markup {
   const { name, fromMs, toMs, recorded, regions } = phase;
   const title = markup`<h3>${name} <small>${moment(`phases[${i}].fromMs`, fromMs)} to ${moment(`phases[${i}].toMs`, toMs)}${recorded ? "" : ", not recorded"}</small></h3>`;
-  return markup`<div class="phase">${title}${recorded ? figuresTable(report, { name: `Figures of phase ${i + 1}, ${name}`, rows: regions, path: `phases[${i}].regions` }) : null}</div>`;
+  return markup`<div class="phase">${title}${recorded ? metricsTable(report, { name: `Figures of phase ${i + 1}, ${name}`, rows: regions, path: `phases[${i}].regions` }) : null}</div>`;
 }

@@ -1,8 +1,8 @@
 // Every metric, by region.
 import { formatPercent, type Markup, markup, regionClass, ScrollArea } from "@kvorum/drawing";
 import type { Distribution } from "@kvorum/measurements";
-import { columnsFor, distributionOf, isMeasured, REGION_FIGURES } from "../metrics.ts";
-import type { RegionFigures, RegionRow } from "../region-schema.ts";
+import { columnsFor, distributionOf, isMeasured, REGION_METRICS } from "../metrics.ts";
+import type { RegionMetrics, RegionRow } from "../region-schema.ts";
 import type { Report } from "../report.ts";
 import { troublesOf } from "../summary.ts";
 import { coloredRegions } from "./colored-regions.ts";
@@ -12,17 +12,17 @@ const PERCENTILES = ["min", "p50", "p90", "p99", "p999", "max"] as const satisfi
 
 export function regionsSection(report: Report): Markup {
   return markup`<p class="note">Milliseconds: p50 and, grey, p99. Load is open-loop: latency counts from the moment at which an operation was due. What each figure is of stands at its <a href="#distributions">distribution</a>.</p>
-${figuresTable(report, { name: "Figures of the run", rows: report.regions, path: "regions" })}
+${metricsTable(report, { name: "Figures of the run", rows: report.regions, path: "regions" })}
 ${report.regions.flatMap(troubleNotes)}
 <details><summary>Every percentile</summary>
 ${percentilesTable(report)}
 </details>`;
 }
 
-interface FiguresTable {
+interface MetricsTable {
   /** Unique on the page. */
   readonly name: string;
-  readonly rows: readonly RegionFigures[];
+  readonly rows: readonly RegionMetrics[];
   /** The path of the array of rows in report.json. */
   readonly path: string;
 }
@@ -35,7 +35,7 @@ const COLUMNS_ON_PAPER_MAX = 4;
  * narrow screen, and in print if there are many columns (style.ts). Detail metrics appear only in the full percentile
  * table.
  */
-export function figuresTable(report: Report, { name, rows, path }: FiguresTable): Markup {
+export function metricsTable(report: Report, { name, rows, path }: MetricsTable): Markup {
   const columns = columnsFor(rows);
   const width = columns.length > COLUMNS_ON_PAPER_MAX ? "wide" : "";
   return ScrollArea({
@@ -51,13 +51,13 @@ export function figuresTable(report: Report, { name, rows, path }: FiguresTable)
   });
 }
 
-function staleCell({ staleReads: { reads, stale } }: RegionFigures, path: string): Markup {
+function staleCell({ staleReads: { reads, stale } }: RegionMetrics, path: string): Markup {
   return reads === 0
     ? markup`<td class="none">–</td>`
     : markup`<td data-label="stale"><span class="cell">${formatPercent(stale, reads)} (${count(`${path}.stale`, stale)} of ${count(`${path}.reads`, reads)})</span></td>`;
 }
 
-function operationsCell({ operations: { succeeded, failed } }: RegionFigures, path: string): Markup {
+function operationsCell({ operations: { succeeded, failed } }: RegionMetrics, path: string): Markup {
   return markup`<td data-label="operations failed" class="${failed > 0 ? "off" : ""}"><span class="cell">${count(`${path}.failed`, failed)} of ${(succeeded + failed).toLocaleString("en-US")}</span></td>`;
 }
 
@@ -67,7 +67,7 @@ function troubleNotes(row: RegionRow): readonly Markup[] {
 
 function percentilesTable({ regions, quorumMs }: Report): Markup {
   const rows = regions.flatMap((row, i) =>
-    REGION_FIGURES.flatMap(({ name, heading }) => {
+    REGION_METRICS.flatMap(({ name, heading }) => {
       const distribution = distributionOf(row, name);
       return isMeasured(distribution)
         ? [percentilesRow(`${row.region}: ${heading}`, `regions[${i}].${name}`, distribution)]

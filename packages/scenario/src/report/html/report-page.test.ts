@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { SAMPLE_REPORT } from "../../testing/sample-report.ts";
-import { distributionOf, isMeasured, REGION_FIGURES } from "../metrics.ts";
+import { distributionOf, isMeasured, REGION_METRICS } from "../metrics.ts";
 import { leaveUnchecked, type Report } from "../report.ts";
 import { renderReportPage } from "./report-page.ts";
 
@@ -33,7 +33,7 @@ test("renderReportPage: every number on it is that of report.json", () => {
 test("renderReportPage: shows every percentile of every region", () => {
   const paths = new Set(figuresOf(PAGE).map(([path]) => path));
   const missing = SAMPLE_REPORT.regions.flatMap((row, i) =>
-    REGION_FIGURES.filter(({ name }) => isMeasured(distributionOf(row, name)))
+    REGION_METRICS.filter(({ name }) => isMeasured(distributionOf(row, name)))
       .flatMap(({ name }) => ["count", "min", "p50", "p90", "p99", "p999", "max"].map((field) => `${name}.${field}`))
       .filter((name) => !paths.has(`regions[${i}].${name}`)),
   );

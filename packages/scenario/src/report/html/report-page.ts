@@ -3,14 +3,14 @@
 import { DRAWING_STYLE, type Markup, markup, STATIC_PAGE_POLICY } from "@kvorum/drawing";
 import { Fragment, h } from "preact";
 import { renderToString } from "preact-render-to-string";
-import { isLinkTrue } from "../links.ts";
+import { isLinkAsConfigured } from "../links.ts";
 import type { Report } from "../report.ts";
-import { answerSection } from "./answer-section.ts";
-import { durabilitySection, footer, repeatSection, workloadsSection } from "./closing-sections.ts";
+import { durabilitySection, footer, reproductionSection, workloadsSection } from "./closing-sections.ts";
 import { distributionsSection, visibilitySection } from "./distributions-section.ts";
 import { linksSection } from "./links-section.ts";
 import { mapSection } from "./map-section.ts";
 import { failoversSection, outagesSection } from "./outages-section.ts";
+import { overviewSection } from "./overview-section.ts";
 import { type PageSection, sectionMarkup } from "./page-section.ts";
 import { phasesSection } from "./phases-section.ts";
 import { regionsSection } from "./regions-section.ts";
@@ -73,7 +73,7 @@ const SECTIONS: readonly PageSection[] = [
     render: linksSection,
     fold: {
       about: "traffic, and round trips measured against configured",
-      isOpen: ({ links, saturation = [] }) => saturation.length > 0 || !links.every(isLinkTrue),
+      isOpen: ({ links, saturation = [] }) => saturation.length > 0 || !links.every(isLinkAsConfigured),
     },
   },
   {
@@ -83,7 +83,7 @@ const SECTIONS: readonly PageSection[] = [
     render: mapSection,
     fold: { about: "the regions on a map", isOpen: never },
   },
-  { id: "repeat", word: "repeat it", title: "Repeat this run", render: repeatSection },
+  { id: "repeat", word: "repeat it", title: "Repeat this run", render: reproductionSection },
 ];
 
 /** The whole page as text. The same report always gives the same page. */
@@ -106,7 +106,7 @@ ${style()}
 ${contents([{ id: "checks", word: "checks" }, ...sections.map(({ section }) => section)])}
 <main id="report" tabindex="-1">
 ${headerSection(report)}
-${answerSection(report)}
+${overviewSection(report)}
 ${checksSection(report)}
 ${sections.map(({ section, body }) => sectionMarkup(section, body, report))}
 </main>

@@ -45,16 +45,16 @@ const kvSchema = z
   .refine(...ONE_RATE)
   .refine(({ mix, ycsb }) => (mix === undefined) !== (ycsb === undefined), "a kv workload has a mix or a ycsb letter")
   .superRefine(({ mix, readConsistency, keys, ycsb }, context) => {
-    const complain = (path: readonly string[], message: string) =>
+    const reportProblem = (path: readonly string[], message: string) =>
       context.addIssue({ code: "custom", path: [...path], message });
     if (mix !== undefined && readConsistency !== undefined) {
-      complain(
+      reportProblem(
         ["readConsistency"],
         "a mix says what its reads ask for: strongRead, sessionRead, boundedRead, eventualRead",
       );
     }
     for (const { field, message } of problemsOfKeys(keys, keys.distribution ?? keyDistributionOf(ycsb))) {
-      complain(["keys", field], message);
+      reportProblem(["keys", field], message);
     }
   })
   .transform(({ maxStaleness, readConsistency, keys, ...rest }) => ({

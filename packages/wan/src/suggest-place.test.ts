@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { meantPlaceText } from "./meant-place.ts";
+import { meantPlaceText } from "./suggest-place.ts";
 
 const KNOWN = ["us-east4", "europe-west3", "asia-southeast1", "southamerica-east1", "asia-southeast1-a"];
 

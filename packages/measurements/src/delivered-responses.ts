@@ -9,7 +9,7 @@ import type { Bookmark } from "@kvorum/kv";
 import type { AuditTold } from "@kvorum/protocol";
 import { AUDIT_TOLD_MAX } from "./limits.ts";
 
-interface Told {
+interface Delivered {
   /** By versionstamp, when each was acknowledged. */
   readonly commits: Map<string, InstantMs>;
   /** In the order of time. Invariant: each is newer than the one before. */
@@ -17,9 +17,9 @@ interface Told {
 }
 
 /** The responses that one node delivered. */
-export class ToldClients {
+export class DeliveredResponses {
   #told: AuditTold[] = [];
-  readonly #clients = new Map<string, Told>();
+  readonly #clients = new Map<string, Delivered>();
 
   constructor(told: readonly AuditTold[] = []) {
     for (const each of told) {
@@ -60,7 +60,7 @@ export class ToldClients {
 
   #learn(told: AuditTold): void {
     const { client, kind, versionstamp, atMs } = told;
-    const known: Told = this.#clients.get(client) ?? { commits: new Map(), states: [] };
+    const known: Delivered = this.#clients.get(client) ?? { commits: new Map(), states: [] };
     this.#clients.set(client, known);
     if (kind === "acknowledged") {
       known.commits.set(versionstampToHex(versionstamp), atMs);
@@ -90,7 +90,7 @@ interface RememberedRead<Version extends Missed> {
 /** For each guarantee, the first missed version that violates it, given these nodes' responses; null if none does. */
 export function promisesBroken<Version extends Missed>(
   { client, knownUntilMs, missed }: RememberedRead<Version>,
-  nodes: readonly ToldClients[],
+  nodes: readonly DeliveredResponses[],
 ): { readonly readYourWrites: Version | null; readonly monotonicReads: Version | null } {
   const firstOf = (had: "hadAcknowledged" | "hadShown"): Version | null =>
     missed.find((version) => nodes.some((node) => node[had](client, version, knownUntilMs))) ?? null;

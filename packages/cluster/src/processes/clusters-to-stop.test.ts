@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { startIdle, startLocalNode, writeLocalCluster } from "../testing/local-cluster.ts";
-import { type ClustersToEnd, findClustersToEnd } from "./clusters-to-end.ts";
+import { type ClustersToStop, findClustersToStop } from "./clusters-to-stop.ts";
 import { clustersFolderOf } from "./started-clusters.ts";
 
 let root = "";
@@ -54,37 +54,37 @@ async function endedLauncher(): Promise<number> {
   return child.pid ?? 0;
 }
 
-function namesIn({ ended, spared }: ClustersToEnd): object {
+function namesIn({ ended, spared }: ClustersToStop): object {
   return {
     ended: ended.map(({ id }) => id).toSorted(),
     spared: Object.fromEntries(spared.map(({ cluster, launcherPid }) => [basename(cluster), launcherPid])),
   };
 }
 
-test("findClustersToEnd: includes clusters detached here, running or dead, but not running ones detached in a parent directory", async () => {
+test("findClustersToStop: includes clusters detached here, running or dead, but not running ones detached in a parent directory", async () => {
   await make({ id: "runs", startedIn: here(), runs: true });
   await make({ id: "dead", startedIn: here(), runs: false });
   await make({ id: "runs-above", startedIn: root, runs: true });
   await make({ id: "dead-above", startedIn: root, runs: false });
-  expect(namesIn(findClustersToEnd(here(), temporary()))).toEqual({
+  expect(namesIn(findClustersToStop(here(), temporary()))).toEqual({
     ended: ["dead", "dead-above", "runs"],
     spared: { "runs-above": null },
   });
 });
 
-test("findClustersToEnd: a cluster whose launcher lives is spared wherever it was started, also while none of its processes runs", async () => {
+test("findClustersToStop: a cluster whose launcher lives is spared wherever it was started, also while none of its processes runs", async () => {
   const launcherPid = await livingLauncher();
   await make({ id: "attached", startedIn: here(), launcherPid, runs: true });
   await make({ id: "starting", startedIn: temporary(), launcherPid, runs: false });
-  expect(namesIn(findClustersToEnd(here(), temporary()))).toEqual({
+  expect(namesIn(findClustersToStop(here(), temporary()))).toEqual({
     ended: [],
     spared: { attached: launcherPid, starting: launcherPid },
   });
 });
 
-test("findClustersToEnd: a cluster that outlived its launcher ends wherever it was started", async () => {
+test("findClustersToStop: a cluster that outlived its launcher ends wherever it was started", async () => {
   const launcherPid = await endedLauncher();
   await make({ id: "run", startedIn: temporary(), launcherPid, runs: true });
   await make({ id: "attached-above", startedIn: root, launcherPid, runs: true });
-  expect(namesIn(findClustersToEnd(here(), temporary()))).toEqual({ ended: ["attached-above", "run"], spared: {} });
+  expect(namesIn(findClustersToStop(here(), temporary()))).toEqual({ ended: ["attached-above", "run"], spared: {} });
 });

@@ -2,7 +2,7 @@
 // it.
 import { type Point, roundTo100 } from "../geometry.ts";
 
-export interface Way {
+export interface Arc {
   /** The `d` of an SVG path. */
   readonly path: string;
   /** 0: where it begins, 1: where it ends. */
@@ -16,7 +16,7 @@ const BEND = 1 / 12;
  * The curve is the same in both directions.
  * @param bendShare the midpoint's offset from the straight line, as a fraction of its length; negative bends down
  */
-export function wayBetween(from: Point, to: Point, bendShare = BEND): Way {
+export function arcBetween(from: Point, to: Point, bendShare = BEND): Arc {
   const [dx, dy] = [to.x - from.x, to.y - from.y];
   // Bends upwards; a vertical path bends to the right.
   const side = dx === 0 ? Math.sign(-dy) : Math.sign(dx);

@@ -17,7 +17,7 @@ interface RunningCluster {
 const PROCESS_CONTROLS: readonly string[] = ["kill", "restart", "pause", "wipe"];
 
 /** @throws KvorumError invalid_argument — this scenario cannot be run on this cluster, and why */
-export async function requireAbilities(
+export async function requireCapabilities(
   { record, primaryRegion }: RunningCluster,
   { scenario, topology }: Pick<LoadedScenario, "scenario" | "topology">,
 ): Promise<void> {

@@ -6,7 +6,7 @@ import { CLOCK_OFFSET_AGE_MS_MAX } from "../limits.ts";
 import { type ClockOffset, measureClockOffset } from "./clock-offset.ts";
 import { liveClock } from "./live-clock.ts";
 
-export function onOwnClock(admin: OperatorConnection): OperatorConnection {
+export function convertTimestamps(admin: OperatorConnection): OperatorConnection {
   let known: { readonly offset: ClockOffset; readonly atMs: number } | null = null;
   // Await the response first: the call may close a metrics window, which must not be delayed.
   const shifted = async <T>(asked: Promise<T>, shift: (answer: T, offset: ClockOffset) => T): Promise<T> => {

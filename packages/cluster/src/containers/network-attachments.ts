@@ -3,7 +3,7 @@ import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { ClusterRecord } from "../live/cluster-record.ts";
 import type { ComposeProject } from "./compose-containers.ts";
 
-export interface Plug {
+export interface Attachment {
   readonly datacenter: DatacenterId;
   readonly network: string;
 }
@@ -12,11 +12,11 @@ export interface Plug {
  * For a region, the network between regions; for a datacenter, also that of its region.
  * @throws KvorumError invalid_argument — no such place
  */
-export function plugsOf(
+export function attachmentsOf(
   record: ClusterRecord,
   { project, wanNetwork }: ComposeProject,
   place: string,
-): readonly Plug[] {
+): readonly Attachment[] {
   const inRegion = record.datacenters.filter(({ region }) => region === place);
   const named = record.datacenters.filter(({ datacenter }) => datacenter === place);
   const plugs = [

@@ -2,8 +2,8 @@ import { createEpoch, createInstantMs, createLogIndex } from "@kvorum/base";
 import { createVersionstamp, type Versionstamp } from "@kvorum/keyspace";
 import type { AuditTold } from "@kvorum/protocol";
 import { expect, test } from "vitest";
+import { DeliveredResponses, promisesBroken } from "./delivered-responses.ts";
 import { AUDIT_TOLD_MAX } from "./limits.ts";
-import { promisesBroken, ToldClients } from "./told-clients.ts";
 
 const at = createInstantMs;
 
@@ -15,8 +15,8 @@ function told(kind: AuditTold["kind"], versionstamp: Versionstamp, atMs: number,
   return { client, kind, versionstamp, atMs: at(atMs) };
 }
 
-test("ToldClients: only the client's own commits count, from their acknowledgement", () => {
-  const node = new ToldClients([told("acknowledged", stamp(5), 100)]);
+test("DeliveredResponses: only the client's own commits count, from their acknowledgement", () => {
+  const node = new DeliveredResponses([told("acknowledged", stamp(5), 100)]);
   const had = (client: string, index: number, byMs: number) =>
     node.hadAcknowledged(client, { versionstamp: stamp(index) }, at(byMs));
   expect([had("shop", 5, 100), had("shop", 5, 99), had("shop", 4, 100), had("till", 5, 100)]).toEqual([
@@ -27,8 +27,8 @@ test("ToldClients: only the client's own commits count, from their acknowledgeme
   ]);
 });
 
-test("ToldClients: a seen state covers its versions from then on, within its epoch", () => {
-  const node = new ToldClients([
+test("DeliveredResponses: a seen state covers its versions from then on, within its epoch", () => {
+  const node = new DeliveredResponses([
     told("saw", stamp(5), 100),
     told("saw", stamp(4), 150),
     told("saw", stamp(9), 200),
@@ -45,8 +45,8 @@ test("ToldClients: a seen state covers its versions from then on, within its epo
   expect([had(stamp(6), 300), had(stamp(2, 1), 300)]).toEqual([false, true]);
 });
 
-test("ToldClients: the oldest responses are evicted first, and cause no violation", () => {
-  const node = new ToldClients();
+test("DeliveredResponses: the oldest responses are evicted first, and cause no violation", () => {
+  const node = new DeliveredResponses();
   for (let index = 1; index <= 2 * AUDIT_TOLD_MAX; index++) {
     node.add(told("acknowledged", stamp(index), index));
   }
@@ -55,7 +55,10 @@ test("ToldClients: the oldest responses are evicted first, and cause no violatio
 });
 
 test("promisesBroken: any node's responses count, and the first version is reported per guarantee", () => {
-  const nodes = [new ToldClients([told("acknowledged", stamp(7), 10)]), new ToldClients([told("saw", stamp(6), 20)])];
+  const nodes = [
+    new DeliveredResponses([told("acknowledged", stamp(7), 10)]),
+    new DeliveredResponses([told("saw", stamp(6), 20)]),
+  ];
   const missed = [5, 6, 7].map((index) => ({ versionstamp: stamp(index) }));
   const broken = (knownUntilMs: number) =>
     promisesBroken({ client: "shop", knownUntilMs: at(knownUntilMs), missed }, nodes);

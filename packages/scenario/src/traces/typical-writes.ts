@@ -6,7 +6,7 @@ import { SPACE_TIME_CANDIDATES, SPACE_TIME_RECENT_ENTRIES } from "../limits.ts";
 import { type AcknowledgedWrites, type Acknowledgement, indexOf } from "../recording/acknowledged-writes.ts";
 import type { PlacedPhase } from "../schema/run-plan.ts";
 
-export interface OrdinaryWritesOptions {
+export interface TypicalWritesOptions {
   readonly writes: Pick<AcknowledgedWrites, "all" | "lastIndex">;
   readonly plan: { readonly phases: readonly PlacedPhase[] };
   /** The start of the load, by the cluster's clock. */
@@ -17,7 +17,7 @@ export interface OrdinaryWritesOptions {
  * Splits the recorded writes that nodes still have traces of into equal groups, and takes from each the one closest to
  * the overall median latency. The closest comes first.
  */
-export function ordinaryWrites({ writes, plan, originAtMs }: OrdinaryWritesOptions): readonly Acknowledgement[] {
+export function typicalWrites({ writes, plan, originAtMs }: TypicalWritesOptions): readonly Acknowledgement[] {
   const recorded = writes.all.filter(({ ackedAtMs }) => isRecorded(plan.phases, ackedAtMs - originAtMs));
   const latencies = recorded.map(latencyMsOf).sort((a, b) => a - b);
   const medianMs = latencies[Math.floor(latencies.length / 2)] ?? 0;

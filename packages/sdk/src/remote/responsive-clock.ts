@@ -5,24 +5,24 @@
 // most TIME_UNHEARD_MS_MAX.
 import { TIME_UNHEARD_MS_MAX } from "../limits.ts";
 
-export class AttentiveClock {
+export class ResponsiveClock {
   readonly #realNowMs: () => number;
-  #lookedAtMs = 0;
-  #lookedAtRealMs: number;
+  #tickedAtMs = 0;
+  #tickedAtRealMs: number;
 
   constructor(realNowMs: () => number) {
     this.#realNowMs = realNowMs;
-    this.#lookedAtRealMs = realNowMs();
+    this.#tickedAtRealMs = realNowMs();
   }
 
   /** In ms; monotonic. */
   now(): number {
-    return this.#lookedAtMs + Math.min(this.#realNowMs() - this.#lookedAtRealMs, TIME_UNHEARD_MS_MAX);
+    return this.#tickedAtMs + Math.min(this.#realNowMs() - this.#tickedAtRealMs, TIME_UNHEARD_MS_MAX);
   }
 
   /** Call every DEADLINE_SWEEP_MS while a response is pending. */
-  look(): void {
-    this.#lookedAtMs = this.now();
-    this.#lookedAtRealMs = this.#realNowMs();
+  tick(): void {
+    this.#tickedAtMs = this.now();
+    this.#tickedAtRealMs = this.#realNowMs();
   }
 }

@@ -9,21 +9,21 @@ import { coloredRegions } from "./colored-regions.ts";
 import { count, duration, moment } from "./metric.ts";
 
 /** A metric with its label in the chart, which shows only medians. */
-interface AnswerFigure {
+interface OverviewMetric {
   readonly name: "strongReadMs" | "writeMs" | "transactionMs" | "eventualReadMs" | "replicationLagMs";
   readonly label: string;
 }
 
 /** Operations served by the leader. One is chosen for all regions, so that they are comparable. */
-const LEADER_FIGURES = [
+const LEADER_METRICS = [
   { name: "strongReadMs", label: "strong read" },
   { name: "writeMs", label: "write" },
   { name: "transactionMs", label: "transaction" },
-] as const satisfies readonly AnswerFigure[];
-type LeaderFigure = (typeof LEADER_FIGURES)[number];
+] as const satisfies readonly OverviewMetric[];
+type LeaderMetric = (typeof LEADER_METRICS)[number];
 
-const EVENTUAL_READ: AnswerFigure = { name: "eventualReadMs", label: "eventual read" };
-const REPLICATION_LAG: AnswerFigure = { name: "replicationLagMs", label: "replication lag" };
+const EVENTUAL_READ: OverviewMetric = { name: "eventualReadMs", label: "eventual read" };
+const REPLICATION_LAG: OverviewMetric = { name: "replicationLagMs", label: "replication lag" };
 
 /** More could not be read at a glance; the metrics table has them all. */
 const REGIONS_MAX = 6;
@@ -35,32 +35,32 @@ interface PlacedRegion {
 }
 
 /** Null when no client read or wrote anything, and nothing went wrong. */
-export function answerSection(report: Report): Markup | null {
-  const leaderFigure = leaderFigureOf(report);
+export function overviewSection(report: Report): Markup | null {
+  const leaderMetric = leaderMetricOf(report);
   const regions = report.regions
     .map((row, i) => ({ row, path: `regions[${i}]` }))
-    .filter(({ row }) => isMeasured(row[leaderFigure.name]) || isMeasured(row.eventualReadMs))
-    .sort((a, b) => b.row[leaderFigure.name].p50 - a.row[leaderFigure.name].p50);
+    .filter(({ row }) => isMeasured(row[leaderMetric.name]) || isMeasured(row.eventualReadMs))
+    .sort((a, b) => b.row[leaderMetric.name].p50 - a.row[leaderMetric.name].p50);
   const [farthest] = regions;
   const sentences = [
     ...outageSentence(report),
     ...lossSentence(report),
-    ...(farthest === undefined ? [] : [farthestSentence(farthest, leaderFigure)]),
+    ...(farthest === undefined ? [] : [farthestSentence(farthest, leaderMetric)]),
   ];
   return sentences.length === 0
     ? null
     : markup`<section id="answer">
 <h2>${sentences}</h2>
-${regions.length === 0 ? null : picture(report, regions.slice(0, REGIONS_MAX), [leaderFigure, EVENTUAL_READ, REPLICATION_LAG])}
+${regions.length === 0 ? null : picture(report, regions.slice(0, REGIONS_MAX), [leaderMetric, EVENTUAL_READ, REPLICATION_LAG])}
 </section>`;
 }
 
 /** The one that most regions measured. */
-function leaderFigureOf({ regions }: Report): LeaderFigure {
-  const regionsWith = ({ name }: LeaderFigure): number => regions.filter((row) => isMeasured(row[name])).length;
-  return LEADER_FIGURES.reduce<LeaderFigure>(
+function leaderMetricOf({ regions }: Report): LeaderMetric {
+  const regionsWith = ({ name }: LeaderMetric): number => regions.filter((row) => isMeasured(row[name])).length;
+  return LEADER_METRICS.reduce<LeaderMetric>(
     (best, one) => (regionsWith(one) > regionsWith(best) ? one : best),
-    LEADER_FIGURES[0],
+    LEADER_METRICS[0],
   );
 }
 
@@ -87,10 +87,10 @@ function lossSentence({ durability: { lost, lostUncertified } }: Report): readon
   return lost === 0 ? [] : [markup`${count("durability.lost", lost)} ${what} lost, ${named}. `];
 }
 
-function farthestSentence({ row, path }: PlacedRegion, leaderFigure: LeaderFigure): Markup {
+function farthestSentence({ row, path }: PlacedRegion, leaderMetric: LeaderMetric): Markup {
   const { reads, stale } = row.staleReads;
-  const toLeader = isMeasured(row[leaderFigure.name])
-    ? markup`, a ${leaderFigure.label} takes ${duration(`${path}.${leaderFigure.name}.p50`, row[leaderFigure.name].p50)}`
+  const toLeader = isMeasured(row[leaderMetric.name])
+    ? markup`, a ${leaderMetric.label} takes ${duration(`${path}.${leaderMetric.name}.p50`, row[leaderMetric.name].p50)}`
     : null;
   const nextDoor = isMeasured(row.eventualReadMs)
     ? markup`, an eventual read ${toLeader === null ? "takes " : ""}${duration(`${path}.eventualReadMs.p50`, row.eventualReadMs.p50)}`
@@ -99,7 +99,7 @@ function farthestSentence({ row, path }: PlacedRegion, leaderFigure: LeaderFigur
   return markup`From ${placeOf(row.region)}${toLeader}${nextDoor}${staleness}.`;
 }
 
-function picture(report: Report, regions: readonly PlacedRegion[], figures: readonly AnswerFigure[]): Markup {
+function picture(report: Report, regions: readonly PlacedRegion[], figures: readonly OverviewMetric[]): Markup {
   const longestMs = Math.max(...regions.flatMap(({ row }) => figures.map(({ name }) => row[name]?.p50 ?? 0)));
   return markup`<ul class="answer">${regions.map(
     ({ row, path }) => markup`<li class="${regionClass(coloredRegions(report), row.region)}">
@@ -111,7 +111,7 @@ ${staleShare(row)}
 <p class="note">Medians. Replication lag: from a commit until a datacenter there has applied it.</p>`;
 }
 
-function bar({ row, path }: PlacedRegion, { name, label }: AnswerFigure, longestMs: number): readonly Markup[] {
+function bar({ row, path }: PlacedRegion, { name, label }: OverviewMetric, longestMs: number): readonly Markup[] {
   const distribution = row[name];
   if (!isMeasured(distribution)) {
     return [];

@@ -7,7 +7,7 @@ import { isClusterAlive } from "./cluster-processes.ts";
 import { findLeftovers, isLauncherAlive } from "./leftovers.ts";
 import { clustersIn, findClusters } from "./started-clusters.ts";
 
-export interface ClustersToEnd {
+export interface ClustersToStop {
   readonly ended: readonly ClusterRecord[];
   readonly spared: readonly SparedCluster[];
 }
@@ -23,7 +23,7 @@ export interface SparedCluster {
  * @param startFolder the working directory
  * @param temporaryFolder the directory of temporary clusters
  */
-export function findClustersToEnd(startFolder: string, temporaryFolder: string): ClustersToEnd {
+export function findClustersToStop(startFolder: string, temporaryFolder: string): ClustersToStop {
   const ours = clustersIn(startFolder).filter((record) => !isLauncherAlive(record));
   const ended = withoutRepeats([...ours, ...findLeftovers(startFolder, temporaryFolder)]);
   const others = withoutRepeats([...findClusters(startFolder), ...clustersIn(temporaryFolder)]).filter(

@@ -2,7 +2,7 @@ import { parseRegion, type Region } from "@kvorum/base";
 import { type ClusterRecord, ComposeSite, HOST_SITE, PROCESS_SITE, readComposeCluster } from "@kvorum/cluster";
 import { loadScenario, type Scenario } from "@kvorum/scenario";
 import { expect, test } from "vitest";
-import { requireAbilities } from "./require-abilities.ts";
+import { requireCapabilities } from "./require-capabilities.ts";
 
 const CONTAINERS = readComposeCluster();
 const INSIDE: ClusterRecord = {
@@ -17,38 +17,41 @@ function scenarioWith(step: string, more = ""): Scenario {
   return loadScenario(text, "probe.yaml");
 }
 
-function judge(record: ClusterRecord, scenario: Scenario, primaryRegion?: Region): Promise<void> {
+function check(record: ClusterRecord, scenario: Scenario, primaryRegion?: Region): Promise<void> {
   const { topology } = record;
-  return requireAbilities({ record, primaryRegion: primaryRegion ?? topology.primaryRegion }, { scenario, topology });
+  return requireCapabilities(
+    { record, primaryRegion: primaryRegion ?? topology.primaryRegion },
+    { scenario, topology },
+  );
 }
 
-test("requireAbilities: the primary region must match the scenario's", async () => {
+test("requireCapabilities: the primary region must match the scenario's", async () => {
   const scenario = scenarioWith("{ at: 0s, fault: { kind: heal } }");
-  await expect(judge(CONTAINERS, scenario)).resolves.toBeUndefined();
-  await expect(judge(CONTAINERS, scenario, parseRegion("europe-west3"))).rejects.toThrow("failover --to us-east4");
+  await expect(check(CONTAINERS, scenario)).resolves.toBeUndefined();
+  await expect(check(CONTAINERS, scenario, parseRegion("europe-west3"))).rejects.toThrow("failover --to us-east4");
 });
 
-test("requireAbilities: process faults, including random ones, need control of the processes", async () => {
+test("requireCapabilities: process faults, including random ones, need control of the processes", async () => {
   for (const step of [
     "{ at: 0s, fault: { kind: kill, target: leader } }",
     "{ random: { until: 1s, count: 1, kinds: [loss, pause] } }",
   ]) {
     const scenario = scenarioWith(step);
-    await expect(judge(PROCESSES, scenario)).resolves.toBeUndefined();
-    await expect(judge(INSIDE, scenario)).rejects.toThrow(/fault (kill|pause), and no Docker engine answers/);
+    await expect(check(PROCESSES, scenario)).resolves.toBeUndefined();
+    await expect(check(INSIDE, scenario)).rejects.toThrow(/fault (kill|pause), and no Docker engine answers/);
   }
 });
 
-test("requireAbilities: remote hosts support timed pauses and forced failovers, but not kills", async () => {
+test("requireCapabilities: remote hosts support timed pauses and forced failovers, but not kills", async () => {
   const judged = (fault: string, more = ""): Promise<void> =>
-    judge(REMOTE, scenarioWith(`{ at: 0s, ${more} fault: { ${fault} } }`));
+    check(REMOTE, scenarioWith(`{ at: 0s, ${more} fault: { ${fault} } }`));
   await expect(judged("kind: pause, target: leader", "for: 500ms,")).resolves.toBeUndefined();
   await expect(judged("kind: failover, to: europe-west3, force: true")).resolves.toBeUndefined();
   await expect(judged("kind: pause, target: leader")).rejects.toThrow("a pause needs `for`");
   await expect(judged("kind: kill, target: leader")).rejects.toThrow("the datacenters run on other hosts");
 });
 
-test("requireAbilities: every cluster supports link and disk faults, leadership transfer and planned failover", async () => {
+test("requireCapabilities: every cluster supports link and disk faults, leadership transfer and planned failover", async () => {
   for (const step of [
     "{ at: 0s, fault: { kind: partition, a: us-east4 } }",
     "{ at: 0s, fault: { kind: slow-disk, target: leader, flushMs: 10 } }",
@@ -56,20 +59,20 @@ test("requireAbilities: every cluster supports link and disk faults, leadership 
     "{ at: 0s, fault: { kind: failover, to: europe-west3 } }",
   ]) {
     for (const record of [PROCESSES, INSIDE, REMOTE]) {
-      await expect(judge(record, scenarioWith(step))).resolves.toBeUndefined();
+      await expect(check(record, scenarioWith(step))).resolves.toBeUndefined();
     }
   }
 });
 
-test("requireAbilities: a forced failover needs the disks of the old voters, for its certificate", async () => {
+test("requireCapabilities: a forced failover needs the disks of the old voters, for its certificate", async () => {
   const scenario = scenarioWith("{ at: 0s, fault: { kind: failover, to: europe-west3, force: true } }");
-  await expect(judge(PROCESSES, scenario)).resolves.toBeUndefined();
-  await expect(judge(INSIDE, scenario)).rejects.toThrow(/read from the old voters' disks/);
+  await expect(check(PROCESSES, scenario)).resolves.toBeUndefined();
+  await expect(check(INSIDE, scenario)).rejects.toThrow(/read from the old voters' disks/);
 });
 
-test("requireAbilities: the region lease must match the cluster's start setting", async () => {
+test("requireCapabilities: the region lease must match the cluster's start setting", async () => {
   const scenario = scenarioWith("{ at: 0s, fault: { kind: heal } }", "regionLease: 2s");
   const quick: ClusterRecord = { ...PROCESSES, settings: { regionLeaseMs: 2_000 } };
-  await expect(judge(quick, scenario)).resolves.toBeUndefined();
-  await expect(judge(CONTAINERS, scenario)).rejects.toThrow("a region lease of 2000 ms, and this cluster was");
+  await expect(check(quick, scenario)).resolves.toBeUndefined();
+  await expect(check(CONTAINERS, scenario)).rejects.toThrow("a region lease of 2000 ms, and this cluster was");
 });

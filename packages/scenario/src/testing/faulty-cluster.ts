@@ -25,12 +25,12 @@ export interface Lies {
   readonly refusedRegion?: string;
 }
 
-export interface LyingCluster extends Cluster {
+export interface FaultyCluster extends Cluster {
   /** Clients that were opened and not closed. */
   readonly openClients: number;
 }
 
-export function createLyingCluster(cluster: Cluster, lies: Lies): LyingCluster {
+export function createFaultyCluster(cluster: Cluster, lies: Lies): FaultyCluster {
   let open = 0;
   let calls = 0;
   const mayFail = (): void => {
@@ -44,14 +44,14 @@ export function createLyingCluster(cluster: Cluster, lies: Lies): LyingCluster {
     get openClients() {
       return open;
     },
-    nodes: cluster.nodes.map((node) => lyingNode(node, lies)),
+    nodes: cluster.nodes.map((node) => faultyNode(node, lies)),
     openClient: async (options) => {
       if (options.region === lies.refusedRegion) {
         throw new KvorumError("unreachable", "the test says so");
       }
       const kv = await cluster.openClient({ ...options, observer: tampered(options.observer, lies) });
       open += 1;
-      return lyingClient(kv, { mayFail, onClose: () => (open -= 1) });
+      return faultyClient(kv, { mayFail, onClose: () => (open -= 1) });
     },
   };
 }
@@ -65,7 +65,7 @@ function tampered(observer: KvObserver | undefined, { tamper }: Lies): KvObserve
       };
 }
 
-function lyingNode(node: ClusterNode, lies: Lies): ClusterNode {
+function faultyNode(node: ClusterNode, lies: Lies): ClusterNode {
   let measured = 0;
   let asked = 0;
   const { linkErrorMs = 0, linkErrorTimes = Number.POSITIVE_INFINITY, stuckDatacenter, hiddenIndex } = lies;
@@ -100,7 +100,7 @@ function lyingNode(node: ClusterNode, lies: Lies): ClusterNode {
   };
 }
 
-function lyingClient(
+function faultyClient(
   kv: ClusterKv,
   { mayFail, onClose }: { readonly mayFail: () => void; readonly onClose: () => void },
 ): ClusterKv {
