@@ -3,6 +3,8 @@ import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:
 import { join } from "node:path";
 import { explore } from "kvorum/testing";
 import { expect, test } from "vitest";
+import { createCliContext } from "../../packages/cli/src/frame/cli-context.ts";
+import { reportRaces } from "../../packages/cli/src/races/report-races.ts";
 import { Workplace } from "../support/kvorum.ts";
 import { waitUntil } from "../support/wait-until.ts";
 import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
@@ -70,6 +72,29 @@ test("races: Ctrl-C ends an action that never yields", async () => {
   await waitUntil({ what: "the action runs", timeoutMs: 60_000, look });
   child.kill("SIGINT");
   expect(await once(child, "close")).toEqual([1, null]);
+});
+
+test.each([
+  ["spin", "export const actions = { spin: () => { for (;;); } };", { loadMs: 60_000, runMs: 50 }],
+  ["an import", "for (;;);", { loadMs: 50, runMs: 60_000 }],
+])("races: the watchdog ends %s when it never yields", async (name, source, timeouts) => {
+  await using project = projectWith(source);
+  let stderr = "";
+  let exitCode: number | undefined;
+  const context = createCliContext((code) => {
+    exitCode = code;
+  });
+  const write = (text: string): void => {
+    stderr += text;
+  };
+  await reportRaces(
+    { ...context, folder: project.folder, stderr: { ...context.stderr, isTty: false, write } },
+    "races.ts",
+    { runtime: "node" },
+    timeouts,
+  );
+  expect(stderr).toContain(`${name} did not yield for 0.05 s`);
+  expect(exitCode).toBe(2);
 });
 
 test("explore: an endless retry loop is reported with its line", async () => {

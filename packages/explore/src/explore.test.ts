@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { randomUUID } from "node:crypto";
+import { randomInt, randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import type { Kv } from "@kvorum/sdk";
 import { expect, test } from "vitest";
@@ -108,11 +108,13 @@ test("explore: clocks and random values are per actor and the same in every run,
   const draw = async (kv: Kv): Promise<void> => {
     await kv.set([Date.now()], 1);
     const bytes = crypto.getRandomValues(new Uint8Array(4));
-    seen.add([new Date().toJSON(), performance.now(), Math.random(), crypto.randomUUID(), randomUUID(), bytes].join());
+    const ids = [crypto.randomUUID(), randomUUID(), randomInt(2 ** 40), bytes];
+    seen.add([new Date().toJSON(), performance.now(), Math.random(), ids].join());
   };
   await explore((world) => world.together({ ada: draw, bob: draw }));
   expect(seen.size).toBe(2);
   expect(globals()).toEqual(before);
+  expect(randomUUID()).not.toBe(randomUUID());
 });
 
 test("explore: always() sees the state between two commits, and sometimes() must hold once", async () => {

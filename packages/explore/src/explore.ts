@@ -106,12 +106,23 @@ export async function explore(test: (world: World) => unknown, options: ExploreO
   });
 }
 
+/** A class, because V8 allocates the getter of an object literal in the old generation, where it retains the run until a full GC. */
+class WorldState {
+  readonly kv: Kv;
+  readonly #run: Run;
+
+  constructor(run: Run) {
+    this.kv = openKvIn(run);
+    this.#run = run;
+  }
+
+  get injected(): World["injected"] {
+    return this.#run.gateway.injected;
+  }
+}
+
 function createWorld(run: Run, conditions: Map<string, boolean>): World {
-  return {
-    kv: openKvIn(run),
-    get injected() {
-      return run.gateway.injected;
-    },
+  return Object.assign<WorldState, Omit<World, keyof WorldState>>(new WorldState(run), {
     together: async (actors) => {
       const entries = functionsOf<(kv: Kv) => unknown>(actors, "the argument of together()");
       const results = await run.together(
@@ -129,7 +140,7 @@ function createWorld(run: Run, conditions: Map<string, boolean>): World {
       }
       return new Promise((resolve) => run.setTimer(Math.ceil(durationMs), resolve));
     },
-  };
+  });
 }
 
 async function replayToken(program: Program<Trace>, token: string): Promise<ExploreResult> {

@@ -8,6 +8,12 @@ export const PAIR_RUNS_DEFAULT = 200;
 export const ENUMERATION_FIRST_RUNS = 100;
 /** Schedules that wait to be run, about 100 bytes each. */
 export const FRONTIER_SCHEDULES_MAX = 20_000;
+/** Snapshots that the runs of a search share. The cache is emptied when it is full. */
+export const CACHE_BYTES_MAX = 16_000_000;
+/** The heap that a snapshot takes beyond its command, roughly. */
+export const SNAPSHOT_OVERHEAD_BYTES = 4_000;
+/** Cached commands per snapshot: they are searched linearly. */
+export const CACHE_SUCCESSORS_MAX = 32;
 /** Runs spent on shrinking one failure. */
 export const SHRINK_RUNS_MAX = 300;
 /** Non-serial outcomes of one pair that are shrunk and diagnosed. Further ones are almost always the same causes again. */
@@ -31,6 +37,8 @@ export const STUCK_AGAIN_AFTER_MS = 20;
 export const LOAD_TIMEOUT_MS = 60_000;
 /** Repetitions of a run that discovered real asynchronous work. One is enough unless that work is conditional. */
 export const RUN_ATTEMPTS_MAX = 5;
+/** Steps per iteration of the real event loop. A run leaves half a batch unused on average. */
+export const IMMEDIATES_PER_BATCH = 8;
 
 /** Where virtual time starts: fixed, so that a replay sees the same dates. */
 export const START_WALL_MS = Date.UTC(2026, 0, 1, 12);

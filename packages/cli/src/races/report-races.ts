@@ -22,7 +22,14 @@ export interface RacesOptions extends OutputOptions {
   readonly runtime?: Runtime;
 }
 
+/** How long the process may be silent before it is killed. */
+export interface Timeouts {
+  readonly loadMs: number;
+  readonly runMs: number;
+}
+
 interface Job {
+  readonly timeouts: Timeouts;
   readonly request: RacesRequest;
   readonly folder: string;
   readonly temporaryFolder: string;
@@ -32,7 +39,15 @@ interface Job {
 
 type Result = Exclude<RacesMessage, { kind: "progress" }>;
 
-export async function reportRaces(context: CliContext, path: string, options: RacesOptions): Promise<void> {
+/** Loading may include downloads. The process ends that itself after a minute, unless a module is in a synchronous loop. */
+const TIMEOUTS: Timeouts = { loadMs: 3 * RACES_SILENCE_MS_MAX, runMs: RACES_SILENCE_MS_MAX };
+
+export async function reportRaces(
+  context: CliContext,
+  path: string,
+  options: RacesOptions,
+  timeouts: Timeouts = TIMEOUTS,
+): Promise<void> {
   using interruption = new Interruption();
   const line = context.stderr.isTty ? createProgressLine(context.stderr, context.errorPaint) : undefined;
   await runCommand(context, { ...options, interruption }, async () => {
@@ -47,6 +62,7 @@ export async function reportRaces(context: CliContext, path: string, options: Ra
     try {
       return await tryRuntimes(runtime === undefined ? chooseRuntimes(file) : [runtime], {
         request: { file, runs, seed, accept },
+        timeouts,
         folder: context.folder,
         temporaryFolder,
         signal: interruption.signal,
@@ -77,7 +93,7 @@ async function tryRuntimes(runtimes: readonly Runtime[], job: Job): Promise<Comm
 }
 
 async function runUnder(runtime: Runtime, job: Job): Promise<Result> {
-  const { request, folder, signal, onProgress } = job;
+  const { request, timeouts, folder, signal, onProgress } = job;
   const program = await programFor(runtime, job.temporaryFolder);
   const [executable, ...words] = commandOf(runtime, request.file);
   const child = spawn(executable, [...words, program, JSON.stringify(request)], {
@@ -91,12 +107,13 @@ async function runUnder(runtime: Runtime, job: Job): Promise<Result> {
   let result: Result | undefined;
   let running: string | undefined;
   let stderr = "";
-  let watchdog: NodeJS.Timeout | undefined;
-  const onSilence = (): void => {
-    const message = `${running} did not yield for ${RACES_SILENCE_MS_MAX / 1_000} s`;
-    result ??= { kind: "error", code: "invalid_argument", message, remedy: "look for a loop that awaits no I/O" };
-    child.kill("SIGKILL");
-  };
+  const killAfter = (timeoutMs: number): NodeJS.Timeout =>
+    setTimeout(() => {
+      const message = `${running ?? "an import"} did not yield for ${timeoutMs / 1_000} s`;
+      result ??= { kind: "error", code: "invalid_argument", message, remedy: "look for a loop that awaits no I/O" };
+      child.kill("SIGKILL");
+    }, timeoutMs);
+  let watchdog = killAfter(timeouts.loadMs);
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
     stderr = (stderr + text).slice(-RACES_STDERR_CHARS_MAX);
   });
@@ -106,7 +123,8 @@ async function runUnder(runtime: Runtime, job: Job): Promise<Result> {
       : null;
     if (message?.kind === "progress") {
       running = message.progress.names.join(" + ");
-      watchdog = watchdog?.refresh() ?? setTimeout(onSilence, RACES_SILENCE_MS_MAX);
+      clearTimeout(watchdog);
+      watchdog = killAfter(timeouts.runMs);
       onProgress(message.progress);
     } else if (message !== null) {
       result = message;

@@ -15,12 +15,15 @@ import {
 } from "@kvorum/kv";
 import { OrderedTree } from "@kvorum/storage/ordered-tree";
 import { keyId } from "./footprint.ts";
+import { SnapshotCache } from "./snapshot-cache.ts";
 
 type Tables = Record<StateTable, OrderedTree>;
 
 export interface Snapshot extends StateReader, Bookmark {
   readonly tables: Readonly<Tables>;
   readonly atMs: number;
+  /** Infinity if nothing is scheduled. */
+  readonly sweepDueAtMs: number;
   /** What the entry at this position changed. */
   readonly written: readonly (WrittenKey & { readonly id: string })[];
   /** Null at the start of an epoch. */
@@ -35,6 +38,7 @@ const ORIGIN: Snapshot = {
   epoch: createEpoch(0),
   index: createLogIndex(0),
   atMs: 0,
+  sweepDueAtMs: Number.POSITIVE_INFINITY,
   written: [],
   applied: null,
 };
@@ -42,20 +46,18 @@ const ORIGIN: Snapshot = {
 export class Log {
   /** Invariant: snapshots[i].index === i. */
   readonly snapshots: Snapshot[];
-  #machine: StateMachine;
+  readonly #cache: SnapshotCache<Snapshot>;
+  /** At the newest snapshot. Undefined until a command is not in the cache. */
+  #machine: StateMachine | undefined;
 
   /** @param prefix the snapshots of a log to continue */
-  constructor(prefix: readonly Snapshot[] = [ORIGIN]) {
+  constructor(prefix: readonly Snapshot[] = [ORIGIN], cache = new SnapshotCache<Snapshot>()) {
     this.snapshots = [...prefix];
-    this.#machine = createStateMachine(this.newest);
+    this.#cache = cache;
   }
 
   get newest(): Snapshot {
     return this.at(this.snapshots.length - 1);
-  }
-
-  get sweepDueAtMs(): number {
-    return this.#machine.sweepDueAtMs ?? Number.POSITIVE_INFINITY;
   }
 
   at(index: number): Snapshot {
@@ -68,18 +70,29 @@ export class Log {
   }
 
   append(command: Command, nowMs: number): CommandResult {
-    return mustExist(this.#apply(command, this.newest.epoch, nowMs), "the result of a command");
+    const parent = this.newest;
+    const bytes = encodeCommand(command);
+    const cached = this.#cache.find(parent, bytes, nowMs);
+    if (cached === undefined) {
+      this.#apply({ command, bytes }, parent.epoch, nowMs);
+      this.#cache.add(parent, bytes, this.newest);
+    } else {
+      this.snapshots.push(cached);
+      this.#machine = undefined;
+    }
+    return mustExist(this.newest.applied?.result, "the result of a command");
   }
 
   /** Discards everything after `forkIndex` and starts a new epoch. */
   failOver(forkIndex: number, nowMs: number): void {
     const epoch = createEpoch(this.newest.epoch + 1);
     this.snapshots.length = forkIndex + 1;
-    this.#machine = createStateMachine(this.newest);
+    this.#machine = undefined;
     this.#apply(null, epoch, nowMs);
   }
 
-  #apply(command: Command | null, epoch: Epoch, atMs: number): CommandResult | undefined {
+  #apply(input: { readonly command: Command; readonly bytes: Uint8Array } | null, epoch: Epoch, atMs: number): void {
+    this.#machine ??= createStateMachine(this.newest);
     const tables = { ...this.newest.tables };
     const access = accessTo(tables);
     const index = createLogIndex(this.snapshots.length);
@@ -89,17 +102,18 @@ export class Log {
         index,
         term: createTerm(epoch + 1),
         leaderTimeMs: createWallMs(atMs),
-        kind: command === null ? "noop" : "commands",
-        payload: command === null ? new Uint8Array() : encodePayload([encodeCommand(command)]),
+        kind: input === null ? "noop" : "commands",
+        payload: input === null ? new Uint8Array() : encodePayload([input.bytes]),
       },
     ]);
     staged.commit();
     const entry = mustExist(staged.entries[0], "an applied entry");
     const result = entry.commands[0]?.result;
     const written = entry.writtenKeys.map(({ database, key }) => ({ database, key, id: keyId(database, key) }));
-    const applied = command && result ? { command, result } : null;
-    this.snapshots.push({ get: access.get, range: access.range, tables, epoch, index, atMs, written, applied });
-    return result;
+    const applied = input && result ? { command: input.command, result } : null;
+    const sweepDueAtMs = this.#machine.sweepDueAtMs ?? Number.POSITIVE_INFINITY;
+    const { get, range } = access;
+    this.snapshots.push({ get, range, tables, epoch, index, atMs, sweepDueAtMs, written, applied });
   }
 }
 

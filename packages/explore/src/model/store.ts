@@ -100,7 +100,7 @@ export class Store {
   /** Removes what has expired, unless `decide` postpones that. */
   sweep(decide: Decide): void {
     const isPostponed = this.nowMs < this.#sweepNotBeforeMs && this.replicatedIndex !== NEVER;
-    if (this.log.sweepDueAtMs > this.nowMs || isPostponed) {
+    if (this.log.newest.sweepDueAtMs > this.nowMs || isPostponed) {
       return;
     }
     if (this.#timerDueAtMs("expiry") <= this.nowMs && decide([{ kind: "late" }]) !== undefined) {
@@ -110,7 +110,7 @@ export class Store {
     for (const { database, delivery } of this.#leases.values()) {
       this.#queueStep(database, { kind: "keep", deliveries: [delivery] });
     }
-    while (this.log.sweepDueAtMs <= this.nowMs) {
+    while (this.log.newest.sweepDueAtMs <= this.nowMs) {
       this.log.append({ kind: "sweep" }, this.nowMs);
     }
   }
@@ -143,7 +143,12 @@ export class Store {
     if (this.#isLost(read.consistency)) {
       return BOOKMARK_LOST;
     }
-    const answers = this.#answers(read, read.ranges, this.#oldestAllowed(read.consistency));
+    const oldest = this.#oldestAllowed(read.consistency);
+    const snapshot = this.log.newest;
+    if (oldest === snapshot.index) {
+      return this.#outcomeOf({ snapshot, ranges: readRanges(snapshot, read.ranges, read.database) }, read.consistency);
+    }
+    const answers = this.#answers(read, read.ranges, oldest);
     return this.#outcomeOf(pick(answers.reverse(), "stale", decide), read.consistency);
   }
 

@@ -4,7 +4,7 @@
 // scrypt, looks like an actor that is blocked on another one. It is recognised when the actor continues without any step having
 // caused that. The position is remembered, the run is repeated, and from then on the scheduler waits there.
 import { realTime } from "@kvorum/runtime";
-import { STUCK_AGAIN_AFTER_MS } from "../limits.ts";
+import { IMMEDIATES_PER_BATCH, STUCK_AGAIN_AFTER_MS } from "../limits.ts";
 import type { Actor } from "./actor.ts";
 
 /** What the runs of one search have learned about real waits. */
@@ -35,6 +35,25 @@ export class EventLoop {
   };
 
   readonly #requestEndOfReaction = (): void => realTime.nextTick?.(this.#endReaction);
+
+  #queuedImmediates = 0;
+  #resume: (() => void) | undefined;
+
+  /** The runtime drains microtasks and ticks between two immediates, so a batch of them serves several steps without polling for I/O. */
+  readonly #awaitImmediate = (resume: () => void): void => {
+    this.#resume = resume;
+    if (this.#queuedImmediates === 0) {
+      for (; this.#queuedImmediates < IMMEDIATES_PER_BATCH; this.#queuedImmediates++) {
+        realTime.setImmediate(this.#onImmediate);
+      }
+    }
+  };
+
+  readonly #onImmediate = (): void => {
+    this.#queuedImmediates--;
+    this.#resume?.();
+    this.#resume = undefined;
+  };
 
   constructor(waits: RealWaits) {
     this.#waits = waits;
@@ -75,7 +94,7 @@ export class EventLoop {
     const { positions, stuckAfterMs } = this.#waits;
     for (;;) {
       this.#beginReaction();
-      await new Promise((resolve) => realTime.setImmediate(resolve));
+      await new Promise<void>(this.#awaitImmediate);
       this.#isReacting = true; // the next step follows at once
       const work = this.#tracked.shift();
       if (work !== undefined) {

@@ -1,5 +1,5 @@
 // Gives each actor its own clock, timers and random values. Code outside an actor, such as the test runner's, keeps the real ones.
-import nodeCrypto from "node:crypto";
+import nodeCrypto, { randomUUID } from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
 import type { Prng } from "@kvorum/base";
 import { type ApplicationClock, ApplicationTimers, replaceClocks, replaceProperties } from "@kvorum/embedded/routing";
@@ -9,6 +9,7 @@ import { type Context, context, type Run } from "./run.ts";
 /** Changes ids and codes, but hardly ever a jitter or a branch. */
 const RANDOM_PERTURBATION = 1.234_567e-5;
 
+const replacements = new WeakSet<object>();
 const timersByRun = new WeakMap<Run, ApplicationTimers>();
 
 export function replaceGlobals(ended: AbortSignal): void {
@@ -23,6 +24,10 @@ export function replaceGlobals(ended: AbortSignal): void {
   // The real functions validate the arguments and allocate the result.
   replaceInActors(crypto, "getRandomValues", ended, (caller, real) => overwrite(real(), idStream(caller)));
   replaceInActors(nodeCrypto, "randomBytes", ended, (caller, real) => overwrite(real(), idStream(caller)));
+  replaceInActors(nodeCrypto, "randomInt", ended, (caller, real, [first, second]) => {
+    const [min, max] = typeof second === "number" ? [Number(first), second] : [0, Number(first)];
+    return real() === undefined ? undefined : idStream(caller).integer(min, max - 1);
+  });
   for (const name of Object.getOwnPropertyNames(Object.getPrototypeOf(crypto.subtle))) {
     if (name !== "constructor") {
       replaceInActors(crypto.subtle, name, ended, ({ run, actor }, real) => {
@@ -31,8 +36,11 @@ export function replaceGlobals(ended: AbortSignal): void {
       });
     }
   }
-  syncBuiltinESMExports();
-  ended.addEventListener("abort", () => syncBuiltinESMExports());
+  // Updating the named exports of all built-in modules costs as much as a short search. They keep the replacements of the first
+  // search, which work for later ones too and call the real functions in between.
+  if (!replacements.has(randomUUID)) {
+    syncBuiltinESMExports();
+  }
 }
 
 function findCaller(): Context | undefined {
@@ -56,14 +64,15 @@ function replaceInActors(
   target: object,
   name: string,
   ended: AbortSignal,
-  replacement: (caller: Context, real: () => unknown) => unknown,
+  replacement: (caller: Context, real: () => unknown, values: readonly unknown[]) => unknown,
 ): void {
   const original = Reflect.get(target, name);
   const replaced = (...values: unknown[]): unknown => {
     const real = (): unknown => Reflect.apply(original, target, values);
     const caller = findCaller();
-    return caller === undefined || caller.run.isOver ? real() : replacement(caller, real);
+    return caller === undefined || caller.run.isOver ? real() : replacement(caller, real, values);
   };
+  replacements.add(replaced);
   replaceProperties(target, { [name]: replaced }, ended);
 }
 

@@ -6,6 +6,7 @@ import type { KvCall } from "@kvorum/sdk";
 import { IMMEDIATE_CALLS_MAX, QUEUE_DRAIN_MS, START_WALL_MS, STEPS_MAX } from "../limits.ts";
 import { EXTERNAL_FOOTPRINT, NO_FOOTPRINT } from "../model/footprint.ts";
 import { Log, type Snapshot } from "../model/log.ts";
+import type { SnapshotCache } from "../model/snapshot-cache.ts";
 import { Store } from "../model/store.ts";
 import { Actor, type Role } from "./actor.ts";
 import { EventLoop, type RealWaits } from "./event-loop.ts";
@@ -17,6 +18,7 @@ export interface RunOptions {
   readonly chooser: Chooser;
   readonly faults: readonly Fault[];
   readonly waits: RealWaits;
+  readonly cache: SnapshotCache<Snapshot>;
   /** The log to start from. Default: an empty one. */
   readonly prefix?: readonly Snapshot[] | undefined;
   /** Capturing stacks doubles the cost of a run. */
@@ -75,7 +77,7 @@ export class Run {
 
   constructor(options: RunOptions) {
     this.options = options;
-    const log = new Log(options.prefix);
+    const log = new Log(options.prefix, options.cache);
     this.#startedAtMs = Math.max(START_WALL_MS, log.newest.atMs) + (options.isPerturbed ? DAY_MS : 0);
     this.store = new Store(log, this.#startedAtMs);
     this.#scheduler = new Scheduler(this.store, options.chooser);
@@ -315,7 +317,9 @@ export class Run {
   #start(actor: Actor, action: Action, work: () => unknown): Promise<unknown> {
     actor.status = "waiting";
     return new Promise((resolve, reject) => {
-      actor.onCrash = () => reject(new InjectedCrash());
+      // V8 allocates a function literal that is assigned to a property in the old generation. It would retain the run until a full GC.
+      const onCrash = (): void => reject(new InjectedCrash());
+      actor.onCrash = onCrash;
       this.#addTask(actor, action)
         .then(() => {
           actor.status = "running";

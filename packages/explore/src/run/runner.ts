@@ -3,6 +3,8 @@ import { KvorumError, parseClientId } from "@kvorum/base";
 import { interceptOpenKv } from "@kvorum/embedded/routing";
 import { Kv, type KvCall, type KvObserver, type KvParts, QUEUE_KEEP_MS, type Submitter } from "@kvorum/sdk";
 import { RUN_ATTEMPTS_MAX } from "../limits.ts";
+import type { Snapshot } from "../model/log.ts";
+import { SnapshotCache } from "../model/snapshot-cache.ts";
 import { LEADER } from "../model/store.ts";
 import { CLOSED } from "./gateway.ts";
 import { replaceGlobals } from "./globals.ts";
@@ -14,7 +16,7 @@ export type Body = (run: Run) => unknown;
 /** Executes `body` once. It takes a chooser factory because a run that depended on real timing is repeated. */
 export type Execute = (
   body: Body,
-  options: Omit<RunOptions, "chooser"> & { readonly createChooser: () => Chooser },
+  options: Omit<RunOptions, "chooser" | "cache"> & { readonly createChooser: () => Chooser },
 ) => Promise<Trace>;
 
 const CLIENT_ID = parseClientId("0".repeat(32));
@@ -36,9 +38,10 @@ export async function withRunner<T>(work: (execute: Execute) => Promise<T>): Pro
     try {
       const setRoute = interceptOpenKv(ended);
       replaceGlobals(ended.signal);
-      return await context.run(undefined, () => work((body, options) => execute(body, options, setRoute)));
+      const cache = new SnapshotCache<Snapshot>();
+      return await context.run(undefined, () => work((body, options) => execute(body, options, setRoute, cache)));
     } finally {
-      ended.abort();
+      ended.abort(null); // the default reason would capture a stack
     }
   });
   previousSearch = search.catch(() => undefined);
@@ -47,8 +50,8 @@ export async function withRunner<T>(work: (execute: Execute) => Promise<T>): Pro
 
 /** A handle with a session of its own. */
 export function openKvIn(run: Run, database = ""): Kv {
-  const parts = partsFor(() => run, run.options.hasCallSites ?? false);
-  return new Kv({ ...parts, database, consistency: "strong", timeoutMs: TIMEOUT_MS });
+  const { submitter, observer } = partsFor(() => run, run.options.hasCallSites ?? false);
+  return new Kv({ submitter, observer, database, consistency: "strong", timeoutMs: TIMEOUT_MS });
 }
 
 /** For a handle of kvorum's own openKv(), which outlives runs. Its polls move on to the next run. */
@@ -68,11 +71,12 @@ export function followingParts(): Pick<KvParts, "submitter" | "observer"> {
 
 async function execute(
   body: Body,
-  options: Parameters<Execute>[1],
+  { createChooser, faults, waits, prefix, hasCallSites, isPerturbed }: Parameters<Execute>[1],
   setRoute: ReturnType<typeof interceptOpenKv>,
+  cache: SnapshotCache<Snapshot>,
 ): Promise<Trace> {
   for (let attempt = 1; ; attempt++) {
-    const run = new Run({ ...options, chooser: options.createChooser() });
+    const run = new Run({ chooser: createChooser(), faults, waits, cache, prefix, hasCallSites, isPerturbed });
     const ended = new AbortController();
     setRoute({ open: (database) => openKvIn(run, database), ended: ended.signal });
     currentRun = run;

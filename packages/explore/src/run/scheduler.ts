@@ -31,7 +31,7 @@ export class Scheduler {
   readonly #store: Store;
   readonly #chooser: Chooser;
   /** How often each actor has made each call since the last write to the store. */
-  readonly #repeats = new Map<string, number>();
+  #repeats: { readonly task: Task; count: number }[] = [];
   #pending: PendingTask[] = [];
   #current: Actor | undefined;
   #fairStepsSinceWrite = 0;
@@ -82,7 +82,7 @@ export class Scheduler {
 
   onWrite(): void {
     this.#fairStepsSinceWrite = 0;
-    this.#repeats.clear();
+    this.#repeats = [];
   }
 
   /** Offers deviations of the answer to a step, and records the chosen one there. */
@@ -116,11 +116,13 @@ export class Scheduler {
     return this.mode === "concurrent" && !this.isFair && this.#choose(options, this.steps.length) === 1;
   }
 
-  #countRepeat({ actor, footprint: { reads, writes } }: Task): number {
-    const call = `${actor} ${reads.length} ${writes.length} ${reads[0]?.[0]} ${writes[0]}`;
-    const repeats = (this.#repeats.get(call) ?? 0) + 1;
-    this.#repeats.set(call, repeats);
-    return repeats;
+  #countRepeat(task: Task): number {
+    let repeat = this.#repeats.findLast((other) => isSameCall(other.task, task));
+    if (repeat === undefined) {
+      repeat = { task, count: 0 };
+      this.#repeats.push(repeat);
+    }
+    return ++repeat.count;
   }
 
   #pick(enabled: readonly PendingTask[], timer: PendingTask | undefined): PendingTask {
@@ -128,12 +130,16 @@ export class Scheduler {
       return mustExist(enabled[0], "a task");
     }
     const current = this.#current;
-    const own = enabled.filter(({ owner }) => owner === current);
-    const others = enabled.filter(({ owner }) => owner !== current);
-    const tasks = own.concat(others);
+    const tasks = enabled.filter(({ owner }) => owner === current);
+    const own = tasks[0];
+    for (const task of enabled) {
+      if (task.owner !== current) {
+        tasks.push(task);
+      }
+    }
     if (this.mode !== "concurrent") {
       const isSleeping = current?.status === "running" && timer?.owner === current;
-      const forced = own[0] ?? (isSleeping ? timer : undefined) ?? (this.mode === "default" ? others[0] : undefined);
+      const forced = own ?? (isSleeping ? timer : undefined) ?? (this.mode === "default" ? tasks[0] : undefined);
       if (forced !== undefined) {
         return forced;
       }
@@ -143,10 +149,10 @@ export class Scheduler {
     if (timer !== undefined && (tasks.length === 0 || (this.mode === "concurrent" && mayOvertake(timer, tasks)))) {
       offered.push(timer);
     }
-    const after = this.steps.at(-1)?.task.id ?? "";
+    const after = `${this.steps.at(-1)?.task.id ?? ""}>`;
     const options = offered.map((task) => ({
-      id: `${after}>${task.id}`,
-      isDeviation: task !== offered[0] && (own.length > 0 || !isFirstOfActor(task)),
+      id: after + task.id,
+      isDeviation: task !== offered[0] && (own !== undefined || !isFirstOfActor(task)),
       task,
     }));
     return mustExist(offered[options.length > 1 ? this.#choose(options, this.steps.length) : 0], "a task");
@@ -166,6 +172,16 @@ export class Scheduler {
     this.choices.push({ options, chosen, step });
     return chosen;
   }
+}
+
+function isSameCall({ actor, footprint: one }: Task, { actor: otherActor, footprint: other }: Task): boolean {
+  return (
+    actor === otherActor &&
+    one.reads[0]?.[0] === other.reads[0]?.[0] &&
+    one.writes[0] === other.writes[0] &&
+    one.reads.length === other.reads.length &&
+    one.writes.length === other.writes.length
+  );
 }
 
 function mayOvertake({ action }: PendingTask, tasks: readonly PendingTask[]): boolean {

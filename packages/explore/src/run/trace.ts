@@ -67,7 +67,7 @@ export interface Trace {
 export type Schedule = readonly string[];
 
 export function scheduleOf({ choices }: Trace): Schedule {
-  return choices.flatMap(({ options, chosen }) => (chosen === 0 ? [] : (options[chosen]?.id ?? [])));
+  return choices.filter(({ chosen }) => chosen !== 0).map(({ options, chosen }) => options[chosen]?.id ?? "");
 }
 
 /** Takes the schedule's options where they are offered, and the default elsewhere. */

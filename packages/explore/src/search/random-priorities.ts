@@ -37,7 +37,7 @@ export function probabilisticConcurrencyTesting(prng: Prng, expectedChoices: num
 function withRandomAnswers(prng: Prng, chooseTask: (tasks: readonly Task[]) => number): Chooser {
   const rate = prng.float() ** 2 * 0.6;
   return (options: readonly Option[]) => {
-    const tasks = options.flatMap(({ task }) => task ?? []);
+    const tasks = options.map(({ task }) => task).filter((task) => task !== undefined);
     if (tasks.length > 0) {
       return chooseTask(tasks);
     }
@@ -51,10 +51,18 @@ function highest(
   priorities: Map<string, number>,
   prng: Prng,
 ): number {
-  const values = tasks.map((task) => {
-    const priority = priorities.get(keyOf(task)) ?? prng.float();
-    priorities.set(keyOf(task), priority);
-    return priority;
+  let best = 0;
+  let bestPriority = Number.NEGATIVE_INFINITY;
+  tasks.forEach((task, i) => {
+    let priority = priorities.get(keyOf(task));
+    if (priority === undefined) {
+      priority = prng.float();
+      priorities.set(keyOf(task), priority);
+    }
+    if (priority > bestPriority) {
+      best = i;
+      bestPriority = priority;
+    }
   });
-  return values.indexOf(Math.max(...values));
+  return best;
 }
