@@ -49,6 +49,6 @@ export const counters: Example = {
     say(`the fastest took ${fastestMs} ms, the slowest ${slowestMs} ms`);
     await countVisit(near, "/", 5);
     await readFromRemoteRegion(stage, "counters", (kv, options) => visitCounts(kv, "/", options));
-    say("No visit is lost or counted twice, also when its answer was lost and it was sent again.");
+    say("No visit is lost or counted twice, even if its response was lost and it was retried.");
   },
 };

@@ -39,6 +39,6 @@ export const history: Example = {
       "versions",
       async (kv, options) => (await versionsOf(kv, "letter", options)).length,
     );
-    say("A replica that is behind has fewer versions, and never other ones, nor in another order.");
+    say("A lagging replica has a prefix of the versions: fewer, but the same ones in the same order.");
   },
 };

@@ -46,7 +46,7 @@ export const models: Example = {
     say(`deleted: ${notes.ok && (await books.delete(notes.record.id))}; Ada's books: ${await titlesOfAda(near)}`);
     await readFromRemoteRegion(stage, "Ada's books", titlesOfAda);
     say(
-      "Eventual reads of an index and then of its record may straddle a change: who needs both of one moment reads a session.",
+      "Eventual reads of an index and then of its record may straddle a change: use a session if the record must not be older.",
     );
   },
 };

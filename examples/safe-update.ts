@@ -69,7 +69,7 @@ export const safeUpdate: Example = {
     await transfer(near, { from: "ada", to: "grace", amount: 10 });
     await readFromRemoteRegion(stage, "balances", balances);
     say(
-      "An eventual read may be old, but it is of one moment: no money is seen twice or missing. Decide on strong reads.",
+      "An eventual read may be stale, but it is one snapshot: the total is always right. Base writes on strong reads.",
     );
   },
 };

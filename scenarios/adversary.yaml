@@ -11,7 +11,8 @@
 #   - bounded reads (200 ms): never staler than their bound.
 name: adversary
 title: Reading your own write at eventual mostly works on a laptop, and fails under the adversary
-description: The same application at eventual and with a session, on three replicas in one room, with the adversary on.
+description: >-
+  The same application with eventual reads and with a session, on three local replicas, with the adversary on.
 topology: local
 adversary: 500ms
 duration: 8s
@@ -37,10 +38,10 @@ workloads:
     keys: { prefix: sales, count: 5 }
     maxStaleness: 200ms
 expectations:
-  - { figure: workload, workload: eventual-app, count: readYourWrites, above: 100 }
-  - { figure: staleReads.percent, region: local, above: 20 }
-  - { figure: staleReads.stalenessMs, region: local, percentile: p50, above: 20 }
-  - { figure: workload, workload: session-app, count: readYourWrites, equals: 0 }
-  - { figure: workload, workload: session-app, count: monotonicReads, equals: 0 }
-  - { figure: sessionReadMs, region: local, percentile: p50, below: 50 }
-  - { figure: boundedReadMs, region: local, percentile: p50, below: 50 }
+  - { metric: workload, workload: eventual-app, count: readYourWrites, above: 100 }
+  - { metric: staleReads.percent, region: local, above: 20 }
+  - { metric: staleReads.stalenessMs, region: local, percentile: p50, above: 20 }
+  - { metric: workload, workload: session-app, count: readYourWrites, equals: 0 }
+  - { metric: workload, workload: session-app, count: monotonicReads, equals: 0 }
+  - { metric: sessionReadMs, region: local, percentile: p50, below: 50 }
+  - { metric: boundedReadMs, region: local, percentile: p50, below: 50 }

@@ -10,10 +10,10 @@
 #     its five-second timeout before it retries elsewhere, so the earliest reads wait longer than the outage;
 #   - the increments: none is lost or applied twice, although many were retried, some at another datacenter.
 name: asymmetric-partition
-title: The leader hears everyone, and nobody hears the leader
+title: The leader can receive but cannot send
 description: >-
-  What the leading datacenter sends is lost, what is sent to it arrives. Does the cluster find out, how long does it take, and what do
-  clients notice?
+  The leader's outgoing messages are dropped, and its incoming ones arrive. How long does the cluster take to detect it,
+  and what do clients notice?
 topology: deploy
 phases:
   - { name: whole, duration: 3s }
@@ -40,13 +40,13 @@ timeline:
     for: 7s
     name: unheard
 expectations:
-  - { figure: durability.lost, equals: 0 }
-  - { figure: workload, workload: additions, count: drift, equals: 0 }
-  - { figure: outages.count, fault: unheard, atLeast: 1, atMost: 5 }
-  - { figure: outages.rtoMs, below: 5000 }
-  - { figure: outages.electMs, below: 1000 }
-  - { figure: operations.failed, region: us-east4, equals: 0 }
-  - { figure: operations.failed, region: europe-west3, equals: 0 }
-  - { figure: strongReadMs, region: europe-west3, phase: one-way, percentile: max, above: 1000, below: 5000 }
-  - { figure: eventualReadMs, region: europe-west3, phase: one-way, percentile: p90, below: 50 }
-  - { figure: strongReadMs, region: europe-west3, phase: healed, percentile: p50, timesRttTo: us-east4, below: 1.3 }
+  - { metric: durability.lost, equals: 0 }
+  - { metric: workload, workload: additions, count: drift, equals: 0 }
+  - { metric: outages.count, fault: unheard, atLeast: 1, atMost: 5 }
+  - { metric: outages.rtoMs, below: 5000 }
+  - { metric: outages.electMs, below: 1000 }
+  - { metric: operations.failed, region: us-east4, equals: 0 }
+  - { metric: operations.failed, region: europe-west3, equals: 0 }
+  - { metric: strongReadMs, region: europe-west3, phase: one-way, percentile: max, above: 1000, below: 5000 }
+  - { metric: eventualReadMs, region: europe-west3, phase: one-way, percentile: p90, below: 50 }
+  - { metric: strongReadMs, region: europe-west3, phase: healed, percentile: p50, timesRttTo: us-east4, below: 1.3 }

@@ -12,7 +12,7 @@
 # Run it with `--on sim --seeds 1..200`: each seed gives different faults.
 name: bank
 title: Money moves while datacenters fail, and every snapshot adds up
-description: Transfers under checks and snapshots at strong and eventual on three continents, with faults drawn from the seed.
+description: Checked transfers, and strong and eventual snapshots on three continents, under random faults.
 topology: deploy
 duration: 14s
 workloads:
@@ -49,12 +49,12 @@ timeline:
       kinds: [kill, partition, pause, slow-disk, loss, transfer-leadership]
       for: 1500ms
 expectations:
-  - { figure: workload, workload: virginia, count: brokenSums, equals: 0 }
-  - { figure: workload, workload: virginia-eventual, count: brokenSums, equals: 0 }
-  - { figure: workload, workload: frankfurt, count: brokenSums, equals: 0 }
-  - { figure: workload, workload: singapore, count: brokenSums, equals: 0 }
-  - { figure: workload, workload: virginia, count: transfers, above: 100 }
-  - { figure: workload, workload: frankfurt, count: snapshots, above: 50 }
-  - { figure: workload, workload: singapore, count: snapshots, above: 50 }
-  - { figure: durability.lost, equals: 0 }
-  - { figure: durability.datacentersDurableAtAckMin, atLeast: 2 }
+  - { metric: workload, workload: virginia, count: brokenSums, equals: 0 }
+  - { metric: workload, workload: virginia-eventual, count: brokenSums, equals: 0 }
+  - { metric: workload, workload: frankfurt, count: brokenSums, equals: 0 }
+  - { metric: workload, workload: singapore, count: brokenSums, equals: 0 }
+  - { metric: workload, workload: virginia, count: transfers, above: 100 }
+  - { metric: workload, workload: frankfurt, count: snapshots, above: 50 }
+  - { metric: workload, workload: singapore, count: snapshots, above: 50 }
+  - { metric: durability.lost, equals: 0 }
+  - { metric: durability.datacentersDurableAtAckMin, atLeast: 2 }

@@ -9,10 +9,10 @@
 #   - stale reads in Singapore: more frequent and staler during the fault;
 #   - exposure over time: losing Virginia would lose the writes in flight, so a longer route puts more at risk.
 name: cable-cut
-title: A sea cable is cut, and lag follows the longer way
+title: A submarine cable is cut, and lag follows the longer route
 description: >-
-  The round trip between Virginia and Singapore more than doubles for six seconds under load. Does the lag follow, does it come back, and
-  does anybody else notice?
+  The round trip between Virginia and Singapore more than doubles for six seconds under load. Does the lag follow and
+  recover, and are other regions affected?
 topology: deploy
 phases:
   - { name: short-way, duration: 4s }
@@ -41,13 +41,13 @@ timeline:
     for: 6s
     name: detour
 expectations:
-  - { figure: durability.lost, equals: 0 }
-  - { figure: replicationLagMs, region: asia-southeast1, phase: short-way, percentile: p50, above: 100, below: 150 }
-  - { figure: replicationLagMs, region: asia-southeast1, phase: long-way, percentile: p50, above: 230, below: 280 }
-  - { figure: replicationLagMs, region: asia-southeast1, phase: mended, percentile: p50, above: 100, below: 150 }
-  - { figure: strongReadMs, region: asia-southeast1, phase: long-way, percentile: p50, above: 470, below: 540 }
-  - { figure: eventualReadMs, region: asia-southeast1, phase: long-way, percentile: p50, below: 20 }
-  - { figure: staleReads.stalenessMs, region: asia-southeast1, phase: long-way, percentile: max, above: 130 }
-  - { figure: replicationLagMs, region: europe-west3, phase: long-way, percentile: p50, above: 40, below: 80 }
-  - { figure: writeMs, region: us-east4, phase: long-way, percentile: p50, below: 20 }
-  - { figure: operations.failed, region: asia-southeast1, equals: 0 }
+  - { metric: durability.lost, equals: 0 }
+  - { metric: replicationLagMs, region: asia-southeast1, phase: short-way, percentile: p50, above: 100, below: 150 }
+  - { metric: replicationLagMs, region: asia-southeast1, phase: long-way, percentile: p50, above: 230, below: 280 }
+  - { metric: replicationLagMs, region: asia-southeast1, phase: mended, percentile: p50, above: 100, below: 150 }
+  - { metric: strongReadMs, region: asia-southeast1, phase: long-way, percentile: p50, above: 470, below: 540 }
+  - { metric: eventualReadMs, region: asia-southeast1, phase: long-way, percentile: p50, below: 20 }
+  - { metric: staleReads.stalenessMs, region: asia-southeast1, phase: long-way, percentile: max, above: 130 }
+  - { metric: replicationLagMs, region: europe-west3, phase: long-way, percentile: p50, above: 40, below: 80 }
+  - { metric: writeMs, region: us-east4, phase: long-way, percentile: p50, below: 20 }
+  - { metric: operations.failed, region: asia-southeast1, equals: 0 }

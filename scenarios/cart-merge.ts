@@ -33,19 +33,19 @@ const CHEN: Person = { name: "chen", region: "asia-southeast1" };
 export const scenario = defineScenario(
   {
     name: "cart-merge",
-    title: "Two people share a cart: blind writes lose things, checked writes do not",
+    title: "Two users share a cart: blind writes lose items, checked writes do not",
     description:
-      "Ada in Virginia and Chen in Singapore fill a cart without a check on what they have read, and one with it.",
+      "Ada in Virginia and Chen in Singapore fill one cart with blind writes, and another with versionstamp checks.",
     topology: "deploy",
     duration: "14s",
     expectations: [
-      { figure: "workload", workload: "play", count: "blindAdded", equals: 2 * THINGS_EACH },
-      { figure: "workload", workload: "play", count: "blindMissing", above: 0 },
-      { figure: "workload", workload: "play", count: "checkedAdded", equals: 2 * THINGS_EACH },
-      { figure: "workload", workload: "play", count: "checkedMissing", equals: 0 },
-      { figure: "workload", workload: "play", count: "checkedOvertaken", above: 0 },
-      { figure: "transactionMs", region: ADA.region, percentile: "p50", below: 60 },
-      { figure: "transactionMs", region: CHEN.region, percentile: "p50", timesRttTo: ADA.region, atLeast: 2 },
+      { metric: "workload", workload: "play", count: "blindAdded", equals: 2 * THINGS_EACH },
+      { metric: "workload", workload: "play", count: "blindMissing", above: 0 },
+      { metric: "workload", workload: "play", count: "checkedAdded", equals: 2 * THINGS_EACH },
+      { metric: "workload", workload: "play", count: "checkedMissing", equals: 0 },
+      { metric: "workload", workload: "play", count: "checkedOvertaken", above: 0 },
+      { metric: "transactionMs", region: ADA.region, percentile: "p50", below: 60 },
+      { metric: "transactionMs", region: CHEN.region, percentile: "p50", timesRttTo: ADA.region, atLeast: 2 },
     ],
   },
   async (stage) => {

@@ -9,8 +9,8 @@
 #   - transaction (read-modify-write): 2 round trips at best, many at p99, and several attempts per increment;
 #   - drift: 0 for both. Contention does not affect correctness.
 name: counter-contention
-title: A hot counter, added to by a sum and by read-modify-write
-description: Clients in Frankfurt count the same page, by one mutation and by reading, adding and writing under a check.
+title: A hot counter, incremented by sum and by read-modify-write
+description: Clients in Frankfurt increment the same counter, with a sum mutation and with a checked read-modify-write.
 topology: deploy
 duration: 14s
 workloads:
@@ -27,11 +27,11 @@ workloads:
     clients: 4
     ratePerSecond: 5
 expectations:
-  - { figure: workload, workload: sum, count: drift, equals: 0 }
-  - { figure: workload, workload: read-modify-write, count: drift, equals: 0 }
-  - { figure: workload, workload: sum, count: retries, equals: 0 }
-  - { figure: workload, workload: read-modify-write, count: retries, above: 20 }
-  - { figure: writeMs, region: europe-west3, percentile: p50, timesRttTo: us-east4, atLeast: 1, below: 1.5 }
-  - { figure: transactionMs, region: europe-west3, percentile: min, timesRttTo: us-east4, atLeast: 2, below: 3 }
-  - { figure: transactionMs, region: europe-west3, percentile: p90, timesRttTo: us-east4, above: 4 }
-  - { figure: operations.failed, region: europe-west3, equals: 0 }
+  - { metric: workload, workload: sum, count: drift, equals: 0 }
+  - { metric: workload, workload: read-modify-write, count: drift, equals: 0 }
+  - { metric: workload, workload: sum, count: retries, equals: 0 }
+  - { metric: workload, workload: read-modify-write, count: retries, above: 20 }
+  - { metric: writeMs, region: europe-west3, percentile: p50, timesRttTo: us-east4, atLeast: 1, below: 1.5 }
+  - { metric: transactionMs, region: europe-west3, percentile: min, timesRttTo: us-east4, atLeast: 2, below: 3 }
+  - { metric: transactionMs, region: europe-west3, percentile: p90, timesRttTo: us-east4, above: 4 }
+  - { metric: operations.failed, region: europe-west3, equals: 0 }

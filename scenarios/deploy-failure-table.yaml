@@ -22,8 +22,8 @@
 name: deploy-failure-table
 title: The published failure table of classic Deno Deploy
 description: >-
-  A datacenter of the primary region is lost, then a replica region, then the primary region itself. How much is lost each time, and
-  when can one write again?
+  A datacenter of the primary region is lost, then a replica region, then the primary region itself. How much is lost
+  each time, and when do writes resume?
 topology: deploy
 regionLease: 2s
 phases:
@@ -70,26 +70,26 @@ timeline:
     name: decision
 expectations:
   # Replication.
-  - { figure: replicationLagMs, region: europe-west3, phase: healthy, percentile: p99, below: 10000 }
-  - { figure: replicationLagMs, region: asia-southeast1, phase: healthy, percentile: p99, below: 10000 }
+  - { metric: replicationLagMs, region: europe-west3, phase: healthy, percentile: p99, below: 10000 }
+  - { metric: replicationLagMs, region: asia-southeast1, phase: healthy, percentile: p99, below: 10000 }
   # One datacenter of the primary region.
-  - { figure: outages.count, fault: datacenter, equals: 1 }
-  - { figure: outages.rtoMs, fault: datacenter, below: 5000 }
-  - { figure: operations.failed, region: us-east4, phase: datacenter-lost, equals: 0 }
+  - { metric: outages.count, fault: datacenter, equals: 1 }
+  - { metric: outages.rtoMs, fault: datacenter, below: 5000 }
+  - { metric: operations.failed, region: us-east4, phase: datacenter-lost, equals: 0 }
   # Any number of datacenters of a replica region.
-  - { figure: outages.count, fault: replica-region, equals: 0 }
-  - { figure: operations.failed, region: europe-west3, phase: replica-region-lost, equals: 0 }
-  - { figure: eventualReadMs, region: europe-west3, phase: healthy, percentile: p50, below: 20 }
-  - { figure: eventualReadMs, region: europe-west3, phase: replica-region-lost, percentile: p50, above: 80, below: 150 }
-  - { figure: eventualReadMs, region: europe-west3, phase: replica-region-lost, percentile: max, below: 5000 }
-  - { figure: writeMs, region: us-east4, phase: replica-region-lost, percentile: p50, below: 50 }
+  - { metric: outages.count, fault: replica-region, equals: 0 }
+  - { metric: operations.failed, region: europe-west3, phase: replica-region-lost, equals: 0 }
+  - { metric: eventualReadMs, region: europe-west3, phase: healthy, percentile: p50, below: 20 }
+  - { metric: eventualReadMs, region: europe-west3, phase: replica-region-lost, percentile: p50, above: 80, below: 150 }
+  - { metric: eventualReadMs, region: europe-west3, phase: replica-region-lost, percentile: max, below: 5000 }
+  - { metric: writeMs, region: us-east4, phase: replica-region-lost, percentile: p50, below: 50 }
   # Two or more datacenters of the primary region.
-  - { figure: outages.count, fault: primary-region, equals: 1 }
-  - { figure: outages.rtoMs, fault: primary-region, below: 6000 }
-  - { figure: certificate.count, equals: 1 }
-  - { figure: certificate.commits, above: 0 }
-  - { figure: certificate.oldestAgeMs, below: 3000 }
-  - { figure: rpoExposure.ageMs, region: asia-southeast1, below: 60000 }
+  - { metric: outages.count, fault: primary-region, equals: 1 }
+  - { metric: outages.rtoMs, fault: primary-region, below: 6000 }
+  - { metric: certificate.count, equals: 1 }
+  - { metric: certificate.commits, above: 0 }
+  - { metric: certificate.oldestAgeMs, below: 3000 }
+  - { metric: rpoExposure.ageMs, region: asia-southeast1, below: 60000 }
   # No other acknowledged write is lost.
-  - { figure: durability.lost, above: 0 }
-  - { figure: durability.lostUncertified, equals: 0 }
+  - { metric: durability.lost, above: 0 }
+  - { metric: durability.lostUncertified, equals: 0 }

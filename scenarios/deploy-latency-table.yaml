@@ -18,8 +18,8 @@
 name: deploy-latency-table
 title: The published latency table of classic Deno Deploy
 description: >-
-  Readers in Virginia, Frankfurt, the Netherlands, California and Hong Kong: what a strong and an eventual read take in each place,
-  held against the table that was published, within 3 ms or 10 %.
+  Strong and eventual read latency in Virginia, Frankfurt, the Netherlands, California and Hong Kong, compared with the
+  published table, within 3 ms or 10 %.
 topology:
   extends: deploy
   name: deploy-as-published
@@ -48,15 +48,15 @@ workloads:
     mix: *readers
     keys: *shared
 expectations:
-  - { figure: eventualReadMs, region: us-east4, percentile: p50, near: { value: 7, within: 3, percent: 10 } }
-  - { figure: strongReadMs, region: us-east4, percentile: p50, near: { value: 7, within: 3, percent: 10 } }
-  - { figure: eventualReadMs, region: europe-west3, percentile: p50, near: { value: 7, within: 3, percent: 10 } }
-  - { figure: strongReadMs, region: europe-west3, percentile: p50, near: { value: 94, within: 3, percent: 10 } }
-  - { figure: eventualReadMs, region: europe-west4, percentile: p50, near: { value: 13, within: 3, percent: 10 } }
-  - { figure: strongReadMs, region: europe-west4, percentile: p50, near: { value: 95, within: 3, percent: 10 } }
-  - { figure: eventualReadMs, region: us-west2, percentile: p50, near: { value: 72, within: 3, percent: 10 } }
-  - { figure: strongReadMs, region: us-west2, percentile: p50, near: { value: 72, within: 3, percent: 10 } }
-  - { figure: eventualReadMs, region: asia-east2, percentile: p50, near: { value: 42, within: 3, percent: 10 } }
-  - { figure: strongReadMs, region: asia-east2, percentile: p50, near: { value: 194, within: 3, percent: 10 } }
-  - { figure: writeMs, region: us-east4, percentile: p50, atMost: 10 }
-  - { figure: durability.lost, equals: 0 }
+  - { metric: eventualReadMs, region: us-east4, percentile: p50, near: { value: 7, within: 3, percent: 10 } }
+  - { metric: strongReadMs, region: us-east4, percentile: p50, near: { value: 7, within: 3, percent: 10 } }
+  - { metric: eventualReadMs, region: europe-west3, percentile: p50, near: { value: 7, within: 3, percent: 10 } }
+  - { metric: strongReadMs, region: europe-west3, percentile: p50, near: { value: 94, within: 3, percent: 10 } }
+  - { metric: eventualReadMs, region: europe-west4, percentile: p50, near: { value: 13, within: 3, percent: 10 } }
+  - { metric: strongReadMs, region: europe-west4, percentile: p50, near: { value: 95, within: 3, percent: 10 } }
+  - { metric: eventualReadMs, region: us-west2, percentile: p50, near: { value: 72, within: 3, percent: 10 } }
+  - { metric: strongReadMs, region: us-west2, percentile: p50, near: { value: 72, within: 3, percent: 10 } }
+  - { metric: eventualReadMs, region: asia-east2, percentile: p50, near: { value: 42, within: 3, percent: 10 } }
+  - { metric: strongReadMs, region: asia-east2, percentile: p50, near: { value: 194, within: 3, percent: 10 } }
+  - { metric: writeMs, region: us-east4, percentile: p50, atMost: 10 }
+  - { metric: durability.lost, equals: 0 }

@@ -11,8 +11,8 @@
 #   - latency of accepted operations: bounded by the client's timeout, not by the queue length;
 #   - the phases before and after: the same, since no backlog remains.
 name: flash-crowd
-title: Seven times the load on slow disks is refused by name, and leaves nothing behind
-description: A crowd comes, finds a cluster that holds few operations at a time and refuses the rest, and goes.
+title: Seven times the load on slow disks is shed, and leaves no backlog
+description: A load spike hits a cluster that limits operations in flight and rejects the rest with resource_exhausted.
 topology: deploy
 operationsOpenMax: 20
 phases:
@@ -38,13 +38,13 @@ timeline:
   - at: 0s
     fault: { kind: slow-disk, target: us-east4, flushMs: 150 }
 expectations:
-  - { figure: operations.failed, phase: before, region: us-east4, equals: 0 }
-  - { figure: operations.errors, phase: crowd, code: resource_exhausted, region: us-east4, above: 40 }
-  - { figure: operations.errors, phase: crowd, code: deadline_exceeded, region: us-east4, below: 15 }
-  - { figure: operations.errors, phase: crowd, code: outcome_unknown, region: us-east4, below: 120 }
-  - { figure: operations.succeeded, phase: crowd, region: us-east4, above: 150 }
-  - { figure: writeMs, phase: crowd, region: us-east4, percentile: p99, below: 6000 }
-  - { figure: operations.failed, phase: after, region: us-east4, equals: 0 }
-  - { figure: writeMs, phase: before, region: us-east4, percentile: p99, below: 800 }
-  - { figure: writeMs, phase: after, region: us-east4, percentile: p99, below: 800 }
-  - { figure: durability.lost, equals: 0 }
+  - { metric: operations.failed, phase: before, region: us-east4, equals: 0 }
+  - { metric: operations.errors, phase: crowd, code: resource_exhausted, region: us-east4, above: 40 }
+  - { metric: operations.errors, phase: crowd, code: deadline_exceeded, region: us-east4, below: 15 }
+  - { metric: operations.errors, phase: crowd, code: outcome_unknown, region: us-east4, below: 120 }
+  - { metric: operations.succeeded, phase: crowd, region: us-east4, above: 150 }
+  - { metric: writeMs, phase: crowd, region: us-east4, percentile: p99, below: 6000 }
+  - { metric: operations.failed, phase: after, region: us-east4, equals: 0 }
+  - { metric: writeMs, phase: before, region: us-east4, percentile: p99, below: 800 }
+  - { metric: writeMs, phase: after, region: us-east4, percentile: p99, below: 800 }
+  - { metric: durability.lost, equals: 0 }

@@ -13,8 +13,8 @@
 name: gray-failure
 title: A slow disk, another slow disk, a slow link
 description: >-
-  A follower's disk takes 80 ms longer per flush, then the leader's, then the link to Singapore is twice as long. Who notices which, and
-  what helps?
+  A follower's disk takes 80 ms longer per flush, then the leader's, then the round trip to Singapore doubles. Which
+  clients are affected, and what helps?
 topology: deploy
 phases:
   - { name: healthy, duration: 3s }
@@ -51,14 +51,14 @@ timeline:
     for: 3s
     name: slow-link
 expectations:
-  - { figure: durability.lost, equals: 0 }
-  - { figure: operations.failed, region: us-east4, equals: 0 }
-  - { figure: writeMs, region: us-east4, phase: healthy, percentile: p50, below: 20 }
-  - { figure: writeMs, region: us-east4, phase: follower-disk, percentile: p50, below: 20 }
-  - { figure: writeMs, region: us-east4, phase: leader-disk, percentile: p50, above: 80, below: 400 }
-  - { figure: writeMs, region: us-east4, phase: handed-over, percentile: p50, below: 20 }
-  - { figure: eventualReadMs, region: asia-southeast1, phase: leader-disk, percentile: p99, below: 50 }
-  - { figure: replicationLagMs, region: asia-southeast1, phase: healthy, percentile: p50, above: 100, below: 150 }
-  - { figure: replicationLagMs, region: asia-southeast1, phase: slow-link, percentile: p50, above: 210, below: 270 }
-  - { figure: replicationLagMs, region: europe-west3, phase: slow-link, percentile: p50, above: 40, below: 80 }
-  - { figure: writeMs, region: us-east4, phase: slow-link, percentile: p50, below: 20 }
+  - { metric: durability.lost, equals: 0 }
+  - { metric: operations.failed, region: us-east4, equals: 0 }
+  - { metric: writeMs, region: us-east4, phase: healthy, percentile: p50, below: 20 }
+  - { metric: writeMs, region: us-east4, phase: follower-disk, percentile: p50, below: 20 }
+  - { metric: writeMs, region: us-east4, phase: leader-disk, percentile: p50, above: 80, below: 400 }
+  - { metric: writeMs, region: us-east4, phase: handed-over, percentile: p50, below: 20 }
+  - { metric: eventualReadMs, region: asia-southeast1, phase: leader-disk, percentile: p99, below: 50 }
+  - { metric: replicationLagMs, region: asia-southeast1, phase: healthy, percentile: p50, above: 100, below: 150 }
+  - { metric: replicationLagMs, region: asia-southeast1, phase: slow-link, percentile: p50, above: 210, below: 270 }
+  - { metric: replicationLagMs, region: europe-west3, phase: slow-link, percentile: p50, above: 40, below: 80 }
+  - { metric: writeMs, region: us-east4, phase: slow-link, percentile: p50, below: 20 }

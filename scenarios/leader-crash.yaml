@@ -12,8 +12,8 @@
 name: leader-crash
 title: The leader dies under load, and nothing acknowledged is lost
 description: >-
-  The process of the leading datacenter ends without warning, twice. How long can nobody write, what do readers far away notice, and
-  is every acknowledged write still there, once?
+  The leader's process is killed twice. How long are writes unavailable, what do remote readers notice, and is every
+  acknowledged write applied exactly once?
 topology: deploy
 phases:
   - { name: quiet, duration: 3s }
@@ -45,14 +45,14 @@ timeline:
     for: 3s
     name: second-crash
 expectations:
-  - { figure: durability.lost, equals: 0 }
-  - { figure: workload, workload: additions, count: drift, equals: 0 }
-  - { figure: outages.count, equals: 2 }
-  - { figure: outages.rtoMs, below: 5000 }
-  - { figure: outages.detectMs, above: 0 }
-  - { figure: outages.firstCommitMs, below: 1000 }
-  - { figure: operations.failed, region: us-east4, equals: 0 }
-  - { figure: operations.failed, region: europe-west3, equals: 0 }
-  - { figure: eventualReadMs, region: europe-west3, phase: crashes, percentile: p90, below: 30 }
-  - { figure: strongReadMs, region: europe-west3, phase: crashes, percentile: max, above: 500 }
-  - { figure: strongReadMs, region: europe-west3, phase: afterwards, percentile: p50, timesRttTo: us-east4, below: 1.2 }
+  - { metric: durability.lost, equals: 0 }
+  - { metric: workload, workload: additions, count: drift, equals: 0 }
+  - { metric: outages.count, equals: 2 }
+  - { metric: outages.rtoMs, below: 5000 }
+  - { metric: outages.detectMs, above: 0 }
+  - { metric: outages.firstCommitMs, below: 1000 }
+  - { metric: operations.failed, region: us-east4, equals: 0 }
+  - { metric: operations.failed, region: europe-west3, equals: 0 }
+  - { metric: eventualReadMs, region: europe-west3, phase: crashes, percentile: p90, below: 30 }
+  - { metric: strongReadMs, region: europe-west3, phase: crashes, percentile: max, above: 500 }
+  - { metric: strongReadMs, region: europe-west3, phase: afterwards, percentile: p50, timesRttTo: us-east4, below: 1.2 }

@@ -10,7 +10,7 @@
 #   - replication lag in Frankfurt: the same throughout;
 #   - stale reads in Singapore in the noisy phase, of keys that the neighbour never wrote.
 name: noisy-neighbour
-title: Large values fill a narrow link, and only the region behind it falls behind
+title: Large values saturate a slow link, and only the region behind it lags
 description: A tenant writes 60 kB values while the link to Singapore carries 400 kB per second; Frankfurt is the control group.
 topology: deploy
 phases:
@@ -47,24 +47,24 @@ timeline:
     fault: { kind: bandwidth, a: us-east4, b: asia-southeast1, bytesPerSecond: 400000 }
 expectations:
   - {
-      figure: replicationLagMs,
+      metric: replicationLagMs,
       phase: before,
       region: asia-southeast1,
       percentile: p50,
       timesRttTo: us-east4,
       below: 0.7,
     }
-  - { figure: replicationLagMs, phase: noisy, region: asia-southeast1, percentile: p90, above: 1000 }
+  - { metric: replicationLagMs, phase: noisy, region: asia-southeast1, percentile: p90, above: 1000 }
   - {
-      figure: replicationLagMs,
+      metric: replicationLagMs,
       phase: after,
       region: asia-southeast1,
       percentile: p50,
       timesRttTo: us-east4,
       below: 0.7,
     }
-  - { figure: replicationLagMs, phase: noisy, region: europe-west3, percentile: p90, timesRttTo: us-east4, below: 1.5 }
-  - { figure: staleReads.percent, phase: noisy, region: asia-southeast1, above: 20 }
-  - { figure: staleReads.percent, phase: noisy, region: europe-west3, below: 15 }
-  - { figure: writeMs, phase: noisy, region: us-east4, percentile: p50, below: 150 }
-  - { figure: durability.lost, equals: 0 }
+  - { metric: replicationLagMs, phase: noisy, region: europe-west3, percentile: p90, timesRttTo: us-east4, below: 1.5 }
+  - { metric: staleReads.percent, phase: noisy, region: asia-southeast1, above: 20 }
+  - { metric: staleReads.percent, phase: noisy, region: europe-west3, below: 15 }
+  - { metric: writeMs, phase: noisy, region: us-east4, percentile: p50, below: 150 }
+  - { metric: durability.lost, equals: 0 }

@@ -11,7 +11,8 @@
 name: planned-failover
 title: The primary region moves to Frankfurt and nothing is lost
 description: >-
-  A planned failover under load. How long can nobody write, is anything lost, and who pays for the ocean afterwards?
+  A planned failover under load. How long are writes unavailable, is anything lost, and which clients pay the WAN round
+  trip afterwards?
 topology: deploy
 phases:
   - { name: in-virginia, duration: 4s }
@@ -37,16 +38,16 @@ timeline:
     fault: { kind: failover, to: europe-west3 }
     name: move
 expectations:
-  - { figure: durability.lost, equals: 0 }
-  - { figure: workload, workload: virginia, count: drift, equals: 0 }
-  - { figure: failover.count, equals: 1 }
-  - { figure: certificate.count, equals: 0 }
-  - { figure: outages.rtoMs, fault: move, below: 3000 }
-  - { figure: operations.failed, region: us-east4, equals: 0 }
-  - { figure: operations.failed, region: europe-west3, equals: 0 }
-  - { figure: eventualReadMs, region: europe-west3, phase: moving, percentile: p99, below: 50 }
-  - { figure: writeMs, region: us-east4, phase: in-virginia, percentile: p50, below: 20 }
-  - { figure: writeMs, region: us-east4, phase: in-frankfurt, percentile: p50, near: { value: 90, within: 30 } }
-  - { figure: writeMs, region: europe-west3, phase: in-virginia, percentile: p50, near: { value: 90, within: 30 } }
-  - { figure: writeMs, region: europe-west3, phase: in-frankfurt, percentile: p50, below: 20 }
-  - { figure: replicationLagMs, region: us-east4, phase: in-frankfurt, percentile: p50, above: 40, below: 80 }
+  - { metric: durability.lost, equals: 0 }
+  - { metric: workload, workload: virginia, count: drift, equals: 0 }
+  - { metric: failover.count, equals: 1 }
+  - { metric: certificate.count, equals: 0 }
+  - { metric: outages.rtoMs, fault: move, below: 3000 }
+  - { metric: operations.failed, region: us-east4, equals: 0 }
+  - { metric: operations.failed, region: europe-west3, equals: 0 }
+  - { metric: eventualReadMs, region: europe-west3, phase: moving, percentile: p99, below: 50 }
+  - { metric: writeMs, region: us-east4, phase: in-virginia, percentile: p50, below: 20 }
+  - { metric: writeMs, region: us-east4, phase: in-frankfurt, percentile: p50, near: { value: 90, within: 30 } }
+  - { metric: writeMs, region: europe-west3, phase: in-virginia, percentile: p50, near: { value: 90, within: 30 } }
+  - { metric: writeMs, region: europe-west3, phase: in-frankfurt, percentile: p50, below: 20 }
+  - { metric: replicationLagMs, region: us-east4, phase: in-frankfurt, percentile: p50, above: 40, below: 80 }

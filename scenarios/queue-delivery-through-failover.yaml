@@ -34,14 +34,14 @@ timeline:
   - { at: 4s, fault: { kind: kill, target: leader }, for: 3s, name: crash }
   - { when: { event: fault-ended, fault: crash }, after: 2s, fault: { kind: failover, to: europe-west3 } }
 expectations:
-  - { figure: workload, workload: orders, count: undelivered, equals: 0 }
-  - { figure: workload, workload: letters, count: undelivered, equals: 0 }
-  - { figure: workload, workload: orders, count: delivered, above: 150 }
-  - { figure: workload, workload: letters, count: delivered, above: 100 }
-  - { figure: workload, workload: orders, count: duplicates, atMost: 30 }
-  - { figure: queueDeliveryMs, region: us-east4, percentile: p50, below: 60 }
-  - { figure: queueDeliveryMs, region: europe-west3, percentile: p50, below: 150 }
-  - { figure: durability.lost, equals: 0 }
-  - { figure: failover.count, equals: 1 }
-  - { figure: outages.count, atLeast: 1 }
-  - { figure: outages.rtoMs, below: 10000 }
+  - { metric: workload, workload: orders, count: undelivered, equals: 0 }
+  - { metric: workload, workload: letters, count: undelivered, equals: 0 }
+  - { metric: workload, workload: orders, count: delivered, above: 150 }
+  - { metric: workload, workload: letters, count: delivered, above: 100 }
+  - { metric: workload, workload: orders, count: duplicates, atMost: 30 }
+  - { metric: queueDeliveryMs, region: us-east4, percentile: p50, below: 60 }
+  - { metric: queueDeliveryMs, region: europe-west3, percentile: p50, below: 150 }
+  - { metric: durability.lost, equals: 0 }
+  - { metric: failover.count, equals: 1 }
+  - { metric: outages.count, atLeast: 1 }
+  - { metric: outages.rtoMs, below: 10000 }

@@ -12,10 +12,10 @@
 #   - the cost of a session: its reads wait for the entry in the phase slow, and take 1 ms before;
 #   - the space-time diagram of a stale read that violated read-your-writes.
 name: read-your-writes
-title: What you have just saved is not there, unless you keep a session
+title: An eventual read can miss your own write, and a session cannot
 description: >-
-  Two groups of people in Frankfurt save and look at once, one at eventual, one with a session, and the link that feeds their region
-  becomes slow.
+  Two groups of users in Frankfurt write and immediately read back, one with eventual reads and one with a session,
+  while the replication link to their region becomes slow.
 topology: deploy
 phases:
   - { name: calm, duration: 6s }
@@ -40,12 +40,12 @@ timeline:
     fault: { kind: slow-link, a: "relay:europe-west3", b: us-east4, rttMs: 400 }
     for: 8s
 expectations:
-  - { figure: workload, workload: eventual-people, count: readYourWrites, above: 10 }
-  - { figure: workload, workload: session-people, count: readYourWrites, equals: 0 }
-  - { figure: workload, workload: session-people, count: monotonicReads, equals: 0 }
-  - { figure: staleReads.readYourWrites, region: europe-west3, above: 10 }
-  - { figure: staleReads.percent, phase: slow, region: europe-west3, above: 55 }
-  - { figure: sessionReadMs, phase: calm, region: europe-west3, percentile: p50, timesRttTo: us-east4, below: 0.5 }
-  - { figure: sessionReadMs, phase: slow, region: europe-west3, percentile: p90, above: 50, below: 400 }
-  - { figure: eventualReadMs, phase: slow, region: europe-west3, percentile: p50, timesRttTo: us-east4, below: 0.5 }
-  - { figure: operations.failed, region: europe-west3, equals: 0 }
+  - { metric: workload, workload: eventual-people, count: readYourWrites, above: 10 }
+  - { metric: workload, workload: session-people, count: readYourWrites, equals: 0 }
+  - { metric: workload, workload: session-people, count: monotonicReads, equals: 0 }
+  - { metric: staleReads.readYourWrites, region: europe-west3, above: 10 }
+  - { metric: staleReads.percent, phase: slow, region: europe-west3, above: 55 }
+  - { metric: sessionReadMs, phase: calm, region: europe-west3, percentile: p50, timesRttTo: us-east4, below: 0.5 }
+  - { metric: sessionReadMs, phase: slow, region: europe-west3, percentile: p90, above: 50, below: 400 }
+  - { metric: eventualReadMs, phase: slow, region: europe-west3, percentile: p50, timesRttTo: us-east4, below: 0.5 }
+  - { metric: operations.failed, region: europe-west3, equals: 0 }

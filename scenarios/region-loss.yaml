@@ -13,7 +13,7 @@
 #   - outages: how much of the time was the lease, and how much the election after it;
 #   - the phase `returned`: strong reads are local in Frankfurt, and cost a WAN round trip in Virginia.
 name: region-loss
-title: The primary region is lost under load; Frankfurt takes over and says what is missing
+title: The primary region is lost under load; Frankfurt takes over and reports the lost writes
 description: >-
   All of us-east4 is cut off and then dies. A forced failover makes europe-west3 the primary region. Which acknowledged writes are
   lost, does the certificate name exactly those, and what becomes of the old region's branch when it comes back?
@@ -52,14 +52,14 @@ timeline:
     fault: { kind: failover, to: europe-west3, force: true }
     name: decision
 expectations:
-  - { figure: failover.count, equals: 1 }
-  - { figure: durability.lost, above: 0 }
-  - { figure: durability.lostUncertified, equals: 0 }
-  - { figure: certificate.commits, above: 0, below: 50 }
-  - { figure: certificate.oldestAgeMs, above: 0, below: 60000 }
-  - { figure: rpoExposure.entries, region: europe-west3, above: 0 }
-  - { figure: outages.count, fault: cables-cut, equals: 1 }
-  - { figure: outages.rtoMs, below: 6000 }
-  - { figure: strongReadMs, region: europe-west3, phase: before, percentile: p50, near: { value: 89, within: 30 } }
-  - { figure: strongReadMs, region: europe-west3, phase: returned, percentile: p50, below: 20 }
-  - { figure: writeMs, region: us-east4, phase: returned, percentile: p50, near: { value: 90, within: 30 } }
+  - { metric: failover.count, equals: 1 }
+  - { metric: durability.lost, above: 0 }
+  - { metric: durability.lostUncertified, equals: 0 }
+  - { metric: certificate.commits, above: 0, below: 50 }
+  - { metric: certificate.oldestAgeMs, above: 0, below: 60000 }
+  - { metric: rpoExposure.entries, region: europe-west3, above: 0 }
+  - { metric: outages.count, fault: cables-cut, equals: 1 }
+  - { metric: outages.rtoMs, below: 6000 }
+  - { metric: strongReadMs, region: europe-west3, phase: before, percentile: p50, near: { value: 89, within: 30 } }
+  - { metric: strongReadMs, region: europe-west3, phase: returned, percentile: p50, below: 20 }
+  - { metric: writeMs, region: us-east4, phase: returned, percentile: p50, near: { value: 90, within: 30 } }

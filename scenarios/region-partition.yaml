@@ -12,10 +12,10 @@
 #     partition are counted in the phase `healed`; they are up to seven seconds stale;
 #   - replication lag after the partition: the backlog arrives at once, with a lag as long as the partition.
 name: region-partition
-title: A replica region is cut off, and reads there grow old
+title: A replica region is partitioned, and its reads become stale
 description: >-
-  Singapore is cut off for seven seconds. Writers in Virginia should not notice; readers in Singapore choose between an old answer and
-  none. How old do answers become, and how soon is everything as before?
+  Singapore is cut off for seven seconds. Writers in Virginia should not notice; readers in Singapore get a stale value
+  or an error. How stale do reads become, and how fast is the recovery?
 topology: deploy
 phases:
   - { name: whole, duration: 4s }
@@ -41,16 +41,16 @@ timeline:
     for: 7s
     name: cable
 expectations:
-  - { figure: durability.lost, equals: 0 }
-  - { figure: operations.failed, region: us-east4, equals: 0 }
-  - { figure: writeMs, region: us-east4, phase: cut, percentile: p99, below: 50 }
-  - { figure: operations.failed, region: asia-southeast1, phase: cut, above: 5 }
-  - { figure: operations.errors, code: outcome_unknown, region: asia-southeast1, above: 0 }
-  - { figure: eventualReadMs, region: asia-southeast1, phase: cut, percentile: p99, below: 50 }
-  - { figure: strongReadMs, region: asia-southeast1, phase: cut, percentile: p50, above: 1000 }
-  - { figure: staleReads.percent, region: asia-southeast1, phase: whole, below: 30 }
-  - { figure: staleReads.percent, region: asia-southeast1, phase: healed, above: 40 }
-  - { figure: staleReads.stalenessMs, region: asia-southeast1, percentile: max, above: 5000, below: 8000 }
-  - { figure: replicationLagMs, region: asia-southeast1, phase: whole, percentile: p50, above: 100, below: 150 }
-  - { figure: replicationLagMs, region: asia-southeast1, percentile: max, above: 6000, below: 10000 }
-  - { figure: operations.failed, region: asia-southeast1, phase: healed, equals: 0 }
+  - { metric: durability.lost, equals: 0 }
+  - { metric: operations.failed, region: us-east4, equals: 0 }
+  - { metric: writeMs, region: us-east4, phase: cut, percentile: p99, below: 50 }
+  - { metric: operations.failed, region: asia-southeast1, phase: cut, above: 5 }
+  - { metric: operations.errors, code: outcome_unknown, region: asia-southeast1, above: 0 }
+  - { metric: eventualReadMs, region: asia-southeast1, phase: cut, percentile: p99, below: 50 }
+  - { metric: strongReadMs, region: asia-southeast1, phase: cut, percentile: p50, above: 1000 }
+  - { metric: staleReads.percent, region: asia-southeast1, phase: whole, below: 30 }
+  - { metric: staleReads.percent, region: asia-southeast1, phase: healed, above: 40 }
+  - { metric: staleReads.stalenessMs, region: asia-southeast1, percentile: max, above: 5000, below: 8000 }
+  - { metric: replicationLagMs, region: asia-southeast1, phase: whole, percentile: p50, above: 100, below: 150 }
+  - { metric: replicationLagMs, region: asia-southeast1, percentile: max, above: 6000, below: 10000 }
+  - { metric: operations.failed, region: asia-southeast1, phase: healed, equals: 0 }

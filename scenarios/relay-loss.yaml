@@ -10,7 +10,7 @@
 #   - the phase `returned`: the relay catches up with a lag of up to its six seconds of downtime, then returns to
 #     normal.
 name: relay-loss
-title: A region's relay dies, and its sibling takes over the ocean
+title: A region's relay dies, and its sibling takes over replication
 description: >-
   The relay of Frankfurt is killed under load and comes back later. How far does the region fall behind, and do its readers notice?
 topology: deploy
@@ -37,12 +37,12 @@ timeline:
     for: 6s
     name: relay
 expectations:
-  - { figure: durability.lost, equals: 0 }
-  - { figure: operations.failed, region: europe-west3, equals: 0 }
-  - { figure: operations.failed, region: us-east4, equals: 0 }
-  - { figure: replicationLagMs, region: europe-west3, phase: relayed, percentile: p99, below: 200 }
-  - { figure: replicationLagMs, region: europe-west3, phase: takeover, percentile: max, above: 500, below: 4000 }
-  - { figure: replicationLagMs, region: europe-west3, phase: takeover, percentile: p50, above: 40, below: 80 }
-  - { figure: staleReads.stalenessMs, region: europe-west3, percentile: max, above: 300, below: 4000 }
-  - { figure: replicationLagMs, region: asia-southeast1, phase: takeover, percentile: p50, above: 100, below: 150 }
-  - { figure: writeMs, region: us-east4, phase: takeover, percentile: p99, below: 50 }
+  - { metric: durability.lost, equals: 0 }
+  - { metric: operations.failed, region: europe-west3, equals: 0 }
+  - { metric: operations.failed, region: us-east4, equals: 0 }
+  - { metric: replicationLagMs, region: europe-west3, phase: relayed, percentile: p99, below: 200 }
+  - { metric: replicationLagMs, region: europe-west3, phase: takeover, percentile: max, above: 500, below: 4000 }
+  - { metric: replicationLagMs, region: europe-west3, phase: takeover, percentile: p50, above: 40, below: 80 }
+  - { metric: staleReads.stalenessMs, region: europe-west3, percentile: max, above: 300, below: 4000 }
+  - { metric: replicationLagMs, region: asia-southeast1, phase: takeover, percentile: p50, above: 100, below: 150 }
+  - { metric: writeMs, region: us-east4, phase: takeover, percentile: p99, below: 50 }

@@ -10,8 +10,8 @@
 name: replication-lag
 title: Replication lag from us-east4 to Frankfurt and Singapore
 description: >-
-  Clients on three continents share a few hot keys. Writes go to us-east4; how long until the others see them,
-  and how often do they read something old in between?
+  Clients on three continents share a few hot keys. Writes go to us-east4; how long until the others see them, and how
+  often are their reads stale?
 topology: deploy
 seed: 1
 warmup: 3s
@@ -41,11 +41,11 @@ workloads:
     keys: *shared
     valueSizeBytes: 200
 expectations:
-  - { figure: eventualReadMs, region: asia-southeast1, percentile: p50, below: 10 }
-  - { figure: strongReadMs, region: asia-southeast1, percentile: p50, timesRttTo: us-east4, above: 1.0, below: 1.3 }
-  - { figure: replicationLagMs, region: asia-southeast1, percentile: p50, timesRttTo: us-east4, above: 0.5, below: 1.0 }
-  - { figure: replicationLagMs, region: europe-west3, percentile: p50, timesRttTo: us-east4, above: 0.5, below: 1.0 }
-  - { figure: timeToVisibleMs, region: asia-southeast1, percentile: p50, timesRttTo: us-east4, below: 1.0 }
-  - { figure: staleReads.stale, region: asia-southeast1, above: 0 }
-  - { figure: durability.lost, equals: 0 }
-  - { figure: durability.datacentersDurableAtAckMin, atLeast: 2 }
+  - { metric: eventualReadMs, region: asia-southeast1, percentile: p50, below: 10 }
+  - { metric: strongReadMs, region: asia-southeast1, percentile: p50, timesRttTo: us-east4, above: 1.0, below: 1.3 }
+  - { metric: replicationLagMs, region: asia-southeast1, percentile: p50, timesRttTo: us-east4, above: 0.5, below: 1.0 }
+  - { metric: replicationLagMs, region: europe-west3, percentile: p50, timesRttTo: us-east4, above: 0.5, below: 1.0 }
+  - { metric: timeToVisibleMs, region: asia-southeast1, percentile: p50, timesRttTo: us-east4, below: 1.0 }
+  - { metric: staleReads.stale, region: asia-southeast1, above: 0 }
+  - { metric: durability.lost, equals: 0 }
+  - { metric: durability.datacentersDurableAtAckMin, atLeast: 2 }

@@ -11,7 +11,8 @@
 #   - durability: every acknowledged write is kept; eventual reads near a restarting datacenter go to its sibling.
 name: rolling-restart
 title: Every datacenter is restarted in turn under load
-description: Seven restarts one after the other, each waiting for the datacenter before, with a probe that writes every 50 ms.
+description: >-
+  Seven sequential restarts, each after the previous datacenter has caught up, with a probe that writes every 50 ms.
 topology: deploy
 duration: 26s
 workloads:
@@ -34,10 +35,10 @@ timeline:
   - { when: caught-up, after: 500ms, fault: { kind: restart, target: asia-southeast1-a } }
   - { when: caught-up, after: 500ms, fault: { kind: restart, target: asia-southeast1-b } }
 expectations:
-  - { figure: durability.lost, equals: 0 }
-  - { figure: durability.datacentersDurableAtAckMin, atLeast: 2 }
-  - { figure: writeMs, region: us-east4, percentile: p99, below: 5000 }
-  - { figure: operations.failed, region: us-east4, equals: 0 }
-  - { figure: operations.failed, region: europe-west3, equals: 0 }
-  - { figure: operations.failed, region: asia-southeast1, equals: 0 }
-  - { figure: eventualReadMs, region: europe-west3, percentile: p50, timesRttTo: us-east4, below: 0.5 }
+  - { metric: durability.lost, equals: 0 }
+  - { metric: durability.datacentersDurableAtAckMin, atLeast: 2 }
+  - { metric: writeMs, region: us-east4, percentile: p99, below: 5000 }
+  - { metric: operations.failed, region: us-east4, equals: 0 }
+  - { metric: operations.failed, region: europe-west3, equals: 0 }
+  - { metric: operations.failed, region: asia-southeast1, equals: 0 }
+  - { metric: eventualReadMs, region: europe-west3, percentile: p50, timesRttTo: us-east4, below: 0.5 }

@@ -12,7 +12,8 @@
 name: stale-reads-under-load
 title: Ten times the writes, the same lag, several times the stale reads
 description: >-
-  A few people in Virginia edit twenty hot keys, then a crowd does. Frankfurt and Singapore read them at eventual all the time.
+  Clients in Virginia write twenty hot keys, first at a low rate and then at a high one. Frankfurt and Singapore read
+  them with eventual consistency throughout.
 topology: deploy
 warmup: 1s
 phases:
@@ -44,7 +45,7 @@ workloads:
     keys: *articles
 expectations:
   - {
-      figure: replicationLagMs,
+      metric: replicationLagMs,
       phase: quiet,
       region: asia-southeast1,
       percentile: p50,
@@ -53,7 +54,7 @@ expectations:
       below: 0.7,
     }
   - {
-      figure: replicationLagMs,
+      metric: replicationLagMs,
       phase: busy,
       region: asia-southeast1,
       percentile: p50,
@@ -61,16 +62,16 @@ expectations:
       above: 0.5,
       below: 0.7,
     }
-  - { figure: staleReads.percent, phase: quiet, region: asia-southeast1, below: 14 }
-  - { figure: staleReads.percent, phase: busy, region: asia-southeast1, above: 20 }
-  - { figure: staleReads.percent, phase: quiet, region: europe-west3, below: 8 }
-  - { figure: staleReads.percent, phase: busy, region: europe-west3, above: 8 }
+  - { metric: staleReads.percent, phase: quiet, region: asia-southeast1, below: 14 }
+  - { metric: staleReads.percent, phase: busy, region: asia-southeast1, above: 20 }
+  - { metric: staleReads.percent, phase: quiet, region: europe-west3, below: 8 }
+  - { metric: staleReads.percent, phase: busy, region: europe-west3, above: 8 }
   - {
-      figure: staleReads.stalenessMs,
+      metric: staleReads.stalenessMs,
       phase: busy,
       region: asia-southeast1,
       percentile: p90,
       timesRttTo: us-east4,
       below: 1.0,
     }
-  - { figure: eventualReadMs, phase: busy, region: asia-southeast1, percentile: p50, timesRttTo: us-east4, below: 0.3 }
+  - { metric: eventualReadMs, phase: busy, region: asia-southeast1, percentile: p50, timesRttTo: us-east4, below: 0.3 }

@@ -22,6 +22,6 @@ workloads:
     keys: { prefix: document, count: 1000 }
     valueSizeBytes: 4000
 expectations:
-  - { figure: replicationLagMs, region: asia-southeast1, percentile: p99, below: 1000 }
-  - { figure: saturation.count, equals: 0 }
-  - { figure: durability.lost, equals: 0 }
+  - { metric: replicationLagMs, region: asia-southeast1, percentile: p99, below: 1000 }
+  - { metric: saturation.count, equals: 0 }
+  - { metric: durability.lost, equals: 0 }

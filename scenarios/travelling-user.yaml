@@ -10,8 +10,10 @@
 #   - session reads in Singapore: 1 ms, except in the phase slow, when they wait for entries that take 300 ms;
 #   - strong reads in Singapore: always a round trip. A session gives nearly the same guarantees at almost no cost.
 name: travelling-user
-title: People travel between three regions, and only a session keeps up with them
-description: Three groups go round the world at eventual, with a session and at strong, and look at what they wrote as soon as they arrive.
+title: Users travel between three regions, and eventual reads miss their writes
+description: >-
+  Three groups of users move between regions with eventual, session and strong reads, and read their own writes on
+  arrival.
 # On processes, opening a client takes longer than replicating an entry, so the race needs virtual time.
 clocks: [sim]
 topology: deploy
@@ -48,11 +50,11 @@ timeline:
     fault: { kind: slow-link, a: "relay:asia-southeast1", b: us-east4, rttMs: 600 }
     for: 5s
 expectations:
-  - { figure: workload, workload: eventual-people, count: readYourWrites, above: 5 }
-  - { figure: workload, workload: session-people, count: readYourWrites, equals: 0 }
-  - { figure: workload, workload: session-people, count: monotonicReads, equals: 0 }
-  - { figure: workload, workload: strong-people, count: readYourWrites, equals: 0 }
-  - { figure: workload, workload: session-people, count: moves, above: 40 }
-  - { figure: sessionReadMs, phase: calm, region: asia-southeast1, percentile: p50, below: 10 }
-  - { figure: sessionReadMs, phase: slow, region: asia-southeast1, percentile: p90, above: 50, below: 400 }
-  - { figure: strongReadMs, region: asia-southeast1, percentile: p50, timesRttTo: us-east4, atLeast: 1, below: 1.3 }
+  - { metric: workload, workload: eventual-people, count: readYourWrites, above: 5 }
+  - { metric: workload, workload: session-people, count: readYourWrites, equals: 0 }
+  - { metric: workload, workload: session-people, count: monotonicReads, equals: 0 }
+  - { metric: workload, workload: strong-people, count: readYourWrites, equals: 0 }
+  - { metric: workload, workload: session-people, count: moves, above: 40 }
+  - { metric: sessionReadMs, phase: calm, region: asia-southeast1, percentile: p50, below: 10 }
+  - { metric: sessionReadMs, phase: slow, region: asia-southeast1, percentile: p90, above: 50, below: 400 }
+  - { metric: strongReadMs, region: asia-southeast1, percentile: p50, timesRttTo: us-east4, atLeast: 1, below: 1.3 }

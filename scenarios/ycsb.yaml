@@ -32,9 +32,9 @@ workloads:
   - { ycsb: e, phases: [e], clientRegion: europe-west3, clients: 2, ratePerSecond: 60, keys: *users }
   - { ycsb: f, phases: [f], clientRegion: europe-west3, clients: 2, ratePerSecond: 60, keys: *users }
 expectations:
-  - { figure: writeMs, phase: a, region: europe-west3, percentile: p50, timesRttTo: us-east4, atLeast: 1, below: 1.5 }
+  - { metric: writeMs, phase: a, region: europe-west3, percentile: p50, timesRttTo: us-east4, atLeast: 1, below: 1.5 }
   - {
-      figure: transactionMs,
+      metric: transactionMs,
       phase: f,
       region: europe-west3,
       percentile: p50,
@@ -42,9 +42,9 @@ expectations:
       atLeast: 2,
       below: 3,
     }
-  - { figure: eventualReadMs, phase: c, region: europe-west3, percentile: p50, timesRttTo: us-east4, below: 0.3 }
-  - { figure: listMs, phase: e, region: europe-west3, percentile: p50, timesRttTo: us-east4, below: 0.5 }
-  - { figure: staleReads.stale, phase: c, region: europe-west3, atMost: 3 }
-  - { figure: staleReads.stale, phase: a, region: europe-west3, above: 0 }
-  - { figure: staleReads.percent, phase: d, region: europe-west3, below: 10 }
-  - { figure: operations.failed, region: europe-west3, equals: 0 }
+  - { metric: eventualReadMs, phase: c, region: europe-west3, percentile: p50, timesRttTo: us-east4, below: 0.3 }
+  - { metric: listMs, phase: e, region: europe-west3, percentile: p50, timesRttTo: us-east4, below: 0.5 }
+  - { metric: staleReads.stale, phase: c, region: europe-west3, atMost: 3 }
+  - { metric: staleReads.stale, phase: a, region: europe-west3, above: 0 }
+  - { metric: staleReads.percent, phase: d, region: europe-west3, below: 10 }
+  - { metric: operations.failed, region: europe-west3, equals: 0 }

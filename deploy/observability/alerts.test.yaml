@@ -15,7 +15,7 @@ tests:
           - exp_labels: { severity: warning, job: kvorum, instance: a }
             exp_annotations:
               summary: a cannot be scraped.
-              description: Look at its process, and at the token and authority of the scrape.
+              description: Check its process, and the token and CA in the scrape configuration.
 
   - interval: 1m
     input_series:
@@ -30,8 +30,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: kvorum, instance: a }
             exp_annotations:
-              summary: a votes and knows no leader.
-              description: Writes need a majority of the voters. Bring them back, or fail over.
+              summary: a is a voter and has no leader.
+              description: Writes need a majority of the voters. Restart them, or fail over.
 
   - interval: 1m
     input_series:
@@ -44,8 +44,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: kvorum, instance: a }
             exp_annotations:
-              summary: a leads without the region lease.
-              description: It acknowledges nothing until it reaches a majority of the regions.
+              summary: a is the leader but does not hold the region lease.
+              description: It rejects writes and strong reads until it reaches a majority of regions.
 
   - interval: 1m
     input_series:
@@ -58,8 +58,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: kvorum, instance: a }
             exp_annotations:
-              summary: a has another state than the others.
-              description: It serves nothing. Keep a copy of its folder for a bug report, then wipe it.
+              summary: a has diverged from the other replicas.
+              description: It has stopped serving. Keep a copy of its data folder for a bug report, then wipe it.
 
   - interval: 1m
     input_series:
@@ -73,7 +73,7 @@ tests:
           - exp_labels: { severity: critical, job: kvorum, instance: a }
             exp_annotations:
               summary: a has a full disk.
-              description: Make room. It writes again by itself.
+              description: Free disk space. Writes resume automatically.
 
   - interval: 1m
     input_series:
@@ -86,8 +86,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: kvorum, instance: a }
             exp_annotations:
-              summary: a hears nothing of the leader.
-              description: Its eventual reads grow old. Look for peer_unreached in its log.
+              summary: a has lost contact with the leader.
+              description: Its eventual reads are increasingly stale. Look for peer_unreached in its log.
 
   - interval: 1m
     input_series:
@@ -103,7 +103,7 @@ tests:
           - exp_labels: { severity: warning, job: kvorum, instance: a }
             exp_annotations:
               summary: a is more than a minute behind.
-              description: A forced failover to it would lose these writes. Look at its link and its disk.
+              description: A forced failover to it would lose these writes. Check its link and its disk.
 
   - interval: 1m
     input_series:
@@ -116,8 +116,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: kvorum }
             exp_annotations:
-              summary: kvorum keeps changing its leader.
-              description: Look for slow disks, starved processes and losses between the voters.
+              summary: kvorum has frequent leader elections.
+              description: Look for slow disks, CPU starvation and packet loss between the voters.
 
   - interval: 1m
     input_series:
@@ -131,7 +131,7 @@ tests:
           - exp_labels: { severity: warning, job: kvorum }
             exp_annotations:
               summary: kvorum has begun a new epoch.
-              description: Acknowledged writes may be lost. Look at the quarantined branch, and at the tokens.
+              description: Acknowledged writes may be lost. Check the quarantined branch and the tokens.
 
   - interval: 1m
     input_series:
@@ -149,7 +149,7 @@ tests:
           - exp_labels: { severity: critical, job: kvorum, instance: a }
             exp_annotations:
               summary: a fails more than 5 % of its operations.
-              description: The label outcome of kvorum_operations_total says why.
+              description: The outcome label of kvorum_operations_total shows the cause.
 
   - interval: 1m
     input_series:
@@ -185,7 +185,7 @@ tests:
           - exp_labels: { severity: warning, job: kvorum, instance: a }
             exp_annotations:
               summary: a takes more than a second for 1 % of its commits.
-              description: If kvorum_quorum_seconds is high too, look at the disks of the voters.
+              description: If kvorum_quorum_seconds is high too, check the disks of the voters.
 
   - interval: 1m
     input_series:
@@ -198,8 +198,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: kvorum, instance: a }
             exp_annotations:
-              summary: a has a certificate that lasts less than 14 days.
-              description: Replace its files. It needs no restart.
+              summary: a has a certificate that expires within 14 days.
+              description: Replace the certificate files. No restart is needed.
 
   - interval: 1m
     input_series:
@@ -212,8 +212,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: kvorum, instance: a }
             exp_annotations:
-              summary: a has a certificate that lasts less than a day.
-              description: Replace its files, or clients and peers will refuse it.
+              summary: a has a certificate that expires within a day.
+              description: Replace the certificate files, or clients and peers will reject the node.
 
   - interval: 1m
     input_series:
@@ -226,5 +226,5 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: kvorum, instance: a }
             exp_annotations:
-              summary: a refuses more than a call a second.
+              summary: a rejects more than one call per second.
               description: A token may have expired. access_refused in its log has the reason.

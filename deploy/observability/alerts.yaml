@@ -8,37 +8,37 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} cannot be scraped."
-          description: Look at its process, and at the token and authority of the scrape.
+          description: Check its process, and the token and CA in the scrape configuration.
 
       - alert: KvorumNoLeader
         expr: kvorum_has_leader == 0 and kvorum_is_voter == 1
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} votes and knows no leader."
-          description: Writes need a majority of the voters. Bring them back, or fail over.
+          summary: "{{ $labels.instance }} is a voter and has no leader."
+          description: Writes need a majority of the voters. Restart them, or fail over.
 
       - alert: KvorumRegionFenced
         expr: kvorum_is_fenced == 1
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} leads without the region lease."
-          description: It acknowledges nothing until it reaches a majority of the regions.
+          summary: "{{ $labels.instance }} is the leader but does not hold the region lease."
+          description: It rejects writes and strong reads until it reaches a majority of regions.
 
       - alert: KvorumDiverged
         expr: kvorum_is_diverged == 1
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} has another state than the others."
-          description: It serves nothing. Keep a copy of its folder for a bug report, then wipe it.
+          summary: "{{ $labels.instance }} has diverged from the other replicas."
+          description: It has stopped serving. Keep a copy of its data folder for a bug report, then wipe it.
 
       - alert: KvorumDiskFull
         expr: max_over_time(kvorum_is_disk_full[2m]) == 1
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has a full disk."
-          description: Make room. It writes again by itself.
+          description: Free disk space. Writes resume automatically.
 
       - alert: KvorumCutOff
         expr: |
@@ -47,8 +47,8 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} hears nothing of the leader."
-          description: Its eventual reads grow old. Look for peer_unreached in its log.
+          summary: "{{ $labels.instance }} has lost contact with the leader."
+          description: Its eventual reads are increasingly stale. Look for peer_unreached in its log.
 
       - alert: KvorumReplicaBehind
         expr: kvorum_applied_index < on (job) group_left max by (job) (kvorum_commit_index offset 1m)
@@ -56,21 +56,21 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} is more than a minute behind."
-          description: A forced failover to it would lose these writes. Look at its link and its disk.
+          description: A forced failover to it would lose these writes. Check its link and its disk.
 
       - alert: KvorumFrequentElections
         expr: max by (job) (changes(kvorum_term[15m])) > 4
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }} keeps changing its leader."
-          description: Look for slow disks, starved processes and losses between the voters.
+          summary: "{{ $labels.job }} has frequent leader elections."
+          description: Look for slow disks, CPU starvation and packet loss between the voters.
 
       - alert: KvorumForcedFailover
         expr: max by (job) (kvorum_epoch) > max by (job) (max_over_time(kvorum_epoch[1h] offset 15m))
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }} has begun a new epoch."
-          description: Acknowledged writes may be lost. Look at the quarantined branch, and at the tokens.
+          description: Acknowledged writes may be lost. Check the quarantined branch and the tokens.
 
       - alert: KvorumOperationsFailing
         expr: |
@@ -80,7 +80,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} fails more than 5 % of its operations."
-          description: The label outcome of kvorum_operations_total says why.
+          description: The outcome label of kvorum_operations_total shows the cause.
 
       - alert: KvorumCommitsSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kvorum_operation_duration_seconds_bucket{operation="commit"}[5m]))) > 1
@@ -88,26 +88,26 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} takes more than a second for 1 % of its commits."
-          description: If kvorum_quorum_seconds is high too, look at the disks of the voters.
+          description: If kvorum_quorum_seconds is high too, check the disks of the voters.
 
       - alert: KvorumCertificateExpiresSoon
         expr: kvorum_certificate_expiration_timestamp_seconds - time() < 14 * 86400
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has a certificate that lasts less than 14 days."
-          description: Replace its files. It needs no restart.
+          summary: "{{ $labels.instance }} has a certificate that expires within 14 days."
+          description: Replace the certificate files. No restart is needed.
 
       - alert: KvorumCertificateExpires
         expr: kvorum_certificate_expiration_timestamp_seconds - time() < 86400
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} has a certificate that lasts less than a day."
-          description: Replace its files, or clients and peers will refuse it.
+          summary: "{{ $labels.instance }} has a certificate that expires within a day."
+          description: Replace the certificate files, or clients and peers will reject the node.
 
       - alert: KvorumCallersRefused
         expr: sum by (job, instance) (rate(kvorum_access_refused_total[5m])) > 1
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} refuses more than a call a second."
+          summary: "{{ $labels.instance }} rejects more than one call per second."
           description: A token may have expired. access_refused in its log has the reason.

@@ -18,31 +18,28 @@ export type Place =
 /** Runs an example on a target, in a temporary database. */
 export async function withStores(
   place: Place,
-  story: (clients: Pick<Stage, "near" | "far">) => Promise<void>,
+  run: (clients: Pick<Stage, "near" | "far">) => Promise<void>,
 ): Promise<void> {
   switch (place.kind) {
     case "embedded": {
       using kv = await openKv(":memory:");
-      return await story({ near: kv, far: kv });
+      return await run({ near: kv, far: kv });
     }
     case "emulated": {
       await using cluster = await createCluster("deploy");
-      return await story({ near: cluster.client(NEAR_REGION), far: cluster.client(FAR_REGION) });
+      return await run({ near: cluster.client(NEAR_REGION), far: cluster.client(FAR_REGION) });
     }
     case "cluster":
-      return await onCluster(place.address, story);
+      return await onCluster(place.address, run);
   }
 }
 
-async function onCluster(
-  address: string,
-  story: (clients: Pick<Stage, "near" | "far">) => Promise<void>,
-): Promise<void> {
+async function onCluster(address: string, run: (clients: Pick<Stage, "near" | "far">) => Promise<void>): Promise<void> {
   const database = `example-${Date.now()}`;
   using near = await openKv(address, { region: NEAR_REGION, database });
   using far = await openKv(address, { region: FAR_REGION, database });
   try {
-    await story({ near, far });
+    await run({ near, far });
   } finally {
     await near.dropDatabase(database);
   }

@@ -71,8 +71,8 @@ test("lesson, a stale read: the local replica is fast but stale, and the latest 
     expect.stringContaining("blue"),
   ]);
   await reader.advance();
-  const strong = await reader.answer("A trip to Virginia and back");
-  expect(strong).toContain("As you said");
+  const strong = await reader.answer("A round trip to Virginia");
+  expect(strong).toContain("As you predicted");
   expect(strong).toContain("green, after");
   expect(durationsIn(strong)[0]).toBeGreaterThan(50 * nearMs);
   await reader.advance();
@@ -87,7 +87,7 @@ test("lesson, read your own writes: an eventual read misses the write, and a ses
   expect(await reader.answer("draft 2")).toMatch(/showed draft 1, [\d.]+ ms after “draft 2” had been committed/);
   await reader.advance();
   const session = await reader.answer("draft 3, after a wait");
-  expect(session).toMatch(/As you said.*draft 3, after/s);
+  expect(session).toMatch(/As you predicted.*draft 3, after/s);
   const [sessionMs, withoutMs = 0] = durationsIn(session);
   expect(sessionMs).toBeGreaterThan(50 * withoutMs);
   await reader.advance();
@@ -101,7 +101,7 @@ test("lesson, three voters: two continue without the leader, one alone does not"
   expect(durationsIn(one)[0]).toBeGreaterThan(200);
   await reader.advance();
   const two = await reader.answer("Yes, one is enough");
-  expect(two).toMatch(/the client gave up.*Reading still works.*still here/s);
+  expect(two).toMatch(/the client timed out.*Reading still works.*still here/s);
   expect(durationsIn(two)[0]).toBeGreaterThanOrEqual(10_000);
   await reader.advance();
   expect(durationsIn(await reader.answer("Switch them on again"))[0]).toBeLessThan(1_000);
@@ -127,12 +127,12 @@ test("lesson, a cut cable: writers are unaffected, partitioned readers get a sta
 
 test("lesson, a lost region: the unreplicated order is lost, listed and quarantined", async () => {
   await using reader = await begin("A lost region");
-  expect(await reader.answer("Yes")).toContain("As you said");
+  expect(await reader.answer("Yes")).toContain("As you predicted");
   expect(await valueIn(reader.page, "Virginia")).toBe("order 2");
   await reader.advance();
   expect(await reader.answer("Frankfurt has it")).toMatch(/newest order is order 1.*lists 1 write/s);
   await reader.advance();
-  expect(await reader.answer("order 1, and order 2 is kept aside")).toMatch(/As you said.*as the branch/s);
+  expect(await reader.answer("order 1, and order 2 is kept aside")).toMatch(/As you predicted.*as the branch/s);
   await reader.advance();
   await untilInOrder(reader.page);
 });
@@ -159,5 +159,5 @@ test("lesson: after a rewind, the reader is returned to the lesson's current poi
   await reader.advance();
   await reader.page.getByRole("slider").press("Home");
   await reader.page.getByText("0:00.00").waitFor();
-  expect(await reader.answer("A trip to Virginia and back")).toContain("green, after");
+  expect(await reader.answer("A round trip to Virginia")).toContain("green, after");
 });

@@ -120,7 +120,7 @@ test("scenario: replication lag, measured from inside the networks, leaves its r
 
 test("scenario: inside the networks, killing a container is rejected before the run starts", async () => {
   const refused = compose(["run", "--rm", "-T", "scenario", "leader-crash", "--json"]);
-  await expect(refused).rejects.toThrow(/exit code 2\n.*"code":"invalid_argument".*no Docker engine answers/);
+  await expect(refused).rejects.toThrow(/exit code 2\n.*"code":"invalid_argument".*needs a Docker engine/);
 });
 
 test("scenario: from the host, the leader's container is killed and started again: an outage, and nothing is lost", async () => {

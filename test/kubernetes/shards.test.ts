@@ -49,7 +49,7 @@ test.each([
   ["--seeds 1..2 --shard 0/3", "as many shards as seeds"],
   ["--merge none.json", "none.json cannot be read"],
   ["--merge .", ". cannot be read"],
-  ["--merge /dev/null", "found no result"],
+  ["--merge /dev/null", "found no shard results"],
   ["--merge a --seeds 1..2", "cannot be used with"],
 ])("shards: kvorum sim %s is refused", async (words, reason) => {
   expect(await runHere(workplace, "sim", ...words.split(" "))).toMatchObject({

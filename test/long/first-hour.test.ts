@@ -31,7 +31,7 @@ test("a partitioned region: a strong read names the leader, the local replica an
   expect(await refusal("get", '["a"]', "--region", "west")).toEqual([
     3,
     expect.stringMatching(
-      /^kvorum: west does not reach the leader \(east-\w\)\nits own copy: --consistency eventual\nto mend the links: kvorum fault heal$/,
+      /^kvorum: west cannot reach the leader \(east-\w\)\nto read the local replica: --consistency eventual\nto heal the links: kvorum fault heal$/,
     ),
   ]);
   const copy = await workplace.json("get", '["a"]', "--region", "west", "--consistency", "eventual");
@@ -54,7 +54,7 @@ test("a dead primary region: get says where reads work and how to restore writes
   );
   const { stdout } = await workplace.run("failover", "--to", "west", "--force");
   expect(stdout).toMatch(
-    /\neast had been silent for [\d.]+ s; [\d.]+ s from the command to the next acknowledged write\n/,
+    /\neast had been unresponsive for [\d.]+ s; [\d.]+ s from the command to the next acknowledged write\n/,
   );
   const { leader } = await statusWhen(workplace, (status) => status.leader !== null);
   expect(leader).toMatch(/^west-/);
@@ -66,7 +66,7 @@ test("a dead primary region: get says where reads work and how to restore writes
 test("a second up: starts, after warning of the running cluster and how to address it", async () => {
   const { exitCode, stderr } = await workplace.run("up", "--topology", "local", "--detach");
   expect(exitCode).toBe(0);
-  const [, other = ""] = /a cluster runs here already: .*\n.* kvorum status --cluster (\S+),/.exec(stderr) ?? [];
+  const [, other = ""] = /a cluster is already running here: .*\n.* kvorum status --cluster (\S+),/.exec(stderr) ?? [];
   expect(await workplace.json("status", "--cluster", other)).toMatchObject({ primaryRegion: "west" });
   const { stdout } = await workplace.run("down");
   expect(stdout).toMatch(/^stopped 3 datacenters; .*\nstill running here: /);

@@ -168,7 +168,7 @@ test("tokens: under Deno the SDK connects over TLS, but not to a server that it 
 });
 
 test("tokens: names are unique, tokens survive a restart, and no secret is in a log or on a disk", async () => {
-  await expect(addToken("shop")).rejects.toThrow(/exit code 2.*there is a token shop already/s);
+  await expect(addToken("shop")).rejects.toThrow(/exit code 2.*a token named shop already exists/s);
   await cluster.stopNode("frankfurt", "SIGTERM");
   await cluster.startNode("frankfurt");
   expect(await askHttps(urlOf("/db/shop"), showing(shop), "POST")).toMatchObject({ status: 200 });

@@ -11,6 +11,8 @@ export interface Schema {
   readonly minimum?: number;
   readonly maximum?: number;
   readonly items?: Schema;
+  readonly deprecated?: boolean;
+  readonly allOf?: readonly Schema[];
   readonly anyOf?: readonly Schema[];
   readonly oneOf?: readonly Schema[];
   readonly properties?: Readonly<Record<string, Schema>>;
@@ -55,7 +57,9 @@ export function defaultText(parent: Schema, name: string): string {
   if (value !== undefined) {
     return code(typeof value === "string" ? value : JSON.stringify(value));
   }
-  return parent.required?.includes(name) ? "required" : "";
+  // A required field that has an alias is the first of two alternatives.
+  const aliased = (parent.allOf ?? []).flatMap(({ oneOf }) => oneOf?.[0]?.required ?? []);
+  return [...(parent.required ?? []), ...aliased].includes(name) ? "required" : "";
 }
 
 function rangeText({ minimum, maximum }: Schema): string {
@@ -96,12 +100,14 @@ function withFields(schema: Schema, isKept: (name: string) => boolean): Schema {
 function fieldTable(schema: Schema, path: string, sections: Sections): string {
   return table(
     ["Field", "Type", "Default", "Description"],
-    Object.entries(schema.properties ?? {}).map(([name, field]) => [
-      code(name),
-      linkedTypeText(field, path === "" ? name : `${path}.${name}`, sections),
-      defaultText(schema, name),
-      prose(field.description ?? ""),
-    ]),
+    Object.entries(schema.properties ?? {})
+      .filter(([, field]) => field.deprecated !== true)
+      .map(([name, field]) => [
+        code(name),
+        linkedTypeText(field, path === "" ? name : `${path}.${name}`, sections),
+        defaultText(schema, name),
+        prose(field.description ?? ""),
+      ]),
   );
 }
 

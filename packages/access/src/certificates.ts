@@ -34,7 +34,7 @@ export interface ServerTls {
 }
 
 export const NO_CERTIFICATE =
-  "a certificate of this cluster's authority is wanted: none was shown, an expired one, or one of another authority";
+  "a certificate signed by this cluster's CA is required: none was presented, or it is expired or signed by another CA";
 
 const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
@@ -133,10 +133,10 @@ export async function checkTlsFiles(files: TlsParts, name: string | null): Promi
 /** @throws KvorumError invalid_config — it cannot be read, or is no PEM */
 export function readPemFile(path: string): string {
   if (path.includes("-----BEGIN")) {
-    refuse("the path of a PEM file is wanted, found what such a file holds");
+    refuse("expected the path of a PEM file, found PEM contents");
   }
   const text = attempt(`${path} cannot be read as PEM`, () => decodeText(readFileSync(path), path));
-  return text.includes("-----BEGIN") ? text : refuse(`${path} is no PEM: it has no line -----BEGIN`);
+  return text.includes("-----BEGIN") ? text : refuse(`${path} is not a PEM file: it has no -----BEGIN line`);
 }
 
 function readParts({ cert, key, ca }: TlsParts): TlsParts {
@@ -150,7 +150,7 @@ async function checkParts(
   const chain = certificatesIn(parts.cert, files.cert);
   const authorities = certificatesIn(parts.ca, files.ca);
   const [own] = chain;
-  const key = attempt(`${files.key} holds no private key without a passphrase`, () => createPrivateKey(parts.key));
+  const key = attempt(`${files.key} contains no unencrypted private key`, () => createPrivateKey(parts.key));
   if (!own.checkPrivateKey(key)) {
     refuse(`${files.key} is not the key of ${files.cert}`);
   }
@@ -164,7 +164,7 @@ async function checkParts(
     );
   }
   if (!chain.some((link) => authorities.some(({ publicKey }) => link.verify(publicKey)))) {
-    refuse(`${files.cert} is signed by none of the authorities in ${files.ca}`);
+    refuse(`${files.cert} is not signed by any CA in ${files.ca}`);
   }
   attempt(`${files.cert} cannot be used`, () => createSecureContext(parts));
   const expiresAtMs = await performMutualHandshake(parts).catch((error: unknown) =>
@@ -179,7 +179,7 @@ async function checkParts(
 function certificatesIn(pem: string, path: string): readonly [X509Certificate, ...X509Certificate[]] {
   const blocks = pem.match(PEM_CERTIFICATE) ?? [];
   const [first, ...rest] = attempt(`${path} is damaged`, () => blocks.map((block) => new X509Certificate(block)));
-  return [first ?? refuse(`${path} holds no certificate`), ...rest];
+  return [first ?? refuse(`${path} contains no certificate`), ...rest];
 }
 
 function attempt<T>(failure: string, work: () => T): T {
@@ -192,6 +192,6 @@ function attempt<T>(failure: string, work: () => T): T {
 
 function refuse(message: string): never {
   throw new KvorumError("invalid_config", `TLS: ${message}`, {
-    remedy: "name the right files; kvorum cert makes some",
+    remedy: "check the paths, or create certificates with kvorum cert",
   });
 }

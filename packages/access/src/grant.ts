@@ -37,7 +37,7 @@ export function parseGrant(given: Omit<Grant, "rights"> & { readonly rights: rea
   validateTokenName(name);
   const rights = RIGHTS.filter((right) => given.rights.includes(right));
   if (rights.length === 0 || rights.length < new Set(given.rights).size) {
-    refuse(`a token has some of the rights ${RIGHTS.join(", ")}, found ${JSON.stringify(given.rights.join())}`);
+    refuse(`a token's rights must be among ${RIGHTS.join(", ")}, found ${JSON.stringify(given.rights.join())}`);
   }
   if (databases.length === 0 || databases.length > TOKEN_DATABASES_MAX) {
     refuse(`a token names 1 to ${TOKEN_DATABASES_MAX} databases, found ${databases.length}`);
@@ -46,9 +46,7 @@ export function parseGrant(given: Omit<Grant, "rights"> & { readonly rights: rea
     validateDatabaseName(database.replace(/\*$/, ""));
   }
   if ((rights.includes("monitor") || rights.includes("operate")) && !databases.includes(EVERY_DATABASE)) {
-    refuse(
-      "the rights monitor and operate show the whole cluster: a token that has them cannot be for some databases only",
-    );
+    refuse("the monitor and operate rights are cluster-wide: a token that has them cannot be restricted to databases");
   }
   if (expiresAtMs !== null && Number.isNaN(new Date(expiresAtMs).getTime())) {
     refuse(`a token expires at a time in ms since 1970, found ${expiresAtMs}`);
@@ -59,7 +57,7 @@ export function parseGrant(given: Omit<Grant, "rights"> & { readonly rights: rea
 /** @throws KvorumError invalid_argument — without the name, which may be a whole token given by mistake */
 export function validateTokenName(name: string): void {
   if (name === ROOT_GRANT.name) {
-    refuse("the root token is a setting of the datacenters (KVORUM_ROOT_TOKEN_FILE): it is changed there");
+    refuse("the root token is a node setting: change it in KVORUM_ROOT_TOKEN_FILE");
   }
   if (!NAME.test(name)) {
     refuse("a token's name is 1 to 63 lower-case letters, digits and hyphens, no hyphen first");

@@ -59,8 +59,8 @@ test("guard: a wrong secret and an unknown name get the same error, and a laggin
 });
 
 test("grants: cluster-wide rights cannot be granted for a subset of databases", () => {
-  expect(() => parseGrant({ ...SHOP, rights: ["operate"] })).toThrow("whole cluster");
+  expect(() => parseGrant({ ...SHOP, rights: ["operate"] })).toThrow("cluster-wide");
   expect(() => parseGrant({ ...SHOP, rights: ["read", "wirte"] })).toThrow("wirte");
   expect(() => parseGrant({ ...SHOP, databases: ["@tokens"] })).toThrow("a database's name");
-  expect(() => parseGrant({ ...SHOP, name: "root" })).toThrow("a setting of the datacenters");
+  expect(() => parseGrant({ ...SHOP, name: "root" })).toThrow("a node setting");
 });

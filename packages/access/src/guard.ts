@@ -54,14 +54,14 @@ export class TokenGuard implements Guard {
 
   authorize(token: string | undefined, need: Need): Verdict {
     if (token === undefined) {
-      return this.#refuse("unauthenticated", "this cluster wants a token, and none was shown");
+      return this.#refuse("unauthenticated", "this cluster requires a token, and none was presented");
     }
     const nowMs = this.#options.wallNowMs();
     const identified = this.#identify(token, nowMs);
     if (identified === undefined) {
       return this.#options.isCatchingUp()
         ? this.#refuse("unreachable", "this datacenter is catching up and does not know the token yet")
-        : this.#refuse("unauthenticated", "the token is none of this cluster, or it was revoked");
+        : this.#refuse("unauthenticated", "the token is unknown to this cluster, or was revoked");
     }
     const { grant } = identified;
     if (grant.expiresAtMs !== null && nowMs >= grant.expiresAtMs) {

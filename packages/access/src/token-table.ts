@@ -85,7 +85,7 @@ export class TokenTable {
     if (outcome.kind === "check_failed") {
       throw new KvorumError(
         "invalid_argument",
-        `there is a token ${grant.name} already: revoke it, or take another name`,
+        `a token named ${grant.name} already exists: revoke it, or choose another name`,
       );
     }
   }

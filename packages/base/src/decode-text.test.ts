@@ -36,7 +36,7 @@ test("decodeText: reports a recognizable foreign encoding, and binary input", ()
     /^x\.yaml:2:1: not UTF-8; as Windows-1252 .* reads: title: Müllers Café; save the file as UTF-8$/,
   );
   expect(() => decodeText(Uint8Array.of(0x89, 0x50, 0x0a, 0, 0), "x.png")).toThrow(/^x\.png:2:1: a zero byte/);
-  expect(() => decodeText(Uint8Array.of(0xff, 0xfe, 0x41), "x")).toThrow(/^x:1:1: it begins like UTF-16/);
+  expect(() => decodeText(Uint8Array.of(0xff, 0xfe, 0x41), "x")).toThrow(/^x:1:1: it starts like UTF-16/);
 });
 
 test("findForeignLine: shows a word deep in a long line with its context", () => {

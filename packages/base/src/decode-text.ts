@@ -36,7 +36,7 @@ export function decodeText(bytes: Uint8Array, fileName: string): string {
     // The cause is determined below.
   }
   const foreign = encoding === "utf-8" ? findForeignLine(bytes) : undefined;
-  const { line, problem } = foreign ?? { line: 1, problem: "it begins like UTF-16 and is no text in it" };
+  const { line, problem } = foreign ?? { line: 1, problem: "it starts like UTF-16 but is not valid UTF-16" };
   throw new KvorumError("invalid_config", `${fileName}:${line}:1: ${problem}`);
 }
 
@@ -49,7 +49,7 @@ export interface ForeignLine {
 /** The first line that is not valid UTF-8 text, or undefined if there is none. */
 export function findForeignLine(bytes: Uint8Array): ForeignLine | undefined {
   if (bytes.includes(0)) {
-    return { line: 1 + count(bytes.subarray(0, bytes.indexOf(0)), NEWLINE), problem: "a zero byte: this is no text" };
+    return { line: 1 + count(bytes.subarray(0, bytes.indexOf(0)), NEWLINE), problem: "a zero byte: this is not text" };
   }
   for (let line = 1, start = 0; start < bytes.length; line++) {
     const end = bytes.indexOf(NEWLINE, start);

@@ -38,7 +38,7 @@ function checkState(
   if (provenance === null) {
     if (timeline.earliestPosition(reads, 0) === null) {
       builder.violate(
-        `${describeOperation(operation)} saw ${describeReads(reads)}, which is no prefix of the log`,
+        `${describeOperation(operation)} saw ${describeReads(reads)}, which is not a prefix of the log`,
         operation,
         ...reads.map(({ versionstamp }) => commitByVersionstamp.get(versionstamp ?? "")?.operation),
       );

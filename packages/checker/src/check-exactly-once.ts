@@ -28,7 +28,7 @@ function checkAnswers({ attempts, operation }: LogicalCommit, log: ReplicatedLog
     const isSame = attempt.outcome === operation.outcome && attempt.versionstamp === operation.versionstamp;
     if (isTold && !isSame && !isLost(log, operation.versionstamp) && !isLost(log, attempt.versionstamp)) {
       builder.violate(
-        `one commit was told two outcomes: ${describeOperation(operation)} ${describePlace(operation.versionstamp)}, ${describeOperation(attempt)} ${describePlace(attempt.versionstamp)}`,
+        `one commit returned two outcomes: ${describeOperation(operation)} ${describePlace(operation.versionstamp)}, ${describeOperation(attempt)} ${describePlace(attempt.versionstamp)}`,
         attempt,
         operation,
       );
@@ -64,7 +64,7 @@ function checkIds({ log, commits }: CommittedHistory, builder: VerdictBuilder): 
       firstById.set(id, first ?? versionstamp);
       if (first !== undefined && first !== versionstamp) {
         builder.violate(
-          `commit ${id} stands in the log twice, at ${first} and at ${versionstamp}`,
+          `commit ${id} appears in the log twice, at ${first} and at ${versionstamp}`,
           byId.get(id)?.operation,
         );
       }
@@ -96,7 +96,7 @@ function checkSignatures(history: CommittedHistory, builder: VerdictBuilder): vo
     const versionstamps = found.get(signature) ?? [];
     if (versionstamps.length > commits.length) {
       builder.violate(
-        `${signature} was asked for ${commits.length} times and stands in the log ${versionstamps.length} times, at ${versionstamps.join(" and ")}`,
+        `${signature} was requested ${commits.length} times and appears in the log ${versionstamps.length} times, at ${versionstamps.join(" and ")}`,
         ...commits.map(({ operation }) => operation),
       );
     }

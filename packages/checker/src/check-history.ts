@@ -81,5 +81,5 @@ function reportOf(checker: CheckerName, result: Verdict | string): CheckerReport
   }
   return checked > 0
     ? { ...counts, status: "passed", reason: null }
-    : { ...counts, status: "skipped", reason: "the history holds nothing that it checks" };
+    : { ...counts, status: "skipped", reason: "the history has no operations for this check" };
 }

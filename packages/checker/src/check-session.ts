@@ -58,7 +58,7 @@ function checkBookmark(operation: CompletedOperation, history: CommittedHistory,
   const branch = findBranch(history.log, seen);
   if (branch !== null && findBranch(history.log, served) !== branch) {
     builder.violate(
-      `${describeOperation(operation)} carried bookmark ${seen} of a branch that was left behind, and was served from ${served} instead of being told so`,
+      `${describeOperation(operation)} carried bookmark ${seen} of an abandoned branch, and was served from ${served} instead of failing`,
       operation,
     );
   }
@@ -104,7 +104,7 @@ class SessionChecker {
       );
     } else if (owner !== null && this.#hasLeftBranch(operation, owner)) {
       this.#builder.violate(
-        `${describeOperation(operation)} of session ${operation.session} ${describeServed(operation)}, although the session had seen a branch that was left behind: ${describeOperation(owner)}`,
+        `${describeOperation(operation)} of session ${operation.session} ${describeServed(operation)}, although the session had seen an abandoned branch: ${describeOperation(owner)}`,
         operation,
         owner,
       );

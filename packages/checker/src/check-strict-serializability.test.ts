@@ -24,7 +24,7 @@ test("strict serializability: a stale read is one that started after the newer v
     { by: "a", ms: [20, 30], wrote: { x: "2" }, end: 2 },
     { by: "b", ms: [31, 40], saw: { x: ["1", 1] } },
   ]);
-  expect(message).toMatch(/read #2 of b .* saw x = 1 .*commit #1 of a .* already been told/);
+  expect(message).toMatch(/read #2 of b .* saw x = 1 .*commit #1 of a .* already observed/);
 });
 
 test("strict serializability: once one reader has seen a value, a later one does not miss it", () => {
@@ -41,7 +41,7 @@ test("strict serializability: a value cannot be read before it was written", () 
     { by: "a", ms: [0, 10], saw: { x: ["1", 1] } },
     { by: "w", ms: [11, 20], wrote: { x: "1" }, end: 1 },
   ];
-  expect(messages(lines)[0]).toMatch(/commit #1 of w .* before what ok read #0 of a/);
+  expect(messages(lines)[0]).toMatch(/commit #1 of w .* before a state that ok read #0 of a/);
 });
 
 test("strict serializability: a value that was never written cannot be read", () => {
@@ -50,7 +50,7 @@ test("strict serializability: a value that was never written cannot be read", ()
     { by: "w", ms: [0, 10], wrote: { x: "1" }, end: 1 },
     { by: "a", ms: [11, 20], saw: { x: ["other", 1] } },
   ]);
-  expect(other[0]).toMatch(/which was never so/);
+  expect(other[0]).toMatch(/which never existed/);
 });
 
 test("strict serializability: the versionstamps of commits follow real time", () => {
@@ -58,7 +58,7 @@ test("strict serializability: the versionstamps of commits follow real time", ()
     { by: "a", ms: [0, 10], wrote: { x: "1" }, end: 2 },
     { by: "b", ms: [11, 20], wrote: { y: "1" }, end: 1 },
   ];
-  expect(messages(lines)[0]).toMatch(/commit #1 of b .* before what ok commit #0 of a/);
+  expect(messages(lines)[0]).toMatch(/commit #1 of b .* before a state that ok commit #0 of a/);
 });
 
 test("strict serializability: a deposed leader that still serves reads is detected", () => {
@@ -77,7 +77,7 @@ test("strict serializability: a read of several keys sees one snapshot", () => {
     { by: "b", ms: [0, 100], wrote: { x: "2", y: "2" }, end: 2 },
   ];
   const torn = messages([...writes, { by: "c", ms: [10, 90], saw: { x: ["2", 2], y: ["1", 1] } }]);
-  expect(torn[0]).toMatch(/never so at one moment/);
+  expect(torn[0]).toMatch(/matches no single state/);
   expect(messages([...writes, { by: "c", ms: [10, 90], saw: { x: ["1", 1], y: ["1", 1] } }])).toEqual([]);
 });
 
@@ -103,7 +103,7 @@ test("strict serializability: a check is reported as failed only if it failed", 
   const setup: Line = { by: "s", ms: [0, 10], wrote: { x: "1" }, end: 1 };
   const refusal = { by: "a", ms: [20, 30], wrote: { x: "2" }, end: "check_failed", failedChecks: [0] } as const;
   expect(messages([setup, { ...refusal, checks: { x: null } }])).toEqual([]);
-  expect(messages([setup, { ...refusal, checks: { x: 1 } }])[0]).toMatch(/none of its checks/);
+  expect(messages([setup, { ...refusal, checks: { x: 1 } }])[0]).toMatch(/its checks .* never failed/);
   const overlapping: Line = { by: "b", ms: [25, 40], wrote: { x: "3" }, end: 2 };
   expect(messages([setup, overlapping, { ...refusal, checks: { x: 1 } }])).toEqual([]);
 });

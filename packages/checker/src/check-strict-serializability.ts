@@ -112,7 +112,7 @@ class StrictSerializabilityChecker {
     this.#positions.set(operation, position);
     if (this.#floor.position >= position) {
       this.#builder.violate(
-        `${describeOperation(operation)} was committed at ${versionstamp}, before what ${this.#describeOwner()} had already been told`,
+        `${describeOperation(operation)} was committed at ${versionstamp}, before a state that ${this.#describeOwner()} had already observed`,
         operation,
         this.#floor.owner,
       );
@@ -159,7 +159,7 @@ class StrictSerializabilityChecker {
     }
     const told = checks.map(({ key, versionstamp }) => `${key} at ${describeVersionstamp(versionstamp)}`);
     this.#builder.violate(
-      `${describeOperation(operation)} was refused, but none of its checks (${describeList(told)}) failed at any moment from its invocation on as it was told`,
+      `${describeOperation(operation)} was rejected, but its checks (${describeList(told)}) never failed as reported at any time after its invocation`,
       operation,
       this.#floor.owner,
     );
@@ -204,7 +204,7 @@ class StrictSerializabilityChecker {
     const never = reads.find((read) => this.#timeline.earliestPosition([read], 0) === null);
     if (never !== undefined) {
       this.#builder.violate(
-        `${describeOperation(operation)} saw ${describeRead(never)}, which was never so`,
+        `${describeOperation(operation)} saw ${describeRead(never)}, which never existed`,
         operation,
       );
       return;
@@ -214,7 +214,7 @@ class StrictSerializabilityChecker {
     if (stale !== undefined) {
       const found = this.#timeline.versionAt(stale.key, position).versionstamp;
       this.#builder.violate(
-        `${describeOperation(operation)} saw ${describeRead(stale)}, but before it asked ${this.#describeOwner()} had already been told of a state with ${stale.key} at ${describeVersionstamp(found)}`,
+        `${describeOperation(operation)} saw ${describeRead(stale)}, but before its invocation ${this.#describeOwner()} had already observed a state with ${stale.key} at ${describeVersionstamp(found)}`,
         operation,
         this.#writerOf(found),
         this.#floor.owner,
@@ -223,7 +223,7 @@ class StrictSerializabilityChecker {
     }
     const writers = reads.map(({ versionstamp }) => this.#writerOf(versionstamp));
     this.#builder.violate(
-      `${describeOperation(operation)} saw ${describeList(reads.map(describeRead))}, which was never so at one moment from its invocation on`,
+      `${describeOperation(operation)} saw ${describeList(reads.map(describeRead))}, which matches no single state after its invocation`,
       operation,
       ...writers,
     );
@@ -234,7 +234,7 @@ class StrictSerializabilityChecker {
   }
 
   #describeOwner(): string {
-    return this.#floor.owner === null ? "nobody" : describeOperation(this.#floor.owner);
+    return this.#floor.owner === null ? "no operation" : describeOperation(this.#floor.owner);
   }
 }
 
@@ -243,7 +243,7 @@ function describeVersionstamp(versionstamp: string | null): string {
 }
 
 function describeRead({ key, value, versionstamp }: KeyObservation): string {
-  return value === null ? `${key} absent` : `${key} = ${value} (${versionstamp ?? "version not told"})`;
+  return value === null ? `${key} absent` : `${key} = ${value} (${versionstamp ?? "version not reported"})`;
 }
 
 function describeList(parts: readonly string[]): string {

@@ -49,13 +49,13 @@ test("exactly once: a commit is in the log once, identified by its id or its mut
   ];
   expect(messages(checkExactlyOnce(historyOf(lines, logOf({ 2: { x: "1" } }))))).toEqual([]);
   const twice = messages(checkExactlyOnce(historyOf(lines, logOf({ 1: { x: "1" }, 2: { x: "1" } }))));
-  expect(twice[0]).toMatch(/asked for 1 times and stands in the log 2 times/);
+  expect(twice[0]).toMatch(/requested 1 times and appears in the log 2 times/);
   const commits = commitsOf({ 1: { x: "1" }, 2: { x: "1" } }).map((commit) => ({
     ...commit,
     commitId: { clientId: "a", sequence: 1 },
   }));
   expect(messages(checkExactlyOnce(historyOf(lines, { commits, branches: [] })))[0]).toMatch(
-    /commit a\/1 stands .* twice/,
+    /commit a\/1 appears .* twice/,
   );
 });
 
@@ -64,7 +64,7 @@ test("exactly once: all attempts of a commit get the same result", () => {
     { by: "a", ms: [0, 10], wrote: { x: "1" }, end: 1, id: "a" },
     { by: "b", ms: [20, 30], wrote: { x: "1" }, end: 2, id: "a" },
   ];
-  expect(messages(checkExactlyOnce(historyOf(lines)))[0]).toMatch(/told two outcomes/);
+  expect(messages(checkExactlyOnce(historyOf(lines)))[0]).toMatch(/returned two outcomes/);
 });
 
 const sessions = (lines: readonly Line[], log: ReplicatedLog = LOG) => messages(checkSessions(historyOf(lines, log)));
@@ -91,7 +91,7 @@ test("session: a bookmark is reached, or rejected if its branch was abandoned", 
   const read = { by: "a", ms: [0, 10], saw: { x: ["1", 1] }, level: "session", bookmark: 3 } as const;
   expect(sessions([{ ...read, at: 2 }])[0]).toMatch(/carried bookmark/);
   expect(sessions([{ ...read, saw: { x: ["2", 3] }, at: 3 }])).toEqual([]);
-  expect(sessions([{ ...read, at: 3, epoch: 1 }], FORKED)[0]).toMatch(/of a branch that was left behind/);
+  expect(sessions([{ ...read, at: 3, epoch: 1 }], FORKED)[0]).toMatch(/of an abandoned branch/);
 });
 
 const BRANCH: LogBranch = {
@@ -109,7 +109,7 @@ test("session: one that has seen a lost branch is not silently moved off it", ()
     { by: "a", ms: [0, 10], wrote: { x: "lost" }, end: 2, session: "s" },
     { by: "a", ms: [20, 30], saw: { x: ["1", 1] }, level: "session", session: "s", at: 3, epoch: 1 },
   ];
-  expect(sessions(lines, FORKED)[0]).toMatch(/seen a branch that was left behind/);
+  expect(sessions(lines, FORKED)[0]).toMatch(/seen an abandoned branch/);
 });
 
 const prefix = (lines: readonly Line[], log: ReplicatedLog | null = LOG) =>
@@ -127,7 +127,7 @@ test("consistent prefix: a read is the state at the versionstamp that it was ser
 test("consistent prefix: a read without a versionstamp must match some prefix", () => {
   expect(prefix([{ ...eventual("a", [0, 10]), saw: { x: ["1", 1], y: null } }])).toEqual([]);
   expect(prefix([{ ...eventual("a", [0, 10]), saw: { x: ["2", 3], y: ["1", 2] } }])).toEqual([]);
-  expect(prefix([{ ...eventual("a", [0, 10]), saw: { x: null, y: ["1", 2] } }])[0]).toMatch(/no prefix of the log/);
+  expect(prefix([{ ...eventual("a", [0, 10]), saw: { x: null, y: ["1", 2] } }])[0]).toMatch(/not a prefix of the log/);
 });
 
 test("consistent prefix: a long fork is two replicas that show two writes in different orders", () => {

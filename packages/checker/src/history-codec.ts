@@ -78,10 +78,7 @@ export function decodeHistoryEvent(line: string, lineNumber: number): HistoryEve
   const parsed = parseJson(line, lineNumber);
   const wrong = isRecord(parsed) ? findWrongField(parsed) : "the line itself";
   if (wrong !== null) {
-    throw new KvorumError(
-      "invalid_argument",
-      `history, line ${lineNumber}: ${wrong} is missing or not what it should be`,
-    );
+    throw new KvorumError("invalid_argument", `history, line ${lineNumber}: ${wrong} is missing or invalid`);
   }
   return parsed as HistoryEvent;
 }

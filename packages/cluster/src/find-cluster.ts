@@ -29,7 +29,7 @@ export function mustFindCluster(startFolder: string, named: string | undefined):
   if (newest === undefined) {
     throw new KvorumError(
       "cluster_not_found",
-      `no cluster runs that was started in ${startFolder} or in a folder above it`,
+      `no running cluster was started in ${startFolder} or in a parent directory`,
       { remedy: "to start one: kvorum up --detach\nto use another one: --cluster DIR" },
     );
   }

@@ -163,7 +163,7 @@ export class KvConnect {
         return textReply(413, "The body of the request is too large.");
       case "no_room":
         await this.#bodies.untilSpace();
-        return errorReply(new KvorumError("resource_exhausted", "too many requests had come at once: send it again"));
+        return errorReply(new KvorumError("resource_exhausted", "too many concurrent requests: retry"));
     }
   }
 
@@ -341,7 +341,7 @@ export class KvConnect {
 
 const PATHS =
   "A database's URL ends in [/REGION][/eventual], then nothing for the default database, /db/NAME for another (1 to 64 " +
-  "letters, digits, dots, underscores, colons and hyphens), or /:memory: for one that is the client's alone.";
+  "letters, digits, dots, underscores, colons and hyphens), or /:memory: for one that is private to the client.";
 
 interface ReplyWay {
   readonly link: ClientLink;

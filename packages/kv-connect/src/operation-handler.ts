@@ -13,7 +13,7 @@ type Failure = Extract<Outcome, { readonly kind: "failed" }>;
 const STOPPING: Failure = {
   kind: "failed",
   code: "shutting_down",
-  message: "the node stops and takes no new operations",
+  message: "the node is shutting down and accepts no new operations",
   leader: null,
 };
 

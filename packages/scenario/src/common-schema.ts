@@ -13,7 +13,10 @@ export const durationText = z
   .refine((durationMs) => durationMs <= DURATION_MS_MAX, `a duration is at most ${DURATION_MS_MAX / 60_000}m`);
 
 /** A duration above zero. */
-export const positiveDurationText = durationText.refine((durationMs) => durationMs > 0, "it lasts longer than 0s");
+export const positiveDurationText = durationText.refine(
+  (durationMs) => durationMs > 0,
+  "a duration must be longer than 0s",
+);
 
 /** The name of a phase, a workload or a fault, used in expectations and in the report. */
 export const nameText = z

@@ -200,7 +200,7 @@ export class KvSession {
       await this.#readAt(call, [], { level: "session", bookmark }, timeoutMs);
     }
     if (this.bookmarks.unconfirmed.length > 0) {
-      const text = `what leads now does not know epoch ${this.bookmarks.latest.epoch}, which this session has seen`;
+      const text = `the current leader does not know epoch ${this.bookmarks.latest.epoch}, which this session has seen`;
       throw new KvorumError("no_leader", text);
     }
   }

@@ -122,7 +122,7 @@ async function openByUrl(
     if (code !== "unreachable") {
       throw error;
     }
-    const advice = 'where they lead nowhere (port mappings), open "DATACENTER=host:port,…"';
+    const advice = 'if they are unreachable (port mappings), open "DATACENTER=host:port,…"';
     throw new KvorumError(code, `${message}; ${url} gave these addresses: ${advice}`, { cause: error });
   }
 }

@@ -35,7 +35,7 @@ export class ActiveChanges {
     if (effective.length > ACTIVE_CHANGES_MAX) {
       throw new KvorumError(
         "invalid_argument",
-        `at most ${ACTIVE_CHANGES_MAX} link changes are in force at once, found ${effective.length}: heal some first`,
+        `at most ${ACTIVE_CHANGES_MAX} link changes can be active at once, found ${effective.length}: heal some first`,
       );
     }
     return new ActiveChanges(this.#topology, effective);

@@ -51,7 +51,7 @@ export function validateLinkChange(change: LinkChange): void {
   const changesSettings = figures.some((figure) => figure !== undefined);
   if (changesSettings === (change.heal === true)) {
     const found = changesSettings ? "both" : "neither";
-    throw new KvorumError("invalid_argument", `a link change either sets figures or heals; found ${found}`);
+    throw new KvorumError("invalid_argument", `a link change either sets link properties or heals; found ${found}`);
   }
   if (change.from === change.to) {
     throw new KvorumError("invalid_argument", `a link change needs two ends, found ${change.from} twice`);

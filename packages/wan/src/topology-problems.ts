@@ -82,7 +82,7 @@ function findWrongLinks({ links, regions }: TopologyFile, names: ReadonlySet<str
         ? [problem(["links", i, "b"], `a link needs two ends, found ${a} twice`)]
         : []),
       ...(isRepeated ? [problem(["links", i], `the link between ${a} and ${b} is given twice`)] : []),
-      ...(Object.keys(figures).length === 0 ? [problem(["links", i], "a link gives at least one figure")] : []),
+      ...(Object.keys(figures).length === 0 ? [problem(["links", i], "a link sets at least one property")] : []),
     ];
   });
 }

@@ -135,8 +135,11 @@ test.each([
   ],
   [{ from: "us-east4", to: null, bothWays: true, lossPercent: 101 }, /lossPercent/],
   [{ from: "us-east4", to: null, bothWays: true, bandwidthBytesPerSecond: 0 }, /bandwidthBytesPerSecond/],
-  [{ from: "us-east4", to: null, bothWays: true }, /either sets figures or heals; found neither/],
-  [{ from: "us-east4", to: null, bothWays: true, heal: true, rttMs: 1 }, /either sets figures or heals; found both/],
+  [{ from: "us-east4", to: null, bothWays: true }, /either sets link properties or heals; found neither/],
+  [
+    { from: "us-east4", to: null, bothWays: true, heal: true, rttMs: 1 },
+    /either sets link properties or heals; found both/,
+  ],
 ])("configure: refuses %j, and changes nothing", (change, expected) => {
   const wan = deployWan();
   const good = { from: "us-east4", to: null, bothWays: true, partitioned: true };

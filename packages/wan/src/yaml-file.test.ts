@@ -18,7 +18,7 @@ test.for([
   ["a tab", "a:\n\tb: 1\n", "x.yaml:2:1: Tabs are not allowed as indentation"],
   ["a second document", "a: 1\n---\nb: 2\n", "x.yaml:2:1: a file has one document, and here begins another"],
   ["a key given twice", "a: 1\na: 2\n", "x.yaml:2:1: Map keys must be unique"],
-  ["an empty file", "# nothing yet\n", "x.yaml:1:1: the file: there is nothing in it"],
+  ["an empty file", "# nothing yet\n", "x.yaml:1:1: the file: it is empty"],
   ["an alias within its anchor", "a: &a\n  b: *a\n", "x.yaml:2:6: there is no end of anchor &a before its alias *a"],
   ["a merge key without a mapping", "a:\n  <<: 5\n", "x.yaml:1:1: Merge sources must be maps"],
   ["a no-break space after a key", "a: 1\nb:\u00a02\nc: 3\n", "x.yaml:2:3: a no-break space (U+00A0)"],

@@ -67,9 +67,7 @@ function mistakesIn(document: Document.Parsed): readonly Mistake[] {
   if (document.errors.length > 0) {
     return document.errors.map(mistakeFrom);
   }
-  return document.contents === null
-    ? [{ offset: 0, message: "the file: there is nothing in it" }]
-    : wrongAliases(document);
+  return document.contents === null ? [{ offset: 0, message: "the file: it is empty" }] : wrongAliases(document);
 }
 
 const TOO_DEEP = "Maximum call stack size exceeded";
@@ -87,7 +85,7 @@ function mistakeFrom({ code, pos: [offset], message }: YAMLError): Mistake {
  */
 function strayBlanks(text: string): readonly Mistake[] {
   const found = /(?<=^(?:[^#"'\n]*[:,[{-])?\s*)\u00a0/m.exec(text);
-  const message = "a no-break space (U+00A0), which YAML takes for a letter: type a plain space";
+  const message = "a no-break space (U+00A0), which YAML does not treat as whitespace: type a plain space";
   return found === null ? [] : [{ offset: found.index, message }];
 }
 

@@ -119,7 +119,7 @@ test("two voters of three are killed or paused: names them, and the command that
   const asker = { region: SINGAPORE, wants: "read" } as const;
   expect(answer({ killed: ["us-east4-a", "us-east4-b"] }, asker)).toBe(
     "us-east4 has no leader: us-east4-a, us-east4-b are down\n" +
-      "its own copy: --consistency eventual\n" +
+      "to read the local replica: --consistency eventual\n" +
       "to write again: kvorum fault restart us-east4-a",
   );
   expect(answer({ paused: ["us-east4-a", "us-east4-b"] }, asker)).toContain("kvorum fault resume us-east4-a");
@@ -127,9 +127,9 @@ test("two voters of three are killed or paused: names them, and the command that
 
 test("a strong read from a partitioned region: names the leader, the local replica, and the heal command", () => {
   expect(answer({ cut: [cutOff(SINGAPORE)] }, { region: SINGAPORE, wants: "read" })).toBe(
-    "asia-southeast1 does not reach the leader (us-east4-c)\n" +
-      "its own copy: --consistency eventual\n" +
-      "to mend the links: kvorum fault heal",
+    "asia-southeast1 cannot reach the leader (us-east4-c)\n" +
+      "to read the local replica: --consistency eventual\n" +
+      "to heal the links: kvorum fault heal",
   );
   expect(answer({ cut: [cutOff(SINGAPORE)] }, { region: VIRGINIA, wants: "read" })).toBeNull();
 });
@@ -144,8 +144,8 @@ test("the primary region is cut off: it serves until its lease has run out, then
   const asker = { region: VIRGINIA, wants: "write" } as const;
   expect(answer({ cut }, asker)).toBeNull();
   expect(answer({ cut, isLeaseLost: true }, asker)).toBe(
-    "us-east4 reaches no majority of the regions, so us-east4-c acknowledges nothing\n" +
-      "to mend the links: kvorum fault heal\n" +
+    "us-east4 cannot reach a majority of regions, so us-east4-c rejects writes\n" +
+      "to heal the links: kvorum fault heal\n" +
       "to write again: kvorum failover --to europe-west3 --force",
   );
 });

@@ -25,7 +25,7 @@ export function obstacleError(obstacle: Obstacle, asker: Caller, situation: Situ
 export function clusterAdvice(situation: Situation): readonly string[] {
   const { status, clusterWords } = situation;
   const refusals = status.datacenters.flatMap(({ datacenter, refusal }) =>
-    refusal === undefined ? [] : [`${datacenter} is there and cannot be asked: ${refusal}`],
+    refusal === undefined ? [] : [`${datacenter} is reachable but rejects the connection: ${refusal}`],
   );
   if (refusals.length > 0) {
     return [...refusals, `to find out more: ${commandFor(situation, "doctor")}`];
@@ -68,9 +68,9 @@ function describeObstacle(obstacle: Obstacle, region: Region, { status }: Situat
         : `${status.primaryRegion} has no leader: ${names} ${obstacle.away.length === 1 ? "is" : "are"} ${state}`;
     }
     case "cut_off":
-      return `${region} does not reach the leader (${obstacle.leader})`;
+      return `${region} cannot reach the leader (${obstacle.leader})`;
     case "leader_alone":
-      return `${status.primaryRegion} reaches no majority of the regions, so ${obstacle.leader} acknowledges nothing`;
+      return `${status.primaryRegion} cannot reach a majority of regions, so ${obstacle.leader} rejects writes`;
   }
 }
 
@@ -82,12 +82,12 @@ function copyAdvice(region: Region, situation: Situation): readonly string[] {
     return [];
   }
   return living.includes(region)
-    ? ["its own copy: --consistency eventual"]
+    ? ["to read the local replica: --consistency eventual"]
     : [`eventual reads work: --region ${nearest} --consistency eventual`];
 }
 
 function wayOut(obstacle: Obstacle, situation: Situation): readonly string[] {
-  const heal = `to mend the links: ${commandFor(situation, "fault heal")}`;
+  const heal = `to heal the links: ${commandFor(situation, "fault heal")}`;
   switch (obstacle.kind) {
     case "unfinished_failover":
       return [finishFailoverAdvice(obstacle, situation)];
@@ -121,7 +121,7 @@ function failoverAdvice(
     return [];
   }
   const word = situation.needsWordOfLoss && isCertainlyDown ? " --primary-down" : "";
-  const when = situation.isOnHosts ? ", if it is lost and not only out of reach from here" : "";
+  const when = situation.isOnHosts ? ", if it is down and not just unreachable from here" : "";
   return [`to write again${when}: ${commandFor(situation, `failover --to ${target} --force${word}`)}`];
 }
 
@@ -130,7 +130,7 @@ function restartAdvice(
   situation: Situation,
 ): string {
   if (situation.isOnHosts) {
-    return `to write again: bring them back on their hosts; ${commandFor(situation, "doctor")} says why they are silent`;
+    return `to write again: restart them on their hosts; ${commandFor(situation, "doctor")} shows why they do not respond`;
   }
   const [first] = away;
   const fault = first?.process === "paused" ? "resume" : "restart";

@@ -5,8 +5,8 @@ const OTHER = { id: "deploy-60cdbbc2", folder: "/home/ada/play/.kvorum/clusters/
 
 test("a second up: names the running cluster, its age, and how to address each", () => {
   expect(otherClusterText(OTHER, { startFolder: "/home/ada/play", nowMs: 250_000 })).toBe(
-    "a cluster runs here already: deploy-60cdbbc2, started 4 minutes ago; another one starts, which commands will mean\n" +
-      "  the one before: kvorum status --cluster .kvorum/clusters/deploy-60cdbbc2, kvorum down --cluster .kvorum/clusters/deploy-60cdbbc2\n",
+    "a cluster is already running here: deploy-60cdbbc2, started 4 minutes ago; starting another, which commands will use by default\n" +
+      "  the previous one: kvorum status --cluster .kvorum/clusters/deploy-60cdbbc2, kvorum down --cluster .kvorum/clusters/deploy-60cdbbc2\n",
   );
 });
 

@@ -12,8 +12,8 @@ export function otherClusterText(
   const inside = relative(startFolder, folder);
   const words = clusterWordsOf(inside.startsWith("..") ? folder : inside);
   return (
-    `a cluster runs here already: ${id}, started ${formatAgo(nowMs - startedAtMs)}; another one starts, which commands will mean\n` +
-    `  the one before: kvorum status${words}, kvorum down${words}\n`
+    `a cluster is already running here: ${id}, started ${formatAgo(nowMs - startedAtMs)}; starting another, which commands will use by default\n` +
+    `  the previous one: kvorum status${words}, kvorum down${words}\n`
   );
 }
 

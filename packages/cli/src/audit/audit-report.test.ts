@@ -150,11 +150,11 @@ test("reportAudit: names the reader, the read and the missed write's client, and
   expect(report.text).toContain(
     'src/cart.ts:42 · shop read ["cart",7] from north at north-a, 22:13:20.100, and did not see its own write, committed 22:13:20.040\n',
   );
-  expect(report.text).toContain("a write of its own, committed 22:13:20.040, that it had been shown before\n");
+  expect(report.text).toContain("a write of its own, committed 22:13:20.040, that it had already seen\n");
   expect(report.text).toContain(
     "60 ms after a write of its own that it did not see, committed 22:13:20.040, and 2 later ones\n",
   );
-  expect(report.text).toContain("20 eventual reads: 3 stale, 1 missed a write of their own client, 1 went back");
+  expect(report.text).toContain("20 eventual reads: 3 stale, 1 violated read-your-writes, 1 violated monotonic reads");
   expect(report.text).toContain('consistency: "session"');
   expect(report.document).toMatchObject({
     auditId: "audit-1",
@@ -182,8 +182,8 @@ test("reportAudit: KV Connect reads are reported with what is needed to check th
     paint: createPaint(false),
     signal: SIGNAL,
   });
-  expect(text).toContain("each openKv() is taken for a client of its own");
-  expect(text).toContain("2 stale reads were not compared with what other datacenters had told their clients\n");
+  expect(text).toContain("each unnamed openKv() counts as a separate client");
+  expect(text).toContain("2 stale reads were not compared with the responses of other datacenters\n");
   expect(document).toMatchObject({ readsUncompared: 2 });
 });
 
@@ -200,7 +200,7 @@ test("reportAudit: watch results are labelled as such, with the one consistency 
   });
   expect(text).toContain('src/cart.ts:42 · shop · watch showed ["cart",7] from north');
   expect(text).toContain("and did not show its own write");
-  expect(text).toContain('"strong" asks the leader, and is the one level that helps a watch\n');
+  expect(text).toContain('"strong" reads from the leader, and is the only level that helps a watch\n');
 });
 
 test("stopAudit: fails if no audit was started", async () => {

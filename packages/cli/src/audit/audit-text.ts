@@ -25,7 +25,7 @@ export function formatAudit(audit: ClusterAudit, findings: AuditFindings, paint:
   const { groups, examples, totals } = findings;
   const notes = notesOn(audit, findings).map((note) => `${paint.warning(note)}\n`);
   if (totals.reads === 0) {
-    return `${paint.faint("no eventual read was judged")}\n${notes.join("")}`;
+    return `${paint.faint("no eventual read was checked")}\n${notes.join("")}`;
   }
   const table = formatTable(
     COLUMNS,
@@ -86,7 +86,7 @@ function sentenceOf(example: FoundExample): string {
     case "read_your_writes":
       return `${read}, and did not ${see} its own write, ${committed}`;
     case "monotonic_reads":
-      return `${read}, and did not ${see} a write of ${writer}, ${committed}, that it had been shown before`;
+      return `${read}, and did not ${see} a write of ${writer}, ${committed}, that it had already seen`;
     case "stale": {
       const more = versionsMissed === 1 ? "" : `, and ${counted(versionsMissed - 1, "later one")}`;
       return `${read}, ${formatMs(stalenessMs)} after a write of ${writer} that it did not ${see}, ${committed}${more}`;
@@ -98,36 +98,37 @@ function verdictOn({ groups, totals }: AuditFindings, paint: Paint): string {
   const { reads, stale, readYourWrites, monotonicReads } = totals;
   const judged = `${counted(reads, "eventual read")}: ${stale} stale`;
   const isWatchStale = groups.some(({ group, stale: ofGroup }) => group.readKind === "watch" && ofGroup > 0);
-  const hint = isWatchStale ? `${HINT}, and is the one level that helps a watch` : HINT;
+  const hint = isWatchStale ? `${HINT}, and is the only level that helps a watch` : HINT;
   if (readYourWrites + monotonicReads > 0) {
-    const broken = `${readYourWrites} missed a write of their own client, ${monotonicReads} went back behind an earlier read`;
+    const broken = `${readYourWrites} violated read-your-writes, ${monotonicReads} violated monotonic reads`;
     return `${paint.bad(`${judged}, ${broken}`)}\n${hint}`;
   }
   return stale > 0 ? `${paint.warning(judged)}\n${hint}` : paint.good(judged);
 }
 
 const HINT =
-  'where that is wrong: { consistency: "session" } shows a client what it wrote and read before, { level: "bounded", maxStalenessMs } ' +
-  'bounds the age, "strong" asks the leader';
+  'to avoid stale reads: { consistency: "session" } guarantees read-your-writes and monotonic reads, { level: ' +
+  '"bounded", maxStalenessMs } limits staleness, "strong" reads from the leader';
 
 const NAMELESS =
-  "over KV Connect without a name, each openKv() is taken for a client of its own: DENO_KV_ACCESS_TOKEN=TOKEN~NAME makes those of a " +
-  "program one";
+  "over KV Connect, each unnamed openKv() counts as a separate client: set DENO_KV_ACCESS_TOKEN=TOKEN~NAME to audit a program as one";
 
 function notesOn({ silent, restarted, waiting }: ClusterAudit, findings: AuditFindings): readonly string[] {
   const { groups, readsUngrouped, readsUnjudged, readsUncompared } = findings;
   const hasNameless = groups.some(({ group }) => group.source === "kv-connect" && group.clientName === "");
   return [
-    ...silent.map((datacenter) => `${datacenter} does not answer: what it served is missing here`),
-    ...restarted.map((datacenter) => `${datacenter} has started anew: what it served before is missing here`),
-    ...waiting.map((datacenter) => `${datacenter} has not heard yet of all writes: some of its reads are open`),
-    ...(readsUngrouped === 0 ? [] : [`${counted(readsUngrouped, "read")} stand in no group: there were too many`]),
-    ...(readsUnjudged === 0 ? [] : [`${counted(readsUnjudged, "read")} went without a verdict: too many waited`]),
+    ...silent.map((datacenter) => `${datacenter} does not answer: its reads are not included`),
+    ...restarted.map((datacenter) => `${datacenter} restarted: its earlier reads are not included`),
+    ...waiting.map(
+      (datacenter) => `${datacenter} has not received all writes yet: some of its reads are still unchecked`,
+    ),
+    ...(readsUngrouped === 0
+      ? []
+      : [`${counted(readsUngrouped, "read")} are not grouped: the group limit was reached`]),
+    ...(readsUnjudged === 0 ? [] : [`${counted(readsUnjudged, "read")} were not checked: too many were pending`]),
     ...(readsUncompared === 0
       ? []
-      : [
-          `${counted(readsUncompared, "stale read")} were not compared with what other datacenters had told their clients`,
-        ]),
+      : [`${counted(readsUncompared, "stale read")} were not compared with the responses of other datacenters`]),
     ...(hasNameless ? [NAMELESS] : []),
   ];
 }

@@ -76,7 +76,7 @@ export async function takeAudit(connections: AuditConnections, signal: AbortSign
 async function mustFindAudit(connections: AuditConnections, waitedMs: number): Promise<ClusterAudit> {
   const found = await findAudit(connections, waitedMs);
   if (found === null) {
-    throw new KvorumError("invalid_argument", "no audit was started on this cluster: `kvorum audit start` begins one");
+    throw new KvorumError("invalid_argument", "no audit was started on this cluster: run `kvorum audit start`");
   }
   return found;
 }

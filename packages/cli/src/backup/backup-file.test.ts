@@ -93,7 +93,9 @@ test("verifyBackup: a truncated file, or one with trailing data, is rejected", a
 test("verifyBackup: an export, a directory and a truncated gzip stream each get a specific error", async () => {
   const file = join(folder, "other");
   writeFileSync(file, '{"kvorum":"records","version":1,"database":""}\n');
-  await expect(verifyBackup(file)).rejects.toThrow(/other is no backup but an export \(kvorum import reads it\)$/);
+  await expect(verifyBackup(file)).rejects.toThrow(
+    /other is not a backup: it is an export \(kvorum import reads it\)$/,
+  );
   writeFileSync(file, gzipSync(readFileSync(whole.file)).subarray(0, -20));
   await expect(verifyBackup(file)).rejects.toThrow(/its gzip stream is damaged/);
   await expect(verifyBackup(folder)).rejects.toThrow(/is a folder/);

@@ -13,7 +13,7 @@ export function formatFailover(failed: Failover, paint: Paint, clusterWords = ""
   const { fromRegion, toRegion, forced, epoch, lost } = failed;
   const how = forced ? "by force" : "as planned";
   const lines = [
-    `${paint.good(toRegion)} is the primary region, ${fromRegion} was; moved ${how}, epoch ${epoch}`,
+    `${paint.good(toRegion)} is now the primary region (was ${fromRegion}); moved ${how}, epoch ${epoch}`,
     formatPause(failed),
     ...(lost === null ? [paint.good("nothing was lost")] : formatLost(lost)),
     ...formatNext(failed, clusterWords),
@@ -24,13 +24,13 @@ export function formatFailover(failed: Failover, paint: Paint, clusterWords = ""
 /** A lost region is down before the failover is forced: report that time and the failover's duration separately. */
 function formatPause({ fromRegion, forced, pauseMs, silenceMs }: Failover): string {
   if (pauseMs === null) {
-    return "how long writes paused was not measured: this token may not write";
+    return "the write pause was not measured: this token has no write access";
   }
   if (!forced) {
     return `no write was acknowledged for ${Math.round(pauseMs)} ms`;
   }
   const took = `${formatSeconds(pauseMs)} from the command to the next acknowledged write`;
-  return silenceMs === null ? took : `${fromRegion} had been silent for ${formatSeconds(silenceMs)}; ${took}`;
+  return silenceMs === null ? took : `${fromRegion} had been unresponsive for ${formatSeconds(silenceMs)}; ${took}`;
 }
 
 function formatSeconds(durationMs: number): string {
@@ -41,7 +41,7 @@ function formatSeconds(durationMs: number): string {
 function formatNext({ lost, ended, fromRegion }: Failover, clusterWords: string): readonly string[] {
   const lines: string[] = [];
   if (lost !== null && lost.keys.length > 0) {
-    lines.push(`when ${fromRegion} is back, kvorum branch list${clusterWords} shows what it kept of them`);
+    lines.push(`when ${fromRegion} is back, kvorum branch list${clusterWords} shows the lost writes that it retained`);
   }
   if (lost?.exact === false && ended !== undefined) {
     lines.push(
@@ -57,7 +57,7 @@ export function formatLost(lost: Lost): readonly string[] {
   const age = lost.oldestAgeMs === null ? "" : `, the oldest ${Math.round(lost.oldestAgeMs)} ms before the end`;
   const bytes = lost.bytes === null ? "an unknown size" : counted(lost.bytes, "byte");
   const size = `${counted(lost.entries, "entry", "entries")}, ${bytes}, ${counted(lost.keys.length, "key")}${age}`;
-  const doubt = lost.exact ? "" : ", perhaps fewer or more";
+  const doubt = lost.exact ? "" : " (approximate)";
   const headline = lost.commits === 0 && lost.exact ? "no acknowledged commit was lost" : `lost: ${commits} (${size})`;
   return [`${headline}${doubt}: ${lost.reason}`, ...formatKeys(lost.keys)];
 }
@@ -74,7 +74,7 @@ function formatKeys(keys: Lost["keys"]): readonly string[] {
   return [
     `lost keys: ${names.join(", ")}${more}`,
     ...(keys.some(({ database }) => database === TOKEN_DATABASE)
-      ? ["changes of tokens were lost: one that was revoked is valid again; look at kvorum token list"]
+      ? ["token changes were lost, so a revoked token may be valid again: check kvorum token list"]
       : []),
   ];
 }

@@ -31,7 +31,7 @@ export async function mustFindBranch(record: ClusterRecord, id: string): Promise
   const found = branches.find((branch) => branch.id === id);
   if (found === undefined) {
     const known = branches.length === 0 ? "there is none" : `there are ${branches.map((other) => other.id).join(", ")}`;
-    throw new KvorumError("invalid_argument", `no datacenter that runs keeps a branch ${JSON.stringify(id)}; ${known}`);
+    throw new KvorumError("invalid_argument", `no running datacenter has a branch ${JSON.stringify(id)}; ${known}`);
   }
   return found;
 }

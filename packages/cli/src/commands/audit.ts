@@ -22,9 +22,9 @@ export function createAuditCommand(context: CliContext): Command {
   const audit = new Command("audit").description("find the stale eventual reads of an application").addHelpText(
     "after",
     `${examplesText("kvorum audit start", "KVORUM_AUDIT=1 node app.ts", "kvorum audit report", "kvorum audit stop")}
-Reads count that are made while it runs. A client of the SDK that is told by KVORUM_AUDIT=1, or openKv(…, { audit: true }), says
-where in its program they stand, and which promises of a session they broke. Of a program over KV Connect the datacenters know
-what they told it; DENO_KV_ACCESS_TOKEN=TOKEN~NAME makes all that it opens one client, called NAME.
+Only reads made while the audit runs are counted. With KVORUM_AUDIT=1 or openKv(…, { audit: true }), an SDK client also reports
+the call site of each read and the session guarantees that it violated. For KV Connect clients, the datacenters record their own
+responses; DENO_KV_ACCESS_TOKEN=TOKEN~NAME groups all connections of a program as one client called NAME.
 `,
   );
   for (const command of [createStartCommand(context), createStopCommand(context), createReportCommand(context)]) {
@@ -84,7 +84,7 @@ async function start(
   using connections = new ClusterConnections(mustFindCluster(context.folder, options.cluster));
   const { startAudit } = await import("../audit/cluster-audit.ts");
   const { wasRunning, silent } = await startAudit(connections, options);
-  const begins = wasRunning ? "a new audit runs, and the one before it is given up" : "the audit runs";
+  const begins = wasRunning ? "the audit is running; the previous one was discarded" : "the audit is running";
   return {
     document: { ok: true, wasRunning, silent },
     text: `${begins}: use the application, with KVORUM_AUDIT=1 where it uses the SDK, then kvorum audit report\n${silentText(silent)}`,
@@ -95,7 +95,7 @@ async function stop(context: CliContext, options: AuditOptions): Promise<Command
   using connections = new ClusterConnections(mustFindCluster(context.folder, options.cluster));
   const { stopAudit } = await import("../audit/cluster-audit.ts");
   const { wasRunning, silent } = await stopAudit(connections);
-  const ends = wasRunning ? "the audit has ended" : "the audit had ended before";
+  const ends = wasRunning ? "the audit has ended" : "the audit had already ended";
   return {
     document: { ok: true, wasRunning, silent },
     text: `${ends}: kvorum audit report\n${silentText(silent)}`,
@@ -110,5 +110,5 @@ async function report(context: CliContext, options: ReportOptions, signal: Abort
 }
 
 function silentText(silent: readonly string[]): string {
-  return silent.map((datacenter) => `${datacenter} does not answer and was not told\n`).join("");
+  return silent.map((datacenter) => `${datacenter} does not answer and was skipped\n`).join("");
 }

@@ -165,7 +165,7 @@ function lineOf(command: CommandDocument): string {
 
 function formatBranches({ paint }: CliContext, branches: readonly FoundBranch[]): string {
   if (branches.length === 0) {
-    return "no datacenter that runs keeps a branch\n";
+    return "no running datacenter has a branch\n";
   }
   return formatTable(
     [
@@ -199,7 +199,7 @@ function formatCommands({ paint }: CliContext, branch: FoundBranch, commands: re
     const parts = [...mutations, ...enqueues.map((enqueue) => ({ enqueue }))].map((part) => JSON.stringify(part));
     const what = [...(database === "" ? [] : [database]), ...(kind === "write" ? parts : [kind])].join(" ");
     const given = checks.length === 0 ? "" : ` given ${checks.length} checks`;
-    return `${paint.faint(versionstamp)} ${committed ? "committed" : paint.warning("perhaps not committed")}${given}  ${what}\n`;
+    return `${paint.faint(versionstamp)} ${committed ? "committed" : paint.warning("possibly uncommitted")}${given}  ${what}\n`;
   });
   const count = commands.length === 1 ? "1 command" : `${commands.length} commands`;
   return `${lines.join("")}${paint.faint(`${count} · kept by ${branch.datacenters.join(", ")}`)}\n`;

@@ -50,16 +50,16 @@ async function makeSecrets(
     ],
     [
       ["ca.crt", "every datacenter and client (KVORUM_TLS_CA)"],
-      ["ca.key", "you alone: it makes certificates"],
+      ["ca.key", "keep it private: it signs certificates"],
       ["root.token", "every datacenter (KVORUM_ROOT_TOKEN_FILE), and the first operator"],
       ...written.datacenters.map(({ datacenter, hosts }) => [`${datacenter}.crt, .key`, hosts.join(", ")]),
-      ["client.crt, .key", "clients, where certificates are required of them"],
+      ["client.crt, .key", "clients, if client certificates are required"],
     ],
     context.paint,
   );
-  const authority = written.isCaNew ? "a new authority" : "the authority that was there";
+  const authority = written.isCaNew ? "a new CA" : "the existing CA";
   return {
     document: { folder, cluster: id, expiresAt: expiresAt.toISOString(), ...written },
-    text: `${table}in ${folder}: for the cluster ${id}, by ${authority}, valid until ${expiresAt.toISOString().slice(0, 10)}\n`,
+    text: `${table}in ${folder}: for the cluster ${id}, signed by ${authority}, valid until ${expiresAt.toISOString().slice(0, 10)}\n`,
   };
 }

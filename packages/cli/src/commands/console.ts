@@ -78,7 +78,7 @@ async function stayWith(
   const { url, signal, open = false } = options;
   const opened = open && (await openAddress(url));
   writeReport(context, options, { document: { url, opened }, text: `${url}\n` });
-  context.stderr.write(context.errorPaint.faint("Ctrl-C ends the page.\n"));
+  context.stderr.write(context.errorPaint.faint("Ctrl-C stops the server.\n"));
   if (!signal.aborted) {
     await once(signal, "abort");
   }

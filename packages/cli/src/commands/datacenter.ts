@@ -69,7 +69,7 @@ function createAddCommand(context: CliContext): Command {
           return describe(run.record, datacenter, "votes");
         }
         if (options.region === undefined) {
-          throw new KvorumError("invalid_argument", `${name} is new: say where it stands with --region`);
+          throw new KvorumError("invalid_argument", `${name} is a new datacenter: specify its region with --region`);
         }
         const grown = await addDatacenter(run, { datacenter, region: parseRegion(options.region) });
         if (options.voter) {
@@ -92,7 +92,7 @@ async function addOnHosts(
       "invalid_argument",
       `the cluster file has no ${datacenter}${region === undefined ? "" : ` in ${region}`}`,
       {
-        remedy: "enter it there and in the topology, start it on its host, and give this command again",
+        remedy: "add it there and to the topology, start it on its host, and run this command again",
       },
     );
   }
@@ -103,7 +103,7 @@ async function addOnHosts(
   const report = describe(run.record, datacenter, voter || isVoter ? "votes" : "learns");
   return {
     ...report,
-    text: `${report.text}now enter it in every host's topology and peers: they go by those at their next start\n`,
+    text: `${report.text}now add it to every host's topology and peers, which nodes read at their next start\n`,
   };
 }
 
@@ -119,9 +119,12 @@ function createRemoveCommand(context: CliContext): Command {
         const isOnHosts = run.record.site.kind === "hosts";
         await (isOnHosts ? dismissDatacenter : removeDatacenter)(run, datacenter, { force: options.force ?? false });
         const next = isOnHosts
-          ? "now stop it, and take it out of the cluster file and of every host's topology and peers\n"
+          ? "now stop it, and remove it from the cluster file and from every host's topology and peers\n"
           : "";
-        return { document: { ok: true, datacenter, region }, text: `${datacenter} is out of the cluster\n${next}` };
+        return {
+          document: { ok: true, datacenter, region },
+          text: `${datacenter} was removed from the cluster\n${next}`,
+        };
       }),
     );
 }
@@ -137,8 +140,7 @@ async function change(
     if (record.site.kind === "containers") {
       throw new KvorumError(
         "invalid_argument",
-        `kvorum datacenter starts and stops processes of this machine; ${record.id} is a cluster of another kind: ` +
-          "start the datacenter there, and give --cluster a file of addresses (docs/operations/several-hosts.md)",
+        `kvorum datacenter manages only local processes, and ${record.id} is not a local process cluster: start the datacenter on its host, and pass a cluster file to --cluster (docs/operations/several-hosts.md)`,
       );
     }
     await requireLeader(record, options.cluster);
@@ -159,7 +161,7 @@ function requirePromotion(datacenter: DatacenterId, { region, voter }: AddOption
   if (voter !== true || region !== undefined) {
     throw new KvorumError(
       "invalid_argument",
-      `${datacenter} is in the cluster already; give it a vote with: kvorum datacenter add ${datacenter} --voter`,
+      `${datacenter} is already in the cluster; to promote it to voter: kvorum datacenter add ${datacenter} --voter`,
     );
   }
 }

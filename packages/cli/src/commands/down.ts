@@ -71,9 +71,9 @@ async function down(context: CliContext, options: DownOptions): Promise<CommandR
     },
     text: [
       clusters.length === 0
-        ? `no cluster runs ${options.cluster === undefined ? "here" : `in ${options.cluster}`}\n`
+        ? `no cluster is running ${options.cluster === undefined ? "here" : `in ${options.cluster}`}\n`
         : formatEnded(clusters, dryRun),
-      notes === null ? "" : `${notes}, notes on containers that are gone, ${dryRun ? "would be removed" : "removed"}\n`,
+      notes === null ? "" : `${notes}, records of deleted containers, ${dryRun ? "would be removed" : "removed"}\n`,
       ...spared.map(formatSpared),
       ...(options.all || dryRun ? [] : findRunningClusters(context.folder).map(formatLeft)),
     ].join(""),
@@ -118,8 +118,8 @@ function formatLeft({ id, folder }: ClusterRecord): string {
 }
 
 function formatSpared({ cluster, launcherPid }: SparedCluster): string {
-  const why = launcherPid === null ? "was started in a folder above" : `is in use by process ${launcherPid}`;
-  return `left alone: ${cluster} ${why}; to stop it all the same: kvorum down --cluster ${cluster}\n`;
+  const why = launcherPid === null ? "was started in a parent directory" : `is in use by process ${launcherPid}`;
+  return `skipped: ${cluster} ${why}; to stop it anyway: kvorum down --cluster ${cluster}\n`;
 }
 
 /** Containers are stopped by Compose, and remote nodes on their hosts. */
@@ -128,6 +128,8 @@ function mustBeOurs(record: ClusterRecord): ClusterRecord {
     return record;
   }
   const how =
-    record.site.kind === "containers" ? "docker compose down (-v: its data too)" : "what started it on its hosts";
-  throw new KvorumError("invalid_argument", `the cluster ${record.id} is stopped with ${how}`);
+    record.site.kind === "containers"
+      ? "docker compose down (-v: its data too)"
+      : "the tool that started it on its hosts";
+  throw new KvorumError("invalid_argument", `the cluster ${record.id} must be stopped with ${how}`);
 }

@@ -43,7 +43,7 @@ export function createFailoverCommand(context: CliContext): Command {
 
 async function failover(context: CliContext, options: FailoverOptions, signal: AbortSignal): Promise<CommandReport> {
   if (options.primaryDown === true && options.force !== true) {
-    throw new KvorumError("invalid_argument", "--primary-down goes with --force: a planned failover needs the primary");
+    throw new KvorumError("invalid_argument", "--primary-down requires --force: a planned failover needs the primary");
   }
   const record = mustFindCluster(context.folder, options.cluster);
   const to = mustBeRegion(
@@ -53,7 +53,7 @@ async function failover(context: CliContext, options: FailoverOptions, signal: A
   await using cluster = new LiveCluster(record);
   const { primaryRegion } = await cluster.status();
   if (primaryRegion === to) {
-    throw new KvorumError("invalid_argument", `${to} is the primary region already`);
+    throw new KvorumError("invalid_argument", `${to} is already the primary region`);
   }
   const progress = createProgressLine(context.stderr, context.errorPaint);
   const run = { signal, onProgress: (message: string) => progress.show(message, null) };

@@ -40,7 +40,7 @@ async function leader(context: CliContext, options: LeaderOptions, signal: Abort
   }
   const now = findLeader(await connections.mustGetStatuses());
   if (now === undefined) {
-    throw new KvorumError("no_leader", "no voter that answers leads");
+    throw new KvorumError("no_leader", "no reachable voter is the leader");
   }
   const { datacenter, region, term, epoch } = now;
   return {

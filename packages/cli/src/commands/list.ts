@@ -103,7 +103,7 @@ function selectorFrom(prefixText: string | undefined, { start, end }: ListOption
     return { start: bounds.start, end: bounds.end };
   }
   if (bounds.start !== undefined || bounds.end !== undefined) {
-    throw new KvorumError("invalid_argument", "without a prefix, --start and --end are given together or not at all");
+    throw new KvorumError("invalid_argument", "without a prefix, --start and --end must be used together");
   }
   return { prefix: [] };
 }

@@ -109,7 +109,7 @@ async function inflict(
   const before = await processesAt(record, name);
   const targets = needsProcess ? before.filter(({ process }) => process !== "gone") : before;
   if (targets.length === 0) {
-    throw new KvorumError("unreachable", `${name} has no process; start it again with: kvorum fault restart ${name}`);
+    throw new KvorumError("unreachable", `${name} is not running; start it with: kvorum fault restart ${name}`);
   }
   const action = actionOf(kind, targets);
   await using cluster = new LiveCluster(record);
@@ -125,7 +125,10 @@ async function inflict(
 /** Undefined: until it is resumed. */
 function pauseMsOf({ site }: ClusterRecord, options: ProcessFaultOptions): number | undefined {
   if (site.kind !== "hosts" && options.for !== undefined) {
-    throw new KvorumError("invalid_argument", "--for is for other hosts: here a pause lasts until kvorum fault resume");
+    throw new KvorumError(
+      "invalid_argument",
+      "--for applies only to remote hosts: a local pause lasts until kvorum fault resume",
+    );
   }
   return site.kind === "hosts" ? (options.for ?? HOST_PAUSE_MS_DEFAULT) : undefined;
 }

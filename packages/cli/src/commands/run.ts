@@ -73,10 +73,10 @@ async function run(context: CliContext, names: readonly string[], options: RunOp
 
 function contradictionOf(names: readonly string[], { on, seeds, cluster }: RunOptions): string | null {
   if (names.length > 1 && seeds === undefined) {
-    return "several scenarios run side by side with --on sim and --seeds only, such as --seeds 1..1";
+    return "running several scenarios requires --on sim and --seeds, such as --seeds 1..1";
   }
   if (on === "live" && seeds !== undefined) {
-    return "--seeds needs --on sim: on processes one run takes as long as it takes";
+    return "--seeds needs --on sim: live runs take real time";
   }
-  return on === "sim" && cluster !== undefined ? "--on sim has a cluster of its own: leave out --cluster" : null;
+  return on === "sim" && cluster !== undefined ? "--on sim creates its own cluster: omit --cluster" : null;
 }

@@ -83,7 +83,7 @@ async function list(context: CliContext, options: TokenOptions): Promise<Command
   const grants = await tokens.list();
   const columns = ["token", "rights", "databases", "expires"].map((title) => ({ title, align: "left" }) as const);
   const text =
-    grants.length === 0 ? "none but the root token\n" : formatTable(columns, grants.map(rowOf), context.paint);
+    grants.length === 0 ? "no tokens except the root token\n" : formatTable(columns, grants.map(rowOf), context.paint);
   return { document: { tokens: grants }, text };
 }
 

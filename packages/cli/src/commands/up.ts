@@ -220,7 +220,7 @@ async function stay(context: CliContext, record: ClusterRecord, interruption: In
     },
   });
   if (end !== "stopped") {
-    context.stderr.write(faint(end === "died" ? "every node has ended\n" : "\nstopping…\n"));
+    context.stderr.write(faint(end === "died" ? "all nodes have exited\n" : "\nstopping…\n"));
     await removeCluster(record, { keep: false });
     await removePointers(context.folder, record.id);
   }

@@ -50,7 +50,7 @@ export class Databases {
           const command = `kvorum import --from-deno ${/^[\w./-]+$/.test(path) ? path : JSON.stringify(path)} --database ${name}`;
           this.#noteOnce(
             name,
-            `${path} is left alone: the application uses the cluster's database ${name}. To copy a SQLite file: ${command}`,
+            `${path} is not opened: the application uses the cluster's database ${name}. To copy a SQLite file: ${command}`,
           );
         }
         return name;

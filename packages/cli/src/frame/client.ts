@@ -133,10 +133,14 @@ function regionFrom({ topology }: ClusterRecord, { region }: Pick<ClientOptions,
 async function addressesOf(record: ClusterRecord): Promise<readonly string[]> {
   const running = await runningNodes(record);
   if (running.length === 0) {
-    const remedy = `to start it again: kvorum up --detach --data ${record.folder}`;
-    throw new KvorumError("unreachable", `none of the ${record.datacenters.length} nodes of ${record.folder} runs`, {
-      ...(record.keepsData ? { remedy } : {}),
-    });
+    const remedy = `to restart it: kvorum up --detach --data ${record.folder}`;
+    throw new KvorumError(
+      "unreachable",
+      `none of the ${record.datacenters.length} nodes of ${record.folder} is running`,
+      {
+        ...(record.keepsData ? { remedy } : {}),
+      },
+    );
   }
   // By name: behind port mappings (containers) the cluster's advertised addresses are unreachable.
   return running.map((node) => `${node.datacenter}=${grpcAddressOf(node)}`);

@@ -14,7 +14,7 @@ export async function reportCommit(
   if (!result.ok) {
     return {
       document: { ok: false, versionstamp: null, bookmark, tookMs },
-      text: `not committed: a check did not hold (${formatTook(tookMs)})\n`,
+      text: `not committed: a check failed (${formatTook(tookMs)})\n`,
       exitCode: 1,
     };
   }

@@ -31,13 +31,13 @@ export function addConsistencyOptions(command: Command): Command {
 /** @throws KvorumError invalid_argument — an option is missing, or does not apply to the level */
 export function levelFrom({ consistency, maxStaleness, bookmark }: ConsistencyOptions): KvConsistencyLevel {
   if (bookmark !== undefined && consistency !== "session") {
-    throw new KvorumError("invalid_argument", `--bookmark goes with --consistency session, found ${consistency}`);
+    throw new KvorumError("invalid_argument", `--bookmark requires --consistency session, found ${consistency}`);
   }
   if (consistency === "bounded" && maxStaleness !== undefined) {
     return { level: "bounded", maxStalenessMs: maxStaleness };
   }
   if (consistency === "bounded" || maxStaleness !== undefined) {
-    throw new KvorumError("invalid_argument", "--consistency bounded and --max-staleness MS go together");
+    throw new KvorumError("invalid_argument", "--consistency bounded and --max-staleness MS must be used together");
   }
   return consistency;
 }
@@ -76,7 +76,7 @@ export function addBatchConsistencyOptions(command: Command): Command {
 export function batchConsistencyFrom(options: ConsistencyOptions): Exclude<Consistency, { level: "session" }> {
   const level = levelFrom(options);
   if (level === "session") {
-    throw new KvorumError("invalid_argument", "there is no session to go on with: strong, bounded or eventual");
+    throw new KvorumError("invalid_argument", "this command has no session to resume: use strong, bounded or eventual");
   }
   return typeof level === "object" ? level : { level };
 }

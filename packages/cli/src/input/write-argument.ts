@@ -112,7 +112,7 @@ export function gatherSum(atomic: AtomicOperation, key: Key, value: Operand, bou
   if (bounds.min !== undefined || bounds.max !== undefined || bounds.clamp !== undefined) {
     throw new KvorumError(
       "invalid_argument",
-      "a KvU64 has no bounds: it wraps around; --min and --max go with 1n or --number",
+      "a KvU64 wraps around and has no bounds; --min and --max require 1n or --number",
     );
   }
   return atomic.mutate({ type: "sum", key, value });

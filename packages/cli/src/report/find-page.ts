@@ -16,7 +16,7 @@ export async function mustFindPage(folder: string, directory: string | undefined
   }
   const page = resolve(folder, directory, PAGE);
   if ((await writtenAtMs(page)) === null) {
-    throw new KvorumError("invalid_argument", `there is no ${page}: kvorum run and kvorum demo write one`);
+    throw new KvorumError("invalid_argument", `${page} does not exist: kvorum run and kvorum demo create it`);
   }
   return page;
 }
@@ -35,7 +35,7 @@ async function newestPage(reports: string): Promise<string> {
   if (newest === undefined) {
     throw new KvorumError(
       "invalid_argument",
-      `there is no report below ${reports}: name its folder, or run a scenario`,
+      `no report found under ${reports}: specify its directory, or run a scenario`,
     );
   }
   return newest.page;

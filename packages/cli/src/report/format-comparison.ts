@@ -4,7 +4,7 @@ import type { Paint } from "../output/paint.ts";
 import { type Column, formatTable } from "../output/table.ts";
 
 const COLUMNS: readonly Column[] = [
-  { title: "figure", align: "left" },
+  { title: "metric", align: "left" },
   { title: "samples", align: "right" },
   { title: "p50", align: "right" },
   { title: "×", align: "right" },
@@ -15,8 +15,8 @@ const COLUMNS: readonly Column[] = [
 ];
 
 const NOTES = [
-  "A → B, in ms. ≠: more than the noise of drawing so many samples.",
-  "distance: Kolmogorov-Smirnov, 0 to 1; shift: by how many ms the cases moved on average.",
+  "A → B, in ms. ≠: the difference exceeds sampling noise.",
+  "distance: Kolmogorov-Smirnov, 0 to 1; shift: the mean change in ms.",
 ];
 
 type MetricComparison = Comparison["figures"][number];
@@ -27,7 +27,7 @@ export function formatComparison(comparison: Comparison, paint: Paint): string {
   const { cautions, figures, shares, events, checksChanged, isDifferent } = comparison;
   const regions = [...new Set(figures.map(({ region }) => region))];
   const sections = [
-    cautions.map((caution) => `${paint.warning(`not the same: ${caution}`)}\n`).join(""),
+    cautions.map((caution) => `${paint.warning(`setups differ: ${caution}`)}\n`).join(""),
     ...regions.map((region) => `${paint.strong(region)}\n${metricsTable(comparison, region, paint)}`),
     shares
       .map((row) => `${row.region}: ${row.share} ${percent(row.a)} → ${percent(row.b)}${mark(row, paint)}\n`)
@@ -35,7 +35,7 @@ export function formatComparison(comparison: Comparison, paint: Paint): string {
     events.map(({ what, a, b }) => `${what}: ${a} → ${b}\n`).join(""),
     checksChanged.map(({ name, a, b }) => `${name}: ${verdict(a?.ok, paint)} → ${verdict(b?.ok, paint)}\n`).join(""),
     NOTES.map((note) => `${paint.faint(note)}\n`).join(""),
-    isDifferent ? "They differ by more than chance.\n" : "No difference beyond chance.\n",
+    isDifferent ? "The difference is significant.\n" : "No significant difference.\n",
   ];
   return sections.filter((section) => section !== "").join("\n");
 }

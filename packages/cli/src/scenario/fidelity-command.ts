@@ -60,11 +60,11 @@ export async function runFidelityCommand(context: CliContext, options: FidelityO
 
 const METRIC_TITLES = ["live p50", "sim p50", "live p99", "sim p99", "mean distance", "KS"] as const;
 
-const LEGEND = "p50 and p99 in ms; KS: 0 where both distributions are the same, 1 where nothing of them overlaps";
+const LEGEND = "p50 and p99 in ms; KS: 0 for identical distributions, 1 for disjoint ones";
 
 const COLUMNS: readonly Column[] = [
   { title: "region", align: "left" },
-  { title: "figure", align: "left" },
+  { title: "metric", align: "left" },
   ...METRIC_TITLES.map((title) => ({ title, align: "right" as const })),
   { title: "", align: "left" },
 ];
@@ -102,13 +102,13 @@ function describe(
   const off = fidelity.rows.filter(({ isFaithful }) => !isFaithful).length;
   const verdict =
     off === 0
-      ? "Every simulated figure is within its tolerance of the measured one."
-      : `${off} of ${fidelity.rows.length} figures are further from the measured ones than their tolerance.`;
+      ? "Every simulated metric is within tolerance of the measured one."
+      : `${off} of ${fidelity.rows.length} simulated metrics are outside their tolerance.`;
   return {
     document: fidelity,
     text: [
       `${table}${faint(LEGEND)}\n\n${verdict}\n`,
-      off === 0 || busy === undefined ? "" : `${busy}: what was measured on it says little\n`,
+      off === 0 || busy === undefined ? "" : `${busy}: the measurements are unreliable\n`,
       "\nreport\n",
       ...files.map((file) => `  ${relative(folder, file)}\n`),
     ].join(""),

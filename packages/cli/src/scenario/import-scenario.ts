@@ -12,7 +12,9 @@ const KVORUM_SOURCES = new URL("../../../", import.meta.url).href;
 /** @throws whatever the module throws, or Node when there is none or it cannot be parsed */
 export async function importScenario(file: string): Promise<unknown> {
   if (module.registerHooks === undefined) {
-    throw new Error(`a scenario that is a program needs Node 22 or newer, found ${process.version}; YAML works here`);
+    throw new Error(
+      `a TypeScript scenario needs Node 22 or newer, found ${process.version}; YAML scenarios work with this version`,
+    );
   }
   const hooks = module.registerHooks({
     resolve: (specifier, context, next) =>

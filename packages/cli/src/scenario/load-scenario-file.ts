@@ -135,7 +135,8 @@ function isPlayed(value: unknown): value is PlayedScenario {
 function requireFile(file: string): void {
   const found = statSync(file, { throwIfNoEntry: false });
   if (found === undefined || found.isDirectory()) {
-    const what = found === undefined ? `there is no scenario file ${shownPath(file)}` : `${shownPath(file)} is no file`;
+    const what =
+      found === undefined ? `there is no scenario file ${shownPath(file)}` : `${shownPath(file)} is not a file`;
     throw new KvorumError("invalid_argument", `${what}; ${whatIsThere(basename(file, extname(file)))}`);
   }
 }
@@ -145,6 +146,6 @@ function whatIsThere(name: string): string {
   const names = libraryNames();
   const nearest = nearestName(name, names);
   return nearest === undefined
-    ? `those that kvorum comes with are ${names.join(", ")}`
-    : `did you mean ${nearest}? kvorum scenario list has all that kvorum comes with`;
+    ? `the built-in scenarios are ${names.join(", ")}`
+    : `did you mean ${nearest}? kvorum scenario list shows the built-in scenarios`;
 }

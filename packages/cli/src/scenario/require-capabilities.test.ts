@@ -38,7 +38,7 @@ test("requireCapabilities: process faults, including random ones, need control o
   ]) {
     const scenario = scenarioWith(step);
     await expect(check(PROCESSES, scenario)).resolves.toBeUndefined();
-    await expect(check(INSIDE, scenario)).rejects.toThrow(/fault (kill|pause), and no Docker engine answers/);
+    await expect(check(INSIDE, scenario)).rejects.toThrow(/fault (kill|pause), and this needs a Docker engine/);
   }
 });
 
@@ -67,7 +67,7 @@ test("requireCapabilities: every cluster supports link and disk faults, leadersh
 test("requireCapabilities: a forced failover needs the disks of the old voters, for its certificate", async () => {
   const scenario = scenarioWith("{ at: 0s, fault: { kind: failover, to: europe-west3, force: true } }");
   await expect(check(PROCESSES, scenario)).resolves.toBeUndefined();
-  await expect(check(INSIDE, scenario)).rejects.toThrow(/read from the old voters' disks/);
+  await expect(check(INSIDE, scenario)).rejects.toThrow(/reads lost writes from the old voters' disks/);
 });
 
 test("requireCapabilities: the region lease must match the cluster's start setting", async () => {

@@ -52,7 +52,7 @@ function problemOfPauses({ site }: ClusterRecord, { timeline }: Scenario): strin
     (step) => kindsOf(step).includes("pause") && (step.forMs === null || step.forMs > PAUSE_MS_MAX),
   );
   return isEndless && site.kind === "hosts"
-    ? `on other hosts a pause needs \`for\`, of at most ${PAUSE_MS_MAX} ms`
+    ? `on remote hosts a pause needs \`for\`, of at most ${PAUSE_MS_MAX} ms`
     : null;
 }
 
@@ -66,7 +66,7 @@ function problemOfForcedFailovers({ site }: ClusterRecord, { timeline }: Scenari
     (step) => step.kind !== "random" && step.fault.kind === "failover" && step.fault.force,
   );
   return isForced && site.kind === "containers"
-    ? "what its forced failover loses is read from the old voters' disks, which are not on this machine's file system; leave out --cluster"
+    ? "its forced failover reads lost writes from the old voters' disks, which are not on this machine's file system; omit --cluster"
     : null;
 }
 
@@ -75,12 +75,12 @@ function problemOfRegionLease({ site, settings }: ClusterRecord, { regionLeaseMs
   const leaseMs = settings.regionLeaseMs ?? REGION_LEASE_MS_DEFAULT;
   return regionLeaseMs === null || regionLeaseMs === leaseMs || site.kind === "hosts"
     ? null
-    : `it needs a region lease of ${regionLeaseMs} ms, and this cluster was started with ${leaseMs} ms; leave out --cluster`;
+    : `it needs a region lease of ${regionLeaseMs} ms, and this cluster was started with ${leaseMs} ms; omit --cluster`;
 }
 
 /** Likewise for the limit on open operations; the default is that of packages/node. */
 function problemOfOpenOperations({ site, settings }: ClusterRecord, { operationsOpenMax }: Scenario): string | null {
   return operationsOpenMax === null || operationsOpenMax === settings.operationsOpenMax || site.kind === "hosts"
     ? null
-    : `it needs nodes that hold ${operationsOpenMax} operations at most, and this cluster was started otherwise; leave out --cluster`;
+    : `it needs a limit of ${operationsOpenMax} operations in flight per node, and this cluster has a different limit; omit --cluster`;
 }

@@ -46,7 +46,7 @@ export async function runLive(context: CliContext, run: ClockedRun, named: strin
     await using cluster = new LiveCluster(record);
     if (record.site.kind === "hosts" && !(await cluster.links()).enabled) {
       run.onMessage?.(
-        "the emulated WAN is off: links are real, and latencies include the way from this machine to each region",
+        "the emulated WAN is off: links are real, and latencies include the network path from this machine to each region",
       );
     }
     return await runWatched(run, cluster);

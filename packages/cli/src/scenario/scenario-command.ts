@@ -33,7 +33,7 @@ export interface ScenarioOptions extends OutputOptions {
   readonly command: string;
 }
 
-const INTERRUPTED = "interrupted: winding up; Ctrl-C once more ends it at once";
+const INTERRUPTED = "interrupted: shutting down; press Ctrl-C again to exit immediately";
 
 /** Runs the file and reports; exit code 1 when a check failed or the run was interrupted. */
 export async function runScenarioCommand(context: CliContext, options: ScenarioOptions): Promise<void> {
@@ -96,7 +96,7 @@ export async function runScenarioCommand(context: CliContext, options: ScenarioO
 function clockNote({ clocks }: Pick<Scenario, "clocks">, on: ScenarioOptions["on"]): string | null {
   return clocks.includes(on)
     ? null
-    : `this scenario is written for --on ${clocks.join(", ")}: what it expects need not hold on ${on}`;
+    : `this scenario is written for --on ${clocks.join(", ")}: its expectations may fail on ${on}`;
 }
 
 /** @throws KvorumError disk_full, disk_failed — one of the files could not be written */

@@ -25,7 +25,7 @@ export async function listScenarios({ paint }: CliContext): Promise<CommandRepor
       { title: "scenario", align: "left" },
       { title: "clocks", align: "left" },
       { title: "load", align: "right" },
-      { title: "what it tells", align: "left" },
+      { title: "what it shows", align: "left" },
     ],
     scenarios.map(({ name, title, clocks, durationMs }) => [name, clocks.join(", "), durationText(durationMs), title]),
     paint,
@@ -99,7 +99,7 @@ async function writeNew(file: string, text: string): Promise<void> {
     await writeFile(file, text, { flag: "wx" });
   } catch (thrown) {
     if (existsSync(file)) {
-      throw new KvorumError("invalid_argument", `${shownPath(file)} is there already, and is not overwritten`);
+      throw new KvorumError("invalid_argument", `${shownPath(file)} already exists and was not overwritten`);
     }
     throw thrown;
   }

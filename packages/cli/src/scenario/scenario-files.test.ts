@@ -76,7 +76,7 @@ test("loadScenarioFile: a missing file gets a suggestion, or the list of scenari
   const mistyped = await refusalOf(loadScenarioFile(join(folder, "leader-crsh")));
   expect(mistyped.message).toMatch(/leader-crsh; did you mean leader-crash\?/);
   const itsFolder = await refusalOf(loadScenarioFile(folder));
-  expect([itsFolder.code, itsFolder.message]).toEqual(["invalid_argument", expect.stringContaining("is no file")]);
+  expect([itsFolder.code, itsFolder.message]).toEqual(["invalid_argument", expect.stringContaining("is not a file")]);
 });
 
 test("loadScenarioFile: unknown places are reported with line and column", async () => {
@@ -133,7 +133,7 @@ test("scenario list: the library with titles, clocks and durations, and every on
 test("scenario describe: description, topology, phases, workloads, faults and expectations", async () => {
   const { text } = await describeScenario(context(), "bank");
   for (const part of [
-    "The bank: whatever happens",
+    "The bank: under any fault",
     "us-east4-a, us-east4-b, us-east4-c (voters)",
     "measure: 14 s",
     "virginia: 30 a second from 3 clients in us-east4: transfers between 8 accounts",

@@ -59,8 +59,8 @@ duration: ${durationS}s
 workloads:
 ${workloadLines.join("\n")}
 expectations:
-  - { figure: saturation.count, equals: 0 }
-  - { figure: durability.lost, equals: 0 }
+  - { metric: saturation.count, equals: 0 }
+  - { metric: durability.lost, equals: 0 }
 `;
   const [problem] = findRegionProblems(loadScenario(text, shownPath(file)), topology);
   if (problem !== undefined) {

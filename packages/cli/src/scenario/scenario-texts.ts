@@ -39,7 +39,7 @@ export function stepText(step: TimelineStep): string {
   switch (step.kind) {
     case "timed": {
       const { atMs, everyMs, times } = step;
-      const howOften = times === null ? "until the load is over" : `${times} times`;
+      const howOften = times === null ? "until the load ends" : `${times} times`;
       const again = everyMs === null ? "" : `, ${howOften}, every ${durationText(everyMs)}`;
       return `at ${durationText(atMs)}${again}: ${faultText(step)}`;
     }

@@ -136,7 +136,7 @@ class FoundScenarios {
 
 const COLUMNS: readonly Column[] = [
   { title: "region", align: "left" },
-  { title: "figure", align: "left" },
+  { title: "metric", align: "left" },
   { title: "min", align: "right" },
   { title: "median", align: "right" },
   { title: "max", align: "right" },
@@ -190,7 +190,7 @@ function verdictOn(context: CliContext, { summary, html }: SeedsFound): string {
     checks.map(({ name, detail }) => `  ${bad("✗")} seed ${seed}: ${name}: ${detail}\n`),
   );
   const verdict = summary.ok
-    ? good(`all checks hold under ${summary.runs} seeds`)
+    ? good(`all checks pass under ${summary.runs} seeds`)
     : bad(`${summary.failed.length} of ${summary.runs} seeds failed`);
   const worst = `the worst is seed ${summary.worstSeed}, ${relative(context.folder, html)}`;
   return `${summary.scenario}: ${verdict}; ${worst}\n${failures.join("")}`;

@@ -35,7 +35,7 @@ export async function createCa(): Promise<Certified> {
   const keys = await createKeys();
   const certificate = await X509CertificateGenerator.createSelfSigned({
     // Unique, since two CAs are trusted together during a rotation.
-    name: [{ CN: [`kvorum development authority ${randomBytes(4).toString("hex")}`] }],
+    name: [{ CN: [`kvorum development CA ${randomBytes(4).toString("hex")}`] }],
     notBefore: new Date(Date.now() - CERTIFICATE_BACKDATED_MS),
     notAfter: new Date(Date.now() + CA_VALID_MS),
     keys,

@@ -53,7 +53,7 @@ function hostsOf(datacenter: string, { hosts, datacenters }: SecretsPlan): reado
   if (datacenter === "ca" || datacenter === "client") {
     throw new KvorumError(
       "invalid_argument",
-      `a datacenter cannot be called ${datacenter} here: ${datacenter}.key is another file`,
+      `a datacenter cannot be named ${datacenter} here: ${datacenter}.key is a reserved file name`,
     );
   }
   const given = hosts.flatMap((text) => {
@@ -79,7 +79,7 @@ function readCa(folder: string): Certified {
   if (!canSign(authority)) {
     throw new KvorumError(
       "invalid_argument",
-      `ca.crt and ca.key in ${folder} are no authority that kvorum cert made: name another folder`,
+      `ca.crt and ca.key in ${folder} are not a CA created by kvorum cert: choose another folder`,
     );
   }
   return authority;

@@ -31,7 +31,7 @@ export class ShellClient implements SharedClient, Disposable {
   static embedded(path: string): ShellClient {
     return new ShellClient((region) => {
       if (region !== undefined) {
-        throw new KvorumError("invalid_argument", "a store in this process has no regions: .region is for clusters");
+        throw new KvorumError("invalid_argument", "an embedded store has no regions: .region is for clusters");
       }
       return path === ":memory:" ? openMemoryStore() : openFolderStore(path);
     }, null);

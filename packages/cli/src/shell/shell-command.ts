@@ -42,7 +42,7 @@ function openShellClient(context: CliContext, { embedded, cluster, timeout }: Sh
     return ShellClient.ofCluster(mustFindCluster(context.folder, cluster), timeout);
   }
   if (cluster !== undefined) {
-    throw new KvorumError("invalid_argument", "--embedded and --cluster are two places: name one");
+    throw new KvorumError("invalid_argument", "--embedded and --cluster cannot be used together");
   }
   return ShellClient.embedded(embedded === ":memory:" ? embedded : resolve(context.folder, embedded));
 }

@@ -12,11 +12,11 @@ import type { ShellClient } from "./shell-client.ts";
 import { FIRST_PLACE, formatPlace, type ShellPlace, withConsistency, wordsAt } from "./shell-place.ts";
 import { splitWords } from "./split-words.ts";
 
-const HELP = `  .region [NAME]                 read and write from another region; without a name from the primary one
-  .consistency LEVEL [MS]        of the reads that follow: strong, session, eventual, or bounded and a bound
-  .database [NAME]               the database of the commands that follow; without a name the default one
-  .help                          this; COMMAND --help says more of a command
-  .exit                          as Ctrl-D
+const HELP = `  .region [NAME]                 set the client's region (default: the primary region)
+  .consistency LEVEL [MS]        set the read consistency: strong, session, eventual, or bounded with a bound
+  .database [NAME]               select a database (default: the unnamed database)
+  .help                          show this help; COMMAND --help describes a command
+  .exit                          exit (also Ctrl-D)
 `;
 const HELP_COLUMN = 30;
 const DOT_COMMANDS = [".region", ".consistency", ".database", ".help", ".exit"];
@@ -109,7 +109,7 @@ export class Shell {
         context.stdout.write(`${formatCommands(this.#createProgram(context))}${HELP}`);
         break;
       default:
-        throw new KvorumError("invalid_argument", `there is no ${name}; .help says what there is`);
+        throw new KvorumError("invalid_argument", `unknown command ${name}; .help lists the commands`);
     }
   }
 

@@ -42,7 +42,7 @@ test("merge: a duplicate shard counts once, and is rejected if its result differ
   const slower = shard(1, { corpus: { ...CORPUS, wallMs: 9 } });
   expect(mergeShards([...all, slower])).toEqual({ ...mergeShards(all), doubled: [slower] });
   const other = shard(1, { corpus: { ...CORPUS, traceHash: "f".repeat(16) }, place: "again:1" });
-  expect(() => mergeShards([...all, other])).toThrow("doubled with another result: shard 1 (again:1)");
+  expect(() => mergeShards([...all, other])).toThrow("duplicated with a different result: shard 1 (again:1)");
 });
 
 test.each<Partial<Whole>>([
@@ -54,7 +54,7 @@ test.each<Partial<Whole>>([
   { firstTraceHash: "f".repeat(16) },
 ])("merge: a shard with %j is foreign, even if it comes first", (change) => {
   const shards = [shard(0, { whole: { ...WHOLE, ...change } }), shard(1), shard(2)];
-  expect(() => mergeShards(shards)).toThrow(/missing: shard 0\n {2}foreign: shard 0 \(log:1\)/);
+  expect(() => mergeShards(shards)).toThrow(/missing: shard 0\n {2}from another run: shard 0 \(log:1\)/);
 });
 
 test.each([

@@ -23,7 +23,7 @@ export function mergeShards(found: readonly FoundShard[]): MergedShards {
   const [own = [], ...others] = [...groups.values()].sort((a, b) => b.length - a.length);
   const whole = own[0]?.whole;
   if (whole === undefined) {
-    throw new KvorumError("invalid_argument", "found no result of a shard to merge", {
+    throw new KvorumError("invalid_argument", "found no shard results to merge", {
       remedy: "give it the output of `kvorum sim --seeds A..B --shard INDEX/COUNT --json`",
     });
   }
@@ -53,8 +53,10 @@ interface Misfits {
 function refuseMisfits(whole: Whole, { missing, doubled, foreign }: Misfits): void {
   const lines = [
     ...(missing.length === 0 ? [] : [`missing: shard ${shorten(missing.map(String)).join(", ")}`]),
-    ...shorten(doubled.map((shard) => `doubled with another result: ${describeShard(shard)}`)),
-    ...shorten(foreign.map((shard) => `foreign: ${describeShard(shard)} is of ${describeWhole(shard.whole)}`)),
+    ...shorten(doubled.map((shard) => `duplicated with a different result: ${describeShard(shard)}`)),
+    ...shorten(
+      foreign.map((shard) => `from another run: ${describeShard(shard)} belongs to ${describeWhole(shard.whole)}`),
+    ),
   ];
   if (lines.length === 0) {
     return;
@@ -62,7 +64,7 @@ function refuseMisfits(whole: Whole, { missing, doubled, foreign }: Misfits): vo
   const placesOf = (shards: readonly FoundShard[]) => shards.map(({ index, place }) => ({ index, place }));
   throw new KvorumError("invalid_argument", [`cannot merge ${describeWhole(whole)}`, ...lines].join("\n  "), {
     details: { missing, doubled: placesOf(doubled), foreign: placesOf(foreign) },
-    remedy: `it takes one result for each of --shard 0/${whole.shards} to ${whole.shards - 1}/${whole.shards}, all of the same code and options`,
+    remedy: `merging needs one result for each of --shard 0/${whole.shards} to ${whole.shards - 1}/${whole.shards}, all from the same code and options`,
   });
 }
 

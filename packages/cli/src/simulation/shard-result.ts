@@ -56,7 +56,7 @@ export function findShardResult({
   }
   const refusal = (why: string) =>
     new KvorumError("invalid_argument", `${place}: a shard's result cannot be read: ${why}`, {
-      remedy: "leave that line out, and run its shard again with this release",
+      remedy: "remove that line, and rerun its shard with this release",
     });
   const parsed = shardResultSchema.safeParse(parseJson(line.slice(start), refusal));
   if (!parsed.success) {
@@ -73,7 +73,7 @@ function parseJson(text: string, refusal: (why: string) => KvorumError): unknown
   try {
     return JSON.parse(text);
   } catch (cause) {
-    throw refusal(`it is cut or damaged (${KvorumError.from(cause).message})`);
+    throw refusal(`it is truncated or corrupt (${KvorumError.from(cause).message})`);
   }
 }
 

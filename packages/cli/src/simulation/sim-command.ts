@@ -126,7 +126,7 @@ async function shrinkAndSave(context: CliContext, failed: RunResult): Promise<Si
   const report = reportSeed(summarizeSeed({ result, wallMs }, replay), { paint: context.paint, commit: findCommit() });
   const { faults, workloads, topology } = regression.plan;
   const shrunk = `  shrunk in ${runs} runs to ${faults.length} faults, ${workloads.length} workloads; ${describeTopology(topology)}\n`;
-  const more = isCutShort ? `  not every step was tried; to go on: ${replay} --shrink\n` : "";
+  const more = isCutShort ? `  shrinking is incomplete; to continue: ${replay} --shrink\n` : "";
   return {
     document: { ...report.document, regression: file, shrinkRuns: runs, shrinkCutShort: isCutShort },
     text: report.text + shrunk + more,
@@ -184,7 +184,7 @@ async function runRange(
 async function mergeFiles(context: CliContext, files: readonly string[]): Promise<SimReport> {
   const { whole, corpus, doubled } = mergeShards(await readShards(context.folder, files));
   for (const shard of doubled) {
-    context.stderr.write(`doubled with the same result, counted once: ${describeShard(shard)}\n`);
+    context.stderr.write(`duplicated with the same result, counted once: ${describeShard(shard)}\n`);
   }
   return reportCorpus(corpus, probesMissedBy(corpus), { paint: context.paint, commit: whole.commit });
 }

@@ -37,7 +37,7 @@ export function reportCorpus(corpus: Corpus, probesMissed: readonly string[], op
   const failures = corpus.failed.map((seed) => reportSeed(seed, options));
   const failed = failures.map(({ document }) => ({ ...document, probes: undefined }));
   const ok = failures.length === 0 && probesMissed.length === 0;
-  const missed = probesMissed.length === 0 ? "" : `never met: ${probesMissed.join(", ")}\n`;
+  const missed = probesMissed.length === 0 ? "" : `never reached: ${probesMissed.join(", ")}\n`;
   const figures = `${runs} seeds, ${failures.length} failed, ${operations} operations; ${speedText(virtualMs, wallMs)}`;
   const worst = failures.map(({ exitCode }) => exitCode).toSorted((a, b) => b - a)[0];
   return {

@@ -78,7 +78,7 @@ function formatLinks(rows: readonly CheckedLink[], paint: Paint): string {
   const verdict =
     off === 0
       ? paint.good(`all ${rows.length} links are within max(1 ms, 2 %) of their round trip`)
-      : paint.bad(`${off} of ${rows.length} links are off by more than max(1 ms, 2 %), or answer nothing`);
+      : paint.bad(`${off} of ${rows.length} links are off by more than max(1 ms, 2 %), or do not respond`);
   return `${formatTable(
     COLUMNS,
     rows.map((row) => formatRow(row, paint)),
@@ -91,7 +91,7 @@ function formatRealLinks(rows: readonly CheckedLink[], paint: Paint): string {
   const verdict =
     silent === 0
       ? "the emulated WAN is off: these are the round trips of the network itself"
-      : paint.bad(`the emulated WAN is off, and ${silent} of ${rows.length} links answer nothing`);
+      : paint.bad(`the emulated WAN is off, and ${silent} of ${rows.length} links do not respond`);
   const columns = COLUMNS.filter(({ title }) => title === "from" || title === "to" || title === "measured");
   return `${formatTable(
     columns,
@@ -107,6 +107,6 @@ function formatRow(row: CheckedLink, paint: Paint): string[] {
 }
 
 function formatMeasured({ measuredRttMs, ok }: CheckedLink, paint: Paint): string {
-  const text = measuredRttMs === null ? "nothing came back" : `${measuredRttMs.toFixed(2)} ms`;
+  const text = measuredRttMs === null ? "no response" : `${measuredRttMs.toFixed(2)} ms`;
   return ok ? text : paint.bad(text);
 }

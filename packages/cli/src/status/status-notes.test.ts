@@ -54,13 +54,15 @@ test("statusNotes: divergence names the index, recovery what it means, an old ep
     clusterOf([nodeStatus({ diverged: { index: 9, own: "aa", others: "bb" }, isRecovering: true })], { epoch: 1 }),
   );
   expect(notes).toEqual([
-    "dc-a: diverged at index 9 (state digest aa, the others have bb); it serves nothing: wipe it",
-    "dc-a: lost its disk; it votes in nothing until it has caught up",
+    "dc-a: diverged at index 9 (state digest aa, the others have bb); it has stopped serving: wipe it",
+    "dc-a: lost its disk; it does not vote until it has caught up",
     "dc-a: still in epoch 0",
   ]);
 });
 
 test("statusNotes: a pending configuration change names both sets of voters", () => {
   const configuration = { voters: [B], outgoing: [A], learners: [] };
-  expect(statusNotes(clusterOf([], { configuration }))).toEqual(["the configuration changes: voters dc-a become dc-b"]);
+  expect(statusNotes(clusterOf([], { configuration }))).toEqual([
+    "membership change in progress: voters dc-a become dc-b",
+  ]);
 });

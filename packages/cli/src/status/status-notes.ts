@@ -8,7 +8,7 @@ export function statusNotes({ configuration, datacenters, epoch }: ClusterStatus
   const change =
     outgoing.length === 0
       ? []
-      : [`the configuration changes: voters ${outgoing.join(", ")} become ${voters.join(", ")}`];
+      : [`membership change in progress: voters ${outgoing.join(", ")} become ${voters.join(", ")}`];
   const nodes = datacenters.flatMap(({ node }) => (node === null ? [] : [node]));
   return [
     ...change,
@@ -36,17 +36,15 @@ function notesOf(node: ClusterNodeStatus, epoch: number): readonly string[] {
   const { catchUp, diverged, isRecovering } = node;
   return [
     ...(diverged === null ? [] : [formatDivergence(diverged)]),
-    ...(node.isDiskFull
-      ? ["its disk is full; it takes no writes until there is room, and then goes on by itself"]
-      : []),
-    ...(isRecovering ? ["lost its disk; it votes in nothing until it has caught up"] : []),
+    ...(node.isDiskFull ? ["its disk is full; it rejects writes, and resumes automatically once space is freed"] : []),
+    ...(isRecovering ? ["lost its disk; it does not vote until it has caught up"] : []),
     ...(catchUp === null ? [] : [`catching up: ${formatCatchUp(catchUp)}`]),
     ...(node.epoch < epoch ? [`still in epoch ${node.epoch}`] : []),
   ];
 }
 
 function formatDivergence({ index, own, others }: NonNullable<ClusterNodeStatus["diverged"]>): string {
-  return `diverged at index ${index} (state digest ${own}, the others have ${others}); it serves nothing: wipe it`;
+  return `diverged at index ${index} (state digest ${own}, the others have ${others}); it has stopped serving: wipe it`;
 }
 
 function formatCatchUp(catchUp: NonNullable<ClusterNodeStatus["catchUp"]>): string {

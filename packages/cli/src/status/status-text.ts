@@ -51,7 +51,7 @@ function formatLease({ datacenters, leader }: ClusterStatus): string | null {
   }
   return lease.held
     ? `region lease held for another ${(lease.expiresInMs / 1000).toFixed(1)} s`
-    : "region lease not held: the primary region acknowledges nothing until a majority of regions is reachable";
+    : "region lease not held: the primary region rejects writes until a majority of regions is reachable";
 }
 
 /** The RPO exposure of every other region; null if there is no other region, or no leader to report it. */

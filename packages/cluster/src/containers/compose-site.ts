@@ -40,7 +40,7 @@ export class ComposeSite implements Site {
   async whyOutOfReach(): Promise<string | null> {
     return (await canReachEngine(this.project))
       ? null
-      : "no Docker engine answers here that could do it to a container; run it where one does";
+      : "this needs a Docker engine, and none is reachable from here; run it on the Docker host";
   }
 
   async pause(_record: ClusterRecord, { datacenter }: DatacenterRecord): Promise<void> {
@@ -115,7 +115,7 @@ async function freeze(id: string): Promise<void> {
 
 async function awaitServing(record: ClusterRecord, node: DatacenterRecord, signal: AbortSignal): Promise<void> {
   if (!(await waitUntilServing(node, signal))) {
-    throw new KvorumError("unreachable", `${node.datacenter} does not serve within ${NODE_START_TIMEOUT_MS} ms`);
+    throw new KvorumError("unreachable", `${node.datacenter} was not ready within ${NODE_START_TIMEOUT_MS} ms`);
   }
   await catchUpNode(record, node.datacenter);
 }
@@ -131,8 +131,7 @@ async function requireRoleOfTopology(record: ClusterRecord, { datacenter, region
   if (votes !== wouldVote) {
     throw new KvorumError(
       "invalid_argument",
-      `${datacenter} ${votes ? "votes" : "learns"} now, and its container would start as ${wouldVote ? "a voter" : "a learner"} ` +
-        `on an empty disk: move the primary region back to ${record.topology.primaryRegion} first`,
+      `${datacenter} is now ${votes ? "a voter" : "a learner"}, and its container would start as ${wouldVote ? "a voter" : "a learner"} on an empty disk: move the primary region back to ${record.topology.primaryRegion} first`,
     );
   }
 }

@@ -49,7 +49,7 @@ export async function certifyLater(
   using connections = new ClusterConnections(record);
   const leader = findLeader(await connections.mustGetStatuses());
   if (leader === undefined) {
-    throw new KvorumError("no_leader", "nobody leads, so it is not known which writes go on");
+    throw new KvorumError("no_leader", "there is no leader, so the surviving writes cannot be determined");
   }
   const fork = mustFindFork(leader, epoch);
   await using found = await openVoterLogs(record, voters, fork);
@@ -62,7 +62,7 @@ export async function certifyLater(
     mustFindDatacenter(record, leader.datacenter),
   );
   if (lost.commits === null && 2 * (logs.length + emptyHanded.length) > voters.length) {
-    const reason = `nothing after the fork is kept by ${emptyHanded.join(", ")}: nothing was lost, unless a disk there was replaced`;
+    const reason = `no entries after the fork were found on ${emptyHanded.join(", ")}: nothing was lost, unless a disk there was replaced`;
     return { ...fork, lost: { ...lost, commits: 0, bytes: 0, reason } };
   }
   return { ...fork, lost: { ...lost, oldestAgeMs: null } };
@@ -75,7 +75,7 @@ function mustFindFork({ lineage }: ClusterNodeStatus, wanted: number | undefined
   if (epoch === undefined || next === undefined) {
     throw new KvorumError(
       "invalid_argument",
-      `a certificate is of an epoch that has ended; those are: ${ended.join(", ") || "none"}`,
+      `a certificate requires an epoch that has ended; ended epochs: ${ended.join(", ") || "none"}`,
     );
   }
   return { epoch: createEpoch(epoch), forkIndex: createLogIndex(next.startIndex - 1) };

@@ -37,7 +37,7 @@ export async function forceFailover(
   const candidates = claimCandidates(statuses, toRegion);
   const [claimant] = candidates;
   if (claimant === undefined) {
-    throw new KvorumError("unreachable", `no datacenter of ${toRegion} answers and could lead`);
+    throw new KvorumError("unreachable", `no reachable datacenter of ${toRegion} can become the leader`);
   }
   const claimedAtMs = performance.now();
   onProgress(`${claimant.datacenter} claims the next epoch`);
@@ -77,7 +77,7 @@ async function writeOnce(node: DatacenterRecord, signal: AbortSignal): Promise<b
       return outcome.kind !== "failed";
     }
     if (performance.now() > giveUpAtMs) {
-      throw new KvorumError(outcome.code, `${node.datacenter} began the epoch and takes no write: ${outcome.message}`);
+      throw new KvorumError(outcome.code, `${node.datacenter} began the epoch but rejects writes: ${outcome.message}`);
     }
     await delay(PROBE_INTERVAL_MS, undefined, { signal });
   }
@@ -108,11 +108,12 @@ async function statusesOfLostPrimary(
     }
     if (askedAtMs > certainAtMs) {
       const leads =
-        serving === undefined ? "the leader does not answer here" : `${serving.datacenter} leads in ${serving.region}`;
+        serving === undefined
+          ? "the leader is not reachable from here"
+          : `${serving.datacenter} leads in ${serving.region}`;
       throw new KvorumError(
         "expectation_failed",
-        `${leads} and ${toRegion} hears it: move the primary region without losing ` +
-          `anything with kvorum failover --to ${toRegion}`,
+        `${leads} and ${toRegion} can reach it: move the primary region without data loss with kvorum failover --to ${toRegion}`,
       );
     }
     await delay(POLL_INTERVAL_MS, undefined, { signal });
@@ -145,6 +146,6 @@ async function withCountdown<T>(work: Promise<T>, onTick: (elapsedMs: number) =>
 
 function describeWait(leaseLeftMs: number): string {
   return leaseLeftMs > 0
-    ? `waiting out the region lease: ${Math.ceil(leaseLeftMs / SECOND_MS)} s at most`
-    : "waiting for the promises of the other datacenters, and for what they have and this one does not";
+    ? `waiting for the region lease to expire: ${Math.ceil(leaseLeftMs / SECOND_MS)} s at most`
+    : "waiting for the other datacenters' promises and missing log entries";
 }

@@ -39,7 +39,10 @@ export class PauseProbe implements Disposable {
   static async open(record: ClusterRecord): Promise<PauseProbe> {
     const addresses = addressesOf(await runningNodes(record));
     if (addresses.length === 0) {
-      throw new KvorumError("unreachable", `none of the ${record.datacenters.length} datacenters of ${record.id} runs`);
+      throw new KvorumError(
+        "unreachable",
+        `none of the ${record.datacenters.length} datacenters of ${record.id} is running`,
+      );
     }
     const kv = await openKv(addresses, { timeoutMs: PROBE_TIMEOUT_MS, ...record.access });
     return new PauseProbe(storeOf(kv));

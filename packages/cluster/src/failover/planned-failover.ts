@@ -17,7 +17,7 @@ export async function failOverAsPlanned({ record, toRegion, signal, onProgress }
   using connections = new ClusterConnections(record);
   const before = findLeader(await connections.mustGetStatuses());
   if (before === undefined) {
-    throw new KvorumError("no_leader", `nobody leads, so ${toRegion} cannot be brought up to date`, {
+    throw new KvorumError("no_leader", `there is no leader, so ${toRegion} cannot be brought up to date`, {
       remedy: `an election takes less than 5 s; if the primary region is lost: kvorum failover --to ${toRegion} --force`,
     });
   }

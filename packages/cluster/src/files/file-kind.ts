@@ -10,9 +10,9 @@ const STORE: Kind = ["kvorum store ", "an embedded store (kvorum export --embedd
 const NEITHER: readonly Kind[] = [
   SQLITE,
   ["PK\u0003\u0004", "a ZIP archive, or a document of an office program"],
-  ["(\u00b5/\u00fd", "packed with Zstandard (unpack it with unzstd)"],
-  ["\u00fd7zXZ", "packed with xz (unpack it with unxz)"],
-  ["BZh", "packed with bzip2 (unpack it with bunzip2)"],
+  ["(\u00b5/\u00fd", "compressed with Zstandard (decompress it with unzstd)"],
+  ["\u00fd7zXZ", "compressed with xz (decompress it with unxz)"],
+  ["BZh", "compressed with bzip2 (decompress it with bunzip2)"],
 ];
 
 /** Enough bytes to distinguish all types. */
@@ -20,7 +20,7 @@ export const FILE_BEGINNING_BYTES = 24;
 
 /** @throws KvorumError invalid_argument — it is a file of another kind */
 export function assertText(beginning: Uint8Array, name: string): void {
-  refuse([BACKUP, ...NEITHER], beginning, `${name} is no text but`);
+  refuse([BACKUP, ...NEITHER], beginning, `${name} is not text: it is`);
 }
 
 /**
@@ -28,7 +28,7 @@ export function assertText(beginning: Uint8Array, name: string): void {
  * @throws KvorumError invalid_argument — the file is of another type
  */
 export function assertBackup(beginning: Uint8Array, name: string): void {
-  refuse([EXPORT, ...NEITHER], beginning, `${name} is no backup but`);
+  refuse([EXPORT, ...NEITHER], beginning, `${name} is not a backup: it is`);
 }
 
 /** @throws KvorumError invalid_argument — it holds data that no output may overwrite */

@@ -22,7 +22,7 @@ test("requireOutputFolder: rejects a file, and a directory under a file, with th
   writeFileSync(file, "");
   for (const path of [file, join(file, "reports", "mine")]) {
     expect(() => requireOutputFolder(path)).toThrow(
-      expect.objectContaining({ code: "invalid_argument", cause: new Error(`${file} is no folder`) }),
+      expect.objectContaining({ code: "invalid_argument", cause: new Error(`${file} is not a folder`) }),
     );
   }
 });

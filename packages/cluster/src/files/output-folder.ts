@@ -14,7 +14,7 @@ export function requireOutputFolder(path: string): void {
     place = dirname(place);
   }
   if (!statSync(place).isDirectory()) {
-    throw noSuchPlace(path, new Error(`${place} is no folder`));
+    throw noSuchPlace(path, new Error(`${place} is not a folder`));
   }
   try {
     // Permissions are not enough: the file system may be read-only or virtual (/proc).

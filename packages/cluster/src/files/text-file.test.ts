@@ -24,11 +24,11 @@ test("readTextFile: compressed or not, in UTF-8 or UTF-16, the text is the same"
 });
 
 test.for([
-  ["a SQLite database", "SQLite format 3\0…", /^x\.yaml is no text but a SQLite database/],
-  ["a backup", '{"kvorum":"backup","version":1}', /^x\.yaml is no text but a backup of a cluster/],
-  ["a packed file that was cut", gzipSync("a".repeat(100)).subarray(0, 20), /^x\.yaml cannot be unpacked/],
-  ["one that is too long", "#".repeat(TEXT_FILE_BYTES_MAX + 1), /^x\.yaml has more than the 4194304 bytes/],
-  ["one that is too long when unpacked", gzipSync("#".repeat(TEXT_FILE_BYTES_MAX + 1)), /^x\.yaml has more than/],
+  ["a SQLite database", "SQLite format 3\0…", /^x\.yaml is not text: it is a SQLite database/],
+  ["a backup", '{"kvorum":"backup","version":1}', /^x\.yaml is not text: it is a backup of a cluster/],
+  ["a packed file that was cut", gzipSync("a".repeat(100)).subarray(0, 20), /^x\.yaml cannot be decompressed/],
+  ["one that is too long", "#".repeat(TEXT_FILE_BYTES_MAX + 1), /^x\.yaml exceeds the limit of 4194304 bytes/],
+  ["one that is too long when unpacked", gzipSync("#".repeat(TEXT_FILE_BYTES_MAX + 1)), /^x\.yaml exceeds the limit/],
   ["another encoding", Buffer.from("a: 1\nb: Café\n", "latin1"), /^x\.yaml:2:1: not UTF-8/],
 ] as const)("readTextFile: %s is refused by its name", ([, bytes, message]) => {
   expect(() => readTextFile(fileOf(bytes), "x.yaml")).toThrow(message);

@@ -69,12 +69,12 @@ function unpack(bytes: Uint8Array, name: string, bytesMax: number): Uint8Array {
     const isTooLong = codeOf(cause) === "ERR_BUFFER_TOO_LARGE";
     throw isTooLong
       ? tooLong(name, bytesMax)
-      : new KvorumError("invalid_argument", `${name} cannot be unpacked: it is cut or damaged`, { cause });
+      : new KvorumError("invalid_argument", `${name} cannot be decompressed: it is truncated or corrupt`, { cause });
   }
 }
 
 function tooLong(name: string, bytesMax: number): KvorumError {
-  return new KvorumError("invalid_argument", `${name} has more than the ${bytesMax} bytes that it may have`);
+  return new KvorumError("invalid_argument", `${name} exceeds the limit of ${bytesMax} bytes`);
 }
 
 function reasonOf(name: string, cause: unknown): string {

@@ -9,5 +9,5 @@ export function noSuchPlace(path: string, cause: unknown): KvorumError {
 /** A write to an open file failed. */
 export function writeFailure(path: string, cause: unknown): KvorumError {
   const isFull = cause instanceof Error && "code" in cause && (cause.code === "ENOSPC" || cause.code === "EDQUOT");
-  return new KvorumError(isFull ? "disk_full" : "disk_failed", `${path} could not be written to its end`, { cause });
+  return new KvorumError(isFull ? "disk_full" : "disk_failed", `${path} could not be written completely`, { cause });
 }

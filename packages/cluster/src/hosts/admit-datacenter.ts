@@ -29,7 +29,7 @@ export async function admitDatacenter(
   if (isNew) {
     requireLearner(await connections.of(datacenter).getStatus(), present);
   }
-  run.onProgress(`telling the others that ${datacenter} is at ${member.grpc}`);
+  run.onProgress(`announcing to the other nodes that ${datacenter} is at ${member.grpc}`);
   await Promise.all(record.datacenters.map((node) => callNode(record, node, (admin) => admin.addMember(member))));
   if (isNew) {
     await changeConfiguration(run, () => ({ voters: present.voters, learners: [...present.learners, datacenter] }));

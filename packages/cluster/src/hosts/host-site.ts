@@ -14,9 +14,9 @@ export const HOST_SITE: Site = {
   whyOutOfReach: async () => "the datacenters run on other hosts",
   pause,
   resume,
-  kill: refusing("end its process there; from here, kvorum fault isolate or pause makes it as silent"),
-  restart: refusing("restart it there, with what runs it"),
-  wipe: refusing("stop it there, empty its data folder and start it: it catches up from the others"),
+  kill: refusing("stop its process on its host; from here, kvorum fault isolate or pause has a similar effect"),
+  restart: refusing("restart it on its host, with its process manager"),
+  wipe: refusing("stop it on its host, empty its data folder and start it: it catches up from the others"),
   dataFolderOf: () => null,
   reread: (record) => record,
   saveMembership: async () => undefined,
@@ -36,7 +36,7 @@ function refusing(remedy: string): (record: ClusterRecord) => Promise<never> {
   return async ({ id }) => {
     throw new KvorumError(
       "invalid_argument",
-      `the datacenters of ${id} run on other hosts, and none can start itself again`,
+      `the datacenters of ${id} run on other hosts, and cannot be restarted from here`,
       { remedy },
     );
   };

@@ -21,7 +21,7 @@ export async function configureAdversary(record: ClusterRecord, boundMs: number 
     nodes.map((node) => callNode(record, node, (admin) => admin.configureAdversary({ boundMs }))),
   );
   if (told.every((answer) => answer === null)) {
-    throw new KvorumError("unreachable", `no node of ${nameOfCluster(record)} runs: there is nobody to tell`);
+    throw new KvorumError("unreachable", `no node of ${nameOfCluster(record)} is running`);
   }
   await saveSettings(record, settingsFile(record), { boundMs });
 }

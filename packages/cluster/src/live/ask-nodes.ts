@@ -46,8 +46,8 @@ export async function runningNodes(record: ClusterRecord): Promise<readonly Data
 
 function notTold(error: KvorumError, { datacenter }: DatacenterRecord): KvorumError {
   return error.code === "unreachable" || error.code === "deadline_exceeded"
-    ? new KvorumError(error.code, `${datacenter} was not told: ${error.message}`, {
-        remedy: "those that answer were told; give the command again when it answers too",
+    ? new KvorumError(error.code, `${datacenter} was not updated: ${error.message}`, {
+        remedy: "the reachable nodes were updated; run the command again when it is reachable",
         cause: error,
       })
     : error;

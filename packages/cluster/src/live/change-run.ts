@@ -36,7 +36,7 @@ export async function changeConfiguration(
 export function configurationFrom(statuses: readonly ClusterNodeStatus[]): Configuration {
   const newest = findNewest(statuses);
   if (newest === undefined) {
-    throw new KvorumError("unreachable", "no node answers: who takes part is not known");
+    throw new KvorumError("unreachable", "no node answers: the membership is unknown");
   }
   return newest.configuration;
 }

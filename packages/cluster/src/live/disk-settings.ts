@@ -27,7 +27,7 @@ export async function configureDisks(
   if (record.site.kind === "hosts" && flushDelayMs > 0 && told.includes(null)) {
     throw new KvorumError(
       "unreachable",
-      `${named[told.indexOf(null)]?.datacenter} does not run: its disk cannot be slowed`,
+      `${named[told.indexOf(null)]?.datacenter} is not running: its disk cannot be slowed`,
     );
   }
   const changed = { ...readSlowDisks(record), ...Object.fromEntries(datacenters.map((id) => [id, flushDelayMs])) };

@@ -45,7 +45,7 @@ async function awaitForgotten(run: ChangeRun, datacenter: DatacenterId): Promise
     const names = behind.map((status) => status.datacenter).join(", ");
     return behind.length === 0
       ? { kind: "done" }
-      : { kind: "wait", why: `${names} do not know yet that ${datacenter} is out of the configuration` };
+      : { kind: "wait", why: `${names} have not yet applied the removal of ${datacenter} from the configuration` };
   };
   await reach(connections, next, run);
 }
@@ -61,19 +61,18 @@ function requireRemovable({ run, datacenter, force }: Removal, { voters }: Confi
   const left = without(voters, datacenter);
   const siblings = run.record.datacenters.filter((node) => node.region === region && node.datacenter !== datacenter);
   if (left.length === 0) {
-    throw new KvorumError("invalid_argument", `${datacenter} is the only voter: without it there is no cluster`);
+    throw new KvorumError("invalid_argument", `${datacenter} is the only voter and cannot be removed`);
   }
   if (!force && voters.includes(datacenter) && left.length < VOTERS_SAFE_MIN) {
     throw new KvorumError(
       "invalid_argument",
-      `without ${datacenter} ${left.length} voters are left (${left.join(", ")}), and writes stop when one of them does; ` +
-        "add another voter first, or say --force",
+      `without ${datacenter} ${left.length} voters are left (${left.join(", ")}), and writes stop if one of them fails; add another voter first, or use --force`,
     );
   }
   if (!force && siblings.length === 0) {
     throw new KvorumError(
       "invalid_argument",
-      `${datacenter} is the last datacenter of ${region}: its clients would read across the ocean; --force removes it`,
+      `${datacenter} is the last datacenter of ${region}: its clients would read from another region; --force removes it`,
     );
   }
 }

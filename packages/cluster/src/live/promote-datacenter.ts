@@ -20,7 +20,7 @@ export async function awaitCaughtUp(run: ChangeRun, datacenter: DatacenterId): P
   using connections = new ClusterConnections(run.record);
   const leading = findLeader(await connections.mustGetStatuses());
   if (leading === undefined) {
-    throw new KvorumError("no_leader", `${datacenter} cannot be seen to have caught up: nobody leads`);
+    throw new KvorumError("no_leader", `cannot verify that ${datacenter} has caught up: there is no leader`);
   }
   const next = (statuses: readonly ClusterNodeStatus[]): NextStep =>
     nextUntilApplied(statuses, datacenter, leading.commitIndex);

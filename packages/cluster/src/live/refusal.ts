@@ -13,7 +13,7 @@ export function findRefusal(thrown: unknown, node: DatacenterRecord): KvorumErro
   return node.access !== undefined && sign.test(String(error.details.reason))
     ? new KvorumError(error.code, error.message, {
         details: error.details,
-        remedy: 'look at "tls" in the cluster file; kvorum doctor --cluster FILE says more',
+        remedy: 'check "tls" in the cluster file; kvorum doctor --cluster FILE has details',
       })
     : undefined;
 }

@@ -30,7 +30,7 @@ export async function configureWan(record: ClusterRecord, change: WanChange): Pr
   if (settings === undefined) {
     throw new KvorumError(
       "unreachable",
-      `no node of ${nameOfCluster(record)} serves: there is nobody to tell the change to`,
+      `no node of ${nameOfCluster(record)} is serving, so the change cannot be applied`,
     );
   }
   await saveSettings(record, settingsFile(record), settings);

@@ -38,7 +38,7 @@ export async function addDatacenter(
   try {
     await mkdir(pathsOf(grown, datacenter).data, { recursive: true });
     await grown.site.saveMembership(grown);
-    onProgress(`telling ${record.datacenters.length} datacenters of ${datacenter}`);
+    onProgress(`notifying ${record.datacenters.length} datacenters of ${datacenter}`);
     await announceMember(record, node);
     onProgress(`starting ${datacenter}`);
     await startNode(grown, node, { signal: run.signal });

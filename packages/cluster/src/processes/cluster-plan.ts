@@ -66,7 +66,7 @@ export function planCluster({ startFolder, topology, dataFolder }: ClusterSettin
   }
   const earlier = readClusterRecord(folder);
   if (isClusterAlive(earlier)) {
-    throw new KvorumError("data_locked", `the cluster of ${folder} runs already; stop it with: kvorum down`);
+    throw new KvorumError("data_locked", `the cluster of ${folder} is already running; stop it with: kvorum down`);
   }
   // A cluster whose members an operator has changed is no longer as its topology file says.
   if (earlier.configuration === null || earlier.topology.name !== topology.name) {

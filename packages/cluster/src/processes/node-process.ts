@@ -77,9 +77,9 @@ function startFailure(record: ClusterRecord, { datacenter }: DatacenterRecord, e
   const { code = "", message = "" } = NODE_ERROR.exec(printed)?.groups ?? {};
   const details = { datacenter, exitCode, log: paths.log };
   if (isErrorCode(code)) {
-    return new KvorumError(code, `${datacenter} does not start: ${message}`, { details });
+    return new KvorumError(code, `${datacenter} failed to start: ${message}`, { details });
   }
   return exitCode === null
     ? new KvorumError("unreachable", `${datacenter} started but does not serve (log: ${paths.log})`, { details })
-    : new KvorumError("internal", `${datacenter} ended with exit code ${exitCode}: ${printed}`, { details });
+    : new KvorumError("internal", `${datacenter} exited with code ${exitCode}: ${printed}`, { details });
 }

@@ -83,7 +83,7 @@ function mustSignal(
   if (findProcess(record, datacenter).state === "gone") {
     throw new KvorumError(
       "unreachable",
-      `${datacenter} has no process; start it again with: kvorum fault restart ${datacenter}`,
+      `${datacenter} is not running; start it with: kvorum fault restart ${datacenter}`,
     );
   }
   signalNode(record, datacenter, signal);

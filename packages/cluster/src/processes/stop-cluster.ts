@@ -47,7 +47,10 @@ async function stopProcesses(record: ClusterRecord, gracePeriodMs: number): Prom
   killNow(record);
   await waitUntilGone(record, NODE_KILL_TIMEOUT_MS);
   if (isClusterAlive(record)) {
-    throw new KvorumError("internal", `${livingDatacenters(record).join(", ")} of ${record.folder} outlive SIGKILL`);
+    throw new KvorumError(
+      "internal",
+      `${livingDatacenters(record).join(", ")} of ${record.folder} did not exit after SIGKILL`,
+    );
   }
   return killed;
 }

@@ -35,13 +35,16 @@ export function nextTransfer(statuses: readonly ClusterNodeStatus[], target: Dat
 export function nextInLine(statuses: readonly ClusterNodeStatus[]): DatacenterId {
   const leader = findLeader(statuses);
   if (leader === undefined) {
-    throw new KvorumError("no_leader", "no voter that answers leads: there is no lead to hand over");
+    throw new KvorumError("no_leader", "no reachable voter is the leader: leadership cannot be transferred");
   }
   const { voters } = leader.configuration;
   const others = statuses.filter(({ datacenter }) => voters.includes(datacenter) && datacenter !== leader.datacenter);
   const [next] = others.sort((a, b) => b.lastIndex - a.lastIndex);
   if (next === undefined) {
-    throw new KvorumError("unreachable", `no voter beside ${leader.datacenter} answers: nobody can take the lead`);
+    throw new KvorumError(
+      "unreachable",
+      `no voter other than ${leader.datacenter} is reachable: leadership cannot be transferred`,
+    );
   }
   return next.datacenter;
 }
@@ -49,10 +52,10 @@ export function nextInLine(statuses: readonly ClusterNodeStatus[]): DatacenterId
 function requireVoter(statuses: readonly ClusterNodeStatus[], target: DatacenterId): void {
   const newest = findNewest(statuses);
   if (newest === undefined) {
-    throw new KvorumError("unreachable", `no datacenter answers: ${target} cannot be given the lead`);
+    throw new KvorumError("unreachable", `no datacenter answers: leadership cannot be transferred to ${target}`);
   }
   const { voters } = newest.configuration;
   if (!voters.includes(target)) {
-    throw new KvorumError("invalid_argument", `${target} has no vote; those who have are ${voters.join(", ")}`);
+    throw new KvorumError("invalid_argument", `${target} is not a voter; the voters are ${voters.join(", ")}`);
   }
 }

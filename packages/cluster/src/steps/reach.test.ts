@@ -46,7 +46,7 @@ async function reachBy(operator: Operator, steps: readonly NextStep[]): Promise<
 test("reach: waits and sends requests until done, and reports progress", async () => {
   const operator = operatorThat([]);
   const said = await reachBy(operator, [{ kind: "wait", why: "dc-b is behind" }, TRANSFER, { kind: "done" }]);
-  expect(said).toEqual(["dc-b is behind", "dc-a hands the lead to dc-b"]);
+  expect(said).toEqual(["dc-b is behind", "dc-a transfers leadership to dc-b"]);
   expect(operator.asked).toEqual([A]);
 });
 

@@ -25,7 +25,7 @@ export async function reach(
 ): Promise<void> {
   const { clock } = operator;
   const giveUpAtMs = clock.nowMs() + MOVE_TIMEOUT_MS;
-  let last = "nothing was begun";
+  let last = "nothing was started";
   while (clock.nowMs() < giveUpAtMs) {
     signal.throwIfAborted();
     const move = next(await operator.statuses());
@@ -63,10 +63,10 @@ function describe(request: ControlRequest, datacenter: DatacenterId): string {
     case "change_configuration":
       return `voters become ${request.voters.join(", ")}`;
     case "transfer_leadership":
-      return `${datacenter} hands the lead to ${request.to}`;
+      return `${datacenter} transfers leadership to ${request.to}`;
     case "begin_epoch":
       return `${datacenter} begins an epoch`;
     case "add_member":
-      return `${datacenter} is told of ${request.datacenter}`;
+      return `${datacenter} adds the member ${request.datacenter}`;
   }
 }

@@ -19,7 +19,7 @@ let building: Promise<void> | null = null;
  */
 export async function preparePage(onMessage: (message: string) => void): Promise<void> {
   if (building === null && isOutdated()) {
-    onMessage("building the page of the console from its sources");
+    onMessage("building the console page from source");
     building = buildPage().finally(() => {
       building = null;
     });
@@ -61,7 +61,7 @@ async function buildPage(): Promise<void> {
   const { promise: exitCode, resolve } = Promise.withResolvers<number | null>();
   child.on("close", resolve).on("error", () => resolve(null));
   if ((await exitCode) !== 0) {
-    throw new KvorumError("internal", `the page of the console cannot be built from ${CONSOLE}:\n${complaints}`);
+    throw new KvorumError("internal", `the console page cannot be built from ${CONSOLE}:\n${complaints}`);
   }
   await rm(PAGE_FOLDER, { recursive: true, force: true });
   await rename(draft, PAGE_FOLDER);

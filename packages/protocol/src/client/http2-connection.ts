@@ -1,4 +1,5 @@
-// gRPC calls on one HTTP/2 connection (grpc/doc/PROTOCOL-HTTP2.md). It keeps the process alive only while a call is in flight.
+// gRPC calls on one HTTP/2 connection, as the gRPC project specifies them (doc/PROTOCOL-HTTP2.md in
+// github.com/grpc/grpc). It keeps the process alive only while a call is in flight.
 import {
   type ClientHttp2Session,
   type ClientHttp2Stream,

@@ -37,12 +37,12 @@ const boundFields = {
 
 const regionFields = {
   region: z.string().describe("the client region"),
-  phase: nameText.optional().describe("only what happened in this phase; default: in all recorded ones"),
+  phase: nameText.optional().describe("restrict it to this phase; default: all recorded phases"),
 };
 
 const distributionExpectation = z
   .strictObject({
-    figure: z.enum(REGION_METRICS.map(({ name }) => name)).describe("a distribution in ms"),
+    metric: z.enum(REGION_METRICS.map(({ name }) => name)).describe("a distribution in ms"),
     ...regionFields,
     percentile: z.enum([...PERCENTILES, "count"]),
     timesRttTo: z
@@ -55,7 +55,7 @@ const distributionExpectation = z
 
 const countExpectation = z
   .strictObject({
-    figure: z.enum(namesOf(REGION_COUNTS)).describe("a count of one client region"),
+    metric: z.enum(namesOf(REGION_COUNTS)).describe("a count of one client region"),
     ...regionFields,
     ...boundFields,
   })
@@ -63,9 +63,11 @@ const countExpectation = z
 
 const visibilityExpectation = z
   .strictObject({
-    figure: z
+    metric: z
       .literal("visibleShare")
-      .describe("P(visible after t): the share of probes, 0..1, that a read so long after the acknowledgement returns"),
+      .describe(
+        "P(visible after t): the fraction of probes, 0..1, that are visible this long after their acknowledgement",
+      ),
     region: regionFields.region,
     after: durationText,
     ...boundFields,
@@ -74,8 +76,8 @@ const visibilityExpectation = z
 
 const exposureExpectation = z
   .strictObject({
-    figure: z.enum(namesOf(EXPOSURE_METRICS)).describe("unreplicated data at its peak"),
-    region: z.string().describe("the region that is shipped to"),
+    metric: z.enum(namesOf(EXPOSURE_METRICS)).describe("unreplicated data at its peak"),
+    region: z.string().describe("the destination region of replication"),
     phase: regionFields.phase,
     ...boundFields,
   })
@@ -83,9 +85,9 @@ const exposureExpectation = z
 
 const linkExpectation = z
   .strictObject({
-    figure: z
+    metric: z
       .enum(namesOf(LINK_METRICS))
-      .describe("traffic between datacenters; of several links the sum of bytes, or the highest utilization"),
+      .describe("traffic between datacenters; for several links, the sum of bytes or the highest utilization"),
     from: z.string().describe("a datacenter, or a region with datacenters"),
     to: z.string().describe("a datacenter, or a region with datacenters"),
     phase: regionFields.phase,
@@ -95,7 +97,7 @@ const linkExpectation = z
 
 const errorExpectation = z
   .strictObject({
-    figure: z.literal("operations.errors").describe("operations that failed with one code"),
+    metric: z.literal("operations.errors").describe("operations that failed with one code"),
     code: z.enum(Object.keys(ERROR_CODES) as [string, ...string[]]),
     ...regionFields,
     ...boundFields,
@@ -104,7 +106,7 @@ const errorExpectation = z
 
 const workloadExpectation = z
   .strictObject({
-    figure: z.literal("workload").describe("a counter of a workload"),
+    metric: z.literal("workload").describe("a counter of a workload"),
     workload: nameText,
     count: z.string().describe("such as undelivered of a queue, brokenSums of a bank, drift of counters"),
     ...boundFields,
@@ -113,7 +115,7 @@ const workloadExpectation = z
 
 const outageExpectation = z
   .strictObject({
-    figure: z.enum(namesOf(OUTAGE_METRICS)).describe("a result of the availability probe, for the worst outage"),
+    metric: z.enum(namesOf(OUTAGE_METRICS)).describe("a result of the availability probe, for the worst outage"),
     fault: nameText.optional().describe("only outages attributed to the fault of this name"),
     ...boundFields,
   })
@@ -121,14 +123,14 @@ const outageExpectation = z
 
 const runExpectation = z
   .strictObject({
-    figure: z.enum(namesOf(RUN_METRICS)).describe("a metric of the whole run"),
+    metric: z.enum(namesOf(RUN_METRICS)).describe("a metric of the whole run"),
     ...boundFields,
   })
   .readonly();
 
-/** One expectation. Its required fields depend on the metric. */
-export const expectationSchema = z
-  .discriminatedUnion("figure", [
+/** The required fields depend on the metric. */
+const metricExpectation = z
+  .discriminatedUnion("metric", [
     distributionExpectation,
     countExpectation,
     visibilityExpectation,
@@ -145,4 +147,42 @@ export const expectationSchema = z
     }
   });
 
-export type Expectation = z.output<typeof expectationSchema>;
+type MetricInput = z.input<typeof metricExpectation>;
+
+/** The same fields with `figure`, the former name of `metric`. */
+type FigureInput<Input> = Input extends { readonly metric: infer Metric }
+  ? Omit<Input, "metric"> & { readonly figure: Metric }
+  : never;
+
+/** Accepts `figure` as an alias of `metric`. A problem with its value is reported under the name that was written. */
+function resolveAlias(input: MetricInput | FigureInput<MetricInput>, context: z.RefinementCtx): unknown {
+  if (typeof input !== "object" || input === null || !("figure" in input) || "metric" in input) {
+    return input;
+  }
+  const { figure, ...rest } = input;
+  const resolved = { metric: figure, ...rest };
+  for (const issue of metricExpectation.safeParse(resolved).error?.issues ?? []) {
+    if (issue.path[0] === "metric") {
+      context.addIssue({ ...issue, path: ["figure"] });
+    }
+  }
+  return resolved;
+}
+
+/** One expectation. The parsed form has both names, because programs read `figure` from it. */
+export const expectationSchema = z
+  .preprocess(resolveAlias, metricExpectation)
+  .transform((expectation) => ({ ...expectation, figure: expectation.metric }));
+
+/** Makes the JSON Schema of one kind of expectation accept `figure` in place of `metric`. Ignores other schemas. */
+export function addFigureAlias(jsonSchema: z.core.JSONSchema.BaseSchema): void {
+  const metric = jsonSchema.properties?.metric;
+  if (typeof metric === "object") {
+    const figure = { ...metric, description: "alias of metric", deprecated: true };
+    jsonSchema.properties = { ...jsonSchema.properties, figure };
+    jsonSchema.required = (jsonSchema.required ?? []).filter((name) => name !== "metric");
+    jsonSchema.allOf = [{ oneOf: [{ required: ["metric"] }, { required: ["figure"] }] }];
+  }
+}
+
+export type Expectation = z.output<typeof metricExpectation>;

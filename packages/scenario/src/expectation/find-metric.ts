@@ -30,7 +30,7 @@ export type CheckedReport = Pick<
   | "topology"
 >;
 
-type ExpectationAbout<Metric> = Extract<Expectation, { readonly figure: Metric }>;
+type ExpectationAbout<Metric> = Extract<Expectation, { readonly metric: Metric }>;
 
 /** The metric's value; null if it was not measured. */
 export function findMetric(expectation: Expectation, report: CheckedReport): number | null {
@@ -39,23 +39,23 @@ export function findMetric(expectation: Expectation, report: CheckedReport): num
   }
   if (isAbout(REGION_COUNTS, expectation)) {
     const row = rowOf(expectation, report);
-    return row === undefined ? null : REGION_COUNTS[expectation.figure](row);
+    return row === undefined ? null : REGION_COUNTS[expectation.metric](row);
   }
   if (isAbout(EXPOSURE_METRICS, expectation)) {
-    return largest(exposureIn(report, expectation).map(EXPOSURE_METRICS[expectation.figure]));
+    return largest(exposureIn(report, expectation).map(EXPOSURE_METRICS[expectation.metric]));
   }
   if (isAbout(LINK_METRICS, expectation)) {
     const links = linksIn(report, expectation);
-    return links.length === 0 ? null : LINK_METRICS[expectation.figure](links);
+    return links.length === 0 ? null : LINK_METRICS[expectation.metric](links);
   }
   if (isAbout(OUTAGE_METRICS, expectation)) {
-    const { figure, fault } = expectation;
-    return OUTAGE_METRICS[figure](report.outages.filter((outage) => fault === undefined || outage.fault === fault));
+    const { metric, fault } = expectation;
+    return OUTAGE_METRICS[metric](report.outages.filter((outage) => fault === undefined || outage.fault === fault));
   }
   if (isAbout(RUN_METRICS, expectation)) {
-    return RUN_METRICS[expectation.figure](report);
+    return RUN_METRICS[expectation.metric](report);
   }
-  switch (expectation.figure) {
+  switch (expectation.metric) {
     case "visibleShare":
       return visibleShare(expectation, report);
     case "workload":
@@ -72,7 +72,7 @@ function isAbout<Metric extends string>(
   table: Readonly<Record<Metric, unknown>>,
   expectation: Expectation,
 ): expectation is ExpectationAbout<Metric> {
-  return Object.hasOwn(table, expectation.figure);
+  return Object.hasOwn(table, expectation.metric);
 }
 
 function rowOf(
@@ -86,9 +86,9 @@ function rowOf(
 
 function percentileIn(
   row: RegionMetrics | undefined,
-  { figure, percentile }: Extract<Expectation, { readonly percentile: string }>,
+  { metric, percentile }: Extract<Expectation, { readonly percentile: string }>,
 ): number | null {
-  const distribution = row === undefined ? null : distributionOf(row, figure);
+  const distribution = row === undefined ? null : distributionOf(row, metric);
   return percentile === "count" || isMeasured(distribution) ? (distribution?.[percentile] ?? null) : null;
 }
 

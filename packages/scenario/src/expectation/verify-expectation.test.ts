@@ -17,7 +17,7 @@ function verify(expectation: unknown): ReturnType<typeof verifyExpectation> {
 const ASIA = { region: "asia-southeast1", percentile: "p50" } as const;
 
 test("verifyExpectation: a passing check reports the measured value", () => {
-  expect(verify({ ...ASIA, figure: "eventualReadMs", below: 10 })).toEqual({
+  expect(verify({ ...ASIA, metric: "eventualReadMs", below: 10 })).toEqual({
     name: "asia-southeast1 eventualReadMs p50 < 10 ms",
     ok: true,
     detail: "found 3.7 ms",
@@ -25,19 +25,19 @@ test("verifyExpectation: a passing check reports the measured value", () => {
 });
 
 test("verifyExpectation: a bound that is missed says by how much", () => {
-  expect(verify({ ...ASIA, figure: "eventualReadMs", percentile: "p99", below: 5 })).toMatchObject({
+  expect(verify({ ...ASIA, metric: "eventualReadMs", percentile: "p99", below: 5 })).toMatchObject({
     ok: false,
     detail: "found 6.7 ms, which misses < 5 by 1.7 ms",
   });
 });
 
 test("verifyExpectation: bounds may be multiples of a round trip", () => {
-  expect(verify({ ...ASIA, figure: "replicationLagMs", timesRttTo: "us-east4", above: 0.5, below: 1 })).toEqual({
+  expect(verify({ ...ASIA, metric: "replicationLagMs", timesRttTo: "us-east4", above: 0.5, below: 1 })).toEqual({
     name: "asia-southeast1 replicationLagMs p50 > 0.5 and < 1 × round trip to us-east4",
     ok: true,
     detail: "found 112 ms = 0.509×",
   });
-  expect(verify({ ...ASIA, figure: "strongReadMs", timesRttTo: "us-east4", below: 1 })).toMatchObject({
+  expect(verify({ ...ASIA, metric: "strongReadMs", timesRttTo: "us-east4", below: 1 })).toMatchObject({
     ok: false,
     detail: "found 224 ms = 1.018×, which misses < 1 by 4.0 ms = 0.018×",
   });
@@ -55,47 +55,47 @@ test.for([
   ["atLeast", 3.8, false],
   ["equals", 3.8, false],
 ] as const)("verifyExpectation: 3.7 against %s %d is %s", ([bound, value, ok]) => {
-  expect(verify({ ...ASIA, figure: "eventualReadMs", [bound]: value }).ok).toBe(ok);
+  expect(verify({ ...ASIA, metric: "eventualReadMs", [bound]: value }).ok).toBe(ok);
 });
 
 test("verifyExpectation: counts have no unit", () => {
-  expect(verify({ figure: "staleReads.stale", region: "asia-southeast1", above: 0 })).toMatchObject({
+  expect(verify({ metric: "staleReads.stale", region: "asia-southeast1", above: 0 })).toMatchObject({
     name: "asia-southeast1 staleReads.stale > 0",
     detail: "found 12",
   });
-  expect(verify({ ...ASIA, figure: "writeMs", percentile: "count", atLeast: 100 })).toMatchObject({
+  expect(verify({ ...ASIA, metric: "writeMs", percentile: "count", atLeast: 100 })).toMatchObject({
     name: "asia-southeast1 writeMs count ≥ 100",
     ok: true,
   });
 });
 
 test("verifyExpectation: durability covers the whole run", () => {
-  expect(verify({ figure: "durability.lost", equals: SAMPLE_REPORT.durability.lost }).ok).toBe(true);
-  expect(verify({ figure: "durability.datacentersDurableAtAckMin", atLeast: 3 })).toMatchObject({
+  expect(verify({ metric: "durability.lost", equals: SAMPLE_REPORT.durability.lost }).ok).toBe(true);
+  expect(verify({ metric: "durability.datacentersDurableAtAckMin", atLeast: 3 })).toMatchObject({
     ok: false,
     detail: "found 2, which misses ≥ 3 by 1",
   });
 });
 
 test("verifyExpectation: a metric that was not measured fails", () => {
-  const lag = { figure: "replicationLagMs", region: "us-east4", percentile: "p50", below: 1_000 };
+  const lag = { metric: "replicationLagMs", region: "us-east4", percentile: "p50", below: 1_000 };
   expect(verify(lag)).toMatchObject({ ok: false, detail: "nothing was measured" });
-  const staleness = { figure: "staleReads.stalenessMs", region: "us-east4", percentile: "max", below: 1_000 };
+  const staleness = { metric: "staleReads.stalenessMs", region: "us-east4", percentile: "max", below: 1_000 };
   expect(verify(staleness)).toMatchObject({ ok: false, detail: "nothing was measured" });
 });
 
 test("verifyExpectation: an outage that did not end fails any bound, without a margin", () => {
   const outages = SAMPLE_REPORT.outages.map((outage) => ({ ...outage, rtoMs: null }));
-  const expectation = expectationSchema.parse({ figure: "outages.rtoMs", below: 6_000 });
+  const expectation = expectationSchema.parse({ metric: "outages.rtoMs", below: 6_000 });
   expect(verifyExpectation(expectation, { ...MEASURED, report: { ...SAMPLE_REPORT, outages } })).toMatchObject({
     ok: false,
-    detail: "found no end of it, which misses < 6000",
+    detail: "it never ended, which misses < 6000",
   });
 });
 
 test("verifyExpectation: near a value, by its own unit or by percent, whichever is more", () => {
   const near = (value: number, within: number, percent?: number) =>
-    verify({ ...ASIA, figure: "strongReadMs", near: { value, within, ...(percent === undefined ? {} : { percent }) } });
+    verify({ ...ASIA, metric: "strongReadMs", near: { value, within, ...(percent === undefined ? {} : { percent }) } });
   expect(near(222, 3)).toMatchObject({ name: "asia-southeast1 strongReadMs p50 = 222 ± 3 ms", ok: true });
   expect(near(194, 3, 10)).toMatchObject({
     ok: false,
@@ -106,20 +106,20 @@ test("verifyExpectation: near a value, by its own unit or by percent, whichever 
 
 test("verifyExpectation: a phase, an error code, a workload's count, an exposure and P(visible after t) are found", () => {
   const phase = SAMPLE_REPORT.phases.find(({ recorded }) => recorded)?.name;
-  expect(verify({ ...ASIA, figure: "writeMs", phase, above: 0 })).toMatchObject({
+  expect(verify({ ...ASIA, metric: "writeMs", phase, above: 0 })).toMatchObject({
     name: `asia-southeast1 in ${phase} writeMs p50 > 0 ms`,
     ok: true,
   });
   const [first] = SAMPLE_REPORT.workloads;
   const [count = "", value] = Object.entries(first?.counts ?? {})[0] ?? [];
-  expect(verify({ figure: "workload", workload: first?.name, count, equals: value }).ok).toBe(true);
-  const code = { figure: "operations.errors", code: "deadline_exceeded", region: "asia-southeast1" };
+  expect(verify({ metric: "workload", workload: first?.name, count, equals: value }).ok).toBe(true);
+  const code = { metric: "operations.errors", code: "deadline_exceeded", region: "asia-southeast1" };
   const errors = SAMPLE_REPORT.regions[1]?.operations.errors;
   expect(verify({ ...code, equals: errors?.deadline_exceeded }).ok).toBe(true);
   const { points = [], region } = SAMPLE_REPORT.series.exposure[0] ?? {};
   const worst = Math.max(...points.map(({ entries }) => entries));
-  expect(verify({ figure: "rpoExposure.entries", region, equals: worst }).ok).toBe(true);
-  const share = { figure: "visibleShare", region: "asia-southeast1" };
+  expect(verify({ metric: "rpoExposure.entries", region, equals: worst }).ok).toBe(true);
+  const share = { metric: "visibleShare", region: "asia-southeast1" };
   // One probe of 118 was never seen.
   expect(verify({ ...share, after: "10s", above: 0.991, below: 0.992 }).ok).toBe(true);
   expect(verify({ ...share, after: "1ms", equals: 0 }).ok).toBe(true);
@@ -130,7 +130,7 @@ test("verifyExpectation: exposure of a phase is the largest that was seen in it"
   const start = { name: "start", fromMs: 0, toMs: 10_000, recorded: true, regions: [] };
   const report = { ...SAMPLE_REPORT, phases: [start] };
   const parsed = expectationSchema.parse({
-    figure: "rpoExposure.entries",
+    metric: "rpoExposure.entries",
     region,
     phase: "start",
     equals: points[0]?.entries,
@@ -139,17 +139,17 @@ test("verifyExpectation: exposure of a phase is the largest that was seen in it"
 });
 
 test("verifyExpectation: of several outages the worst counts, and one that never ended is worse than any bound", () => {
-  const found = verify({ figure: "outages.count", atLeast: 1 });
+  const found = verify({ metric: "outages.count", atLeast: 1 });
   expect(found.ok).toBe(true);
   const endless = { ...SAMPLE_REPORT, outages: SAMPLE_REPORT.outages.map((outage) => ({ ...outage, rtoMs: null })) };
-  const parsed: Expectation = expectationSchema.parse({ figure: "outages.rtoMs", below: 60_000 });
+  const parsed: Expectation = expectationSchema.parse({ metric: "outages.rtoMs", below: 60_000 });
   expect(verifyExpectation(parsed, { ...MEASURED, report: endless }).ok).toBe(false);
 });
 
 test("verifyExpectation: the outages of one fault may be meant", () => {
   const outages = SAMPLE_REPORT.outages.map((outage, i) => ({ ...outage, fault: i === 0 ? "crash" : "cut" }));
-  const found = (figure: string, bounds: object): boolean => {
-    const parsed = expectationSchema.parse({ figure, fault: "crash", ...bounds });
+  const found = (metric: string, bounds: object): boolean => {
+    const parsed = expectationSchema.parse({ metric, fault: "crash", ...bounds });
     return verifyExpectation(parsed, { ...MEASURED, report: { ...SAMPLE_REPORT, outages } }).ok;
   };
   expect(found("outages.count", { equals: 1 })).toBe(true);
@@ -159,13 +159,13 @@ test("verifyExpectation: the outages of one fault may be meant", () => {
 const BUSY = "this machine was busy";
 
 test.for([
-  [{ ...ASIA, figure: "eventualReadMs", below: 1 }, true],
-  [{ figure: "staleReads.percent", region: "asia-southeast1", below: 1 }, true],
-  [{ figure: "outages.rtoMs", below: 1 }, false], // one of them never ended, which a busy machine cannot explain
-  [{ figure: "staleReads.stale", region: "asia-southeast1", equals: 0 }, false],
-  [{ figure: "staleReads.readYourWrites", region: "asia-southeast1", below: 1 }, false],
-  [{ figure: "durability.lost", equals: 0 }, false],
-  [{ ...ASIA, figure: "writeMs", percentile: "count", above: 1_000 }, false],
+  [{ ...ASIA, metric: "eventualReadMs", below: 1 }, true],
+  [{ metric: "staleReads.percent", region: "asia-southeast1", below: 1 }, true],
+  [{ metric: "outages.rtoMs", below: 1 }, false], // one of them never ended, which a busy machine cannot explain
+  [{ metric: "staleReads.stale", region: "asia-southeast1", equals: 0 }, false],
+  [{ metric: "staleReads.readYourWrites", region: "asia-southeast1", below: 1 }, false],
+  [{ metric: "durability.lost", equals: 0 }, false],
+  [{ ...ASIA, metric: "writeMs", percentile: "count", above: 1_000 }, false],
 ] as const)(
   "verifyExpectation: a busy machine excuses what takes longer on it, and nothing else: %j",
   ([wanted, isExcused]) => {
@@ -177,7 +177,7 @@ test.for([
 );
 
 test("verifyExpectation: a check that passes on a busy machine still counts as passed", () => {
-  const expectation = expectationSchema.parse({ ...ASIA, figure: "eventualReadMs", below: 10 });
+  const expectation = expectationSchema.parse({ ...ASIA, metric: "eventualReadMs", below: 10 });
   const check = verifyExpectation(expectation, { ...MEASURED, busy: BUSY });
   expect(check).toEqual(verifyExpectation(expectation, MEASURED));
 });

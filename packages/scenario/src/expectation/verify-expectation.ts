@@ -37,7 +37,7 @@ export function verifyExpectation(expectation: Expectation, figures: CheckedMetr
     return { name, ok: true, detail: `found ${unit.format(found)}` };
   }
   if (found === Infinity) {
-    return { name, ok: false, detail: `found no end of it, which misses ${missed.text}` };
+    return { name, ok: false, detail: `it never ended, which misses ${missed.text}` };
   }
   const offBy = unit.format(Math.abs(found - missed.limit(found)));
   const check = { name, ok: false, detail: `found ${unit.format(found)}, which misses ${missed.text} by ${offBy}` };
@@ -56,7 +56,7 @@ const COUNTS_OF_DELAYS: readonly string[] = [
 
 /** Whether a busy machine affects it. An exact count is a guarantee, which must hold at any speed. */
 function followsDelays(expectation: Expectation): boolean {
-  const isCountOfDelays = COUNTS_OF_DELAYS.includes(expectation.figure) && expectation.equals === undefined;
+  const isCountOfDelays = COUNTS_OF_DELAYS.includes(expectation.metric) && expectation.equals === undefined;
   return isDuration(expectation) || isCountOfDelays;
 }
 
@@ -138,7 +138,7 @@ function nameOf(expectation: Expectation): string {
     "region" in expectation ? expectation.region : undefined,
     "from" in expectation ? `${expectation.from} → ${expectation.to}` : undefined,
     "phase" in expectation && expectation.phase !== undefined ? `in ${expectation.phase}` : undefined,
-    expectation.figure === "workload" ? `${expectation.workload} ${expectation.count}` : expectation.figure,
+    expectation.metric === "workload" ? `${expectation.workload} ${expectation.count}` : expectation.metric,
     "code" in expectation ? expectation.code : undefined,
     "after" in expectation ? `after ${expectation.after} ms` : undefined,
     "percentile" in expectation ? expectation.percentile : undefined,
@@ -150,5 +150,5 @@ function nameOf(expectation: Expectation): string {
 /** Whether the metric is in ms: its name says so, unless its samples are counted. */
 function isDuration(expectation: Expectation): boolean {
   const isCounted = "percentile" in expectation && expectation.percentile === "count";
-  return !isCounted && /Ms(\.|$)/.test(expectation.figure);
+  return !isCounted && /Ms(\.|$)/.test(expectation.metric);
 }

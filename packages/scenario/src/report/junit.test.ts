@@ -20,7 +20,7 @@ test("renderJunit: an inconclusive check is skipped, not failed", () => {
   );
   const xml = renderJunit({ ...SAMPLE_REPORT, checks });
   expect(xml).toContain('tests="2" failures="0" errors="0" skipped="1"');
-  expect(xml).toContain('<skipped message="not judged: 1 of 3 are off; this machine was busy"/>');
+  expect(xml).toContain('<skipped message="inconclusive: 1 of 3 are off; this machine was busy"/>');
   expect(xml).not.toContain("<failure");
 });
 

@@ -19,7 +19,7 @@ test("formatReportTable: phases, outages, failovers, stale keys and workloads ar
   expect(text).toContain("failover planned to us-east4 at 4.40 s, epoch 1: nothing lost");
   expect(text).toContain('stale ["cart"] read from asia-southeast1: 11 of 61 reads stale');
   expect(text).toContain("workload bank (bank, us-east4): transfers 71, conflicts 16, snapshots 27");
-  expect(text).toContain("1,234 acknowledged writes, 3 lost, 0 of them in no certificate");
+  expect(text).toContain("1,234 acknowledged writes, 3 lost, 0 of them uncertified");
 });
 
 test("formatReportTable: a metric that was not measured is a dash", () => {

@@ -71,7 +71,7 @@ export function outcomeOf({ ok, notJudged }: Check): CheckOutcome {
  * and `detail`.
  */
 export function leaveUnchecked(check: Check, reason: string): Check {
-  return { ...check, ok: true, detail: `not judged: ${check.detail}`, notJudged: reason };
+  return { ...check, ok: true, detail: `inconclusive: ${check.detail}`, notJudged: reason };
 }
 
 /** A check that examined nothing is inconclusive. */

@@ -13,9 +13,9 @@ test("regionSentence: a primary region without clients is not said to write in 0
 
 test("regionSentence: after a failover no region is called the primary, or the source of all entries", () => {
   expect(SAMPLE_REPORT.failovers.length).toBeGreaterThan(0);
-  expect(regionSentence(VIRGINIA, SAMPLE_REPORT)).toContain("Virginia held the primary region in the beginning");
+  expect(regionSentence(VIRGINIA, SAMPLE_REPORT)).toContain("Virginia was the initial primary region");
   expect(regionSentence(SINGAPORE, SAMPLE_REPORT)).toContain("A write acknowledged in the primary region became");
-  expect(regionSentence(VIRGINIA, { ...SAMPLE_REPORT, failovers: [] })).toContain("Virginia holds the primary region");
+  expect(regionSentence(VIRGINIA, { ...SAMPLE_REPORT, failovers: [] })).toContain("Virginia is the primary region");
 });
 
 test("regionSentence: a region that nothing was shipped to is not said to be 0 ms behind", () => {
@@ -35,9 +35,9 @@ test("verdictOf: inconclusive checks are reported with their reason, next to pas
   const verdictWith = (...checks: readonly (Report["checks"][number] | undefined)[]): string =>
     verdictOf({ ...SAMPLE_REPORT, checks: checks.filter((check) => check !== undefined) });
   const unjudged = fails && leaveUnchecked(fails, "this machine was busy");
-  expect(verdictWith(holds)).toBe("All 1 check hold.");
-  expect(verdictWith(holds, holds, unjudged)).toBe("2 of 3 checks hold, 1 not judged: this machine was busy.");
-  expect(verdictWith(holds, fails, unjudged)).toBe("1 of 3 checks failed, 1 not judged: this machine was busy.");
+  expect(verdictWith(holds)).toBe("All 1 check passed.");
+  expect(verdictWith(holds, holds, unjudged)).toBe("2 of 3 checks passed, 1 inconclusive: this machine was busy.");
+  expect(verdictWith(holds, fails, unjudged)).toBe("1 of 3 checks failed, 1 inconclusive: this machine was busy.");
 });
 
 test("durabilityLine: without an acknowledged write it reports no replica count", () => {

@@ -14,10 +14,11 @@ export function verdictOf({ checks }: Report): string {
   const total = formatCount(checks.length, "check");
   const [first] = notJudged;
   if (first === undefined) {
-    return failed === 0 ? `All ${total} hold.` : `${failed} of ${total} failed.`;
+    return failed === 0 ? `All ${total} passed.` : `${failed} of ${total} failed.`;
   }
-  const judged = failed === 0 ? `${checks.length - notJudged.length} of ${total} hold` : `${failed} of ${total} failed`;
-  return `${judged}, ${notJudged.length} not judged: ${first.notJudged}.`;
+  const judged =
+    failed === 0 ? `${checks.length - notJudged.length} of ${total} passed` : `${failed} of ${total} failed`;
+  return `${judged}, ${notJudged.length} inconclusive: ${first.notJudged}.`;
 }
 
 /** Precedes all results: without a steady state, lag depends on the length of the run. Empty if there is one. */
@@ -69,8 +70,8 @@ function primarySentence({ region, writeMs }: RegionMetrics, report: Report): st
   const place = placeOf(region);
   const holds =
     report.failovers.length === 0
-      ? `${place} holds the primary region: a write costs`
-      : `${place} held the primary region in the beginning: a write cost`;
+      ? `${place} is the primary region: a write costs`
+      : `${place} was the initial primary region: a write cost`;
   return `${holds} its clients ${formatMs(writeMs.p50)} (p50) and is acknowledged once ${datacenters} or more have it on disk.`;
 }
 
@@ -123,7 +124,7 @@ export function failoverLine({ atMs, toRegion, forced, epoch, certificate }: Fai
   const { commits, entries, bytes } = certificate;
   const size = bytes === null ? "" : ` (${bytes.toLocaleString("en-US")} bytes)`;
   return commits === null
-    ? `${what}: lost what ${entries.toLocaleString("en-US")} entries held, of which no disk could be read`
+    ? `${what}: lost the contents of ${entries.toLocaleString("en-US")} entries that could not be read from any disk`
     : `${what}: ${formatCount(commits, "commit")} certified as lost${size}`;
 }
 
@@ -144,6 +145,6 @@ export function durabilityLine({ durability }: Report): string {
   if (acknowledged === 0) {
     return "no write of a workload or a probe was acknowledged";
   }
-  const certified = lost === 0 ? "" : `, ${lostUncertified} of them in no certificate`;
+  const certified = lost === 0 ? "" : `, ${lostUncertified} of them uncertified`;
   return `${formatCount(acknowledged, "acknowledged write")}, ${lost} lost${certified}; each on disk in at least ${formatCount(datacentersDurableAtAckMin, "datacenter")}`;
 }

@@ -209,7 +209,7 @@ function runChecks(findings: Findings, { durability, faults }: Measured): readon
     {
       name: "replicas: healed and caught up in the end, every eventual read judged",
       ok: unrest.length === 0,
-      detail: unrest.length === 0 ? "the cluster came to rest" : unrest.join("; "),
+      detail: unrest.length === 0 ? "the replicas converged" : unrest.join("; "),
     },
     ...(faults.length === 0
       ? []
@@ -226,7 +226,7 @@ function runChecks(findings: Findings, { durability, faults }: Measured): readon
     {
       name: "run: went to its end",
       ok: !findings.aborted,
-      detail: findings.aborted ? "stopped early: the figures cover what was done until then" : "not interrupted",
+      detail: findings.aborted ? "stopped early: the results are partial" : "not interrupted",
     },
   ];
 }

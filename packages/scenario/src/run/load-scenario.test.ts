@@ -93,13 +93,13 @@ test("loadScenario: steps of a timeline are timed, conditional or random", () =>
 
 test("loadScenario: unknown names are rejected with their location and the valid names", () => {
   const about = (expectation: string): string => `${MINIMAL}expectations:\n  - ${expectation}\n`;
-  const late = "{ figure: writeMs, region: us-east4, phase: late, percentile: p50, below: 9 }";
+  const late = "{ metric: writeMs, region: us-east4, phase: late, percentile: p50, below: 9 }";
   expect(problemsOf(about(late))[0]).toMatch(/^x\.yaml:9:49: .*no recorded phase "late"; there are measure$/);
-  const shop = "{ figure: workload, workload: shop, count: reads, above: 0 }";
+  const shop = "{ metric: workload, workload: shop, count: reads, above: 0 }";
   expect(problemsOf(about(shop))[0]).toMatch(/no workload "shop"; there are kv-1$/);
-  const outage = "{ figure: outages.rtoMs, below: 9 }";
+  const outage = "{ metric: outages.rtoMs, below: 9 }";
   expect(problemsOf(about(outage))[0]).toMatch(/needs probes\.availability$/);
-  const crash = "{ figure: outages.count, fault: crash, equals: 1 }";
+  const crash = "{ metric: outages.count, fault: crash, equals: 1 }";
   expect(problemsOf(`${about(crash)}probes: { availability: {} }\n`)[0]).toMatch(
     /no named fault "crash"; there are none$/,
   );
@@ -133,20 +133,42 @@ test("loadScenario: a mix that does not add up to 100 is refused", () => {
 });
 
 test("loadScenario: an expectation about a region without clients is refused", () => {
-  const expectation = "expectations:\n  - { figure: writeMs, region: europe-west3, percentile: p50, below: 9 }\n";
+  const expectation = "expectations:\n  - { metric: writeMs, region: europe-west3, percentile: p50, below: 9 }\n";
   expect(problemsOf(MINIMAL + expectation)).toEqual([
     'x.yaml:9:32: expectations[0].region: there is no client in region "europe-west3"; there are us-east4',
   ]);
 });
 
 test("loadScenario: an expectation without a bound is refused", () => {
-  expect(problemsOf(`${MINIMAL}expectations:\n  - { figure: durability.lost }\n`)[0]).toMatch(
+  expect(problemsOf(`${MINIMAL}expectations:\n  - { metric: durability.lost }\n`)[0]).toMatch(
     /^x\.yaml:9:5: expectations\[0\]: an expectation needs a bound/,
   );
 });
 
+test("loadScenario: figure is an alias of metric, in YAML and in TypeScript", () => {
+  const about = (fields: string): string => `${MINIMAL}expectations:\n  - { ${fields}, equals: 0 }\n`;
+  const parsed = [{ metric: "durability.lost", figure: "durability.lost", equals: 0 }];
+  expect(loadScenario(about("metric: durability.lost")).expectations).toEqual(parsed);
+  expect(loadScenario(about("figure: durability.lost")).expectations).toEqual(parsed);
+  const played = defineScenario(
+    { name: "played", duration: "1s", expectations: [{ figure: "durability.lost", equals: 0 }] },
+    () => Promise.resolve(),
+  );
+  expect(played.scenario.expectations).toEqual(parsed);
+  expect(problemsOf(about("figure: durability.lots"))).toEqual([
+    'x.yaml:9:15: expectations[0].figure: there is no "durability.lots"; did you mean durability.lost?',
+  ]);
+  expect(problemsOf(about("figure: durability.lost, blow: 1"))).toEqual([
+    "x.yaml:9:32: unknown field expectations[0].blow",
+  ]);
+  expect(problemsOf(about("metric: durability.lost, figure: durability.lost"))).toEqual([
+    "x.yaml:9:32: unknown field expectations[0].figure",
+  ]);
+  expect(problemsOf(about("above: 0"))).toEqual(["x.yaml:9:5: expectations[0].metric is missing"]);
+});
+
 test("loadScenario: timeToVisibleMs cannot be expected without probes", () => {
-  const expectation = "{ figure: timeToVisibleMs, region: us-east4, percentile: p50, below: 9 }";
+  const expectation = "{ metric: timeToVisibleMs, region: us-east4, percentile: p50, below: 9 }";
   expect(problemsOf(`${MINIMAL}expectations:\n  - ${expectation}\n`)[0]).toMatch(/needs probes\.timeToVisible/);
 });
 
@@ -166,25 +188,25 @@ test("loadScenario: a typo in a timeline step is reported with its location and 
     fault: { kind: heal }
   - { at: 2s, fault: { kind: partion, a: us-east4 } }
 expectations:
-  - { figure: writeMS, region: us-east4, percentile: p50, below: 100 }
+  - { metric: writeMS, region: us-east4, percentile: p50, below: 100 }
 `;
   expect(problemsOf(MINIMAL + steps)).toEqual([
     "x.yaml:10:26: unknown field timeline[0].fault.taget; did you mean target?",
     "x.yaml:11:5: unknown field timeline[1].wen; did you mean when?",
     'x.yaml:13:30: timeline[2].fault.kind: there is no "partion"; did you mean partition?',
-    'x.yaml:15:15: expectations[0].figure: there is no "writeMS"; did you mean writeMs?',
+    'x.yaml:15:15: expectations[0].metric: there is no "writeMS"; did you mean writeMs?',
   ]);
 });
 
 test("scenario: a play needs no workloads, may use any region, and its counts belong to the workload play", () => {
   const expectations = [
-    { figure: "workload", workload: "play", count: "carts", above: 0 },
-    { figure: "transactionMs", region: "asia-east2", percentile: "p50", below: 500 },
+    { metric: "workload", workload: "play", count: "carts", above: 0 },
+    { metric: "transactionMs", region: "asia-east2", percentile: "p50", below: 500 },
   ] as const;
   const input = { name: "played", duration: "1s", expectations };
   expect(defineScenario(input, () => Promise.resolve()).scenario.expectations).toHaveLength(2);
   expect(() => defineScenario({ ...input, duration: "one second" }, () => Promise.resolve())).toThrow(
     "scenario played: duration: a duration is a number and its unit",
   );
-  expect(() => loadScenario(JSON.stringify(input))).toThrow("nobody does anything");
+  expect(() => loadScenario(JSON.stringify(input))).toThrow("a scenario needs workloads or probes");
 });

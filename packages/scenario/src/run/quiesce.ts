@@ -46,7 +46,7 @@ async function unrestReason({ nodes, throughIndex }: QuiesceOptions): Promise<st
       return `${behind.datacenter} has applied index ${behind.appliedIndex} of ${lastIndex}`;
     }
     const unjudged = statuses.reduce((sum, status) => sum + status.readsAwaitingVerdict, 0);
-    return unjudged > 0 ? `${unjudged} eventual reads await their verdict` : null;
+    return unjudged > 0 ? `${unjudged} eventual reads are not yet checked` : null;
   } catch (thrown) {
     return KvorumError.from(thrown).message;
   }

@@ -41,9 +41,9 @@ test("saturation: a half-full link has a steady state, and its traffic is usable
   const { saturation, checks } = await run(
     5,
     `expectations:
-  - { figure: link.utilizationPercent, from: west, to: east, near: { value: 52, within: 4 } }
-  - { figure: link.bytes, from: west-a, to: east, phase: measure, near: { value: 310000, within: 20000 } }
-  - { figure: link.bytesPerSecond, from: east, to: west, above: 10000 }`,
+  - { metric: link.utilizationPercent, from: west, to: east, near: { value: 52, within: 4 } }
+  - { metric: link.bytes, from: west-a, to: east, phase: measure, near: { value: 310000, within: 20000 } }
+  - { metric: link.bytesPerSecond, from: east, to: west, above: 10000 }`,
   );
   expect(saturation).toEqual([]);
   expect(checks.filter(({ ok }) => !ok).map(({ name }) => name)).toEqual(["east → west link.bytesPerSecond > 10000"]);

@@ -35,7 +35,7 @@ export function checkExpectation(
   if ("fault" in expectation && expectation.fault !== undefined) {
     requireNamed("fault", faultNamesOf(scenario), { name: expectation.fault, what: "named fault" }, reportProblem);
   }
-  if (expectation.figure === "workload") {
+  if (expectation.metric === "workload") {
     checkCount(expectation, checked, reportProblem);
   }
   checkMetric(expectation, scenario, reportProblem);
@@ -44,16 +44,16 @@ export function checkExpectation(
 
 /** Validates metrics that need a probe, or that are not per phase. */
 function checkMetric(expectation: Expectation, { probes }: ScenarioFields, reportProblem: ReportProblem): void {
-  const { figure } = expectation;
-  const isOfTheAudit = figure === "staleReads.readYourWrites" || figure === "staleReads.monotonicReads";
+  const { metric } = expectation;
+  const isOfTheAudit = metric === "staleReads.readYourWrites" || metric === "staleReads.monotonicReads";
   if (isOfTheAudit && expectation.phase !== undefined) {
-    reportProblem(["phase"], `${figure} is of the whole run: reads are audited as one`);
+    reportProblem(["phase"], `${metric} applies to the whole run: reads are not audited by phase`);
   }
   if (measuredByOf(expectation) === "probe" && probes.timeToVisible === undefined) {
-    reportProblem(["figure"], `${figure} needs probes.timeToVisible`);
+    reportProblem([], `${metric} needs probes.timeToVisible`);
   }
-  if (figure.startsWith("outages.") && probes.availability === undefined) {
-    reportProblem(["figure"], `${figure} needs probes.availability`);
+  if (metric.startsWith("outages.") && probes.availability === undefined) {
+    reportProblem([], `${metric} needs probes.availability`);
   }
 }
 
@@ -64,13 +64,13 @@ function checkBounds(expectation: Expectation, reportProblem: ReportProblem): vo
   const isOpenBelow = (atLeast ?? 0) <= 0 && (above ?? -1) < 0;
   const isBounded = atLeast !== undefined || above !== undefined;
   if (isBounded && isOpenBelow && isOpenAbove && !("percentile" in expectation)) {
-    reportProblem([], `${expectation.figure} is never below 0: this holds whatever happens`);
+    reportProblem([], `${expectation.metric} is never below 0: this expectation cannot fail`);
   }
 }
 
 /** A play's counts are known only after it has run. */
 function checkCount(
-  { workload, count }: Extract<Expectation, { readonly figure: "workload" }>,
+  { workload, count }: Extract<Expectation, { readonly metric: "workload" }>,
   { scenario, isPlayed }: CheckedScenario,
   reportProblem: ReportProblem,
 ): void {
@@ -102,13 +102,13 @@ function requireNamed(
 }
 
 /** Undefined if it is not per client region. Replication lag needs no clients in the region; client metrics do. */
-function measuredByOf({ figure }: Expectation): RegionMetric["measuredBy"] | undefined {
-  if (figure === "visibleShare" || figure === "probesUnseen") {
+function measuredByOf({ metric }: Expectation): RegionMetric["measuredBy"] | undefined {
+  if (metric === "visibleShare" || metric === "probesUnseen") {
     return "probe";
   }
-  return figure === "operations.errors" || Object.hasOwn(REGION_COUNTS, figure)
+  return metric === "operations.errors" || Object.hasOwn(REGION_COUNTS, metric)
     ? "clients"
-    : REGION_METRICS.find(({ name }) => name === figure)?.measuredBy;
+    : REGION_METRICS.find(({ name }) => name === metric)?.measuredBy;
 }
 
 function clientRegionsOf({ workloads }: ScenarioFields): readonly string[] {

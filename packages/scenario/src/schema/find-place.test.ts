@@ -35,7 +35,7 @@ test("findPlace: regions, datacenters and client regions are found by name", () 
     "us-east4-c",
     "us-west2",
   ]);
-  expect(() => find("atlantis")).toThrow(/"atlantis" is no place: there are us-east4, /);
+  expect(() => find("atlantis")).toThrow(/"atlantis": there are us-east4, /);
 });
 
 test("findPlace: roles resolve to their current holder", () => {
@@ -43,7 +43,7 @@ test("findPlace: roles resolve to their current holder", () => {
   expect(find("follower")).toBe("us-east4-a");
   expect(find("follower", { down: ["us-east4-a"] })).toBe("us-east4-c");
   expect(find("primary-region")).toBe("us-east4");
-  expect(() => find("leader", { down: ["us-east4-b"] })).toThrow(/nobody leads/);
+  expect(() => find("leader", { down: ["us-east4-b"] })).toThrow(/there is no leader/);
 });
 
 test("findPlace: a relay is the replica that pulls from another region, or the next candidate if none does", () => {

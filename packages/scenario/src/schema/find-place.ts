@@ -76,14 +76,17 @@ function placeNamed(name: string, topology: Topology): Place {
   const known = [...clientRegionsOf(topology), ...datacentersOf(topology)];
   const found = known.find((candidate) => candidate === name);
   if (found === undefined) {
-    throw new KvorumError("invalid_argument", `${JSON.stringify(name)} is no place: there are ${known.join(", ")}`);
+    throw new KvorumError(
+      "invalid_argument",
+      `unknown region or datacenter ${JSON.stringify(name)}: there are ${known.join(", ")}`,
+    );
   }
   return found;
 }
 
 function leaderOf({ leader }: PolledStatus): DatacenterId {
   if (leader === null) {
-    throw new KvorumError("no_leader", "nobody leads at the moment, so there is no leader to be meant");
+    throw new KvorumError("no_leader", "the target is the leader, and there is no leader at the moment");
   }
   return leader.datacenter;
 }
@@ -92,7 +95,7 @@ function leaderOf({ leader }: PolledStatus): DatacenterId {
 function followerOf({ voters, leader, statuses }: PolledStatus): DatacenterId {
   const found = voters.find((voter) => statuses.has(voter) && voter !== leader?.datacenter);
   if (found === undefined) {
-    throw new KvorumError("unreachable", `none of the voters ${voters.join(", ")} is up and follows`);
+    throw new KvorumError("unreachable", `none of the voters ${voters.join(", ")} is a running follower`);
   }
   return found;
 }
@@ -127,7 +130,7 @@ function learnersUpOf(context: PlaceContext): readonly DatacenterId[] {
 
 function drawn<T>(candidates: readonly T[], random: Prng, name: string): T {
   if (candidates.length === 0) {
-    throw new KvorumError("unreachable", `there is nobody to draw ${name} from: none that could be meant is up`);
+    throw new KvorumError("unreachable", `cannot choose ${name}: no matching datacenter is up`);
   }
   return mustExist(candidates[random.integer(0, candidates.length - 1)], name);
 }

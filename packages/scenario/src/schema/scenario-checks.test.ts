@@ -16,7 +16,7 @@ function expecting(expectation: string): string {
 }
 
 test.for([
-  ["no time at all", MINIMAL.replace("10s", "0s"), "x.yaml:2:11: duration: it lasts longer than 0s"],
+  ["no time at all", MINIMAL.replace("10s", "0s"), "x.yaml:2:11: duration: a duration must be longer than 0s"],
   [
     "more operations than a run can account for",
     MINIMAL.replace("ratePerSecond: 10", "ratePerSecond: 20000").replace("10s", "30m"),
@@ -30,12 +30,12 @@ test.for([
   [
     "a level beside a mix that has its own",
     workloadBut("    keys", "    readConsistency: session\n    keys"),
-    "x.yaml:7:22: workloads[0].readConsistency: a mix says what its reads ask for",
+    "x.yaml:7:22: workloads[0].readConsistency: a mix sets its own read consistency",
   ],
   [
     "hot keys of an even distribution",
     workloadBut("count: 10", "count: 10, hotKeys: 2"),
-    "x.yaml:7:33: workloads[0].keys.hotKeys: hotKeys is of hot-spot, and these keys are uniform",
+    "x.yaml:7:33: workloads[0].keys.hotKeys: hotKeys applies to hot-spot, and these keys are uniform",
   ],
   [
     "more hot keys than keys",
@@ -58,31 +58,31 @@ test("checkScenario: a workload counts for the phases in which it is active, and
 test.for([
   [
     "{ at: 10s, fault: { kind: kill, target: leader } }",
-    "9:11: timeline[0].at: the load is over 10000 ms after its start",
+    "9:11: timeline[0].at: the load ends 10000 ms after its start",
   ],
   [
     "{ at: 1s, every: 3s, times: 4, fault: { kind: kill, target: leader } }",
-    "9:33: timeline[0].times: the load is over 10000 ms after its start, before the last of 4 injections",
+    "9:33: timeline[0].times: the load ends 10000 ms after its start, before the last of 4 injections",
   ],
   [
     "{ at: 1s, times: 4, fault: { kind: kill, target: leader } }",
-    "9:22: timeline[0].times: a fault that is repeated needs an every",
+    "9:22: timeline[0].times: a repeated fault needs `every`",
   ],
   [
     "{ at: 1s, every: 10ms, fault: { kind: kill, target: leader } }",
-    "9:22: timeline[0].every: a fault is injected 100 times at most until the load is over",
+    "9:22: timeline[0].every: a fault can be injected at most 100 times before the load ends",
   ],
   [
     "{ at: 1s, for: 1s, fault: { kind: wipe, target: leader } }",
-    "9:20: timeline[0].for: a wipe leaves nothing to undo afterwards: for does nothing",
+    "9:20: timeline[0].for: a wipe leaves nothing to undo afterwards: `for` has no effect",
   ],
   [
     "{ at: 1s, fault: { kind: partition, a: us-east4, b: us-east4 } }",
-    '9:57: timeline[0].fault.b: links inside "us-east4" stay as they are: a and b are two places',
+    '9:57: timeline[0].fault.b: links inside "us-east4" cannot be changed: a and b must differ',
   ],
   [
     "{ random: { until: 11s, count: 2, kinds: [kill] } }",
-    "9:24: timeline[0].random.until: the load is over 10000 ms after its start",
+    "9:24: timeline[0].random.until: the load ends 10000 ms after its start",
   ],
   [
     "{ when: { event: leader-lost, region: us-east4 }, fault: { kind: heal } }",
@@ -99,23 +99,23 @@ test("checkTimeline: every without times means until the load is over", () => {
 
 test.for([
   [
-    "{ figure: workload, workload: kv-1, count: writs, above: 0 }",
+    "{ metric: workload, workload: kv-1, count: writs, above: 0 }",
     '9:48: expectations[0].count: there is no count of a kv workload "writs"; there are writes, deletes, transactions, reads, pages, retries',
   ],
   [
-    "{ figure: probesUnseen, region: us-east4, equals: 0 }",
-    "9:15: expectations[0].figure: probesUnseen needs probes.timeToVisible",
+    "{ metric: probesUnseen, region: us-east4, equals: 0 }",
+    "9:5: expectations[0]: probesUnseen needs probes.timeToVisible",
   ],
   [
-    "{ figure: operations.failed, region: us-east4, atLeast: 0 }",
-    "9:5: expectations[0]: operations.failed is never below 0: this holds whatever happens",
+    "{ metric: operations.failed, region: us-east4, atLeast: 0 }",
+    "9:5: expectations[0]: operations.failed is never below 0: this expectation cannot fail",
   ],
 ] as const)("checkExpectation: %s is refused", ([expectation, message]) => {
   expect(problemsOf(expecting(expectation))).toEqual([`x.yaml:${message}`]);
 });
 
 test("checkExpectation: an expectation on an unrecorded phase is rejected", () => {
-  const expectation = "{ figure: writeMs, region: us-east4, phase: warm-up, percentile: p50, below: 9 }";
+  const expectation = "{ metric: writeMs, region: us-east4, phase: warm-up, percentile: p50, below: 9 }";
   expect(problemsOf(`${expecting(expectation)}warmup: 1s\n`)).toEqual([
     'x.yaml:9:49: expectations[0].phase: there is no recorded phase "warm-up"; there are measure',
   ]);

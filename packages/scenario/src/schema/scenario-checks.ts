@@ -54,7 +54,7 @@ function checkPhases({ scenario, plan }: CheckedScenario, reportProblem: ReportP
 function checkWork({ scenario, isPlayed }: CheckedScenario, reportProblem: ReportProblem): void {
   const { workloads, probes } = scenario;
   if (!isPlayed && workloads.length === 0 && probes.timeToVisible === undefined && probes.availability === undefined) {
-    reportProblem(["workloads"], "nobody does anything: a scenario has workloads or probes");
+    reportProblem(["workloads"], "a scenario needs workloads or probes");
   }
   const names = workloadNamesOf(scenario);
   for (const [index, name] of names.entries()) {

@@ -62,7 +62,7 @@ const phaseSchema = z
 export const scenarioFields = z.strictObject({
   name: nameText,
   title: z.string().optional().describe("a one-line title"),
-  description: z.string().optional().describe("what to learn from it"),
+  description: z.string().optional().describe("what the scenario demonstrates"),
   clocks: z
     .array(z.enum(["live", "sim"]))
     .min(1)
@@ -86,7 +86,7 @@ export const scenarioFields = z.strictObject({
     .describe("maximum client operations in flight per datacenter; further ones are rejected; default: 20000"),
   seed: z.int().min(0).default(1).describe("fixes the schedule, the keys, the emulated links and random faults"),
   adversary: positiveDurationText
-    .refine((boundMs) => boundMs <= STALENESS_MS_MAX, `the adversary holds back ${STALENESS_MS_MAX / 1000}s at most`)
+    .refine((boundMs) => boundMs <= STALENESS_MS_MAX, `the adversary's bound is at most ${STALENESS_MS_MAX / 1000}s`)
     .optional()
     .describe("eventual reads return the oldest state allowed, up to this old"),
   warmup: durationText.prefault("0s").describe("load before anything is recorded"),
@@ -101,7 +101,9 @@ export const scenarioFields = z.strictObject({
   workloads: listUpTo(WORKLOADS_MAX, workloadSchema).default([]),
   timeline: listUpTo(TIMELINE_STEPS_MAX, timelineStepSchema).default([]).describe("faults, at times or on conditions"),
   probes: probesSchema.prefault({}),
-  expectations: listUpTo(EXPECTATIONS_MAX, expectationSchema).default([]),
+  expectations: listUpTo(EXPECTATIONS_MAX, expectationSchema)
+    .default([])
+    .describe("bounds on metrics; `figure` is an alias of `metric`"),
 });
 
 /** The input of cross-field validation, before the final transformation. */

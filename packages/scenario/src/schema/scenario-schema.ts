@@ -1,5 +1,6 @@
 // The schema of a scenario: its fields, the checks across them, and the form that the runner takes.
 import { z } from "zod";
+import { addFigureAlias } from "../expectation/expectation-schema.ts";
 import { phasesOf } from "./phases.ts";
 import { checkScenario } from "./scenario-checks.ts";
 import { type ScenarioFields, scenarioFields } from "./scenario-fields.ts";
@@ -23,6 +24,7 @@ export function scenarioJsonSchema(): Readonly<Record<string, unknown>> {
     io: "input",
     override: ({ jsonSchema }) => {
       delete jsonSchema.readOnly;
+      addFigureAlias(jsonSchema);
     },
   });
 }

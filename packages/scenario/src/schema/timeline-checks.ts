@@ -32,17 +32,17 @@ function checkTimes(
   totalMs: number,
   reportProblem: ReportProblem,
 ): void {
-  const over = `the load is over ${totalMs} ms after its start`;
+  const over = `the load ends ${totalMs} ms after its start`;
   if (atMs >= totalMs) {
     reportProblem(["at"], over);
   } else if (times !== null && atMs + (times - 1) * (everyMs ?? 0) >= totalMs) {
     reportProblem(["times"], `${over}, before the last of ${times} injections`);
   }
   if (times !== null && times > 1 && everyMs === null) {
-    reportProblem(["times"], "a fault that is repeated needs an every");
+    reportProblem(["times"], "a repeated fault needs `every`");
   }
   if (times === null && everyMs !== null && (totalMs - atMs) / everyMs > FAULT_REPEATS_MAX) {
-    reportProblem(["every"], `a fault is injected ${FAULT_REPEATS_MAX} times at most until the load is over`);
+    reportProblem(["every"], `a fault can be injected at most ${FAULT_REPEATS_MAX} times before the load ends`);
   }
 }
 
@@ -53,7 +53,7 @@ function checkCondition(
 ): void {
   if (when.event === "fault-ended") {
     if (times > 1) {
-      reportProblem(["times"], "that a fault has ended holds from then on: it is waited for once");
+      reportProblem(["times"], "the end of a fault is a permanent condition: it can be awaited only once");
     }
     const reportHere = (message: string) => reportProblem(["when"], message);
     requireOneOf(faultNamesOf(scenario), { name: when.fault, what: "named fault" }, reportHere);
@@ -62,18 +62,18 @@ function checkCondition(
 
 function checkDraws({ fromMs, untilMs }: StepOfKind<"random">, totalMs: number, reportProblem: ReportProblem): void {
   if (fromMs >= untilMs) {
-    reportProblem(["random", "until"], "until is after from");
+    reportProblem(["random", "until"], "`until` must be after `from`");
   }
   if (untilMs > totalMs) {
-    reportProblem(["random", "until"], `the load is over ${totalMs} ms after its start`);
+    reportProblem(["random", "until"], `the load ends ${totalMs} ms after its start`);
   }
 }
 
 function checkFault({ fault, forMs }: StepOfKind<"timed" | "conditional">, reportProblem: ReportProblem): void {
   if (forMs !== null && !isLasting(fault.kind)) {
-    reportProblem(["for"], `a ${fault.kind} leaves nothing to undo afterwards: for does nothing`);
+    reportProblem(["for"], `a ${fault.kind} leaves nothing to undo afterwards: \`for\` has no effect`);
   }
   if ("a" in fault && fault.a === fault.b) {
-    reportProblem(["fault", "b"], `links inside ${JSON.stringify(fault.a)} stay as they are: a and b are two places`);
+    reportProblem(["fault", "b"], `links inside ${JSON.stringify(fault.a)} cannot be changed: a and b must differ`);
   }
 }

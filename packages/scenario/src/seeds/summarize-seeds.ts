@@ -75,7 +75,7 @@ function regionRanges(reports: readonly Report[], region: string): readonly Seed
       rangeOf(reports, {
         region,
         figure: `${name}.${percentile}`,
-        valueIn: (report) => findMetric({ figure: name, region, percentile }, report),
+        valueIn: (report) => findMetric({ metric: name, region, percentile }, report),
       }),
     ),
   );
@@ -84,7 +84,7 @@ function regionRanges(reports: readonly Report[], region: string): readonly Seed
     figure: "staleReads.percent",
     valueIn: (report) =>
       report.regions.some((row) => row.region === region && row.staleReads.reads > 0)
-        ? findMetric({ figure: "staleReads.percent", region }, report)
+        ? findMetric({ metric: "staleReads.percent", region }, report)
         : null,
   });
   return [...distributions, stale].filter((range) => range !== null);
@@ -93,8 +93,8 @@ function regionRanges(reports: readonly Report[], region: string): readonly Seed
 /** Of scenarios that probe for outages or fail over. */
 function runRanges(reports: readonly Report[]): readonly SeedRange[] {
   const hasOutages = reports.some(({ outages }) => outages.length > 0);
-  return RUN_METRICS.filter((figure) => hasOutages || !figure.startsWith("outages.")).flatMap((figure) => {
-    const range = rangeOf(reports, { region: "", figure, valueIn: (report) => findMetric({ figure }, report) });
+  return RUN_METRICS.filter((metric) => hasOutages || !metric.startsWith("outages.")).flatMap((metric) => {
+    const range = rangeOf(reports, { region: "", figure: metric, valueIn: (report) => findMetric({ metric }, report) });
     return range === null ? [] : [range];
   });
 }

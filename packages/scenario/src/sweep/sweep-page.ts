@@ -45,7 +45,7 @@ ${style}
 <ul class="note">${sweepColumns(sweep).flatMap(({ heading, meaning }) => (meaning === undefined ? [] : markup`<li>${heading}: ${meaning}</li>`))}
 <li>saturated: a link is full and lag keeps growing, so the lag shown depends on the length of the run</li></ul>
 </section>
-<section><h2>Repeat this sweep</h2><pre>${command}</pre></section>
+<section><h2>Reproduce this sweep</h2><pre>${command}</pre></section>
 </main></body>
 </html>`)}\n`;
 }

@@ -122,7 +122,7 @@ test(
     const ran = await run([{ when: "leader-elected", times: 2, fault, for: "100ms" }], { forMs: 3_000 });
     expect(ran.timeline.faults).toMatchObject([
       { failure: null },
-      { failure: "its condition did not come before the end: leader-elected" },
+      { failure: "its condition was not met before the end: leader-elected" },
     ]);
   },
   TIMEOUT_MS,

@@ -136,7 +136,7 @@ export class Timeline {
     let before = await context.before;
     for (let repeat = 0; repeat < step.times; repeat++) {
       if (!(await this.#awaitCondition(step.when, { before, signal }))) {
-        const text = `its condition did not come before the end: ${describeCondition(step.when)}`;
+        const text = `its condition was not met before the end: ${describeCondition(step.when)}`;
         this.#recordMissed(step, text);
         return;
       }

@@ -46,9 +46,12 @@ export function problemsOfKeys(
   const hotKeys = isHotSpot ? (keys.hotKeys ?? 0) : 0;
   return [
     ...(keys.theta !== undefined && !isSkewed
-      ? [{ field: "theta" as const, message: `theta is of zipf and latest, and these keys are ${distribution}` }]
+      ? [{ field: "theta" as const, message: `theta applies to zipf and latest, and these keys are ${distribution}` }]
       : []),
-    ...strayHot.map((field) => ({ field, message: `${field} is of hot-spot, and these keys are ${distribution}` })),
+    ...strayHot.map((field) => ({
+      field,
+      message: `${field} applies to hot-spot, and these keys are ${distribution}`,
+    })),
     ...(hotKeys > keys.count
       ? [{ field: "hotKeys" as const, message: `a hot spot has ${keys.count} keys at most, found ${hotKeys}` }]
       : []),

@@ -59,7 +59,7 @@ export abstract class WorkloadDriver<
     this.context = context;
   }
 
-  /** The counts that `figure: workload` expectations refer to, by name. Complete after `finish`. */
+  /** The counts that `metric: workload` expectations refer to, by name. Complete after `finish`. */
   abstract get counts(): Readonly<Record<string, number>>;
 
   /** The checks that must pass in any run. Complete after `finish`. */

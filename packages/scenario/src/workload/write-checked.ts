@@ -18,7 +18,7 @@ export async function writeChecked(
       return acknowledgement;
     }
     if (tries >= CHECKED_WRITE_TRIES_MAX) {
-      throw new KvorumError("expectation_failed", `the checks of a write did not hold at any of ${tries} tries`);
+      throw new KvorumError("expectation_failed", `the checks of a write failed in all ${tries} attempts`);
     }
     onRetry();
   }

@@ -49,7 +49,7 @@ export async function fetchDirections(options: DirectionsOptions): Promise<Direc
 function refusalFrom({ accessToken }: DirectionsOptions, status: number, text: string): string {
   if (status === 401) {
     const received = accessToken === undefined ? "none" : "another one";
-    return `it wants the access token that \`kvorum up\` printed, in DENO_KV_ACCESS_TOKEN or accessToken: received ${received}`;
+    return `it requires the access token that \`kvorum up\` printed, in DENO_KV_ACCESS_TOKEN or accessToken: received ${received}`;
   }
   return status < 300
     ? "no kvorum cluster of this release answers there"

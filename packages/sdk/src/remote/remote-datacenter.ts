@@ -64,7 +64,7 @@ export class RemoteDatacenter {
   async #rttMs(): Promise<number> {
     const { ready, rttMs } = await this.connection.ping(PING_TIMEOUT_MS);
     if (!ready) {
-      throw new KvorumError("unreachable", "the node answers but takes no operations yet");
+      throw new KvorumError("unreachable", "the node responds but is not ready");
     }
     return rttMs;
   }

@@ -99,7 +99,7 @@ export class RemoteSubmitter implements Submitter {
     }
     const callOff = (): void => {
       if (pending.status !== "settled") {
-        this.#giveUp(pending, "closed", "was called off");
+        this.#giveUp(pending, "closed", "was cancelled");
       }
     };
     signal.addEventListener("abort", callOff);
@@ -121,7 +121,7 @@ export class RemoteSubmitter implements Submitter {
     this.#closed = true;
     this.#stopSweeping();
     for (const pending of this.#pending) {
-      this.#giveUp(pending, "closed", "was under way when the client was closed");
+      this.#giveUp(pending, "closed", "was in flight when the client was closed");
     }
     this.#closeSessions();
     this.#router.close();
@@ -131,14 +131,14 @@ export class RemoteSubmitter implements Submitter {
     if (this.#queue.length < OPERATIONS_QUEUED_MAX && this.#queue.commitBytes < COMMITS_QUEUED_BYTES_MAX) {
       return null;
     }
-    const waiting = `${this.#queue.length} wait, commits among them of ${this.#queue.commitBytes} bytes`;
+    const waiting = `${this.#queue.length} are queued, including ${this.#queue.commitBytes} bytes of commits`;
     return `${this.#inFlight} operations are in flight and ${waiting}: the queue is full`;
   }
 
   #refusalOfPoll(): string | null {
     return this.#polls < POLLS_MAX
       ? null
-      : `${this.#polls} watches and queue listeners wait already (max ${POLLS_MAX})`;
+      : `${this.#polls} watches and queue listeners are already open (max ${POLLS_MAX})`;
   }
 
   #accept(operation: Operation, resolve: (outcome: Outcome) => void): PendingOperation {

@@ -82,7 +82,7 @@ test("open: the timeout covers finding the cluster and the first datacenter that
   const measuring = await passing(openFakeKv(cluster, { timeoutMs: 700 }));
   expect(measuring.result).toMatchObject({
     code: "unreachable",
-    message: expect.stringContaining("takes no operations yet"),
+    message: expect.stringContaining("is not ready"),
   });
   expect(measuring.tookMs).toBeLessThan(710);
 });

@@ -100,7 +100,7 @@ export class Session {
     const silentMs = nowMs - this.#heardAtMs;
     const owing = this.#owesAnswers || this.#unansweredSoon > 0;
     if (owing && this.#liveness.status === "felt" && silentMs >= SESSION_STUCK_MS) {
-      const text = `the stream said nothing for ${Math.round(silentMs)} ms although the node answers pings`;
+      const text = `the stream was silent for ${Math.round(silentMs)} ms although the node answers pings`;
       this.#end(new KvorumError("unreachable", text), { reachable: true });
       return;
     }

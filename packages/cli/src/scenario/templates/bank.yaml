@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=SCHEMA
 #
-# An invariant under faults. (Say here what there is to learn, and where to look in the report.)
+# An invariant under faults. (Describe what the scenario shows, and where to look in the report.)
 #
-# Money moves between accounts in atomic writes under checks, and readers look at all accounts at once: every snapshot adds up, however
-# old it is and whatever fails meanwhile. Try `--on sim --seeds 1..50`: every seed is another accident.
+# Money moves between accounts in checked atomic writes, and readers read all accounts at once. Every snapshot adds up,
+# however stale it is and whatever fails. Try `--on sim --seeds 1..50`: each seed gives different faults.
 name: NAME
 title: Every snapshot of all accounts adds up
 topology: deploy
@@ -26,8 +26,8 @@ timeline:
   # Drawn from the seed, one datacenter of the primary region at a time.
   - random: { from: 1s, until: 8s, count: 3, kinds: [kill, pause, partition], for: 1s }
 expectations:
-  # What a workload counts, by its name.
-  - { figure: workload, workload: virginia, count: brokenSums, equals: 0 }
-  - { figure: workload, workload: frankfurt, count: brokenSums, equals: 0 }
-  - { figure: workload, workload: virginia, count: transfers, above: 20 }
-  - { figure: durability.lost, equals: 0 }
+  # A workload's counter, by name.
+  - { metric: workload, workload: virginia, count: brokenSums, equals: 0 }
+  - { metric: workload, workload: frankfurt, count: brokenSums, equals: 0 }
+  - { metric: workload, workload: virginia, count: transfers, above: 20 }
+  - { metric: durability.lost, equals: 0 }

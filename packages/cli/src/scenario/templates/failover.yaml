@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=SCHEMA
 #
-# The primary region moves, as planned. (Say here what there is to learn, and where to look in the report.)
+# The primary region moves, as planned. (Describe what the scenario shows, and where to look in the report.)
 #
-# The new region's datacenters become voters beside the old ones, one of them takes the lead, the old ones learn: clients see a pause,
-# and lose nothing. With `force: true` the new region takes over without the old one; then what had not been shipped is lost, and
-# the report has a certificate of it.
+# The new region's datacenters become voters, one of them becomes the leader, and the old voters become learners. Clients
+# see a pause and lose nothing. With `force: true` the new region takes over without the old one: unreplicated writes are
+# lost, and the report lists them in a certificate.
 name: NAME
 title: The primary region moves to Frankfurt
 topology: deploy
@@ -27,8 +27,8 @@ probes:
 timeline:
   - { at: 5s, fault: { kind: failover, to: europe-west3 } }
 expectations:
-  # Near the primary region a strong read is quick: whose it is, moves.
-  - { figure: strongReadMs, region: us-east4, phase: before, percentile: p50, below: 20 }
-  - { figure: strongReadMs, region: europe-west3, phase: after, percentile: p50, below: 20 }
-  - { figure: failover.count, equals: 1 }
-  - { figure: durability.lost, equals: 0 }
+  # Strong reads are fast near the primary region, so the failover changes which clients benefit.
+  - { metric: strongReadMs, region: us-east4, phase: before, percentile: p50, below: 20 }
+  - { metric: strongReadMs, region: europe-west3, phase: after, percentile: p50, below: 20 }
+  - { metric: failover.count, equals: 1 }
+  - { metric: durability.lost, equals: 0 }

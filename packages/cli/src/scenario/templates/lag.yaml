@@ -1,20 +1,20 @@
 # yaml-language-server: $schema=SCHEMA
 #
-# How far behind is a region that reads? (Say here, in a few lines, what there is to learn, and where to look in the report.)
+# How far behind is a region that reads? (Describe what the scenario shows, and where to look in the report.)
 #
-# With the line above an editor completes fields and explains them. `kvorum scenario check` says what is wrong, with its line;
-# `kvorum run FILE --on sim` plays this on virtual time in a second, `kvorum run FILE` on processes.
+# With the line above an editor completes fields and explains them. `kvorum scenario check` reports errors with their line;
+# `kvorum run FILE --on sim` runs this on virtual time in a second, `kvorum run FILE` on processes.
 name: NAME
 title: Reads in Frankfurt, writes in Virginia
-# A preset, a topology file beside this one, or a whole topology in its place.
+# A preset, a topology file relative to this one, or an inline topology.
 topology: deploy
-# Everything that is drawn comes from the seed: keys, arrivals, links, random faults.
+# The seed determines all random choices: keys, arrivals, links, random faults.
 seed: 1
-# Load before anything counts, then the time that is measured.
+# Unmeasured load, then the measured time.
 warmup: 2s
 duration: 10s
 probes:
-  # Writes fresh keys and reads them in every client region until they are there: timeToVisibleMs.
+  # Writes fresh keys and reads them in every client region until they appear: timeToVisibleMs.
   timeToVisible: { ratePerSecond: 2 }
 workloads:
   # Open loop: operations start on schedule, whether or not the last one was answered.
@@ -29,8 +29,8 @@ workloads:
     keys: *shared
 expectations:
   # Bounds: below, above, atMost, atLeast, equals, near. They decide the exit code.
-  - { figure: eventualReadMs, region: europe-west3, percentile: p50, below: 10 }
+  - { metric: eventualReadMs, region: europe-west3, percentile: p50, below: 10 }
   # Multiples of the configured round trip to another region.
-  - { figure: strongReadMs, region: europe-west3, percentile: p50, timesRttTo: us-east4, above: 1, below: 1.3 }
-  - { figure: replicationLagMs, region: europe-west3, percentile: p50, timesRttTo: us-east4, below: 1 }
-  - { figure: durability.lost, equals: 0 }
+  - { metric: strongReadMs, region: europe-west3, percentile: p50, timesRttTo: us-east4, above: 1, below: 1.3 }
+  - { metric: replicationLagMs, region: europe-west3, percentile: p50, timesRttTo: us-east4, below: 1 }
+  - { metric: durability.lost, equals: 0 }

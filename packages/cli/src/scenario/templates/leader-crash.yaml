@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=SCHEMA
 #
-# The leader's process ends while clients write. (Say here what there is to learn, and where to look in the report.)
+# The leader's process crashes while clients write. (Describe what the scenario shows, and where to look in the report.)
 #
-# The two voters that are left elect a new leader; nothing that was acknowledged is lost, for it is on two disks.
+# The two voters that are left elect a new leader; nothing that was acknowledged is lost, because it is on two disks.
 name: NAME
-title: The leader dies, and somebody else leads
+title: The leader crashes, and another voter is elected
 topology: deploy
 duration: 12s
 workloads:
@@ -13,14 +13,14 @@ workloads:
     mix: { write: 50, strongRead: 50 }
     keys: { count: 20 }
 probes:
-  # Strong writes that are not tried again: how long nobody could write, and how much of it was noticing and electing.
+  # Writes without retries: measures how long writes were unavailable, split into detection and election.
   availability: { every: 50ms }
 timeline:
-  # A place is a region, a datacenter, or who plays a role at that moment: leader, follower, relay:REGION, random, …
-  # With `for` it is undone afterwards: here its process is started again.
+  # A place is a region, a datacenter, or a role at that moment: leader, follower, relay:REGION, random, …
+  # With `for` the fault is healed afterwards: here the process is restarted.
   - { at: 3s, fault: { kind: kill, target: leader }, for: 4s }
 expectations:
-  - { figure: outages.count, atLeast: 1 }
-  - { figure: outages.rtoMs, below: 10000 }
-  - { figure: durability.lost, equals: 0 }
-  - { figure: durability.datacentersDurableAtAckMin, atLeast: 2 }
+  - { metric: outages.count, atLeast: 1 }
+  - { metric: outages.rtoMs, below: 10000 }
+  - { metric: durability.lost, equals: 0 }
+  - { metric: durability.datacentersDurableAtAckMin, atLeast: 2 }

@@ -89,7 +89,7 @@ function Notice({ mood, says, lostWrites, branches, onRead }: NoticeProps) {
       ))}
       {lostWrites.length === 0 ? null : (
         <details>
-          <summary>Which writes</summary>
+          <summary>Lost writes</summary>
           <ul>
             {lostWrites.map(({ versionstamp, wrote }) => (
               <li key={versionstamp}>

@@ -9,7 +9,7 @@ const KEY = "lesson-price";
 export const CUT_CABLE: Lesson = {
   key: KEY,
   title: "A cut ocean cable",
-  about: "A region is cut off from the world. Who notices, and what?",
+  about: "A region is cut off from the others. Which clients notice?",
   risk: "It cuts one region off from the others for a while.",
   steps: [cut, ask, insist, healed],
   closing: ({ cast: { home, far } }) => [
@@ -21,7 +21,7 @@ export const CUT_CABLE: Lesson = {
 function cut({ cast: { home, far } }: Observations): Step {
   return {
     says: [
-      `A price stands at *10*, in every region. Then an anchor tears the cables of *${far.name}*: nothing gets in or out.`,
+      `A price is *10* in every region. Then the cables to *${far.name}* are cut: no traffic gets in or out.`,
       `In ${home.name} a client changes the price to *20*.`,
     ],
     asks: {
@@ -41,7 +41,7 @@ function cut({ cast: { home, far } }: Observations): Step {
     moves: [
       write("before", "10", { client: "a", at: home, key: KEY }),
       untilEverywhere("10"),
-      inflict("cut", `The cables of ${far.name} tear`, { kind: "partition", a: far.region, b: null, oneWay: false }),
+      inflict("cut", `The cables to ${far.name} are cut`, { kind: "partition", a: far.region, b: null, oneWay: false }),
       write("after", "20", { client: "a", at: home, key: KEY }),
     ],
     tells: (seen) => {
@@ -61,7 +61,7 @@ function cut({ cast: { home, far } }: Observations): Step {
 
 function ask({ cast: { far } }: Observations): Step {
   return {
-    says: [`Meanwhile a client in ${far.name} looks at the price, the usual way: from the local replica.`],
+    says: [`Meanwhile a client in ${far.name} reads the price from the local replica.`],
     asks: {
       text: "What do they get?",
       choices: [
@@ -79,7 +79,7 @@ function ask({ cast: { far } }: Observations): Step {
           answer === null
             ? `There was no answer within ${formatDuration(seen.tookMs("old"))}.`
             : `*${answer.value ?? "nothing"}*, in ${formatDuration(seen.tookMs("old"))}, as if nothing had happened.`,
-          `The cables tore *${formatDuration(seen.record("old").atMs - seen.record("cut").atMs)}* ago. Since then no message has reached ${far.name}, and none has left.`,
+          `The cables were cut *${formatDuration(seen.record("old").atMs - seen.record("cut").atMs)}* ago. Since then no message has reached ${far.name}, and none has left.`,
         ],
       };
     },
@@ -88,15 +88,13 @@ function ask({ cast: { far } }: Observations): Step {
 
 function insist({ cast: { far } }: Observations): Step {
   return {
-    says: [
-      `At the checkout an old price will not do. The client in ${far.name} insists on the newest: a *strong* read.`,
-    ],
+    says: [`A checkout needs the current price, so the client in ${far.name} makes a *strong* read.`],
     asks: {
       text: "And now?",
       choices: [
         {
           text: "10, the best that is known there",
-          otherwise: "A strong read never passes off an old value as the newest.",
+          otherwise: "A strong read never returns a stale value.",
         },
         { text: "An error, after a while", otherwise: "This time the leader was reachable." },
       ],
@@ -119,13 +117,13 @@ function insist({ cast: { far } }: Observations): Step {
 
 function healed({ cast: { far } }: Observations): Step {
   return {
-    says: ["A ship finds the ends of the cable and splices them."],
+    says: ["A repair ship reconnects the cable."],
     asks: {
       text: `When does ${far.name} know the price of 20?`,
       choices: [
         { text: "Within seconds, by itself", otherwise: "Usually. This time it took longer." },
         {
-          text: "When somebody writes it again",
+          text: "When a client writes it again",
           otherwise: `${far.name} resumes replication from its last log entry.`,
         },
       ],

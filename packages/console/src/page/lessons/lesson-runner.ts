@@ -96,7 +96,7 @@ export class LessonRunner {
 
   async #prepare(): Promise<Observations> {
     if (this.#model.records.peek().some(({ act, ended }) => act.kind === "run" && ended === null)) {
-      throw new StuckError("A scenario is running. Stop it, or let it end, and begin again.");
+      throw new StuckError("A scenario is running. Stop it or wait for it to end, then restart the lesson.");
     }
     this.#runTime();
     healCluster(this.#model);

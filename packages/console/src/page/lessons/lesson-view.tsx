@@ -142,7 +142,7 @@ function Feedback({ step: { asks }, chosen, explanation: { isTrue, says } }: Fee
         <p class={isRight ? "lessons-right" : "lessons-other"}>
           <strong>
             {isRight
-              ? "✓ As you said."
+              ? "✓ As you predicted."
               : isTrue === null
                 ? "◔ None of these, this time."
                 : "◔ It came out differently."}

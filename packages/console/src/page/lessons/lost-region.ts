@@ -12,7 +12,7 @@ const RETURN_MS_MAX = 30_000;
 export const LOST_REGION: Lesson = {
   key: KEY,
   title: "A lost region, and what it cost",
-  about: "The region that takes all writes burns down. What is lost, and who knows?",
+  about: "The primary region burns down. Which writes are lost, and can you find out?",
   risk: "It stops the whole primary region and forces a failover. Other clients' writes may be lost permanently.",
   steps: [lastOrder, decide, comeBack],
   closing: ({ cast: { home } }) => [
@@ -73,10 +73,10 @@ function decide({ cast: { home, near }, datacenters }: Observations): Step {
           otherwise: `It was committed during the partition, and never reached ${near.name}.`,
         },
         {
-          text: "It is lost, and nobody will ever know",
+          text: "It is lost without a trace",
           otherwise: "The old voters' logs show which writes the other regions lack.",
         },
-        { text: "It is lost, and somebody has a list", otherwise: "This time there was nothing to put on the list." },
+        { text: "It is lost, and the loss is reported", otherwise: "This time no write was lost." },
       ],
     },
     speed: 5,
@@ -120,14 +120,14 @@ function comeBack({ cast: { home, near }, datacenters }: Observations): Step {
       choices: [
         {
           text: "order 2: it is back",
-          otherwise: "Two histories cannot be mixed: what came after order 1 was decided elsewhere.",
+          otherwise: "Diverged histories cannot be merged: the new primary decided what follows order 1.",
         },
         {
           text: "order 1, and order 2 is kept aside",
-          otherwise: "Usually. This time something else came of it.",
+          otherwise: "Usually. This time the outcome was different.",
         },
         {
-          text: `Each region says its own`,
+          text: "It differs by region",
           otherwise: `${home.name} learns of the failover and follows the new primary.`,
         },
       ],

@@ -16,8 +16,8 @@ export const OWN_WRITES: Lesson = {
   risk: "It delays replication to one region by half a second.",
   steps: [slowCable, saveAndLook, session],
   closing: () => [
-    "People forgive a page that is a moment behind others. They do not forgive one that forgets what they just typed.",
-    "So let a person's requests share a session. It costs a wait only when the local replica is behind *that* person.",
+    "Users accept seeing the changes of others a moment late. They do not accept losing what they just typed.",
+    "So let a user's requests share a session. A read then waits only when the local replica is behind *that* user.",
   ],
 };
 
@@ -42,7 +42,7 @@ function slowCable({ cast: { home, near }, datacenters }: Observations): Step {
     tells: (seen) => ({
       isTrue: null,
       says: [
-        `“draft 1” was saved in *${formatDuration(seen.tookMs("first"))}*: to ${home.name} and back. By now it is everywhere.`,
+        `“draft 1” was saved in *${formatDuration(seen.tookMs("first"))}*, one round trip to ${home.name}. It has now reached every region.`,
         `From here on, a write takes about ${formatDuration(SLOW_RTT_MS / 2)} to get to ${near.name}.`,
       ],
     }),
@@ -60,7 +60,7 @@ function saveAndLook({ cast: { near } }: Observations): Step {
         {
           text: "draft 2",
           otherwise:
-            "You were told that it is saved, and it is. But the replica that your page read had not received it.",
+            "The write was acknowledged and is durable. But the replica that your page read had not received it.",
         },
         { text: "draft 1", otherwise: "Usually. This time the write was replicated in time." },
       ],
@@ -97,7 +97,7 @@ function session({ cast: { near } }: Observations): Step {
       choices: [
         {
           text: "An old draft, as quickly as before",
-          otherwise: "An answer older than your own write is not allowed to a session.",
+          otherwise: "A session never returns data older than your own write.",
         },
         {
           text: "draft 3, after a wait",

@@ -54,7 +54,7 @@ function race({ cast: { home, far } }: Observations): Step {
       choices: [
         {
           text: "green",
-          otherwise: `It was saved, that is true: safe on disks in ${home.name}. Saved does not mean known everywhere.`,
+          otherwise: `It was saved: it is durable in ${home.name}. That does not mean that it has been replicated everywhere.`,
         },
         { text: "blue", otherwise: "Usually. This time the write arrived before the read." },
         {
@@ -103,12 +103,12 @@ function explainRace(seen: Observations): Explanation {
 
 function price({ cast: { home, far } }: Observations): Step {
   return {
-    says: [`The reader in ${far.name} can insist on the newest value. That is called a *strong* read.`],
+    says: [`The reader in ${far.name} can request the latest value with a *strong* read.`],
     asks: {
       text: "What does it cost?",
       choices: [
         { text: "Nothing: it is as quick as before", otherwise: `Only ${home.name} knows for sure what is newest.` },
-        { text: `A trip to ${home.name} and back`, otherwise: "Here both were about as quick." },
+        { text: `A round trip to ${home.name}`, otherwise: "Here both were about as quick." },
       ],
     },
     moves: [read("strong", "strong", { client: "b", at: far, key: KEY })],

@@ -9,7 +9,7 @@ const KEY = "lesson-note";
 export const THREE_VOTERS: Lesson = {
   key: KEY,
   title: "Why three voters",
-  about: "One machine dies and nobody notices. Two die and nothing works. Why?",
+  about: "One machine fails and writes continue. Two fail and writes stop. Why?",
   risk: "It stops datacenters of the primary region. Writes fail for a while.",
   steps: [loseOne, loseTwo, comeBack],
   closing: ({ datacenters }) => [
@@ -29,7 +29,7 @@ function loseOne({ cast: { home }, datacenters, leader }: Observations): Step {
   return {
     says: [
       `${home.name} has ${voters} datacenters that vote. A write commits once a majority has it on disk.`,
-      `One of them, *${leader ?? "nobody"}*, is the leader: it accepts writes and replicates them. We switch it off.`,
+      `One of them, *${leader ?? "none at the moment"}*, is the leader: it accepts writes and replicates them. We switch it off.`,
     ],
     asks: {
       text: "Can a client write after that?",
@@ -55,7 +55,7 @@ function loseOne({ cast: { home }, datacenters, leader }: Observations): Step {
           ...(elected === undefined
             ? []
             : [
-                `The others missed its heartbeats and elected *${elected.leader}*. All that had been saved is there: more than half had it.`,
+                `The others missed its heartbeats and elected *${elected.leader}*. No committed write is lost, because a majority had each one.`,
               ]),
         ],
       };
@@ -71,7 +71,7 @@ function loseTwo({ cast: { home }, datacenters, leader }: Observations): Step {
   // Just enough further voters to lose the quorum.
   const victims = alive.filter((one) => one !== leader).slice(0, Math.ceil(voters / 2) - 1);
   return {
-    says: [`${victims.join(" and ")} goes, too. *${leader ?? "One"}* is left, healthy, with all the data.`],
+    says: [`${victims.join(" and ")} is switched off too. *${leader ?? "One"}* is left, healthy, with all the data.`],
     asks: {
       text: "Can a client write now?",
       choices: [
@@ -80,7 +80,7 @@ function loseTwo({ cast: { home }, datacenters, leader }: Observations): Step {
           otherwise:
             "It cannot know whether the others are down or only unreachable. If both sides accepted writes, their data would diverge.",
         },
-        { text: "No", otherwise: "Here enough of them were left to agree." },
+        { text: "No", otherwise: "Here a majority of voters was still up." },
       ],
     },
     speed: 5,
@@ -97,7 +97,7 @@ function loseTwo({ cast: { home }, datacenters, leader }: Observations): Step {
         says: [
           isWritten
             ? `Saved after ${formatDuration(seen.tookMs("alone"))}.`
-            : `After *${formatDuration(seen.tookMs("alone"))}* the client gave up. Better no answer than a promise that cannot be kept.`,
+            : `After *${formatDuration(seen.tookMs("alone"))}* the client timed out. Without a majority, no write is acknowledged.`,
           answer === null
             ? "Reading did not work either."
             : `Reading still works, with eventual consistency: *${answer.value ?? "nothing"}*, in ${formatDuration(seen.tookMs("read alone"))}.`,
@@ -116,7 +116,7 @@ function comeBack({ cast: { home }, datacenters }: Observations): Step {
       switchOn("power", "Power on", gone),
       until(
         "leader",
-        "They find each other",
+        "They reconnect",
         (seen) => seen.leader !== null && seen.datacenters.every(({ state }) => state === "up"),
       ),
       write("together", "all here", { client: "a", at: home, key: KEY }),

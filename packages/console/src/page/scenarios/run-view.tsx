@@ -49,7 +49,7 @@ export function RunView({ model, canRun }: { readonly model: Model; readonly can
       {isRunning ? <PausedNote model={model} /> : null}
       {isBroken ? (
         <p>
-          A scenario begins with a cluster that is whole, and something is broken.{" "}
+          A scenario needs a healthy cluster, and faults are active.{" "}
           <button type="button" onClick={() => healCluster(model)}>
             Heal the cluster
           </button>

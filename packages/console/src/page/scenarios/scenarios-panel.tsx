@@ -34,7 +34,7 @@ export function ScenariosPanel({ model }: { readonly model: Model }) {
   return (
     <section class="scenarios">
       <p class="scenarios-note">
-        A scenario brings its own users and its own accidents, and says beforehand what should come of it.
+        A scenario runs its own workloads and faults, and checks the results against its expectations.
         {model.world.value?.mode === "sim" ? " It begins with a new cluster." : ""}
       </p>
       <form onSubmit={run}>
@@ -92,7 +92,7 @@ function About({ scenario, world, onEdit }: AboutProps) {
     <div class="scenarios-about">
       {missing.length === 0 || world?.mode === "sim" ? null : (
         <p class="scenarios-elsewhere">
-          It is made for a cluster of its own, with <code>{missing.join(", ").replace(/:$/, "")}</code>. On this one,
+          It is written for a separate cluster, with <code>{missing.join(", ").replace(/:$/, "")}</code>. On this one,
           some expectations will fail. <code>npx kvorum run {scenario.name}</code> starts the right one.
         </p>
       )}

@@ -134,8 +134,8 @@ const WORDS: readonly (readonly [word: string, means: string])[] = [
   ["flushed", "it is on disk there"],
   ["committed", "a majority of voters has it on disk"],
   ["acknowledged", "the client received the response"],
-  ["received", "it has come from another region"],
-  ["applied", "reads there show it"],
+  ["received", "it arrived from another region"],
+  ["applied", "it is visible to reads there"],
 ];
 
 function Glossary() {

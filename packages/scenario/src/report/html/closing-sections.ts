@@ -7,12 +7,12 @@ import { count, figure, member } from "./metric.ts";
 /** The durability guarantee, and whether it was met. */
 export function durabilitySection({ durability }: Report): Markup {
   const { acknowledged, lost, lostUncertified, datacentersDurableAtAckMin } = durability;
-  return markup`<p class="note">After the run, every write that a client had been told is durable was looked up in the leader's log. What a forced failover gave up is lost, and named by its certificate.</p>
+  return markup`<p class="note">After the run, every acknowledged write was looked up in the leader's log. Writes that a forced failover discarded count as lost, and are listed in its certificate.</p>
 <dl class="numbers">
 <div><dt>acknowledged</dt><dd>${count("durability.acknowledged", acknowledged)}</dd></div>
 <div><dt>lost</dt><dd class="${lost > 0 ? "bad" : "good"}">${count("durability.lost", lost)}</dd></div>
-<div><dt>of them in no certificate</dt><dd class="${lostUncertified > 0 ? "bad" : "good"}">${count("durability.lostUncertified", lostUncertified)}</dd></div>
-<div><dt>datacenters on disk at acknowledgement, at least</dt><dd>${count("durability.datacentersDurableAtAckMin", datacentersDurableAtAckMin)}</dd></div>
+<div><dt>lost and uncertified</dt><dd class="${lostUncertified > 0 ? "bad" : "good"}">${count("durability.lostUncertified", lostUncertified)}</dd></div>
+<div><dt>minimum durable copies at acknowledgement</dt><dd>${count("durability.datacentersDurableAtAckMin", datacentersDurableAtAckMin)}</dd></div>
 </dl>`;
 }
 

@@ -16,14 +16,14 @@ export function distributionsSection(report: Report): Markup | null {
   if (figures.length === 0) {
     return null;
   }
-  return markup`<p class="note">The share of all cases (up) that took at most so many milliseconds (right; by powers of ten where they are far apart).${floorNote(report)}</p>
+  return markup`<p class="note">Cumulative distributions: the fraction of samples (vertical) at or below a duration in milliseconds (horizontal; logarithmic for wide ranges).${floorNote(report)}</p>
 <div class="charts">${figures.map((words) => distributionFigure(report, words))}</div>`;
 }
 
 function floorNote({ failovers, regions, topology }: Report): string {
   return failovers.length > 0 || regions.every(({ replicationLagMs }) => replicationLagMs === null)
     ? ""
-    : ` Where entries cross an ocean, the dotted line is the one-way delay from ${placeOf(topology.primaryRegion)}: nothing can be faster.`;
+    : ` For remote regions, the dotted line is the lower bound: the one-way delay from ${placeOf(topology.primaryRegion)}.`;
 }
 
 function distributionFigure(report: Report, words: RegionMetric): Markup {
@@ -73,7 +73,7 @@ export function visibilitySection(report: Report): Markup | null {
   if (rows.length === 0) {
     return null;
   }
-  return markup`<p class="note">The chance that an eventual read, issued t milliseconds after a write was acknowledged to its client, returns that write: measured by a probe client per region, and, dashed, predicted from the delays of the links alone.</p>
+  return markup`<p class="note">The probability that an eventual read, issued t milliseconds after a write was acknowledged to its client, returns that write: measured by a probe client per region, and, dashed, predicted from the delays of the links alone.</p>
 ${CdfChart({
   description: "Probability that a write is visible after t, per client region, measured and predicted",
   series: report.regions.flatMap((row, i) => visibilitySeries(report, row, i)),
@@ -81,7 +81,7 @@ ${CdfChart({
 <ul class="legend">${rows.map((row) => markup`<li class="${regionClass(coloredRegions(report), row.region)}"><span class="dot"></span>${placeOf(row.region)}</li>`)}</ul>
 <details><summary>As a table</summary>
 ${ScrollArea({
-  name: "Chance that a write is visible after t",
+  name: "Probability that a write is visible after t",
   children: markup`<table>
 <thead><tr><th>Client region</th><th>after</th><th>measured</th><th>predicted</th></tr></thead>
 <tbody>${report.regions.flatMap((row, i) => visibilityRows(row.visibility, { region: row.region, i }))}</tbody>

@@ -9,8 +9,8 @@ const BAR_WIDTH = 720;
 const BAR_HEIGHT = 20;
 
 const PARTS = [
-  { name: "detectMs", className: "part-1", what: "until somebody stood for election" },
-  { name: "electMs", className: "part-2", what: "until one led" },
+  { name: "detectMs", className: "part-1", what: "until an election started" },
+  { name: "electMs", className: "part-2", what: "until a leader was elected" },
   { name: "firstCommitMs", className: "part-3", what: "until a write was acknowledged" },
 ] as const;
 
@@ -20,7 +20,7 @@ export function outagesSection({ outages }: Report): Markup | null {
     return null;
   }
   const longestMs = Math.max(1, ...outages.map(({ rtoMs }) => rtoMs ?? 0));
-  return markup`<p class="note">From the first strong write that failed to the first that was acknowledged again, by a probe that writes at short intervals and tries nothing twice. Until somebody stood for election: the failure was not noticed yet (detect). Until one led: votes, or a region taking over (elect). Then until a write of the probe was through (first commit).</p>
+  return markup`<p class="note">An outage lasts from the first failed write to the next acknowledged one, measured by a probe that writes at short intervals without retries. It has three parts: until an election starts (detect), until a leader is elected or another region takes over (elect), and until a probe write commits (first commit).</p>
 <ul class="legend">${PARTS.map(({ className, what }) => markup`<li class="${className}"><span class="dot"></span>${what}</li>`)}</ul>
 <ol class="outages">${outages.map((outage, i) => outageItem(outage, `outages[${i}]`, longestMs))}</ol>`;
 }
@@ -83,7 +83,7 @@ function certificateOf(certificate: NonNullable<FailoverRow["certificate"]>, pat
   const { entries, commits, bytes, oldestAgeMs, versionstamps } = certificate;
   const lost =
     commits === null
-      ? markup`what ${count(`${path}.entries`, entries)} entries held, of which no disk could be read`
+      ? markup`the contents of ${count(`${path}.entries`, entries)} entries that could not be read from any disk`
       : markup`${count(`${path}.commits`, commits)} commits in ${count(`${path}.entries`, entries)} entries`;
   const size = bytes === null ? null : markup`, ${count(`${path}.bytes`, bytes)} bytes`;
   const age =

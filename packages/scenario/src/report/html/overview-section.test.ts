@@ -44,10 +44,10 @@ test("overviewSection: strong, eventual, lag and stale of every region, the fart
 test("overviewSection: outages and lost writes come before the typical results", () => {
   const [sentence] = linesOf(SAMPLE_REPORT);
   expect(sentence).toMatch(
-    /^Nobody could write from 16.02 s until the end. 3 acknowledged writes were lost, named by a certificate. From Singapore/,
+    /^Writes were unavailable from 16.02 s until the end. 3 acknowledged writes were lost, listed in a certificate. From Singapore/,
   );
   const [ended] = linesOf({ ...CALM, outages: SAMPLE_REPORT.outages.slice(0, 1) });
-  expect(ended).toMatch(/^Nobody could write for 4170 ms. From Singapore/);
+  expect(ended).toMatch(/^Writes were unavailable for 4170 ms. From Singapore/);
 });
 
 test("overviewSection: without reads, the summary is the latency of a write or a transaction", () => {

@@ -74,16 +74,16 @@ function outageSentence({ outages }: Report): readonly Markup[] {
   }
   const { atMs, rtoMs, path } = longest;
   return rtoMs === null
-    ? [markup`Nobody could write from ${moment(`${path}.atMs`, atMs)} until the end. `]
-    : [markup`Nobody could write for ${duration(`${path}.rtoMs`, rtoMs)}. `];
+    ? [markup`Writes were unavailable from ${moment(`${path}.atMs`, atMs)} until the end. `]
+    : [markup`Writes were unavailable for ${duration(`${path}.rtoMs`, rtoMs)}. `];
 }
 
 function lossSentence({ durability: { lost, lostUncertified } }: Report): readonly Markup[] {
   const what = lost === 1 ? "acknowledged write was" : "acknowledged writes were";
   const named =
     lostUncertified === 0
-      ? markup`named by a certificate`
-      : markup`${count("durability.lostUncertified", lostUncertified)} of them in no certificate`;
+      ? markup`listed in a certificate`
+      : markup`${count("durability.lostUncertified", lostUncertified)} of them uncertified`;
   return lost === 0 ? [] : [markup`${count("durability.lost", lost)} ${what} lost, ${named}. `];
 }
 

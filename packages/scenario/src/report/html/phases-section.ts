@@ -9,12 +9,12 @@ export function phasesSection(report: Report): Markup | null {
   if (report.phases.filter(({ recorded }) => recorded).length < 2) {
     return null;
   }
-  return markup`<p class="note">Milliseconds, p50 and p99. A read is judged once later entries have arrived, and counts in the phase in which that happened. What a datacenter measured is lost when it is killed before the phase is over.</p>
+  return markup`<p class="note">Milliseconds, p50 and p99. A read is checked for staleness once later entries arrive, and counts in the phase in which it is checked. A datacenter that is killed during a phase loses its measurements of that phase.</p>
 ${report.phases.map((phase, i) => phaseTable(report, phase, i))}`;
 }
 
 function phaseTable(report: Report, phase: PhaseRow, i: number): Markup {
   const { name, fromMs, toMs, recorded, regions } = phase;
   const title = markup`<h3>${name} <small>${moment(`phases[${i}].fromMs`, fromMs)} to ${moment(`phases[${i}].toMs`, toMs)}${recorded ? "" : ", not recorded"}</small></h3>`;
-  return markup`<div class="phase">${title}${recorded ? metricsTable(report, { name: `Figures of phase ${i + 1}, ${name}`, rows: regions, path: `phases[${i}].regions` }) : null}</div>`;
+  return markup`<div class="phase">${title}${recorded ? metricsTable(report, { name: `Metrics of phase ${i + 1}, ${name}`, rows: regions, path: `phases[${i}].regions` }) : null}</div>`;
 }

@@ -11,8 +11,8 @@ import { count, figure, percentileCells } from "./metric.ts";
 const PERCENTILES = ["min", "p50", "p90", "p99", "p999", "max"] as const satisfies readonly (keyof Distribution)[];
 
 export function regionsSection(report: Report): Markup {
-  return markup`<p class="note">Milliseconds: p50 and, grey, p99. Load is open-loop: latency counts from the moment at which an operation was due. What each figure is of stands at its <a href="#distributions">distribution</a>.</p>
-${metricsTable(report, { name: "Figures of the run", rows: report.regions, path: "regions" })}
+  return markup`<p class="note">Milliseconds: p50 and, grey, p99. Load is open-loop: latency counts from an operation's scheduled start. Each metric is defined next to its <a href="#distributions">distribution</a>.</p>
+${metricsTable(report, { name: "Metrics of the run", rows: report.regions, path: "regions" })}
 ${report.regions.flatMap(troubleNotes)}
 <details><summary>Every percentile</summary>
 ${percentilesTable(report)}
@@ -75,13 +75,13 @@ function percentilesTable({ regions, quorumMs }: Report): Markup {
     }),
   );
   const quorum = isMeasured(quorumMs)
-    ? percentilesRow("leaders: append to durable in two", "quorumMs", quorumMs)
+    ? percentilesRow("leaders: append until durable on two", "quorumMs", quorumMs)
     : null;
-  return markup`<p class="note">Milliseconds. Of few samples a high percentile is the largest of them.</p>
+  return markup`<p class="note">Milliseconds. With few samples, a high percentile equals the maximum.</p>
 ${ScrollArea({
   name: "Every percentile",
   children: markup`<table>
-<thead><tr><th>Figure</th><th>samples</th><th>min</th><th>p50</th><th>p90</th><th>p99</th><th>p99.9</th><th>max</th></tr></thead>
+<thead><tr><th>Metric</th><th>samples</th><th>min</th><th>p50</th><th>p90</th><th>p99</th><th>p99.9</th><th>max</th></tr></thead>
 <tbody>${rows}${quorum}</tbody>
 </table>`,
 })}`;

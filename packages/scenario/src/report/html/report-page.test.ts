@@ -85,7 +85,7 @@ test("renderReportPage: an inconclusive check is shown as neither passed nor fai
     check.ok ? check : leaveUnchecked(check, "this machine was busy"),
   );
   const page = renderReportPage({ ...SAMPLE_REPORT, checks });
-  expect(page).toContain('aria-label="not judged"');
+  expect(page).toContain('aria-label="inconclusive"');
   expect(page).not.toContain('aria-label="failed"');
 });
 
@@ -129,7 +129,7 @@ test("renderReportPage: a stale read is described in a sentence", () => {
   const text = PAGE.replace(/<[^>]*>/g, "");
   expect(text).toContain("At 6.21 s, shoppers 2 in asia-southeast1 read [&quot;cart&quot;,17] from asia-southeast1-a");
   expect(text).toContain("shoppers 1 had written 00010000000002a40000, committed at 6.13 s");
-  expect(text).toContain("85.9 ms out of date, 2 versions behind. It breaks read your writes.");
+  expect(text).toContain("85.9 ms out of date, 2 versions behind. It violates read your writes.");
 });
 
 test("renderReportPage: text of a scenario cannot become markup", () => {

@@ -25,34 +25,34 @@ const never = (): boolean => false;
 
 /** The sections below the summary and checks, in reading order. */
 const SECTIONS: readonly PageSection[] = [
-  { id: "regions", word: "figures", title: "Figures, region by region", render: regionsSection },
+  { id: "regions", word: "metrics", title: "Metrics by region", render: regionsSection },
   {
     id: "phases",
     word: "phases",
     title: "Phase by phase",
     render: phasesSection,
-    fold: { about: "the same figures for each phase", isOpen: hasFaults },
+    fold: { about: "the same metrics for each phase", isOpen: hasFaults },
   },
   {
     id: "series",
     word: "over time",
     title: "Over time",
     render: seriesSection,
-    fold: { about: "latency, operations, lag, and what would have been lost", isOpen: hasFaults },
+    fold: { about: "latency, throughput, lag, and data at risk", isOpen: hasFaults },
   },
   {
     id: "distributions",
     word: "distributions",
     title: "Distributions",
     render: distributionsSection,
-    fold: { about: "what each figure is of, and its curve", isOpen: never },
+    fold: { about: "the definition and distribution of each metric", isOpen: never },
   },
   {
     id: "visible",
     word: "visible after t",
     title: "P(visible after t)",
     render: visibilitySection,
-    fold: { about: "the chance to read a write so long after it", isOpen: never },
+    fold: { about: "the probability that a write is visible after a given time", isOpen: never },
   },
   { id: "outages", word: "outages", title: "Outages", render: outagesSection },
   { id: "failovers", word: "failovers", title: "Failovers", render: failoversSection },
@@ -64,7 +64,7 @@ const SECTIONS: readonly PageSection[] = [
     word: "workloads",
     title: "Workloads",
     render: workloadsSection,
-    fold: { about: "what each of them counted", isOpen: never },
+    fold: { about: "the counters of each workload", isOpen: never },
   },
   {
     id: "links",
@@ -83,7 +83,7 @@ const SECTIONS: readonly PageSection[] = [
     render: mapSection,
     fold: { about: "the regions on a map", isOpen: never },
   },
-  { id: "repeat", word: "repeat it", title: "Repeat this run", render: reproductionSection },
+  { id: "repeat", word: "repeat it", title: "Reproduce this run", render: reproductionSection },
 ];
 
 /** The whole page as text. The same report always gives the same page. */

@@ -39,7 +39,7 @@ export function seriesSection(report: Report): Markup | null {
     return null;
   }
   const frame = { endMs: endOfRunMs(report), bands: faultBands(report) };
-  return markup`<p class="note">Seconds since the load began. ${report.faults.length === 0 ? "There were no faults." : "Bands are the faults, by the numbers of this list above them:"}</p>
+  return markup`<p class="note">Seconds since the load began. ${report.faults.length === 0 ? "There were no faults." : "Shaded bands are faults, numbered as in this list:"}</p>
 ${faultList(report)}
 <div class="charts">${charts.map((chart) => chartFigure(chart, frame))}</div>`;
 }
@@ -61,7 +61,7 @@ ${unseenTable(drawn.series, drawn.unit)}
 /** The text alternative of a chart: each curve's range and peak. */
 function unseenTable(series: readonly TimeSeries[], unit: string): Markup {
   return markup`<div class="unseen"><table>
-<thead><tr><th>Curve, in ${unit}</th><th>least</th><th>median</th><th>most</th><th>most at</th></tr></thead>
+<thead><tr><th>Curve, in ${unit}</th><th>min</th><th>median</th><th>max</th><th>max at</th></tr></thead>
 <tbody>${series.filter(hasValues).map(curveRow)}</tbody>
 </table></div>`;
 }
@@ -101,7 +101,7 @@ function clientCharts(report: Report): readonly Chart[] {
     ...latencies,
     {
       heading: "Operations",
-      note: "answered per second.",
+      note: "completed per second.",
       unit: "per second",
       scale: "linear",
       series: clientSeries(report, { what: "", line: "line-1", pointValue: ({ succeeded }) => perSecond(succeeded) }),
@@ -148,14 +148,14 @@ function replicaCharts(report: Report): readonly Chart[] {
   return [
     {
       heading: "Replicas behind",
-      note: `in entries committed and not applied, the most of every ${stretch}. A gap: the replica did not answer.`,
+      note: `in entries committed but not applied, the maximum of every ${stretch}. A gap means that the replica did not respond.`,
       unit: "entries",
       scale: "linear",
       series: seriesOf(({ lagEntries }) => lagEntries),
     },
     {
       heading: "Age of what replicas serve",
-      note: `in ms, the most of every ${stretch}. A gap: unknown, since its source was silent.`,
+      note: `in ms, the maximum of every ${stretch}. A gap means that the age is unknown because its source did not respond.`,
       unit: "ms",
       scale: "linear",
       series: seriesOf(({ freshnessAgeMs }) => freshnessAgeMs),
@@ -175,15 +175,18 @@ function exposureCharts(report: Report): readonly Chart[] {
     }));
   return [
     {
-      heading: "What would be lost",
-      note: "at the worst moment of each stretch, if the primary region vanished then and the other region went on: entries committed and not known to be on a disk there. While whoever knew is gone, what was known last goes on as a bound. A gap: nobody led.",
+      heading: "Data at risk",
+      note:
+        "if the primary region failed over to this region: the maximum per interval of entries committed but not " +
+        "known to be durable there. While the source is down, its last known position is used as a bound. A gap " +
+        "means that there was no leader.",
       unit: "entries",
       scale: "linear",
       series: seriesOf(({ entries }) => entries),
     },
     {
       heading: "Its age",
-      note: "in ms since the oldest of it was committed.",
+      note: "in ms since the oldest such entry was committed.",
       unit: "ms",
       scale: "linear",
       series: seriesOf(({ ageMs }) => ageMs),

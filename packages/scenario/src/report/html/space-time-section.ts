@@ -15,7 +15,7 @@ export function spaceTimeSection({ spaceTimes }: Report): Markup | null {
         ? null
         : SpaceTimeDiagram({ name: `Diagram ${i + 1}: ${spaceTime.title}`, spaceTime, path: `spaceTimes[${i}]` }),
   }));
-  return markup`<p class="note">A column per place, time downwards, an arrow from what caused to what was caused. Moments are counted from the first step; the distances between them are not to scale.</p>
+  return markup`<p class="note">Each column is a location, time runs downwards, and arrows point from cause to effect. Times are relative to the first step and not to scale.</p>
 ${diagrams.slice(main, main + 1).map(
   ({ words, diagram }) => markup`<figure>
 <figcaption>${words}</figcaption>

@@ -13,10 +13,10 @@ export function staleSection({ staleGroups, regions }: Report): Markup | null {
     staleReads.readYourWrites + staleReads.monotonicReads === 0
       ? []
       : [
-          markup`<p>Clients in ${region} missed what they had written themselves in ${count(`regions[${i}].staleReads.readYourWrites`, staleReads.readYourWrites)} of their reads, and what they had seen before in ${count(`regions[${i}].staleReads.monotonicReads`, staleReads.monotonicReads)}.</p>`,
+          markup`<p>Clients in ${region} missed their own writes in ${count(`regions[${i}].staleReads.readYourWrites`, staleReads.readYourWrites)} of their reads, and what they had seen before in ${count(`regions[${i}].staleReads.monotonicReads`, staleReads.monotonicReads)}.</p>`,
         ],
   );
-  return markup`<p class="note">Every eventual read is judged, from the log itself: it was stale if a newer version of what it read had been committed before, and as old as that commit was then. Below, reads of the whole load, also of phases that are not recorded; of each kind of finding the worst is told.</p>
+  return markup`<p class="note">Every eventual read is checked against the log. It is stale if a newer version had already been committed, and its staleness is the age of that commit. The table covers the whole load, including unrecorded phases, with the worst example of each kind.</p>
 ${ScrollArea({
   name: "Stale reads by keys and region",
   children: markup`<table>
@@ -28,7 +28,7 @@ ${violations}
 ${
   staleGroups.every(({ examples }) => examples.length === 0)
     ? null
-    : markup`<details><summary>The worst of them, one by one</summary>
+    : markup`<details><summary>Worst examples</summary>
 ${staleGroups.flatMap((group, i) => examplesOf(group, `staleGroups[${i}]`))}
 </details>`
 }`;
@@ -50,5 +50,5 @@ function examplesOf({ keyPrefix, region, examples }: StaleGroup, path: string): 
 
 function exampleItem(example: StaleExample, path: string): Markup {
   const { key, reader, clientRegion, datacenter, writer, violation, versionsMissed } = example;
-  return markup`<li>At ${moment(`${path}.readAtMs`, example.readAtMs)}, ${reader} in ${clientRegion} read <code>${key}</code> from ${datacenter}, as of <code>${example.readAtVersionstamp}</code>. ${writer === null ? "Somebody" : writer} had written <code>${example.newerVersionstamp}</code>, committed at ${moment(`${path}.committedAtMs`, example.committedAtMs)}: what was read was ${duration(`${path}.stalenessMs`, example.stalenessMs)} out of date, ${count(`${path}.versionsMissed`, versionsMissed)} ${versionsMissed === 1 ? "version" : "versions"} behind.${violation === null ? null : markup` <strong class="bad">It breaks ${violation.replaceAll("-", " ")}.</strong>`}</li>`;
+  return markup`<li>At ${moment(`${path}.readAtMs`, example.readAtMs)}, ${reader} in ${clientRegion} read <code>${key}</code> from ${datacenter}, as of <code>${example.readAtVersionstamp}</code>. ${writer === null ? "Another client" : writer} had written <code>${example.newerVersionstamp}</code>, committed at ${moment(`${path}.committedAtMs`, example.committedAtMs)}: what was read was ${duration(`${path}.stalenessMs`, example.stalenessMs)} out of date, ${count(`${path}.versionsMissed`, versionsMissed)} ${versionsMissed === 1 ? "version" : "versions"} behind.${violation === null ? null : markup` <strong class="bad">It violates ${violation.replaceAll("-", " ")}.</strong>`}</li>`;
 }

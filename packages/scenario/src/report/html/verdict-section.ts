@@ -9,8 +9,8 @@ const OUTCOMES: Readonly<
   Record<CheckOutcome, { readonly mark: string; readonly tone: string; readonly spoken: string }>
 > = {
   failed: { mark: "✗", tone: "bad", spoken: "failed" },
-  not_judged: { mark: "?", tone: "open", spoken: "not judged" },
-  holds: { mark: "✓", tone: "good", spoken: "holds" },
+  not_judged: { mark: "?", tone: "open", spoken: "inconclusive" },
+  holds: { mark: "✓", tone: "good", spoken: "passed" },
 };
 
 /** Title, verdict, description, and one line on the kind of run. */
@@ -22,7 +22,7 @@ export function headerSection(report: Report): Markup {
 <h1>${report.title}</h1>
 ${warning === "" ? null : markup`<p class="warning">${warning}</p>`}
 <p class="verdict ${ok ? "good" : "bad"}"><span aria-hidden="true">${ok ? "✓" : "✗"}</span> ${verdictOf(report)}</p>
-${report.aborted ? markup`<p class="note">The run was stopped early; its figures cover what was done until then.</p>` : null}
+${report.aborted ? markup`<p class="note">The run was stopped early; its results are partial.</p>` : null}
 <p class="lede">${report.description}</p>
 <p class="facts">${report.mode === "live" ? "On processes" : "On virtual time"} · seed ${figure({ path: "seed", value: report.seed, text: String(report.seed) })} · ${figure({ path: "durationMs", value: report.durationMs, text: formatMs(report.durationMs) })} recorded · topology ${report.topology.name} · kvorum ${report.versions.kvorum}</p>
 </header>`;

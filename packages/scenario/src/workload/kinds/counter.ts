@@ -71,7 +71,7 @@ class CounterDriver extends WorkloadDriver<CounterOperation, CounterWorkload> {
   get checks(): readonly Check[] {
     const { acknowledged, unknown } = this.#counts;
     const name = `${this.name}: what was added is there, once`;
-    const told = `${acknowledged} additions were acknowledged, of ${unknown} the answer was lost${this.#lost > 0 ? `, a forced failover lost ${this.#lost}` : ""}`;
+    const told = `${acknowledged} additions were acknowledged, ${unknown} have an unknown outcome${this.#lost > 0 ? `, a forced failover lost ${this.#lost}` : ""}`;
     const read = this.#finalRead;
     if (read.kind === "open") {
       return [{ name, ok: false, detail: `${told}; the counters were not read in the end` }];
@@ -83,7 +83,7 @@ class CounterDriver extends WorkloadDriver<CounterOperation, CounterWorkload> {
       requireExamined(acknowledged, {
         name,
         ok: this.#driftOf(read.final) === 0,
-        detail: `${told}; the counters stand at ${read.final}`,
+        detail: `${told}; the counters total ${read.final}`,
       }),
     ];
   }

@@ -50,7 +50,7 @@ const kvSchema = z
     if (mix !== undefined && readConsistency !== undefined) {
       reportProblem(
         ["readConsistency"],
-        "a mix says what its reads ask for: strongRead, sessionRead, boundedRead, eventualRead",
+        "a mix sets its own read consistency: strongRead, sessionRead, boundedRead, eventualRead",
       );
     }
     for (const { field, message } of problemsOfKeys(keys, keys.distribution ?? keyDistributionOf(ycsb))) {

@@ -108,7 +108,7 @@ class QueueDriver extends WorkloadDriver<QueueOperation, QueueWorkload> {
   get checks(): readonly Check[] {
     const { enqueued, undelivered } = this.counts;
     const failure = this.#listenerFailure === null ? "" : `; a listener ended: ${this.#listenerFailure.message}`;
-    const detail = `${undelivered} of ${enqueued} acknowledged messages did not come${failure}`;
+    const detail = `${undelivered} of ${enqueued} acknowledged messages were not delivered${failure}`;
     return [
       requireExamined(enqueued, { name: `${this.name}: every message is delivered`, ok: undelivered === 0, detail }),
       ...this.#leaseChecks,

@@ -57,7 +57,7 @@ export const travellerKind = {
   counts: COUNTS,
   otherRegions: ({ itinerary }) => itinerary.map((region, i) => ({ region, path: ["itinerary", i] })),
   describe: ({ consistency, itinerary, stayMs }) =>
-    `writes and reads at ${consistency}, going on to ${itinerary.join(", ")} every ${stayMs / 1_000} s`,
+    `writes and reads at ${consistency}, moving to ${itinerary.join(", ")} every ${stayMs / 1_000} s`,
   createDriver: (workload, name, context) => new TravellerDriver(workload, name, context),
 } satisfies WorkloadKind<TravellerWorkload>;
 

@@ -104,12 +104,12 @@ class WatchDriver extends WorkloadDriver<WatchOperation, WatchWorkload> {
       {
         name: `${this.name}: watchers learn of the last version`,
         ok: this.#missedLast === 0 && (this.workload.wakeUpWithinMs === undefined || this.#watchFailure === null),
-        detail: `${this.#missedLast} of ${this.#watchers.length} watchers do not know a last version${ended}`,
+        detail: `${this.#missedLast} of ${this.#watchers.length} watchers missed a final version${ended}`,
       },
       {
         name: `${this.name}: watches do not go back`,
         ok: goingBack === 0,
-        detail: `${goingBack} of ${notices} notices were of an older version than one before`,
+        detail: `${goingBack} of ${notices} notifications were older than a previous one`,
       },
     ].map((check) => requireExamined(this.#counts.writes, check));
   }
