@@ -1,8 +1,10 @@
 // Builds the published package: `npm run build`. npm also runs it before packing.
 import { basename, dirname, join, relative, sep } from "node:path";
-import { defineConfig } from "tsdown";
+import { defineConfig, type Rolldown } from "tsdown";
 
 const BUILT = join(import.meta.dirname, "packages", "kvorum", "dist");
+
+const NODE_PROGRAM = join(import.meta.dirname, "packages", "node", "bin", "kvorum-node.mjs");
 
 const NODE20 = join(import.meta.dirname, "packages", "runtime", "src", "node20.ts");
 
@@ -12,13 +14,63 @@ const NODE20_REPLACEMENTS: Record<string, [string, string]> = {
   "Array.fromAsync": [NODE20, "fromAsync"],
 };
 
+const NODE20_TRANSFORM: Rolldown.InputOptions["transform"] = {
+  define: { "globalThis.kvorumNodeMajorMin": "20" },
+  inject: {
+    DisposableStack: ["@whatwg-node/disposablestack", "DisposableStack"],
+    AsyncDisposableStack: ["@whatwg-node/disposablestack", "AsyncDisposableStack"],
+    ...NODE20_REPLACEMENTS,
+    // Jest's jsdom environment hides these globals.
+    ReadableStream: ["node:stream/web", "ReadableStream"],
+    TextDecoder: ["node:util", "TextDecoder"],
+    TextEncoder: ["node:util", "TextEncoder"],
+  },
+};
+
 /** Matches references to files by relative URL: `new URL("./worker.ts", import.meta.url)`. */
 const FILE_URL = /new URL\("(\.[^"]+)", import\.meta\.url\)/g;
 const PROGRAM = /\.(?:ts|mjs)$/;
+/** Captures the name of a library and the path of a file in it. */
+const LIBRARY_FILE = /.*node_modules[\\/]((?:@[^/]+\/)?[^/]+)\/?(.*)/;
 
 function packageOf(source = ""): string {
   return /packages\/([^/]+)\//.exec(source)?.[1] ?? "shared";
 }
+
+/** A program that is started by path gets its own output file; other paths are resolved relative to the built files. */
+const filesNamedByPlace: Rolldown.Plugin = {
+  name: "files-named-by-place",
+  transform(code, source) {
+    if (LIBRARY_FILE.test(source)) {
+      return null;
+    }
+    return code.replaceAll(FILE_URL, (_, path: string) => {
+      const file = join(dirname(source), path);
+      if (!PROGRAM.test(path)) {
+        const seenFromThere = relative(BUILT, file).split(sep).join("/");
+        return `new URL("${seenFromThere}${path.endsWith("/") ? "/" : ""}", import.meta.url)`;
+      }
+      const fileName = `${basename(file).replace(PROGRAM, "")}.js`;
+      if (file !== NODE_PROGRAM) {
+        this.emitFile({ type: "chunk", id: file, fileName });
+      }
+      return `new URL("./${fileName}", import.meta.url)`;
+    });
+  },
+};
+
+/** The gRPC libraries read .proto files relative to their sources. Bundled, they read those of the installed library. */
+const installedLibraryFiles: Rolldown.Plugin = {
+  name: "installed-library-files",
+  transform(code, source) {
+    const [, library = "", file = ""] = LIBRARY_FILE.exec(source.split(sep).join("/")) ?? [];
+    if (!library.includes("grpc") || !code.includes("__dirname")) {
+      return null;
+    }
+    const manifest = `require("node:module").createRequire(import.meta.url).resolve("${library}/package.json")`;
+    return code.replaceAll("__dirname", `require("node:path").join(${manifest}, "..", "${dirname(file)}")`);
+  },
+};
 
 const published = defineConfig({
   entry: {
@@ -34,44 +86,33 @@ const published = defineConfig({
   platform: "node",
   // The oldest supported Node: `using` is compiled to plain JavaScript, and a library provides its run-time support.
   target: "node20",
-  inputOptions: {
-    transform: {
-      define: { "globalThis.kvorumNodeMajorMin": "20" },
-      inject: {
-        DisposableStack: ["@whatwg-node/disposablestack", "DisposableStack"],
-        AsyncDisposableStack: ["@whatwg-node/disposablestack", "AsyncDisposableStack"],
-        ...NODE20_REPLACEMENTS,
-        // Jest's jsdom environment hides these globals.
-        ReadableStream: ["node:stream/web", "ReadableStream"],
-        TextDecoder: ["node:util", "TextDecoder"],
-        TextEncoder: ["node:util", "TextEncoder"],
-      },
-    },
-  },
+  inputOptions: { transform: NODE20_TRANSFORM },
   fixedExtension: false,
   dts: true,
   outputOptions: {
     // Named after their source package, for readable stack traces.
     chunkFileNames: ({ name, moduleIds }) => `${name === "src" ? packageOf(moduleIds.at(-1)) : name}-[hash].js`,
   },
-  plugins: [
-    {
-      name: "files-named-by-place",
-      /** A program that is started by path gets its own output file; other paths are resolved relative to the built files. */
-      transform(code, source) {
-        return code.replaceAll(FILE_URL, (_, path: string) => {
-          const file = join(dirname(source), path);
-          if (!PROGRAM.test(path)) {
-            const seenFromThere = relative(BUILT, file).split(sep).join("/");
-            return `new URL("${seenFromThere}${path.endsWith("/") ? "/" : ""}", import.meta.url)`;
-          }
-          const fileName = `${basename(file).replace(PROGRAM, "")}.js`;
-          this.emitFile({ type: "chunk", id: file, fileName });
-          return `new URL("./${fileName}", import.meta.url)`;
-        });
-      },
-    },
-  ],
+  plugins: [filesNamedByPlace],
+});
+
+/**
+ * The process of a datacenter, with its libraries: finding and loading their files one by one takes a large part of its
+ * start-up. LMDB has a native module, the histogram library loads zlib through `eval`, and OpenTelemetry's SDK is loaded
+ * only for tracing.
+ */
+const nodeProcess = defineConfig({
+  name: "node-process",
+  entry: { "kvorum-node": NODE_PROGRAM },
+  outDir: BUILT,
+  platform: "node",
+  target: "node20",
+  inputOptions: { transform: NODE20_TRANSFORM },
+  fixedExtension: false,
+  deps: { alwaysBundle: (name) => !/^(?:lmdb$|hdr-histogram-js$|@opentelemetry\/(?!api$))/.test(name), onlyBundle: false },
+  dts: false,
+  outputOptions: { chunkFileNames: "kvorum-node-[name]-[hash].js" },
+  plugins: [filesNamedByPlace, installedLibraryFiles],
 });
 
 /** The hook of `kvorum dev`, as one file without dependencies. */
@@ -101,4 +142,4 @@ const racesProcess = defineConfig({
   outputOptions: { codeSplitting: false },
 });
 
-export default [published, devPreload, racesProcess];
+export default [published, nodeProcess, devPreload, racesProcess];

@@ -1,9 +1,10 @@
 // Makes a bare clone ready, then runs the rest of the command line: `node tools/setup.mjs kvorum demo --seed 7`.
+// With `--omit=dev` first, a bare clone gets no development tools; the next run without it adds them.
 //
 // It runs on the machine's own Node (20 or newer), before anything is installed, so it is plain JavaScript and imports
 // only Node's own modules. With nothing to do it says nothing. It is not an installer: npm does the work.
 import { spawn } from "node:child_process";
-import { existsSync, readdirSync, rmSync, statSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { constants } from "node:os";
 import { basename, delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -16,18 +17,28 @@ const lockFileSlackMs = 5_000;
 // The interval of npm progress messages. On a terminal the line is redrawn.
 const progressIntervalMs = process.stderr.isTTY ? 500 : 5_000;
 const forwardedSignals = ["SIGINT", "SIGTERM", "SIGHUP"];
+// `npm ci` empties node_modules, which running processes may be using, so it is used only for a fresh install.
+const installs = {
+  runtime: { things: "the packages that it runs on, Node 24 among them", attempts: ["ci", "install"], flag: "--omit=dev" },
+  all: { things: "the packages that it needs, Node 24 among them", attempts: ["ci", "install"], flag: "--include=dev" },
+  tools: { things: "the development tools", attempts: ["install"], flag: "--include=dev" },
+  changes: { things: "packages that have changed", attempts: ["install"], flag: "--include=dev" },
+};
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const modules = join(root, "node_modules");
 const ownNode = join(modules, "node", "bin", process.platform === "win32" ? "node.exe" : "node");
 const nodeMajor = Number(process.versions.node.split(".")[0]);
 
+const installedLock = join(modules, ".package-lock.json");
+const omitsDev = process.argv[2] === "--omit=dev";
+
 requireNode();
 const need = installNeeded();
 if (need !== null) {
   await install(need);
 }
-const [command, ...commandArguments] = process.argv.slice(2);
+const [command, ...commandArguments] = process.argv.slice(omitsDev ? 3 : 2);
 if (command !== undefined) {
   run(command, commandArguments);
 }
@@ -38,29 +49,34 @@ function requireNode() {
   }
 }
 
-/** "all" without a complete node_modules, "changes" when package-lock.json is newer than it, else null. */
+/** A key of `installs`, or null if nothing is missing. */
 function installNeeded() {
-  const installedLock = join(modules, ".package-lock.json");
   if (!existsSync(installedLock)) {
-    return "all";
+    return omitsDev ? "runtime" : "all";
+  }
+  if (!omitsDev && hasDevPackages(join(root, "package-lock.json")) && !hasDevPackages(installedLock)) {
+    return "tools";
   }
   const wantedAtMs = statSync(join(root, "package-lock.json")).mtimeMs;
   return wantedAtMs > statSync(installedLock).mtimeMs + lockFileSlackMs ? "changes" : null;
 }
 
+function hasDevPackages(lockFile) {
+  return Object.values(JSON.parse(readFileSync(lockFile, "utf8")).packages ?? {}).some(({ dev }) => dev === true);
+}
+
 async function install(what) {
+  const { things, attempts, flag } = installs[what];
   const startedAtMs = Date.now();
-  const things = what === "all" ? "the packages that it needs, Node 24 among them" : "packages that have changed";
   process.stderr.write(`Setting up kvorum, once: npm installs ${things}, into node_modules.\n`);
   const progress = setInterval(() => tellProgress(startedAtMs), progressIntervalMs);
-  // `npm ci` empties node_modules, which running processes may be using, so it is used only for a fresh install.
-  const attempts = what === "all" ? ["ci", "install"] : ["install"];
   let isInstalled = false;
   for (const attempt of attempts) {
-    isInstalled ||= await npm([attempt, "--ignore-scripts"]);
+    isInstalled ||= await npm([attempt, flag, "--ignore-scripts"]);
   }
   // Only the install script that fetches Node is needed. The package build is for installs; a clone runs its sources.
-  const hasOwnNode = isInstalled && (await npm(["rebuild", "node"], "ignore")) && existsSync(ownNode);
+  const keepsNode = what === "tools" && existsSync(ownNode);
+  const hasOwnNode = isInstalled && (keepsNode || (await npm(["rebuild", "node"], "ignore"))) && existsSync(ownNode);
   clearInterval(progress);
   clearLine();
   if (!isInstalled) {
@@ -79,7 +95,7 @@ function useSystemNode() {
   }
   if (nodeMajor < sourceNodeMajorMin) {
     // So that the next run tries again.
-    rmSync(join(modules, ".package-lock.json"), { force: true });
+    rmSync(installedLock, { force: true });
     fail(
       `npm has no Node ${sourceNodeMajorMin} for this machine, and this is ${process.version}: install it from https://nodejs.org`,
     );

@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { KVORUM_FOLDER } from "@kvorum/cluster";
+import { provideBuildTool, KVORUM_FOLDER } from "@kvorum/cluster";
 import type { HookConfig } from "@kvorum/hook/dev-protocol";
 
 const BUNDLE = "dev-preload.cjs";
@@ -14,7 +14,7 @@ export async function readPreloadBundle(temporaryFolder: string): Promise<string
   if (!import.meta.url.endsWith(".ts")) {
     return await readFile(join(import.meta.dirname, BUNDLE), "utf8");
   }
-  const tsdown = join(KVORUM_FOLDER, "node_modules", "tsdown", "dist", "run.mjs");
+  const tsdown = await provideBuildTool("tsdown");
   const words = [tsdown, "--filter", "dev-preload", "--out-dir", temporaryFolder, "--no-clean"];
   await promisify(execFile)(process.execPath, words, { cwd: KVORUM_FOLDER });
   return await readFile(join(temporaryFolder, BUNDLE), "utf8");

@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { KVORUM_FOLDER } from "@kvorum/cluster";
+import { provideBuildTool, KVORUM_FOLDER } from "@kvorum/cluster";
 
 export type Runtime = "deno" | "node";
 
@@ -42,7 +42,7 @@ export async function programFor(runtime: Runtime, temporaryFolder: string): Pro
   if (runtime === "node") {
     return join(import.meta.dirname, "races-process.ts");
   }
-  const tsdown = join(KVORUM_FOLDER, "node_modules", "tsdown", "dist", "run.mjs");
+  const tsdown = await provideBuildTool("tsdown");
   const words = [tsdown, "--filter", "races-process", "--out-dir", temporaryFolder, "--no-clean"];
   await promisify(execFile)(process.execPath, words, { cwd: KVORUM_FOLDER });
   return join(temporaryFolder, BUNDLE);

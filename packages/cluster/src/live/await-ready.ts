@@ -5,7 +5,8 @@ import { openKv } from "@kvorum/sdk";
 import type { ClusterStatus } from "../cluster.ts";
 import { CLUSTER_READY_TIMEOUT_MS, POLL_INTERVAL_MS } from "../limits.ts";
 import { type ClusterRecord, grpcAddressOf } from "./cluster-record.ts";
-import { readClusterStatus } from "./cluster-status.ts";
+import { ClusterConnections } from "./cluster-connections.ts";
+import { readStatusOver } from "./cluster-status.ts";
 
 /** An unused key: deleting it exercises the full write path and leaves no data. */
 const READY_KEY = ["kvorum", "ready"];
@@ -16,10 +17,12 @@ const READY_KEY = ["kvorum", "ready"];
  */
 export async function awaitReady(record: ClusterRecord, signal: AbortSignal): Promise<ClusterStatus> {
   const giveUp = AbortSignal.any([signal, AbortSignal.timeout(CLUSTER_READY_TIMEOUT_MS)]);
+  using connections = new ClusterConnections(record);
+  const readStatus = (): Promise<ClusterStatus> => readStatusOver(connections, record);
   try {
-    await pollStatus(record, giveUp, ({ leader }) => leader !== null);
+    await pollStatus(readStatus, giveUp, ({ leader }) => leader !== null);
     await commitOnce(record);
-    return await pollStatus(record, giveUp, allCaughtUp);
+    return await pollStatus(readStatus, giveUp, allCaughtUp);
   } catch (error) {
     throw new KvorumError("no_leader", `the cluster in ${record.folder} started but is not ready to serve`, {
       cause: error,
@@ -28,12 +31,12 @@ export async function awaitReady(record: ClusterRecord, signal: AbortSignal): Pr
 }
 
 async function pollStatus(
-  record: ClusterRecord,
+  readStatus: () => Promise<ClusterStatus>,
   signal: AbortSignal,
   isEnough: (status: ClusterStatus) => boolean,
 ): Promise<ClusterStatus> {
   for (;;) {
-    const status = await readClusterStatus(record);
+    const status = await readStatus();
     if (isEnough(status)) {
       return status;
     }

@@ -1,21 +1,31 @@
-// The compile cache of node processes, which halves their start time.
-//
-// On exit a process writes whatever was missing from the cache when it started. Seven that start together on a new
-// machine would each write the same two thousand files, which takes ten seconds, so only one of them does.
+// The compile cache of node processes.
+import { execFile } from "node:child_process";
+import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { temporaryStartFolder } from "./temporary-folder.ts";
 
-export interface NodeEnvironments {
-  /** Of a process that starts alone, or before the others. */
-  readonly first: NodeJS.ProcessEnv;
-  /** Of those that start beside it. */
-  readonly others: NodeJS.ProcessEnv;
+export function nodeEnvironment(): NodeJS.ProcessEnv {
+  return { ...process.env, NODE_COMPILE_CACHE: cacheFolder() };
 }
 
-/** Call before the first process starts. */
-export function nodeEnvironments(): NodeEnvironments {
-  const folder = join(process.env.NODE_COMPILE_CACHE ?? temporaryStartFolder(), "kvorum-node");
-  const first = { ...process.env, NODE_COMPILE_CACHE: folder };
-  return { first, others: existsSync(folder) ? first : { ...first, NODE_DISABLE_COMPILE_CACHE: "1" } };
+/**
+ * Fills the cache once per clone, before a cluster starts: otherwise each node would strip the types of a thousand
+ * files, and write the same cache entries. The published program is a few files of JavaScript, and needs no warm-up.
+ * Never rejects: without the cache, nodes only start more slowly.
+ */
+export async function warmCompileCache(program: string, signal: AbortSignal): Promise<void> {
+  const key = createHash("sha256").update(`${process.version} ${program}`).digest("hex");
+  const marker = join(cacheFolder(), `warm-${key}`);
+  if (import.meta.url.endsWith(".ts") && !existsSync(marker)) {
+    await promisify(execFile)(process.execPath, [program, "--help"], { env: nodeEnvironment(), signal })
+      .then(() => writeFile(marker, ""))
+      .catch(() => undefined);
+  }
+}
+
+function cacheFolder(): string {
+  return join(process.env.NODE_COMPILE_CACHE ?? temporaryStartFolder(), "kvorum-node");
 }

@@ -12,10 +12,10 @@ import { forgetSlowDisks } from "../live/disk-settings.ts";
 import { configureWan } from "../live/wan-settings.ts";
 import { type ClusterPlan, type ClusterSettings, createRecord, planCluster } from "./cluster-plan.ts";
 import { clearStopping } from "./cluster-processes.ts";
-import { nodeEnvironments } from "./compiled-code.ts";
+import { warmCompileCache } from "./compiled-code.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 import { writeNodeConfig } from "./node-config.ts";
-import { startNode } from "./node-process.ts";
+import { NODE_PROGRAM, startNode } from "./node-process.ts";
 import { writeClusterRecord } from "./record-file.ts";
 import { removePointers, writePointer } from "./started-clusters.ts";
 import { removeCluster } from "./stop-cluster.ts";
@@ -104,10 +104,10 @@ async function startAllNodes(record: ClusterRecord, signal: AbortSignal): Promis
       await writeNodeConfig(record, node);
     }),
   );
-  const { first, others } = nodeEnvironments();
+  await warmCompileCache(NODE_PROGRAM, signal);
   // Wait for all starts before failing: the cleanup would miss a process that starts late.
   const outcomes = await Promise.allSettled(
-    record.datacenters.map((node, i) => startNode(record, node, { signal, environment: i === 0 ? first : others })),
+    record.datacenters.map((node) => startNode(record, node, { signal })),
   );
   const failures = outcomes.flatMap((outcome) => (outcome.status === "rejected" ? [outcome.reason] : []));
   if (failures.length > 0) {

@@ -12,7 +12,7 @@ import { CONTROL_DIRECTORY_VARIABLE, clearControlFiles, hasProcessTable } from "
 import type { ClusterRecord, DatacenterRecord } from "../live/cluster-record.ts";
 import { waitUntilServing } from "../live/serving.ts";
 import { writePid } from "./cluster-processes.ts";
-import { nodeEnvironments } from "./compiled-code.ts";
+import { nodeEnvironment } from "./compiled-code.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 
 /** Runs one datacenter. */
@@ -21,8 +21,6 @@ const STDERR_SHOWN_CHARACTERS = 2_000;
 
 export interface StartOptions {
   readonly signal: AbortSignal;
-  /** Default: the environment of a process that starts alone. */
-  readonly environment?: NodeJS.ProcessEnv;
 }
 
 /**
@@ -34,13 +32,14 @@ export interface StartOptions {
 export async function startNode(
   record: ClusterRecord,
   node: DatacenterRecord,
-  { signal, environment = nodeEnvironments().first }: StartOptions,
+  { signal }: StartOptions,
 ): Promise<void> {
   const paths = pathsOf(record, node.datacenter);
   const usesControlFiles = !hasProcessTable();
   if (usesControlFiles) {
     clearControlFiles(paths.control);
   }
+  const environment = nodeEnvironment();
   const stderr = openSync(paths.stderr, "w");
   const child = spawn(process.execPath, [NODE_PROGRAM, "--config", paths.config], {
     cwd: paths.folder,

@@ -5,7 +5,7 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { KVORUM_FOLDER } from "@kvorum/cluster";
+import { provideBuildTool, KVORUM_FOLDER } from "@kvorum/cluster";
 
 const PACKAGES = join(KVORUM_FOLDER, "packages");
 const CONSOLE = join(PACKAGES, "console");
@@ -51,7 +51,7 @@ function filesBelow(folder: string): readonly string[] {
 async function buildPage(): Promise<void> {
   const modules = join(KVORUM_FOLDER, "node_modules");
   const draft = join(modules, ".cache", "kvorum", `page-${process.pid}`);
-  const vite = join(modules, "vite", "bin", "vite.js");
+  const vite = await provideBuildTool("vite");
   const words = [vite, "build", CONSOLE, "--outDir", draft, "--emptyOutDir", "--logLevel", "warn"];
   const child = spawn(process.execPath, words, { stdio: ["ignore", "ignore", "pipe"] });
   let complaints = "";
