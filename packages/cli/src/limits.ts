@@ -56,6 +56,8 @@ export const RECORD_TEXT_BYTES_MAX = 4 * 1024 * 1024;
 export const EXPIRE_AT_MS_MIN = 100_000_000_000;
 /** Records that an export reads at once: each read is one snapshot. */
 export const EXPORT_BATCH_RECORDS = 500;
+/** Records that an export formats per event loop iteration: a few ms of work. */
+export const EXPORT_FORMAT_RECORDS = 100;
 /** Records per import batch; Deno's byte limits also apply. */
 export const IMPORT_BATCH_RECORDS = 500;
 /** How often an import saves its position: --resume rewrites the records after it. */

@@ -4,7 +4,7 @@ import { KvorumError } from "@kvorum/base";
 import { convertNested, KvU64 } from "@kvorum/keyspace";
 import { v8Serializer } from "@kvorum/sdk";
 import { excerpt } from "./excerpt.ts";
-import { type Form, findForm, isJsonObject, type Json, type JsonObject, objectFrom } from "./json-form.ts";
+import { type Form, findForm, isJsonObject, type Json, mapMembers } from "./json-form.ts";
 
 /**
  * Decodes `document`, a result of parseJson.
@@ -23,17 +23,13 @@ function decode(document: Json): unknown {
     return typeof document === "number" && !Number.isFinite(document) ? refuseInfinite() : document;
   }
   const form = findForm(document);
-  return form === undefined ? decodeMembers(document) : decodeForm(form);
+  return form === undefined ? mapMembers(document, decode) : decodeForm(form);
 }
 
 /** JSON has no infinity: the literal overflowed a double. */
 function refuseInfinite(): never {
   const wayOut = '{"$number":"Infinity"} is what it would have become';
   throw new KvorumError("invalid_argument", `a number is larger than any that can be stored: ${wayOut}`);
-}
-
-function decodeMembers(document: JsonObject): unknown {
-  return objectFrom(Object.entries(document).map(([name, member]) => [name, decode(member)]));
 }
 
 function decodeForm({ name, content }: Form): unknown {
@@ -57,7 +53,7 @@ function decodeForm({ name, content }: Form): unknown {
     case "$v8":
       return v8From(content);
     case "$object":
-      return isJsonObject(content) ? decodeMembers(content) : refuse(name, "an object", content);
+      return isJsonObject(content) ? mapMembers(content, decode) : refuse(name, "an object", content);
   }
 }
 

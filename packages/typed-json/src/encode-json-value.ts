@@ -2,7 +2,7 @@
 import { KvorumError } from "@kvorum/base";
 import { KvU64, VALUE_BYTES_MAX, VALUE_DEPTH_MAX } from "@kvorum/keyspace";
 import { bytesOfDeepValue, v8Serializer } from "@kvorum/sdk";
-import { findForm, type Json, objectFrom } from "./json-form.ts";
+import { findForm, type Json, mapMembers } from "./json-form.ts";
 
 /** `value` as a document that JSON.stringify writes without loss; decodeJsonValue gives an equal value back. */
 export function encodeJsonValue(value: unknown): Json {
@@ -53,7 +53,8 @@ function encodeObject(value: object, ancestors: readonly object[], budget: Budge
   if (ancestors.length === VALUE_DEPTH_MAX || ancestors.includes(value)) {
     throw new BeyondJson();
   }
-  const inside = (member: unknown): Json => encode(member, [...ancestors, value], budget);
+  const path = [...ancestors, value];
+  const inside = (member: unknown): Json => encode(member, path, budget);
   if (value instanceof KvU64) {
     return { $u64: `${value.value}` };
   }
@@ -75,7 +76,7 @@ function encodeObject(value: object, ancestors: readonly object[], budget: Budge
   if (!isPlainObject(value)) {
     return throughV8(value);
   }
-  const members = objectFrom(Object.entries(value).map(([name, member]) => [name, inside(member)]));
+  const members = mapMembers(value, inside);
   return findForm(members) === undefined ? members : { $object: members };
 }
 
@@ -88,7 +89,7 @@ function isDenseArray(value: object): value is readonly unknown[] {
   return Array.isArray(value) && Object.keys(value).length === value.length;
 }
 
-function isPlainObject(value: object): boolean {
+function isPlainObject(value: object): value is Record<string, unknown> {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === Object.prototype || prototype === null;
 }

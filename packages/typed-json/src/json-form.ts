@@ -33,12 +33,20 @@ export interface Form {
 
 /** The typed form of an object with exactly one member, if it is one. */
 export function findForm(document: JsonObject): Form | undefined {
-  const [first, ...rest] = Object.entries(document);
-  const name = FORMS.find((form) => form === first?.[0]);
-  return name === undefined || first === undefined || rest.length > 0 ? undefined : { name, content: first[1] };
+  const names = Object.keys(document);
+  const name = names.length === 1 ? FORMS.find((form) => form === names[0]) : undefined;
+  return name === undefined ? undefined : { name, content: document[name] as Json };
 }
 
-/** Builds an object from members, treating __proto__ as an ordinary name. */
-export function objectFrom<T>(members: readonly (readonly [string, T])[]): { readonly [name: string]: T } {
-  return Object.fromEntries(members);
+/** A new object with each member converted, treating __proto__ as an ordinary name. */
+export function mapMembers<From, To>(
+  object: { readonly [name: string]: From },
+  convert: (member: From) => To,
+): { readonly [name: string]: To } {
+  // A spread defines __proto__ as an own member, which the assignment then overwrites like any other.
+  const mapped: Record<string, From | To> = { ...object };
+  for (const name of Object.keys(object)) {
+    mapped[name] = convert(object[name] as From);
+  }
+  return mapped as Record<string, To>;
 }

@@ -60,5 +60,5 @@ const V8_HEADER_BYTES = 2;
 
 /** The second byte is the version of the format, which differs between the V8 of Deno and that of Node. */
 function isSameV8(one: Uint8Array, other: Uint8Array): boolean {
-  return one[0] === other[0] && equalBytes(one.subarray(V8_HEADER_BYTES), other.subarray(V8_HEADER_BYTES));
+  return one[0] === other[0] && Buffer.compare(one.subarray(V8_HEADER_BYTES), other.subarray(V8_HEADER_BYTES)) === 0;
 }

@@ -22,6 +22,8 @@ import { BACKUP_HEADER_BYTES } from "../limits.ts";
 
 const BACKUP_VERSION = 1;
 const CHECKSUM_BYTES = 4;
+/** The name of a table and three lengths. */
+const ROW_HEAD_BYTES_MAX = 24;
 const UINT32_MAX = 0xffff_ffff;
 
 const count = z.number().int().min(0);
@@ -88,17 +90,19 @@ export function decodeHeader(block: Uint8Array): BackupHeader {
 }
 
 export function encodeChunk({ rows, checksum }: BackupChunk): Uint8Array {
-  const body = new ByteWriter();
+  // Sized once: growing would copy the chunk several times.
+  const bytesMax = rows.reduce((sum, { key, value }) => sum + ROW_HEAD_BYTES_MAX + key.length + value.length, 0);
+  const writer = new ByteWriter(CHUNK_HEAD_BYTES + bytesMax);
+  writer.uint32(0);
+  writer.uint32(checksum);
   for (const { table, key, value } of rows) {
-    body.string(table);
-    body.bytes(key);
-    body.bytes(value);
+    writer.string(table);
+    writer.bytes(key);
+    writer.bytes(value);
   }
-  const bytes = body.take();
-  const head = new ByteWriter();
-  head.uint32(bytes.length);
-  head.uint32(checksum);
-  return Buffer.concat([head.take(), bytes]);
+  const bytes = writer.take();
+  new DataView(bytes.buffer, bytes.byteOffset).setUint32(0, bytes.length - CHUNK_HEAD_BYTES);
+  return bytes;
 }
 
 /** Sizes and checksum of the chunk that begins with these CHUNK_HEAD_BYTES bytes. */

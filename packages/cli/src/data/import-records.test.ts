@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import { createEpoch, createLogIndex } from "@kvorum/base";
 import { createVersionstamp, encodeKey, VALUE_BYTES_MAX } from "@kvorum/keyspace";
 import { type AtomicWrite, type Operation, type Outcome, validateAtomicWrite } from "@kvorum/kv";
@@ -103,4 +104,31 @@ test("importRecords: on abort, writes what it has read and stops reading", async
   const sink = new Sink(9);
   await run(sink, endless(), controller.signal);
   expect([sink.records, sink.positions]).toEqual([700, [500, 700]]);
+});
+
+test("importRecords: the next batch is read during a write, and only one write is in flight", async () => {
+  const sink = new Sink(9);
+  let given = 0;
+  const givenAtCommits: number[] = [];
+  async function* counted(): AsyncGenerator<SourcedRecord<number>> {
+    while (given < 2_000) {
+      yield { record: recordOf(1, 1), position: ++given };
+    }
+  }
+  const submit = sink.submit.bind(sink);
+  sink.submit = async (operation) => {
+    await setImmediate();
+    givenAtCommits.push(given);
+    return await submit(operation);
+  };
+  await run(sink, counted());
+  expect(givenAtCommits).toEqual([1_001, 1_501, 2_000, 2_000]);
+});
+
+test("importRecords: a failed write is reported while the source is stalled", async () => {
+  async function* stalled(): AsyncGenerator<SourcedRecord<number>> {
+    yield* numbered(new Array(501).fill(recordOf(1, 1)));
+    await Promise.withResolvers().promise;
+  }
+  await expect(run(new Sink(0), stalled())).rejects.toMatchObject({ code: "no_leader" });
 });

@@ -1,7 +1,10 @@
 // Writes records in sequential batches, in source order: a later line for the same key wins, and the written records
 // are always a prefix of the source. So an import can be restarted, or resumed from any reported position.
+// The next batch is parsed while one is in flight. Two in flight could be reordered by a retry.
 import { KvorumError } from "@kvorum/base";
+import type { Mutation } from "@kvorum/kv";
 import type { Submitter } from "@kvorum/sdk";
+import { readAhead } from "./read-ahead.ts";
 import type { ImportedRecord } from "./record-line.ts";
 import { WriteBatch } from "./write-batch.ts";
 
@@ -30,45 +33,46 @@ export async function importRecords<Position>(
   source: AsyncIterable<SourcedRecord<Position>>,
   options: ImportOptions<Position>,
 ): Promise<void> {
-  const batch = new WriteBatch();
-  const items = source[Symbol.asyncIterator]();
-  let last: SourcedRecord<Position> | undefined;
-  const flush = async (): Promise<void> => {
-    if (last !== undefined && batch.records > 0) {
-      const { records } = batch;
-      await write(batch, options);
-      await options.onWritten(records, last.position);
-    }
-  };
-  for (;;) {
-    const next = options.signal.aborted ? END : await items.next().catch(failureOf);
-    if ("failure" in next || next.done) {
-      await flush();
-      if ("failure" in next && !options.signal.aborted) {
-        throw next.failure;
-      }
-      await items.return?.();
-      return;
-    }
-    if (!batch.hasCapacityFor(next.value.record)) {
-      await flush();
-    }
-    batch.add(next.value.record);
-    last = next.value;
+  for await (const { mutations, position } of readAhead(batchesOf(source, options.signal))) {
+    await write(mutations, options);
+    await options.onWritten(mutations.length, position);
   }
 }
 
-const END = { done: true } as const;
-
-function failureOf(failure: unknown): { readonly failure: unknown } {
-  return { failure };
+/** @throws any error of the source, after a batch with the preceding records; none once the signal is aborted */
+async function* batchesOf<Position>(
+  source: AsyncIterable<SourcedRecord<Position>>,
+  signal: AbortSignal,
+): AsyncGenerator<{ readonly mutations: readonly Mutation[]; readonly position: Position }, void> {
+  const batch = new WriteBatch();
+  let last: SourcedRecord<Position> | undefined;
+  let failure: { readonly error: unknown } | undefined;
+  try {
+    for await (const next of signal.aborted ? [] : source) {
+      if (last !== undefined && !batch.hasCapacityFor(next.record)) {
+        yield { mutations: batch.take(), position: last.position };
+      }
+      batch.add(next.record);
+      last = next;
+      if (signal.aborted) {
+        break;
+      }
+    }
+  } catch (error) {
+    failure = { error };
+  }
+  if (last !== undefined) {
+    yield { mutations: batch.take(), position: last.position };
+  }
+  if (failure !== undefined && !signal.aborted) {
+    throw failure.error;
+  }
 }
 
 async function write<Position>(
-  batch: WriteBatch,
+  mutations: readonly Mutation[],
   { submitter, database, timeoutMs }: ImportOptions<Position>,
 ): Promise<void> {
-  const mutations = batch.take();
   const outcome = await submitter.submit({
     kind: "commit",
     write: { commitId: null, checks: [], mutations, database },

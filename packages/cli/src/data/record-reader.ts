@@ -1,6 +1,6 @@
 // Splits a byte stream into records, each with its end position for resuming.
 import { crc32 } from "node:zlib";
-import { findForeignLine, KvorumError } from "@kvorum/base";
+import { findForeignLine, KvorumError, mustExist } from "@kvorum/base";
 import { RECORD_TEXT_BYTES_MAX } from "../limits.ts";
 import { RecordScanner } from "./record-scanner.ts";
 
@@ -27,8 +27,6 @@ export interface ReadRecord {
 
 export const STREAM_BEGINNING: StreamPosition = { offset: 0, lines: 0, checksum: 0, isInArray: false };
 
-const NEWLINE = 0x0a;
-
 /**
  * Reads lazily.
  * @param chunks UTF-8, from that position on
@@ -40,26 +38,26 @@ export async function* readRecords(
   from: StreamPosition = STREAM_BEGINNING,
 ): AsyncGenerator<ReadRecord> {
   const scanner = new RecordScanner({ isInArray: from.isInArray, isAtBeginning: from.offset === 0 });
-  let { offset, lines, checksum } = from;
+  let { offset, checksum } = from;
   /** Pieces of a record that began in an earlier chunk; the stream may reuse its buffer. */
   let pending: Uint8Array[] = [];
-  let line = lines + 1;
+  let line = from.lines + 1;
   let isInRecord = false;
   for await (const chunk of chunks) {
     let [start, counted] = [0, 0];
-    for (let at = 0; at < chunk.length; at++) {
-      const byte = chunk[at] as number;
-      const place = scanner.take(byte);
-      if (place === "first") {
-        [start, line, isInRecord] = [at, lines + 1, true];
-      }
-      lines += byte === NEWLINE ? 1 : 0;
-      if (place === "last") {
-        const end = at + 1;
-        checksum = crc32(chunk.subarray(counted, end), checksum);
-        const position = { offset: offset + end, lines, checksum, isInArray: scanner.isInArray };
-        yield { text: textOf([...pending, chunk.subarray(start, end)], line), line, position, isWhole: true };
-        [pending, counted, isInRecord] = [[], end, false];
+    for (let at = scanner.findBoundary(chunk, 0); at !== -1; at = scanner.findBoundary(chunk, at + 1)) {
+      const lines = from.lines + scanner.lines;
+      isInRecord = !isInRecord;
+      if (isInRecord) {
+        start = at;
+        line = lines + 1;
+      } else {
+        checksum = crc32(chunk.subarray(counted, at + 1), checksum);
+        counted = at + 1;
+        pending.push(chunk.subarray(start, counted));
+        const position = { offset: offset + counted, lines, checksum, isInArray: scanner.isInArray };
+        yield { text: textOf(pending, line), line, position, isWhole: true };
+        pending = [];
       }
     }
     checksum = crc32(chunk.subarray(counted), checksum);
@@ -69,6 +67,7 @@ export async function* readRecords(
       assertLength(pending, line);
     }
   }
+  const lines = from.lines + scanner.lines;
   const position = { offset, lines, checksum, isInArray: scanner.isInArray };
   if (isInRecord) {
     yield { text: textOf(pending, line), line, position, isWhole: false };
@@ -81,7 +80,7 @@ export async function* readRecords(
 const utf8Decoder = new TextDecoder("utf-8", { fatal: true });
 
 function textOf(pieces: readonly Uint8Array[], line: number): string {
-  const bytes = Buffer.concat(pieces);
+  const bytes = pieces.length === 1 ? mustExist(pieces[0], "the piece") : Buffer.concat(pieces);
   try {
     return utf8Decoder.decode(bytes);
   } catch (cause) {

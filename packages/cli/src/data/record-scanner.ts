@@ -1,4 +1,4 @@
-// Finds record boundaries byte by byte. A record is a JSON object; records are separated by whitespace and commas, and
+// Finds record boundaries in a byte stream. A record is a JSON object; records are separated by whitespace and commas, and
 // may be enclosed in one array.
 
 const NEWLINE = 0x0a;
@@ -14,6 +14,7 @@ export class RecordScanner {
   #place: Place = "between";
   /** Braces and brackets that are open in the record. */
   #depth = 0;
+  #lines = 0;
   #isInArray: boolean;
   /** Whether an array of records may still begin. */
   #isAtBeginning: boolean;
@@ -28,10 +29,32 @@ export class RecordScanner {
     return this.#isInArray;
   }
 
+  /** Newlines in the bytes scanned so far. */
+  get lines(): number {
+    return this.#lines;
+  }
+
+  /** Scans from `start` to the next first or last byte of a record, and returns its index; -1 if the chunk has none. */
+  findBoundary(chunk: Uint8Array, start: number): number {
+    for (let at = start; ; at++) {
+      if (this.#place === "in-text") {
+        at = skipPlainText(chunk, at);
+      }
+      if (at >= chunk.length) {
+        return -1;
+      }
+      const byte = chunk[at] as number;
+      this.#lines += byte === NEWLINE ? 1 : 0;
+      if (this.#take(byte) !== "neither") {
+        return at;
+      }
+    }
+  }
+
   /**
    * Classifies the next byte as a record's first, its last, or neither. Non-record text extends to the end of its line.
    */
-  take(byte: number): "first" | "last" | "neither" {
+  #take(byte: number): "first" | "last" | "neither" {
     switch (this.#place) {
       case "between":
         return this.#takeBetween(byte);
@@ -87,4 +110,15 @@ export class RecordScanner {
     this.#place = "between";
     return "last";
   }
+}
+
+/** The index of the next byte that matters inside a string. Most bytes of a large record are skipped here. */
+function skipPlainText(chunk: Uint8Array, start: number): number {
+  for (let at = start; at < chunk.length; at++) {
+    const byte = chunk[at];
+    if (byte === QUOTE || byte === BACKSLASH || byte === NEWLINE) {
+      return at;
+    }
+  }
+  return chunk.length;
 }

@@ -9,10 +9,6 @@ export class WriteBatch {
   #keyBytes = 0;
   #bytes = 0;
 
-  get records(): number {
-    return this.#mutations.length;
-  }
-
   /** Whether another record fits in the atomic write; an empty batch accepts any. */
   hasCapacityFor({ key, value }: ImportedRecord): boolean {
     return (
