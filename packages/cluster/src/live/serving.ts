@@ -1,9 +1,11 @@
 // Whether a node serves, as its HTTP listener says.
-import { get as getPlain } from "node:http";
 import { get as getEncrypted } from "node:https";
 import { setTimeout as delay } from "node:timers/promises";
 import { HEALTH_TIMEOUT_MS, NODE_START_TIMEOUT_MS, POLL_INTERVAL_MS } from "../limits.ts";
 import { type DatacenterRecord, httpUrlOf } from "./cluster-record.ts";
+
+/** Importing this module would evaluate its WebSocket getters, which load undici. */
+const { get: getPlain } = process.getBuiltinModule("node:http");
 
 /** False on abort or timeout. */
 export async function waitUntilServing(node: DatacenterRecord, signal: AbortSignal): Promise<boolean> {
