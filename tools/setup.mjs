@@ -19,7 +19,11 @@ const progressIntervalMs = process.stderr.isTTY ? 500 : 5_000;
 const forwardedSignals = ["SIGINT", "SIGTERM", "SIGHUP"];
 // `npm ci` empties node_modules, which running processes may be using, so it is used only for a fresh install.
 const installs = {
-  runtime: { things: "the packages that it runs on, Node 24 among them", attempts: ["ci", "install"], flag: "--omit=dev" },
+  runtime: {
+    things: "the packages that it runs on, Node 24 among them",
+    attempts: ["ci", "install"],
+    flag: "--omit=dev",
+  },
   all: { things: "the packages that it needs, Node 24 among them", attempts: ["ci", "install"], flag: "--include=dev" },
   tools: { things: "the development tools", attempts: ["install"], flag: "--include=dev" },
   changes: { things: "packages that have changed", attempts: ["install"], flag: "--include=dev" },

@@ -5,3 +5,5 @@ export { growthPage } from "./growth/growth-page.ts";
 export { type GrowthBenchOptions, runGrowthBench } from "./growth/run-growth-bench.ts";
 export { runKvConnectBench } from "./kv-connect/run-kv-connect-bench.ts";
 export { runBench } from "./run-bench.ts";
+export { runBulkBench } from "./run-bulk-bench.ts";
+export { runTlsBench } from "./run-tls-bench.ts";

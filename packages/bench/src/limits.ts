@@ -4,6 +4,13 @@ import { assert } from "@kvorum/base";
 /** Operations in flight at which everything is measured. */
 export const IN_FLIGHT_LEVELS = [1, 64, 256] as const;
 
+/** What is measured on a cluster. */
+export const CLUSTER_OPERATIONS = [
+  { operation: "set", name: "durable quorum writes" },
+  { operation: "get", name: "strong reads" },
+  { operation: "get_eventual", name: "eventual reads" },
+] as const;
+
 /** Bytes of a value, an echo's payload per operation, and a floor's record. */
 export const VALUE_BYTES = 100;
 /** Bytes of a key in an echo: an encoded key of the workload. */
@@ -64,6 +71,12 @@ export const COMPILE_MS = 3_000;
 /** Durations for one point of a curve. */
 export const GROWTH_FULL_PLAN: SideBySidePlan = { warmupMs: 2_000, windowMs: 1_000, rounds: 3 };
 export const GROWTH_QUICK_PLAN: SideBySidePlan = { warmupMs: 1_000, windowMs: 300, rounds: 3 };
+
+/** Records that are imported, backed up and exported, unless the user sets a count. */
+export const BULK_FULL_RECORDS = 200_000;
+export const BULK_QUICK_RECORDS = 50_000;
+/** Random bytes in such a record: in base64, they make its line about 1 kB long. */
+export const BULK_RANDOM_BYTES = 690;
 
 /** Pause between windows, so that the backlog of one is not measured in the next. */
 export const SETTLE_MS = 100;

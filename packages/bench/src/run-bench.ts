@@ -1,13 +1,13 @@
 // One run of `kvorum bench`: one client of a real cluster, interleaved with an etcd client if etcd is installed, and
 // otherwise compared with this machine's baselines.
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { addressesOf } from "@kvorum/cluster";
+
 import { type Floors, floorsReport } from "./bench-report.ts";
 import type { BenchReport } from "./bench-row.ts";
+import { buildGoClient } from "./etcd/build-go-client.ts";
 import { findEtcd, startEtcd } from "./etcd/start-etcd.ts";
+import { inTemporaryFolder } from "./in-temporary-folder.ts";
 import {
+  CLUSTER_OPERATIONS,
   FLOOR_FULL_PLAN,
   FLOOR_QUICK_PLAN,
   IN_FLIGHT_LEVELS,
@@ -15,17 +15,16 @@ import {
   SIDE_BY_SIDE_QUICK_PLAN,
 } from "./limits.ts";
 import { measure, startTask } from "./process/child-process.ts";
-import { type ProgramClient, startClusterProgram, startEtcdProgram } from "./process/program-client.ts";
-import { measureSideBySide, type SideRounds } from "./side-by-side/measure-side-by-side.ts";
+import { startClusterProgram, startEtcdProgram, startExecutable } from "./process/program-client.ts";
+import { measureSideBySide, type SideBySide, type SideRounds } from "./side-by-side/measure-side-by-side.ts";
 import { sideBySideReport } from "./side-by-side/side-by-side-report.ts";
 import { type BenchOptions, startCluster } from "./start-cluster.ts";
 
-/** In the order of `Floors`. */
-const OPERATIONS = [
-  { operation: "set", name: "durable quorum writes" },
-  { operation: "get", name: "strong reads" },
-  { operation: "get_eventual", name: "eventual reads" },
-] as const;
+export interface ClusterBenchOptions extends BenchOptions {
+  /** Also measure etcd with its own Go client. */
+  readonly goClient: boolean;
+}
+
 const NO_ETCD =
   "etcd: it is not on the PATH (Debian: apt install etcd-server), so the floors of this machine stand beside kvorum";
 
@@ -34,25 +33,26 @@ const NO_ETCD =
  * @throws KvorumError — the error of a cluster, etcd or a benchmark process
  * @throws the signal's reason — on abort; no process is left running
  */
-export async function runBench(options: BenchOptions): Promise<BenchReport> {
+export async function runBench(options: ClusterBenchOptions): Promise<BenchReport> {
   const { signal } = options.interruption;
-  const folder = await mkdtemp(join(tmpdir(), "kvorum-bench-"));
-  try {
+  return await inTemporaryFolder(signal, async (folder) => {
     const etcdVersion = findEtcd();
     if (etcdVersion === null) {
       const floors = await measureFloors(folder, options);
-      return floorsReport(await measureCluster(null, options), { floors, skipped: [NO_ETCD] });
+      return floorsReport(await measureCluster({ peer: null }, options), { floors, skipped: [NO_ETCD] });
     }
+    const go = options.goClient ? await buildGoClient(folder, options) : null;
     options.onProgress("starting three nodes of etcd");
     await using etcd = await startEtcd(folder, signal);
     using peer = startEtcdProgram(etcd.url, signal);
-    return sideBySideReport(await measureCluster(peer, options), { beside: `etcd ${etcdVersion}`, skipped: [] });
-  } catch (error) {
-    signal.throwIfAborted();
-    throw error;
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+    using goClient = go?.status === "built" ? startExecutable(go.program, etcd.url, signal) : null;
+    const secondPeer = goClient === null ? undefined : { name: "etcd's Go client", client: goClient };
+    const skipped = go?.status === "skipped" ? [go.reason] : [];
+    return sideBySideReport(await measureCluster({ peer, secondPeer }, options), {
+      beside: `etcd ${etcdVersion}`,
+      skipped,
+    });
+  });
 }
 
 async function measureFloors(folder: string, { quick, interruption, onProgress }: BenchOptions): Promise<Floors> {
@@ -68,17 +68,20 @@ async function measureFloors(folder: string, { quick, interruption, onProgress }
   return { fdatasync, lmdbPuts, echo };
 }
 
-async function measureCluster(peer: ProgramClient | null, options: BenchOptions): Promise<readonly SideRounds[]> {
+async function measureCluster(
+  peers: Pick<SideBySide, "peer" | "secondPeer">,
+  options: BenchOptions,
+): Promise<readonly SideRounds[]> {
   const { quick, interruption, onProgress } = options;
   onProgress("starting a cluster of three datacenters");
   await using cluster = await startCluster({ voters: 3 }, options);
-  using kvorum = startClusterProgram(addressesOf(cluster.record.datacenters).join(), interruption.signal);
+  using kvorum = startClusterProgram(cluster.record, interruption.signal);
   return await measureSideBySide({
-    operations: OPERATIONS,
+    operations: CLUSTER_OPERATIONS,
     levels: IN_FLIGHT_LEVELS,
     plan: quick ? SIDE_BY_SIDE_QUICK_PLAN : SIDE_BY_SIDE_FULL_PLAN,
     kvorum,
-    peer,
+    ...peers,
     onProgress,
   });
 }

@@ -11,6 +11,11 @@ export interface BenchOptions {
   readonly onProgress: (message: string) => void;
 }
 
+interface ClusterShape extends Pick<TemporaryClusterOptions, "provideCertificates"> {
+  readonly voters: number;
+  readonly learners?: number;
+}
+
 const PRIMARY_REGION = "us-east4";
 const OTHER_REGION = "europe-west3";
 
@@ -19,7 +24,7 @@ const OTHER_REGION = "europe-west3";
  * @throws KvorumError as TemporaryCluster.start does
  */
 export function startCluster(
-  { voters, learners = 0 }: { readonly voters: number; readonly learners?: number },
+  { voters, learners = 0, provideCertificates }: ClusterShape,
   { interruption }: BenchOptions,
 ): Promise<TemporaryCluster> {
   const placements = [placementOf(PRIMARY_REGION, voters), placementOf(OTHER_REGION, learners)];
@@ -29,6 +34,7 @@ export function startCluster(
     seed: 1,
     wan: false,
     settings: {},
+    provideCertificates,
     interruption,
     onProgress: () => {},
   });

@@ -137,3 +137,6 @@ export const RESTORE_SKIP_SHARE = 1 / 64;
 
 /** A profile.json lists up to 20,000 calls of about 1 kB each when indented. */
 export const PROFILE_BYTES_MAX = 64 * 1024 * 1024;
+
+/** Records of `bench bulk`: each takes about 5 kB of temporary disk space. */
+export const BENCH_RECORDS_MAX = 10_000_000;

@@ -42,9 +42,9 @@ export {
 export { drawLink, drawOne } from "./faults/random-targets.ts";
 export { datacentersIn, type Place, type Places } from "./faults/targets.ts";
 export { AtomicFile, OWNER_ONLY_MODE, writeFileAtomic, writeJsonAtomic } from "./files/atomic-file.ts";
+export { provideBuildTool } from "./files/build-tool.ts";
 export { assertBackup, assertReplaceable, assertText, FILE_BEGINNING_BYTES, isGzip } from "./files/file-kind.ts";
 export { listForeignFiles } from "./files/foreign-files.ts";
-export { provideBuildTool } from "./files/build-tool.ts";
 export { KVORUM_FOLDER } from "./files/kvorum-folder.ts";
 export { loadTopology, TOPOLOGY_DEFAULT } from "./files/load-topology.ts";
 export { requireOutputFolder } from "./files/output-folder.ts";

@@ -1,8 +1,8 @@
 // One run of `kvorum bench embedded`: the embedded store in Node and Deno's own store on a file, the same program on both.
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+
 import { join } from "node:path";
 import type { BenchReport } from "../bench-row.ts";
+import { inTemporaryFolder } from "../in-temporary-folder.ts";
 import { findDeno } from "../kv-connect/find-peers.ts";
 import { EMBEDDED_LEVELS, SIDE_BY_SIDE_FULL_PLAN, SIDE_BY_SIDE_QUICK_PLAN } from "../limits.ts";
 import { startDenoProgram, startEmbeddedProgram } from "../process/program-client.ts";
@@ -25,9 +25,8 @@ const NO_DENO = "Deno's own store: Deno is not installed here (npm install deno)
  */
 export async function runEmbeddedBench({ quick, interruption, onProgress }: BenchOptions): Promise<BenchReport> {
   const { signal } = interruption;
-  const folder = await mkdtemp(join(tmpdir(), "kvorum-bench-"));
   const deno = findDeno();
-  try {
+  return await inTemporaryFolder(signal, async (folder) => {
     using kvorum = startEmbeddedProgram(join(folder, "kvorum"), signal);
     using peer = deno === null ? null : startDenoProgram(deno, { path: join(folder, "deno.sqlite3") }, signal);
     const rounds = await measureSideBySide({
@@ -39,10 +38,5 @@ export async function runEmbeddedBench({ quick, interruption, onProgress }: Benc
       onProgress,
     });
     return sideBySideReport(rounds, { beside: "local store of Deno", skipped: deno === null ? [NO_DENO] : [] });
-  } catch (error) {
-    signal.throwIfAborted();
-    throw error;
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  });
 }

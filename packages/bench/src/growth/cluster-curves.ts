@@ -1,9 +1,9 @@
 // Scaling with datacenters: writes by number of voters, and a region's lag by number of learners. Each size gets its
 // own cluster.
-import { addressesOf, LiveCluster, type TemporaryCluster } from "@kvorum/cluster";
+import { LiveCluster, type TemporaryCluster } from "@kvorum/cluster";
 import { DurationHistogram } from "@kvorum/measurements";
 import { GROWTH_FULL_PLAN, GROWTH_QUICK_PLAN, KEYS, LEARNERS, VALUE_BYTES, VOTERS } from "../limits.ts";
-import { type ProgramClient, startClusterProgram } from "../process/program-client.ts";
+import { startClusterProgram } from "../process/program-client.ts";
 import { type BenchOptions, startCluster } from "../start-cluster.ts";
 import type { GrowthCurve, GrowthPoint } from "./growth-curve.ts";
 import { medianWindow } from "./median-window.ts";
@@ -16,7 +16,7 @@ export async function measureVoters(options: BenchOptions): Promise<GrowthCurve>
   for (const voters of VOTERS) {
     options.onProgress(`writes with ${voters} voters`);
     await using cluster = await startCluster({ voters }, options);
-    using client = startClient(cluster, options);
+    using client = startClusterProgram(cluster.record, options.interruption.signal);
     const { perSecond } = await medianWindow(
       client,
       { operation: "set", inFlight: BUSY_IN_FLIGHT, keys: KEYS },
@@ -34,7 +34,7 @@ export async function measureLearners(options: BenchOptions): Promise<GrowthCurv
   for (const learners of LEARNERS) {
     options.onProgress(`lag of a region with ${learners} learners`);
     await using cluster = await startCluster({ voters: 1, learners }, options);
-    using client = startClient(cluster, options);
+    using client = startClusterProgram(cluster.record, options.interruption.signal);
     const write = { operation: "set", inFlight: 1, operationsMin: 0, keys: KEYS, valueBytes: VALUE_BYTES } as const;
     await client.measure({ ...write, durationMs: plan.warmupMs });
     await takeLag(cluster);
@@ -42,10 +42,6 @@ export async function measureLearners(options: BenchOptions): Promise<GrowthCurv
     points.push({ size: learners, value: (await takeLag(cluster)).percentileMs(50) });
   }
   return { name: "lag of a region, p50", against: "learners", unit: "ms", points };
-}
-
-function startClient({ record }: TemporaryCluster, { interruption }: BenchOptions): ProgramClient {
-  return startClusterProgram(addressesOf(record.datacenters).join(), interruption.signal);
 }
 
 /** The lag of all entries since the last call. */

@@ -1,7 +1,5 @@
 // One run of `kvorum bench growth`: how the results change as a cluster, its data and its log grow.
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { inTemporaryFolder } from "../in-temporary-folder.ts";
 import { KEY_COUNTS, KEY_COUNTS_LARGE } from "../limits.ts";
 import type { BenchOptions } from "../start-cluster.ts";
 import { measureLearners, measureVoters } from "./cluster-curves.ts";
@@ -18,18 +16,12 @@ export interface GrowthBenchOptions extends BenchOptions {
  * @throws the signal's reason — on abort; no process is left running
  */
 export async function runGrowthBench(options: GrowthBenchOptions): Promise<readonly GrowthCurve[]> {
-  const folder = await mkdtemp(join(tmpdir(), "kvorum-bench-"));
-  try {
+  return await inTemporaryFolder(options.interruption.signal, async (folder) => {
     return [
       await measureVoters(options),
       await measureLearners(options),
       ...(await measureKeys(folder, options.large ? KEY_COUNTS_LARGE : KEY_COUNTS, options)),
       await measureRestarts(folder, options),
     ];
-  } catch (error) {
-    options.interruption.signal.throwIfAborted();
-    throw error;
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  });
 }

@@ -1,10 +1,9 @@
 // One run of `kvorum bench kv-connect`: two Deno programs, one against a kvorum datacenter and one against the
 // reference engine. Their windows are interleaved, so both see the same machine conditions.
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+
 import { httpUrlOf } from "@kvorum/cluster";
 import type { BenchReport } from "../bench-row.ts";
+import { inTemporaryFolder } from "../in-temporary-folder.ts";
 import { KV_CONNECT_LEVELS, SIDE_BY_SIDE_FULL_PLAN, SIDE_BY_SIDE_QUICK_PLAN } from "../limits.ts";
 import { startTask } from "../process/child-process.ts";
 import { type ProgramClient, startDenoProgram } from "../process/program-client.ts";
@@ -33,8 +32,7 @@ export async function runKvConnectBench(options: BenchOptions): Promise<BenchRep
     return sideBySideReport([], { beside: BESIDE, skipped: [NO_DENO] });
   }
   const { signal } = options.interruption;
-  const folder = await mkdtemp(join(tmpdir(), "kvorum-bench-"));
-  try {
+  return await inTemporaryFolder(signal, async (folder) => {
     options.onProgress("starting a datacenter");
     await using cluster = await startCluster({ voters: 1 }, options);
     const { datacenters, accessToken } = cluster.record;
@@ -47,12 +45,7 @@ export async function runKvConnectBench(options: BenchOptions): Promise<BenchRep
     await using server = await startTask({ kind: "reference_server", folder }, signal);
     using reference = startDenoProgram(deno, { path: server.result, accessToken: "any" }, signal);
     return sideBySideReport(await measureRounds(options, kvorum, reference), { beside: BESIDE, skipped: [] });
-  } catch (error) {
-    signal.throwIfAborted();
-    throw error;
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  });
 }
 
 function measureRounds(

@@ -5,6 +5,7 @@ import { createInterface, type Interface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { KvorumError } from "@kvorum/base";
+import { addressesOf, type ClusterRecord } from "@kvorum/cluster";
 import type { Rate } from "../closed-loop.ts";
 import type { StoreTask } from "../workload/store-task.ts";
 
@@ -39,14 +40,24 @@ export function startEmbeddedProgram(folder: string, signal: AbortSignal): Progr
   return startNodeProgram(EMBEDDED_PROGRAM, folder, signal);
 }
 
-/** @param address of datacenters, comma separated */
-export function startClusterProgram(address: string, signal: AbortSignal): ProgramClient {
-  return startNodeProgram(CLUSTER_PROGRAM, address, signal);
+/** A client of the cluster, with TLS if the cluster has it. */
+export function startClusterProgram({ datacenters, access }: ClusterRecord, signal: AbortSignal): ProgramClient {
+  const ca = access?.tls?.ca;
+  const addresses = addressesOf(datacenters).map((named) =>
+    ca === undefined ? named : named.replace("=", "=kvorums://"),
+  );
+  const environment = ca === undefined ? {} : { KVORUM_TLS_CA: ca };
+  return new ProgramClient(process.execPath, { words: [CLUSTER_PROGRAM, addresses.join()], environment, signal });
 }
 
 /** @param url of one node */
 export function startEtcdProgram(url: string, signal: AbortSignal): ProgramClient {
   return startNodeProgram(ETCD_PROGRAM, url, signal);
+}
+
+/** A compiled program that takes its target as the only argument. */
+export function startExecutable(file: string, target: string, signal: AbortSignal): ProgramClient {
+  return new ProgramClient(file, { words: [target], environment: {}, signal });
 }
 
 function startNodeProgram(program: string, target: string, signal: AbortSignal): ProgramClient {

@@ -27,21 +27,26 @@ export interface SideBySide {
   readonly plan: SideBySidePlan;
   readonly kvorum: ProgramClient;
   readonly peer: ProgramClient | null;
+  /** Measured in the same rounds; each operation is then reported again, against this peer. */
+  readonly secondPeer?: { readonly name: string; readonly client: ProgramClient } | undefined;
   readonly onProgress: (message: string) => void;
 }
 
 export async function measureSideBySide(sides: SideBySide): Promise<readonly SideRounds[]> {
   sides.onProgress("warming up");
-  await warmUp(sides.kvorum, sides);
-  if (sides.peer !== null) {
-    await warmUp(sides.peer, sides);
+  for (const client of clientsOf(sides)) {
+    await warmUp(client, sides);
   }
   const rounds: SideRounds[] = [];
   for (const operation of sides.operations) {
-    sides.onProgress(sides.peer === null ? operation.name : `${operation.name}, by turns`);
-    rounds.push(await measureOperation(operation, sides));
+    sides.onProgress(sides.peer === null ? operation.name : `${operation.name}, interleaved`);
+    rounds.push(...(await measureOperation(operation, sides)));
   }
   return rounds;
+}
+
+function clientsOf({ kvorum, peer, secondPeer }: SideBySide): readonly ProgramClient[] {
+  return [kvorum, peer, secondPeer?.client].filter((client) => client !== null && client !== undefined);
 }
 
 /** Every operation at its highest level. */
@@ -52,23 +57,28 @@ async function warmUp(client: ProgramClient, { operations, levels, plan }: SideB
   }
 }
 
-async function measureOperation({ operation, name }: NamedOperation, sides: SideBySide): Promise<SideRounds> {
-  const { levels, plan, kvorum, peer } = sides;
-  const ours: (readonly Rate[])[] = [];
-  const theirs: (readonly Rate[])[] = [];
+async function measureOperation(
+  { operation, name }: NamedOperation,
+  sides: SideBySide,
+): Promise<readonly SideRounds[]> {
+  const { levels, plan, kvorum, peer, secondPeer } = sides;
+  const windows: { readonly client: ProgramClient; readonly inFlight: number; readonly rate: Rate }[] = [];
   for (const inFlight of levels) {
     const window = { operation, inFlight, durationMs: plan.windowMs, operationsMin: 0 };
-    const [ourRates, theirRates]: [Rate[], Rate[]] = [[], []];
     for (let round = 0; round < plan.rounds; round++) {
-      ourRates.push(await measureWindow(kvorum, window));
-      if (peer !== null) {
-        theirRates.push(await measureWindow(peer, window));
+      for (const client of clientsOf(sides)) {
+        windows.push({ client, inFlight, rate: await measureWindow(client, window) });
       }
     }
-    ours.push(ourRates);
-    theirs.push(theirRates);
   }
-  return { operation, name, levels, kvorum: ours, peer: peer === null ? null : theirs };
+  const ratesOf = (client: ProgramClient): readonly (readonly Rate[])[] =>
+    levels.map((level) =>
+      windows.filter((one) => one.client === client && one.inFlight === level).map(({ rate }) => rate),
+    );
+  const rounds = { operation, name, levels, kvorum: ratesOf(kvorum), peer: peer === null ? null : ratesOf(peer) };
+  return secondPeer === undefined
+    ? [rounds]
+    : [rounds, { ...rounds, name: `${name} (${secondPeer.name})`, peer: ratesOf(secondPeer.client) }];
 }
 
 async function measureWindow(client: ProgramClient, window: Omit<StoreTask, "keys" | "valueBytes">): Promise<Rate> {

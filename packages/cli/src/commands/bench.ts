@@ -1,17 +1,19 @@
 // kvorum bench: benchmarks kvorum on this machine, against another store or the machine's baseline in the same run.
-import { KvorumError } from "@kvorum/base";
+import { KvorumError, mustExist } from "@kvorum/base";
 import type { BenchReport, GrowthBenchOptions } from "@kvorum/bench";
+import type { ClusterRecord } from "@kvorum/cluster";
 import { Argument, Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
-import { examplesText, jsonOption } from "../input/options.ts";
+import { examplesText, integerBetween, jsonOption } from "../input/options.ts";
+import { BENCH_RECORDS_MAX, DAY_MS } from "../limits.ts";
 import { counted } from "../output/counted.ts";
 import { type OutputFile, openOutputFile, resolveOutputPath } from "../output/output-file.ts";
 import { createProgressLine } from "../output/progress-line.ts";
 import { type Column, formatTable } from "../output/table.ts";
 
-const PARTS = ["cluster", "kv-connect", "embedded", "growth"] as const;
+const PARTS = ["cluster", "kv-connect", "embedded", "growth", "tls", "bulk"] as const;
 type Part = (typeof PARTS)[number];
 
 /** How long each takes, and with --quick. */
@@ -20,12 +22,29 @@ const MINUTES: Readonly<Record<Part, readonly [full: number, quick: number]>> = 
   "kv-connect": [2, 1],
   embedded: [2, 1],
   growth: [4, 2],
+  tls: [3, 1],
+  bulk: [1, 1],
 };
+
+/** The options that apply to one part only. */
+const PART_OPTIONS = [
+  { key: "chart", flag: "--chart", part: "growth" },
+  { key: "large", flag: "--large", part: "growth" },
+  { key: "goClient", flag: "--go-client", part: "cluster" },
+  { key: "records", flag: "--records", part: "bulk" },
+] as const;
+
+interface MeasureOptions extends GrowthBenchOptions {
+  readonly goClient: boolean;
+  readonly recordCounts: readonly number[];
+}
 
 interface BenchCommandOptions extends OutputOptions {
   readonly quick?: boolean;
   readonly chart?: string;
   readonly large?: boolean;
+  readonly goClient?: boolean;
+  readonly records?: readonly number[];
 }
 
 export function createBenchCommand(context: CliContext): Command {
@@ -34,7 +53,7 @@ export function createBenchCommand(context: CliContext): Command {
     .addArgument(
       new Argument(
         "[part]",
-        "the SDK on three datacenters, a Deno program on one, the embedded store, or scaling with size",
+        "the SDK on three datacenters, a Deno program on one, the embedded store, scaling with size, the cost of TLS, or import, backup and export",
       )
         .choices(PARTS)
         .default("cluster"),
@@ -42,6 +61,12 @@ export function createBenchCommand(context: CliContext): Command {
     .option("--quick", "use shorter measurement windows; results are less precise")
     .option("--chart <file>", "growth: write the charts to an HTML file")
     .option("--large", "growth: also measure ten million keys, which takes several minutes and 3 GB of disk")
+    .option("--go-client", "cluster: also measure etcd with its own Go client; needs Go")
+    .option(
+      "--records <count>",
+      "bulk: the number of records; repeat it for a growth curve (default: 200000, with --quick 50000)",
+      (text: string, counts: readonly number[] = []) => [...counts, integerBetween(1, BENCH_RECORDS_MAX)(text)],
+    )
     .addOption(jsonOption())
     .addHelpText(
       "after",
@@ -50,6 +75,7 @@ export function createBenchCommand(context: CliContext): Command {
         "kvorum bench kv-connect",
         "kvorum bench embedded",
         "kvorum bench growth --chart growth.html",
+        "kvorum bench bulk --records 20000 --records 200000",
         "kvorum bench --quick --json",
       ),
     )
@@ -59,23 +85,26 @@ export function createBenchCommand(context: CliContext): Command {
 async function runBenchCommand(context: CliContext, part: Part, options: BenchCommandOptions): Promise<void> {
   using interruption = new Interruption();
   await runCommand(context, { ...options, interruption }, async () => {
-    const { quick = false, large = false, chart } = options;
-    if (part !== "growth" && (large || chart !== undefined)) {
-      throw new KvorumError("invalid_argument", "--chart and --large are for `kvorum bench growth`");
+    const { quick = false, large = false, goClient = false, records: recordCounts = [], chart } = options;
+    const misplaced = PART_OPTIONS.find((option) => option.part !== part && options[option.key] !== undefined);
+    if (misplaced !== undefined) {
+      throw new KvorumError("invalid_argument", `${misplaced.flag} is for \`kvorum bench ${misplaced.part}\``);
     }
     const chartFile = chart === undefined ? null : openOutputFile(resolveOutputPath(context.folder, chart), "w");
     context.stderr.write(`this takes about ${counted(MINUTES[part][quick ? 1 : 0], "minute")}\n`);
     const progress = createProgressLine(context.stderr, context.errorPaint);
     const onProgress = (message: string): void => progress.show(message, null);
-    const report = await measure(part, { quick, large, interruption, onProgress }, chartFile).finally(() =>
-      chartFile?.abort(),
-    );
+    const report = await measure(
+      part,
+      { quick, large, goClient, recordCounts, interruption, onProgress },
+      chartFile,
+    ).finally(() => chartFile?.abort());
     progress.clear();
     return describe(context, report);
   });
 }
 
-async function measure(part: Part, options: GrowthBenchOptions, chartFile: OutputFile | null): Promise<BenchReport> {
+async function measure(part: Part, options: MeasureOptions, chartFile: OutputFile | null): Promise<BenchReport> {
   const bench = await import("@kvorum/bench");
   switch (part) {
     case "cluster":
@@ -84,6 +113,13 @@ async function measure(part: Part, options: GrowthBenchOptions, chartFile: Outpu
       return await bench.runKvConnectBench(options);
     case "embedded":
       return await bench.runEmbeddedBench(options);
+    case "tls":
+      return await bench.runTlsBench({ ...options, writeCertificates });
+    case "bulk":
+      return await bench.runBulkBench({
+        ...options,
+        cliProgram: mustExist(process.argv[1], "the path of this program"),
+      });
     case "growth": {
       const curves = await bench.runGrowthBench(options);
       chartFile?.stream.write(bench.growthPage(curves));
@@ -91,6 +127,12 @@ async function measure(part: Part, options: GrowthBenchOptions, chartFile: Outpu
       return bench.growthReport(curves);
     }
   }
+}
+
+async function writeCertificates(folder: string, { id, datacenters }: ClusterRecord): Promise<void> {
+  const { writeSecrets } = await import("../security/write-secrets.ts");
+  const names = datacenters.map(({ datacenter }) => datacenter);
+  await writeSecrets({ folder, cluster: id, datacenters: names, hosts: [], expiresAt: new Date(Date.now() + DAY_MS) });
 }
 
 function describe({ paint }: CliContext, { beside, rows, skipped }: BenchReport): CommandReport {

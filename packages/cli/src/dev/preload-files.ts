@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { provideBuildTool, KVORUM_FOLDER } from "@kvorum/cluster";
+import { KVORUM_FOLDER, provideBuildTool } from "@kvorum/cluster";
 import type { HookConfig } from "@kvorum/hook/dev-protocol";
 
 const BUNDLE = "dev-preload.cjs";

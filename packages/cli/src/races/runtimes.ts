@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { provideBuildTool, KVORUM_FOLDER } from "@kvorum/cluster";
+import { KVORUM_FOLDER, provideBuildTool } from "@kvorum/cluster";
 
 export type Runtime = "deno" | "node";
 

@@ -4,8 +4,8 @@ import { KvorumError } from "@kvorum/base";
 import { openKv } from "@kvorum/sdk";
 import type { ClusterStatus } from "../cluster.ts";
 import { CLUSTER_READY_TIMEOUT_MS, POLL_INTERVAL_MS } from "../limits.ts";
-import { type ClusterRecord, grpcAddressOf } from "./cluster-record.ts";
 import { ClusterConnections } from "./cluster-connections.ts";
+import { type ClusterRecord, grpcAddressOf } from "./cluster-record.ts";
 import { readStatusOver } from "./cluster-status.ts";
 
 /** An unused key: deleting it exercises the full write path and leaves no data. */

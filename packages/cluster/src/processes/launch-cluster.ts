@@ -12,6 +12,7 @@ import { forgetSlowDisks } from "../live/disk-settings.ts";
 import { configureWan } from "../live/wan-settings.ts";
 import { type ClusterPlan, type ClusterSettings, createRecord, planCluster } from "./cluster-plan.ts";
 import { clearStopping } from "./cluster-processes.ts";
+import { tlsSettingsOf, withTls } from "./cluster-tls.ts";
 import { warmCompileCache } from "./compiled-code.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 import { writeNodeConfig } from "./node-config.ts";
@@ -28,6 +29,8 @@ export interface LaunchOptions extends ClusterSettings {
   /** Aborted: everything started so far is stopped, and the launch fails. */
   readonly signal: AbortSignal;
   readonly onProgress: (message: string) => void;
+  /** Enables TLS: returns a directory with this cluster's certificates, named as `kvorum cert` names them. */
+  readonly provideCertificates?: ((record: ClusterRecord) => Promise<string>) | undefined;
   /** Called as soon as there is something to stop. */
   readonly onRecord: (record: ClusterRecord) => void;
 }
@@ -61,7 +64,9 @@ export async function launchCluster(options: LaunchOptions): Promise<LaunchedClu
 }
 
 async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<LaunchedCluster> {
-  const record = await createRecord(plan, options);
+  const plain = await createRecord(plan, options);
+  const certificates = (await options.provideCertificates?.(plain)) ?? null;
+  const record = certificates === null ? plain : withTls(plain, certificates);
   options.onRecord(record);
   try {
     // The launcher owns even a detached cluster during start-up, so that it is not mistaken for an orphan.
@@ -69,7 +74,7 @@ async function launchOnce(plan: ClusterPlan, options: LaunchOptions): Promise<La
     await clearStopping(record);
     await writePointerIfNeeded(record, options.startFolder);
     options.onProgress(`starting ${record.datacenters.length} datacenters`);
-    await startAllNodes(record, options.signal);
+    await startAllNodes(record, certificates, options.signal);
     options.onProgress("waiting for a leader");
     const status = await awaitReady(record, options.signal);
     options.onProgress(`switching the emulated WAN ${options.wan ? "on" : "off"}`);
@@ -97,18 +102,16 @@ async function writePointerIfNeeded(record: ClusterRecord, startFolder: string):
   }
 }
 
-async function startAllNodes(record: ClusterRecord, signal: AbortSignal): Promise<void> {
+async function startAllNodes(record: ClusterRecord, certificates: string | null, signal: AbortSignal): Promise<void> {
   await Promise.all(
     record.datacenters.map(async (node) => {
       await mkdir(pathsOf(record, node.datacenter).data, { recursive: true });
-      await writeNodeConfig(record, node);
+      await writeNodeConfig(record, node, certificates === null ? {} : tlsSettingsOf(node, certificates));
     }),
   );
   await warmCompileCache(NODE_PROGRAM, signal);
   // Wait for all starts before failing: the cleanup would miss a process that starts late.
-  const outcomes = await Promise.allSettled(
-    record.datacenters.map((node) => startNode(record, node, { signal })),
-  );
+  const outcomes = await Promise.allSettled(record.datacenters.map((node) => startNode(record, node, { signal })));
   const failures = outcomes.flatMap((outcome) => (outcome.status === "rejected" ? [outcome.reason] : []));
   if (failures.length > 0) {
     // A busy port is retryable, so it takes precedence over other failures.

@@ -60,6 +60,11 @@ export function readRecordDocument(folder: string): RecordDocument {
   }
 }
 
-export function writeClusterRecord({ folder, site: _site, ...document }: ClusterRecord): Promise<void> {
+export function writeClusterRecord({
+  folder,
+  site: _site,
+  access: _access,
+  ...document
+}: ClusterRecord): Promise<void> {
   return writeJsonAtomic(join(folder, RECORD_FILE), document);
 }

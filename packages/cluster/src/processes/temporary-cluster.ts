@@ -2,11 +2,11 @@
 import type { Topology } from "@kvorum/wan";
 import type { ClusterRecord } from "../live/cluster-record.ts";
 import type { NodeSettings } from "../live/node-settings.ts";
-import { launchCluster } from "./launch-cluster.ts";
+import { type LaunchOptions, launchCluster } from "./launch-cluster.ts";
 import { killNow, removeCluster } from "./stop-cluster.ts";
 import { temporaryStartFolder } from "./temporary-folder.ts";
 
-export interface TemporaryClusterOptions {
+export interface TemporaryClusterOptions extends Pick<LaunchOptions, "provideCertificates"> {
   readonly topology: Topology;
   readonly seed: number;
   readonly wan: boolean;

@@ -5,7 +5,7 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
-import { provideBuildTool, KVORUM_FOLDER } from "@kvorum/cluster";
+import { KVORUM_FOLDER, provideBuildTool } from "@kvorum/cluster";
 
 const PACKAGES = join(KVORUM_FOLDER, "packages");
 const CONSOLE = join(PACKAGES, "console");
