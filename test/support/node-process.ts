@@ -9,8 +9,6 @@ import { findFreePorts, NODE_PROGRAM } from "@kvorum/cluster";
 import { POLL_INTERVAL_MS } from "./wait-until.ts";
 
 const REGION = "us-east4";
-/** A port looks free until its node starts, so two nodes of one test could otherwise get the same. */
-const assignedPorts = new Set<number>();
 
 export interface Exit {
   readonly exitCode: number | null;
@@ -42,10 +40,6 @@ export class NodeProcess implements AsyncDisposable {
 
   static async create(): Promise<NodeProcess> {
     const [grpc = 0, http = 0] = await findFreePorts([0, 0], "127.0.0.1");
-    if (assignedPorts.has(grpc)) {
-      return await NodeProcess.create();
-    }
-    assignedPorts.add(grpc);
     return new NodeProcess({ grpc, http });
   }
 
@@ -94,7 +88,6 @@ export class NodeProcess implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.signal("SIGKILL");
     await this.exit();
-    assignedPorts.delete(Number(this.settings.grpcPort));
     rmSync(this.folder, { recursive: true, force: true });
   }
 }

@@ -30,6 +30,8 @@ export const PORT_MIN = 20_000;
 export const PORT_MAX = 32_767;
 /** A cluster's ports are contiguous: seven datacenters in three regions use 17. */
 export const PORT_BLOCK = 32;
+/** How long a block stays claimed for nodes that have yet to start, in ms: far longer than a start on a busy machine. */
+export const PORT_CLAIM_MS = 120_000;
 /** Deadline of one Admin call, in ms. */
 export const ADMIN_TIMEOUT_MS = 5_000;
 /** A status call to a live node on this machine; a paused one must not hold up the table. */

@@ -38,3 +38,9 @@ test("findFreePorts: a cluster keeps the ports of its dead nodes while any of it
   expect(new Set(whereAllIsTaken).size).toBe(3);
   survivor.close();
 });
+
+test("findFreePorts: a block is not given out again before its nodes listen", async () => {
+  const [first = 0] = await findFreePorts([0], HOST);
+  const block = (first - PORT_MIN) / PORT_BLOCK;
+  expect(await findFreePorts([0], HOST, () => block)).not.toContain(first);
+});

@@ -1,10 +1,11 @@
-// Finds ports that are currently free. Another process may take one before it is used, so callers retry.
+// Finds free ports. Another program may still take one before it is used: callers retry.
 //
-// A restarted node needs its port back. So ports are below the ephemeral range and allocated in blocks: a block is used
-// only if all its ports are free, so any running node reserves the ports of its whole cluster.
+// A node must find its port free when it starts, and when it restarts. So ports are below the range of outgoing connections, and
+// come in blocks. A block is taken only if none of its ports is in use, so the running nodes of a cluster keep the ports of the
+// others. Until they run, a listener on the block's last port does.
 import { randomInt } from "node:crypto";
 import { createServer, type Server } from "node:net";
-import { PORT_ATTEMPTS_MAX, PORT_BLOCK, PORT_MAX, PORT_MIN } from "../limits.ts";
+import { PORT_ATTEMPTS_MAX, PORT_BLOCK, PORT_CLAIM_MS, PORT_MAX, PORT_MIN } from "../limits.ts";
 
 const BLOCKS = (PORT_MAX + 1 - PORT_MIN) / PORT_BLOCK;
 
@@ -33,18 +34,39 @@ async function listenTogether(
   count: number,
   drawBlock: (blocks: number) => number,
 ): Promise<readonly Server[]> {
-  const blocks = Math.ceil(count / PORT_BLOCK);
+  const blocks = Math.ceil(count / (PORT_BLOCK - 1));
   for (let attempt = 0; attempt < PORT_ATTEMPTS_MAX && blocks <= BLOCKS; attempt++) {
     const first = PORT_MIN + PORT_BLOCK * drawBlock(BLOCKS - blocks + 1);
-    const candidates = Array.from({ length: blocks * PORT_BLOCK }, (_, position) => first + position);
-    const servers = await Promise.all(candidates.map((port) => tryListen(host, port)));
-    const held = servers.filter((server) => server !== null);
-    if (held.length === candidates.length) {
-      return held;
+    const ports = Array.from({ length: blocks * PORT_BLOCK }, (_, position) => first + position);
+    const isClaim = (port: number): boolean => (port - first) % PORT_BLOCK === PORT_BLOCK - 1;
+    // First, so that the ports of a claimed block are not even probed: its nodes may be starting.
+    const claims = await listenOnAll(host, ports.filter(isClaim));
+    const servers =
+      claims &&
+      (await listenOnAll(
+        host,
+        ports.filter((port) => !isClaim(port)),
+      ));
+    if (claims !== null && servers !== null) {
+      for (const claim of claims) {
+        claim.on("connection", (socket) => socket.destroy()).unref();
+        setTimeout(() => claim.close(), PORT_CLAIM_MS).unref();
+      }
+      return servers;
     }
-    await Promise.all(held.map(close));
+    await Promise.all((claims ?? []).map(close));
   }
   return Promise.all(Array.from({ length: count }, () => listen(host, 0)));
+}
+
+/** Null: one of them is in use. */
+async function listenOnAll(host: string, ports: readonly number[]): Promise<readonly Server[] | null> {
+  const servers = (await Promise.all(ports.map((port) => tryListen(host, port)))).filter((server) => server !== null);
+  if (servers.length === ports.length) {
+    return servers;
+  }
+  await Promise.all(servers.map(close));
+  return null;
 }
 
 /** Null if the port is in use. */
