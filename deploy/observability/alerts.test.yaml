@@ -228,3 +228,35 @@ tests:
             exp_annotations:
               summary: a rejects more than one call per second.
               description: A token may have expired. access_refused in its log has the reason.
+
+  - interval: 1m
+    input_series:
+      - { series: 'kvorum_checkpoint_failures_total{job="kvorum",instance="a"}', values: "0 0 60" }
+      - { series: 'kvorum_state_repairs{job="kvorum",instance="a"}', values: "0 1" }
+      - { series: 'kvorum_state_size_bytes{job="kvorum",instance="a"}', values: "4e9x40" }
+      - { series: 'kvorum_state_in_use_bytes{job="kvorum",instance="a"}', values: "1e9x40" }
+    alert_rule_test:
+      - { alertname: KvorumCheckpointsFail, eval_time: 1m, exp_alerts: [] }
+      - alertname: KvorumCheckpointsFail
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: kvorum, instance: a }
+            exp_annotations:
+              summary: a has no space for a checkpoint.
+              description: Its log is not compacted, and will fill the disk. Delete data or enlarge the disk.
+      - { alertname: KvorumStateRepaired, eval_time: 0m, exp_alerts: [] }
+      - alertname: KvorumStateRepaired
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: kvorum, instance: a }
+            exp_annotations:
+              summary: a repaired a corrupt state.
+              description: Check its disk and memory. A restart clears this alert.
+      - { alertname: KvorumStateMostlyFree, eval_time: 20m, exp_alerts: [] }
+      - alertname: KvorumStateMostlyFree
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: kvorum, instance: a }
+            exp_annotations:
+              summary: a has not returned the free space of its state file.
+              description: A backup or a snapshot is still reading it, or the disk has no space for the rewrite.

@@ -40,6 +40,28 @@ groups:
           summary: "{{ $labels.instance }} has a full disk."
           description: Free disk space. Writes resume automatically.
 
+      - alert: KvorumCheckpointsFail
+        expr: increase(kvorum_checkpoint_failures_total[5m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has no space for a checkpoint."
+          description: Its log is not compacted, and will fill the disk. Delete data or enlarge the disk.
+
+      - alert: KvorumStateRepaired
+        expr: kvorum_state_repairs > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} repaired a corrupt state."
+          description: Check its disk and memory. A restart clears this alert.
+
+      - alert: KvorumStateMostlyFree
+        expr: kvorum_state_size_bytes - 2 * kvorum_state_in_use_bytes > 1e9
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has not returned the free space of its state file."
+          description: A backup or a snapshot is still reading it, or the disk has no space for the rewrite.
+
       - alert: KvorumCutOff
         expr: |
           kvorum_leader_silence_seconds > 30

@@ -154,16 +154,16 @@ export const MUTANTS: readonly Mutant[] = [
     killedBy: { checker: "exactly-once" },
   },
   {
-    name: "leader-time-goes-back",
-    pitfall: "leader time from a clock that jumped back",
+    name: "own-clock-trusted",
+    pitfall: "a leader expires keys by its own wrong clock",
     edits: [
       {
-        file: "packages/raft/src/leader-append.ts",
-        find: "createWallMs(Math.max(content.leaderTimeMs, state.log.lastLeaderTimeMs))",
-        replace: "createWallMs(content.leaderTimeMs)",
+        file: "packages/replica/src/cluster/quorum-clock.ts",
+        find: "Math.abs(majorityMs - ownMs) <= CLOCK_TOLERANCE_MS",
+        replace: "true",
       },
     ],
-    killedBy: { test: "packages/raft/src/raft.test.ts" },
+    killedBy: { test: "test/replica/wall-clocks.test.ts" },
   },
   {
     name: "half-applied",
@@ -233,8 +233,8 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/replica/src/replica-parts.ts",
-        find: "applier: new Applier(state),",
-        replace: "applier: new Applier(state, clock),",
+        find: "applier = new Applier(state);",
+        replace: "applier = new Applier(state, clock);",
       },
       {
         file: "packages/replica/src/apply/applier.ts",

@@ -115,7 +115,13 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
   {
     name: "refused-commit-proposed",
     pitfall: "a commit that timed out during a leadership transfer is proposed afterwards",
-    edits: [{ file: "packages/replica/src/requests/command-queue.ts", find: "this.#dropAnswered();", replace: "" }],
+    edits: [
+      {
+        file: "packages/replica/src/requests/command-queue.ts",
+        find: "this.#dropAnswered();\n    while",
+        replace: "while",
+      },
+    ],
     killedBy: { test: "packages/replica/src/requests/command-queue.test.ts" },
   },
   {

@@ -1,5 +1,7 @@
 // Full disks in a cluster, on virtual time: which replicas continue, which writes are rejected, and recovery.
 import { mustExist } from "@kvorum/base";
+import { encodeKey } from "@kvorum/keyspace";
+import { MEMORY_MARGIN_BYTES } from "@kvorum/storage";
 import { outOfSpace, type ReplicaSettings, type StateStore } from "@kvorum/replica";
 import { datacentersOf, votersOf } from "@kvorum/wan";
 import { expect, test, vi } from "vitest";
@@ -119,3 +121,17 @@ async function start(settings: Partial<ReplicaSettings> = {}) {
   const followers = votersOf(cluster.topology).filter((voter) => voter !== leader);
   return { cluster, leader, followers, stateOf, fill, write, pass, recover };
 }
+
+test("full disks that are not exhausted: growth is rejected, and deletes and drops commit", async () => {
+  const { cluster, leader, pass, recover } = await start();
+  for (const datacenter of cluster.sim.datacenters) {
+    datacenter.setFreeBytes(MEMORY_MARGIN_BYTES * 0.9);
+  }
+  await pass(1_000);
+  expect(await cluster.outcomeOf(leader, setOperation("more", "x"))).toMatchObject(REFUSED);
+  const write = { commitId: null, checks: [], mutations: [{ kind: "delete", key: encodeKey(["before"]) } as const] };
+  expect((await cluster.outcomeOf(leader, { kind: "commit", timeoutMs: 5000, write })).kind).toBe("committed");
+  const drop = { kind: "drop_database", database: "other", timeoutMs: 5000 } as const;
+  expect((await cluster.outcomeOf(leader, drop)).kind).toBe("database_dropped");
+  await recover();
+});

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { mkdtemp, rm, symlink } from "node:fs/promises";
+import { mkdtemp, open, rm, symlink } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
@@ -312,4 +312,19 @@ test("openKv: invalid options are rejected before opening, for every target", as
   expect(existsSync(path)).toBe(false);
   using kv = await openKv(path, { region: "us-east4", audit: true, accessToken: "unused" });
   expect((await kv.get(["a"], { consistency: "eventual" })).value).toBeNull();
+});
+
+test("openKv: a flipped bit in the state is repaired from the log while the read that found it waits", async () => {
+  const folder = await temporaryFolder();
+  await using kv = await openKv(folder);
+  await kv.set(["account"], "balance=1000");
+  await kv.get(["account"]);
+  const file = await open(join(folder, "state-0", "data.mdb"), "r+");
+  await file.write("9", (await file.readFile()).indexOf("balance=1000") + 8);
+  await file.close();
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  expect((await kv.get(["account"])).value).toBe("balance=1000");
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining("fails its checksum"), { code: "data_corrupt" });
+  expect((await kv.set(["after"], 1)).ok).toBe(true);
 });

@@ -22,6 +22,7 @@ import { VERSION } from "./version.ts";
 export interface AdminOptions {
   readonly config: NodeConfig;
   readonly replica: Replica;
+  readonly stateRepairs: number;
   readonly state: Pick<StateStore, "openSnapshot" | "rowsEstimated">;
   readonly figures: Figures;
   readonly audit: ReadAudit;
@@ -92,6 +93,7 @@ export function createAdmin(options: AdminOptions): AdminHandlers {
 function nodeStatus(options: AdminOptions): NodeStatus {
   const { config, log, replica, reads, traffic, emulatedWan, certificates, connectionLimits } = options;
   const { openOperations: _openOperations, ...status } = replica.status;
+  const { isCheckpointFailing, leaderTimeMs } = replica.storage;
   return {
     ...status,
     lineage: epochsOf(status.lineage),
@@ -114,6 +116,9 @@ function nodeStatus(options: AdminOptions): NodeStatus {
       historyId: historyIdOf(status.lineage),
       promisedEpoch: log.lineage.promised?.epoch ?? 0,
       promisedTo: log.lineage.promised?.claimant ?? "",
+      stateRepairs: options.stateRepairs,
+      isCheckpointFailing,
+      leaderTimeMs,
     },
   };
 }

@@ -12,6 +12,7 @@ import {
   type Clock,
   type FindPeerVersion,
   isReadyForClients,
+  isStateCorrupt,
   type PeerTransport,
   type Placement,
   Replica,
@@ -53,6 +54,7 @@ import { registerCertificate, registerIdentity, registerRefusals } from "./metri
 import { OperationMetrics } from "./metrics/operation-metrics.ts";
 import { OperationWatch } from "./metrics/operation-watch.ts";
 import { registerQueueLength } from "./metrics/queue-metrics.ts";
+import { registerStorage } from "./metrics/storage-metrics.ts";
 import { createProtection, openCertificates } from "./protection.ts";
 import { createReadiness } from "./readiness.ts";
 import { openTracing } from "./tracing/open-tracing.ts";
@@ -66,6 +68,8 @@ export interface RunningNode {
    * DRAIN_MS_MAX.
    */
   stop(): Promise<void>;
+  /** Closes everything at once, after its state has failed. Clients retry what was in flight. Never rejects. */
+  abort(): Promise<void>;
 }
 
 /**
@@ -76,11 +80,12 @@ export async function startNode(
   config: NodeConfig,
   logger: Logger,
   onFatal: (error: unknown) => void,
+  stateRepairs = 0,
 ): Promise<RunningNode> {
   await using opened = new AsyncDisposableStack();
   const { cluster, datacenter, dataDirectory } = config;
   const certificates = opened.use(await openCertificates(config, logger));
-  const stores = opened.use(await openStores(config));
+  const stores = opened.adopt(await openStores(config), closeStores);
   const clock = createWallClock({ offsetMs: config.wallOffsetMs });
   const log = new SlowLogStore(stores.log, clock);
   opened.defer(() => log.close());
@@ -118,7 +123,18 @@ export async function startNode(
   });
   opened.defer(() => replica.stop());
   replica.configureAdversary(config.adversaryBoundMs ?? null);
-  const observed = { config, directory, replica, log, state: stores.state, figures, audit, reads, traffic };
+  const observed = {
+    config,
+    directory,
+    replica,
+    log,
+    state: stores.state,
+    stateRepairs,
+    figures,
+    audit,
+    reads,
+    traffic,
+  };
   const access = {
     protection,
     certificates,
@@ -130,12 +146,38 @@ export async function startNode(
   opened.defer(() => grpc.stop(DRAIN_MS_MAX));
   const kvConnect = openKvConnect({ config, directory, gateway, protection, audit, emulatedWan, logger });
   registerMetrics(registry, { status: () => replica.status, totals: figures.totals, reads, traffic });
+  registerStorage(registry, () => replica.storage, stateRepairs);
   registerQueueLength(registry, stores.state);
   const http = await openHttp({ config, replica, registry, kvConnect, ...access });
   opened.defer(() => http.close());
   logger.info({ grpcPort: grpc.port, httpPort: http.port, dataDirectory }, "serving");
-  const parts = opened.move();
-  return { grpcPort: grpc.port, httpPort: http.port, stop: () => stopNode([replica, kvConnect], parts) };
+  return runningNode({ grpc, http, replica, kvConnect, logger }, opened.move());
+}
+
+interface NodeParts {
+  readonly grpc: GrpcServer;
+  readonly http: HttpServer;
+  readonly replica: Replica;
+  readonly kvConnect: KvConnect;
+  readonly logger: Logger;
+}
+
+function runningNode({ grpc, http, replica, kvConnect, logger }: NodeParts, parts: AsyncDisposableStack): RunningNode {
+  return {
+    grpcPort: grpc.port,
+    httpPort: http.port,
+    stop: () => stopNode([replica, kvConnect], parts),
+    abort: async () => {
+      replica.stop();
+      await grpc.stop(0);
+      await parts.disposeAsync().catch((error: unknown) => logger.warn({ err: error }, "close_failed"));
+    },
+  };
+}
+
+/** A corrupt state fails its close too, which must not hide the first error. */
+function closeStores(stores: Stores): Promise<void> {
+  return stores.close().catch((error: unknown) => (isStateCorrupt(error) ? undefined : Promise.reject(error)));
 }
 
 async function openStores({ cluster, datacenter, dataDirectory, protection }: NodeConfig): Promise<Stores> {
@@ -271,6 +313,7 @@ function openTransport({ config, emulatedWan, certificates, state, logger }: Tra
 }
 
 interface GrpcParts {
+  readonly stateRepairs: number;
   readonly certificates: Certificates | undefined;
   readonly connectionLimits: ConnectionLimits;
   readonly operations: OperationWatch;

@@ -98,3 +98,5 @@ export const CONNECTIONS_MAX_DEFAULT = 10_000;
 export const CONNECTIONS_MAX_MIN = 100;
 /** File descriptors that connections must leave for the log, the state and outgoing connections. */
 export const FILE_DESCRIPTORS_RESERVED = 256;
+/** A node whose state is corrupt again within this time after a repair began exits, in ms. */
+export const REPAIR_INTERVAL_MS_MIN = 60_000;

@@ -4,11 +4,11 @@ import { ERROR_CODES, KvorumError } from "@kvorum/base";
 import { reserveLookupThreads } from "@kvorum/protocol";
 import { CONTROL_DIRECTORY_VARIABLE, obeyControlFiles } from "@kvorum/runtime/platform";
 import type { Logger } from "pino";
-import { startNode } from "./compose.ts";
 import { type NodeConfig, readConfig, USAGE } from "./config.ts";
 import { flagsHelp } from "./config-help.ts";
 import { SIGNAL_REPEAT_MS, STOP_MS_MAX } from "./limits.ts";
 import { createLogger } from "./logger.ts";
+import { Supervisor } from "./supervise.ts";
 
 const STOP_SIGNALS = ["SIGTERM", "SIGINT"] as const;
 
@@ -22,24 +22,26 @@ export async function main(args: readonly string[]): Promise<void> {
     return;
   }
   try {
-    await run(readConfig(args, process.env));
+    await run(() => readConfig(args, process.env));
   } catch (error) {
     fail(error);
   }
 }
 
-async function run(config: NodeConfig): Promise<void> {
+async function run(configOf: () => NodeConfig): Promise<void> {
+  const config = configOf();
   reserveLookupThreads(config.peers.map(({ grpc }) => grpc.replace(/:\d+$/, "")));
   const logger = createLogger(config);
   const fatal = (error: unknown): void => {
     logger.fatal({ err: error }, "stopping: nothing more can be acknowledged");
     fail(error);
   };
-  process.on("uncaughtException", fatal);
-  process.on("unhandledRejection", fatal);
+  const node = new Supervisor({ readConfig: configOf, logger, onFatal: fatal });
+  process.on("uncaughtException", (error) => node.fail(error));
+  process.on("unhandledRejection", (error) => node.fail(error));
   // Fires only if the process was started with an IPC channel.
   const launcherGone = once(process, "disconnect");
-  const node = await startNode(config, logger, fatal);
+  await node.start(config);
   let stoppingSinceMs: number | null = null;
   const stopFor = (reason: string): void => {
     stoppingSinceMs = performance.now();

@@ -6,6 +6,7 @@ const RESTARTED = {
   role: "follower",
   appliedIndex: createLogIndex(7),
   lagEntries: 0,
+  catchUp: null,
   isRecovering: false,
   freshnessAgeMs: null,
 } as const;
@@ -27,4 +28,11 @@ test("readiness: a learner is ready with any state, unless it knows that it is f
       createReadiness(),
     ),
   ).toEqual([false, true, false]);
+});
+
+test("readiness: a replica that needed a snapshot is not ready until it knows that it has caught up", () => {
+  const learner = { ...RESTARTED, role: "learner" } as const;
+  const fetching = { ...learner, catchUp: { kind: "snapshot", rows: 1, rowsTotal: 9 } } as const;
+  const steps = [learner, fetching, learner, { ...learner, freshnessAgeMs: 0 }, learner];
+  expect(steps.map(createReadiness())).toEqual([true, false, false, true, true]);
 });

@@ -2,20 +2,32 @@
 import type { ReplicaStatus } from "@kvorum/replica";
 import { CAUGHT_UP_LAG_ENTRIES_MAX } from "./limits.ts";
 
-type Progress = Pick<ReplicaStatus, "role" | "appliedIndex" | "lagEntries" | "isRecovering" | "freshnessAgeMs">;
+type Progress = Pick<
+  ReplicaStatus,
+  "role" | "appliedIndex" | "lagEntries" | "isRecovering" | "freshnessAgeMs" | "catchUp"
+>;
 
-export function isCatchingUp({ appliedIndex, lagEntries }: Progress): boolean {
-  return appliedIndex === 0 || lagEntries > CAUGHT_UP_LAG_ENTRIES_MAX;
+export function isCatchingUp({ appliedIndex, lagEntries, catchUp }: Progress): boolean {
+  return appliedIndex === 0 || catchUp?.kind === "snapshot" || lagEntries > CAUGHT_UP_LAG_ENTRIES_MAX;
 }
 
 /**
  * A voter does not know its lag, so it must have caught up with its leader once. It then stays ready without a leader,
- * like a partitioned learner: both serve eventual reads.
+ * like a partitioned learner: both serve eventual reads. After a snapshot any replica must catch up once more.
  */
 export function createReadiness(): (progress: Progress) => boolean {
   let hasCaughtUp = false;
+  let hasFetchedSnapshot = false;
   return (progress) => {
-    hasCaughtUp ||= !progress.isRecovering && (progress.role === "learner" || progress.freshnessAgeMs !== null);
+    const { catchUp, role, freshnessAgeMs, lagEntries, isRecovering } = progress;
+    if (catchUp?.kind === "snapshot") {
+      hasFetchedSnapshot = true;
+      hasCaughtUp = false;
+    } else if (hasFetchedSnapshot) {
+      hasCaughtUp ||= !isRecovering && freshnessAgeMs !== null && lagEntries <= CAUGHT_UP_LAG_ENTRIES_MAX;
+    } else {
+      hasCaughtUp ||= !isRecovering && (role === "learner" || freshnessAgeMs !== null);
+    }
     return hasCaughtUp && !isCatchingUp(progress);
   };
 }

@@ -1,7 +1,7 @@
 import { createPrng, parseDatacenterId } from "@kvorum/base";
 import { CHAIN_START, chainChecksum, checksumOfRows, type Replica } from "@kvorum/replica";
 import { createMemoryDisk, openMemoryStores, type Stores } from "@kvorum/storage";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { readState } from "./state-reading.ts";
 
 const ROWS = 40;
@@ -49,4 +49,16 @@ test("readState: a diverged or empty state is not served", async () => {
   await expect(readState(diverged).next()).rejects.toMatchObject({ code: "replica_diverged" });
   const empty = optionsFor(stores, { appliedIndex: 0 });
   await expect(readState(empty).next()).rejects.toMatchObject({ code: "resource_exhausted" });
+});
+
+test("readState: a reader that stalls loses its snapshot at the deadline", async () => {
+  const stores = filledStores();
+  const snapshot = stores.state.openSnapshot();
+  const { promise: closed, resolve } = Promise.withResolvers<void>();
+  vi.spyOn(snapshot, "close").mockImplementation(resolve);
+  vi.spyOn(stores.state, "openSnapshot").mockReturnValue(snapshot);
+  const chunks = readState({ ...optionsFor(stores, {}), idleMsMax: 1 });
+  await chunks.next();
+  await closed;
+  await expect(chunks.next()).rejects.toMatchObject({ code: "deadline_exceeded" });
 });

@@ -1,5 +1,5 @@
 // Streams a replica's state for backup, in checksummed chunks from one snapshot, while the replica keeps running.
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { setImmediate as nextIteration } from "node:timers/promises";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { createStateMachine } from "@kvorum/kv";
 import type { StateChunk, StatePosition } from "@kvorum/protocol";
@@ -9,6 +9,7 @@ import {
   checksumOfRows,
   type Replica,
   SNAPSHOT_CHUNK_BYTES,
+  SNAPSHOT_IDLE_MS_MAX,
   type StateSnapshot,
   type StateStore,
 } from "@kvorum/replica";
@@ -18,6 +19,8 @@ export interface StateReadingOptions {
   readonly datacenter: DatacenterId;
   readonly state: Pick<StateStore, "openSnapshot" | "rowsEstimated">;
   readonly replica: Pick<Replica, "status">;
+  /** How long the reader may take for one chunk. */
+  readonly idleMsMax?: number;
 }
 
 /**
@@ -30,15 +33,35 @@ export async function* readState({
   datacenter,
   state,
   replica,
+  idleMsMax = SNAPSHOT_IDLE_MS_MAX,
 }: StateReadingOptions): AsyncGenerator<StateChunk> {
   assertStateReadable(datacenter, replica.status);
   const snapshot = state.openSnapshot();
   try {
     const position = { cluster, datacenter, ...positionOf(snapshot), rows: state.rowsEstimated };
     for (const chunk of chunksOf(snapshot, position)) {
-      yield chunk;
+      // While the snapshot is open, the file grows with every write.
+      let isOverdue = false;
+      const deadline = setTimeout(() => {
+        isOverdue = true;
+        snapshot.close();
+      }, idleMsMax).unref();
+      try {
+        yield chunk;
+      } finally {
+        clearTimeout(deadline);
+      }
+      if (isOverdue && !chunk.isLast) {
+        throw new KvorumError(
+          "deadline_exceeded",
+          `read the state of ${datacenter}: no chunk was taken for ${idleMsMax} ms`,
+          {
+            remedy: "run the backup again, to a destination that keeps reading",
+          },
+        );
+      }
       // Heartbeats and commits come between two chunks, however fast the reader is.
-      await nextTurn();
+      await nextIteration();
     }
   } finally {
     snapshot.close();

@@ -141,6 +141,12 @@ export interface NodeRuntime {
   /** The latest epoch that it promised in a forced failover, and the claimant; 0 and empty: none. */
   readonly promisedEpoch: number;
   readonly promisedTo: string;
+  /** Repairs of a corrupt state since the process started. */
+  readonly stateRepairs: number;
+  /** The last checkpoint did not fit on the disk. */
+  readonly isCheckpointFailing: boolean;
+  /** Of the last applied entry, in ms since 1970; 0: unknown. */
+  readonly leaderTimeMs: number;
   /** Differs after every restore from backup; 0: never restored. */
   readonly historyId: number;
 }

@@ -1,5 +1,5 @@
 // What a leader adds to its own log.
-import { createLogIndex, createWallMs, type WallMs } from "@kvorum/base";
+import { createLogIndex, type WallMs } from "@kvorum/base";
 import { createEntry, ENTRY_HEADER_BYTES, type Entry, type EntryKind } from "./entry.ts";
 import { UNCOMMITTED_BYTES_MAX } from "./limits.ts";
 import type { LeaderRole } from "./role.ts";
@@ -22,7 +22,7 @@ export function appendEntry(
     term: state.term,
     index: createLogIndex(state.log.lastIndex + 1),
     kind: content.kind,
-    leaderTimeMs: createWallMs(Math.max(content.leaderTimeMs, state.log.lastLeaderTimeMs)),
+    leaderTimeMs: content.leaderTimeMs,
     payload: content.payload,
   });
   state.append([entry]);

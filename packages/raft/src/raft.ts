@@ -50,8 +50,10 @@ export interface Raft {
   hearLeader(now: InstantMs): void;
   /** An idle leader sends fewer heartbeats; election timeouts do not change. No effect in other roles. */
   setIdle(isIdle: boolean): void;
+  /** Of the last entry. */
+  readonly leaderTimeMs: WallMs;
   /**
-   * Appends one `commands` entry with this payload at the leader. Its leader time is at least that of the entry before.
+   * Appends one `commands` entry with this payload at the leader. Only such an entry can set leader time back.
    * The entry is committed if `status.commitIndex` reaches its index while the entry there still has its term.
    */
   propose(payload: Uint8Array, leaderTimeMs: WallMs, now: InstantMs): Proposal;

@@ -1,5 +1,5 @@
 // Membership changes at the leader: joint consensus (Raft §6), one change at a time.
-import { addMs, type DatacenterId, type LogIndex, type WallMs } from "@kvorum/base";
+import { addMs, createWallMs, type DatacenterId, type LogIndex, type WallMs } from "@kvorum/base";
 import {
   type Configuration,
   configurationTowards,
@@ -31,7 +31,12 @@ export function isChangePossible(state: RaftState, role: LeaderRole): boolean {
 
 /** Appends the first entry of a change. Precondition: isChangePossible. */
 export function beginChange(state: RaftState, role: LeaderRole, next: Membership, leaderTimeMs: WallMs): Entry {
-  return appendConfiguration(state, role, configurationTowards(state.configuration, next), leaderTimeMs);
+  return appendConfiguration(
+    state,
+    role,
+    configurationTowards(state.configuration, next),
+    createWallMs(Math.max(leaderTimeMs, state.log.lastLeaderTimeMs)),
+  );
 }
 
 /** The commit index of this term has risen: what a committed configuration calls for is done. */

@@ -125,6 +125,10 @@ class RaftVoter implements Raft {
     }
   }
 
+  get leaderTimeMs(): WallMs {
+    return this.#state.log.lastLeaderTimeMs;
+  }
+
   propose(payload: Uint8Array, leaderTimeMs: WallMs, now: InstantMs): Proposal {
     const state = this.#enter(now);
     if (state.role.role !== "leader") {

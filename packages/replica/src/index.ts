@@ -5,11 +5,13 @@ export type { RegionExposure } from "./cluster/rpo-ledger.ts";
 export {
   ADVERSARY_BOUND_MS_MAX,
   CHECKPOINT_INTERVAL_MS_MIN,
+  CLOCK_TOLERANCE_MS,
   HAND_OVER_MS_MAX,
   LOG_KEPT_BYTES_MAX,
   OPERATIONS_OPEN_MAX,
   REGION_LEASE_DURATION_MS,
   SNAPSHOT_CHUNK_BYTES,
+  SNAPSHOT_IDLE_MS_MAX,
 } from "./limits.ts";
 export { epochsOf, historyIdOf } from "./log/lineage.ts";
 export type { EntryStep, EntryWrites, ReadObserver, ReplicaObserver, ServedRead } from "./observer.ts";
@@ -29,6 +31,7 @@ export {
   nextConfigurationMove,
   nextRegionMove,
 } from "./operator/region-move.ts";
+export type { StorageStatus } from "./operator/status.ts";
 export { type CatchUpStatus, type Divergence, isReadyForClients, type ReplicaStatus } from "./operator/status.ts";
 export type { Branch, BranchStore } from "./ports/branch-store.ts";
 export type { CancelTimer, Clock } from "./ports/clock.ts";
@@ -50,7 +53,15 @@ export type {
   RaftLaneMessage,
   ShipLaneMessage,
 } from "./ports/peer-transport.ts";
-export type { StateInstall, StateRow, StateSnapshot, StateStore } from "./ports/state-store.ts";
+export {
+  isStateCorrupt,
+  type StateInstall,
+  type StateRow,
+  type StateSnapshot,
+  type StateStore,
+  type StateUsage,
+  stateCorrupt,
+} from "./ports/state-store.ts";
 export { CHAIN_START, chainChecksum, checksumOfRows } from "./pulling/snapshot-checksum.ts";
 export { Replica } from "./replica.ts";
 export type { ReplicaEventName } from "./replica-events.ts";

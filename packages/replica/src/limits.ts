@@ -258,3 +258,19 @@ export const CHECKPOINT_RETRY_MS = 1_000;
 
 /** No replica of the same history lags by more entries than this: 50 days at 1,000 a second. A restore skips about 2^41. */
 export const REPLICATION_LAG_ENTRIES_MAX = 2 ** 32;
+/** Clocks within this of each other agree, in ms: far above NTP's error and a heartbeat's transit time, below a queue lease. */
+export const CLOCK_TOLERANCE_MS = 2_000;
+/** A voter's clock report counts for this long, in ms: five idle heartbeats. */
+export const CLOCK_REPORT_TTL_MS = 10_000;
+/** A busy replica does its housekeeping at least this often, in ms: half of the shortest heartbeat interval. */
+export const HOUSEKEEPING_INTERVAL_MS = 50;
+/** How long a replica without a state asks its peers for one, in ms: longer than their restart takes. */
+export const STATE_REPAIR_WAIT_MS_MAX = 60_000;
+/** The rate of all snapshots of one source, in bytes per ms (32 MB/s): their receiver's disk may also hold a voter's log. */
+export const SNAPSHOT_BYTES_PER_MS_MAX = 32_000;
+/** A source pauses this many times as long as reading chunks took, so that a busy machine has time left for commits. */
+export const SNAPSHOT_PAUSE_FACTOR = 3;
+/** The log may always have this many bytes, however little space is left: one entry of the largest size. */
+export const LOG_KEPT_TIGHT_BYTES_MIN = ENTRY_PAYLOAD_BYTES_MAX;
+/** A checkpoint of this size, in bytes, takes milliseconds, and need not be paid for by the log that it frees. */
+export const CHECKPOINT_CHEAP_BYTES = 8 * 1024 * 1024;

@@ -28,6 +28,7 @@ export const REPLICA_EVENTS = {
   blank_start: "This replica started with an empty disk and has heard whether there is a cluster.",
   disk_full_begun: "The disk of this replica has no room: it writes nothing new, and goes on serving reads.",
   disk_full_ended: "The disk of this replica has room again.",
+  checkpoint_failed: "A checkpoint did not fit on the disk, so the log is not compacted. It is retried every second.",
   diverged: "The state of this replica differs from the others': it serves nothing any more.",
 } as const;
 

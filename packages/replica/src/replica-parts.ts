@@ -1,5 +1,5 @@
 // Wires the replica's components together. All notifications between them are defined here.
-import type { InstantMs } from "@kvorum/base";
+import type { DatacenterId, InstantMs } from "@kvorum/base";
 import { Applier } from "./apply/applier.ts";
 import { Compactor } from "./apply/compactor.ts";
 import { VisibleEntries } from "./apply/visible-entries.ts";
@@ -9,6 +9,7 @@ import { ClusterVersion, PROTOCOL_VERSION } from "./cluster/cluster-version.ts";
 import type { Membership } from "./cluster/membership.ts";
 import { OpenQuestions } from "./cluster/open-questions.ts";
 import { Participation } from "./cluster/participation.ts";
+import { QuorumClock } from "./cluster/quorum-clock.ts";
 import { RpoLedger } from "./cluster/rpo-ledger.ts";
 import { EpochCoordinator } from "./failover/epoch-coordinator.ts";
 import { LeaderlessProbe } from "./failover/leaderless-probe.ts";
@@ -16,15 +17,16 @@ import { CommitTimes } from "./log/commit-times.ts";
 import { SerialLog } from "./log/serial-log.ts";
 import { FullDiskHandler } from "./loop/full-disk-handler.ts";
 import { GracefulShutdown } from "./loop/graceful-shutdown.ts";
+import { Housekeeping } from "./loop/housekeeping.ts";
 import { LeaderWork } from "./loop/leader-work.ts";
 import { LeadershipWatch } from "./loop/leadership-watch.ts";
 import { LinkProbe } from "./loop/link-probe.ts";
 import { PeerHeartbeats } from "./loop/peer-heartbeats.ts";
 import { RoleMessages } from "./loop/role-messages.ts";
 import { ControlHandler } from "./operator/control-handler.ts";
-import { isOutOfSpace, UNLIMITED_CAPACITY } from "./ports/disk-capacity.ts";
+import { type DiskCapacity, isOutOfSpace, UNLIMITED_CAPACITY } from "./ports/disk-capacity.ts";
 import { SourceLine } from "./pulling/source-line.ts";
-import type { ReplicaOptions } from "./replica-options.ts";
+import type { ReplicaOptions, ReplicaPorts } from "./replica-options.ts";
 import { ForwardedOperations } from "./requests/forwarded-operations.ts";
 import { ReadServer } from "./requests/read-server.ts";
 import { type LeaderView, Router } from "./requests/router.ts";
@@ -38,111 +40,282 @@ import { Adversary } from "./staleness/adversary.ts";
 
 /** What the parts ask of the loop. */
 export interface LoopHooks {
-  readonly requestIteration: () => void;
+  /** An iteration of the data path. */
+  readonly requestStep: () => void;
+  /** An iteration with housekeeping. */
+  readonly requestTick: () => void;
   readonly leaderView: (now: InstantMs) => LeaderView;
 }
 
-export interface ReplicaParts {
+/** What the components are built from. */
+interface Wiring extends LoopHooks, ReplicaPorts, Omit<ReplicaOptions, "ports"> {
+  readonly self: DatacenterId;
   readonly membership: Membership;
-  readonly applier: Applier;
-  readonly commitTimes: CommitTimes;
-  readonly rpo: RpoLedger;
-  readonly adversary: Adversary;
-  readonly readServer: ReadServer;
-  readonly router: Router;
-  readonly forwarded: ForwardedOperations;
-  readonly announcements: Announcements;
-  readonly alarm: DivergenceAlarm;
-  readonly ages: AgeProofs;
-  readonly epochs: EpochCoordinator;
-  readonly controls: ControlHandler;
-  readonly catchUp: CatchUp;
-  readonly compactor: Compactor;
-  readonly leaderless: LeaderlessProbe;
-  readonly leadership: LeadershipWatch;
-  readonly shipping: Shipping;
-  readonly probe: LinkProbe;
-  readonly roles: Roles;
-  readonly participation: Participation;
-  readonly visible: VisibleEntries;
-  readonly messages: RoleMessages;
-  readonly work: LeaderWork;
-  readonly ending: GracefulShutdown;
-  readonly disk: FullDiskHandler;
-  readonly activity: Activity;
-  readonly heartbeats: PeerHeartbeats;
+  readonly capacity: DiskCapacity;
+  readonly now: InstantMs;
+  /** Created last, since it notifies the others. */
+  readonly getRoles: () => Roles;
+  readonly want: (change: RoleChange) => boolean;
 }
 
+/** The log, the state, and the operations on them. */
+interface DataParts {
+  readonly writes: SerialLog;
+  readonly commitTimes: CommitTimes;
+  readonly rpo: RpoLedger;
+  readonly applier: Applier;
+  readonly compactor: Compactor;
+  readonly alarm: DivergenceAlarm;
+  readonly clusterVersion: ClusterVersion;
+  readonly quorumClock: QuorumClock;
+  readonly adversary: Adversary;
+  readonly activity: Activity;
+  readonly router: Router;
+  readonly readServer: ReadServer;
+  readonly forwarded: ForwardedOperations;
+  readonly ending: GracefulShutdown;
+  readonly disk: FullDiskHandler;
+  readonly work: LeaderWork;
+}
+
+interface EpochParts {
+  readonly questions: OpenQuestions;
+  readonly line: SourceLine;
+  readonly announcements: Announcements;
+  readonly epochs: EpochCoordinator;
+  readonly leaderless: LeaderlessProbe;
+  readonly controls: ControlHandler;
+  readonly sources: SourcePlan;
+  readonly leadership: LeadershipWatch;
+}
+
+interface ReplicationParts {
+  readonly ages: AgeProofs;
+  readonly catchUp: CatchUp;
+  readonly participation: Participation;
+  readonly shipping: Shipping;
+  readonly visible: VisibleEntries;
+}
+
+interface LoopParts {
+  readonly heartbeats: PeerHeartbeats;
+  readonly messages: RoleMessages;
+  readonly housekeeping: Housekeeping;
+  readonly probe: LinkProbe;
+}
+
+type Components = DataParts & EpochParts & ReplicationParts;
+
+export type ReplicaParts = Components & LoopParts & { readonly membership: Membership; readonly roles: Roles };
+
 export function createReplicaParts(options: ReplicaOptions, membership: Membership, hooks: LoopHooks): ReplicaParts {
-  const { placement, settings, ports, observer, readObserver = null } = options;
-  const { clock, state, transport } = ports;
-  const now = clock.now();
-  const self = placement.datacenter;
-  const commitTimes = new CommitTimes();
-  const clusterVersion = new ClusterVersion(ports.findPeerVersion ?? (() => PROTOCOL_VERSION), observer);
-  const shared = {
-    clusterVersion,
+  const { ports, placement } = options;
+  const wiring: Wiring = {
+    ...options,
     ...ports,
+    ...hooks,
+    self: placement.datacenter,
     membership,
-    writes: new SerialLog(ports.log),
-    commitTimes,
-    rpo: new RpoLedger({ membership, commitTimes, region: placement.region }),
-    applier: new Applier(state),
-    readObserver,
-    adversary: new Adversary(),
-    activity: new Activity(),
-    forwarded: new ForwardedOperations(transport),
-    router: new Router({ ...settings, transport, clusterVersion, now }),
-    observer,
-    questions: new OpenQuestions(now),
-    line: new SourceLine(),
-    onPersisted: hooks.requestIteration,
+    capacity: ports.state.capacity ?? UNLIMITED_CAPACITY,
+    now: ports.clock.now(),
+    getRoles: () => roles,
+    want: (change) => roles.want(change),
     // A write that waits for free space is aborted when the replica stops.
-    onFatal: (error: unknown): void =>
-      handlers.ending.isStopped && isOutOfSpace(error) ? undefined : options.onFatal(error),
-    capacity: state.capacity ?? UNLIMITED_CAPACITY,
-    now,
-    self,
-    want: (change: RoleChange): boolean => roles.want(change),
-    roles: (): Roles => roles,
+    onFatal: (error) => (data.ending.isStopped && isOutOfSpace(error) ? undefined : options.onFatal(error)),
   };
-  const announcements = new Announcements({ ...shared, ...ports });
-  const alarm = new DivergenceAlarm({ ...shared, applied: shared.applier.digest });
+  const data = createDataParts(wiring);
+  const epochs = createEpochParts(wiring, data);
+  const components = { ...data, ...epochs, ...createReplicationParts(wiring, data, epochs) };
+  const roles = createRoles(wiring, components);
+  return { ...components, ...createLoopParts(wiring, components, roles), membership, roles };
+}
+
+function createDataParts(wiring: Wiring): DataParts {
+  const { self, membership, clock, log, state, transport, capacity, observer, now, requestTick, onFatal } = wiring;
+  const { findPeerVersion = () => PROTOCOL_VERSION, readObserver = null, placement } = wiring;
+  const { logKeptBytesMax, checkpointIntervalMsMin, operationsOpenMax } = wiring.settings;
+  const { region } = placement;
+  const commitTimes = new CommitTimes();
+  const applier = new Applier(state);
+  const clusterVersion = new ClusterVersion(findPeerVersion, observer);
+  const quorumClock = new QuorumClock(self, findPeerVersion);
+  const adversary = new Adversary();
+  const router = new Router({ transport, clusterVersion, operationsOpenMax, now });
+  const disk = new FullDiskHandler({ self, membership, observer, capacity, router, requestIteration: requestTick });
+  const limits = { logKeptBytesMax, checkpointIntervalMsMin };
+  return {
+    commitTimes,
+    applier,
+    clusterVersion,
+    quorumClock,
+    adversary,
+    router,
+    disk,
+    writes: new SerialLog(log),
+    rpo: new RpoLedger({ membership, commitTimes, region }),
+    compactor: new Compactor({ ...limits, log, state, capacity, observer, now, onDone: requestTick, onFatal }),
+    alarm: new DivergenceAlarm({ self, membership, observer, applied: applier.digest }),
+    activity: new Activity(),
+    readServer: new ReadServer({ region, datacenter: self, state, readObserver, adversary }),
+    forwarded: new ForwardedOperations(transport),
+    ending: new GracefulShutdown({ self, membership, observer, router }),
+    work: new LeaderWork({ clock, quorumClock, clusterVersion, state, applier, router, disk, capacity }),
+  };
+}
+
+function createEpochParts(wiring: Wiring, { writes }: DataParts): EpochParts {
+  const { self, membership, placement, settings, log, transport, observer, now, want, requestTick, onFatal } = wiring;
+  const questions = new OpenQuestions(now);
+  const line = new SourceLine();
+  const announcements = new Announcements({ self, membership, log, transport, line, want });
   const epochs = new EpochCoordinator({
-    ...shared,
-    announcements,
     self: placement,
+    membership,
+    announcements,
+    log,
+    writes,
+    transport,
+    observer,
     regionLeaseMs: settings.regionLeaseMs,
+    now,
+    want,
+    onPersisted: requestTick,
+    onFatal,
   });
-  const handlers = {
+  const leaderless = new LeaderlessProbe({ self, membership, transport, announcements, questions, now });
+  return {
+    questions,
+    line,
+    announcements,
+    epochs,
+    leaderless,
+    controls: new ControlHandler({ self, membership, epochs }),
+    sources: new SourcePlan({ self, membership, epochs, leaderless, announcements }),
+    leadership: new LeadershipWatch({ self, observer, epochs }),
+  };
+}
+
+function createReplicationParts(
+  wiring: Wiring,
+  { applier, alarm, ending, commitTimes, rpo, adversary, router }: DataParts,
+  { epochs, questions }: EpochParts,
+): ReplicationParts {
+  const { membership, clock, log, state, transport, capacity, observer, readObserver = null, leaderView } = wiring;
+  const { getRoles: roles, want, requestTick: onPersisted, onFatal, settings } = wiring;
+  const ages = new AgeProofs({ applier, epochs: () => epochs, roles });
+  const catchUp = new CatchUp({ state, capacity, transport, observer, questions, want, onPersisted, onFatal });
+  const participation = new Participation({ log, capacity, alarm, epochs, catchUp, ending, roles });
+  const shipping = new Shipping({
+    clock,
+    log,
+    state,
+    transport,
+    membership,
+    commitTimes,
+    rpo,
+    snapshotChunkBytes: settings.snapshotChunkBytes,
+    applier,
+    ages,
+    alarm,
+    participation,
+    ending,
+    roles,
+  });
+  const visible = new VisibleEntries({
+    clock,
+    applier,
+    membership,
+    commitTimes,
+    alarm,
+    epochs,
+    readObserver,
+    adversary,
+    router,
+    observer,
+    leaderView,
+  });
+  return { ages, catchUp, participation, shipping, visible };
+}
+
+function createRoles(wiring: Wiring, components: Components): Roles {
+  const { self, membership, timing, settings, clock, random, observer, requestStep, onFatal } = wiring;
+  const { log, state, capacity, branches, transport } = wiring;
+  const { commitTimes, rpo, line, questions, writes } = components;
+  return new Roles({
+    self,
+    membership,
+    timing,
+    reads: settings.reads,
+    clock,
+    random,
+    observer,
+    commitTimes,
+    rpo,
+    line,
+    questions,
+    log,
+    writes,
+    state,
+    capacity,
+    branches,
+    transport,
+    onPersisted: requestStep,
+    onFatal,
+    ...roleHooks(wiring, components),
+  });
+}
+
+function createLoopParts(wiring: Wiring, components: Components, roles: Roles): LoopParts {
+  const { self, membership, clock, capacity, transport } = wiring;
+  const { applier, compactor, alarm, clusterVersion, quorumClock, activity, router, disk } = components;
+  const { questions, announcements, epochs, leaderless, controls, ages, catchUp, participation, shipping } = components;
+  const heartbeats = new PeerHeartbeats({
+    self,
+    membership,
     announcements,
     alarm,
     epochs,
-    ages: new AgeProofs({ ...shared, epochs: () => epochs }),
-    catchUp: new CatchUp(shared),
-    leaderless: new LeaderlessProbe({ ...shared, announcements }),
-    leadership: new LeadershipWatch({ ...shared, epochs }),
-    compactor: new Compactor({ ...settings, ...shared, onDone: hooks.requestIteration }),
-    ending: new GracefulShutdown(shared),
-    disk: new FullDiskHandler({ ...shared, ...hooks }),
-  };
-  const participation = new Participation({ ...shared, ...handlers });
-  const sources = new SourcePlan({ ...shared, ...handlers });
-  const shipping = new Shipping({ ...settings, ...shared, ...handlers, participation });
-  const parts = { ...shared, ...handlers, participation, sources, shipping };
-  const roles: Roles = new Roles({ ...options, ...parts, reads: settings.reads, ...roleHooks(parts, () => visible) });
-  const visible: VisibleEntries = new VisibleEntries({ ...shared, ...handlers, leaderView: hooks.leaderView });
-  return {
-    ...parts,
+    disk,
     roles,
-    visible,
-    readServer: new ReadServer({ ...shared, ...placement }),
-    controls: new ControlHandler({ self, membership, epochs }),
-    heartbeats: new PeerHeartbeats({ ...parts, roles }),
-    probe: new LinkProbe(clock, transport),
-    work: new LeaderWork(parts),
-    messages: new RoleMessages({ ...parts, roles, appliedIndex: () => shared.applier.appliedIndex }),
-  };
+    shipping,
+    activity,
+    clock,
+    quorumClock,
+    clusterVersion,
+    capacity,
+    transport,
+  });
+  const messages = new RoleMessages({
+    membership,
+    roles,
+    capacity,
+    participation,
+    catchUp,
+    leaderless,
+    announcements,
+    questions,
+    ages,
+    alarm,
+    appliedIndex: () => applier.appliedIndex,
+  });
+  const housekeeping = new Housekeeping({
+    clock,
+    membership,
+    applier,
+    roles,
+    participation,
+    activity,
+    epochs,
+    controls,
+    catchUp,
+    leaderless,
+    heartbeats,
+    alarm,
+    compactor,
+    shipping,
+    router,
+  });
+  return { heartbeats, messages, housekeeping, probe: new LinkProbe(clock, transport) };
 }
 
 type RoleHooks = Pick<
@@ -160,16 +333,9 @@ type RoleHooks = Pick<
   | "onChanged"
 >;
 
-type HookParts = Pick<
-  ReplicaParts,
-  "membership" | "applier" | "adversary" | "alarm" | "ages" | "epochs" | "catchUp" | "compactor" | "shipping"
-> &
-  Pick<ReplicaOptions["ports"], "log" | "clock"> & { readonly sources: SourcePlan; readonly questions: OpenQuestions };
-
 /** What a role needs of the other parts, and what they must hear when it changes. */
-function roleHooks(parts: HookParts, visible: () => VisibleEntries): RoleHooks {
-  const { log, clock, membership, applier, adversary, alarm, ages, epochs, catchUp, compactor, sources, shipping } =
-    parts;
+function roleHooks({ log, clock, membership, requestTick }: Wiring, parts: Components): RoleHooks {
+  const { applier, adversary, alarm, ages, epochs, catchUp, compactor, sources, shipping } = parts;
   return {
     sources: (leader) => sources.list(leader),
     provenAsOfMs: (now) => ages.knownAsOfMs(now),
@@ -186,14 +352,15 @@ function roleHooks(parts: HookParts, visible: () => VisibleEntries): RoleHooks {
       alarm.reset(applier.digest);
       ages.reset();
       compactor.stateReplaced(log.base.index, clock.now());
-      visible().stateReplaced();
+      parts.visible.stateReplaced();
     },
     onChanged: () => {
       parts.questions.closeAll();
       ages.reset();
       alarm.reset(applier.digest);
       epochs.roleChanged(clock.now());
+      requestTick();
     },
-    onEpochEnding: () => visible().epochEnded(),
+    onEpochEnding: () => parts.visible.epochEnded(),
   };
 }

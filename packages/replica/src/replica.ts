@@ -4,6 +4,8 @@
 // arrives together shares one entry, one flush and one snapshot. Clock, disks and network are ports: production and the simulator run
 // this same code.
 //
+// An iteration is a step of the data path, followed by a tick of loop/housekeeping.ts only when that is due.
+//
 // A replica changes its role while it runs (roles.ts). During such a change the loop touches neither log nor state.
 import {
   addMs,
@@ -19,16 +21,15 @@ import { type ClientContext, createStateMachine, type Gateway, type Operation, t
 import { type CommitRecord, commitRecordsBetween } from "./apply/commit-records.ts";
 import { freshnessAgeMs } from "./cluster/freshness.ts";
 import { Membership } from "./cluster/membership.ts";
-import type { EpochView } from "./failover/epoch-coordinator.ts";
 import { SHIP_HEARTBEAT_INTERVAL_MS } from "./limits.ts";
 import { isMarkedLost } from "./log/hard-state.ts";
-import { checkBookmark, epochAt } from "./log/lineage.ts";
+import { checkBookmark } from "./log/lineage.ts";
 import { WakeTimer } from "./loop/wake-timer.ts";
 import type { ControlRequest, ControlResult } from "./operator/control.ts";
-import { describeReplica, type ReplicaStatus } from "./operator/status.ts";
+import { describeReplica, type ReplicaStatus, type StorageStatus } from "./operator/status.ts";
 import type { BranchStore } from "./ports/branch-store.ts";
 import type { Clock } from "./ports/clock.ts";
-import type { MessagePart, PeerMessage } from "./ports/peer-transport.ts";
+import type { MessageHandler, MessagePart, PeerMessage, PeerTransport } from "./ports/peer-transport.ts";
 import type { ReplicaOptions } from "./replica-options.ts";
 import { createReplicaParts, type ReplicaParts } from "./replica-parts.ts";
 import type { ReadContext } from "./requests/read-context.ts";
@@ -58,30 +59,36 @@ export class Replica implements Gateway {
    * @throws KvorumError data_corrupt — log and state do not fit together; disk_full, disk_failed
    */
   static async open(options: ReplicaOptions): Promise<Replica> {
-    const { log, state } = options.ports;
-    await prepareStores(options.ports);
+    const { clock, log, state } = options.ports;
+    const { datacenter: self, region, members } = options.placement;
+    const transport = withReplaceableHandler(options.ports.transport);
+    const peers = members
+      .toSorted((a, b) => Number(b.region === region) - Number(a.region === region))
+      .flatMap(({ datacenter }) => (datacenter === self ? [] : [datacenter]));
+    await prepareStores({ clock, log, state, transport, observer: options.observer, peers });
     const membership = new Membership(options.placement, state.read(createStateMachine).cluster, log);
     const appliedIndex = baseOf(state).index;
-    const self = options.placement.datacenter;
     const isMarked = isMarkedLost(log.hardState);
     const committedIndex = isMarked ? appliedIndex : Math.max(appliedIndex, log.hardState.commitIndex);
     if (committedIndex < log.lastIndex && !startsAsVoter({ self, membership, log, appliedIndex: () => appliedIndex })) {
       // It was about to become a voter: what it has beyond that may never be committed.
       await log.append({ hardState: undefined, entries: [], truncateAfter: createLogIndex(committedIndex) });
     }
-    return new Replica(options, membership);
+    const replica = new Replica(options, membership);
+    transport.onMessage((from, message) => replica.#receive(from, message));
+    return replica;
   }
 
   private constructor(options: ReplicaOptions, membership: Membership) {
-    const { clock, transport } = options.ports;
+    const { clock } = options.ports;
     this.#options = options;
     this.#clock = clock;
     this.#parts = createReplicaParts(options, membership, {
-      requestIteration: () => this.#requestIteration(),
+      requestStep: () => this.#requestIteration(),
+      requestTick: () => this.#requestTick(),
       leaderView: (now) => this.#leaderView(now),
     });
-    this.#timer = new WakeTimer(clock, () => this.#requestIteration());
-    transport.onMessage((from, message) => this.#receive(from, message));
+    this.#timer = new WakeTimer(clock, () => this.#requestTick());
     this.#requestIteration();
   }
 
@@ -97,7 +104,7 @@ export class Replica implements Gateway {
    */
   control(request: ControlRequest): Promise<ControlResult> {
     const done = this.#parts.controls.submit(request, this.#clock.now());
-    this.#requestIteration();
+    this.#requestTick();
     return done;
   }
 
@@ -128,6 +135,13 @@ export class Replica implements Gateway {
       openOperations: this.#parts.router.openCount,
       adversaryBoundMs: this.#parts.adversary.boundMs,
     };
+  }
+
+  /** @throws KvorumError data_corrupt — the state has failed a checksum */
+  get storage(): StorageStatus {
+    const { checkpointFailures, isCheckpointFailing } = this.#parts.compactor;
+    const { usage } = this.#options.ports.state;
+    return { usage, checkpointFailures, isCheckpointFailing, leaderTimeMs: this.#parts.applier.base.leaderTimeMs };
   }
 
   /**
@@ -173,7 +187,7 @@ export class Replica implements Gateway {
    */
   drain(): Promise<void> {
     const drained = this.#parts.ending.begin(this.#clock.now());
-    this.#requestIteration();
+    this.#requestTick();
     return drained;
   }
 
@@ -215,6 +229,11 @@ export class Replica implements Gateway {
     }
   }
 
+  #requestTick(): void {
+    this.#parts.housekeeping.request();
+    this.#requestIteration();
+  }
+
   #requestIteration(): void {
     if (!this.#isIterationDue) {
       this.#isIterationDue = true;
@@ -222,7 +241,6 @@ export class Replica implements Gateway {
     }
   }
 
-  /** The loop: drain inputs, step, persist and send, apply, reply, ship. */
   #iterate(): void {
     this.#isIterationDue = false;
     if (this.#parts.ending.isStopped || this.#parts.alarm.divergence !== null) {
@@ -236,16 +254,8 @@ export class Replica implements Gateway {
         this.#parts.ending.handOver(this.#parts.participation.hasTime ? this.#role : null, now);
       }
       if (!this.#parts.roles.isRunning) {
-        this.#parts.messages.takeHeld(now);
-        this.#tickRole(now);
-        this.#takeSubmitted(now);
-        this.#iterateRole(now);
-        if (this.#parts.visible.advance(this.#role)) {
-          this.#requestIteration();
-        }
-        this.#serveReads();
-        this.#parts.shipping.pump(now);
-        this.#tickHousekeeping(now);
+        this.#step(now);
+        this.#parts.housekeeping.tickIfDue(now);
         this.#parts.roles.pursue();
       }
       this.#parts.router.sweep(this.#leaderView(now), now);
@@ -256,6 +266,21 @@ export class Replica implements Gateway {
       this.stop();
       this.#options.onFatal(error);
     }
+  }
+
+  /** The data path: route operations, persist and send, apply, respond, ship. */
+  #step(now: InstantMs): void {
+    this.#parts.messages.takeHeld(now);
+    if (this.#parts.participation.hasTime) {
+      this.#role.tick(now);
+    }
+    this.#takeSubmitted(now);
+    this.#iterateRole(now);
+    if (this.#parts.visible.advance(this.#role)) {
+      this.#requestIteration();
+    }
+    this.#serveReads();
+    this.#parts.shipping.pump(now);
   }
 
   /**
@@ -291,10 +316,12 @@ export class Replica implements Gateway {
       case "epoch_promise":
       case "epoch_refused":
       case "epoch_notice":
-        this.#parts.epochs.receive(from, message, this.#epochView(now));
+        this.#parts.epochs.receive(from, message, this.#parts.housekeeping.epochView(now));
+        this.#parts.housekeeping.request();
         break;
       case "heartbeat":
-        this.#parts.heartbeats.receive(from, message, this.#epochView(now));
+        this.#parts.heartbeats.receive(from, message, this.#parts.housekeeping.epochView(now));
+        this.#parts.housekeeping.request();
         break;
       case "ship_entries":
       case "ship_refused":
@@ -327,12 +354,6 @@ export class Replica implements Gateway {
         break;
       default:
         assertNever(message);
-    }
-  }
-
-  #tickRole(now: InstantMs): void {
-    if (this.#parts.participation.hasTime) {
-      this.#role.tick(now);
     }
   }
 
@@ -394,37 +415,6 @@ export class Replica implements Gateway {
     };
   }
 
-  #tickHousekeeping(now: InstantMs): void {
-    this.#parts.epochs.tick(this.#epochView(now));
-    this.#parts.controls.tick({
-      role: this.#role,
-      isLeaderless: this.#isLeaderless(now),
-      isChanging: this.#parts.roles.isChanging,
-      wallNowMs: this.#clock.wallNow(),
-      now,
-    });
-    this.#parts.catchUp.tick(now);
-    this.#parts.leaderless.tick(this.#role, now);
-    this.#parts.heartbeats.tick(this.#role, now);
-    if (this.#parts.alarm.tick(now)) {
-      this.#serveNoMore();
-    }
-    if (!this.#parts.roles.isChanging) {
-      const acknowledged = (): readonly LogIndex[] => [
-        ...this.#parts.shipping.acknowledged,
-        ...(this.#role.kind === "voter" ? this.#role.followerIndexes : []),
-      ];
-      this.#parts.compactor.tick({ appliedIndex: this.#parts.applier.appliedIndex, acknowledged, now });
-    }
-  }
-
-  /** The state cannot be trusted: the replica stops serving and participating, and reports that in its status. */
-  #serveNoMore(): void {
-    this.#parts.shipping.stop();
-    this.#parts.catchUp.cancel();
-    this.#parts.router.failAll("replica_diverged", this.#parts.alarm.description);
-  }
-
   #finishIteration(now: InstantMs): void {
     this.#parts.ending.endIfDrained();
     const needsPulse = this.#parts.controls.isBusy || this.#parts.roles.isChanging;
@@ -444,34 +434,7 @@ export class Replica implements Gateway {
       this.#parts.roles.isRunning ? Number.POSITIVE_INFINITY : this.#parts.shipping.wakeAtMs,
       needsPulse ? addMs(now, SHIP_HEARTBEAT_INTERVAL_MS) : Number.POSITIVE_INFINITY,
     );
-    // Nothing is read while a role change holds the state; the change schedules an iteration when it ends.
-    if (this.#parts.shipping.hasWork && !this.#parts.roles.isRunning) {
-      this.#requestIteration();
-    }
     this.#timer.ringBy(createInstantMs(Math.max(now, wakeAtMs)));
-  }
-
-  #epochView(now: InstantMs): EpochView {
-    const role = this.#role;
-    const durableIndex = role.kind === "learner" ? role.applicableIndex : role.commitIndex;
-    return {
-      isLeader: role.isLeader,
-      isLearner: role.kind === "learner",
-      leader: role.leader,
-      isLeaderless: this.#isLeaderless(now),
-      isSound: this.#parts.participation.isSound,
-      isInItsEpoch: this.#parts.participation.isInItsEpoch,
-      durableIndex,
-      durableEpoch: epochAt(this.#parts.membership.lineage, durableIndex),
-      now,
-    };
-  }
-
-  /** Whether this voter has long been without a leader that can serve. */
-  #isLeaderless(now: InstantMs): boolean {
-    const role = this.#role;
-    const { leaderless, epochs } = this.#parts;
-    return role.kind === "voter" && (role.leader === null ? leaderless.isLong(now) : epochs.isFencedForLong(now));
   }
 
   #leaderView(now: InstantMs): LeaderView {
@@ -486,4 +449,16 @@ export class Replica implements Gateway {
       guesses: role.kind === "learner" ? this.#parts.membership.configuration.voters : [],
     };
   }
+}
+
+/** A transport takes one handler for its lifetime, but a repair of the state needs the messages before the replica does. */
+function withReplaceableHandler(transport: PeerTransport): PeerTransport {
+  let handler: MessageHandler | undefined;
+  transport.onMessage((from, message) => handler?.(from, message));
+  return {
+    send: (to, message) => transport.send(to, message),
+    onMessage: (next) => {
+      handler = next;
+    },
+  };
 }

@@ -31,8 +31,22 @@ export const JOINED_MS_MAX = 50;
 export const JOINED_STORES_MAX = 4;
 /** Row bytes that trigger an immediate commit: a few thousand small rows, each of which may pin a page in memory. */
 export const JOINED_BYTES_MAX: number = 256 * 1024;
-/** Rows that a snapshot fetches from a table at a time: few enough that rows past the wanted bytes cost little. */
-export const SNAPSHOT_FETCH_ROWS = 64;
+/** A snapshot reads at most this many times as many rows as in its previous read, since the next rows may be much larger. */
+export const SNAPSHOT_FETCH_GROWTH = 4;
+/** Rows that a scrub or a rewrite reads in one step, in bytes: a few milliseconds. */
+export const SCAN_STEP_BYTES: number = 256 * 1024;
+/** Interval of the background scrub's steps and of the check for free pages, in ms. The scrub covers about 1 GB an hour. */
+export const MAINTENANCE_INTERVAL_MS = 1_000;
+/** Intervals between two passes of the scrub: ten minutes, so that a small state is not read all the time. */
+export const SCRUB_PAUSE_STEPS = 600;
+/** Intervals after a rewrite that found no space. */
+export const REWRITE_RETRY_STEPS = 10;
+/** Free pages from which a state is rewritten, if they are also half of its file, in bytes: less is not worth a copy. */
+export const REWRITE_FREE_BYTES_MIN: number = 32 * 1024 * 1024;
+/** Changes that a frozen state holds in memory before writes are refused, in bytes. */
+export const FROZEN_BYTES_MAX: number = 16 * 1024 * 1024;
+/** Rows per commit when it thaws: the space that a commit reserves grows with its rows. */
+export const THAW_COMMIT_ROWS = 16;
 /** Bytes. A failed write with less free space than this is reported as a full disk: LMDB itself says EIO to a short write. */
 export const DISK_FULL_FREE_BYTES_MAX = 1 << 20;
 /** Attempts to take the lock of a data directory while other processes do the same. */

@@ -12,7 +12,6 @@ import type { StateOrigin } from "./lmdb/state-folders.ts";
 import { LmdbStateStore } from "./lmdb/state-store.ts";
 import { createQuickFlush, flushOnThread } from "./log-file/flush.ts";
 import { openLog } from "./log-file/open-log.ts";
-import { checkLostState } from "./lost-state.ts";
 import type { Stores } from "./stores.ts";
 
 export interface LmdbStoresOptions {
@@ -25,8 +24,8 @@ export interface LmdbStoresOptions {
 
 export interface LmdbStores extends Stores {
   /**
-   * `restored` or `lost`: the machine went down with the directory open. The state is not flushed per transaction, so
-   * it was rolled back to its checkpoint or emptied, and the rest must be replayed from the log.
+   * `restored` or `lost`: the machine went down with the directory open, or the state was corrupt. It
+   * was rolled back to its checkpoint or emptied, and the rest must be replayed from the log.
    */
   readonly stateOrigin: StateOrigin;
   /** For an `exit` listener, which cannot wait for `close`: makes the end count as clean. Never throws. */
@@ -36,8 +35,7 @@ export interface LmdbStores extends Stores {
 /**
  * @throws KvorumError data_mismatch — the directory belongs to another cluster or datacenter
  * @throws KvorumError data_locked — another live process has it open
- * @throws KvorumError data_corrupt — a log record fails its checksum, a file is damaged, or the state is lost and the
- * log is too short to rebuild it
+ * @throws KvorumError data_corrupt — a log record fails its checksum, or a file is damaged
  * @throws KvorumError disk_full, disk_failed — an operating system error
  */
 export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbStores> {
@@ -50,9 +48,6 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
       await openLog(folder.logDirectory, folder.refuseEarlierReleases, flush, capacity),
       (store) => store.close(),
     );
-    if (folder.state.origin === "lost" || folder.state.origin === "created") {
-      checkLostState(log, options.directory);
-    }
     const state = opened.adopt(await LmdbStateStore.open(folder.state, capacity), (store) => store.close());
     const branches = opened.adopt(await LmdbBranchStore.open(folder.branchDirectory, capacity), (store) =>
       store.close(),

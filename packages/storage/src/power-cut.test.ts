@@ -1,6 +1,6 @@
 // A power failure leaves the flushed log and a possibly torn state. It is simulated with a lock from another boot and
 // by corrupting unflushed data.
-import { readdir, readFile, rm, truncate, writeFile } from "node:fs/promises";
+import { readdir, readFile, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createLogIndex, parseDatacenterId } from "@kvorum/base";
 import { expect, test } from "vitest";
@@ -105,19 +105,6 @@ test("power cut: a received state is its own checkpoint", async () => {
   await cutPower(folder.path, first);
   await using second = await openIn(folder.path);
   expect(valueIn(second)).toBe(7);
-});
-
-test("power cut: a lost state with a compacted log is rejected, unless the log is being reset", async () => {
-  await using folder = await createTemporaryFolder();
-  const first = await openIn(folder.path);
-  await first.log.append({ hardState: undefined, entries: createTestEntries(1, 9, 1) });
-  await first.log.compact(createLogIndex(5));
-  await cutPower(folder.path, first);
-  const refused = { code: "data_corrupt", message: expect.stringMatching(/only after 5: wipe this datacenter/) };
-  await expect(openIn(folder.path)).rejects.toMatchObject(refused);
-  await expect(openIn(folder.path)).rejects.toMatchObject(refused);
-  await rm(join(folder.path, "state.json"));
-  await expect(openIn(folder.path)).rejects.toMatchObject(refused);
 });
 
 test("power cut: the state may be lost while the log is being reset", async () => {

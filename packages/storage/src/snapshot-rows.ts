@@ -1,44 +1,44 @@
 // The rows of a state in the order in which snapshots carry them: table by table, by key within a table.
-import { mustExist, successorOf } from "@kvorum/base";
+import { successorOf } from "@kvorum/base";
 import type { StateReader, StateTable } from "@kvorum/kv";
 import type { StateRow } from "@kvorum/replica";
-import { KEY_SIZE_BYTES_MAX, SNAPSHOT_FETCH_ROWS } from "./limits.ts";
+import { KEY_SIZE_BYTES_MAX, SNAPSHOT_FETCH_GROWTH } from "./limits.ts";
 
 /** The applied position, in `meta`, comes last. */
-const TABLES: readonly StateTable[] = ["records", "databases", "queue", "timers", "dedup", "meta"];
+export const TABLES: readonly StateTable[] = ["records", "databases", "queue", "timers", "dedup", "meta"];
 /** Past every key. */
 const KEY_END = new Uint8Array(KEY_SIZE_BYTES_MAX + 1).fill(0xff);
 
+export type RowPosition = Pick<StateRow, "table" | "key">;
+
 /** What StateSnapshot.rows promises, over any reader. The rows own their bytes. */
 export function snapshotRows(
-  reader: StateReader,
-  after: Pick<StateRow, "table" | "key"> | null,
+  reader: Pick<StateReader, "range">,
+  after: RowPosition | null,
   bytesMax: number,
 ): readonly StateRow[] {
   const rows: StateRow[] = [];
   let bytes = 0;
-  for (const row of rowsAfter(reader, after)) {
-    bytes += row.key.length + row.value.length;
-    if (rows.length > 0 && bytes > bytesMax) {
-      break;
-    }
-    rows.push({ table: row.table, key: row.key.slice(), value: row.value.slice() });
-  }
-  return rows;
-}
-
-function* rowsAfter(reader: StateReader, after: Pick<StateRow, "table" | "key"> | null): Generator<StateRow> {
   for (const table of after === null ? TABLES : TABLES.slice(TABLES.indexOf(after.table))) {
     let start = after?.table === table ? successorOf(after.key) : new Uint8Array();
-    for (;;) {
-      const pairs = reader.range(table, { start, end: KEY_END, limit: SNAPSHOT_FETCH_ROWS, reverse: false });
+    for (let limit = 1; ; ) {
+      const pairs = reader.range(table, { start, end: KEY_END, limit, reverse: false });
       for (const [key, value] of pairs) {
-        yield { table, key, value };
+        bytes += key.length + value.length;
+        if (rows.length > 0 && bytes > bytesMax) {
+          return rows;
+        }
+        rows.push({ table, key: key.slice(), value: value.slice() });
       }
-      if (pairs.length < SNAPSHOT_FETCH_ROWS) {
+      const last = pairs[limit - 1];
+      if (last === undefined) {
         break;
       }
-      start = successorOf(mustExist(pairs.at(-1), "last pair")[0]);
+      start = successorOf(last[0]);
+      // As many rows of the mean size as still fit, so that little is read and discarded.
+      const fitting = Math.ceil(((bytesMax - bytes) * rows.length) / bytes);
+      limit = Math.max(1, Math.min(fitting, limit * SNAPSHOT_FETCH_GROWTH));
     }
   }
+  return rows;
 }

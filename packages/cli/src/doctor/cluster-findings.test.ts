@@ -63,6 +63,9 @@ const RUNTIME: NonNullable<NodeStatus["runtime"]> = {
   isAtConnectionLimit: false,
   promisedEpoch: 0,
   promisedTo: "",
+  stateRepairs: 0,
+  isCheckpointFailing: false,
+  leaderTimeMs: 0,
   historyId: 0,
 };
 
@@ -80,4 +83,12 @@ test("clusterFindings: a promised epoch that has not begun fails, with the comma
     /stop the old primary.*--primary-down$/,
   );
   expect(complaints({ runtime, lastIndex, epoch: createEpoch(1) })).toBe("");
+});
+
+test("clusterFindings: a repair, a failing checkpoint, a voter's wrong clock and a leader time that is ahead fail", () => {
+  const runtime = (fields: Partial<typeof RUNTIME>) => complaints({ runtime: { ...RUNTIME, ...fields } });
+  expect(runtime({ stateRepairs: 1 })).toMatch(/^bad disks: .*repaired$/);
+  expect(runtime({ isCheckpointFailing: true })).toMatch(/^bad disks: .*no space for a checkpoint/);
+  expect(runtime({ leaderTimeMs: 3_600_000 })).toMatch(/^bad leader time: .*3600 s ahead/);
+  expect(complaints({}, { clock: { monotonicMs: 0, wallMs: -9_000, errorMs: 6 } })).toMatch(/^bad clocks/);
 });

@@ -1,6 +1,8 @@
 // Derives the doctor's findings from a cluster's responses, one pure function per check.
+
 import { findLeader } from "@kvorum/cluster";
 import type { NodeStatus } from "@kvorum/protocol";
+import { CLOCK_TOLERANCE_MS } from "@kvorum/replica";
 import { REGIONS_FOR_PROMISES } from "../advice/situation.ts";
 import {
   describeUnfinishedFailover,
@@ -21,7 +23,7 @@ interface Answers extends Examination {
   readonly clusterWords: string;
 }
 
-const QUESTIONS = [members, versions, history, failover, leader, lag, peerLinks, clocks, disks, faults];
+const QUESTIONS = [members, versions, history, failover, leader, lag, peerLinks, clocks, leaderTime, disks, faults];
 
 /** In display order. If the cluster is inaccessible, only the reason. */
 export function clusterFindings(examination: Examination, clusterWords: string): readonly Finding[] {
@@ -54,7 +56,7 @@ function members({ id, datacenters, statuses, clusterWords }: Answers): readonly
         remedy: 'make "id" and KVORUM_CLUSTER the same',
       });
     } else if (taking?.includes(where) === false) {
-      const remedy = `take it out of the cluster file, or: kvorum datacenter add NAME${clusterWords}`;
+      const remedy = `remove it from the cluster file, or: kvorum datacenter add NAME${clusterWords}`;
       problems.push({ verdict: "warning", where, what: "neither votes nor learns", remedy });
     }
   }
@@ -129,7 +131,7 @@ function leader({ statuses, clusterWords }: Answers): readonly Finding[] {
           name,
           verdict: "bad",
           detail: `${datacenter} has no region lease, and acknowledges nothing`,
-          remedy: "mend its links to a majority of the regions",
+          remedy: "restore its links to a majority of the regions",
         },
       ]
     : findingsOf(name, [], `${datacenter}, term ${term}, epoch ${epoch}`);
@@ -153,7 +155,7 @@ function lagProblems({
         verdict: "bad",
         where,
         what: `diverged at index ${diverged.index}`,
-        remedy: "stop it, set its data folder aside and start it on an empty one",
+        remedy: "stop it, set its data directory aside and start it on an empty one",
       },
     ];
   }
@@ -195,7 +197,10 @@ function peerLinks({ datacenters }: Answers): readonly Finding[] {
 }
 
 /** Compares with the median to identify the wrong clock, which may be this machine's. */
-function clocks({ datacenters }: Answers): readonly Finding[] {
+function clocks({ datacenters, statuses }: Answers): readonly Finding[] {
+  const voters: readonly string[] = statuses.flatMap(({ datacenter, role }) =>
+    role === "learner" ? [] : [datacenter],
+  );
   const read = datacenters.flatMap(({ datacenter, clock }) =>
     clock !== undefined && Number.isFinite(clock.errorMs) ? [{ where: datacenter, ...clock }] : [],
   );
@@ -206,28 +211,51 @@ function clocks({ datacenters }: Answers): readonly Finding[] {
     .filter(({ wallMs, errorMs }) => Math.abs(wallMs - middle.wallMs) > CLOCK_SKEW_MS_MAX + errorMs + middle.errorMs)
     .map(
       ({ where, wallMs }): Problem => ({
-        verdict: "warning",
+        // With one wrong clock among the voters, another makes the majority wrong.
+        verdict: voters.includes(where) && Math.abs(wallMs - middle.wallMs) > CLOCK_TOLERANCE_MS ? "bad" : "warning",
         where,
         what: `${(Math.abs(wallMs - middle.wallMs) / 1000).toFixed(1)} s ${wallMs > middle.wallMs ? "ahead of" : "behind"} the others`,
         remedy:
-          "run NTP there: consistency does not depend on it, but lag figures, expiries, queue delays, tokens and certificates do",
+          "run NTP there: consistency does not depend on it, but lag measurements, expiries, queue delays, tokens and certificates do",
       }),
     );
   const boundMs = Math.max(...all.map(({ wallMs, errorMs }) => Math.abs(wallMs) + errorMs));
   return findingsOf("clocks", problems, read.length === 0 ? null : `within ${Math.ceil(boundMs)} ms of this machine's`);
 }
 
+/** Leader time is set back once every member runs a release that can apply that. Until then nothing expires. */
+function leaderTime({ statuses }: Answers): readonly Finding[] {
+  const runtimes = statuses.flatMap(({ runtime }) => runtime ?? []);
+  const aheadMs =
+    Math.max(...runtimes.map(({ leaderTimeMs }) => leaderTimeMs)) -
+    Math.max(...runtimes.map(({ wallAtMs }) => wallAtMs));
+  if (!(aheadMs > CLOCK_TOLERANCE_MS)) {
+    return [];
+  }
+  const detail = `the log's time is ${Math.round(aheadMs / 1000)} s ahead of every clock, so keys and leases do not expire`;
+  return [{ name: "leader time", verdict: "bad", detail, remedy: "upgrade and start every datacenter" }];
+}
+
 function disks({ statuses }: Answers): readonly Finding[] {
-  const problems = statuses
-    .filter(({ isDiskFull }) => isDiskFull)
-    .map(
-      ({ datacenter: where }): Problem => ({
-        verdict: "bad",
-        where,
+  const problems = statuses.flatMap(({ datacenter: where, isDiskFull, runtime }): Problem[] =>
+    [
+      {
+        isFound: isDiskFull,
         what: "full",
-        remedy: "enlarge it, or remove what is not kvorum's: the datacenter goes on by itself",
-      }),
-    );
+        remedy: "delete data, enlarge the disk or remove other files; writes then resume",
+      },
+      {
+        isFound: runtime?.isCheckpointFailing,
+        what: "no space for a checkpoint, so the log is not compacted",
+        remedy: "delete data or enlarge the disk",
+      },
+      {
+        isFound: (runtime?.stateRepairs ?? 0) > 0,
+        what: "its state was corrupt, and was repaired",
+        remedy: "check its disk and memory; a restart clears this finding",
+      },
+    ].flatMap(({ isFound, what, remedy }) => (isFound ? [{ verdict: "bad", where, what, remedy }] : [])),
+  );
   return findingsOf("disks", problems, "none is full");
 }
 
@@ -238,7 +266,7 @@ function faults({ statuses, clusterWords }: Answers): readonly Finding[] {
       problems.push({
         verdict: "warning",
         where,
-        what: "links or disk are broken on purpose",
+        what: "links or disk have injected faults",
         remedy: `kvorum fault heal${clusterWords}`,
       });
     }
@@ -251,5 +279,5 @@ function faults({ statuses, clusterWords }: Answers): readonly Finding[] {
       });
     }
   }
-  return findingsOf("faults", problems, "none is in force");
+  return findingsOf("faults", problems, "none is active");
 }

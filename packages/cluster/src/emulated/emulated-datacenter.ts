@@ -64,6 +64,8 @@ export class EmulatedDatacenter {
   #failure: KvorumError | null = null;
   #isLost = false;
   #isRotten = false;
+  /** From `rotState` until a replica has opened. */
+  #isStateLost = false;
   #failsWrites = false;
   /** Since the last start. */
   #hasWriteFailed = false;
@@ -112,12 +114,12 @@ export class EmulatedDatacenter {
   }
 
   get isRotten(): boolean {
-    return this.#isRotten;
+    return this.#isRotten || this.#isStateLost;
   }
 
   /** Whether an injected disk fault justifies an exit of the process. Lack of space does not. */
   get isDiskBroken(): boolean {
-    return this.#failsWrites || this.#isRotten || this.#hasWriteFailed;
+    return this.#failsWrites || this.isRotten || this.#hasWriteFailed;
   }
 
   /** Why its process stopped by itself; null if it did not. */
@@ -236,6 +238,7 @@ export class EmulatedDatacenter {
   async wipe(): Promise<void> {
     const killed = this.kill();
     this.#isRotten = false;
+    this.#isStateLost = false;
     await Promise.all([killed, this.#disk.wipe()]);
   }
 
@@ -275,6 +278,16 @@ export class EmulatedDatacenter {
     if (log !== undefined && log.lastIndex >= log.firstIndex) {
       this.#isRotten = true;
       this.#memory.rot(createLogIndex(log.firstIndex + Math.floor(share * (log.lastIndex - log.firstIndex))));
+    }
+  }
+
+  /** The process finds its state and its checkpoint corrupt, and restarts without them. Does nothing unless it is serving. */
+  rotState(): void {
+    if (this.replica !== null) {
+      void this.kill();
+      this.#memory.state.lose();
+      this.#isStateLost = true;
+      void this.start();
     }
   }
 
@@ -326,7 +339,10 @@ export class EmulatedDatacenter {
       transport: network.attach(this.id),
       onFatal: (error) => this.#fail(error),
     });
-    await this.#process.open((replica) => replica.configureAdversary(this.#adversaryBoundMs));
+    await this.#process.open((replica) => {
+      this.#isStateLost = false;
+      replica.configureAdversary(this.#adversaryBoundMs);
+    });
   }
 
   #fail(error: unknown): void {

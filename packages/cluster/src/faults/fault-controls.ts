@@ -63,6 +63,7 @@ interface VirtualDatacenter {
   /** A lost node ignores `start`. */
   setLost(isLost: boolean): void;
   rotLog(share: number): void;
+  rotState(): void;
   /** Every write fails. */
   setDiskFull(isFull: boolean): void;
 }

@@ -10,10 +10,11 @@ import {
   type LmdbStores,
   openLmdbStores,
   openMemoryStores,
+  type Stores,
 } from "@kvorum/storage";
-import { FOLDER_SETTINGS, MEMORY_SETTINGS, TIMEOUT_MS_DEFAULT } from "../limits.ts";
+import { FOLDER_SETTINGS, MEMORY_SETTINGS } from "../limits.ts";
 import { LOCAL_DATACENTER } from "./local-replica.ts";
-import { SharedReplica } from "./shared-replica.ts";
+import { SharedReplica, untilRecovered } from "./shared-replica.ts";
 
 /** Marks a directory as embedded, so that it is never used as a cluster's datacenter, or vice versa. */
 export const STORE_IDENTITY: DataIdentity = { cluster: "embedded", datacenter: LOCAL_DATACENTER };
@@ -27,12 +28,13 @@ const open = new Map<string, Promise<SharedReplica>>();
  */
 const closing = new Map<string, Promise<void>>();
 
-const unclosed = new Set<LmdbStores>();
+/** By real path. */
+const unclosed = new Map<string, LmdbStores>();
 
 /** Opens a private in-memory store, which is discarded on close. */
 export async function openMemoryStore(): Promise<Submitter> {
-  const stores = openMemoryStores(createMemoryDisk({ random: createPrng(0) }));
-  const replica = await SharedReplica.open({ stores, settings: MEMORY_SETTINGS, onEnd: () => void stores.close() });
+  const openStores = async (): Promise<Stores> => openMemoryStores(createMemoryDisk({ random: createPrng(0) }));
+  const replica = await SharedReplica.open({ openStores, settings: MEMORY_SETTINGS, onEnd: () => undefined });
   return await joinWhenRecovered(replica);
 }
 
@@ -70,50 +72,43 @@ function openFolder(path: string): Promise<SharedReplica> {
 
 async function openReplicaIn(path: string): Promise<SharedReplica> {
   await closing.get(path);
-  const stores = await openStoresIn(path);
-  const onEnd = (): void => {
-    unclosed.delete(stores);
+  const openStores = async (): Promise<Stores> => {
+    unclosed.delete(path);
+    const stores = await openStoresIn(path);
+    unclosed.set(path, stores);
+    return stores;
+  };
+  const onEnd = (storesClosed: Promise<void>): void => {
+    unclosed.delete(path);
     open.delete(path);
-    const closed = stores
-      .close()
+    const closed = storesClosed
       // Every acknowledged commit is in the log, and unflushed state is rebuilt from it, so callers need not wait.
       .catch((error: unknown) => process.emitWarning(KvorumError.from(error)))
       .finally(() => closing.delete(path));
     closing.set(path, closed);
   };
-  const replica = await SharedReplica.open({ stores, settings: FOLDER_SETTINGS, onEnd });
+  const replica = await SharedReplica.open({ openStores, settings: FOLDER_SETTINGS, onEnd });
   if (!process.listeners("exit").includes(closeAllAtExit)) {
     process.on("exit", closeAllAtExit);
   }
-  unclosed.add(stores);
   return replica;
 }
 
 /** As with Deno KV, a program need not call close(). Without this, the next start after a reboot would replay the log. */
 function closeAllAtExit(): void {
-  for (const stores of unclosed) {
+  for (const stores of unclosed.values()) {
     stores.closeAtExit();
   }
 }
 
-/** An empty strong read succeeds once the replica leads and has applied its log. That may take any time, as long as it advances. */
 async function joinWhenRecovered(replica: SharedReplica): Promise<Submitter> {
   const submitter = replica.join();
-  for (;;) {
-    const { appliedIndex } = replica.status;
-    const outcome = await submitter.submit({
-      kind: "read",
-      ranges: [],
-      consistency: { level: "strong" },
-      timeoutMs: TIMEOUT_MS_DEFAULT,
-    });
-    if (outcome.kind !== "failed") {
-      return submitter;
-    }
-    if (outcome.code !== "deadline_exceeded" || replica.status.appliedIndex === appliedIndex) {
-      submitter.close();
-      throw new KvorumError(outcome.code, outcome.message);
-    }
+  try {
+    await untilRecovered(replica, (operation) => submitter.submit(operation));
+    return submitter;
+  } catch (error) {
+    submitter.close();
+    throw error;
   }
 }
 

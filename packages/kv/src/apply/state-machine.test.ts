@@ -135,13 +135,13 @@ test("stage: an entry is applied once and in order, or not at all", () => {
   }
 });
 
-test("stage: an epoch and a leader time that go back are refused", () => {
+test("stage: an epoch that goes back is refused, and so is a leader time outside of commands", () => {
   const { store, machine } = open();
   apply(store, machine, [entry(1, [write({})], createEpoch(2))]);
   expect(() => apply(store, machine, [entry(2, [write({})], createEpoch(1))])).toThrow("an epoch never decreases");
   expect(() =>
-    apply(store, machine, [{ ...entry(2, [write({})], createEpoch(2)), leaderTimeMs: createWallMs(1_000) }]),
-  ).toThrow("leader time never decreases");
+    apply(store, machine, [{ ...noop(2), epoch: createEpoch(2), leaderTimeMs: createWallMs(1_000) }]),
+  ).toThrow("only commands set leader time back");
 });
 
 test("stage: after a failed transaction the machine's position matches the store's", () => {

@@ -32,6 +32,7 @@ import { applyCommand } from "./apply-command.ts";
 import type { EntryChanges } from "./apply-context.ts";
 import { type DedupStage, DedupTable } from "./dedup.ts";
 import { formatDigest, nextDigest } from "./digest.ts";
+import { rewind } from "./rewind.ts";
 import { ChecksummedWriter } from "./write-checksum.ts";
 
 /** Entries applied in a transaction that may still fail. */
@@ -113,7 +114,10 @@ export class StateMachine {
     for (const entry of entries) {
       assertFollows(state, entry);
       cluster = clusterAfter(cluster, entry);
-      const result = applyEntry({ writer: checksummed, databases, dedup }, entry);
+      if (entry.leaderTimeMs < state.leaderTimeMs) {
+        databases.write(writer); // for `rewind`, which lists them
+      }
+      const result = applyEntry({ writer: checksummed, databases, dedup }, entry, state.leaderTimeMs);
       const results = result.commands.map((command) => command.result);
       const digest = nextDigest(state.digest, entry, { results, writesChecksum: checksummed.take() });
       const { epoch, index, term, leaderTimeMs } = entry;
@@ -149,9 +153,8 @@ function assertFollows(state: AppliedState, entry: CommittedEntry): void {
   if (!(entry.epoch >= epoch)) {
     broken(`an epoch never decreases: ${epoch} at ${index}, ${entry.epoch} at ${entry.index}`);
   }
-  // Expiry and schedules follow the leader's clock, which a new leader may not set back.
-  if (!(entry.leaderTimeMs >= state.leaderTimeMs)) {
-    broken(`leader time never decreases: ${state.leaderTimeMs} at ${index}, ${entry.leaderTimeMs} at ${entry.index}`);
+  if (entry.kind !== "commands" && !(entry.leaderTimeMs >= state.leaderTimeMs)) {
+    broken(`only commands set leader time back: ${state.leaderTimeMs} at ${index}, ${entry.leaderTimeMs} after it`);
   }
 }
 
@@ -179,11 +182,15 @@ interface StageParts {
 function applyEntry(
   { writer, databases, dedup }: StageParts,
   entry: CommittedEntry,
+  previousTimeMs: WallMs,
 ): Omit<AppliedEntry, "epoch" | "index" | "digest"> {
   const commands: AppliedCommand[] = [];
   const changes: EntryChanges = { writtenKeys: [], droppedDatabases: [], queuesChanged: new Set() };
   if (entry.kind === "commands") {
     const { epoch, index, leaderTimeMs: nowMs } = entry;
+    if (nowMs < previousTimeMs) {
+      rewind({ writer, databases, changes, nowMs }, previousTimeMs);
+    }
     for (const [position, bytes] of decodePayload(entry.payload).entries()) {
       const versionstamp = createVersionstamp({ epoch, index, position });
       const context = { writer, databases, changes, versionstamp, nowMs };

@@ -1,6 +1,7 @@
 // The table `timers`: one timeline of everything that falls due by leader time, in all databases. f64 due · u8 kind · u32
 // database number · what it is about -> the database's name. A sweep takes from its front.
-import { ByteReader, ByteWriter, createWallMs, type WallMs } from "@kvorum/base";
+import { ByteReader, ByteWriter, createWallMs, successorOf, type WallMs } from "@kvorum/base";
+import { SWEEP_ROWS_MAX } from "../limits.ts";
 import { type MessageId, readMessageId, writeMessageId } from "./message-id.ts";
 import type { StateReader, StateWriter } from "./state-access.ts";
 
@@ -48,10 +49,28 @@ export function firstDueAtMs(reader: StateReader): WallMs | null {
 
 /** Timers that are due at `nowMs`, the earliest ones first. Their bytes are views into the reader's. */
 export function dueTimers(reader: StateReader, nowMs: WallMs, limit: number): Timer[] {
-  const end = new ByteWriter(CAPACITY_BYTES);
-  end.float64(nowMs);
-  end.uint8(AFTER_EVERY_KIND);
-  const rows = reader.range("timers", { start: FIRST_KEY, end: end.take(), limit, reverse: false });
+  return readTimers(reader, FIRST_KEY, keyAfter(nowMs), limit);
+}
+
+/** Timers that are due after `afterMs` and by `lastMs`, read in batches. The caller may move them to `afterMs`. */
+export function* timersBetween(reader: StateReader, afterMs: WallMs, lastMs: WallMs): Generator<Timer> {
+  for (let start: Uint8Array | undefined = keyAfter(afterMs); start !== undefined; ) {
+    const timers = readTimers(reader, start, keyAfter(lastMs), SWEEP_ROWS_MAX);
+    const last = timers[SWEEP_ROWS_MAX - 1];
+    start = last && successorOf(timerKey(last));
+    yield* timers;
+  }
+}
+
+function keyAfter(atMs: WallMs): Uint8Array {
+  const key = new ByteWriter(CAPACITY_BYTES);
+  key.float64(atMs);
+  key.uint8(AFTER_EVERY_KIND);
+  return key.take();
+}
+
+function readTimers(reader: StateReader, start: Uint8Array, end: Uint8Array, limit: number): Timer[] {
+  const rows = reader.range("timers", { start, end, limit, reverse: false });
   return rows.map(([key, name]) => decodeTimer(key, new TextDecoder().decode(name)));
 }
 

@@ -1,6 +1,7 @@
 import { createInstantMs, createLogIndex } from "@kvorum/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { UNLIMITED_CAPACITY } from "../ports/disk-capacity.ts";
 import { type CompactionView, nextCompaction } from "./compaction.ts";
 
 const OPTIONS = { logKeptBytesMax: 800, checkpointIntervalMsMin: 5000 };
@@ -12,6 +13,8 @@ function view(lastIndex: number, changes: Partial<CompactionView> = {}): Compact
     firstIndex: at(1),
     lastIndex: at(lastIndex),
     sizeBytes: lastIndex,
+    stateBytes: 0,
+    disk: UNLIMITED_CAPACITY,
     appliedIndex: at(lastIndex),
     checkpointIndex: at(lastIndex),
     checkpointAtMs: createInstantMs(0),
@@ -103,4 +106,26 @@ test("nextCompaction: whatever the view, a cut is within the log, applied, cover
       },
     ),
   );
+});
+
+const MB = 1_000_000;
+const LARGE = { logKeptBytesMax: 80 * MB, checkpointIntervalMsMin: 0 };
+
+test("nextCompaction: a connected receiver keeps up to a state's size of log beyond the bound", () => {
+  const lagging = { stateBytes: 1000, acknowledged: () => [at(10)] };
+  expect(nextCompaction(view(1800, lagging), OPTIONS)).toEqual({ kind: "none" });
+  expect(nextCompaction(view(1801, lagging), OPTIONS)).toEqual({ kind: "compact", through: 1601 });
+});
+
+test("nextCompaction: a checkpoint waits until it frees half of the state's size, unless the disk has no space for that", () => {
+  const large = { stateBytes: 2000 * MB, checkpointIndex: at(0) };
+  expect(nextCompaction(view(1000 * MB, large), LARGE).kind).toBe("none");
+  expect(nextCompaction(view(1020 * MB, large), LARGE).kind).toBe("checkpoint");
+  const disk = { spareBytes: 100 * MB, marginBytes: 64 * MB };
+  expect(nextCompaction(view(100 * MB, { ...large, disk }), LARGE).kind).toBe("checkpoint");
+});
+
+test("nextCompaction: on a disk that is nearly full, a log below its configured bound is cut", () => {
+  const disk = { spareBytes: -4 * MB, marginBytes: 8 * MB };
+  expect(nextCompaction(view(20 * MB, { disk }), LARGE)).toEqual({ kind: "compact", through: 16 * MB });
 });

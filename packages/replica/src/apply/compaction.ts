@@ -1,9 +1,16 @@
-// Decides when and how far to compact the log. Past half of its bound, a log is cut to a quarter, but keeps every entry
-// that a known learner needs while the byte bound allows. Past the bound, it forces as few learners as possible to take
-// a snapshot. Compactions are large and rare, so that such a learner has time to catch up.
+// Decides when and how far to compact the log. Past half of its bound, a log is cut to a quarter. Compactions are large and rare,
+// so that a lagging learner has time to catch up. The bound is the configured one, or less if the disk has no space for that.
+//
+// As far as the disk has space, the log exceeds its bound in two cases:
+// - It keeps what a connected receiver needs, up to the size of the state more. Otherwise the log could outrun a snapshot transfer,
+//   and the next one, for ever.
+// - A checkpoint copies the whole state, so it waits until it frees half as much log. The bytes written per byte of log then do not
+//   grow with the state.
 //
 // Byte offsets in the log are estimated from the mean entry size.
 import { createLogIndex, type InstantMs, type LogIndex } from "@kvorum/base";
+import { CHECKPOINT_CHEAP_BYTES, LOG_KEPT_TIGHT_BYTES_MIN } from "../limits.ts";
+import type { DiskCapacity } from "../ports/disk-capacity.ts";
 
 /** What the decision is made from. */
 export interface CompactionView {
@@ -11,6 +18,9 @@ export interface CompactionView {
   readonly lastIndex: LogIndex;
   /** Frames that the log holds, in bytes. */
   readonly sizeBytes: number;
+  /** The state without its free pages. */
+  readonly stateBytes: number;
+  readonly disk: Pick<DiskCapacity, "spareBytes" | "marginBytes">;
   readonly appliedIndex: LogIndex;
   /** What the newest checkpoint contains: the log may be cut no further. */
   readonly checkpointIndex: LogIndex;
@@ -21,7 +31,7 @@ export interface CompactionView {
 }
 
 export interface CompactionOptions {
-  /** Log size, in bytes, beyond which entries are dropped even if learners need them. */
+  /** The bound of the log, in bytes. */
   readonly logKeptBytesMax: number;
   /** Checkpoints start at least this far apart, unless the log is past its bound. */
   readonly checkpointIntervalMsMin: number;
@@ -40,26 +50,31 @@ const LEFT_SHARE = 1 / 4;
 const GAIN_SHARE_MIN = 1 / 8;
 
 export function nextCompaction(view: CompactionView, options: CompactionOptions): CompactionStep {
-  const { sizeBytes, appliedIndex, checkpointIndex, checkpointAtMs, now } = view;
-  const { logKeptBytesMax, checkpointIntervalMsMin } = options;
-  if (sizeBytes <= logKeptBytesMax * START_SHARE) {
+  const { sizeBytes, stateBytes, disk, appliedIndex, checkpointIndex, checkpointAtMs, now } = view;
+  const affordableBytes = Math.max(sizeBytes + disk.spareBytes, disk.marginBytes / 2, LOG_KEPT_TIGHT_BYTES_MIN);
+  const boundBytes = Math.min(options.logKeptBytesMax, affordableBytes);
+  if (sizeBytes <= boundBytes * START_SHARE) {
     return { kind: "none" };
   }
-  const gainBytesMin = logKeptBytesMax * GAIN_SHARE_MIN;
-  const through = createLogIndex(Math.min(cutIndex(view, logKeptBytesMax), appliedIndex));
+  const gainBytesMin = boundBytes * GAIN_SHARE_MIN;
+  const neededBytesMax = Math.min(boundBytes + stateBytes, affordableBytes);
+  const through = createLogIndex(Math.min(cutIndex(view, boundBytes, neededBytesMax), appliedIndex));
   const throughNow = createLogIndex(Math.min(through, checkpointIndex));
   if (bytesThrough(view, throughNow) >= gainBytesMin) {
     return { kind: "compact", through: throughNow };
   }
-  const isDue = sizeBytes > logKeptBytesMax || now - checkpointAtMs >= checkpointIntervalMsMin;
-  return isDue && bytesThrough(view, through) >= gainBytesMin ? { kind: "checkpoint", through } : { kind: "none" };
+  const isDue = sizeBytes > boundBytes || now - checkpointAtMs >= options.checkpointIntervalMsMin;
+  const worthBytes = Math.min((stateBytes - CHECKPOINT_CHEAP_BYTES) / 2, affordableBytes * LEFT_SHARE);
+  return isDue && bytesThrough(view, through) >= Math.max(gainBytesMin, worthBytes)
+    ? { kind: "checkpoint", through }
+    : { kind: "none" };
 }
 
-/** The last index to drop: as many bytes as wanted, but not past what a receiver needs unless the bound is passed. */
-function cutIndex(view: CompactionView, logKeptBytesMax: number): LogIndex {
-  const wanted = indexLeaving(view, logKeptBytesMax * LEFT_SHARE);
+/** The last index to drop: as many bytes as wanted, but not past what a receiver needs unless that is too much. */
+function cutIndex(view: CompactionView, boundBytes: number, neededBytesMax: number): LogIndex {
+  const wanted = indexLeaving(view, boundBytes * LEFT_SHARE);
   const forced =
-    view.sizeBytes > logKeptBytesMax ? indexLeaving(view, logKeptBytesMax * (1 - GAIN_SHARE_MIN)) : view.firstIndex - 1;
+    view.sizeBytes > neededBytesMax ? indexLeaving(view, neededBytesMax * (1 - GAIN_SHARE_MIN)) : view.firstIndex - 1;
   // Receivers below the forced index need a snapshot anyway, and are ignored.
   const needed = view.acknowledged().filter((index) => index >= forced);
   return createLogIndex(Math.min(wanted, ...needed));

@@ -1,5 +1,6 @@
 import { createEpoch, createInstantMs, createLogIndex, createTerm, createWallMs, KvorumError } from "@kvorum/base";
 import { expect, test } from "vitest";
+import { UNLIMITED_CAPACITY } from "../ports/disk-capacity.ts";
 import { Compactor } from "./compactor.ts";
 
 const NOW = createInstantMs(10_000);
@@ -12,6 +13,7 @@ class Stores {
   base = { index: at(0), term: createTerm(0), epoch: createEpoch(0), leaderTimeMs: createWallMs(0) };
   lastIndex = at(0);
   done = 0;
+  readonly usage = { sizeBytes: 0, inUseBytes: 0 };
   #endCheckpoint: (failure?: unknown) => void = () => {};
 
   get firstIndex() {
@@ -48,6 +50,8 @@ function compactorOf(stores: Stores): Compactor {
   return new Compactor({
     log: stores,
     state: stores,
+    capacity: UNLIMITED_CAPACITY,
+    observer: { event: () => {} },
     logKeptBytesMax: 800,
     checkpointIntervalMsMin: 0,
     onDone: () => {

@@ -1,14 +1,17 @@
 // Runs compaction over the ports: checkpoints the state, then truncates the log, one step at a time.
 import { createLogIndex, type InstantMs, type LogIndex } from "@kvorum/base";
 import { CHECKPOINT_RETRY_MS } from "../limits.ts";
-import { isOutOfSpace } from "../ports/disk-capacity.ts";
+import type { ReplicaObserver } from "../observer.ts";
+import { type DiskCapacity, isOutOfSpace } from "../ports/disk-capacity.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { StateStore } from "../ports/state-store.ts";
 import { type CompactionOptions, nextCompaction } from "./compaction.ts";
 
 export interface CompactorOptions extends CompactionOptions {
   readonly log: Pick<LogStore, "base" | "firstIndex" | "lastIndex" | "sizeBytes" | "compact">;
-  readonly state: Pick<StateStore, "checkpoint">;
+  readonly state: Pick<StateStore, "checkpoint" | "usage">;
+  readonly capacity: Pick<DiskCapacity, "spareBytes" | "marginBytes">;
+  readonly observer: Pick<ReplicaObserver, "event">;
   /** Called when a step ends, to resume code that waits for `isRunning` to become false. */
   readonly onDone: () => void;
   /** A checkpoint or a cut failed: the node stops. */
@@ -31,6 +34,8 @@ export class Compactor {
   #isRunning = false;
   /** After a checkpoint that found no space. */
   #retryAtMs = Number.NEGATIVE_INFINITY;
+  #checkpointFailures = 0;
+  #isCheckpointFailing = false;
 
   constructor(options: CompactorOptions) {
     this.#options = options;
@@ -43,18 +48,28 @@ export class Compactor {
     return this.#isRunning;
   }
 
+  get checkpointFailures(): number {
+    return this.#checkpointFailures;
+  }
+
+  get isCheckpointFailing(): boolean {
+    return this.#isCheckpointFailing;
+  }
+
   /** Starts what is due; `onDone` or `onFatal` follows. */
   tick({ appliedIndex, acknowledged, now }: CompactorView): void {
     if (this.#isRunning || now < this.#retryAtMs) {
       return;
     }
-    const { log, state } = this.#options;
+    const { log, state, capacity } = this.#options;
     const { firstIndex, lastIndex, sizeBytes } = log;
     const step = nextCompaction(
       {
         firstIndex,
         lastIndex,
         sizeBytes,
+        stateBytes: state.usage.inUseBytes,
+        disk: capacity,
         appliedIndex,
         acknowledged,
         now,
@@ -63,6 +78,7 @@ export class Compactor {
       },
       this.#options,
     );
+    this.#isCheckpointFailing &&= step.kind === "checkpoint";
     if (step.kind === "compact") {
       this.#run(log.compact(step.through));
     } else if (step.kind === "checkpoint") {
@@ -71,6 +87,7 @@ export class Compactor {
         state.checkpoint().then(
           () => {
             this.#checkpointIndex = appliedIndex;
+            this.#isCheckpointFailing = false;
             return log.compact(step.through);
           },
           (error: unknown) => this.#putOff(error, now),
@@ -90,6 +107,11 @@ export class Compactor {
       throw error;
     }
     this.#retryAtMs = now + CHECKPOINT_RETRY_MS;
+    this.#checkpointFailures += 1;
+    if (!this.#isCheckpointFailing) {
+      this.#isCheckpointFailing = true;
+      this.#options.observer.event("checkpoint_failed", { reason: error.message });
+    }
   }
 
   #run(step: Promise<void>): void {

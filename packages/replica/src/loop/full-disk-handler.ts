@@ -1,7 +1,7 @@
 // Handles full disks, locally and on the other voters (docs/operations/limits.md).
 //
 // Writes need free space on the leader and on a majority of the voters. A leader with a full disk transfers leadership
-// if the others form such a majority.
+// if the others form such a majority. Deletes, which lead out of a full disk, continue until the disks are exhausted.
 //
 // A voter reports a full disk in its heartbeats (peer-heartbeats.ts).
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
@@ -23,7 +23,7 @@ export class FullDiskHandler {
   readonly stop: () => void;
   readonly #options: FullDiskHandlerOptions;
   /** Other voters that reported a full disk, and when each report expires. */
-  readonly #fullUntilMs = new Map<DatacenterId, InstantMs>();
+  readonly #reports = new Map<DatacenterId, { readonly untilMs: InstantMs; readonly acceptsDeletes: boolean }>();
   #wasFull = false;
   #handOverAtMs = Number.NEGATIVE_INFINITY;
   /** The commit index when a leadership transfer was last considered. */
@@ -38,8 +38,14 @@ export class FullDiskHandler {
     return this.#options.capacity.isFull;
   }
 
-  heardFull(voter: DatacenterId, now: InstantMs): void {
-    this.#fullUntilMs.set(voter, addMs(now, DISK_FULL_BELIEVED_MS));
+  heardFull(voter: DatacenterId, { acceptsDeletes }: { readonly acceptsDeletes: boolean }, now: InstantMs): void {
+    this.#reports.set(voter, { untilMs: addMs(now, DISK_FULL_BELIEVED_MS), acceptsDeletes });
+  }
+
+  /** Whether the leader and a majority have space for commands that do not make the data grow. */
+  acceptsDeletes(leader: VoterRole): boolean {
+    const isExhaustedAt = (voter: DatacenterId): boolean => this.#reports.get(voter)?.acceptsDeletes === false;
+    return !this.#options.capacity.isExhausted && hasMajorityWithout(leader, isExhaustedAt);
   }
 
   /** Once per iteration. */
@@ -56,10 +62,10 @@ export class FullDiskHandler {
    * @returns the datacenters whose full disks block writes, or null
    */
   clearWay(leader: VoterRole, now: InstantMs): readonly DatacenterId[] | null {
-    if (!this.isFull && this.#fullUntilMs.size === 0) {
+    if (!this.isFull && this.#reports.size === 0) {
       return null;
     }
-    this.#forgetOldWords(now);
+    this.#dropExpiredReports(now);
     const full = votersOf(leader.status.configuration).filter((voter) => this.#isFullAt(voter));
     if (!this.isFull) {
       return full.length === 0 || this.#hasMajorityWithSpace(leader) ? null : full;
@@ -87,23 +93,30 @@ export class FullDiskHandler {
     }
   }
 
-  #hasMajorityWithSpace({ status: { configuration, progress } }: VoterRole): boolean {
-    const canWrite = (voter: DatacenterId): boolean =>
-      !this.#isFullAt(voter) && progress.get(voter)?.recentlyActive !== false;
-    return [configuration.voters, configuration.outgoing].every(
-      (voters) => voters.length === 0 || voters.filter(canWrite).length > voters.length / 2,
-    );
+  #hasMajorityWithSpace(leader: VoterRole): boolean {
+    return hasMajorityWithout(leader, (voter) => this.#isFullAt(voter));
   }
 
   #isFullAt(voter: DatacenterId): boolean {
-    return voter === this.#options.self ? this.isFull : this.#fullUntilMs.has(voter);
+    return voter === this.#options.self ? this.isFull : this.#reports.has(voter);
   }
 
-  #forgetOldWords(now: InstantMs): void {
-    for (const [voter, untilMs] of this.#fullUntilMs) {
+  #dropExpiredReports(now: InstantMs): void {
+    for (const [voter, { untilMs }] of this.#reports) {
       if (untilMs <= now) {
-        this.#fullUntilMs.delete(voter);
+        this.#reports.delete(voter);
       }
     }
   }
+}
+
+function hasMajorityWithout(
+  { status: { configuration, progress } }: VoterRole,
+  isExcluded: (voter: DatacenterId) => boolean,
+): boolean {
+  const canWrite = (voter: DatacenterId): boolean =>
+    !isExcluded(voter) && progress.get(voter)?.recentlyActive !== false;
+  return [configuration.voters, configuration.outgoing].every(
+    (voters) => voters.length === 0 || voters.filter(canWrite).length > voters.length / 2,
+  );
 }

@@ -11,6 +11,7 @@ function workWithDueTake() {
   const looks: string[] = [];
   const options = {
     clock: { wallNow: () => createWallMs(5_000) },
+    quorumClock: { read: (ownMs: number) => ownMs, isConfirmed: true },
     state: { read: () => null },
     applier: { appliedIndex: createLogIndex(1), sweepDueAtMs: null },
     disk: { clearWay: () => null },
@@ -20,7 +21,7 @@ function workWithDueTake() {
       takesWakeAtMs: () => NOW,
     },
   } as unknown as LeaderWorkOptions;
-  const role = { term: createTerm(1) } as unknown as VoterRole;
+  const role = { term: createTerm(1), leaderTimeMs: 0 } as unknown as VoterRole;
   const view: LeaderView = { self, isLeader: true, mayServe: true, leader: self, guesses: [] };
   return { work: new LeaderWork(options), role, view, looks };
 }

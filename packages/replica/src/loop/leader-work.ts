@@ -1,7 +1,10 @@
 // What a leader proposes in an iteration: client commands, takes whose message is due, and sweeps.
-import { createWallMs, type InstantMs, type WallMs } from "@kvorum/base";
+import { createWallMs, type DatacenterId, type InstantMs, type WallMs } from "@kvorum/base";
 import { isLeaseOver, queueReadyAtMs } from "@kvorum/kv";
 import type { Applier } from "../apply/applier.ts";
+import type { ClusterVersion } from "../cluster/cluster-version.ts";
+import type { QuorumClock } from "../cluster/quorum-clock.ts";
+import { CLOCK_TOLERANCE_MS } from "../limits.ts";
 import type { Clock } from "../ports/clock.ts";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
 import type { StateStore } from "../ports/state-store.ts";
@@ -12,19 +15,24 @@ import type { VoterRole } from "../roles/voter-role.ts";
 import type { FullDiskHandler } from "./full-disk-handler.ts";
 
 export interface LeaderWorkOptions {
-  readonly clock: Clock;
-  readonly state: StateStore;
-  readonly applier: Applier;
-  readonly router: Router;
-  readonly disk: FullDiskHandler;
-  readonly capacity: DiskCapacity;
+  readonly clock: Pick<Clock, "wallNow">;
+  readonly quorumClock: Pick<QuorumClock, "read" | "isConfirmed">;
+  readonly clusterVersion: Pick<ClusterVersion, "current">;
+  readonly state: Pick<StateStore, "read">;
+  readonly applier: Pick<Applier, "appliedIndex" | "sweepDueAtMs">;
+  readonly router: Pick<Router, "takesWakeAtMs" | "takeDue" | "propose" | "refuseGrowth" | "proposedBytes">;
+  readonly disk: Pick<FullDiskHandler, "clearWay" | "acceptsDeletes">;
+  readonly capacity: Pick<DiskCapacity, "expect">;
 }
+
+/** The cluster version from which every member applies an entry whose leader time goes back. */
+const REWIND_VERSION = 2;
 
 export class LeaderWork {
   readonly #options: LeaderWorkOptions;
   readonly #sweeper = new Sweeper();
   /**
-   * As of the last iteration. While false, nothing is due: gaining the region lease or disk space triggers an
+   * As of the last iteration. While false, nothing is due: gaining the region lease, disk space or a clock report triggers an
    * iteration.
    */
   #mayServe = false;
@@ -35,52 +43,83 @@ export class LeaderWork {
 
   /** When a message or a sweep becomes due; infinite when none is known to. */
   wakeAtMs(now: InstantMs): number {
-    const { router, clock } = this.#options;
     if (!this.#mayServe) {
       return Number.POSITIVE_INFINITY;
     }
-    return Math.min(this.#sweeper.wakeAtMs, router.takesWakeAtMs(clock.wallNow(), now));
+    return Math.min(this.#sweeper.wakeAtMs, this.#options.router.takesWakeAtMs(this.#wallNow(now), now));
   }
 
   /** On a voter that is not the leader, pending proposals are rerouted to the leader. */
   propose(role: VoterRole, view: LeaderView, now: InstantMs): void {
-    const { clock, router, applier, disk } = this.#options;
-    const wallNow = clock.wallNow();
-    this.#mayServe = view.mayServe && (!view.isLeader || disk.clearWay(role, now) === null);
+    const { router, state, quorumClock } = this.#options;
+    const wallNow = this.#wallNow(now);
+    const isBlocked = view.isLeader && this.#findBlockingDisks(role, now) !== null;
+    this.#mayServe = view.mayServe && !isBlocked && quorumClock.isConfirmed;
     const append: Propose = (payload) => this.#append(role, payload, wallNow, now);
     if (this.#mayServe) {
-      router.takeDue((database) => this.#options.state.read((reader) => queueReadyAtMs(reader, database)), wallNow);
+      router.takeDue((database) => state.read((reader) => queueReadyAtMs(reader, database)), wallNow);
     }
     router.propose(append, view, now);
     if (view.isLeader) {
-      const { appliedIndex, sweepDueAtMs } = applier;
-      const endsLeases = (): boolean => this.#endsLeases(wallNow);
-      this.#sweeper.tick(
-        { mayServe: this.#mayServe, term: role.term, appliedIndex, sweepDueAtMs, endsLeases, wallNow, now },
-        append,
-      );
+      this.#sweep(role, append, wallNow, now);
     } else {
       this.#sweeper.rest();
     }
   }
 
-  #append(role: VoterRole, payload: Uint8Array, wallNow: WallMs, now: InstantMs): ReturnType<Propose> {
-    const { disk, capacity, router } = this.#options;
+  #wallNow(now: InstantMs): WallMs {
+    return this.#options.quorumClock.read(this.#options.clock.wallNow(), now);
+  }
+
+  /** Leader time ignores small differences between clocks, and goes back only for a large one that the quorum confirms. */
+  #nextLeaderTimeMs(role: VoterRole, wallNow: WallMs): WallMs {
+    const { quorumClock, clusterVersion } = this.#options;
+    const isAhead = role.leaderTimeMs - wallNow > CLOCK_TOLERANCE_MS;
+    return isAhead && quorumClock.isConfirmed && clusterVersion.current >= REWIND_VERSION
+      ? wallNow
+      : createWallMs(Math.max(wallNow, role.leaderTimeMs));
+  }
+
+  #sweep(role: VoterRole, append: Propose, wallNow: WallMs, now: InstantMs): void {
+    const { applier, state } = this.#options;
+    const leaderTimeMs = this.#nextLeaderTimeMs(role, wallNow);
+    this.#sweeper.tick(
+      {
+        // A sweep at a leader time that is ahead would expire keys early.
+        mayServe: this.#mayServe && leaderTimeMs - wallNow <= CLOCK_TOLERANCE_MS,
+        term: role.term,
+        appliedIndex: applier.appliedIndex,
+        // Setting the time back needs an entry, even if no client writes.
+        sweepDueAtMs: leaderTimeMs < role.leaderTimeMs ? wallNow : applier.sweepDueAtMs,
+        endsLeases: () => state.read((reader) => isLeaseOver(reader, leaderTimeMs)),
+        wallNow,
+        now,
+      },
+      append,
+    );
+  }
+
+  /** Refuses the waiting writes that a full disk has no space for. @returns the disks that block even deletes, or null */
+  #findBlockingDisks(role: VoterRole, now: InstantMs): readonly DatacenterId[] | null {
+    const { disk, router } = this.#options;
     const full = disk.clearWay(role, now);
+    if (full === null || !disk.acceptsDeletes(role)) {
+      return full;
+    }
+    router.refuseGrowth(full);
+    return null;
+  }
+
+  #append(role: VoterRole, payload: Uint8Array, wallNow: WallMs, now: InstantMs): ReturnType<Propose> {
+    const { capacity, router } = this.#options;
+    const full = this.#findBlockingDisks(role, now);
     if (full !== null) {
       return { ok: false, reason: "disk_full", full };
     }
-    const proposal = role.propose(payload, wallNow, now);
+    const proposal = role.propose(payload, this.#nextLeaderTimeMs(role, wallNow), now);
     if (proposal.ok) {
       capacity.expect(router.proposedBytes + payload.length);
     }
     return proposal;
-  }
-
-  /** Whether a sweep now would take messages from listeners. Leader time is ahead of a clock that was set back. */
-  #endsLeases(wallNow: WallMs): boolean {
-    const { state, applier } = this.#options;
-    const leaderTimeMs = createWallMs(Math.max(wallNow, applier.base.leaderTimeMs));
-    return state.read((reader) => isLeaseOver(reader, leaderTimeMs));
   }
 }

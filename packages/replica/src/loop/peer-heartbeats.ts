@@ -1,4 +1,4 @@
-// Sends and receives a voter's heartbeat to every member: digest, epoch announcement and disk state in one message.
+// Sends and receives a voter's heartbeat to every member: digest, epoch announcement, disk state and clock in one message.
 //
 // It has no timer. Raft wakes a voter several times a second, and the heartbeat shares a frame with what Raft sends then.
 import type { DatacenterId, InstantMs } from "@kvorum/base";
@@ -7,8 +7,10 @@ import type { Activity } from "../cluster/activity.ts";
 import type { Announcements } from "../cluster/announcements.ts";
 import type { ClusterVersion } from "../cluster/cluster-version.ts";
 import type { Membership } from "../cluster/membership.ts";
+import type { QuorumClock } from "../cluster/quorum-clock.ts";
 import type { EpochCoordinator, EpochView } from "../failover/epoch-coordinator.ts";
 import { DISK_FULL_REPEAT_MS, PEER_HEARTBEAT_IDLE_INTERVAL_MS, PEER_HEARTBEAT_INTERVAL_MS } from "../limits.ts";
+import type { Clock } from "../ports/clock.ts";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
 import type { PeerHeartbeat, PeerTransport } from "../ports/peer-transport.ts";
 import type { LearnerRole } from "../roles/learner-role.ts";
@@ -27,9 +29,11 @@ interface PeerHeartbeatsOptions {
   readonly disk: Pick<FullDiskHandler, "heardFull">;
   readonly roles: Pick<Roles, "role">;
   readonly shipping: Pick<Shipping, "isIdle">;
-  readonly activity: Activity;
+  readonly activity: Pick<Activity, "isIdle">;
+  readonly clock: Pick<Clock, "wallNow">;
+  readonly quorumClock: Pick<QuorumClock, "heard" | "update">;
   readonly clusterVersion: Pick<ClusterVersion, "update">;
-  readonly capacity: Pick<DiskCapacity, "isFull">;
+  readonly capacity: Pick<DiskCapacity, "isFull" | "isExhausted">;
   readonly transport: Pick<PeerTransport, "send">;
 }
 
@@ -38,13 +42,18 @@ export class PeerHeartbeats {
   #sentToAllAtMs = Number.NEGATIVE_INFINITY;
   #reportedFullAtMs = Number.NEGATIVE_INFINITY;
   #wasAnnouncing = false;
+  #leader: DatacenterId | null = null;
 
   constructor(options: PeerHeartbeatsOptions) {
     this.#options = options;
   }
 
-  receive(from: DatacenterId, { digest, announcement, isDiskFull }: PeerHeartbeat, view: EpochView): void {
-    const { epochs, announcements, alarm, disk, roles } = this.#options;
+  receive(from: DatacenterId, heartbeat: PeerHeartbeat, view: EpochView): void {
+    const { digest, announcement, isDiskFull, acceptsDeletes, wallAtMs } = heartbeat;
+    const { epochs, announcements, alarm, disk, roles, quorumClock } = this.#options;
+    if (wallAtMs !== null) {
+      quorumClock.heard(from, wallAtMs, view.now);
+    }
     if (announcement !== null) {
       epochs.receive(from, { kind: "epoch_notice", ...announcement }, view);
     }
@@ -55,23 +64,23 @@ export class PeerHeartbeats {
       }
     }
     if (isDiskFull) {
-      disk.heardFull(from, view.now);
+      disk.heardFull(from, { acceptsDeletes }, view.now);
     }
   }
 
   /** Selects the idle or the full heartbeat rate, for the role's own heartbeats too, and sends what is due. */
   tick(role: VoterRole | LearnerRole, now: InstantMs): void {
-    const { activity, shipping, clusterVersion } = this.#options;
-    activity.observeLog(role.lastIndex, now);
+    const { activity, shipping, clusterVersion, quorumClock } = this.#options;
     const isIdle = activity.isIdle(now) && shipping.isIdle;
     role.setIdle(isIdle);
     if (role.kind === "voter") {
       clusterVersion.update(role.status.configuration);
+      quorumClock.update(role.status.configuration.voters, now);
       this.#sendDue(role, isIdle, now);
     }
   }
 
-  /** A new leader and a full disk do not wait for the interval. */
+  /** A new leader does not wait for the interval, nor do its followers, whose clocks it needs, nor does a full disk. */
   #sendDue(role: VoterRole, isIdle: boolean, now: InstantMs): void {
     const { membership, announcements, capacity } = this.#options;
     const isAnnouncing = role.isLeader && announcements.mayAnnounce(now);
@@ -83,17 +92,22 @@ export class PeerHeartbeats {
     } else if (capacity.isFull && now >= this.#reportedFullAtMs + DISK_FULL_REPEAT_MS) {
       this.#reportedFullAtMs = now;
       this.#send(votersOf(role.status.configuration), role, isAnnouncing);
+    } else if (role.leader !== this.#leader && role.leader !== null) {
+      this.#send([role.leader], role, isAnnouncing);
     }
+    this.#leader = role.leader;
     this.#wasAnnouncing = isAnnouncing;
   }
 
   #send(peers: readonly DatacenterId[], { epoch }: VoterRole, isAnnouncing: boolean): void {
-    const { self, membership, alarm, capacity, transport } = this.#options;
+    const { self, membership, alarm, capacity, clock, transport } = this.#options;
     const heartbeat: PeerHeartbeat = {
       kind: "heartbeat",
       digest: alarm.newest === null ? null : { epoch, statement: alarm.newest },
       announcement: isAnnouncing ? { lineage: membership.lineage, voters: membership.configuration.voters } : null,
       isDiskFull: capacity.isFull,
+      acceptsDeletes: capacity.isFull && !capacity.isExhausted,
+      wallAtMs: clock.wallNow(),
     };
     for (const peer of peers) {
       if (peer !== self) {

@@ -7,6 +7,7 @@ import {
   type LogIndex,
   type Region,
   type Term,
+  type WallMs,
 } from "@kvorum/base";
 import type { AppliedPosition } from "@kvorum/kv";
 import { type Configuration, isVoter } from "@kvorum/raft";
@@ -18,6 +19,7 @@ import { APPLY_BATCH_BYTES_MAX, CATCH_UP_SHOWN_ENTRIES_MIN } from "../limits.ts"
 import type { CommitTimes } from "../log/commit-times.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { Lineage } from "../ports/peer-transport.ts";
+import type { StateUsage } from "../ports/state-store.ts";
 import type { SnapshotProgress } from "../pulling/snapshot-fetch.ts";
 import type { LearnerRole } from "../roles/learner-role.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
@@ -84,6 +86,17 @@ export interface ReplicaStatus {
   readonly openOperations: number;
   /** Eventual reads are held back by up to this much on purpose, in ms; null: the adversary is off. */
   readonly adversaryBoundMs: number | null;
+}
+
+/** The condition of a replica's stores. */
+export interface StorageStatus {
+  readonly usage: StateUsage;
+  /** Since the process started. */
+  readonly checkpointFailures: number;
+  /** The last checkpoint failed. */
+  readonly isCheckpointFailing: boolean;
+  /** Of the last applied entry. */
+  readonly leaderTimeMs: WallMs;
 }
 
 export interface ReplicaView {

@@ -2,10 +2,14 @@
 import { KvorumError } from "@kvorum/base";
 
 export interface DiskCapacity {
-  /** Nothing new is to be written. What is in flight may still fit. */
+  /** Data must not grow. Deletes and what is in flight still fit. */
   readonly isFull: boolean;
   /** Not even that fits: only a small reserve is left. Implies `isFull`. */
   readonly isExhausted: boolean;
+  /** How much the log may grow before the disk comes close to full; negative when it is close. */
+  readonly spareBytes: number;
+  /** With less free space than this the disk is full. */
+  readonly marginBytes: number;
   /** The size of all entries that are proposed and not yet applied. The space that they need counts as used. */
   expect(unappliedBytes: number): void;
   /**
@@ -14,7 +18,7 @@ export interface DiskCapacity {
    */
   untilDemandFits(): Promise<void>;
   /**
-   * Calls `onChange` when `isFull` changes. While subscribed, a log write without free space waits for it.
+   * Calls `onChange` when `isFull` or `isExhausted` changes. While subscribed, a log write without free space waits for it.
    * @returns a function that unsubscribes: waiting writes fail with `outOfSpace`
    */
   attend(onChange: () => void): () => void;
@@ -34,6 +38,8 @@ export function isOutOfSpace(thrown: unknown): thrown is KvorumError {
 export const UNLIMITED_CAPACITY: DiskCapacity = {
   isFull: false,
   isExhausted: false,
+  spareBytes: Number.POSITIVE_INFINITY,
+  marginBytes: 0,
   expect: () => undefined,
   untilDemandFits: () => Promise.resolve(),
   attend: () => () => undefined,

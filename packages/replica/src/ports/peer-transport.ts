@@ -1,5 +1,5 @@
 // Messages between the datacenters' replicas.
-import type { DatacenterId, Epoch, InstantMs, LogIndex, Region, Term } from "@kvorum/base";
+import type { DatacenterId, Epoch, InstantMs, LogIndex, Region, Term, WallMs } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { Entry, LogBase, RaftMessage } from "@kvorum/raft";
 import type { StateRow } from "./state-store.ts";
@@ -44,6 +44,10 @@ export interface PeerHeartbeat {
   /** Only from the leader. */
   readonly announcement: Announcement | null;
   readonly isDiskFull: boolean;
+  /** Its disk is full, but has space for deletes. */
+  readonly acceptsDeletes: boolean;
+  /** The sender's wall clock; null from protocol version 1. */
+  readonly wallAtMs: WallMs | null;
 }
 
 /** Region lease, epoch claims and heartbeats; they travel on the raft lane, also to and from learners. */

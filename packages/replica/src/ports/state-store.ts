@@ -1,4 +1,5 @@
 // The applied state of one replica. Not flushed per entry: it is rebuilt from a checkpoint and the log.
+import { KvorumError } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
 import type { DiskCapacity } from "./disk-capacity.ts";
 
@@ -33,7 +34,26 @@ export interface StateInstall {
   abort(): Promise<void>;
 }
 
+export interface StateUsage {
+  /** The size of the file, and so of a checkpoint. */
+  readonly sizeBytes: number;
+  /** The same without free pages. */
+  readonly inUseBytes: number;
+}
+
+/** For a state that fails a checksum. Its store has failed, and repairs itself when it is opened again. */
+export function stateCorrupt(message: string): KvorumError {
+  return new KvorumError("data_corrupt", message, { details: { isRepairable: true } });
+}
+
+/** Whether `stateCorrupt` has made it. */
+export function isStateCorrupt(thrown: unknown): thrown is KvorumError {
+  return thrown instanceof KvorumError && thrown.code === "data_corrupt" && thrown.details.isRepairable === true;
+}
+
 export interface StateStore {
+  /** Cheap, and up to a second old. @throws KvorumError data_corrupt — a background scrub has found corruption */
+  readonly usage: StateUsage;
   /**
    * Of the disk that it shares with the log. With it `checkpoint`, `openSnapshot`, and `put` and `finish` of an install may throw
    * `outOfSpace`, and the store continues. Without it a full disk is a failed one.

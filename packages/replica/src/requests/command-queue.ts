@@ -201,6 +201,14 @@ export class CommandQueue {
     }
   }
 
+  /** Deletes, drops and queue steps stay. */
+  refuseGrowth(full: readonly DatacenterId[]): void {
+    for (const { request } of this.#waiting.filter((waiting) => addsData(waiting.request.operation))) {
+      refuseAsFull(request, full);
+    }
+    this.#dropAnswered();
+  }
+
   /** A command that timed out while waiting was rejected, and must not reach the log afterwards. */
   #dropAnswered(): void {
     if (this.#waiting.some(({ request }) => request.answered)) {
@@ -229,7 +237,7 @@ export class CommandQueue {
   #refuseAll(group: readonly Waiting[], { full }: NoSpace): readonly Request[] {
     const requests = [...group.map(({ request }) => request), ...this.takeWaiting()];
     for (const request of requests.filter(({ operation }) => !isLongPoll(operation))) {
-      request.fail("disk_full", `${nameOf(request.operation)} refused: no room on the disk of ${full.join(", ")}`);
+      refuseAsFull(request, full);
     }
     return requests.filter(({ answered }) => !answered);
   }
@@ -250,6 +258,18 @@ export class CommandQueue {
     }
     return [...group.map((waiting) => waiting.request), ...this.takeWaiting()];
   }
+}
+
+function refuseAsFull(request: Request, full: readonly DatacenterId[]): void {
+  request.fail("disk_full", `${nameOf(request.operation)} refused: no free space on the disk of ${full.join(", ")}`);
+}
+
+function addsData(operation: Operation): boolean {
+  if (operation.kind !== "commit") {
+    return false;
+  }
+  const { mutations, enqueues = [] } = operation.write;
+  return enqueues.length > 0 || mutations.some(({ kind }) => kind !== "delete");
 }
 
 function commandOf(operation: LoggedOperation): Uint8Array {

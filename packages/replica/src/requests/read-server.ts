@@ -12,7 +12,7 @@ import {
 } from "@kvorum/kv";
 import { coveredRange } from "../log/covered-range.ts";
 import type { EntryWrites, ReadObserver } from "../observer.ts";
-import type { StateStore } from "../ports/state-store.ts";
+import { isStateCorrupt, type StateStore } from "../ports/state-store.ts";
 import type { Adversary, HeldBackView } from "../staleness/adversary.ts";
 import { AnswerBudget } from "./answer-budget.ts";
 import { consistencyOf, type ReadContext, type ReadOperation } from "./read-context.ts";
@@ -154,6 +154,10 @@ function readOutcome({ operation }: Read, { reader, readRanges, provenance }: So
       ? { kind: "databases", databases: listDatabases(reader) }
       : { kind: "read", ranges: readRanges(rangesOf(operation), operation.database), provenance };
   } catch (error) {
+    // The read stays open, and is retried elsewhere or after the repair.
+    if (isStateCorrupt(error)) {
+      throw error;
+    }
     return outcomeFromError(error);
   }
 }

@@ -130,6 +130,11 @@ export class Router {
     }
   }
 
+  /** Fails the waiting commits that would make the data grow. */
+  refuseGrowth(full: readonly DatacenterId[]): void {
+    this.#commands.refuseGrowth(full);
+  }
+
   propose(append: Propose, view: LeaderView, now: InstantMs): void {
     const displaced = view.isLeader
       ? this.#commands.propose(append)

@@ -1,12 +1,13 @@
 // Crash recovery for an interrupted lineage change or snapshot install, run before a replica starts. Log and state are
 // separate files, and each is atomic only on its own.
-import { createEpoch, createLogIndex, createTerm, createWallMs, KvorumError } from "@kvorum/base";
+import { createEpoch, createLogIndex, createTerm, createWallMs } from "@kvorum/base";
 import { createStateMachine } from "@kvorum/kv";
 import type { LogBase } from "@kvorum/raft";
 import { hardStateAt } from "../log/hard-state.ts";
 import { isOutOfSpace } from "../ports/disk-capacity.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { StateStore } from "../ports/state-store.ts";
+import { repairState, type StateRepairOptions } from "../pulling/state-repair.ts";
 
 /** Before the first entry. */
 export const LOG_BEGINNING: LogBase = {
@@ -18,28 +19,21 @@ export const LOG_BEGINNING: LogBase = {
 
 /**
  * Brings log and state to where they agree.
- * @throws KvorumError data_corrupt — the state is behind the log's first entry: what lies between is on no file here
+ * @throws KvorumError data_corrupt — the state is behind the log's first entry, and no peer provides a later one
  */
-export async function prepareStores({
-  log,
-  state,
-}: {
-  readonly log: LogStore;
-  readonly state: StateStore;
-}): Promise<void> {
+export async function prepareStores(options: StateRepairOptions): Promise<void> {
+  const { log, state } = options;
   if (log.lineage.resetting) {
     const stopAttending = state.capacity?.attend(() => undefined);
     await giveUp({ log, state }).finally(stopAttending);
   }
+  if (baseOf(state).index < log.base.index) {
+    await repairState(options);
+  }
   const base = baseOf(state);
-  if (base.index > log.lastIndex || (base.index >= log.base.index && log.termAt(base.index) !== base.term)) {
+  if (log.termAt(base.index) !== base.term) {
     // A snapshot was installed, and the log did not get to start after it.
     await log.reset(base, { hardState: hardStateAt(log.hardState, base.index) });
-  } else if (base.index < log.base.index) {
-    throw new KvorumError(
-      "data_corrupt",
-      `the state stands at ${base.index}, the log begins after ${log.base.index}: wipe this datacenter and let it catch up`,
-    );
   }
 }
 

@@ -159,6 +159,11 @@ export class VoterRole implements CommittedLog {
     return this.status.lastIndex;
   }
 
+  /** Of the last entry. */
+  get leaderTimeMs(): WallMs {
+    return this.#raft.leaderTimeMs;
+  }
+
   get wakeAtMs(): InstantMs {
     return this.#raft.wakeAtMs;
   }

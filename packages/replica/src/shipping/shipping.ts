@@ -5,6 +5,7 @@ import type { Applier } from "../apply/applier.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { Participation } from "../cluster/participation.ts";
 import type { RpoLedger } from "../cluster/rpo-ledger.ts";
+import { SNAPSHOT_BYTES_PER_MS_MAX, SNAPSHOT_PAUSE_FACTOR } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import { placeOnLineage } from "../log/lineage.ts";
 import type { Clock } from "../ports/clock.ts";
@@ -43,6 +44,8 @@ export class Shipping {
   readonly #options: ShippingOptions;
   readonly #entries: ShipSource;
   readonly #snapshots: SnapshotSource;
+  /** Snapshots are paced: no chunk is sent before this. */
+  #chunksAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: ShippingOptions) {
     const { clock, transport, state, commitTimes, snapshotChunkBytes } = options;
@@ -61,12 +64,7 @@ export class Shipping {
   }
 
   get wakeAtMs(): number {
-    return this.#entries.wakeAtMs;
-  }
-
-  /** Whether chunks are waiting for another iteration. */
-  get hasWork(): boolean {
-    return this.#snapshots.hasWork;
+    return Math.min(this.#entries.wakeAtMs, this.#snapshots.hasWork ? this.#chunksAtMs : Number.POSITIVE_INFINITY);
   }
 
   /** The positions of the receivers for which the log is retained. */
@@ -98,7 +96,7 @@ export class Shipping {
 
   /**
    * Sends what is due. A replica that changes role, shuts down or falls behind ends its subscriptions. Requested snapshot chunks
-   * are always sent: while any is queued, `hasWork` schedules another loop iteration.
+   * are always sent: while any is queued, `wakeAtMs` schedules another loop iteration.
    */
   pump(now: InstantMs): void {
     const { roles, ending, participation } = this.#options;
@@ -107,7 +105,19 @@ export class Shipping {
     } else if (this.#entries.hasLearners) {
       this.#entries.pump(this.#sourceState(now));
     }
-    this.#snapshots.pump(now);
+    if (!this.#snapshots.hasWork) {
+      this.#snapshots.pump(now);
+    } else if (now >= this.#chunksAtMs) {
+      this.#sendChunks();
+    }
+  }
+
+  #sendChunks(): void {
+    const { clock, snapshotChunkBytes } = this.#options;
+    const startMs = clock.now();
+    const sentBytes = this.#snapshots.pump(startMs) * snapshotChunkBytes;
+    const busyMs = clock.now() - startMs;
+    this.#chunksAtMs = startMs + Math.max(sentBytes / SNAPSHOT_BYTES_PER_MS_MAX, busyMs * (1 + SNAPSHOT_PAUSE_FACTOR));
   }
 
   /** The state is about to be replaced, or its store closed. */

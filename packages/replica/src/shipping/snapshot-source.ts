@@ -107,11 +107,12 @@ export class SnapshotSource {
 
   /**
    * Sends one iteration's chunks, and closes idle snapshots.
+   * @returns how many chunks it served
    * @throws KvorumError data_corrupt, disk_failed — the state cannot be read; the node stops
    */
-  pump(now: InstantMs): void {
+  pump(now: InstantMs): number {
     if (this.#open.size === 0 && this.#pulls.length === 0) {
-      return;
+      return 0;
     }
     this.#closeIdle(now);
     const due = this.#pulls.slice(0, SNAPSHOT_TURN_CHUNKS_MAX);
@@ -122,6 +123,7 @@ export class SnapshotSource {
         this.#options.transport.send(learner, message);
       }
     }
+    return due.length;
   }
 
   /** Closes every snapshot: before the state is replaced or the store is closed. Receivers learn it at their next pull. */

@@ -11,3 +11,4 @@ export { findProcessInfo, hasProcessTable, type ProcessInfo, signalProcess } fro
 export { formatExport } from "./shell-syntax.ts";
 export { syncDirectory } from "./sync-directory.ts";
 export { currentUserName } from "./user-name.ts";
+export { readVolumeId } from "./volume-id.ts";

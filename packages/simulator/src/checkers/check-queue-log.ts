@@ -17,7 +17,13 @@ interface Message {
 export function checkQueueLog(entries: readonly ReplayedEntry[], probes: Probes): readonly string[] {
   const messages = new Map<string, Message>();
   const wrong: string[] = [];
+  let leaderTimeMs = 0;
   for (const { entry, applied, commands } of entries) {
+    // When leader time goes back, every lease starts again.
+    for (const message of entry.leaderTimeMs < leaderTimeMs ? messages.values() : []) {
+      message.heldSinceMs = Math.min(message.heldSinceMs, entry.leaderTimeMs);
+    }
+    leaderTimeMs = entry.leaderTimeMs;
     for (const [at, command] of commands.entries()) {
       const result = applied.commands[at]?.result;
       if (command.kind === "queue" && result?.kind === "queue") {

@@ -11,6 +11,7 @@ export const CORPUS_PROBES: readonly string[] = [
   "disk_full_begun",
   "epoch_promised",
   "fault_bit_rot",
+  "fault_state_rot",
   "fault_broken_connections",
   "fault_change_voter",
   "fault_clock_step",

@@ -11,15 +11,17 @@ import type { Volume } from "./volume.ts";
 /** In multiples of the margin. The recovery threshold is well above the full threshold, to avoid flapping. */
 const EXHAUSTED_BELOW = 0.5;
 const AVAILABLE_FROM = 1.5;
+/** Space above this may be used for a longer log, or for a checkpoint beside the old one. */
+const SPARE_FROM = 2;
 
 type SetTimer = (delayMs: number, callback: () => void) => CancelTimer;
 
-type Level = "roomy" | "full" | "exhausted";
+type Level = "available" | "full" | "exhausted";
 
 export class FolderCapacity implements DiskCapacity {
   readonly #volume: Volume;
   readonly #setTimer: SetTimer;
-  #level: Level = "roomy";
+  #level: Level = "available";
   #attendance: { readonly onChange: () => void } | undefined;
   #cancelPoll: CancelTimer | undefined;
   /** Work waiting for space. Each callback retries and returns whether it is done. */
@@ -30,6 +32,9 @@ export class FolderCapacity implements DiskCapacity {
   #unseenBytes = 0;
   /** Must be free beside the margin before the disk has space again. */
   #demandedBytes = 0;
+  #findReservedBytes: () => number = () => 0;
+  #spareBytes = Number.POSITIVE_INFINITY;
+  #marginBytes = 0;
 
   constructor(volume: Volume, setTimer: SetTimer = setUnrefTimer) {
     this.#volume = volume;
@@ -37,11 +42,24 @@ export class FolderCapacity implements DiskCapacity {
   }
 
   get isFull(): boolean {
-    return this.#level !== "roomy";
+    return this.#level !== "available";
   }
 
   get isExhausted(): boolean {
     return this.#level === "exhausted";
+  }
+
+  get spareBytes(): number {
+    return this.#spareBytes;
+  }
+
+  get marginBytes(): number {
+    return this.#marginBytes;
+  }
+
+  /** Sets aside the space that the next checkpoint needs: the disk counts as full before growth would take it. */
+  reserve(findReservedBytes: () => number): void {
+    this.#findReservedBytes = findReservedBytes;
   }
 
   attend(onChange: () => void): () => void {
@@ -78,6 +96,12 @@ export class FolderCapacity implements DiskCapacity {
     return freeBytes - bytes >= marginBytes * EXHAUSTED_BELOW;
   }
 
+  /** Whether this many bytes can be written without the disk coming close to full. */
+  fitsEasily(bytes: number): boolean {
+    const { freeBytes, marginBytes } = this.#volume.space();
+    return freeBytes - bytes >= marginBytes * SPARE_FROM;
+  }
+
   /** The disk counts as full until so many bytes fit. */
   demand(bytes: number): void {
     this.#demandedBytes = bytes;
@@ -111,6 +135,12 @@ export class FolderCapacity implements DiskCapacity {
     return this.untilFits(this.#demandedBytes);
   }
 
+  /** After a write that failed although it seemed to fit. @throws KvorumError disk_full — space is not being monitored */
+  untilNextPoll(): Promise<void> {
+    let attempts = 0;
+    return this.#until(0, () => attempts++ > 0 && this.#attendance !== undefined);
+  }
+
   #until(bytes: number, attempt: () => boolean): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const retry = (): boolean => {
@@ -118,7 +148,7 @@ export class FolderCapacity implements DiskCapacity {
         if (attempt()) {
           resolve();
         } else if (this.#attendance === undefined) {
-          reject(outOfSpace(`write ${bytes} bytes in ${this.#volume.name}: no room on the disk`));
+          reject(outOfSpace(`write ${bytes} bytes in ${this.#volume.name}: not enough free space`));
         } else {
           return false;
         }
@@ -160,25 +190,30 @@ export class FolderCapacity implements DiskCapacity {
 
   #look(): void {
     this.#unseenBytes = 0;
-    const margins = this.#freeMargins();
-    if (margins < EXHAUSTED_BELOW || this.#waiting.size > 0) {
+    const { free, unreserved } = this.#measureMargins();
+    if (free < EXHAUSTED_BELOW || this.#waiting.size > 0) {
       this.#become("exhausted");
-    } else if (margins < 1 && !this.isFull) {
-      this.#become("full");
     } else if (
-      margins >= AVAILABLE_FROM &&
+      unreserved >= AVAILABLE_FROM &&
       this.isFull &&
       this.#fillBallast() &&
-      this.#freeMargins() >= AVAILABLE_FROM
+      this.#measureMargins().unreserved >= AVAILABLE_FROM
     ) {
       this.#demandedBytes = 0;
-      this.#become("roomy");
+      this.#become("available");
+    } else if (this.isExhausted ? free >= 1 && unreserved < AVAILABLE_FROM : unreserved < 1) {
+      this.#become("full");
     }
   }
 
-  #freeMargins(): number {
+  /** The free space in multiples of the margin, with and without the reservation for the next checkpoint. */
+  #measureMargins(): { readonly free: number; readonly unreserved: number } {
     const { freeBytes, marginBytes } = this.#volume.space();
-    return (freeBytes - this.#demandedBytes - this.#expectedBytes * DISK_BYTES_PER_ENTRY_BYTE) / marginBytes;
+    const leftBytes = freeBytes - this.#demandedBytes - this.#expectedBytes * DISK_BYTES_PER_ENTRY_BYTE;
+    const unreservedBytes = leftBytes - this.#findReservedBytes();
+    this.#marginBytes = marginBytes;
+    this.#spareBytes = unreservedBytes - SPARE_FROM * marginBytes;
+    return { free: leftBytes / marginBytes, unreserved: unreservedBytes / marginBytes };
   }
 
   /** Also detects an exhausted quota, which the free space does not show. */
@@ -191,9 +226,8 @@ export class FolderCapacity implements DiskCapacity {
   }
 
   #become(level: Level): void {
-    const wasFull = this.isFull;
-    this.#level = level;
-    if (this.isFull !== wasFull) {
+    if (level !== this.#level) {
+      this.#level = level;
       this.#attendance?.onChange();
     }
   }

@@ -14,6 +14,7 @@ import { Ballast } from "../disk/ballast.ts";
 import { diskErrorFrom } from "../disk/disk-error.ts";
 import { diskSpaceOf } from "../disk/disk-space.ts";
 import { BALLAST_STEP_BYTES } from "../limits.ts";
+import { isStateIntact } from "../lmdb/scrub.ts";
 import { type FolderEnd, StateFolders } from "../lmdb/state-folders.ts";
 import { checkIdentity, type DataIdentity, readIdentity, writeIdentity } from "./data-identity.ts";
 import { acquireFolderLock, type FolderLock } from "./folder-lock.ts";
@@ -66,7 +67,7 @@ async function prepareFolder(directory: string, identity: DataIdentity, lock: Fo
   if ((await readIdentity(directory)) === undefined) {
     await writeIdentity(directory, identity);
   }
-  const state = await StateFolders.open(directory, lastEndOf(lock));
+  const state = await StateFolders.open(directory, lastEndOf(lock), isStateIntact);
   await syncDirectory(directory);
   return {
     logDirectory: join(directory, "log"),

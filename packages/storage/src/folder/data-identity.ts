@@ -12,10 +12,11 @@ export interface DataIdentity {
 }
 
 /**
- * 2: the log is in files. Releases with LMDB logs reject this format; otherwise they would find no log and start a new
- * one.
+ * Earlier releases reject a later format, which they would misread. 2: the log is in files. 3: state rows have checksums, and log
+ * files have tail copies.
  */
-const FORMAT_VERSION = 2;
+const FORMAT_VERSION = 3;
+const FORMAT_VERSIONS = [1, 2, FORMAT_VERSION];
 const FORMAT_VERSION_LMDB_LOG = 1;
 
 /** Names that a new directory must not contain: a foreign LMDB database, or anything at our own paths. */
@@ -28,7 +29,7 @@ const FOREIGN_NAMES = /^(?:data\.mdb|log|state\.json|state-.*|branches)$/;
 export async function checkIdentity(directory: string, expected: DataIdentity): Promise<void> {
   const found = await readIdentity(directory);
   const wanted = identityText(expected);
-  if (found !== undefined && found !== wanted && found !== identityText(expected, FORMAT_VERSION_LMDB_LOG)) {
+  if (found !== undefined && !FORMAT_VERSIONS.some((version) => found === identityText(expected, version))) {
     throw new KvorumError("data_mismatch", `${directory} belongs to ${found.trim()}, expected ${wanted.trim()}`, {
       details: { found, expected: wanted },
     });
@@ -62,7 +63,7 @@ async function checkNew(directory: string): Promise<void> {
     const what = names.includes("data.mdb")
       ? "an LMDB database of another program"
       : "something else where kvorum's data goes";
-    throw new KvorumError("data_mismatch", `${directory} holds ${what} (${names.join(", ")}); name another folder`);
+    throw new KvorumError("data_mismatch", `${directory} holds ${what} (${names.join(", ")}); name another directory`);
   }
 }
 

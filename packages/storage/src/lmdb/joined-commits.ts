@@ -2,12 +2,12 @@
 // row, and the next entry touches the same inner pages.
 //
 // A killed process loses uncommitted changes and replays them from the log. The store commits before exposing the
-// state, so no observed data is rolled back. The exception is a full disk, when changes are held in memory and read
-// from there.
+// state, so no observed data is rolled back. The exceptions are a full disk and a frozen file, when changes are held in
+// memory and read from there.
 import { isMainThread } from "node:worker_threads";
 import { mustExist } from "@kvorum/base";
 import type { Database } from "lmdb";
-import { JOINED_BYTES_MAX, JOINED_STORES_MAX } from "../limits.ts";
+import { JOINED_BYTES_MAX, JOINED_STORES_MAX, THAW_COMMIT_ROWS } from "../limits.ts";
 import type { BinaryDatabase } from "./environment.ts";
 import { loadLmdb } from "./load-lmdb.ts";
 import type { SparePages } from "./spare-pages.ts";
@@ -17,6 +17,8 @@ export interface RowChange {
   readonly key: Uint8Array;
   /** Null: the row is removed. */
   readonly value: Uint8Array | null;
+  /** The key is above all others of its table, so LMDB can fill its pages completely. */
+  readonly isAppend?: true;
 }
 
 /** Commits within the call, or aborts when it is given ABORT. */
@@ -46,15 +48,53 @@ export class JoinedCommits {
    */
   #changes: RowChange[] = [];
   #sizeBytes = 0;
+  /** While frozen: the positions in #changes at which a transaction ended. Null: not frozen. */
+  #frozenEnds: number[] | null = null;
 
   constructor(environment: BinaryDatabase, spare: SparePages) {
     this.#environment = environment;
     this.#spare = spare;
   }
 
-  /** The last commit found no space. Its changes are seen only inside `transact`. */
+  /** The last commit found no space, or a frozen file. Its changes are seen only inside `transact`. */
   get isHeld(): boolean {
     return this.#isHeld;
+  }
+
+  get isFrozen(): boolean {
+    return this.#frozenEnds !== null;
+  }
+
+  get uncommittedBytes(): number {
+    return this.#sizeBytes;
+  }
+
+  /** Commits, and holds all later changes, so that the file keeps these rows. @returns false if that commit found no space */
+  freeze(): boolean {
+    this.commit();
+    this.#frozenEnds = this.#isHeld ? null : [];
+    return this.isFrozen;
+  }
+
+  /** Commits what was held. One commit of it all might not find the space that it must reserve. */
+  thaw(): void {
+    const changes = this.#changes;
+    const ends = [...(this.#frozenEnds ?? []), changes.length];
+    this.#frozenEnds = null;
+    this.abort();
+    let start = 0;
+    for (const end of ends) {
+      if (end - start >= THAW_COMMIT_ROWS || end === changes.length) {
+        const part = changes.slice(start, end);
+        start = end;
+        this.transact(() => {
+          for (const change of part) {
+            this.change(change);
+          }
+        });
+        this.commit();
+      }
+    }
   }
 
   /** All of its changes stay, or none if it throws. */
@@ -62,6 +102,9 @@ export class JoinedCommits {
     try {
       return this.#attempt(work);
     } finally {
+      if (this.#frozenEnds !== null && this.#changes.length > (this.#frozenEnds.at(-1) ?? 0)) {
+        this.#frozenEnds.push(this.#changes.length);
+      }
       if ((this.#sizeBytes >= JOINED_BYTES_MAX && !this.#isHeld) || !mayStayOpen()) {
         this.commit();
       }
@@ -100,8 +143,14 @@ export class JoinedCommits {
 
   /** Call inside `transact`, where lmdb-js applies the change synchronously, so its promise can be ignored. */
   change(change: RowChange): void {
-    const { table, key, value } = change;
-    void (value === null ? table.remove(key) : table.put(key, value));
+    const { table, key, value, isAppend } = change;
+    if (value === null) {
+      void table.remove(key);
+    } else if (isAppend) {
+      table.putSync(key, value, { append: true });
+    } else {
+      void table.put(key, value);
+    }
     this.#changes.push(change);
     this.#sizeBytes += key.length + (value?.length ?? 0);
   }
@@ -111,7 +160,7 @@ export class JoinedCommits {
     if (this.#end === undefined && !this.#isHeld) {
       return;
     }
-    this.#isHeld = !this.#spare.reserve({ rows: this.#changes.length, sizeBytes: this.#sizeBytes });
+    this.#isHeld = this.isFrozen || !this.#spare.reserve({ rows: this.#changes.length, sizeBytes: this.#sizeBytes });
     if (!this.#isHeld) {
       this.#resume();
       this.#takeChanges();

@@ -3,19 +3,36 @@
 //
 // Commits are not synced (noSync). The state is rebuilt from its checkpoint and the log, so a power failure costs a
 // replay, not data. After a process kill, the page cache still holds every commit intact.
+import { constants, copyFile, truncate } from "node:fs/promises";
 import { join } from "node:path";
-import { compareBytes } from "@kvorum/base";
+import { compareBytes, type KvorumError } from "@kvorum/base";
 import type { StateReader, StateTable } from "@kvorum/kv";
+import { type StateUsage, stateCorrupt } from "@kvorum/replica";
 import type { Database, RangeOptions, Transaction } from "lmdb";
+import { diskErrorFrom } from "../disk/disk-error.ts";
 import type { FolderCapacity } from "../disk/folder-capacity.ts";
 import { syncFile } from "../disk/synced-file.ts";
+import { PAGE_SIZE_BYTES } from "../limits.ts";
+import { TABLES } from "../snapshot-rows.ts";
 import { COPIED_ENCODING } from "./copied-encoding.ts";
 import { type BinaryDatabase, closeEnvironment, openEnvironment } from "./environment.ts";
 import { JoinedCommits } from "./joined-commits.ts";
+import { verifiedValue, withRowChecksum } from "./row-checksum.ts";
 import { SparePages } from "./spare-pages.ts";
+import { DATA_FILE, markCorrupt } from "./state-folders.ts";
 
 type Tables = Readonly<Record<StateTable, Database<Uint8Array, Uint8Array>>>;
 type RangeBounds = Parameters<StateReader["range"]>[1];
+
+/** Format 3 has other table names than format 2, whose rows have no checksums. */
+const CHECKSUMMED_SUFFIX = ".3";
+
+export interface StateEnvironmentOptions {
+  readonly directory: string;
+  readonly capacity: FolderCapacity;
+  /** Called before a read throws this error. */
+  readonly onCorrupt: (error: KvorumError) => void;
+}
 
 /** One use of a read transaction, which lmdb-js may share among several. */
 export interface SnapshotHandle {
@@ -24,6 +41,9 @@ export interface SnapshotHandle {
 
 export class StateEnvironment {
   readonly directory: string;
+  /** False for a state of an earlier release, until it is rewritten. */
+  readonly hasChecksums: boolean;
+  readonly #onCorrupt: StateEnvironmentOptions["onCorrupt"];
   readonly #environment: BinaryDatabase;
   readonly #tables: Tables;
   readonly #spare: SparePages;
@@ -33,10 +53,12 @@ export class StateEnvironment {
   #onUnused: (() => void) | undefined;
   #closing: Promise<void> | undefined;
 
-  private constructor(directory: string, environment: BinaryDatabase, tables: Tables, capacity: FolderCapacity) {
+  private constructor({ directory, capacity, onCorrupt }: StateEnvironmentOptions, environment: BinaryDatabase) {
     this.directory = directory;
+    this.#onCorrupt = onCorrupt;
     this.#environment = environment;
-    this.#tables = tables;
+    this.hasChecksums = !hasTable(environment, "meta");
+    this.#tables = openTables(environment, this.hasChecksums ? CHECKSUMMED_SUFFIX : "");
     this.#spare = new SparePages(environment, directory, capacity);
     this.#commits = new JoinedCommits(environment, this.#spare);
   }
@@ -46,21 +68,15 @@ export class StateEnvironment {
    * @throws KvorumError data_corrupt — the file is damaged
    * @throws KvorumError disk_full, disk_failed — the operating system refused
    */
-  static async open(directory: string, capacity: FolderCapacity): Promise<StateEnvironment> {
-    const environment = openEnvironment({ directory, noSync: true });
+  static async open(options: StateEnvironmentOptions): Promise<StateEnvironment> {
+    let environment: BinaryDatabase | undefined;
     try {
-      const tables = {
-        records: environment.openDB({ name: "records", ...COPIED_ENCODING }),
-        databases: environment.openDB({ name: "databases", ...COPIED_ENCODING }),
-        queue: environment.openDB({ name: "queue", ...COPIED_ENCODING }),
-        timers: environment.openDB({ name: "timers", ...COPIED_ENCODING }),
-        dedup: environment.openDB({ name: "dedup", ...COPIED_ENCODING }),
-        meta: environment.openDB({ name: "meta", ...COPIED_ENCODING }),
-      };
-      return new StateEnvironment(directory, environment, tables, capacity);
+      environment = openEnvironment({ directory: options.directory, noSync: true });
+      return new StateEnvironment(options, environment);
     } catch (error) {
-      await closeEnvironment(environment);
-      throw error;
+      await (environment && closeEnvironment(environment));
+      const failure = diskErrorFrom(error, { attempt: "open the state", directory: options.directory });
+      throw failure.code === "data_corrupt" ? corruptionIn(options.directory, failure.message) : failure;
     }
   }
 
@@ -69,17 +85,30 @@ export class StateEnvironment {
     return this.#commits.isHeld;
   }
 
+  get isFrozen(): boolean {
+    return this.#commits.isFrozen;
+  }
+
+  get uncommittedBytes(): number {
+    return this.#commits.uncommittedBytes;
+  }
+
+  get usage(): StateUsage {
+    const pages = Object.values(this.#tables).reduce((sum, table) => sum + pagesOf(table.getStats()), 0);
+    return { sizeBytes: this.usedBytes, inUseBytes: pages * PAGE_SIZE_BYTES };
+  }
+
   /** The size of a copy. */
   get usedBytes(): number {
     return this.#spare.usedBytes;
   }
 
   countRows(table: StateTable): number {
-    return entryCountOf(this.#tables[table].getStats());
+    return statisticOf(this.#tables[table].getStats(), "entryCount");
   }
 
   countAllRows(): number {
-    return Object.values(this.#tables).reduce((sum, table) => sum + entryCountOf(table.getStats()), 0);
+    return Object.values(this.#tables).reduce((sum, table) => sum + statisticOf(table.getStats(), "entryCount"), 0);
   }
 
   /** `get` and `range` see its changes at once; snapshots, copies and the file after `commit`. */
@@ -91,8 +120,23 @@ export class StateEnvironment {
     this.#commits.commit();
   }
 
+  /** See JoinedCommits. */
+  freeze(): boolean {
+    return this.#commits.freeze();
+  }
+
+  thaw(): void {
+    this.#commits.thaw();
+  }
+
+  /** @throws KvorumError data_corrupt */
   get(table: StateTable, key: Uint8Array): Uint8Array | undefined {
-    return this.#tables[table].get(key);
+    try {
+      const stored = this.#tables[table].get(key);
+      return stored && this.#valueOf(table, key, stored);
+    } catch (error) {
+      throw this.#readFailure(error);
+    }
   }
 
   range(
@@ -104,8 +148,12 @@ export class StateEnvironment {
     if (compareBytes(bounds.start, bounds.end) < 0) {
       const options =
         snapshot === undefined ? lmdbRange(bounds) : { ...lmdbRange(bounds), transaction: snapshot.transaction };
-      for (const { key, value } of this.#tables[table].getRange(options)) {
-        pairs.push([key, value]);
+      try {
+        for (const { key, value } of this.#tables[table].getRange(options)) {
+          pairs.push([key, this.#valueOf(table, key, value)]);
+        }
+      } catch (error) {
+        throw this.#readFailure(error);
       }
     }
     return pairs;
@@ -113,7 +161,13 @@ export class StateEnvironment {
 
   /** Inside `transact`. */
   put(table: StateTable, key: Uint8Array, value: Uint8Array): void {
-    this.#commits.change({ table: this.#tables[table], key, value });
+    const stored = this.hasChecksums ? withRowChecksum(key, value) : value;
+    this.#commits.change({ table: this.#tables[table], key, value: stored });
+  }
+
+  /** As `put`, in a new environment, for a key above all others of its table. */
+  append(table: StateTable, key: Uint8Array, value: Uint8Array): void {
+    this.#commits.change({ table: this.#tables[table], key, value: withRowChecksum(key, value), isAppend: true });
   }
 
   /** Inside `transact`. */
@@ -126,6 +180,10 @@ export class StateEnvironment {
     const snapshot = { transaction: this.#environment.useReadTransaction() };
     this.#snapshots.add(snapshot);
     return snapshot;
+  }
+
+  get hasSnapshots(): boolean {
+    return this.#snapshots.size > 0;
   }
 
   isOpenSnapshot(snapshot: SnapshotHandle): boolean {
@@ -147,13 +205,18 @@ export class StateEnvironment {
    * one read transaction. Free pages are copied too, because LMDB's compacting copy rejects a file that ever leaked a
    * page.
    */
-  copyTo(directory: string): Promise<void> {
-    return this.#environment.backup(directory, false);
+  async copyTo(directory: string): Promise<void> {
+    if (!this.isFrozen) {
+      return await this.#environment.backup(directory, false);
+    }
+    // LMDB's copy would wait for the transaction that holds the changes.
+    await copyFile(join(this.directory, DATA_FILE), join(directory, DATA_FILE), constants.COPYFILE_FICLONE);
+    await truncate(join(directory, DATA_FILE), this.usedBytes);
   }
 
   async flush(): Promise<void> {
     this.commit();
-    await syncFile(join(this.directory, "data.mdb"));
+    await syncFile(join(this.directory, DATA_FILE));
   }
 
   /** Resolves when no snapshot is open any more. */
@@ -171,6 +234,24 @@ export class StateEnvironment {
     return this.#closing;
   }
 
+  #valueOf(table: StateTable, key: Uint8Array, stored: Uint8Array): Uint8Array {
+    const value = this.hasChecksums ? verifiedValue(key, stored) : stored;
+    if (value === null) {
+      throw stateCorrupt(`read the state in ${this.directory}: a row of table ${table} fails its checksum`);
+    }
+    return value;
+  }
+
+  #readFailure(error: unknown): unknown {
+    const { code, message } = diskErrorFrom(error, { attempt: "read the state", directory: this.directory });
+    if (code !== "data_corrupt") {
+      return error;
+    }
+    const corruption = corruptionIn(this.directory, message);
+    this.#onCorrupt(corruption);
+    return corruption;
+  }
+
   async #closeOnce(): Promise<void> {
     for (const snapshot of this.#snapshots) {
       this.closeSnapshot(snapshot);
@@ -180,6 +261,22 @@ export class StateEnvironment {
   }
 }
 
+function corruptionIn(directory: string, message: string): KvorumError {
+  markCorrupt(directory);
+  return stateCorrupt(message);
+}
+
+function hasTable(environment: BinaryDatabase, name: string): boolean {
+  // lmdb-js has no type for `create`, nor for the result without the table.
+  const options = { name, create: false, ...COPIED_ENCODING };
+  return (environment.openDB(options) as unknown) !== undefined;
+}
+
+function openTables(environment: BinaryDatabase, suffix: string): Tables {
+  const tables = TABLES.map((table) => [table, environment.openDB({ name: table + suffix, ...COPIED_ENCODING })]);
+  return Object.fromEntries(tables) as Tables;
+}
+
 /** LMDB walks from `start` on: under reverse that is the upper bound, which is excluded here, and the lower one is not. */
 function lmdbRange({ start, end, limit, reverse }: RangeBounds): RangeOptions {
   return reverse
@@ -187,7 +284,14 @@ function lmdbRange({ start, end, limit, reverse }: RangeBounds): RangeOptions {
     : { start, end, limit };
 }
 
+function pagesOf(stats: object): number {
+  return ["treeBranchPageCount", "treeLeafPageCount", "overflowPages"].reduce(
+    (sum, name) => sum + statisticOf(stats, name),
+    0,
+  );
+}
+
 /** lmdb-js has no type for its statistics. */
-function entryCountOf(stats: object): number {
-  return "entryCount" in stats && typeof stats.entryCount === "number" ? stats.entryCount : 0;
+function statisticOf(stats: object, name: string): number {
+  return Number(Reflect.get(stats, name));
 }

@@ -3,17 +3,22 @@
 //   state-<n>       the LMDB environment in use, not flushed: a power failure may tear it
 //   checkpoint-<n>  a flushed copy of it; the log is compacted only up to this copy
 //   state.json      names the current ones, replaced atomically; any others are crash leftovers
+//   damaged         a state and its checkpoint that were both corrupt, kept until a peer's state is installed
 //
-// Torn writes cannot be detected in the file, so state.json records the boot in which the state was last known good.
-// After an unclean shutdown and a reboot, the checkpoint replaces the state.
-import { constants, copyFile, mkdir, readdir, readFile, rm } from "node:fs/promises";
+// Torn writes cannot be detected in the file, so state.json records the boot and the volume in which the state was last
+// known good. After an unclean shutdown with a change of either, or after corruption was found, the checkpoint replaces the state.
+import { existsSync, writeFileSync } from "node:fs";
+import { constants, copyFile, mkdir, readdir, readFile, rename, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { assert, isError, KvorumError } from "@kvorum/base";
-import { isThisBoot, readBootId, syncDirectory } from "@kvorum/runtime/platform";
+import { isThisBoot, readBootId, readVolumeId, syncDirectory } from "@kvorum/runtime/platform";
 import { replaceFile, syncFile } from "../disk/synced-file.ts";
 
 const POINTER_FILE = "state.json";
-const DATA_FILE = "data.mdb";
+export const DATA_FILE = "data.mdb";
+/** An empty file in the directory of a state that failed a checksum. */
+const CORRUPT_FILE = "corrupt";
+const DAMAGED_DIRECTORY = "damaged";
 const FORMAT_VERSION = 1;
 const NO_BOOT = "none";
 const FOLDER_NAME = /^(state|checkpoint)-(\d+)$/;
@@ -21,9 +26,11 @@ const FOLDER_NAME = /^(state|checkpoint)-(\d+)$/;
 interface StatePointer {
   /** The name of the active directory. */
   readonly state: string;
-  /** The name of the checkpoint directory; null until the first checkpoint. */
+  /** The name of the checkpoint directory; null until the first checkpoint. The state's own while that is frozen. */
   readonly checkpoint: string | null;
   readonly bootId: string | null;
+  /** Absent in the files of 5b771b4 and earlier. */
+  readonly volumeId?: string | undefined;
 }
 
 /** How the state was found. */
@@ -34,11 +41,23 @@ export type StateOrigin =
   | "created"
   /** It could not be trusted: taken back to its checkpoint. */
   | "restored"
-  /** It could not be trusted, and there was no checkpoint: empty. */
+  /** It could not be trusted, and there was no intact checkpoint: empty. */
   | "lost";
 
 /** How the previous process ended: flushed and closed, killed during this boot, or neither. */
 export type FolderEnd = "closed" | "killed" | "unknown";
+
+/** Reads all rows of the environment in a directory. */
+type IsIntact = (directory: string) => Promise<boolean>;
+
+/** Makes the next open replace the state in this directory. Never throws: at worst the corruption is found again. */
+export function markCorrupt(stateDirectory: string): void {
+  try {
+    writeFileSync(join(stateDirectory, CORRUPT_FILE), "");
+  } catch {
+    // The disk is full or read-only.
+  }
+}
 
 export class StateFolders {
   readonly #directory: string;
@@ -58,16 +77,17 @@ export class StateFolders {
    * Finds or creates the state in a data directory that this process has locked, and removes crash leftovers.
    * @throws KvorumError data_corrupt — state.json is damaged
    */
-  static async open(directory: string, lastEnd: FolderEnd): Promise<StateFolders> {
-    const found = await readPointer(directory);
-    const origin = originOf(found, lastEnd);
+  static async open(directory: string, lastEnd: FolderEnd, isIntact: IsIntact): Promise<StateFolders> {
+    const stored = await readPointer(directory);
+    const isCorrupt = stored !== undefined && existsSync(join(directory, stored.state, CORRUPT_FILE));
+    const found = stored && (await withUsableCheckpoint(directory, stored, isCorrupt ? isIntact : null));
+    const origin = originOf(directory, found, isCorrupt ? "unknown" : lastEnd);
     const pointer = await preparePointer(directory, found, origin);
     if (found === undefined || pointerText(found) !== pointerText(pointer)) {
       await replaceFile(join(directory, POINTER_FILE), pointerText(pointer));
     }
-    const folders = new StateFolders(directory, origin, pointer);
-    await folders.#removeLeftovers();
-    return folders;
+    await removeOthers(directory, pointer);
+    return new StateFolders(directory, origin, pointer);
   }
 
   /** The directory of the active LMDB environment. */
@@ -113,20 +133,68 @@ export class StateFolders {
     await rm(path, { recursive: true, force: true });
   }
 
-  async #removeLeftovers(): Promise<void> {
-    for (const name of await readdir(this.#directory)) {
-      if (FOLDER_NAME.test(name) && name !== this.#pointer.state && name !== this.#pointer.checkpoint) {
-        await rm(join(this.#directory, name), { recursive: true, force: true });
-      }
+  /** Once a peer's state has replaced them. */
+  removeDamaged(): Promise<void> {
+    return rm(join(this.#directory, DAMAGED_DIRECTORY), { recursive: true, force: true });
+  }
+}
+
+/**
+ * Returns a pointer whose checkpoint, if any, is separate from the state.
+ * @param isIntact for a corrupt state. If its checkpoint is corrupt too, both are set aside.
+ */
+async function withUsableCheckpoint(
+  directory: string,
+  found: StatePointer,
+  isIntact: IsIntact | null,
+): Promise<StatePointer> {
+  const { state, checkpoint } = found;
+  const save = async (pointer: StatePointer): Promise<StatePointer> => {
+    await replaceFile(join(directory, POINTER_FILE), pointerText(pointer));
+    return pointer;
+  };
+  if (isIntact !== null && (checkpoint === null || !(await isIntact(join(directory, checkpoint))))) {
+    const damaged = join(directory, DAMAGED_DIRECTORY);
+    const pointer = await save({ ...found, checkpoint: null, bootId: NO_BOOT });
+    await rm(damaged, { recursive: true, force: true });
+    // Without a checkpoint the log is complete, and nothing needs to be kept.
+    for (const name of checkpoint === null ? [] : new Set([state, checkpoint])) {
+      await mkdir(damaged, { recursive: true });
+      await (existsSync(join(directory, name)) && rename(join(directory, name), join(damaged, name)));
+    }
+    return pointer;
+  }
+  if (checkpoint !== state) {
+    return found;
+  }
+  // The process ended while the state was frozen.
+  const copy = `checkpoint-${numberOf(state) + 1}`;
+  await removeOthers(directory, found);
+  await copyData(join(directory, state), join(directory, copy));
+  await flushData(join(directory, copy));
+  return await save({ ...found, checkpoint: copy });
+}
+
+async function removeOthers(directory: string, { state, checkpoint }: StatePointer): Promise<void> {
+  for (const name of await readdir(directory)) {
+    if (FOLDER_NAME.test(name) && name !== state && name !== checkpoint) {
+      await rm(join(directory, name), { recursive: true, force: true });
     }
   }
 }
 
-function originOf(found: StatePointer | undefined, lastEnd: FolderEnd): StateOrigin {
+async function copyData(from: string, to: string): Promise<void> {
+  await mkdir(to, { recursive: true });
+  await copyFile(join(from, DATA_FILE), join(to, DATA_FILE), constants.COPYFILE_FICLONE);
+}
+
+function originOf(directory: string, found: StatePointer | undefined, lastEnd: FolderEnd): StateOrigin {
   if (found === undefined) {
     return "created";
   }
-  if (lastEnd === "closed" || (lastEnd === "killed" && isThisBoot(found.bootId))) {
+  const isSameVolume = found.volumeId === undefined || found.volumeId === readVolumeId(directory);
+  const isCached = lastEnd === "killed" && isThisBoot(found.bootId) && isSameVolume;
+  if (found.bootId !== NO_BOOT && (lastEnd === "closed" || isCached)) {
     return "kept";
   }
   return found.checkpoint === null ? "lost" : "restored";
@@ -139,8 +207,9 @@ async function preparePointer(
   origin: StateOrigin,
 ): Promise<StatePointer> {
   const bootId = readBootId();
+  const volumeId = readVolumeId(directory);
   if (found !== undefined && origin === "kept") {
-    return isThisBoot(found.bootId) ? found : { ...found, bootId };
+    return { ...found, bootId: isThisBoot(found.bootId) ? found.bootId : bootId, volumeId };
   }
   if (found !== undefined) {
     // The state that is not trusted goes first: a full disk has no space for two. Without a boot it stays distrusted after a crash here.
@@ -153,10 +222,9 @@ async function preparePointer(
   await rm(join(directory, state), { recursive: true, force: true });
   await mkdir(join(directory, state));
   if (checkpoint !== null) {
-    const target = join(directory, state, DATA_FILE);
-    await copyFile(join(directory, checkpoint, DATA_FILE), target, constants.COPYFILE_FICLONE);
+    await copyData(join(directory, checkpoint), join(directory, state));
   }
-  return { state, checkpoint, bootId };
+  return { state, checkpoint, bootId, volumeId };
 }
 
 async function flushData(directory: string): Promise<void> {
@@ -182,12 +250,12 @@ function parsePointer(path: string, text: string): StatePointer {
   try {
     fields = JSON.parse(text);
   } catch (error) {
-    throw new KvorumError("data_corrupt", `${path} is no JSON: ${text}`, { cause: error });
+    throw new KvorumError("data_corrupt", `${path} is not JSON: ${text}`, { cause: error });
   }
   if (!isPointer(fields)) {
     throw new KvorumError("data_corrupt", `${path} does not name a state of format ${FORMAT_VERSION}: ${text}`);
   }
-  return { state: fields.state, checkpoint: fields.checkpoint, bootId: fields.bootId };
+  return { state: fields.state, checkpoint: fields.checkpoint, bootId: fields.bootId, volumeId: fields.volumeId };
 }
 
 function isPointer(fields: unknown): fields is StatePointer {

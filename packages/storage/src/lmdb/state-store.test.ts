@@ -3,6 +3,7 @@ import { FolderCapacity } from "../disk/folder-capacity.ts";
 import { volumeOf } from "../disk/folder-volume.ts";
 import { stateStoreContract } from "../testing/state-store-contract.ts";
 import { createTemporaryFolder } from "../testing/temporary-folder.ts";
+import { isStateIntact } from "./scrub.ts";
 import { StateFolders } from "./state-folders.ts";
 import { LmdbStateStore } from "./state-store.ts";
 
@@ -12,7 +13,7 @@ stateStoreContract("lmdb", async () => {
   return {
     open: async () => {
       state = await LmdbStateStore.open(
-        await StateFolders.open(folder.path, "closed"),
+        await StateFolders.open(folder.path, "closed", isStateIntact),
         new FolderCapacity(volumeOf(folder.path)),
       );
       return state;

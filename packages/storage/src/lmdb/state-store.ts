@@ -1,5 +1,5 @@
-// The applied state in LMDB: three trees in one environment (state-environment.ts), written synchronously, and a
-// flushed checkpoint that survives power failure (state-folders.ts).
+// The applied state in LMDB: six tables in one environment (state-environment.ts), written synchronously, and a
+// flushed checkpoint that survives power failure (checkpoints.ts).
 //
 // Reads share LMDB's read transaction for the current event loop iteration, which only this store's commits renew.
 // `read` and `transact` are synchronous and never nest, so each `read` sees one snapshot.
@@ -8,16 +8,34 @@ import { closeSync, fdatasyncSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { assert, type KvorumError } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
-import { isOutOfSpace, outOfSpace, type StateInstall, type StateSnapshot, type StateStore } from "@kvorum/replica";
+import {
+  isOutOfSpace,
+  outOfSpace,
+  type StateInstall,
+  type StateSnapshot,
+  type StateStore,
+  type StateUsage,
+} from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
-import { diskErrorFrom, isRefusedWrite } from "../disk/disk-error.ts";
+import { diskErrorFrom } from "../disk/disk-error.ts";
 import type { FolderCapacity } from "../disk/folder-capacity.ts";
-import { JOINED_MS_MAX, NEW_ENVIRONMENT_BYTES } from "../limits.ts";
+import {
+  FROZEN_BYTES_MAX,
+  JOINED_MS_MAX,
+  NEW_ENVIRONMENT_BYTES,
+  SCAN_STEP_BYTES,
+  SPACE_CHECK_BYTES,
+} from "../limits.ts";
+import { snapshotRows } from "../snapshot-rows.ts";
 import { assertStateKey, assertSynchronous, StateGuard } from "../state-guard.ts";
 import { StoreStatus } from "../store-status.ts";
+import { Checkpoints } from "./checkpoints.ts";
+import { forAllRows, type ReadRows } from "./scrub.ts";
 import { StateEnvironment } from "./state-environment.ts";
-import type { StateFolders } from "./state-folders.ts";
+import { DATA_FILE, type StateFolders } from "./state-folders.ts";
 import { LmdbStateInstall } from "./state-install.ts";
+import { StateMaintenance } from "./state-maintenance.ts";
+import { StateRewrite, type TableChange } from "./state-rewrite.ts";
 import { LmdbStateSnapshot } from "./state-snapshot.ts";
 
 /**
@@ -32,7 +50,17 @@ export class LmdbStateStore implements StateStore {
   readonly #status: StoreStatus;
   readonly #writer: StateWriter;
   readonly #guard = new StateGuard();
+  readonly #checkpoints: Checkpoints;
+  readonly #maintenance: StateMaintenance;
   #environment: StateEnvironment;
+  #usage: StateUsage;
+  /** Written since #usage was measured. */
+  #unmeasuredBytes = 0;
+  #rewrite: StateRewrite | undefined;
+  /** Of the running transaction, while a rewrite is in flight. */
+  #changes: TableChange[] = [];
+  /** Checkpoints, installs and rewrites that are queued or running. */
+  #folderJobs = 0;
   #install: LmdbStateInstall | undefined;
   #isCheckpointing = false;
   /** Runs while transactions wait for their commit (joined-commits.ts). */
@@ -43,11 +71,31 @@ export class LmdbStateStore implements StateStore {
   readonly #retired = new Set<StateEnvironment>();
   #closing: Promise<void> | undefined;
 
-  private constructor(folders: StateFolders, environment: StateEnvironment, capacity: FolderCapacity) {
+  private constructor(
+    folders: StateFolders,
+    environment: StateEnvironment,
+    capacity: FolderCapacity,
+    status: StoreStatus,
+  ) {
     this.capacity = capacity;
     this.#folders = folders;
     this.#environment = environment;
-    this.#status = new StoreStatus(`state store of ${folders.stateDirectory}`);
+    this.#status = status;
+    this.#usage = environment.usage;
+    this.#checkpoints = new Checkpoints(folders, capacity);
+    // A job that is running has its space already.
+    capacity.reserve(() =>
+      this.#folderJobs > 0 ? 0 : Math.max(0, this.#usage.sizeBytes - this.#checkpoints.sizeBytes),
+    );
+    this.#maintenance = new StateMaintenance({
+      capacity,
+      readRows: this.#readRows,
+      measure: () => this.#measure(),
+      hasChecksums: () => this.#environment.hasChecksums,
+      isBusy: () => this.#folderJobs > 0 || this.#install !== undefined || this.#environment.hasSnapshots,
+      rewrite: () => this.#enqueue(() => this.#rewriteState()),
+      onError: (error) => this.#fail(error, "maintain the state"),
+    });
     this.#writer = {
       get: (table, key) => {
         this.#guard.assertReading();
@@ -58,8 +106,8 @@ export class LmdbStateStore implements StateStore {
         this.#guard.assertReading();
         return this.#environment.range(table, bounds);
       },
-      put: (table, key, value) => this.#change(key, () => this.#environment.put(table, key, value)),
-      remove: (table, key) => this.#change(key, () => this.#environment.remove(table, key)),
+      put: (table, key, value) => this.#change({ table, key, value }),
+      remove: (table, key) => this.#change({ table, key, value: null }),
     };
   }
 
@@ -68,11 +116,15 @@ export class LmdbStateStore implements StateStore {
    * @throws KvorumError disk_full, disk_failed — the operating system refused
    */
   static async open(folders: StateFolders, capacity: FolderCapacity): Promise<LmdbStateStore> {
-    try {
-      return new LmdbStateStore(folders, await StateEnvironment.open(folders.stateDirectory, capacity), capacity);
-    } catch (error) {
-      throw diskErrorFrom(error, { attempt: "open the state", directory: folders.stateDirectory });
-    }
+    const directory = folders.stateDirectory;
+    const status = new StoreStatus(`state store of ${directory}`);
+    const environment = await StateEnvironment.open({ directory, capacity, onCorrupt: (error) => status.fail(error) });
+    return new LmdbStateStore(folders, environment, capacity, status);
+  }
+
+  get usage(): StateUsage {
+    this.#status.assertUsable();
+    return this.#usage;
   }
 
   get rowsEstimated(): number {
@@ -106,7 +158,7 @@ export class LmdbStateStore implements StateStore {
     assert(!this.#isCheckpointing, "one checkpoint at a time");
     this.#isCheckpointing = true;
     try {
-      await this.#inTurn(() => this.#takeCheckpoint());
+      await this.#enqueue(() => this.#takeCheckpoint());
     } catch (error) {
       throw this.#fail(error, "checkpoint the state");
     } finally {
@@ -119,7 +171,9 @@ export class LmdbStateStore implements StateStore {
     return this.#guard.run("reading", () => {
       this.#commit();
       if (this.#environment.isHeld) {
-        throw outOfSpace(`open a snapshot of ${this.#environment.directory}: no room for its last changes`);
+        throw outOfSpace(
+          `open a snapshot of ${this.#environment.directory}: not enough free space for its last changes`,
+        );
       }
       return new LmdbStateSnapshot(this.#environment, this.#guard);
     });
@@ -131,10 +185,10 @@ export class LmdbStateStore implements StateStore {
     const install = new LmdbStateInstall({
       open: async () => {
         await this.capacity.untilFits(2 * NEW_ENVIRONMENT_BYTES);
-        return await StateEnvironment.open(await this.#folders.create("state"), this.capacity);
+        return await this.#createEnvironment();
       },
       checkSpace: (environment) => this.#checkSpaceToReceive(environment),
-      takeIn: (environment) => this.#inTurn(() => this.#takeIn(environment)),
+      takeIn: (environment) => this.#enqueue(() => this.#takeIn(environment)),
       discard: (environment) => this.#discard(environment),
       fail: (error, attempt) => this.#fail(error, attempt),
       onEnd: () => {
@@ -146,10 +200,15 @@ export class LmdbStateStore implements StateStore {
     return install;
   }
 
+  /** One step of the background work, which a timer also starts. Resolves when a rewrite that it started has ended. */
+  maintain(): Promise<void> {
+    return this.#maintenance.step();
+  }
+
   /** Flushes what is committed, for a process that is exiting. @throws if the store has failed or the flush does */
   flushSync(): void {
     this.#status.assertUsable();
-    const file = openSync(join(this.#environment.directory, "data.mdb"), "r+");
+    const file = openSync(join(this.#environment.directory, DATA_FILE), "r+");
     try {
       fdatasyncSync(file);
     } finally {
@@ -162,21 +221,92 @@ export class LmdbStateStore implements StateStore {
     return this.#closing;
   }
 
+  readonly #readRows: ReadRows = (after) => this.read((reader) => snapshotRows(reader, after, SCAN_STEP_BYTES));
+
+  #measure(): StateUsage {
+    this.#unmeasuredBytes = 0;
+    this.#usage = this.#environment.usage;
+    return this.#usage;
+  }
+
+  async #createEnvironment(): Promise<StateEnvironment> {
+    const directory = await this.#folders.create("state");
+    const onCorrupt = (error: KvorumError): void => void this.#status.fail(error);
+    return await StateEnvironment.open({ directory, capacity: this.capacity, onCorrupt });
+  }
+
   async #takeCheckpoint(): Promise<void> {
-    const previous = this.#folders.checkpointDirectory;
+    const environment = this.#environment;
+    this.#assertFits(environment.usedBytes - this.#checkpoints.sizeBytes, "checkpoint");
+    // A corrupt state must not replace the checkpoint from which it can be repaired.
+    await forAllRows(this.#readRows);
     this.#commit();
-    await this.#putCopyInPlace(this.#environment, {});
-    if (previous !== undefined) {
-      await this.#folders.remove(previous);
+    const { usedBytes } = environment;
+    const { sizeBytes } = this.#checkpoints;
+    this.#assertFits(usedBytes - sizeBytes, "checkpoint");
+    if (sizeBytes === 0 || this.capacity.fitsEasily(usedBytes)) {
+      await this.#checkpoints.writeBeside(environment);
+    } else {
+      await this.#checkpoints.giveUp(environment);
+      await this.#restoreCheckpoint();
     }
   }
 
-  /** A received state comes with its checkpoint: the one of the old state must not be taken for it after a power cut. */
+  /** Needs no more space than the old checkpoint frees, so that deleting data leads out of a full disk. */
+  async #rewriteState(): Promise<void> {
+    const { inUseBytes } = this.#measure();
+    const isTight = !this.capacity.fitsEasily(2 * inUseBytes);
+    if (isTight) {
+      this.#assertFits(inUseBytes + NEW_ENVIRONMENT_BYTES - this.#checkpoints.sizeBytes, "rewrite");
+      await this.#checkpoints.giveUp(this.#environment);
+    }
+    try {
+      await this.#copyAndSwitch(isTight);
+    } finally {
+      await this.#restoreCheckpoint();
+    }
+  }
+
+  async #copyAndSwitch(isTight: boolean): Promise<void> {
+    const rewrite = new StateRewrite(await this.#createEnvironment());
+    const { target } = rewrite;
+    this.#rewrite = rewrite;
+    try {
+      await rewrite.copy((after) => {
+        if (this.#closing !== undefined || this.#install !== undefined) {
+          throw outOfSpace("the rewrite of the state was abandoned");
+        }
+        return this.#readRows(after);
+      });
+      this.#commit();
+      await (isTight ? this.#checkpoints.giveUp(target) : this.#checkpoints.writeBeside(target));
+    } catch (error) {
+      this.#rewrite = undefined;
+      await (target.directory === this.#folders.stateDirectory ? target.close() : this.#discard(target));
+      throw error;
+    }
+    this.#rewrite = undefined;
+    const retired = this.#switchTo(target);
+    // Otherwise the disk would count as full until the old file is gone.
+    await (isTight && retired);
+  }
+
+  async #restoreCheckpoint(): Promise<void> {
+    await this.#checkpoints.restore(this.#environment);
+    this.#commit();
+  }
+
+  #assertFits(bytes: number, attempt: string): void {
+    if (!this.capacity.fits(bytes)) {
+      throw outOfSpace(`${attempt} the state in ${this.#environment.directory}: ${bytes} more bytes must be free`);
+    }
+  }
+
+  /** A received state comes with its checkpoint: that of the old state must not be restored after a power failure. */
   async #takeIn(environment: StateEnvironment): Promise<void> {
-    const replaced = { environment: this.#environment, checkpoint: this.#folders.checkpointDirectory };
     try {
       environment.commit();
-      await this.#putCopyInPlace(environment, { state: environment.directory });
+      await this.#checkpoints.writeBeside(environment);
     } catch (error) {
       if (isOutOfSpace(error)) {
         this.capacity.demand(RETRY_SPACE_FACTOR * environment.usedBytes);
@@ -184,55 +314,27 @@ export class LmdbStateStore implements StateStore {
       }
       throw error;
     }
+    void this.#switchTo(environment);
+    await this.#folders.removeDamaged();
+  }
+
+  /** @returns resolves when the old environment is removed, after its snapshots; a failure leaves it to the next open */
+  #switchTo(environment: StateEnvironment): Promise<void> {
+    const replaced = this.#environment;
     this.#commit();
     this.#environment = environment;
-    if (replaced.checkpoint !== undefined) {
-      await this.#folders.remove(replaced.checkpoint);
-    }
-    this.#retired.add(replaced.environment);
-    void this.#retire(replaced.environment); // as long as its snapshots last; what fails here is left to the next open
+    this.#commit();
+    this.#measure();
+    this.#retired.add(replaced);
+    return this.#retire(replaced);
   }
 
   /** A received state needs space for its checkpoint too. */
   #checkSpaceToReceive({ isHeld, usedBytes, directory }: StateEnvironment): void {
     if (isHeld || !this.capacity.fits(usedBytes)) {
       this.capacity.demand(RETRY_SPACE_FACTOR * usedBytes);
-      throw outOfSpace(`receive a state in ${directory}: no room after ${usedBytes} bytes`);
+      throw outOfSpace(`receive a state in ${directory}: not enough free space after ${usedBytes} bytes`);
     }
-  }
-
-  /** Checkpoints the committed state. Changes nothing if there is no space. */
-  async #putCopyInPlace(environment: StateEnvironment, change: { readonly state?: string }): Promise<void> {
-    const { isHeld, usedBytes, directory } = environment;
-    const noSpace = outOfSpace(`copy the state in ${directory}: no room for ${usedBytes} bytes`);
-    if (isHeld || !this.capacity.fits(usedBytes)) {
-      throw noSpace;
-    }
-    const checkpoint = await this.#copyOf(environment).catch((error: unknown) => {
-      throw diskErrorFrom(error, { attempt: "copy the state", directory }).code === "disk_full" ? noSpace : error;
-    });
-    try {
-      await this.#folders.replace({ ...change, checkpoint });
-    } catch (error) {
-      if (!isRefusedWrite(error)) {
-        throw error;
-      }
-      await this.#folders.remove(checkpoint);
-      throw noSpace;
-    }
-  }
-
-  /** A copy that fails, since the disk is full for instance, leaves nothing: the next open needs a little space itself. */
-  async #copyOf(environment: StateEnvironment): Promise<string> {
-    const directory = await this.#folders.create("checkpoint");
-    try {
-      await environment.copyTo(directory);
-    } catch (error) {
-      const failure = diskErrorFrom(error, { attempt: "copy the state", directory });
-      await this.#folders.remove(directory);
-      throw failure;
-    }
-    return directory;
   }
 
   async #retire(environment: StateEnvironment): Promise<void> {
@@ -251,19 +353,25 @@ export class LmdbStateStore implements StateStore {
     this.#commitTimer = undefined;
     try {
       this.#environment.commit();
+      this.#rewrite?.target.commit();
     } catch (error) {
       throw this.#fail(error, "commit to the state");
     }
-    if (this.#environment.isHeld) {
+    if (this.#needsSpace) {
       this.capacity.putOff(this.#commitUnasked);
     }
+  }
+
+  get #needsSpace(): boolean {
+    const { isHeld, isFrozen, uncommittedBytes } = this.#environment;
+    return isFrozen ? uncommittedBytes > FROZEN_BYTES_MAX : isHeld;
   }
 
   /** @returns whether there is nothing left to retry */
   readonly #commitUnasked = (): boolean => {
     try {
       this.#commit();
-      return !this.#environment.isHeld;
+      return !this.#needsSpace;
     } catch {
       return true; // The store has failed; the next caller gets the error.
     }
@@ -272,24 +380,44 @@ export class LmdbStateStore implements StateStore {
   #transact<T>(work: (writer: StateWriter) => T): T {
     this.#commitTimer ??= realTime.setTimeout(() => this.#commitUnasked(), JOINED_MS_MAX).unref();
     try {
-      return this.#environment.transact(() => runWork(work, this.#writer));
+      this.#changes = [];
+      const result = this.#environment.transact(() => runWork(work, this.#writer));
+      if (this.#changes.length > 0) {
+        this.#rewrite?.mirror(this.#changes);
+      }
+      if (this.#unmeasuredBytes >= SPACE_CHECK_BYTES) {
+        this.#measure();
+      }
+      return result;
     } catch (error) {
       throw error instanceof WorkFailure ? error.cause : this.#fail(error, "commit to the state");
     }
   }
 
-  #change(key: Uint8Array, change: () => void): void {
+  #change(change: TableChange): void {
+    const { table, key, value } = change;
     this.#guard.assertWriting();
     assertStateKey(key);
     try {
-      change();
+      if (value === null) {
+        this.#environment.remove(table, key);
+      } else {
+        this.#environment.put(table, key, value);
+      }
     } catch (error) {
       throw this.#fail(error, "write to the state");
     }
+    this.#unmeasuredBytes += key.length + (value?.length ?? 0);
+    if (this.#rewrite !== undefined) {
+      this.#changes.push(change);
+    }
   }
 
-  #inTurn(work: () => Promise<void>): Promise<void> {
-    const done = this.#folderWork.then(work);
+  #enqueue(work: () => Promise<void>): Promise<void> {
+    this.#folderJobs += 1;
+    const done = this.#folderWork.then(work).finally(() => {
+      this.#folderJobs -= 1;
+    });
     this.#folderWork = done.catch(() => undefined); // the caller gets the error
     return done;
   }
@@ -302,6 +430,7 @@ export class LmdbStateStore implements StateStore {
   }
 
   async #closeOnce(): Promise<void> {
+    this.#maintenance.stop();
     this.capacity.leave();
     await Promise.allSettled([this.#folderWork, this.#install?.abort()]); // their callers get their errors
     try {

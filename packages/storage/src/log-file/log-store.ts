@@ -17,6 +17,7 @@ import type { LogFile, LogFolder } from "./log-folder.ts";
 import { readEntries, sliceEntries } from "./read-entries.ts";
 import { closeFiles, type RecoveredLog, recoverLog } from "./recover-log.ts";
 import { newSegmentHeader, segmentName } from "./segment.ts";
+import { SLOTS_END_OFFSET, TailCopies } from "./tail-copies.ts";
 
 type RecordChange = Parameters<LogStore["reset"]>[1];
 
@@ -39,6 +40,8 @@ export class FileLogStore implements LogStore {
   #nextNumber: number;
   /** Where the next group goes in the last file; behind it are zeros, or nothing. */
   #nextOffset: number;
+  /** Of the last file. Undefined while that has no slots: the next append begins another. */
+  #tailCopies: TailCopies | undefined;
   /** Resolves when the last written group is flushed; at most one is unflushed. Never rejects. */
   #flushed: Promise<unknown> = Promise.resolve();
   #isAppending = false;
@@ -51,7 +54,7 @@ export class FileLogStore implements LogStore {
     this.#capacity = capacity;
     this.#folder = folder;
     this.#directory = directory;
-    this.#fileBytes = fileBytes;
+    this.#fileBytes = SLOTS_END_OFFSET + fileBytes;
     this.#status = new StoreStatus(`log store of ${directory}`);
     this.#contents = contents;
     this.#nextNumber = next.number;
@@ -176,11 +179,19 @@ export class FileLogStore implements LogStore {
       await this.#beginFile();
       return;
     }
-    const { file } = this.#contents.lastSegment;
+    const { file, hasSlots } = this.#contents.lastSegment;
+    for (const { offset, bytes } of next.repairs) {
+      file.write(offset, [bytes]);
+    }
     if (file.sizeBytes > next.offset) {
       file.truncate(next.offset);
     }
     await file.flush();
+    if (hasSlots) {
+      // A slot may hold a part of the torn group, which must never be applied over later groups.
+      this.#tailCopies = new TailCopies(file, next.offset);
+      await file.flush();
+    }
     this.#removeFiles();
     const { firstIndex, lastIndex } = this;
     readEntries(this.#contents, Math.max(firstIndex, lastIndex - TAIL_VERIFIED_ENTRIES + 1), lastIndex);
@@ -212,14 +223,14 @@ export class FileLogStore implements LogStore {
   }
 
   async #write(change: LogChange, entries: readonly Entry[]): Promise<void> {
-    if (this.#nextOffset >= this.#fileBytes) {
-      await this.#beginFile();
-    }
+    const tailCopies = (this.#nextOffset < this.#fileBytes && this.#tailCopies) || (await this.#beginFile());
     const { file, mark } = this.#contents.lastSegment;
     const { body, offsets } = encodeLogChange(change, entries);
     const bodyOffset = this.#nextOffset + GROUP_HEADER_BYTES;
     const parts = [groupHeader(mark, this.#nextNumber, body), body];
     await this.#withSpace(GROUP_HEADER_BYTES + body.length, () => this.#writeGroup(file, parts));
+    tailCopies.extend(parts);
+    await this.#withSpace(0, () => tailCopies.write());
     this.#capacity?.wrote(body.length);
     if (this.#nextOffset === file.sizeBytes && body.length < SMALL_GROUP_BYTES) {
       this.#makeSpace(file);
@@ -259,12 +270,12 @@ export class FileLogStore implements LogStore {
    * the segment size, so only the last file has zeros, and they are truncated like a torn group.
    */
   #makeSpace(file: LogFile): void {
-    const roomBytes = Math.min(LOG_PREALLOCATED_BYTES, this.#fileBytes - this.#nextOffset);
-    if (roomBytes <= 0 || this.#capacity?.isFull === true) {
+    const zeroBytes = Math.min(LOG_PREALLOCATED_BYTES, this.#fileBytes - this.#nextOffset);
+    if (zeroBytes <= 0 || this.#capacity?.isFull === true) {
       return;
     }
     try {
-      file.write(this.#nextOffset, [new Uint8Array(roomBytes)]);
+      file.write(this.#nextOffset, [new Uint8Array(zeroBytes)]);
     } catch (error) {
       if (!isRefusedWrite(error)) {
         throw error;
@@ -274,20 +285,26 @@ export class FileLogStore implements LogStore {
   }
 
   /** With the records as they are. */
-  async #beginFile(): Promise<void> {
+  async #beginFile(): Promise<TailCopies> {
     const { hardState, lineage, base, lastIndex } = this;
     const name = segmentName(this.#nextNumber);
     const { bytes, mark } = newSegmentHeader();
     await this.#withSpace(bytes.length, () => {
-      this.#contents.segments.push({ name, file: this.#folder.create(name), mark, firstIndex: lastIndex + 1 });
+      const file = this.#folder.create(name);
+      this.#contents.segments.push({ name, file, mark, hasSlots: true, firstIndex: lastIndex + 1 });
     });
     const { file } = this.#contents.lastSegment;
     const { body } = encodeLogChange({ hardState, lineage, base: { base, isEmptying: false } }, []);
-    this.#nextOffset = 0;
-    const parts = [bytes, groupHeader(mark, this.#nextNumber, body), body];
-    await this.#withSpace(body.length, () => this.#writeGroup(file, parts));
+    // The header is flushed first: recovery takes a longer file without one for a damaged file.
+    await this.#withSpace(bytes.length, () => file.write(0, [bytes]));
+    await file.flush();
+    this.#nextOffset = bytes.length;
+    const parts = [new Uint8Array(SLOTS_END_OFFSET - bytes.length), groupHeader(mark, this.#nextNumber, body), body];
+    await this.#withSpace(SLOTS_END_OFFSET + body.length, () => this.#writeGroup(file, parts));
+    this.#tailCopies = new TailCopies(file, this.#nextOffset);
     await file.flush();
     await this.#folder.flushNames();
+    return this.#tailCopies;
   }
 
   #removeFiles(): void {

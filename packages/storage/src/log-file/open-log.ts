@@ -30,10 +30,8 @@ export async function openLog(
   capacity?: FolderCapacity,
 ): Promise<LogStore> {
   const files = logFilesIn(directory);
-  if (!existsSync(files)) {
-    const isInLmdb = existsSync(join(directory, "data.mdb"));
-    await (isInLmdb ? moveLog(directory, files, shutOut) : shutOut());
-  }
+  const isInLmdb = !existsSync(files) && existsSync(join(directory, "data.mdb"));
+  await (isInLmdb ? moveLog(directory, files, shutOut) : shutOut());
   for (const name of LMDB_FILES) {
     await rm(join(directory, name), { force: true });
   }

@@ -7,6 +7,7 @@ import { createTestEntries, createTestHardState } from "../testing/entries.ts";
 import { createTemporaryFolder } from "../testing/temporary-folder.ts";
 import { openLogFolder } from "./log-folder.ts";
 import { FileLogStore } from "./log-store.ts";
+import { SLOTS_END_OFFSET } from "./tail-copies.ts";
 
 const at = createLogIndex;
 /** Twice as many entries as are verified when a log is opened. */
@@ -50,7 +51,10 @@ test("damaged log: half of a group at its end is dropped, the rest is there", as
 });
 
 test.each([
-  ["a flipped bit in the last entry", (folder: string) => change(folder, -1, (bytes) => flipBit(bytes, -40))],
+  [
+    "a flipped bit in the last entry and in its copies",
+    (folder: string) => change(folder, -1, (bytes) => flipBit(bytes.fill(0, 4096, SLOTS_END_OFFSET), -40)),
+  ],
   [
     "a file that is missing",
     async (folder: string) => rm(join(folder, mustExist((await readdir(folder)).sort()[1], "it"))),
@@ -58,6 +62,10 @@ test.each([
   [
     "a first file that is missing",
     async (folder: string) => rm(join(folder, mustExist((await readdir(folder)).sort()[0], "it"))),
+  ],
+  [
+    "a flipped bit in the term of an early entry",
+    (folder: string) => change(folder, 0, (bytes) => flipBit(bytes, SLOTS_END_OFFSET + 1_000)),
   ],
   ["a file that ends early", (folder: string) => change(folder, 0, (bytes) => bytes.subarray(0, -500))],
   ["a last file of nonsense", (folder: string) => change(folder, -1, (bytes) => bytes.fill(7))],
@@ -71,10 +79,31 @@ test.each([
 test("damaged log: a flipped bit before the verified tail is refused when it is read", async () => {
   await using folder = await createTemporaryFolder();
   await writeLog(folder.path);
-  await change(folder.path, 0, (bytes) => flipBit(bytes, 1_000));
+  await change(folder.path, 0, (bytes) => flipBit(bytes, SLOTS_END_OFFSET + 982));
   const log = await open(folder.path);
   const all = () => log.slice(at(1), at(GROUPS * GROUP_ENTRIES), 1e9);
   expect(all).toThrow(expect.objectContaining(CORRUPT));
   expect(log.slice(at(500), at(600), 1e9)).toHaveLength(101);
   await log.close();
+});
+
+test("damaged log: an append that destroys the block that it shares with acknowledged groups loses none of them", async () => {
+  await using folder = await createTemporaryFolder();
+  const log = await open(folder.path);
+  for (let index = 1; index <= 100; index++) {
+    await log.append({ hardState: undefined, entries: createTestEntries(index, 1, 1) });
+  }
+  const [name = ""] = await readdir(folder.path);
+  const written = await readFile(join(folder.path, name));
+  await log.close();
+  written.fill(0, written.findLastIndex((byte) => byte !== 0) & ~4095);
+  // The slot of the last append may be torn with it.
+  const lastIndexes = [];
+  for (const slotOffset of [4096, 3 * 4096]) {
+    await writeFile(join(folder.path, name), Buffer.from(written).fill(7, slotOffset, slotOffset + 512));
+    const recovered = await open(folder.path);
+    lastIndexes.push(recovered.slice(at(1), at(100), 1e9).length);
+    await recovered.close();
+  }
+  expect(lastIndexes.sort((a, b) => a - b)).toEqual([99, 100]);
 });

@@ -7,14 +7,20 @@ import { decodeLogChange, type FramePlace } from "./log-change.ts";
 import { LogContents, type PlacedEntry } from "./log-contents.ts";
 import type { LogFolder } from "./log-folder.ts";
 import { firstGroupOf, segmentHeaderOf } from "./segment.ts";
+import { applyTailCopies, type TailCopy } from "./tail-copies.ts";
 
-/** The maximum size of a file with only its first group, in bytes. A longer file was in use, so it must be readable. */
+/** The maximum size of a file whose header was not yet flushed, in bytes. A longer file was in use, so it must be readable. */
 const BEGINNING_BYTES_MAX = 1_024;
+
+interface LogEnd extends GroupStart {
+  /** To be written to the last file before it is read. */
+  readonly repairs: readonly TailCopy[];
+}
 
 export interface RecoveredLog {
   readonly contents: LogContents;
   /** Where the next group goes, in the last file. */
-  readonly next: GroupStart;
+  readonly next: LogEnd;
   /** Files that are no part of the log: one that was begun and never used, or ones whose removal was cut short. */
   readonly leftovers: readonly string[];
 }
@@ -24,7 +30,7 @@ export function recoverLog(folder: LogFolder): RecoveredLog {
   const names = folder.names().filter((name) => firstGroupOf(name) !== undefined);
   const leftovers: string[] = [];
   let contents = new LogContents();
-  let next: GroupStart = { number: 1, offset: 0 };
+  let next: LogEnd = { number: 1, offset: 0, repairs: [] };
   try {
     for (const name of names) {
       const number = firstGroupOf(name) ?? next.number;
@@ -33,7 +39,7 @@ export function recoverLog(folder: LogFolder): RecoveredLog {
         leftovers.push(...contents.segments.map((segment) => segment.name));
         closeFiles(contents);
         contents = new LogContents();
-        next = { number, offset: 0 };
+        next = { number, offset: 0, repairs: [] };
       }
       const found = recoverFile(contents, folder, { name, number, isLast: name === names.at(-1) });
       leftovers.push(...(found === null ? [name] : []));
@@ -61,15 +67,12 @@ interface NumberedFile {
 }
 
 /** @returns where its groups end; null: it has none */
-function recoverFile(
-  contents: LogContents,
-  folder: LogFolder,
-  { name, number, isLast }: NumberedFile,
-): GroupStart | null {
+function recoverFile(contents: LogContents, folder: LogFolder, { name, number, isLast }: NumberedFile): LogEnd | null {
   const file = folder.open(name);
-  const bytes = file.read(0, file.sizeBytes);
-  const header = segmentHeaderOf(bytes);
-  const found = header === null ? null : findGroups(bytes, header.mark, { number, offset: header.endOffset });
+  const stored = file.read(0, file.sizeBytes);
+  const header = segmentHeaderOf(stored);
+  const { bytes, repairs } = isLast && header?.hasSlots ? applyTailCopies(stored) : { bytes: stored, repairs: [] };
+  const found = header === null ? null : findGroups(bytes, header.mark, { number, offset: header.firstGroupOffset });
   const isWhole = found !== null && found.endOffset === bytes.length;
   if (!isWhole && (!isLast || found?.isDamaged === true || (found === null && bytes.length > BEGINNING_BYTES_MAX))) {
     file.close();
@@ -79,11 +82,28 @@ function recoverFile(
     file.close();
     return null;
   }
-  contents.segments.push({ name, file, mark: header.mark, firstIndex: contents.terms.lastIndex + 1 });
+  contents.segments.push({
+    name,
+    file,
+    mark: header.mark,
+    hasSlots: header.hasSlots,
+    firstIndex: contents.terms.lastIndex + 1,
+  });
   for (const group of found.groups) {
-    takeGroup(contents, group);
+    try {
+      takeGroup(contents, group);
+    } catch (error) {
+      // Only the last group's checksum is verified here, so a flipped bit in an entry's header shows as an impossible entry.
+      throw new KvorumError(
+        "data_corrupt",
+        `the log's file ${name} is damaged in the group at byte ${group.bodyOffset}`,
+        {
+          cause: error,
+        },
+      );
+    }
   }
-  return { number: number + found.groups.length, offset: found.endOffset };
+  return { number: number + found.groups.length, offset: found.endOffset, repairs };
 }
 
 function takeGroup(contents: LogContents, { body, bodyOffset }: Group): void {

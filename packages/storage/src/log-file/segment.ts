@@ -1,12 +1,15 @@
 // One log segment, named after its first group. The header is "kvorumlog", a version and the group mark. The first
-// group restates the current records, so earlier segments can be deleted once their entries are not needed.
+// group follows the slots of tail-copies.ts (in version 1, the header) and restates the current records, so
+// earlier segments can be deleted once their entries are not needed.
 import { randomBytes } from "node:crypto";
 import { concatBytes } from "@kvorum/base";
 import { MARK_BYTES } from "./group.ts";
 import type { LogFile } from "./log-folder.ts";
+import { SLOTS_END_OFFSET } from "./tail-copies.ts";
 
 const MAGIC = new TextEncoder().encode("kvorumlog");
-const VERSION = 1;
+const VERSION = 2;
+const VERSION_WITHOUT_SLOTS = 1;
 const SEGMENT_HEADER_BYTES = MAGIC.length + 1 + MARK_BYTES;
 const NAME_DIGITS = 15;
 const NAME = /^(?<number>\d{15})\.log$/;
@@ -15,6 +18,7 @@ export interface Segment {
   readonly name: string;
   readonly file: LogFile;
   readonly mark: Uint8Array;
+  readonly hasSlots: boolean;
   /** Its entries are read from here on, up to where the next file's begin. */
   firstIndex: number;
 }
@@ -31,18 +35,23 @@ export function firstGroupOf(name: string): number | undefined {
 
 export interface SegmentHeader {
   readonly mark: Uint8Array;
-  readonly endOffset: number;
+  readonly hasSlots: boolean;
+  readonly firstGroupOffset: number;
 }
 
-export function newSegmentHeader(): SegmentHeader & { readonly bytes: Uint8Array } {
+export function newSegmentHeader(): { readonly mark: Uint8Array; readonly bytes: Uint8Array } {
   const mark = randomBytes(MARK_BYTES);
-  return { mark, endOffset: SEGMENT_HEADER_BYTES, bytes: concatBytes([MAGIC, Uint8Array.of(VERSION), mark]) };
+  return { mark, bytes: concatBytes([MAGIC, Uint8Array.of(VERSION), mark]) };
 }
 
-/** Null: the bytes do not begin with the header of this version. */
+/** Null: the bytes do not begin with the header of a known version. */
 export function segmentHeaderOf(bytes: Uint8Array): SegmentHeader | null {
-  const isOurs = bytes.length >= SEGMENT_HEADER_BYTES && [...MAGIC, VERSION].every((byte, i) => bytes[i] === byte);
-  return isOurs
-    ? { mark: bytes.slice(SEGMENT_HEADER_BYTES - MARK_BYTES, SEGMENT_HEADER_BYTES), endOffset: SEGMENT_HEADER_BYTES }
-    : null;
+  const version = bytes[MAGIC.length];
+  const isOurs = bytes.length >= SEGMENT_HEADER_BYTES && MAGIC.every((byte, i) => bytes[i] === byte);
+  if (!isOurs || (version !== VERSION && version !== VERSION_WITHOUT_SLOTS)) {
+    return null;
+  }
+  const mark = bytes.slice(SEGMENT_HEADER_BYTES - MARK_BYTES, SEGMENT_HEADER_BYTES);
+  const hasSlots = version === VERSION;
+  return { mark, hasSlots, firstGroupOffset: hasSlots ? SLOTS_END_OFFSET : SEGMENT_HEADER_BYTES };
 }

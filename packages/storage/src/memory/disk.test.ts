@@ -143,13 +143,11 @@ test("memory disk: a checkpoint that completes after an install does not bring t
   expect(openMemoryStores(disk).state.read(recordOf)).toBe(2);
 });
 
-test("memory disk: a log compacted without a checkpoint is rejected after a crash, unless it is being reset", async () => {
+test("memory disk: a wipe removes the log with its base", async () => {
   const disk = createMemoryDisk({ random: createPrng(1) });
   const { log } = openMemoryStores(disk);
   await log.append({ hardState: undefined, entries: createTestEntries(1, 5, 1) });
   await log.compact(createLogIndex(3));
-  disk.crash();
-  expect(() => openMemoryStores(disk)).toThrow(expect.objectContaining({ code: "data_corrupt" }));
   disk.wipe();
   const wiped = openMemoryStores(disk);
   expect([wiped.log.lastIndex, wiped.log.base.index]).toEqual([0, 0]);

@@ -2,7 +2,6 @@
 import { addMs } from "@kvorum/base";
 import type { Clock } from "@kvorum/replica";
 import { FolderCapacity } from "../disk/folder-capacity.ts";
-import { checkLostState } from "../lost-state.ts";
 import type { Stores } from "../stores.ts";
 import { MemoryBranchStore } from "./branch-store.ts";
 import type { MemoryDisk } from "./disk.ts";
@@ -14,16 +13,10 @@ import { MemoryStateStore } from "./state-store.ts";
  * and dropped if it is torn; the state of one that crashed is that of its last checkpoint.
  * @param clock polls the free space. Without one the disk's capacity is ignored.
  * @throws KvorumError invariant_broken — stores are open on it already
- * @throws KvorumError data_corrupt — an entry near the log's end has rotted, or the log was compacted without a checkpoint
+ * @throws KvorumError data_corrupt — an entry near the log's end has rotted
  */
 export function openMemoryStores(disk: MemoryDisk, clock?: Clock): Stores {
   const session = disk.beginSession();
-  try {
-    checkState(disk);
-  } catch (error) {
-    session.end();
-    throw error;
-  }
   const capacity =
     clock && new FolderCapacity(disk.volume, (delayMs, poll) => clock.callAt(addMs(clock.now(), delayMs), poll));
   const log = new MemoryLogStore(disk.log, session, capacity);
@@ -35,10 +28,4 @@ export function openMemoryStores(disk: MemoryDisk, clock?: Clock): Stores {
     return closing;
   };
   return { log, state, branches, close, [Symbol.asyncDispose]: close };
-}
-
-function checkState(disk: MemoryDisk): void {
-  if (disk.state.isLost) {
-    checkLostState(disk.log, "a memory disk");
-  }
 }

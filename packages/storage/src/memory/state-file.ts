@@ -26,15 +26,15 @@ export class StateFile {
   #installing: StateImage | undefined;
   /** A process has it open: what it writes is not flushed. */
   #isOpen = false;
-  #isLost = false;
 
   get current(): StateImage {
     return this.#current;
   }
 
-  /** Power failed and there was no checkpoint. */
-  get isLost(): boolean {
-    return this.#isLost;
+  /** Both the state and its checkpoint are found corrupt. Precondition: no process has the file open. */
+  lose(): void {
+    this.#current = EMPTY_IMAGE;
+    this.#checkpoint = undefined;
   }
 
   open(): void {
@@ -44,7 +44,6 @@ export class StateFile {
   /** Flushes and closes the state, so that it survives a power failure. */
   close(): void {
     this.#isOpen = false;
-    this.#isLost = false;
   }
 
   write(image: StateImage): void {
@@ -58,7 +57,6 @@ export class StateFile {
     return () => {
       if (this.#installs === installs) {
         this.#checkpoint = image;
-        this.#isLost = false;
       }
     };
   }
@@ -77,7 +75,6 @@ export class StateFile {
     this.#installing = undefined;
     if (this.#isOpen) {
       this.#current = this.#checkpoint ?? EMPTY_IMAGE;
-      this.#isLost = this.#checkpoint === undefined;
       this.#isOpen = false;
     }
   }
@@ -87,7 +84,6 @@ export class StateFile {
     this.#checkpoint = image;
     this.#installs += 1;
     this.#installing = undefined;
-    this.#isLost = false;
   }
 }
 

@@ -2,7 +2,7 @@
 // throws leaves the old ones. Mirrors lmdb/state-store.ts.
 import { assert } from "@kvorum/base";
 import type { StateReader, StateTable, StateWriter } from "@kvorum/kv";
-import { outOfSpace, type StateInstall, type StateSnapshot, type StateStore } from "@kvorum/replica";
+import { outOfSpace, type StateInstall, type StateSnapshot, type StateStore, type StateUsage } from "@kvorum/replica";
 import type { FolderCapacity } from "../disk/folder-capacity.ts";
 import { assertStateKey, assertSynchronous, StateGuard } from "../state-guard.ts";
 import { StoreStatus } from "../store-status.ts";
@@ -40,6 +40,11 @@ export class MemoryStateStore implements StateStore {
       put: (table, key, value) => this.#change(table, key, (tree) => tree.with(key.slice(), value.slice())),
       remove: (table, key) => this.#change(table, key, (tree) => tree.without(key)),
     };
+  }
+
+  get usage(): StateUsage {
+    const sizeBytes = sizeBytesOf(this.#file.current);
+    return { sizeBytes, inUseBytes: sizeBytes };
   }
 
   get rowsEstimated(): number {

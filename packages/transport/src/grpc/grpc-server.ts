@@ -96,19 +96,24 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
       health.setStatus(name, serving ? "SERVING" : "NOT_SERVING");
     }
   };
+  const stop = async (timeoutMs: number): Promise<void> => {
+    setServing(false);
+    await within(timeoutMs, intake.drain());
+    for (const session of sessions) {
+      session.end();
+    }
+    options.services.peerInbox.endAccepted();
+    await within(Math.min(timeoutMs, CLOSE_MS_MAX), shutDown(server));
+    server.forceShutdown();
+    connections.close();
+  };
+  let stopping: Promise<void> | undefined;
   return {
     port,
     setServing,
-    stop: async (timeoutMs) => {
-      setServing(false);
-      await within(timeoutMs, intake.drain());
-      for (const session of sessions) {
-        session.end();
-      }
-      options.services.peerInbox.endAccepted();
-      await within(Math.min(timeoutMs, CLOSE_MS_MAX), shutDown(server));
-      server.forceShutdown();
-      connections.close();
+    stop: (timeoutMs) => {
+      stopping ??= stop(timeoutMs);
+      return stopping;
     },
   };
 }

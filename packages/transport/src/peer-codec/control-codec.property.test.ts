@@ -1,5 +1,5 @@
 // Control messages round-trip through their codec, and malformed input is rejected.
-import { ByteReader, ByteWriter, createEpoch, createLogIndex, parseDatacenterId } from "@kvorum/base";
+import { ByteReader, ByteWriter, createEpoch, createLogIndex, parseDatacenterId, createWallMs } from "@kvorum/base";
 import { createPlaceMemory } from "@kvorum/protocol";
 import type { ControlMessage } from "@kvorum/replica";
 import fc from "fast-check";
@@ -45,6 +45,8 @@ const message: fc.Arbitrary<ControlMessage> = fc.oneof(
     digest: fc.option(fc.record({ epoch, statement: fc.record({ index, digest }) })),
     announcement: fc.option(fc.record({ lineage, voters: fc.array(datacenter, { maxLength: 4 }) })),
     isDiskFull: fc.boolean(),
+    acceptsDeletes: fc.boolean(),
+    wallAtMs: fc.option(fc.integer({ min: 0, max: 2 ** 42 }).map(createWallMs)),
   }),
 );
 

@@ -1,6 +1,6 @@
 // Region lease, epoch claims and heartbeats as bytes: u8 kind from 20 up, then the fields in the order written here. They share
 // the raft lane with the messages of consensus, whose kinds are below 20: one byte says which codec reads the rest.
-import { type ByteReader, type ByteWriter, parseDatacenterId, times } from "@kvorum/base";
+import { type ByteReader, type ByteWriter, createWallMs, parseDatacenterId, times } from "@kvorum/base";
 import type { Announcement, ControlMessage, PeerHeartbeat } from "@kvorum/replica";
 import {
   readBoolean,
@@ -28,6 +28,16 @@ const DIGEST = 26;
 /** Since protocol version 2. */
 const HEARTBEAT = 27;
 
+/** What protocol version 1 cannot say has these values. */
+export const EMPTY_HEARTBEAT: PeerHeartbeat = {
+  kind: "heartbeat",
+  digest: null,
+  announcement: null,
+  isDiskFull: false,
+  acceptsDeletes: false,
+  wallAtMs: null,
+};
+
 export const controlWriters: Writers<ControlMessage> = {
   lease_request(writer, { epoch, requestId, durationMs }) {
     writeHead(writer, LEASE_REQUEST, epoch, requestId);
@@ -54,12 +64,17 @@ export const controlWriters: Writers<ControlMessage> = {
     writer.uint8(EPOCH_NOTICE);
     writeAnnouncement(writer, announcement);
   },
-  heartbeat(writer, { digest, announcement, isDiskFull }) {
-    if (digest !== null && announcement === null && !isDiskFull) {
+  heartbeat(writer, { digest, announcement, isDiskFull, acceptsDeletes, wallAtMs }) {
+    if (digest !== null && announcement === null && !isDiskFull && !acceptsDeletes && wallAtMs === null) {
       writer.uint8(DIGEST);
     } else {
       writer.uint8(HEARTBEAT);
       writeBoolean(writer, isDiskFull);
+      writeBoolean(writer, acceptsDeletes);
+      writeBoolean(writer, wallAtMs !== null);
+      if (wallAtMs !== null) {
+        writer.float64(wallAtMs);
+      }
       writeBoolean(writer, announcement !== null);
       if (announcement !== null) {
         writeAnnouncement(writer, announcement);
@@ -101,11 +116,13 @@ export function readControlMessage(reader: ByteReader): ControlMessage {
     case EPOCH_NOTICE:
       return { kind: "epoch_notice", ...readAnnouncement(reader) };
     case DIGEST:
-      return { kind: "heartbeat", isDiskFull: false, announcement: null, digest: readEpochDigest(reader) };
+      return { ...EMPTY_HEARTBEAT, digest: readEpochDigest(reader) };
     case HEARTBEAT:
       return {
         kind: "heartbeat",
         isDiskFull: readBoolean(reader),
+        acceptsDeletes: readBoolean(reader),
+        wallAtMs: readBoolean(reader) ? createWallMs(readDurationMs(reader)) : null,
         announcement: readBoolean(reader) ? readAnnouncement(reader) : null,
         digest: readBoolean(reader) ? readEpochDigest(reader) : null,
       };

@@ -1,5 +1,6 @@
 // Translation to and from peer protocol version 1. Replicas use only the current messages; the codecs read both versions.
 import type { PeerHeartbeat, PeerMessage } from "@kvorum/replica";
+import { EMPTY_HEARTBEAT } from "./control-codec.ts";
 
 /** Version 1 sends an inquiry about a forwarded operation as a ping whose id is the request id plus this. */
 const INQUIRY_PING_ID_MIN = 2 ** 40;
@@ -36,7 +37,7 @@ export function fromVersion1(message: PeerMessage): PeerMessage {
     return message;
   }
   if (message.kind === "ping" && message.pingId === DISK_FULL_PING_ID) {
-    return { kind: "heartbeat", digest: null, announcement: null, isDiskFull: true };
+    return { ...EMPTY_HEARTBEAT, isDiskFull: true };
   }
   const requestId = message.pingId - INQUIRY_PING_ID_MIN;
   return { kind: message.kind === "ping" ? "forward_inquiry" : "forward_missing", requestId };
@@ -48,7 +49,7 @@ function splitHeartbeat({ digest, announcement, isDiskFull }: PeerHeartbeat): re
     messages.push({ kind: "epoch_notice", ...announcement });
   }
   if (digest !== null) {
-    messages.push({ kind: "heartbeat", digest, announcement: null, isDiskFull: false });
+    messages.push({ ...EMPTY_HEARTBEAT, digest });
   }
   if (isDiskFull) {
     messages.push({ kind: "ping", pingId: DISK_FULL_PING_ID });

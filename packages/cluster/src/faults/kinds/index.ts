@@ -22,6 +22,7 @@ export { rollingRestart } from "./rolling-restart.ts";
 export { slowDisk } from "./slow-disk.ts";
 export { slowLink } from "./slow-link.ts";
 export { stallConnections } from "./stall-connections.ts";
+export { stateRot } from "./state-rot.ts";
 export { stop } from "./stop.ts";
 export { transferLeadership } from "./transfer-leadership.ts";
 export { wipe } from "./wipe.ts";

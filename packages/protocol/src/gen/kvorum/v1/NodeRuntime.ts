@@ -16,6 +16,9 @@ export interface NodeRuntime {
   'promisedEpoch'?: (number);
   'promisedTo'?: (string);
   'historyId'?: (number | string | Long);
+  'stateRepairs'?: (number);
+  'isCheckpointFailing'?: (boolean);
+  'leaderTimeMs'?: (number | string);
 }
 
 export interface NodeRuntime__Output {
@@ -31,4 +34,7 @@ export interface NodeRuntime__Output {
   'promisedEpoch': (number);
   'promisedTo': (string);
   'historyId': (number);
+  'stateRepairs': (number);
+  'isCheckpointFailing': (boolean);
+  'leaderTimeMs': (number);
 }

@@ -1,0 +1,85 @@
+// Corrects deadlines when leader time goes back, after a clock that was ahead has been set right.
+//
+// Leases, backoffs, idle timeouts and the cleanup of dropped databases were computed from the wrong time. Each becomes at most as
+// long as if it had started now. Expiries and delays are absolute times that clients chose, and stay.
+//
+// It reads all queued messages and the timers of the skipped period in one entry, which is acceptable only because it is rare.
+import { createWallMs, mustExist, type WallMs } from "@kvorum/base";
+import { EPHEMERAL_IDLE_MS, QUEUE_LEASE_MS, QUEUE_SCAN_BATCH_ROWS } from "../limits.ts";
+import { listDatabases } from "../state/list-databases.ts";
+import type { MessageId } from "../state/message-id.ts";
+import {
+  findMessage,
+  type MessageStatus,
+  putStatus,
+  putWaiting,
+  removeWaiting,
+  statusesAfter,
+} from "../state/queue-rows.ts";
+import { putTimer, removeTimer, timersBetween } from "../state/timers.ts";
+import type { ApplyContext } from "./apply-context.ts";
+
+type RewindContext = Omit<ApplyContext, "versionstamp">;
+
+interface Owner {
+  readonly databaseName: string;
+  readonly databaseNumber: number;
+}
+
+/** Precondition: the staged databases are written. @param fromMs the leader time of the previous entry */
+export function rewind(context: RewindContext, fromMs: WallMs): void {
+  const { writer, databases, nowMs } = context;
+  const lastMs = createWallMs(fromMs + EPHEMERAL_IDLE_MS);
+  for (const timer of timersBetween(writer, nowMs, lastMs)) {
+    // An idle timer that is due early moves itself.
+    if (timer.kind === "leftovers" || timer.kind === "idle") {
+      removeTimer(writer, timer);
+      putTimer(writer, { ...timer, dueAtMs: nowMs });
+    }
+  }
+  for (const { name } of listDatabases(writer)) {
+    const { number, usedAtMs } = mustExist(databases.find(name), "a listed database");
+    if (usedAtMs > nowMs) {
+      databases.use(name).usedAtMs = nowMs;
+    }
+    rewindQueue(context, { databaseName: name, databaseNumber: number });
+  }
+}
+
+function rewindQueue(context: RewindContext, owner: Owner): void {
+  let last: MessageId | undefined;
+  do {
+    const batch = statusesAfter(context.writer, owner.databaseNumber, last, QUEUE_SCAN_BATCH_ROWS);
+    for (const { id, status } of batch.filter((message) => message.status.deliveries > 0)) {
+      rewindMessage(context, owner, id, status);
+    }
+    last = batch[QUEUE_SCAN_BATCH_ROWS - 1]?.id;
+  } while (last !== undefined);
+}
+
+function rewindMessage(
+  { writer, changes, nowMs }: RewindContext,
+  owner: Owner,
+  id: MessageId,
+  status: MessageStatus,
+): void {
+  const { databaseNumber, databaseName } = owner;
+  const { state } = status;
+  if (state.kind === "leased") {
+    const untilMs = createWallMs(nowMs + QUEUE_LEASE_MS);
+    if (untilMs < state.untilMs) {
+      removeTimer(writer, { kind: "lease", dueAtMs: state.untilMs, messageId: id, ...owner });
+      putTimer(writer, { kind: "lease", dueAtMs: untilMs, messageId: id, ...owner });
+      putStatus(writer, databaseNumber, id, { ...status, state: { ...state, untilMs } });
+    }
+    return;
+  }
+  const { backoffMs } = mustExist(findMessage(writer, databaseNumber, id), "a message with a status");
+  const dueAtMs = createWallMs(nowMs + (backoffMs[status.failures - 1] ?? 0));
+  if (dueAtMs < state.dueAtMs) {
+    removeWaiting(writer, databaseNumber, id, state.dueAtMs);
+    putWaiting(writer, databaseNumber, id, dueAtMs);
+    putStatus(writer, databaseNumber, id, { ...status, state: { kind: "waiting", dueAtMs } });
+    changes.queuesChanged.add(databaseName);
+  }
+}

@@ -1,0 +1,106 @@
+// Fetches a peer's state for a replica whose own was lost with its checkpoint, and whose log is compacted.
+//
+// It runs before the replica starts. The log, the vote and the promises stay, so to Raft this is a node that was down, and not one
+// that has lost its disk.
+import { addMs, type DatacenterId, type InstantMs, KvorumError } from "@kvorum/base";
+import { REPLICATION_LAG_ENTRIES_MAX, SNAPSHOT_ASK_INTERVAL_MS, STATE_REPAIR_WAIT_MS_MAX } from "../limits.ts";
+import type { ReplicaObserver } from "../observer.ts";
+import type { Clock } from "../ports/clock.ts";
+import type { LogStore } from "../ports/log-store.ts";
+import type { PeerTransport, SnapshotManifest } from "../ports/peer-transport.ts";
+import type { StateStore } from "../ports/state-store.ts";
+import { SnapshotFetch } from "./snapshot-fetch.ts";
+
+export interface StateRepairOptions {
+  readonly clock: Clock;
+  readonly log: LogStore;
+  readonly state: StateStore;
+  /** Its handler is replaced for each step. */
+  readonly transport: PeerTransport;
+  readonly observer: Pick<ReplicaObserver, "event">;
+  /** Nearest first. */
+  readonly peers: readonly DatacenterId[];
+}
+
+interface Offer {
+  readonly source: DatacenterId;
+  readonly manifest: SnapshotManifest;
+}
+
+/** @throws KvorumError data_corrupt — no peer provided a state that continues this log */
+export async function repairState(options: StateRepairOptions): Promise<void> {
+  const { clock, log, peers } = options;
+  const untilMs = addMs(clock.now(), STATE_REPAIR_WAIT_MS_MAX);
+  while (peers.length > 0 && clock.now() < untilMs) {
+    for (const peer of peers) {
+      const offer = await askForSnapshot(options, peer);
+      if (offer !== null && (await install(options, offer))) {
+        return;
+      }
+    }
+  }
+  const isAlone = peers.length === 0;
+  throw new KvorumError(
+    "data_corrupt",
+    `the state and its checkpoint are lost or corrupt, and the log starts only after entry ${log.base.index}` +
+      (isAlone ? "" : `; no peer provided its state within ${STATE_REPAIR_WAIT_MS_MAX} ms`),
+    { remedy: isAlone ? "restore a backup" : "start it again when a peer is up, or wipe this datacenter" },
+  );
+}
+
+/** Accepts a late offer of a peer that was asked before. */
+function askForSnapshot({ clock, log, transport }: StateRepairOptions, peer: DatacenterId): Promise<Offer | null> {
+  return new Promise((resolve) => {
+    const cancel = clock.callAt(addMs(clock.now(), SNAPSHOT_ASK_INTERVAL_MS), () => resolve(null));
+    transport.onMessage((source, message) => {
+      if (message.kind === "snapshot_offer" && continuesLog(message.manifest, log)) {
+        cancel();
+        resolve({ source, manifest: message.manifest });
+      }
+    });
+    transport.send(peer, { kind: "snapshot_ask", subscription: 0 });
+  });
+}
+
+/** A state of another epoch may be on another branch, and one far ahead is of another restore. */
+function continuesLog({ base }: SnapshotManifest, log: LogStore): boolean {
+  return (
+    base.epoch === log.lineage.epoch &&
+    base.index >= log.base.index &&
+    base.index - log.lastIndex <= REPLICATION_LAG_ENTRIES_MAX
+  );
+}
+
+/** @returns whether the state was installed */
+async function install(options: StateRepairOptions, { source, manifest }: Offer): Promise<boolean> {
+  const { clock, state, transport, observer } = options;
+  observer.event("snapshot_fetch", { source, index: manifest.base.index });
+  const staging = await state.beginInstall();
+  const transfer = new SnapshotFetch({ source, manifest, install: staging, transport, now: clock.now() });
+  const inbox: ((now: InstantMs) => void)[] = [];
+  let wake = (): void => undefined;
+  transport.onMessage((from, message) => {
+    if (message.kind === "snapshot_chunk" || message.kind === "snapshot_gone") {
+      inbox.push((now) => transfer.receive(from, message, now));
+      wake();
+    } else if (message.kind === "part" && from === source) {
+      transfer.hear(clock.now());
+    }
+  });
+  while (transfer.tick(clock.now()).kind === "receiving") {
+    const { promise: woken, resolve } = Promise.withResolvers<void>();
+    const cancel = clock.callAt(transfer.wakeAtMs, resolve);
+    wake = resolve;
+    await woken;
+    cancel();
+    for (const receive of inbox.splice(0)) {
+      receive(clock.now());
+    }
+  }
+  if (transfer.state.kind === "failed") {
+    observer.event("snapshot_failed", { source, reason: transfer.state.reason });
+  }
+  const isReceived = transfer.state.kind === "received";
+  await (isReceived ? staging.finish() : staging.abort());
+  return isReceived;
+}

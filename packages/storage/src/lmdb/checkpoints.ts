@@ -1,0 +1,107 @@
+// Writes the checkpoints of a state (docs/internals/adr/0010-compaction-needs-a-checkpoint.md).
+//
+// Normally the new checkpoint is written beside the old one. Without space for both, the state is frozen and flushed, and serves
+// as its own checkpoint while the old one is replaced. So a disk needs space for two copies of the state, not three.
+import { statSync } from "node:fs";
+import { join } from "node:path";
+import { isOutOfSpace, outOfSpace } from "@kvorum/replica";
+import { diskErrorFrom, isRefusedWrite } from "../disk/disk-error.ts";
+import type { FolderCapacity } from "../disk/folder-capacity.ts";
+import type { StateEnvironment } from "./state-environment.ts";
+import { DATA_FILE, type StateFolders } from "./state-folders.ts";
+
+export class Checkpoints {
+  readonly #folders: StateFolders;
+  readonly #capacity: FolderCapacity;
+  #sizeBytes: number;
+
+  constructor(folders: StateFolders, capacity: FolderCapacity) {
+    this.#folders = folders;
+    this.#capacity = capacity;
+    this.#sizeBytes = this.#measure();
+  }
+
+  /** The space that removing the checkpoint would free. */
+  get sizeBytes(): number {
+    return this.#sizeBytes;
+  }
+
+  /**
+   * Makes the committed rows of `environment` the checkpoint, and `environment` the state.
+   * @throws KvorumError disk_full — harmless: nothing has changed
+   */
+  async writeBeside(environment: StateEnvironment): Promise<void> {
+    const { isHeld, usedBytes, directory } = environment;
+    const noSpace = outOfSpace(`copy the state in ${directory}: not enough free space for ${usedBytes} bytes`);
+    if ((isHeld && !environment.isFrozen) || !this.#capacity.fits(usedBytes)) {
+      throw noSpace;
+    }
+    const checkpoint = await this.#folders.create("checkpoint").catch((error: unknown) => {
+      throw isRefusedWrite(error) ? noSpace : error;
+    });
+    try {
+      await environment.copyTo(checkpoint);
+    } catch (error) {
+      // Classified while the disk is still full. Nothing is left, since the next start needs a little space itself.
+      const failure = diskErrorFrom(error, { attempt: "copy the state", directory });
+      await this.#folders.remove(checkpoint);
+      throw failure.code === "disk_full" ? noSpace : failure;
+    }
+    try {
+      await this.#activate(directory, checkpoint);
+    } catch (error) {
+      if (!isRefusedWrite(error)) {
+        throw error;
+      }
+      await this.#folders.remove(checkpoint);
+      throw noSpace;
+    }
+  }
+
+  /**
+   * Makes `environment` the state and its own checkpoint, and removes the old checkpoint. It stays frozen until `restore`.
+   * @throws KvorumError disk_full — harmless: nothing has changed
+   */
+  async giveUp(environment: StateEnvironment): Promise<void> {
+    const noSpace = outOfSpace(`freeze the state in ${environment.directory}: not enough free space`);
+    if (!environment.freeze()) {
+      throw noSpace;
+    }
+    try {
+      await this.#activate(environment.directory, environment.directory);
+    } catch (error) {
+      if (!isRefusedWrite(error)) {
+        throw error;
+      }
+      environment.thaw();
+      throw noSpace;
+    }
+  }
+
+  /** Ends `giveUp`. Waits if another program has taken the space. @throws KvorumError disk_full — the store is closing */
+  async restore(environment: StateEnvironment): Promise<void> {
+    while (environment.isFrozen) {
+      await this.#capacity.untilFits(environment.usedBytes);
+      await this.writeBeside(environment).then(
+        () => environment.thaw(),
+        (error: unknown) => (isOutOfSpace(error) ? this.#capacity.untilNextPoll() : Promise.reject(error)),
+      );
+    }
+  }
+
+  async #activate(state: string, checkpoint: string): Promise<void> {
+    const { stateDirectory, checkpointDirectory: previous } = this.#folders;
+    await this.#folders.replace({ checkpoint, ...(state === stateDirectory ? {} : { state }) });
+    this.#sizeBytes = this.#measure();
+    if (previous !== undefined && previous !== stateDirectory) {
+      await this.#folders.remove(previous);
+    }
+  }
+
+  #measure(): number {
+    const { stateDirectory, checkpointDirectory = stateDirectory } = this.#folders;
+    return checkpointDirectory === stateDirectory
+      ? 0
+      : (statSync(join(checkpointDirectory, DATA_FILE), { throwIfNoEntry: false })?.size ?? 0);
+  }
+}

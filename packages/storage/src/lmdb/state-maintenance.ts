@@ -1,0 +1,65 @@
+// Schedules the background work of a state: the scrub, and a rewrite when the file has much free space or no checksums.
+import { isOutOfSpace, type StateUsage } from "@kvorum/replica";
+import { realTime } from "@kvorum/runtime";
+import type { FolderCapacity } from "../disk/folder-capacity.ts";
+import { MAINTENANCE_INTERVAL_MS, REWRITE_FREE_BYTES_MIN, REWRITE_RETRY_STEPS, SCRUB_PAUSE_STEPS } from "../limits.ts";
+import { PacedScrub, type ReadRows } from "./scrub.ts";
+
+export interface StateMaintenanceOptions {
+  readonly capacity: Pick<FolderCapacity, "isFull" | "marginBytes">;
+  readonly readRows: ReadRows;
+  readonly measure: () => StateUsage;
+  readonly hasChecksums: () => boolean;
+  /** A checkpoint, an install or a snapshot is in flight. */
+  readonly isBusy: () => boolean;
+  readonly rewrite: () => Promise<void>;
+  /** Maintenance has stopped. */
+  readonly onError: (error: unknown) => void;
+}
+
+export class StateMaintenance {
+  readonly #options: StateMaintenanceOptions;
+  readonly #scrub: PacedScrub;
+  readonly #timer: NodeJS.Timeout;
+  #freeBytesBefore = Number.POSITIVE_INFINITY;
+  #retryStepsLeft = 0;
+
+  constructor(options: StateMaintenanceOptions) {
+    this.#options = options;
+    this.#scrub = new PacedScrub(options.readRows, SCRUB_PAUSE_STEPS);
+    this.#timer = realTime.setInterval(() => void this.step(), MAINTENANCE_INTERVAL_MS).unref();
+  }
+
+  stop(): void {
+    realTime.clearInterval(this.#timer);
+  }
+
+  /** Resolves when a rewrite that it started has ended. Never rejects. */
+  async step(): Promise<void> {
+    try {
+      this.#scrub.step();
+      if (this.#isRewriteDue()) {
+        await this.#options.rewrite();
+      }
+    } catch (error) {
+      if (isOutOfSpace(error)) {
+        this.#retryStepsLeft = REWRITE_RETRY_STEPS;
+      } else {
+        this.stop();
+        this.#options.onError(error);
+      }
+    }
+  }
+
+  #isRewriteDue(): boolean {
+    const { capacity, measure, hasChecksums, isBusy } = this.#options;
+    const { sizeBytes, inUseBytes } = measure();
+    const freeBytes = sizeBytes - inUseBytes;
+    // While a large delete continues, a later rewrite has less to copy.
+    const isGrowing = freeBytes > this.#freeBytesBefore;
+    this.#freeBytesBefore = freeBytes;
+    this.#retryStepsLeft = Math.max(0, this.#retryStepsLeft - 1);
+    const freeBytesMin = capacity.isFull ? capacity.marginBytes / 2 : Math.max(inUseBytes, REWRITE_FREE_BYTES_MIN);
+    return !isBusy() && this.#retryStepsLeft === 0 && (!hasChecksums() || (freeBytes >= freeBytesMin && !isGrowing));
+  }
+}

@@ -1,0 +1,159 @@
+// Checkpoints and rewrites on a disk with a capacity, while transactions continue.
+import { cpSync, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { createPrng } from "@kvorum/base";
+import { expect, onTestFinished, test } from "vitest";
+import { FolderCapacity } from "../disk/folder-capacity.ts";
+import { createTemporaryFolder } from "../testing/temporary-folder.ts";
+import { closeEnvironment, openEnvironment } from "./environment.ts";
+import { isStateIntact } from "./scrub.ts";
+import { type FolderEnd, StateFolders } from "./state-folders.ts";
+import { LmdbStateStore } from "./state-store.ts";
+
+const MB = 1024 * 1024;
+const ALL = { start: Uint8Array.of(0), end: Uint8Array.of(255), limit: 1e6, reverse: false };
+
+const keyOf = (number: number) => Uint8Array.of(1, number >> 8, number & 255);
+
+function bytesIn(directory: string): number {
+  const sizeOf = (name: string) => statSync(join(directory, name, "data.mdb"), { throwIfNoEntry: false })?.size ?? 0;
+  return readdirSync(directory).reduce((sum, name) => sum + (name.includes("-") ? sizeOf(name) : 0), 0);
+}
+
+function pointerIn(directory: string) {
+  return JSON.parse(readFileSync(join(directory, "state.json"), "utf8"));
+}
+
+function isFrozen(directory: string): boolean {
+  const { state, checkpoint } = pointerIn(directory);
+  return state === checkpoint;
+}
+
+async function newDirectory(): Promise<string> {
+  const folder = await createTemporaryFolder();
+  onTestFinished(async () => await folder[Symbol.asyncDispose]());
+  return folder.path;
+}
+
+async function open(directory: string, capacityBytes = 1e12, lastEnd: FolderEnd = "closed") {
+  const capacity = new FolderCapacity({
+    name: directory,
+    space: () => ({ freeBytes: capacityBytes - bytesIn(directory), marginBytes: MB }),
+    fillBallast: () => true,
+    releaseBallast: () => false,
+  });
+  const store = await LmdbStateStore.open(await StateFolders.open(directory, lastEnd, isStateIntact), capacity);
+  onTestFinished(() => store.close());
+  const expected = new Map<number, number>();
+  const put = (number: number, mark: number, sizeBytes = 60_000) => {
+    store.transact((writer) => writer.put("records", keyOf(number), new Uint8Array(sizeBytes).fill(mark)));
+    expected.set(number, mark);
+  };
+  const remove = (number: number) => {
+    store.transact((writer) => writer.remove("records", keyOf(number)));
+    expected.delete(number);
+  };
+  const rows = () =>
+    new Map(store.read((reader) => reader.range("records", ALL)).map(([k, v]) => [k[1]! * 256 + k[2]!, v[0]]));
+  /** Changes random rows in every event loop iteration until the work ends. */
+  const during = async (work: Promise<void>, onIteration = () => {}) => {
+    const random = createPrng(1);
+    let isDone = false;
+    const done = work.finally(() => {
+      isDone = true;
+    });
+    for (let i = 0; !isDone; i++) {
+      const number = random.integer(0, 700);
+      i % 3 === 0 ? remove(number) : put(number, i & 255, 100);
+      onIteration();
+      await new Promise((resolve) => setTimeout(resolve));
+    }
+    await done;
+  };
+  const isFull = () => {
+    capacity.attend(() => {})();
+    return capacity.isFull;
+  };
+  /** The store's own timer may start the rewrite, or postpone it by a step. */
+  const untilRewritten = async () => {
+    while (existsSync(join(directory, "state-0")) || readdirSync(directory).length !== 3 || isFrozen(directory)) {
+      await store.maintain();
+      await new Promise((resolve) => setTimeout(resolve));
+    }
+  };
+  return { store, expected, put, remove, rows, during, isFull, untilRewritten };
+}
+
+test("state space: after large deletes a rewrite returns the space, and keeps the writes that came meanwhile", async () => {
+  const directory = await newDirectory();
+  const { store, expected, put, remove, rows, during, untilRewritten } = await open(directory);
+  for (let i = 0; i < 700; i++) {
+    put(i, 1);
+  }
+  await store.checkpoint();
+  [...expected.keys()].filter((number) => number % 7 !== 0).forEach(remove);
+  await during(untilRewritten());
+  expect(rows()).toEqual(expected);
+  expect(store.usage.sizeBytes).toBeLessThan(10 * MB);
+  await store.close();
+  const reopened = await open(directory);
+  expect(reopened.rows()).toEqual(expected);
+  expect(bytesIn(directory)).toBeLessThan(25 * MB);
+});
+
+test("state space: a disk with space for two copies takes checkpoints, and a power failure meanwhile loses none", async () => {
+  const [directory, crashed] = [await newDirectory(), await newDirectory()];
+  const { store, expected, put, rows, during } = await open(directory, 34 * MB);
+  for (let i = 0; i < 200; i++) {
+    put(i, 1);
+  }
+  await store.checkpoint();
+  put(999, 7, 100);
+  let wasFrozen = false;
+  await during(store.checkpoint(), () => {
+    if (isFrozen(directory) && !wasFrozen) {
+      wasFrozen = true;
+      for (const name of ["state.json", join(pointerIn(directory).state, "data.mdb")]) {
+        cpSync(join(directory, name), join(crashed, name));
+      }
+    }
+  });
+  expect([wasFrozen, rows()]).toEqual([true, expected]);
+  expect((await open(crashed, 1e12, "unknown")).rows().get(999)).toBe(7);
+  await store.close();
+  expect((await open(directory)).rows()).toEqual(expected);
+});
+
+test("state space: the disk is full while a checkpoint still fits, and deleting a third of the data ends that", async () => {
+  const { store, expected, put, remove, rows, during, isFull, untilRewritten } = await open(
+    await newDirectory(),
+    24 * MB,
+  );
+  while (!isFull()) {
+    put(expected.size, 1);
+  }
+  expect(store.usage.sizeBytes).toBeLessThan(12 * MB);
+  await store.checkpoint();
+  expect(isFull()).toBe(true);
+  [...expected.keys()].filter((number) => number % 3 === 0).forEach(remove);
+  await during(untilRewritten());
+  expect([isFull(), rows()]).toEqual([false, expected]);
+});
+
+test("state format: rows without checksums are read, and rewritten with them in the background", async () => {
+  const directory = await newDirectory();
+  const { stateDirectory } = await StateFolders.open(directory, "closed", isStateIntact);
+  const environment = openEnvironment({ directory: stateDirectory, noSync: true });
+  for (const name of ["records", "meta"]) {
+    environment.openDB({ name, encoding: "binary", keyEncoding: "binary" }).putSync(keyOf(800), Uint8Array.of(5));
+  }
+  await closeEnvironment(environment);
+  const { store, expected, rows, during, untilRewritten } = await open(directory);
+  expected.set(800, 5);
+  expect(rows()).toEqual(expected);
+  await during(untilRewritten());
+  expect(rows()).toEqual(expected);
+  await store.close();
+  expect((await open(directory)).rows()).toEqual(expected);
+  expect(readdirSync(directory).sort()).toEqual(["checkpoint-2", "state-1", "state.json"]);
+});

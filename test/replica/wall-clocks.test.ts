@@ -1,0 +1,66 @@
+// Wrong wall clocks among the voters, on virtual time.
+import { createWallMs } from "@kvorum/base";
+import { encodeKey } from "@kvorum/keyspace";
+import { votersOf } from "@kvorum/wan";
+import { expect, test } from "vitest";
+import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";
+
+const HOUR_MS = 3_600_000;
+
+async function start() {
+  const cluster = new ReplicaCluster({ seed: 3, topology: "local" });
+  const leader = await cluster.untilLeader();
+  const stepClocks = async (ids: readonly string[], stepMs: number) => {
+    for (const id of ids) {
+      cluster.sim.datacenter(id).clock.setWall(stepMs);
+    }
+    await cluster.clock.advance(2_500);
+  };
+  const setExpiring = (key: string, inMs: number) => {
+    const value = { encoding: "bytes", data: Uint8Array.of(120) } as const;
+    const expireAtMs = createWallMs(Math.round(cluster.clock.wallNow() + inMs));
+    const mutations = [{ kind: "set", key: encodeKey([key]), value, expireAtMs } as const];
+    return cluster.outcomeOf(leader, {
+      kind: "commit",
+      timeoutMs: 5000,
+      write: { commitId: null, checks: [], mutations },
+    });
+  };
+  /** Which of a key of 30 minutes and one of a second are there after two seconds. */
+  const survivors = async () => {
+    await setExpiring("long", HOUR_MS / 2);
+    await setExpiring("short", 1_000);
+    await cluster.clock.advance(2_000);
+    const isThere = async (key: string) =>
+      textOf(await cluster.outcomeOf(leader, getOperation(key, "strong"))) !== null;
+    return { long: await isThere("long"), short: await isThere("short") };
+  };
+  return { cluster, leader, stepClocks, survivors };
+}
+
+test.each([HOUR_MS, -HOUR_MS])("wall clocks: a leader that is off by %i ms expires keys on time", async (stepMs) => {
+  const { leader, stepClocks, survivors } = await start();
+  await stepClocks([leader], stepMs);
+  expect(await survivors()).toEqual({ long: true, short: false });
+});
+
+test("wall clocks: with one voter down, a leader that is ahead of the other expires nothing early", async () => {
+  const { cluster, leader, stepClocks, survivors } = await start();
+  cluster.crash(votersOf(cluster.topology).find((voter) => voter !== leader)!);
+  await cluster.clock.advance(12_000);
+  await stepClocks([leader], HOUR_MS);
+  expect(await survivors()).toEqual({ long: true, short: false });
+});
+
+test("wall clocks: after a write while all were ahead, their correction sets leader time back", async () => {
+  const { cluster, leader, stepClocks, survivors } = await start();
+  const aheadMs = () => cluster.sim.datacenter(leader).replica!.storage.leaderTimeMs - cluster.clock.wallNow();
+  await stepClocks(votersOf(cluster.topology), HOUR_MS);
+  await cluster.outcomeOf(leader, setOperation("any", "x"));
+  expect(aheadMs()).toBeGreaterThan(HOUR_MS - 1_000);
+  await stepClocks(votersOf(cluster.topology), 0);
+  expect(aheadMs()).toBeLessThanOrEqual(0);
+  expect(await survivors()).toEqual({ long: true, short: false });
+  await cluster.untilCaughtUp();
+  expect([cluster.digests.length, cluster.fatal]).toEqual([1, []]);
+});
