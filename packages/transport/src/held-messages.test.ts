@@ -119,3 +119,13 @@ test("held messages: a pending take delivers nothing to a disconnected listener"
   held.end();
   expect(contexts[0]?.isThere?.()).toBe(false);
 });
+
+test("held messages: after a lost ping, messages that the listener never received are released", async () => {
+  const connection = connect();
+  connection.link.computes = true;
+  connection.step({ kind: "take", messagesMax: 1 });
+  await connection.clock.advance(QUEUE_LEASE_MS);
+  connection.link.computes = false;
+  await connection.clock.advance(LONG_MS);
+  expect(connection.words.at(-1)?.atMs).toBeLessThan(3 * QUEUE_LEASE_MS);
+});

@@ -49,6 +49,8 @@ export class HeldMessages implements Gateway {
   readonly #held = new Map<string, Held>();
   /** When the outstanding ping was sent; null if there is none. */
   #askedAtMs: InstantMs | null = null;
+  /** How long after that the ping is resent. It doubles, since a blocked process accumulates unanswered pings. */
+  #resendAfterMs = QUEUE_LEASE_MS;
   #cancelLook: CancelTimer | null = null;
   #isOver = false;
 
@@ -110,9 +112,19 @@ export class HeldMessages implements Gateway {
     }
     if (this.#askedAtMs === null) {
       this.#askedAtMs = now;
+      this.#resendAfterMs = QUEUE_LEASE_MS;
       this.#options.line.askProcess(() => this.#answered());
     } else if (now - this.#askedAtMs >= LISTENER_ANSWER_MS_MAX) {
       this.#speakFor(late);
+      this.#resendPingIfDue(now);
+    }
+  }
+
+  /** A lost ping would otherwise keep messages leased for ever to a listener that never received them. */
+  #resendPingIfDue(now: InstantMs): void {
+    if (this.#askedAtMs !== null && now - this.#askedAtMs >= this.#resendAfterMs) {
+      this.#resendAfterMs *= 2;
+      this.#options.line.askProcess(() => this.#answered());
     }
   }
 
