@@ -1,5 +1,5 @@
 // Wires the replica's components together. All notifications between them are defined here.
-import type { DatacenterId, InstantMs } from "@kvorum/base";
+import { type DatacenterId, type InstantMs, KvorumError } from "@kvorum/base";
 import { Applier } from "./apply/applier.ts";
 import { Compactor } from "./apply/compactor.ts";
 import { VisibleEntries } from "./apply/visible-entries.ts";
@@ -120,14 +120,18 @@ export function createReplicaParts(options: ReplicaOptions, membership: Membersh
     now: ports.clock.now(),
     getRoles: () => roles,
     want: (change) => roles.want(change),
-    // A write that waits for free space is aborted when the replica stops.
-    onFatal: (error) => (data.ending.isStopped && isOutOfSpace(error) ? undefined : options.onFatal(error)),
+    onFatal: (error) => (data.ending.isStopped && isCausedByStop(error) ? undefined : options.onFatal(error)),
   };
   const data = createDataParts(wiring);
   const epochs = createEpochParts(wiring, data);
   const components = { ...data, ...epochs, ...createReplicationParts(wiring, data, epochs) };
   const roles = createRoles(wiring, components);
   return { ...components, ...createLoopParts(wiring, components, roles), membership, roles };
+}
+
+/** A write that waits for free space is aborted, and a compaction that follows a checkpoint finds the log closed. */
+function isCausedByStop(error: unknown): boolean {
+  return isOutOfSpace(error) || (error instanceof KvorumError && error.code === "closed");
 }
 
 function createDataParts(wiring: Wiring): DataParts {

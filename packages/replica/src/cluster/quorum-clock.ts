@@ -25,6 +25,7 @@ export class QuorumClock {
   readonly #findVersion: FindPeerVersion;
   readonly #reports = new Map<DatacenterId, ClockReport>();
   #voters: readonly DatacenterId[] = [];
+  #comparedAtMs = Number.NEGATIVE_INFINITY;
   /** Null: too few voters have reported. */
   #range: OffsetRange | null = null;
 
@@ -47,11 +48,19 @@ export class QuorumClock {
 
   heard(voter: DatacenterId, wallAtMs: WallMs, now: InstantMs): void {
     this.#reports.set(voter, { offsetMs: wallAtMs - now, heardAtMs: now });
-    this.update(this.#voters, now);
+    this.#compare(now);
   }
 
   update(voters: readonly DatacenterId[], now: InstantMs): void {
-    this.#voters = voters;
+    if (voters !== this.#voters || this.#range === null || now >= this.#comparedAtMs + CLOCK_TOLERANCE_MS) {
+      this.#voters = voters;
+      this.#compare(now);
+    }
+  }
+
+  #compare(now: InstantMs): void {
+    const voters = this.#voters;
+    this.#comparedAtMs = now;
     const others = voters.filter((voter) => voter !== this.#self);
     const offsetsMs = others
       .flatMap((voter) => this.#reports.get(voter) ?? [])
@@ -64,7 +73,8 @@ export class QuorumClock {
         offsetsMs[othersNeeded],
         offsetsMs[othersNeeded - 1],
       ];
-      this.#range = { minMs, maxMs };
+      // Before the first configuration nothing is known.
+      this.#range = voters.length === 0 ? null : { minMs, maxMs };
     } else {
       // Voters of the first protocol version never report.
       this.#range = others.some((voter) => this.#findVersion(voter) === PROTOCOL_VERSION_MIN) ? ANY_OFFSET : null;

@@ -89,5 +89,6 @@ export class StateFile {
 
 /** An estimate from the number of rows. */
 export function sizeBytesOf(image: StateImage): number {
-  return Object.values(image).reduce((sum, tree) => sum + tree.size, 0) * MEMORY_RECORD_BYTES;
+  const { records, databases, queue, timers, dedup, meta } = image;
+  return (records.size + databases.size + queue.size + timers.size + dedup.size + meta.size) * MEMORY_RECORD_BYTES;
 }
