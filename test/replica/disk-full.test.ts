@@ -1,8 +1,8 @@
 // Full disks in a cluster, on virtual time: which replicas continue, which writes are rejected, and recovery.
 import { mustExist } from "@kvorum/base";
 import { encodeKey } from "@kvorum/keyspace";
-import { MEMORY_MARGIN_BYTES } from "@kvorum/storage";
 import { outOfSpace, type ReplicaSettings, type StateStore } from "@kvorum/replica";
+import { MEMORY_MARGIN_BYTES } from "@kvorum/storage";
 import { datacentersOf, votersOf } from "@kvorum/wan";
 import { expect, test, vi } from "vitest";
 import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/replica-cluster.ts";

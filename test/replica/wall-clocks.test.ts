@@ -1,5 +1,5 @@
 // Wrong wall clocks among the voters, on virtual time.
-import { createWallMs } from "@kvorum/base";
+import { createWallMs, mustExist } from "@kvorum/base";
 import { encodeKey } from "@kvorum/keyspace";
 import { votersOf } from "@kvorum/wan";
 import { expect, test } from "vitest";
@@ -46,7 +46,12 @@ test.each([HOUR_MS, -HOUR_MS])("wall clocks: a leader that is off by %i ms expir
 
 test("wall clocks: with one voter down, a leader that is ahead of the other expires nothing early", async () => {
   const { cluster, leader, stepClocks, survivors } = await start();
-  cluster.crash(votersOf(cluster.topology).find((voter) => voter !== leader)!);
+  cluster.crash(
+    mustExist(
+      votersOf(cluster.topology).find((voter) => voter !== leader),
+      "a follower",
+    ),
+  );
   await cluster.clock.advance(12_000);
   await stepClocks([leader], HOUR_MS);
   expect(await survivors()).toEqual({ long: true, short: false });
@@ -54,7 +59,7 @@ test("wall clocks: with one voter down, a leader that is ahead of the other expi
 
 test("wall clocks: after a write while all were ahead, their correction sets leader time back", async () => {
   const { cluster, leader, stepClocks, survivors } = await start();
-  const aheadMs = () => cluster.sim.datacenter(leader).replica!.storage.leaderTimeMs - cluster.clock.wallNow();
+  const aheadMs = () => Number(cluster.sim.datacenter(leader).replica?.storage.leaderTimeMs) - cluster.clock.wallNow();
   await stepClocks(votersOf(cluster.topology), HOUR_MS);
   await cluster.outcomeOf(leader, setOperation("any", "x"));
   expect(aheadMs()).toBeGreaterThan(HOUR_MS - 1_000);

@@ -29,7 +29,8 @@ async function checkpointedDirectory(): Promise<string> {
 function flipBit(directory: string, copy: "state" | "checkpoint", text: Buffer): void {
   const path = join(directory, JSON.parse(readFileSync(join(directory, "state.json"), "utf8"))[copy], "data.mdb");
   const bytes = readFileSync(path);
-  bytes[bytes.indexOf(text) + 8]! ^= 8;
+  const offset = bytes.indexOf(text) + 8;
+  bytes.writeUint8(bytes.readUint8(offset) ^ 8, offset);
   writeFileSync(path, bytes);
 }
 
@@ -45,7 +46,7 @@ test.each([
   await expect(use(damaged)).rejects.toEqual(CORRUPT);
   await expect(damaged.close()).rejects.toEqual(CORRUPT);
   await using repaired = await open(directory);
-  expect([repaired.stateOrigin, Buffer.from(read(repaired)!)]).toEqual(["restored", VALUE]);
+  expect([repaired.stateOrigin, Buffer.from(read(repaired) ?? [])]).toEqual(["restored", VALUE]);
 });
 
 test("corrupt state: with a corrupt checkpoint both are set aside until another state is installed", async () => {

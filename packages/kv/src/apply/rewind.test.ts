@@ -1,4 +1,4 @@
-import { createWallMs } from "@kvorum/base";
+import { createWallMs, mustExist } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { EPHEMERAL_IDLE_MS, QUEUE_LEASE_MS } from "../limits.ts";
 import { apply, commandEntry, set, write, writeCommand } from "../testing/fixtures.ts";
@@ -16,7 +16,7 @@ test("rewind: a lease and a backoff from a wrong time last as long as usual, and
   const kv = new TestMachine();
   kv.commitAt(AHEAD, { enqueues: [message(1), message(2), message(3, AHEAD + 1)] });
   const [failing] = kv.takeAt(AHEAD);
-  kv.finishAt(AHEAD, false, failing!);
+  kv.finishAt(AHEAD, false, mustExist(failing, "a delivery"));
   const takenAt = (atMs: number) => kv.takeAt(atMs).map(({ payload }) => payload[0]);
   expect(kv.sweepAt(NOW).queuesChanged).toEqual([""]);
   expect([takenAt(NOW + 99), takenAt(NOW + 100)]).toEqual([[], [1]]);

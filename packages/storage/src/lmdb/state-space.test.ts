@@ -1,6 +1,7 @@
 // Checkpoints and rewrites on a disk with a capacity, while transactions continue.
 import { cpSync, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { setImmediate as nextIteration } from "node:timers/promises";
 import { createPrng } from "@kvorum/base";
 import { expect, onTestFinished, test } from "vitest";
 import { FolderCapacity } from "../disk/folder-capacity.ts";
@@ -54,7 +55,9 @@ async function open(directory: string, capacityBytes = 1e12, lastEnd: FolderEnd 
     expected.delete(number);
   };
   const rows = () =>
-    new Map(store.read((reader) => reader.range("records", ALL)).map(([k, v]) => [k[1]! * 256 + k[2]!, v[0]]));
+    new Map(
+      store.read((reader) => reader.range("records", ALL)).map(([k, v]) => [Buffer.from(k).readUint16BE(1), v[0]]),
+    );
   /** Changes random rows in every event loop iteration until the work ends. */
   const during = async (work: Promise<void>, onIteration = () => {}) => {
     const random = createPrng(1);
@@ -66,7 +69,7 @@ async function open(directory: string, capacityBytes = 1e12, lastEnd: FolderEnd 
       const number = random.integer(0, 700);
       i % 3 === 0 ? remove(number) : put(number, i & 255, 100);
       onIteration();
-      await new Promise((resolve) => setTimeout(resolve));
+      await nextIteration();
     }
     await done;
   };
@@ -78,7 +81,7 @@ async function open(directory: string, capacityBytes = 1e12, lastEnd: FolderEnd 
   const untilRewritten = async () => {
     while (existsSync(join(directory, "state-0")) || readdirSync(directory).length !== 3 || isFrozen(directory)) {
       await store.maintain();
-      await new Promise((resolve) => setTimeout(resolve));
+      await nextIteration();
     }
   };
   return { store, expected, put, remove, rows, during, isFull, untilRewritten };

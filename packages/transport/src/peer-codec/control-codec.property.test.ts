@@ -1,5 +1,5 @@
 // Control messages round-trip through their codec, and malformed input is rejected.
-import { ByteReader, ByteWriter, createEpoch, createLogIndex, parseDatacenterId, createWallMs } from "@kvorum/base";
+import { ByteReader, ByteWriter, createEpoch, createLogIndex, createWallMs, parseDatacenterId } from "@kvorum/base";
 import { createPlaceMemory } from "@kvorum/protocol";
 import type { ControlMessage } from "@kvorum/replica";
 import fc from "fast-check";
