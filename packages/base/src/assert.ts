@@ -21,14 +21,14 @@ export function broken(message: string): never {
 }
 
 /**
- * Narrows away `undefined` where the caller knows better than the type.
- * @throws KvorumError invariant_broken — when the value is missing after all
+ * Narrows away `undefined` where the caller knows that the value is present.
+ * @throws KvorumError invariant_broken — the value is missing
  */
 export function mustExist<T>(value: T | undefined, what: string): T {
   return value === undefined ? broken(`${what} must exist`) : value;
 }
 
-/** Proves to the compiler that a union has been exhausted; reached only by a value that escaped its type. */
+/** Compile-time exhaustiveness check for a union; reached only by a value that violates its type. */
 export function assertNever(value: never): never {
   throw new KvorumError("invariant_broken", `unexpected variant ${JSON.stringify(value)}`);
 }

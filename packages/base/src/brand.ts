@@ -16,7 +16,9 @@ export type Epoch = Brand<number, "Epoch">;
 export type DatacenterId = Brand<string, "DatacenterId">;
 /** A geographic area, such as `us-east4`. */
 export type Region = Brand<string, "Region">;
-/** A client of the SDK: 16 random bytes as 32 lower-case hex digits. With a sequence it makes commits idempotent. */
+/**
+ * An SDK client's id: 16 random bytes as 32 lower-case hex digits. With a sequence number, it makes commits idempotent.
+ */
 export type ClientId = Brand<string, "ClientId">;
 
 /** 2^48 - 1: the index has six bytes in a versionstamp. */

@@ -1,4 +1,4 @@
-// Reads back what a ByteWriter wrote, strictly: nothing past the end, no integer beyond a safe one, no invalid UTF-8.
+// Strict decoder for ByteWriter output: rejects reads past the end, unsafe integers and invalid UTF-8.
 import { type ErrorCode, KvorumError } from "./errors.ts";
 
 const SHORT_STRING_BYTES = 64;
@@ -9,9 +9,9 @@ const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const DOUBLE = new DataView(new ArrayBuffer(8));
 
 export interface ByteReaderOptions {
-  /** What the bytes are, for messages: "session frame". */
+  /** Names the input in error messages, such as "session frame". */
   readonly what: string;
-  /** Code of the error for malformed bytes: invalid_argument at an edge, data_corrupt inside. */
+  /** Error code for malformed input: invalid_argument for external input, data_corrupt for internal data. */
   readonly code: ErrorCode;
 }
 
@@ -108,7 +108,7 @@ export class ByteReader {
     return this.#shortAscii(start, length) ?? this.#utf8(start, length);
   }
 
-  /** @throws KvorumError of the given code — bytes are left over */
+  /** @throws KvorumError with the configured code — there are trailing bytes */
   end(): void {
     if (this.remaining !== 0) {
       this.fail(`${this.remaining} bytes too many`);

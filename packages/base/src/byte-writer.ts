@@ -1,5 +1,5 @@
-// Builds a byte string field by field: what the hand-written codecs of commands, sessions and peers share.
-// Integers of fixed width are big-endian; a varint has seven bits per byte, low bits first, as in protobuf.
+// Builds a byte string field by field, for the hand-written command, session and peer codecs.
+// Fixed-width integers are big-endian; a varint has seven bits per byte, low bits first, as in protobuf.
 import { broken } from "./assert.ts";
 import { sharedBytes } from "./shared-bytes.ts";
 

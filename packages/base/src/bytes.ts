@@ -1,4 +1,4 @@
-// Byte strings: order, equality, joining, hex.
+// Byte string helpers: comparison, equality, concatenation, hex.
 import { KvorumError } from "./errors.ts";
 
 const HEX_DIGITS = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
@@ -22,7 +22,7 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && compareBytes(a, b) === 0;
 }
 
-/** One new array with the parts in order. */
+/** Concatenates the parts into a new array. */
 export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   const joined = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
   let offset = 0;
@@ -79,7 +79,7 @@ export function successorOf(bytes: Uint8Array): Uint8Array {
   return next;
 }
 
-/** Unlike `instanceof`, also true for one of another realm, such as a test sandbox. */
+/** Unlike `instanceof`, also true for a Uint8Array from another realm, such as a test sandbox. */
 export function isUint8Array(value: unknown): value is Uint8Array {
   return ArrayBuffer.isView(value) && Reflect.get(Uint8Array.prototype, Symbol.toStringTag, value) === "Uint8Array";
 }

@@ -1,4 +1,4 @@
-// CRC-32 (IEEE 802.3), as entries carry it on disk and on the wire.
+// CRC-32 (IEEE 802.3), the checksum of entries on disk and on the wire.
 import crc32 from "crc-32";
 
 /** The CRC-32 of `bytes` as an unsigned 32-bit integer. Pass `previous` to continue a running checksum. */

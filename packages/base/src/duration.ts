@@ -8,7 +8,7 @@ const UNIT_MS: ReadonlyMap<string, number> = new Map([
   ["d", 86_400_000],
 ]);
 
-/** What a duration looks like: numbers, each with its unit. */
+/** Duration syntax: one or more numbers, each followed by a unit. */
 export const DURATION_PATTERN = /^(\d+(\.\d+)? ?(ms|s|m|h|d) ?)+$/;
 
 /**
@@ -26,7 +26,7 @@ export function findDurationMs(text: string): number | undefined {
   return Math.round(sum * STEPS_PER_MS) / STEPS_PER_MS;
 }
 
-/** In the largest unit that needs no fraction: 1500ms, 2s, 1h. */
+/** Formats in the largest unit that needs no fraction: 1500ms, 2s, 1h. */
 export function formatDuration(durationMs: number): string {
   const [unit, unitMs] = [...UNIT_MS].findLast(([, inMs]) => durationMs % inMs === 0 && durationMs >= inMs) ?? [
     "ms",

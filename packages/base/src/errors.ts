@@ -1,11 +1,11 @@
-// The one error class of kvorum and the closed table of its codes.
+// kvorum's only error class and the fixed table of its codes.
 //
-// Three outcomes exist: an expected refusal is a returned union, an operating error is a thrown
-// KvorumError, a broken invariant is a KvorumError with code `invariant_broken` that stops the process.
+// Failures are of three kinds: an expected rejection is a returned union, an operational error is a thrown
+// KvorumError, and a violated invariant is a KvorumError with code `invariant_broken` that stops the process.
 
-/** How one error code behaves: whether to retry, the CLI's exit code, and what to do. */
+/** Properties of an error code: whether to retry, the CLI's exit code, and the suggested fix. */
 export interface ErrorCodeInfo {
-  /** It is safe to make the same call again: this one had no effect, and the next may succeed. */
+  /** The call is safe to retry: it had no effect, and a retry may succeed. */
   readonly retryable: boolean;
   /** Exit code of the command line: 1 a check failed, 2 usage, 3 unreachable, 4 internal. */
   readonly exitCode: 1 | 2 | 3 | 4;
@@ -219,7 +219,9 @@ export class KvorumError extends Error {
     return ERROR_CODES[this.code].retryable;
   }
 
-  /** Any thrown value as a KvorumError: itself if it is one, else `internal` with the value as its cause. */
+  /**
+   * Converts any thrown value to a KvorumError. Other values are wrapped as `internal`, with the value as the cause.
+   */
   static from(thrown: unknown): KvorumError {
     if (thrown instanceof KvorumError) {
       return thrown;
@@ -234,7 +236,10 @@ export function isErrorCode(text: string): text is ErrorCode {
   return Object.hasOwn(ERROR_CODES, text);
 }
 
-/** Whether the failure may go away by itself. Unlike `retryable`, this permits a retry only of an idempotent or deduplicated operation. */
+/**
+ * Whether the failure may be temporary. Unlike `retryable`, this permits a retry only of an idempotent or deduplicated
+ * operation.
+ */
 export function isTransient(code: ErrorCode): boolean {
   return ERROR_CODES[code].retryable || code === "outcome_unknown";
 }

@@ -1,4 +1,4 @@
-// A list of a known length, for codecs: Array.from({ length }) takes many times as long for a short one.
+// Builds a fixed-length list, for codecs: Array.from({ length }) is many times slower for short lists.
 
 /** Calls `make` `count` times and returns the results. */
 export function times<Item>(count: number, make: () => Item): Item[] {

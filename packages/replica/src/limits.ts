@@ -1,4 +1,4 @@
-// Bounds of the replica: every queue, batch and wait has one, with its unit and its reason.
+// The replica's limits: every queue, batch and wait has one, with its unit and rationale.
 import { assert } from "@kvorum/base";
 
 /** Commands in one entry. The versionstamp allows two bytes of position; a smaller bound keeps entries easy to ship. */
@@ -10,19 +10,22 @@ export const ENTRY_PAYLOAD_BYTES_MAX = 1024 * 1024;
  * to bound memory.
  */
 export const OPERATIONS_OPEN_MAX = 20_000;
-/** Keys and values of the commits among them; past it resource_exhausted. Twice what may wait at a leader to be proposed. */
+/** Bytes of keys and values in open commits; beyond this, resource_exhausted. Twice a leader's proposal queue limit. */
 export const REQUESTS_OPEN_BYTES_MAX = 128 * 1024 * 1024;
-/** Bytes of commands waiting to be proposed; past it resource_exhausted. 64 groups of the largest entry. */
+/** Bytes of commands waiting to be proposed; beyond this, resource_exhausted. 64 entries of the maximum size. */
 export const COMMANDS_QUEUED_BYTES_MAX = 64 * 1024 * 1024;
-/** Frames applied in one state transaction: about 5 ms of apply, so that heartbeats are never late by it. */
+/** Frame bytes applied in one state transaction: about 5 ms of apply, so that it never delays heartbeats. */
 export const APPLY_BATCH_BYTES_MAX = 1024 * 1024;
-/** Bytes that a leader has proposed and not applied, from which on an iteration applies several batches: a follower's window. */
+/** A leader's proposed but unapplied bytes above which an iteration applies several batches: one follower's window. */
 export const APPLY_BACKLOG_BYTES = 8 * 1024 * 1024;
-/** For how long it does, in ms: two heartbeats, far from an election. Meanwhile new writes wait in their sockets. */
+/**
+ * Time limit for those batches, in ms: two heartbeats, well below an election timeout. New writes wait in their sockets
+ * meanwhile.
+ */
 export const APPLY_BACKLOG_MS_MAX = 200;
-/** Bytes of answers of one kind after which an iteration leaves further reads to the next: a few ms to read and to encode. */
+/** Response bytes per kind of read after which an iteration defers further reads: a few ms to read and encode. */
 export const TURN_ANSWERS_BYTES_MAX = 4 * 1024 * 1024;
-/** What an entry of an answer takes in memory beside its key and value, in bytes, about. */
+/** Approximate memory overhead of one response entry beyond its key and value, in bytes. */
 export const ANSWER_ENTRY_BYTES = 128;
 /** How often open operations are scanned for deadlines and retries, in ms. Timeouts are late by at most this. */
 export const REQUEST_SWEEP_INTERVAL_MS = 50;
@@ -32,14 +35,15 @@ export const REQUEST_SWEEP_INTERVAL_MS = 50;
  */
 export const FORWARD_QUIET_MS_MAX = 1_500;
 /**
- * A session's read waits this long, in ms, for its bookmark to be applied before it goes to the leader: a replica that keeps up
- * has it within the longest one-way delay (0.2 s) and a flush; one that does not is not worth more than a round trip.
+ * How long a session read waits for its bookmark to be applied before it is forwarded to the leader, in ms. A healthy
+ * replica needs at most the longest one-way delay (0.2 s) and a flush; a lagging one is not worth more than a round
+ * trip.
  */
 export const SESSION_WAIT_MS_MAX = 300;
 
 /**
- * A long poll (a watch, a take) stops waiting this long before its deadline, in ms, or at half of a short one: a last read at a
- * leader on the other side of the longest link (0.4 s) is back by then.
+ * A long poll (a watch, a take) stops waiting this long before its deadline, in ms, or halfway through a short timeout:
+ * enough for a final read at a leader across the longest link (0.4 s).
  */
 export const LONG_POLL_RESERVE_MS = 500;
 /**
@@ -47,13 +51,18 @@ export const LONG_POLL_RESERVE_MS = 500;
  * within one interval and a resend, and the leader does not keep state long for a disconnected client.
  */
 export const LONG_POLL_FORWARD_MS = 5_000;
-/** Watches that wait at one replica; past it resource_exhausted. Half of the open operations, the others keep their share. */
+/**
+ * Watches parked at one replica; beyond this, resource_exhausted. Half of the open operations, leaving capacity for
+ * others.
+ */
 export const WATCHES_PARKED_MAX = 10_000;
-/** Takes of one queue that a leader has in the log at once: listeners in several regions make one commit each. */
+/** Takes per queue that a leader has in flight at once: listeners in several regions make one commit each. */
 export const TAKES_PROPOSED_MAX = 8;
 /** Retry delay for a sweep that Raft rejected, in ms: a leadership transfer or a full log lasts a few heartbeats. */
 export const SWEEP_RETRY_MS = 200;
-/** A leader runs on every heartbeat, at least once a second. One that did not run for this long, in ms, was paused. */
+/**
+ * A leader's loop runs on every heartbeat, at least once a second. A gap this long, in ms, means that it was paused.
+ */
 export const LEADER_ASLEEP_MS_MIN = 2_000;
 
 /**
@@ -65,15 +74,15 @@ export const HAND_OVER_MS_MAX = 2_000;
 /** Bytes in flight to one learner: 142 Mb/s at 191 ms is 3.4 MB; twice that allows for a burst. */
 export const SHIP_WINDOW_BYTES = 8 * 1024 * 1024;
 /**
- * Frames in one ship message: a link of 1 Mb/s carries it within SHIP_SILENCE_MS_MAX, in which the heartbeats wait behind it. An entry
- * that is larger goes by itself.
+ * Frame bytes in one ship message: a 1 Mb/s link carries it within SHIP_SILENCE_MS_MAX, while heartbeats queue behind
+ * it. A larger entry is sent alone.
  */
 export const SHIP_BATCH_BYTES_MAX = 120 * 1024;
 /** Interval, in ms, of the heartbeats in which a source without new entries reports its freshness. */
 export const SHIP_HEARTBEAT_INTERVAL_MS = 100;
 /** The same for an idle learner, in ms. With the longest one-way delay (0.2 s) it stays below SHIP_SILENCE_MS_MAX. */
 export const SHIP_HEARTBEAT_IDLE_INTERVAL_MS = 500;
-/** An idle heartbeat may leave this much early or late, in ms, to share a wake-up with other work. */
+/** An idle heartbeat may be sent this much early or late, in ms, to share a wake-up with other work. */
 export const SHIP_HEARTBEAT_SLACK_MS = 50;
 /** A learner whose proven age exceeds this, in ms, is on a slow or failing link and is not idle. Two idle intervals are normal. */
 export const IDLE_PROVEN_AGE_MS_MAX = 1_300;
@@ -89,7 +98,7 @@ export const SHIP_CREDIT_INTERVAL_MS = 10;
  * A learner switches sources after this much silence, in ms: ten heartbeats, above two round trips of the longest link.
  */
 export const SHIP_SILENCE_MS_MAX = 1000;
-/** A source that has not answered the first pull yet gets this long, in ms: a slow link's round trip, and a busy source. */
+/** Timeout for a source's response to the first pull, in ms: allows for a slow link's round trip and a busy source. */
 export const SHIP_FIRST_ANSWER_MS_MAX = 3000;
 /** A relay whose own source has been silent this long, in ms, is by-passed over the WAN. */
 export const SHIP_RELAY_AGE_MS_MAX = 2000;
@@ -97,32 +106,32 @@ export const SHIP_RELAY_AGE_MS_MAX = 2000;
  * A voter that cannot prove freshness for this long, in ms, has lost its leader; another may know one. Two elections.
  */
 export const SHIP_VOTER_AGE_MS_MAX = 5000;
-/** A source that failed is not tried again before this, in ms, unless nothing else is left. */
+/** Backoff before a failed source is retried, in ms, unless no other source is left. */
 export const SHIP_SUSPECT_MS = 3000;
 /** A source drops a subscription after this much silence, in ms. */
 export const SHIP_SUBSCRIPTION_IDLE_MS_MAX = 10_000;
-/** Learners that one source serves. */
+/** Maximum number of learners per source. */
 export const SHIP_SUBSCRIPTIONS_MAX = 64;
 /** Recent entries that a learner keeps in memory for its siblings and for apply, in bytes of frames. */
 export const ENTRY_TAIL_BYTES_MAX = 16 * 1024 * 1024;
 
-/** Entries whose commit time is remembered: at 10,000 entries a second more than six seconds of shipping delay. */
+/** Entries whose commit time is retained: more than six seconds of shipping delay at 10,000 entries a second. */
 export const COMMIT_TIMES_KEPT = 65_536;
-/** Entries up to which the bytes of the log are known at a voter: as many as have a commit time. */
+/** Entries for which a voter retains cumulative byte totals: as many as have a commit time. */
 export const FRAME_TOTALS_KEPT = COMMIT_TIMES_KEPT;
 /**
  * The largest deliberate staleness of eventual reads (adversary.ts), in ms. An application that tolerates a minute
  * tolerates more.
  */
 export const ADVERSARY_BOUND_MS_MAX = 60_000;
-/** Entries applied and not shown that an adversary keeps; past it they are shown early. Ten seconds of the highest load. */
+/** Applied entries that the adversary may hide; beyond this, they become visible early. Ten seconds at peak load. */
 export const HELD_BACK_ENTRIES_MAX = 100_000;
-/** What those entries and the rows that they replaced may take in memory. */
+/** Memory limit for those entries and the rows that they replaced. */
 export const HELD_BACK_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Pings of one link measurement; at the longest round trip of the matrix they take minutes. */
+/** Pings per link measurement; at the matrix's longest round-trip time they take minutes. */
 export const LINK_PROBE_SAMPLES_MAX = 1000;
-/** Pings of one link start at least this far apart, in ms: above what a busy machine keeps a process waiting for, mostly. */
+/** Minimum interval between pings on one link, in ms: above most scheduling delays on a busy machine. */
 export const LINK_PROBE_SPACING_MS = 20;
 
 assert(WATCHES_PARKED_MAX < OPERATIONS_OPEN_MAX, "watches leave room for other operations");
@@ -132,28 +141,28 @@ assert(SHIP_SILENCE_MS_MAX < SHIP_FIRST_ANSWER_MS_MAX, "a first answer takes a r
 assert(SHIP_BATCH_BYTES_MAX <= SHIP_WINDOW_BYTES, "one ship message must fit the window");
 assert(ENTRY_COMMANDS_MAX <= 0xffff, "the position of a command has two bytes in the versionstamp");
 
-/** How long a region lease lasts unless configured otherwise, in ms: what a forced failover waits out at most. */
+/** Default region lease duration, in ms: the longest that a forced failover waits for lease expiry. */
 export const REGION_LEASE_DURATION_MS = 10_000;
-/** Regions from which on a lease is needed: of two, neither majority would outlive the other. */
+/** Minimum number of regions for a lease: with two, losing either region loses the majority. */
 export const REGION_LEASE_REGIONS_MIN = 3;
-/** A held lease is renewed this often, as a share of its duration: four renewals may be lost before it runs out. */
+/** Renewal interval of a held lease, as a fraction of its duration: four renewals may be lost before it expires. */
 export const REGION_LEASE_RENEWAL_SHARE = 0.2;
 /** Retry interval for a lease that is not held, in ms: a request is sent within one round trip of the longest link. */
 export const REGION_LEASE_RETRY_MS = 100;
-/** Rounds of requests whose answers are still taken: at the retry interval more than ten seconds of delay. */
+/** Request rounds whose responses are still accepted: more than ten seconds of delay at the retry interval. */
 export const REGION_LEASE_ROUNDS_MAX = 128;
 /**
- * How far a clock may run fast or slow, as a share: quartz stays within 0.0001 and a clock that NTP slews within 0.0005; the
- * rest is for virtual machines. It shortens a lease by twice this share, 0.4 s of ten.
+ * Maximum clock drift, as a fraction: quartz stays within 0.0001 and an NTP-slewed clock within 0.0005; the rest is
+ * margin for virtual machines. It shortens a lease by twice this fraction: 0.4 s of 10 s.
  */
 export const CLOCK_DRIFT_SHARE_MAX = 0.02;
 /** Retry interval for unanswered claims and probes, in ms. */
 export const EPOCH_CLAIM_RETRY_MS = 200;
 /** Timeout for promises when the primary region is declared down, in ms: five of the longest round trips. */
 export const EPOCH_ANSWER_WAIT_MS = 2000;
-/** A learner may become a voter when it lags the leader by at most this many entries: a second or two of the highest load. */
+/** A learner may become a voter when it lags the leader by at most this many entries: a second or two at peak load. */
 export const VOTER_LAG_ENTRIES_MAX = 5000;
-/** Voters of a move that has the old and the new ones beside each other: as many as one configuration may have. */
+/** Old and new voters combined during a move: the maximum for one configuration. */
 export const VOTERS_JOINED_MAX = 9;
 
 assert(REGION_LEASE_RENEWAL_SHARE * 3 <= 1, "a lease survives two lost renewals");
@@ -172,15 +181,15 @@ export const LEADER_MISSED_MS_MAX = LEADERLESS_PROBE_AFTER_MS + 2_000;
  */
 export const VOTE_REQUEST_HELD_MS_MAX = 1_000;
 
-/** Rows in one chunk of a snapshot, in bytes: about 2 ms to read, to check and to write. */
+/** Bytes of rows in one snapshot chunk: about 2 ms to read, verify and write. */
 export const SNAPSHOT_CHUNK_BYTES = 256 * 1024;
 /** Chunks in flight to one receiver, 4 MiB: 142 Mb/s at 191 ms is 3.4 MB; more would only queue ahead of the log. */
 export const SNAPSHOT_WINDOW_CHUNKS = 16;
-/** Chunks that a source reads in one iteration: 1 MiB as in apply, so that heartbeats are never late by it. */
+/** Chunks that a source reads in one iteration: 1 MiB as in apply, so that it never delays heartbeats. */
 export const SNAPSHOT_TURN_CHUNKS_MAX = 4;
-/** Pulls that wait at a source; past it they are dropped, and their receivers pull again. */
+/** Pulls queued at a source; beyond this they are dropped, and the receivers retry. */
 export const SNAPSHOT_PULLS_QUEUED_MAX = 16 * SNAPSHOT_WINDOW_CHUNKS;
-/** Snapshots that a source holds open: each keeps the pages of its moment from being used again. */
+/** Open snapshots per source: each pins its pages, preventing their reuse. */
 export const SNAPSHOTS_OPEN_MAX = 2;
 /** Chunks in flight are considered lost after this much silence, in ms. Above two round trips of the longest link. */
 export const SNAPSHOT_CHUNK_SILENCE_MS_MAX = 1000;
@@ -190,20 +199,20 @@ export const SNAPSHOT_CHUNK_SILENCE_MS_MAX = 1000;
 export const SNAPSHOT_SOURCE_SILENCE_MS_MAX = 20_000;
 /** An idle snapshot is closed after this long, in ms. */
 export const SNAPSHOT_IDLE_MS_MAX = 30_000;
-/** Chunks of one transfer that may fail their checksum: more, and the source's own disk is to blame. */
+/** Chunks per transfer that may fail their checksum; more indicate a fault in the source's disk. */
 export const SNAPSHOT_BAD_CHUNKS_MAX = 8;
 
 /**
- * Frames kept in the log, in bytes: at 1 MB/s of writes a learner may be away for four minutes and still needs no snapshot, and
- * a restart after a power cut replays it in a few seconds.
+ * Log retention, in bytes of frames: at 1 MB/s of writes a learner may be offline for four minutes without needing a
+ * snapshot, and a restart after power loss replays it in a few seconds.
  */
 export const LOG_KEPT_BYTES_MAX = 256 * 1024 * 1024;
 /** Checkpoints start at least this far apart, in ms, unless the log is past its bound: one may copy the whole state. */
 export const CHECKPOINT_INTERVAL_MS_MIN = 5000;
 
-/** Recent digests kept for comparison: at 10,000 entries a second, 1.6 s: what one replica may be ahead of another. */
+/** Recent digests kept for comparison. At 10,000 entries a second, one replica may be 1.6 s ahead of another. */
 export const DIGESTS_KEPT = 16_384;
-/** Statements about entries not yet applied here that are kept per peer; the oldest come to be compared first. */
+/** Digests kept per peer for entries not yet applied here; the oldest are compared first. */
 export const DIGEST_STATEMENTS_AHEAD_MAX = 8;
 /**
  * Interval of the voters' heartbeat with their digest, in ms. Digests are chained, so each covers everything before it:
@@ -215,23 +224,27 @@ export const PEER_HEARTBEAT_IDLE_INTERVAL_MS = 2000;
 /** How long a replica with a digest mismatch waits for the remaining voters, in ms: several heartbeats. */
 export const DIGEST_GRACE_MS = 3 * PEER_HEARTBEAT_INTERVAL_MS;
 
-/** Proofs of age that wait for apply: at one a heartbeat, 25 s of lag; while it is full further ones are not taken. */
+/**
+ * Age proofs waiting for apply: 25 s of lag at one per heartbeat. Further proofs are dropped while the queue is full.
+ */
 export const AGE_PROOFS_PENDING_MAX = 256;
 
 assert(SNAPSHOT_SOURCE_SILENCE_MS_MAX < SNAPSHOT_IDLE_MS_MAX, "a source waits longer than its receivers do");
 assert(SNAPSHOT_CHUNK_SILENCE_MS_MAX * 3 <= SNAPSHOT_SOURCE_SILENCE_MS_MAX, "a silent source was asked several times");
 /** Timeout for a claim's promises, in ms, in addition to the lease duration. */
 export const EPOCH_CLAIM_MS_MAX = 15_000;
-/** One datacenter is sent an announcement at most this often, in ms, however often it shows that it is behind. */
+/** Minimum interval between announcements to one datacenter, in ms, however many stale messages it sends. */
 export const ANNOUNCEMENT_REPEAT_MS_MIN = 200;
-/** A follower whose leader's log does not reach back asks for a snapshot this often, in ms, until one is offered. */
+/** Retry interval, in ms, of a follower's snapshot request after its leader compacted the entries that it needs. */
 export const SNAPSHOT_ASK_INTERVAL_MS = 500;
 /** Timeout of an operator's request, in ms. Work that it started may still complete. */
 export const CONTROL_MS_MAX = 60_000;
 
 /** Bytes of the old primary's log read at once for a certificate. Affects only memory use. */
 export const LOST_WRITES_SLICE_BYTES = 1024 * 1024;
-/** A replica that lags by more entries than this is shown as catching up: above what a busy moment leaves to apply. */
+/**
+ * A replica that lags by more entries than this is reported as catching up: above the apply backlog of a load spike.
+ */
 export const CATCH_UP_SHOWN_ENTRIES_MIN = 1_000;
 /** Operations wait this long, in ms, for a new leader's first region lease; later ones are refused at once. Five long round trips. */
 export const REGION_LEASE_ACQUIRE_MS_MAX = 2_000;
@@ -240,7 +253,7 @@ export const REGION_LEASE_ACQUIRE_MS_MAX = 2_000;
  * messages will come.
  */
 export const SILENT_ELECTION_TIMEOUTS = 2;
-/** A blank voter that hears of other blank voters only, a majority of them, waits this long, in ms, for the other datacenters. */
+/** How long a blank voter waits for the other datacenters when only a majority of blank voters has responded, in ms. */
 export const BLANK_START_GRACE_MS = 2_000;
 /** A new epoch is announced to learners this long after its voters, in ms (announcements.ts, tellVoters). */
 export const ANNOUNCEMENT_DELAY_MS = 1_000;
@@ -251,9 +264,12 @@ export const QUESTIONS_OPEN_MAX = 16;
 export const DISK_FULL_REPEAT_MS = 100;
 /** How long that report is valid, in ms: several may be lost or late, and writes resume soon after the last. */
 export const DISK_FULL_BELIEVED_MS = 1_000;
-/** Writes of one term that a follower takes from the reserve of its disk, in bytes: one of the largest value, or hundreds of small ones. */
+/**
+ * Bytes of writes per term that a follower accepts into its disk reserve: one maximum-size value, or hundreds of small
+ * ones.
+ */
 export const APPEND_RATION_BYTES = 96 * 1024;
-/** A checkpoint that found no space is tried again after this, in ms: finding that out costs one look at the disk. */
+/** Retry interval for a checkpoint that failed for lack of space, in ms: each attempt costs one free-space check. */
 export const CHECKPOINT_RETRY_MS = 1_000;
 
 /** No replica of the same history lags by more entries than this: 50 days at 1,000 a second. A restore skips about 2^41. */
@@ -264,13 +280,15 @@ export const CLOCK_TOLERANCE_MS = 2_000;
 export const CLOCK_REPORT_TTL_MS = 10_000;
 /** A busy replica does its housekeeping at least this often, in ms: half of the shortest heartbeat interval. */
 export const HOUSEKEEPING_INTERVAL_MS = 50;
-/** How long a replica without a state asks its peers for one, in ms: longer than their restart takes. */
+/** How long a replica without a state asks its peers for one, in ms: longer than they take to restart. */
 export const STATE_REPAIR_WAIT_MS_MAX = 60_000;
-/** The rate of all snapshots of one source, in bytes per ms (32 MB/s): their receiver's disk may also hold a voter's log. */
+/**
+ * Rate limit for all snapshots of one source, in bytes per ms (32 MB/s): a receiver's disk may also hold a voter's log.
+ */
 export const SNAPSHOT_BYTES_PER_MS_MAX = 32_000;
 /** A source pauses this many times as long as reading chunks took, so that a busy machine has time left for commits. */
 export const SNAPSHOT_PAUSE_FACTOR = 3;
-/** The log may always have this many bytes, however little space is left: one entry of the largest size. */
+/** The log may always use this many bytes, however little space is left: one maximum-size entry. */
 export const LOG_KEPT_TIGHT_BYTES_MIN = ENTRY_PAYLOAD_BYTES_MAX;
-/** A checkpoint of this size, in bytes, takes milliseconds, and need not be paid for by the log that it frees. */
+/** A checkpoint of this size, in bytes, takes milliseconds, so it need not be amortized over the log that it frees. */
 export const CHECKPOINT_CHEAP_BYTES = 8 * 1024 * 1024;

@@ -3,9 +3,9 @@ import type { InstantMs, LogIndex, Region } from "@kvorum/base";
 import type { AppliedEntry, AppliedPosition, AuditMetadata, ClientSource, Consistency, ReadRange } from "@kvorum/kv";
 import type { ReplicaEventName } from "./replica-events.ts";
 
-/** A read as it was served, of any level but strong: what its verdict is about. */
+/** A served read of any level but strong: the input of the staleness check. */
 export interface ServedRead {
-  /** A watch is one each time that it shows something. */
+  /** A watch counts as one read each time that it delivers a change. */
   readonly kind: "read" | "watch";
   readonly clientRegion: Region;
   readonly source: ClientSource;
@@ -13,9 +13,9 @@ export interface ServedRead {
   readonly readAtMs: InstantMs;
   /** The last applied entry of the state that served it. */
   readonly position: AppliedPosition;
-  /** "": the default one. */
+  /** "" is the default database. */
   readonly database: string;
-  /** What it really covered: cut at the last key if a limit was reached. */
+  /** The ranges actually covered: truncated at the last key if a limit was reached. */
   readonly ranges: readonly ReadRange[];
   /** The client's audit metadata, or null. */
   readonly audit: AuditMetadata | null;
@@ -30,8 +30,8 @@ export interface EntryWrites
 /** Receives what is needed to compute a read's staleness later. Called on the replica's loop. */
 export interface ReadObserver {
   /**
-   * A read was answered; readAtMs never decreases from call to call.
-   * @param missed entries that were applied before the read, in log order, and that it was not shown
+   * Called when a read was served; readAtMs never decreases from call to call.
+   * @param missed entries applied before the read but hidden from it, in log order
    */
   served(read: ServedRead, missed: readonly EntryWrites[]): void;
   /** An entry was applied; a read served since may have seen it. The commit time is NaN if unknown. */
@@ -41,16 +41,16 @@ export interface ReadObserver {
 }
 
 /**
- * What happens to an entry at one replica, in this order: appended by the leader, or received from a source; flushed, so durable in
- * this datacenter; committed, as the leader learns it; applied, so visible to readers.
+ * The steps of an entry at one replica, in order: appended by the leader, or received from a source; flushed (durable
+ * in this datacenter); committed, when the leader learns it; applied (visible to readers).
  */
 export type EntryStep = "appended" | "received" | "flushed" | "committed" | "applied";
 
 /** Receives every sample on the replica's loop: must be cheap and must not throw. */
 export interface ReplicaObserver {
-  /** Leader: append to durable in two datacenters. */
+  /** Leader: time from append until durable in two datacenters. */
   quorum(durationMs: number): void;
-  /** Learner: commit time to received, flushed, applied. One sample per entry. */
+  /** Learner: time from commit until received, flushed, applied. One sample per entry. */
   shipLag(lagMs: number): void;
   durableLag(lagMs: number): void;
   replicationLag(lagMs: number): void;
@@ -58,7 +58,10 @@ export interface ReplicaObserver {
   lagUnknown(): void;
   /** Leader: a commit was acknowledged while this many datacenters held it on disk. */
   acknowledged(datacentersDurable: number): void;
-  /** An entry took a step here, at an instant of the clock that all processes of a machine share. Called for every entry. */
+  /**
+   * An entry reached a step here. The time is on the clock shared by all processes of a machine. Called for every
+   * entry.
+   */
   entryStep(step: EntryStep, index: LogIndex, atMs: InstantMs): void;
   /** An event for the log, also used to break down failover time. */
   event(name: ReplicaEventName, details: Readonly<Record<string, unknown>>): void;

@@ -1,4 +1,4 @@
-// What a replica is started with.
+// A replica's startup options.
 import type { Prng } from "@kvorum/base";
 import type { RaftOptions, RaftTiming } from "@kvorum/raft";
 import type { FindPeerVersion } from "./cluster/cluster-version.ts";
@@ -22,17 +22,17 @@ export interface ReplicaPorts {
 }
 
 export interface ReplicaSettings {
-  /** How a leader knows that it still leads when it answers a strong read. */
+  /** How a leader confirms its leadership for a strong read. */
   readonly reads: RaftOptions["reads"];
-  /** How long a region lease lasts, in ms; 0: none is needed. */
+  /** The region lease duration, in ms; 0 disables the lease. */
   readonly regionLeaseMs: number;
-  /** Client operations that the replica holds unanswered; past it they are refused. At most OPERATIONS_OPEN_MAX. */
+  /** Maximum client operations in flight; further ones are rejected. At most OPERATIONS_OPEN_MAX. */
   readonly operationsOpenMax: number;
-  /** Frames kept in the log for learners that lag, in bytes. */
+  /** Log retention for lagging learners, in bytes of frames. */
   readonly logKeptBytesMax: number;
   /** Checkpoints of the state start at least this far apart, in ms, unless the log is past its bound. */
   readonly checkpointIntervalMsMin: number;
-  /** About how large a chunk of a snapshot is. */
+  /** The approximate size of a snapshot chunk. */
   readonly snapshotChunkBytes: number;
 }
 
@@ -44,6 +44,6 @@ export interface ReplicaOptions {
   readonly observer: ReplicaObserver;
   /** Default: read staleness is not tracked. */
   readonly readObserver?: ReadObserver;
-  /** A disk failed or an invariant broke: the process must stop and acknowledge nothing more. */
+  /** A disk failed or an invariant was violated: the process must stop and acknowledge nothing more. */
   readonly onFatal: (error: unknown) => void;
 }

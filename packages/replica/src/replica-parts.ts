@@ -38,16 +38,16 @@ import { Shipping } from "./shipping/shipping.ts";
 import { SourcePlan } from "./shipping/source-plan.ts";
 import { Adversary } from "./staleness/adversary.ts";
 
-/** What the parts ask of the loop. */
+/** Callbacks through which components schedule the loop. */
 export interface LoopHooks {
-  /** An iteration of the data path. */
+  /** Requests an iteration of the data path. */
   readonly requestStep: () => void;
-  /** An iteration with housekeeping. */
+  /** Requests an iteration with housekeeping. */
   readonly requestTick: () => void;
   readonly leaderView: (now: InstantMs) => LeaderView;
 }
 
-/** What the components are built from. */
+/** The components' shared dependencies. */
 interface Wiring extends LoopHooks, ReplicaPorts, Omit<ReplicaOptions, "ports"> {
   readonly self: DatacenterId;
   readonly membership: Membership;
@@ -337,7 +337,7 @@ type RoleHooks = Pick<
   | "onChanged"
 >;
 
-/** What a role needs of the other parts, and what they must hear when it changes. */
+/** A role's dependencies on the other components, and their notifications on a role change. */
 function roleHooks({ log, clock, membership, requestTick }: Wiring, parts: Components): RoleHooks {
   const { applier, adversary, alarm, ages, epochs, catchUp, compactor, sources, shipping } = parts;
   return {

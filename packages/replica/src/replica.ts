@@ -55,8 +55,8 @@ export class Replica implements Gateway {
   #isIterationDue = false;
 
   /**
-   * Starts a replica on its stores, after what a crash left half-done there has been finished.
-   * @throws KvorumError data_corrupt — log and state do not fit together; disk_full, disk_failed
+   * Runs crash recovery on the stores, then starts a replica on them.
+   * @throws KvorumError data_corrupt — log and state are inconsistent; disk_full, disk_failed
    */
   static async open(options: ReplicaOptions): Promise<Replica> {
     const { clock, log, state } = options.ports;
@@ -71,7 +71,7 @@ export class Replica implements Gateway {
     const isMarked = isMarkedLost(log.hardState);
     const committedIndex = isMarked ? appliedIndex : Math.max(appliedIndex, log.hardState.commitIndex);
     if (committedIndex < log.lastIndex && !startsAsVoter({ self, membership, log, appliedIndex: () => appliedIndex })) {
-      // It was about to become a voter: what it has beyond that may never be committed.
+      // It was about to become a voter: its entries past the commit index may never be committed.
       await log.append({ hardState: undefined, entries: [], truncateAfter: createLogIndex(committedIndex) });
     }
     const replica = new Replica(options, membership);
@@ -92,7 +92,10 @@ export class Replica implements Gateway {
     this.#requestIteration();
   }
 
-  /** Any operation from any client; answered exactly once, at the latest at its timeout. Precondition: validated at the edge. */
+  /**
+   * Submits a client operation; it completes exactly once, by its timeout at the latest. Precondition: already
+   * validated.
+   */
   submit(operation: Operation, context: ClientContext, onOutcome: (outcome: Outcome) => void): void {
     const { clientRegion, source, isThere } = context;
     this.#submit({ operation, clientRegion, source, isThere, fromPeer: false, onOutcome });
@@ -145,7 +148,7 @@ export class Replica implements Gateway {
   }
 
   /**
-   * Holds eventual reads back on purpose, by up to `boundMs`, until it is called with null (adversary.ts).
+   * Deliberately delays what eventual reads see by up to `boundMs`, until called with null (adversary.ts).
    * @throws KvorumError invalid_argument — a bound out of range
    */
   configureAdversary(boundMs: number | null): void {
@@ -153,7 +156,7 @@ export class Replica implements Gateway {
     this.#requestIteration();
   }
 
-  /** Round trips in ms to another datacenter through the real data path; fewer than asked when time runs out. */
+  /** Round-trip times in ms to another datacenter over the real data path; fewer than requested on timeout. */
   measureLink(
     to: DatacenterId,
     options: { readonly samples: number; readonly timeoutMs: number },
@@ -191,7 +194,7 @@ export class Replica implements Gateway {
     return drained;
   }
 
-  /** Stops for good: no iteration runs after this. */
+  /** Stops permanently: no iteration runs after this. */
   stop(): void {
     this.#parts.ending.stop();
     this.#timer.cancel();
@@ -427,7 +430,7 @@ export class Replica implements Gateway {
       this.#parts.catchUp.wakeAtMs,
       // No more entries become visible while a role change holds the state.
       this.#parts.roles.isRunning ? Number.POSITIVE_INFINITY : this.#parts.adversary.wakeAtMs,
-      // A learner has no such work, whatever it had left to do when it led.
+      // A learner has no leader work, even if some was pending when it was the leader.
       this.#role.kind === "learner" || this.#parts.roles.isChanging
         ? Number.POSITIVE_INFINITY
         : this.#parts.work.wakeAtMs(now),
@@ -451,7 +454,7 @@ export class Replica implements Gateway {
   }
 }
 
-/** A transport takes one handler for its lifetime, but a repair of the state needs the messages before the replica does. */
+/** A transport accepts one handler for its lifetime, but state repair needs the messages before the replica does. */
 function withReplaceableHandler(transport: PeerTransport): PeerTransport {
   let handler: MessageHandler | undefined;
   transport.onMessage((from, message) => handler?.(from, message));

@@ -2,7 +2,7 @@
 // epoch, so a region that may have been replaced must not acknowledge it.
 import type { AppliedCommands } from "../requests/command-queue.ts";
 
-/** Applied entries in log order whose commits have not been answered. Their requests' deadlines bound how long one matters. */
+/** Applied entries with unacknowledged commits, in log order. Each is relevant only until its requests' deadlines. */
 export class Acknowledgements {
   #held: AppliedCommands[] = [];
 
@@ -10,12 +10,12 @@ export class Acknowledgements {
     this.#held.push(applied);
   }
 
-  /** The epoch ended: its applied commits are answered elsewhere. */
+  /** Called when the epoch ends: its applied commits are answered elsewhere. */
   drop(): void {
     this.#held = [];
   }
 
-  /** Everything held, in log order; empty while the region may not serve. */
+  /** Removes and returns all held entries, in log order; none while the region may not serve. */
   take(mayServe: boolean): readonly AppliedCommands[] {
     if (!mayServe || this.#held.length === 0) {
       return [];

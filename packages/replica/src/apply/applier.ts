@@ -1,4 +1,4 @@
-// Brings the state machine up to the committed log, in log order, whole entries at a time.
+// Applies the committed log to the state machine, in log order, whole entries at a time.
 import { createLogIndex, type LogIndex, mustExist, type Term, type WallMs } from "@kvorum/base";
 import {
   type AppliedEntry,
@@ -17,7 +17,7 @@ import { FormerRowsWriter, type FormerState } from "../staleness/former-rows.ts"
 /** An entry that has just become visible to readers. */
 export interface VisibleEntry extends AppliedEntry {
   readonly term: Term;
-  /** Null unless it was asked for. */
+  /** Null unless requested with `keepsFormer`. */
   readonly former: FormerState | null;
 }
 
@@ -30,7 +30,7 @@ export class Applier {
     this.#machine = store.read(createStateMachine);
   }
 
-  /** The store holds another state. */
+  /** Call after the store's state was replaced. */
   reload(): void {
     this.#machine = this.#store.read(createStateMachine);
   }
@@ -40,7 +40,7 @@ export class Applier {
     return this.#machine.applied;
   }
 
-  /** The last applied entry as what a log may start after. */
+  /** The last applied entry, as a log base. */
   get base(): LogBase {
     const { term, leaderTimeMs } = this.#machine.lastEntry;
     return { ...this.#machine.applied, term, leaderTimeMs };
@@ -59,7 +59,7 @@ export class Applier {
     return this.appliedIndex === 0 ? null : { index: this.appliedIndex, digest: this.#machine.digest };
   }
 
-  /** When a sweep has something to do, by leader time; null: nothing expires. */
+  /** When the next sweep is due, in leader time; null if nothing expires. */
   get sweepDueAtMs(): WallMs | null {
     return this.#machine.sweepDueAtMs;
   }
@@ -69,8 +69,8 @@ export class Applier {
   }
 
   /**
-   * Applies at most APPLY_BATCH_BYTES_MAX of entries in one transaction; call again while `behind`. To keep what each entry
-   * replaced, each has a transaction of its own.
+   * Applies at most APPLY_BATCH_BYTES_MAX of entries in one transaction; call again while `behind`. With `keepsFormer`,
+   * each entry runs in its own transaction, to record the rows that it replaced.
    */
   applyNext(log: CommittedLog, { keepsFormer }: { readonly keepsFormer: boolean }): readonly VisibleEntry[] {
     if (!this.behind(log)) {

@@ -10,13 +10,13 @@ export interface CommitRecord {
   readonly versionstamp: Versionstamp;
   readonly clientId: ClientId | null;
   readonly sequence: number;
-  /** What its client had declared finished by then: every sequence below it. */
+  /** The client had declared all sequence numbers below this one finished. */
   readonly finishedBelow: number;
 }
 
 /**
- * One record per command, in log order. A command whose checks failed at apply is among them: it was never acknowledged; and
- * those that are no client's commits, such as sweeps and queue steps.
+ * One record per command, in log order. Includes commands whose checks failed at apply, which were never acknowledged,
+ * and commands that are not client commits, such as sweeps and queue steps.
  */
 function commitRecordsOf(entry: Entry): readonly CommitRecord[] {
   if (entry.kind !== "commands") {
@@ -34,7 +34,7 @@ function commitRecordsOf(entry: Entry): readonly CommitRecord[] {
   });
 }
 
-/** The records of entries from..to, step by step; stops where the log was compacted meanwhile. */
+/** Yields the records of entries from..to in batches; stops early if the log is compacted meanwhile. */
 export function* commitRecordsBetween(
   log: CommittedLog,
   from: LogIndex,

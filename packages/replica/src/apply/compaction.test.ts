@@ -24,15 +24,15 @@ function view(lastIndex: number, changes: Partial<CompactionView> = {}): Compact
   };
 }
 
-test("nextCompaction: up to half of its bound a log is left alone", () => {
+test("nextCompaction: a log within half of its bound is not compacted", () => {
   expect(nextCompaction(view(400), OPTIONS)).toEqual({ kind: "none" });
 });
 
-test("nextCompaction: past half of its bound a log is cut to a quarter", () => {
+test("nextCompaction: a log past half of its bound is compacted to a quarter", () => {
   expect(nextCompaction(view(500), OPTIONS)).toEqual({ kind: "compact", through: 300 });
 });
 
-test("nextCompaction: what a receiver still needs stays while the bound allows", () => {
+test("nextCompaction: entries that a receiver needs are retained while the bound allows", () => {
   expect(nextCompaction(view(500, { acknowledged: () => [at(450), at(200)] }), OPTIONS)).toEqual({
     kind: "compact",
     through: 200,
@@ -45,7 +45,7 @@ test("nextCompaction: past the bound, as few slow receivers as possible lose the
   expect(nextCompaction(view(801, { acknowledged: () => slow }), OPTIONS)).toEqual({ kind: "compact", through: 150 });
 });
 
-test("nextCompaction: nothing that is not applied is dropped, and small gains are not worth a cut", () => {
+test("nextCompaction: unapplied entries are never dropped, and small gains are skipped", () => {
   expect(nextCompaction(view(500, { appliedIndex: at(250), checkpointIndex: at(250) }), OPTIONS)).toEqual({
     kind: "compact",
     through: 250,
@@ -55,7 +55,7 @@ test("nextCompaction: nothing that is not applied is dropped, and small gains ar
   });
 });
 
-test("nextCompaction: without a checkpoint that covers enough one is taken first, but not too often", () => {
+test("nextCompaction: takes a checkpoint first if the last one is too old, rate-limited", () => {
   const uncovered = { checkpointIndex: at(50) };
   expect(nextCompaction(view(500, uncovered), OPTIONS)).toEqual({ kind: "checkpoint", through: 300 });
   const recent = { ...uncovered, checkpointAtMs: createInstantMs(9000) };
@@ -79,7 +79,7 @@ test("nextCompaction: one checkpoint serves two compactions of a growing log", (
   expect(steps.slice(0, 4)).toEqual(["checkpoint", "compact", "checkpoint", "compact"]);
 });
 
-test("nextCompaction: whatever the view, a cut is within the log, applied, covered, and spares receivers below the bound", () => {
+test("nextCompaction: any cut is within the log, applied and checkpointed, and spares receivers below the bound", () => {
   const index = fc.nat(2000).map(at);
   fc.assert(
     fc.property(
@@ -125,7 +125,7 @@ test("nextCompaction: a checkpoint waits until it frees half of the state's size
   expect(nextCompaction(view(100 * MB, { ...large, disk }), LARGE).kind).toBe("checkpoint");
 });
 
-test("nextCompaction: on a disk that is nearly full, a log below its configured bound is cut", () => {
+test("nextCompaction: on a nearly full disk, a log below its configured bound is compacted", () => {
   const disk = { spareBytes: -4 * MB, marginBytes: 8 * MB };
   expect(nextCompaction(view(20 * MB, { disk }), LARGE)).toEqual({ kind: "compact", through: 16 * MB });
 });

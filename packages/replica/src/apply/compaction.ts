@@ -1,31 +1,32 @@
-// Decides when and how far to compact the log. Past half of its bound, a log is cut to a quarter. Compactions are large and rare,
-// so that a lagging learner has time to catch up. The bound is the configured one, or less if the disk has no space for that.
+// Decides when and how far to compact the log. Past half of its bound, a log is cut to a quarter. Compactions are large
+// and rare, so that a lagging learner has time to catch up. The bound is the configured one, or less if disk space is
+// short.
 //
-// As far as the disk has space, the log exceeds its bound in two cases:
-// - It keeps what a connected receiver needs, up to the size of the state more. Otherwise the log could outrun a snapshot transfer,
-//   and the next one, for ever.
-// - A checkpoint copies the whole state, so it waits until it frees half as much log. The bytes written per byte of log then do not
-//   grow with the state.
+// Disk space permitting, the log exceeds its bound in two cases:
+// - It retains the entries that a connected receiver needs, up to the size of the state beyond the bound. Otherwise the
+//   log could outrun every snapshot transfer.
+// - A checkpoint copies the whole state, so it is deferred until it frees half as much log. Write amplification then
+//   does not grow with the state.
 //
 // Byte offsets in the log are estimated from the mean entry size.
 import { createLogIndex, type InstantMs, type LogIndex } from "@kvorum/base";
 import { CHECKPOINT_CHEAP_BYTES, LOG_KEPT_TIGHT_BYTES_MIN } from "../limits.ts";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
 
-/** What the decision is made from. */
+/** The inputs of the compaction decision. */
 export interface CompactionView {
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
-  /** Frames that the log holds, in bytes. */
+  /** Total size of the log's frames, in bytes. */
   readonly sizeBytes: number;
-  /** The state without its free pages. */
+  /** The size of the state, excluding free pages. */
   readonly stateBytes: number;
   readonly disk: Pick<DiskCapacity, "spareBytes" | "marginBytes">;
   readonly appliedIndex: LogIndex;
-  /** What the newest checkpoint contains: the log may be cut no further. */
+  /** The index of the latest checkpoint: the log must not be compacted past it. */
   readonly checkpointIndex: LogIndex;
   readonly checkpointAtMs: InstantMs;
-  /** How far each known receiver is: followers, subscriptions, and the bases of snapshots that are being served. */
+  /** The position of each known receiver: followers, subscriptions, and the bases of snapshots being served. */
   readonly acknowledged: () => readonly LogIndex[];
   readonly now: InstantMs;
 }
@@ -70,7 +71,7 @@ export function nextCompaction(view: CompactionView, options: CompactionOptions)
     : { kind: "none" };
 }
 
-/** The last index to drop: as many bytes as wanted, but not past what a receiver needs unless that is too much. */
+/** The last index to drop: frees the target size, but retains what receivers need, up to `neededBytesMax`. */
 function cutIndex(view: CompactionView, boundBytes: number, neededBytesMax: number): LogIndex {
   const wanted = indexLeaving(view, boundBytes * LEFT_SHARE);
   const forced =
@@ -80,7 +81,7 @@ function cutIndex(view: CompactionView, boundBytes: number, neededBytesMax: numb
   return createLogIndex(Math.min(wanted, ...needed));
 }
 
-/** The last index to drop so that about `bytes` of frames stay. */
+/** The last index to drop so that about `bytes` of frames remain. */
 function indexLeaving(view: CompactionView, bytes: number): number {
   const dropped = Math.floor((view.sizeBytes - bytes) / meanEntryBytes(view));
   return Math.min(view.firstIndex - 1 + Math.max(0, dropped), view.lastIndex);

@@ -6,7 +6,7 @@ import { Compactor } from "./compactor.ts";
 const NOW = createInstantMs(10_000);
 const at = createLogIndex;
 
-/** A log of one-byte entries and a state whose checkpoints end when told. */
+/** A log of one-byte entries and a state whose checkpoints the test completes. */
 class Stores {
   readonly calls: string[] = [];
   readonly failures: unknown[] = [];
@@ -36,7 +36,7 @@ class Stores {
     });
   }
 
-  /** Ends the checkpoint in flight, and waits for what follows from it. */
+  /** Completes the checkpoint in flight, and waits for the follow-up work. */
   async endCheckpoint(failure?: unknown): Promise<void> {
     this.#endCheckpoint(failure);
     const settled = this.done + this.failures.length + 1;
@@ -86,7 +86,7 @@ test("Compactor: the rest of what a checkpoint covers is compacted later without
   expect(stores.calls.slice(2)).toEqual(["compact 500"]);
 });
 
-test("Compactor: a snapshot that took the state's place counts as its checkpoint", () => {
+test("Compactor: an installed snapshot counts as a checkpoint", () => {
   const stores = new Stores();
   const compactor = compactorOf(stores);
   stores.base = { ...stores.base, index: at(1000) };
@@ -97,7 +97,7 @@ test("Compactor: a snapshot that took the state's place counts as its checkpoint
   expect(stores.calls).toEqual(["checkpoint"]);
 });
 
-test("Compactor: a checkpoint that fails cuts nothing, and is fatal", async () => {
+test("Compactor: a failed checkpoint compacts nothing, and is fatal", async () => {
   const stores = new Stores();
   const compactor = compactorOf(stores);
   stores.lastIndex = at(500);

@@ -14,12 +14,12 @@ export interface CompactorOptions extends CompactionOptions {
   readonly observer: Pick<ReplicaObserver, "event">;
   /** Called when a step ends, to resume code that waits for `isRunning` to become false. */
   readonly onDone: () => void;
-  /** A checkpoint or a cut failed: the node stops. */
+  /** A checkpoint or a truncation failed: the node stops. */
   readonly onFatal: (error: unknown) => void;
   readonly now: InstantMs;
 }
 
-/** How far this replica and those that receive its log are. */
+/** The positions of this replica and of the receivers of its log. */
 export interface CompactorView {
   readonly appliedIndex: LogIndex;
   readonly acknowledged: () => readonly LogIndex[];
@@ -28,11 +28,13 @@ export interface CompactorView {
 
 export class Compactor {
   readonly #options: CompactorOptions;
-  /** Invariant: ≥ the log's base index. A lower bound after a restart: what the log no longer holds was checkpointed. */
+  /**
+   * Invariant: ≥ the log's base index. After a restart it is a lower bound: all compacted entries were checkpointed.
+   */
   #checkpointIndex: LogIndex;
   #checkpointAtMs: InstantMs;
   #isRunning = false;
-  /** After a checkpoint that found no space. */
+  /** Backoff after a checkpoint failed for lack of space. */
   #retryAtMs = Number.NEGATIVE_INFINITY;
   #checkpointFailures = 0;
   #isCheckpointFailing = false;
@@ -43,7 +45,7 @@ export class Compactor {
     this.#checkpointAtMs = options.now;
   }
 
-  /** A checkpoint or a cut is in flight: the log must not be reset, nor the state replaced or closed. */
+  /** A checkpoint or a truncation is in flight: the log must not be reset, nor the state replaced or closed. */
   get isRunning(): boolean {
     return this.#isRunning;
   }
@@ -56,7 +58,7 @@ export class Compactor {
     return this.#isCheckpointFailing;
   }
 
-  /** Starts what is due; `onDone` or `onFatal` follows. */
+  /** Starts the next step if one is due; `onDone` or `onFatal` is called when it ends. */
   tick({ appliedIndex, acknowledged, now }: CompactorView): void {
     if (this.#isRunning || now < this.#retryAtMs) {
       return;
@@ -96,7 +98,7 @@ export class Compactor {
     }
   }
 
-  /** A snapshot took the place of state and log. Installing it made it durable, as a checkpoint would have. */
+  /** A snapshot replaced the state and the log. An installed snapshot is durable, so it counts as a checkpoint. */
   stateReplaced(baseIndex: LogIndex, now: InstantMs): void {
     this.#checkpointIndex = createLogIndex(baseIndex);
     this.#checkpointAtMs = now;

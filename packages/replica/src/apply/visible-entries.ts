@@ -46,7 +46,7 @@ export class VisibleEntries {
     return !this.#isFilling;
   }
 
-  /** The state was discarded and starts over. */
+  /** Called when the state was discarded and starts over. */
   stateReplaced(): void {
     this.#untold = [];
     this.#options.router.stateReplaced(this.#options.applier.appliedIndex);
@@ -63,8 +63,8 @@ export class VisibleEntries {
   }
 
   /**
-   * Applies what is committed and durable here: one batch, or several at a leader that takes in more than that in an iteration.
-   * @returns whether more is to be applied
+   * Applies committed, locally durable entries: one batch, or several at a leader with a large apply backlog.
+   * @returns whether entries remain to be applied
    */
   advance(role: VoterRole | LearnerRole): boolean {
     const { clock, router } = this.#options;
@@ -143,7 +143,7 @@ export class VisibleEntries {
     }
   }
 
-  /** Eventual reads see what the adversary has held back for long enough. */
+  /** Makes the entries that the adversary has delayed long enough visible to eventual reads. */
   #showHeldBack(now: InstantMs): void {
     const { adversary, router } = this.#options;
     for (const writes of adversary.advance(now)) {

@@ -1,11 +1,11 @@
-// Sends and receives epoch announcements, which say where each epoch began and who votes.
+// Sends and receives epoch announcements, which list each epoch's start index and the voters.
 //
-// Only an announcement makes a replica join a later epoch, and joining compares its log with that history (role-change.ts), so a
-// replica never holds an entry that its epoch lacks. A peer that sends a message of a later epoch is asked for an announcement; one
-// that sends a message of an earlier epoch receives one.
+// Only an announcement makes a replica join a later epoch, and joining compares its log with that history
+// (role-change.ts), so a replica never holds an entry that its epoch lacks. A peer that sends a message of a later
+// epoch is asked for an announcement; one that sends a message of an earlier epoch receives one.
 //
-// The claimant of an epoch announces it to the voters at once, and the leader repeats it to all members, so that no replica depends on
-// a datacenter that is gone.
+// The claimant of an epoch announces it to the voters at once, and the leader rebroadcasts it to all members, so that
+// no replica depends on a failed datacenter.
 import { addMs, createInstantMs, type DatacenterId, type Epoch, type InstantMs } from "@kvorum/base";
 import { ANNOUNCEMENT_DELAY_MS, ANNOUNCEMENT_REPEAT_MS_MIN } from "../limits.ts";
 import { currentEpoch } from "../log/lineage.ts";
@@ -18,9 +18,9 @@ export interface AnnouncementsOptions {
   readonly membership: Membership;
   readonly log: Pick<LogStore, "lineage">;
   readonly transport: Pick<PeerTransport, "send">;
-  /** Where this replica pulls from. */
+  /** This replica's candidate sources. */
   readonly line: { answered(source: DatacenterId): void };
-  /** @returns whether this replica will join the epoch that the lineage ends with */
+  /** @returns whether this replica will join the lineage's last epoch */
   readonly want: (change: { readonly kind: "rejoin"; readonly lineage: Lineage }) => boolean;
 }
 
@@ -96,8 +96,9 @@ export class Announcements {
   }
 
   /**
-   * Announces a new epoch to its voters, which cannot vote in it before. The others query, or hear from the leader
-   * shortly after: learners of release 0.1 follow the new primary only if they query it before it announces.
+   * Announces a new epoch to its voters, which cannot vote in it until then. The others query, or receive the leader's
+   * announcement shortly after: learners of release 0.1 follow the new primary only if they query it before it
+   * announces.
    */
   tellVoters(voters: readonly DatacenterId[], now: InstantMs): void {
     this.#announceFromMs = addMs(now, ANNOUNCEMENT_DELAY_MS);

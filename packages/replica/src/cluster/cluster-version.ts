@@ -26,7 +26,7 @@ export class ClusterVersion {
     return this.#current;
   }
 
-  /** For voters, whose heartbeats connect them to every member. One that was never reached counts as the oldest release. */
+  /** For voters, whose heartbeats connect them to every member. A member never reached counts as the oldest release. */
   update({ voters, outgoing, learners }: Configuration): void {
     const members = [...voters, ...outgoing, ...learners];
     const version = Math.min(...members.map((member) => this.#findVersion(member) ?? PROTOCOL_VERSION_MIN));

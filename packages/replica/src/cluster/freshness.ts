@@ -1,4 +1,4 @@
-// The age of a replica's applied state, as it can measure locally (docs/reference/measurements.md, freshnessAgeMs).
+// The locally measured age of a replica's applied state (docs/reference/measurements.md, freshnessAgeMs).
 import { createLogIndex, type InstantMs, type LogIndex } from "@kvorum/base";
 import { SHIP_SILENCE_MS_MAX } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";

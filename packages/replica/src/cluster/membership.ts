@@ -27,7 +27,7 @@ export class Membership {
     this.#configuration = configurationOf(cluster, placement);
   }
 
-  /** The state has applied something that changes the cluster, or was replaced. */
+  /** Called when an applied entry changed the cluster, or the state was replaced. */
   learn(cluster: ClusterState): void {
     if (cluster !== this.#cluster) {
       this.#cluster = cluster;
@@ -35,7 +35,7 @@ export class Membership {
     }
   }
 
-  /** In force at the applied index. */
+  /** The configuration in effect at the applied index. */
   get configuration(): Configuration {
     return this.#configuration;
   }
@@ -44,7 +44,7 @@ export class Membership {
     return this.#members;
   }
 
-  /** Where each epoch begins that is in the log, applied or not. */
+  /** The start index of each epoch in the log, applied or not. */
   get lineage(): Lineage {
     const applied = this.#cluster.lineage;
     return this.#log.lineage.epoch === currentEpoch(applied) ? applied : this.#lineageOfLog(applied);
@@ -55,7 +55,7 @@ export class Membership {
     return currentEpoch(this.lineage) === this.#log.lineage.epoch;
   }
 
-  /** A datacenter that joined while this replica runs; harmless when it is known. */
+  /** Adds a datacenter that joined after this replica started. Idempotent. */
   addMember(member: Member): void {
     if (this.findRegion(member.datacenter) === undefined) {
       this.#members = [...this.#members, member];
@@ -75,7 +75,7 @@ export class Membership {
       .filter((datacenter) => datacenter === self || !this.#configuration.voters.includes(datacenter));
   }
 
-  /** Entries that are not applied yet may begin epochs: a rare moment, right after a forced failover. */
+  /** Unapplied entries may begin epochs. This is rare: only right after a forced failover. */
   #lineageOfLog(applied: Lineage): Lineage {
     let lineage = applied;
     let next = createLogIndex(Math.max(this.#log.firstIndex, currentStart(applied)));
@@ -91,7 +91,7 @@ export class Membership {
     return lineage;
   }
 
-  /** The region of the voters; while it moves, the one that they move to. */
+  /** The voters' region; during a move, the target region. */
   get primaryRegion(): Region {
     const [voter] = this.#configuration.voters;
     return (voter === undefined ? undefined : this.findRegion(voter)) ?? this.#placement.region;

@@ -10,12 +10,12 @@ import { QUESTIONS_OPEN_MAX } from "../limits.ts";
 export type Purpose = "entries" | "announcement" | "snapshot";
 
 export class OpenQuestions {
-  /** By number, in the order in which they were asked. Bounded by QUESTIONS_OPEN_MAX. */
+  /** By request id, in sending order. Bounded by QUESTIONS_OPEN_MAX. */
   readonly #open = new Map<number, { readonly to: DatacenterId; readonly purpose: Purpose }>();
   #next: number;
 
   constructor(now: InstantMs) {
-    // Distinct across restarts: an answer to an earlier process answers nothing of this one's.
+    // Distinct across restarts, so that a response to an earlier process matches no request of this one.
     this.#next = Math.floor(now * 1000) % 2 ** 31;
   }
 

@@ -3,19 +3,19 @@ import type { DatacenterId } from "@kvorum/base";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
 import type { LogStore } from "../ports/log-store.ts";
 
-/** The first that applies, from top to bottom. */
+/** In order of precedence: the first that applies. */
 export type Part =
   /** Its state has diverged from its peers': it is permanently inactive. */
   | { readonly kind: "diverged" }
   /** Changing role: the change has exclusive use of log and state. */
   | { readonly kind: "changing" }
-  /** Its disk is empty, and it has yet to learn what it may have lost. */
+  /** Its disk is empty, and it has not yet learned from its peers what it may have lost. */
   | { readonly kind: "blank" }
   /** It has promised a later epoch to a claimant, and has left the current one. `isFetching`: as below. */
   | { readonly kind: "frozen"; readonly claimant: DatacenterId | null; readonly isFetching: boolean }
-  /** It takes a snapshot in the place of its state. */
+  /** It is fetching a snapshot to replace its state. */
   | { readonly kind: "fetching" }
-  /** It has been asked to stop. */
+  /** It is shutting down. */
   | { readonly kind: "leaving" }
   /** It acts as a voter or learner, according to its role. */
   | { readonly kind: "active" };
@@ -86,7 +86,7 @@ export class Participation {
     return part.kind === "frozen" ? !part.isFetching : !["diverged", "changing", "fetching"].includes(part.kind);
   }
 
-  /** Whether it grants leases to the present epoch. */
+  /** Whether it grants leases to the current epoch. */
   get isInItsEpoch(): boolean {
     const { kind } = this.part;
     return kind === "active" || kind === "leaving";

@@ -10,6 +10,6 @@ export interface Member {
 export interface Placement extends Member {
   /** Every datacenter of the cluster, this one included; those of one region in relay order. */
   readonly members: readonly Member[];
-  /** The initial configuration, used while the logs are empty. After that, the log has it. */
+  /** The initial configuration, used while the logs are empty. After that, it is read from the log. */
   readonly configuration: Configuration;
 }

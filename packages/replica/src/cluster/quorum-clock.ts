@@ -1,18 +1,18 @@
-// The wall time by which a leader decides what is due: the latest time that a majority of the voters' clocks have reached.
+// The wall time that a leader uses for expiry: the latest time that a majority of the voters' clocks have reached.
 //
-// So one wrong clock, even the leader's, neither expires keys early nor delays them. Voters report their clocks in heartbeats. A
-// report is late by its transit time, which errs toward expiring later.
+// So one wrong clock, even the leader's, neither expires keys early nor delays them. Voters report their clocks in
+// heartbeats. A report is late by its transit time, which errs toward expiring later.
 import { createWallMs, type DatacenterId, type InstantMs, type WallMs } from "@kvorum/base";
 import { CLOCK_REPORT_TTL_MS, CLOCK_TOLERANCE_MS } from "../limits.ts";
 import { type FindPeerVersion, PROTOCOL_VERSION_MIN } from "./cluster-version.ts";
 
 interface ClockReport {
-  /** The voter's wall clock minus the own monotonic clock. */
+  /** The voter's wall clock minus the local monotonic clock. */
   readonly offsetMs: number;
   readonly heardAtMs: InstantMs;
 }
 
-/** The offsets between which the own clock is the majority's. */
+/** The range of offsets within which the local clock agrees with the majority. */
 interface OffsetRange {
   readonly minMs: number;
   readonly maxMs: number;
@@ -34,12 +34,12 @@ export class QuorumClock {
     this.#findVersion = findVersion;
   }
 
-  /** If not, `read` is the own clock, and nothing may fall due by it. */
+  /** If false, `read` returns the local clock, and nothing may expire by it. */
   get isConfirmed(): boolean {
     return this.#range !== null;
   }
 
-  /** The own clock if it is within the tolerance, since that is more precise. */
+  /** Returns the local clock if it is within the tolerance, since it is more precise. */
   read(ownMs: WallMs, now: InstantMs): WallMs {
     const { minMs, maxMs } = this.#range ?? ANY_OFFSET;
     const majorityMs = Math.min(now + maxMs, Math.max(now + minMs, ownMs));
@@ -73,7 +73,7 @@ export class QuorumClock {
         offsetsMs[othersNeeded],
         offsetsMs[othersNeeded - 1],
       ];
-      // Before the first configuration nothing is known.
+      // The voters are unknown before the first configuration.
       this.#range = voters.length === 0 ? null : { minMs, maxMs };
     } else {
       // Voters of the first protocol version never report.

@@ -82,14 +82,14 @@ test("RpoLedger: a region's most advanced datacenter counts", () => {
   ]);
 });
 
-test("RpoLedger: the primary region is not exposed to itself", () => {
+test("RpoLedger: the primary region is excluded", () => {
   const voter = new Voter();
   voter.commit(2);
   voter.durable(SIBLING, 1);
   expect(voter.exposures(20)).toEqual([]);
 });
 
-test("RpoLedger: a voter of another region, as during a move, has on disk what it acknowledged", () => {
+test("RpoLedger: a voter in another region, as during a move, counts as durable up to its acknowledged index", () => {
   const voter = new Voter();
   voter.commit(4);
   voter.tick({ [EUROPE]: 3 });
@@ -107,7 +107,7 @@ test("RpoLedger: a wiped disk counts as empty", () => {
   expect(voter.exposures(9)[0]).toMatchObject({ entries: 3, bytes: 300 });
 });
 
-test("RpoLedger: an age is remembered when the commit time is forgotten, and unknown when it never was known", () => {
+test("RpoLedger: an age survives eviction of its commit time, and is unknown if that time never was known", () => {
   const voter = new Voter();
   voter.commit(5);
   voter.durable(ASIA_A, 4);

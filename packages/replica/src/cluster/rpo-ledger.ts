@@ -17,7 +17,7 @@ export interface RegionExposure {
    * it does.
    */
   readonly bytes: number;
-  /** Of the oldest such commit, 0 when there is none; null: its commit time is not known here. */
+  /** Age of the oldest such commit; 0 if there is none, null if its commit time is unknown here. */
   readonly ageMs: number | null;
 }
 
@@ -27,13 +27,13 @@ export interface RpoLedgerOptions {
   readonly region: Region;
 }
 
-/** How far one datacenter of another region has the log on disk. */
+/** The durable log position of one datacenter in another region. */
 interface Shipped {
   durableIndex: LogIndex;
-  /** Frames up to that index, in bytes; of an earlier one while `isSettled` is false. */
+  /** Total frame bytes up to that index; up to an earlier index while `isSettled` is false. */
   bytesUpTo: number;
   isSettled: boolean;
-  /** Commit time of the entry after it, once it is committed; NaN unknown. */
+  /** Commit time of the next entry, once it is committed; NaN if unknown. */
   oldestAtMs: number;
 }
 
@@ -58,7 +58,7 @@ export class RpoLedger {
     this.#totals = new FrameTotals(log);
   }
 
-  /** Entries enter the log of this voter; perhaps in place of others. */
+  /** Records entries appended to this voter's log, which may overwrite others. */
   appended(entries: readonly Entry[]): void {
     for (const { index, frame } of entries) {
       this.#totals?.add(index, frame.length);
@@ -74,7 +74,7 @@ export class RpoLedger {
     }
   }
 
-  /** A datacenter has everything up to here on disk. */
+  /** Records a datacenter's durable index. */
   durable(datacenter: DatacenterId, durableIndex: LogIndex): void {
     const { membership, region } = this.#options;
     const known = this.#shipped.get(datacenter);
@@ -90,7 +90,9 @@ export class RpoLedger {
     });
   }
 
-  /** Looks up what is forgotten later on. Precondition: called at every iteration of a voter. */
+  /**
+   * Captures byte totals and commit times before they are evicted. Precondition: called on every iteration of a voter.
+   */
   tick({ commitIndex, status }: LedgerRole): void {
     if (status.role === "leader") {
       for (const [voter, { matchIndex }] of status.progress) {
@@ -150,7 +152,7 @@ export class RpoLedger {
   }
 }
 
-/** Bytes of frames up to each recent index, from the beginning of what the log held. */
+/** Cumulative frame bytes at each recent index, counted from the initial start of the log. */
 class FrameTotals {
   readonly #indexes = new Float64Array(FRAME_TOTALS_KEPT);
   readonly #bytes = new Float64Array(FRAME_TOTALS_KEPT);
@@ -161,12 +163,12 @@ class FrameTotals {
     this.#set(lastIndex, sizeBytes);
   }
 
-  /** Up to the last index. */
+  /** The total at the last index. */
   get total(): number {
     return this.#total;
   }
 
-  /** An index that had another entry gets this one. */
+  /** Replaces any earlier entry at this index. */
   add(index: LogIndex, frameBytes: number): void {
     this.#total = (this.find(createLogIndex(index - 1)) ?? this.#total) + frameBytes;
     this.#set(index, this.#total);

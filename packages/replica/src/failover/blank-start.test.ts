@@ -35,14 +35,14 @@ test("blank start: a cluster is new once a majority of all datacenters is blank"
   expect(start.outcome(AT_START)?.kind).toBe("new");
 });
 
-test("blank start: a majority of blank voters alone is enough, after a while", () => {
+test("blank start: a majority of blank voters alone is enough, after a grace period", () => {
   const start = startOf({});
   answer(start, "us-b", 0);
   expect(start.outcome(AT_START)).toBeNull();
   expect(start.outcome(LATER)?.kind).toBe("new");
 });
 
-test("blank start: one log anywhere, and there is a cluster to join, however many are blank", () => {
+test("blank start: a log at any peer means that a cluster exists, however many peers are blank", () => {
   const start = startOf({});
   for (const from of ["us-b", "us-c", "eu-a", "eu-b"]) {
     answer(start, from, 0);

@@ -6,8 +6,8 @@
 // names former voters; if all were wiped, they would bootstrap a second cluster. So the replica asks every peer whether
 // it has a log. If any does, the replica starts as a learner, and the cluster's configuration decides its role.
 //
-// Assumptions: fewer than half of all datacenters lose their disks at once; and a voter that for a while hears only
-// from a majority of blank voters is in a cluster whose learners have not started yet.
+// Assumptions: fewer than half of all datacenters lose their disks at once; and if only a majority of blank voters
+// responds to a voter during the grace period, the cluster's learners have not started yet.
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import type { Member } from "../cluster/placement.ts";
 import { BLANK_START_GRACE_MS } from "../limits.ts";
@@ -21,12 +21,12 @@ export interface BlankStartOptions {
   readonly members: readonly Member[];
   /** The voters of a new cluster. */
   readonly voters: readonly DatacenterId[];
-  /** Whether there may be promises to remember. */
+  /** Whether there may be promises to recover. */
   readonly isLeaseNeeded: boolean;
   readonly now: InstantMs;
 }
 
-/** What to begin with, and whether there is a cluster to join. */
+/** The initial lineage record, and whether a cluster exists to join. */
 export interface BlankStartOutcome {
   readonly kind: "new" | "existing";
   readonly record: LineageRecord;
@@ -62,7 +62,7 @@ export class BlankStart {
     }
   }
 
-  /** Null while too few have answered. */
+  /** Null until enough peers have responded. */
   outcome(now: InstantMs): BlankStartOutcome | null {
     const { record } = this.#promises;
     if (this.#isExisting) {

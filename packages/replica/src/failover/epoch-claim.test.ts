@@ -106,7 +106,7 @@ test("epoch claim: it is resent to peers that have not promised", () => {
   expect(claim.tick(at(200)).map(({ to }) => to)).not.toContain("eu-a");
 });
 
-test("epoch claim: every datacenter of a majority of regions must promise, the own region among them", () => {
+test("epoch claim: every datacenter of a majority of regions must promise, including the local region", () => {
   const claim = claimOf();
   seen(claim, EU_AND_ASIA);
   for (const datacenter of ["us-a", "us-b", "us-c", "asia-a", "asia-b", "eu-a"]) {
@@ -126,7 +126,7 @@ test("epoch claim: one datacenter of a region does not promise for its siblings"
   expect(claim.step(state(), at(0))).toEqual({ kind: "wait_for_promises", missing: ["asia-b"] });
 });
 
-test("epoch claim: what the most advanced promiser has is fetched before the epoch begins", () => {
+test("epoch claim: the most advanced promiser's log is fetched before the epoch begins", () => {
   const claim = claimOf();
   seen(claim, EU_AND_ASIA);
   for (const [i, datacenter] of EU_AND_ASIA.entries()) {
@@ -146,7 +146,7 @@ test("epoch claim: a log of a later epoch is more advanced than a longer one", (
   expect(claim.step(state(50), at(0))).toEqual({ kind: "catch_up", datacenter: "us-b", logEpoch: 1, index: 20 });
 });
 
-test("epoch claim: it begins only after the last lease that a promiser granted has run out", () => {
+test("epoch claim: the epoch begins only after the last lease that a promiser granted has expired", () => {
   const claim = claimOf();
   seen(claim, EU_AND_ASIA);
   for (const datacenter of EU_AND_ASIA) {
@@ -166,7 +166,7 @@ test("epoch claim: a restarted promiser that reports a full lease again does not
   expect(claim.step(state(), at(1000)).kind).toBe("begin");
 });
 
-test("epoch claim: promises to another claim, or of another epoch, count for nothing", () => {
+test("epoch claim: promises for another claim or another epoch are ignored", () => {
   const claim = claimOf();
   seen(claim, EU_AND_ASIA);
   for (const datacenter of EU_AND_ASIA) {
@@ -225,7 +225,7 @@ test("epoch claim: without a lease it is refused unless the primary is declared 
   expect(claimOf({ isLeaseNeeded: false, isPrimaryDown: true }).step(state(), at(0)).kind).toBe("wait_for_promises");
 });
 
-test("epoch claim: with the primary down those that answer in time are enough, and no lease is waited out", () => {
+test("epoch claim: with the primary down, the peers that respond in time suffice, and leases are not awaited", () => {
   const claim = claimOf({ isPrimaryDown: true });
   seen(claim, EU_AND_ASIA);
   expect(claim.step(state(), at(1999)).kind).toBe("wait_for_promises");
@@ -236,7 +236,7 @@ test("epoch claim: with the primary down those that answer in time are enough, a
   expect(claim.step(state(), at(2100))).toEqual({ kind: "begin", epoch: 1, forkIndex: 10 });
 });
 
-test("epoch claim: with the primary down a majority of the own region is needed all the same", () => {
+test("epoch claim: with the primary down, a majority of the local region is still required", () => {
   const claim = claimOf({ isPrimaryDown: true });
   seen(claim, ["eu-a", "asia-a", "asia-b"]);
   expect(claim.step(state(), at(2000))).toEqual({ kind: "wait_for_promises", missing: ["eu-b"] });

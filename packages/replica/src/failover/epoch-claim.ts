@@ -61,27 +61,27 @@ export interface EpochClaimOptions {
   readonly members: readonly Member[];
   /** Distinguishes this claim from this replica's earlier ones. */
   readonly claimId: number;
-  /** The epoch that is to end: the one that this replica was in when the operator asked. */
+  /** The epoch to end: this replica's epoch at the time of the operator's request. */
   readonly ends: Epoch;
   readonly isPrimaryDown: boolean;
-  /** isLeaseNeeded of the cluster: without a lease nothing tells whether the old primary serves. */
+  /** The cluster's isLeaseNeeded: without a lease, the claimant cannot know whether the old primary still serves. */
   readonly isLeaseNeeded: boolean;
   readonly now: InstantMs;
   /** When the claim times out, by the local clock. */
   readonly deadlineAtMs: InstantMs;
 }
 
-/** This replica at one moment. */
+/** This replica's current state. */
 export interface ClaimantState {
-  /** As it is on disk. */
+  /** The persisted record. */
   readonly record: LineageRecord;
-  /** How far its committed log reaches on disk, and in which epoch that last entry is. */
+  /** The epoch and index of its last committed, durable entry. */
   readonly logEpoch: Epoch;
   readonly lastIndex: LogIndex;
 }
 
 export type ClaimStep =
-  /** Promises are missing, or the answers to the question before them. */
+  /** Waiting for promises, or for responses to the preceding probe. */
   | { readonly kind: "wait_for_promises"; readonly missing: readonly DatacenterId[] }
   /** Pull committed entries from this datacenter until the log reaches `index` in `logEpoch`; from no other source. */
   | {
@@ -97,7 +97,7 @@ export type ClaimStep =
   | { readonly kind: "refused"; readonly message: string };
 
 export interface ClaimMessage {
-  /** May be this replica itself: it answers its own claim as it would another's, and gives the answer to the claim. */
+  /** May be this replica: it handles its own claim like any other, and passes the response to the claim. */
   readonly to: DatacenterId;
   readonly message: EpochClaimMessage;
 }
@@ -105,11 +105,11 @@ export interface ClaimMessage {
 interface Promised {
   readonly logEpoch: Epoch;
   readonly lastIndex: LogIndex;
-  /** When the last lease that it granted has certainly run out, by the claimant's clock. */
+  /** When the last lease that it granted has certainly expired, by the claimant's clock. */
   readonly leaseOverAtMs: InstantMs;
 }
 
-/** One attempt. Instants are of the claimant's monotonic clock. */
+/** One claim attempt. Instants are on the claimant's monotonic clock. */
 export class EpochClaim {
   readonly #options: EpochClaimOptions;
   /** Each datacenter's probe response: the latest epoch that it has promised or is in. */
@@ -117,7 +117,7 @@ export class EpochClaim {
   readonly #promised = new Map<DatacenterId, Promised>();
   /** The claimed epoch; null while probing. Never changes once set. */
   #epoch: Epoch | null = null;
-  /** When the asking began, then the claiming. */
+  /** The start of the current phase: probing, then claiming. */
   #phaseBeganAtMs: InstantMs;
   #lastSentAtMs = createInstantMs(Number.NEGATIVE_INFINITY);
   #refusal: string | null = null;
@@ -135,7 +135,7 @@ export class EpochClaim {
     }
   }
 
-  /** When `tick` has something to send. */
+  /** When `tick` next has a message to send. */
   get nextTickAtMs(): InstantMs {
     return addMs(this.#lastSentAtMs, EPOCH_CLAIM_RETRY_MS);
   }
@@ -187,7 +187,7 @@ export class EpochClaim {
     this.#isLeaderHeard = true;
   }
 
-  /** What is to be done now. */
+  /** Returns the claimant's next action. */
   step(state: ClaimantState, now: InstantMs): ClaimStep {
     const { deadlineAtMs } = this.#options;
     this.#refuseIfEnded(state.record.epoch);
@@ -263,7 +263,7 @@ export class EpochClaim {
     return [...own, ...others.slice(0, majorityOfRegions(members) - 1).flat()];
   }
 
-  /** Waits a while for all reachable datacenters; then requires a majority of this region, this datacenter included. */
+  /** Waits up to a timeout for all datacenters; then requires a majority of this region, this datacenter included. */
   #missingOfRegion(now: InstantMs, answers: ReadonlyMap<DatacenterId, unknown>): readonly DatacenterId[] {
     const { members, self } = this.#options;
     const missing = members.filter(({ datacenter }) => !answers.has(datacenter));
@@ -325,7 +325,7 @@ interface LogEnd {
   readonly lastIndex: LogIndex;
 }
 
-/** Logs are compared as Raft compares them (§5.4.1), with the epoch in the place of the term. */
+/** Compares logs as Raft does (§5.4.1), with the epoch instead of the term. */
 function isBehind(log: LogEnd, other: LogEnd): boolean {
   return other.logEpoch > log.logEpoch || (other.logEpoch === log.logEpoch && other.lastIndex > log.lastIndex);
 }

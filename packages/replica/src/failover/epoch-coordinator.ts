@@ -48,17 +48,17 @@ export interface EpochCoordinatorOptions {
   readonly onFatal: (error: unknown) => void;
 }
 
-/** What the rest of the replica is at this moment. */
+/** The current state of the rest of the replica. */
 export interface EpochView {
   readonly isLeader: boolean;
   readonly isLearner: boolean;
   readonly leader: DatacenterId | null;
   /** Whether this voter has long been without a leader that can serve. */
   readonly isLeaderless: boolean;
-  /** Of the replica's part in the cluster (participation.ts). */
+  /** The replica's participation state (participation.ts). */
   readonly isSound: boolean;
   readonly isInItsEpoch: boolean;
-  /** How far its committed log reaches on disk, and in which epoch. */
+  /** The index and epoch of its last committed, durable entry. */
   readonly durableIndex: LogIndex;
   readonly durableEpoch: Epoch;
   readonly now: InstantMs;
@@ -85,7 +85,7 @@ export class EpochCoordinator {
   #isNeeded = false;
   #neededOf = -1;
   #lastStep: ClaimStep["kind"] | null = null;
-  /** Null once this replica knows whether it is in a new cluster, and that it has forgotten no promise. */
+  /** Null once this replica knows whether the cluster is new, and has recovered any lost promise. */
   #blankStart: BlankStart | null;
 
   constructor(options: EpochCoordinatorOptions) {
@@ -103,12 +103,12 @@ export class EpochCoordinator {
     return this.#blankStart !== null;
   }
 
-  /** The least epoch that this replica may take part in: a promise shuts out those below. */
+  /** The lowest epoch that this replica may participate in: a promise fences off earlier ones. */
   get epochMin(): Epoch {
     return highestEpochOf(this.#options.log.lineage);
   }
 
-  /** Whether a later epoch is promised, so that the present one is over for this replica. */
+  /** Whether this replica has promised a later epoch, and so has left the current one. */
   get isFrozen(): boolean {
     return this.#isPromising || isFrozen(this.#options.log.lineage);
   }
@@ -159,7 +159,7 @@ export class EpochCoordinator {
     return this.#lease !== null && this.isLeaseNeeded && now >= addMs(this.#servedAtMs, LEADERLESS_PROBE_AFTER_MS);
   }
 
-  /** Null when no lease is needed, or another leads. */
+  /** Null if no lease is needed, or this replica is not the leader. */
   leaseStatus(now: InstantMs): { readonly held: boolean; readonly expiresInMs: number } | null {
     const lease = this.#lease;
     return lease === null || !lease.isNeeded
@@ -409,7 +409,7 @@ export class EpochCoordinator {
     }
   }
 
-  /** Frozen from now on; the claimant asks again once this is on disk. */
+  /** The replica is frozen from this point; the claimant's retry gets the promise once it is durable. */
   #promise(epoch: Epoch, claimant: DatacenterId): void {
     const { log, writes, onPersisted, onFatal } = this.#options;
     this.#isPromising = true;

@@ -20,7 +20,7 @@ const state = (of: LineageRecord): PromiserState => ({
 });
 const claim = (epoch: number) => ({ kind: "epoch_claim", epoch: createEpoch(epoch), claimId: 9 }) as const;
 
-test("epoch promise: it is on disk before it is sent", () => {
+test("epoch promise: it is durable before it is sent", () => {
   const answer = answerClaim(state(record(0, null)), claim(1), CLAIMANT);
   expect(answer).toEqual({ kind: "promise", record: record(0, 1) });
   expect(answerClaim(state(record(0, 1)), claim(1), CLAIMANT)).toEqual({

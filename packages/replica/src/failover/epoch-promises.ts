@@ -12,11 +12,11 @@ import type { ControlMessage } from "../ports/peer-transport.ts";
 
 type EpochClaimMessage = Extract<ControlMessage, { readonly kind: "epoch_claim" }>;
 
-/** This replica at one moment. */
+/** This replica's current state. */
 export interface PromiserState {
-  /** As it is on disk. */
+  /** The persisted record. */
   readonly record: LineageRecord;
-  /** How far its committed log reaches on disk, and in which epoch that last entry is. */
+  /** The epoch and index of its last committed, durable entry. */
   readonly logEpoch: Epoch;
   readonly lastIndex: LogIndex;
   /** LeasePromises.leaseRemainingMs. */

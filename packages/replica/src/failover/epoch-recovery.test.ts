@@ -25,7 +25,7 @@ test("epoch recovery: all peers are queried, with retries until they respond", (
   expect(asked(200)).toEqual(["us-a", "eu-b", "asia-a"]);
 });
 
-test("epoch recovery: another datacenter of each of a majority of regions must have answered", () => {
+test("epoch recovery: requires a response from another datacenter in each of a majority of regions", () => {
   const asking = recovery();
   answer(asking, "us-a", 0);
   answer(asking, "us-b", 0);

@@ -13,7 +13,7 @@ import type { ControlMessage } from "../ports/peer-transport.ts";
 import { type ClaimMessage, PROBE_EPOCH } from "./epoch-claim.ts";
 import { majorityOfRegions } from "./region-lease.ts";
 
-/** Tells answers to these questions from answers to a claim, whose ids are above it. */
+/** Distinguishes responses to recovery queries from responses to claims, whose ids are higher. */
 export const RECOVERY_CLAIM_ID = 0;
 
 export class EpochRecovery {

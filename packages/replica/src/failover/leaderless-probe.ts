@@ -35,7 +35,7 @@ export class LeaderlessProbe {
   #askedAtMs = createInstantMs(Number.NEGATIVE_INFINITY);
   #askedLast: DatacenterId | null = null;
   #asked = 0;
-  /** How far the committed entries that were shipped in answer have been looked through. */
+  /** The last committed entry scanned in probe responses. */
   #scanned: { readonly index: LogIndex; readonly epoch: Epoch } | null = null;
   /** The peer that reported this voter's removal, and its index; null once the local log has the removal. */
   #removal: { readonly toldBy: DatacenterId; readonly index: LogIndex } | null = null;
@@ -45,7 +45,7 @@ export class LeaderlessProbe {
     this.#hadLeaderAtMs = options.now;
   }
 
-  /** The peer that reported a removal that the local log lacks, and so a source that has it. */
+  /** The peer that reported a removal missing from the local log; that peer is a source for the entry. */
   get removalToldBy(): DatacenterId | null {
     return this.#removal?.toldBy ?? null;
   }
@@ -87,7 +87,7 @@ export class LeaderlessProbe {
     const last = message.entries.at(-1);
     const isOfUse = message.epoch === role.epoch && role.leader === null;
     const knownIndex = Math.max(role.commitIndex, this.#scanned?.index ?? 0);
-    // A message before this one may have been lost, with the entry that matters in it: then it is asked for again.
+    // An earlier message with the relevant entry may have been lost; if so, the entries are requested again.
     if (!isOfUse || first === undefined || last === undefined || first.index > knownIndex + 1) {
       return;
     }
@@ -128,7 +128,7 @@ export class LeaderlessProbe {
   }
 }
 
-/** Whether a log holds another entry at the index of this one. */
+/** Whether the log has a conflicting entry at this entry's index. */
 function isOtherIn(role: VoterRole, { index, term }: Entry): boolean {
   const own = index <= role.lastIndex ? role.entries(index, index, 1)[0] : undefined;
   return own !== undefined && own.term !== term;

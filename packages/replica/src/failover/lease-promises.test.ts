@@ -10,7 +10,7 @@ const request = (epoch: number, durationMs = DURATION_MS) =>
 const promises = (epoch = 0): LeasePromises =>
   new LeasePromises({ durationMsMax: DURATION_MS, startedAtMs: START, epoch: createEpoch(epoch) });
 
-test("lease promises: a grant is remembered from the receipt of the request on", () => {
+test("lease promises: a grant counts from the receipt of the request", () => {
   const granter = promises();
   const later = addMs(START, 20_000);
   expect(granter.answer(request(0), later)).toEqual({
@@ -21,25 +21,25 @@ test("lease promises: a grant is remembered from the receipt of the request on",
   expect(granter.leaseRemainingMs(addMs(later, 11_000))).toBe(0);
 });
 
-test("lease promises: after a restart a full lease is taken to have been granted just before", () => {
+test("lease promises: after a restart, a full lease is assumed to have just been granted", () => {
   expect(promises().leaseRemainingMs(addMs(START, 1000))).toBe(9000);
 });
 
-test("lease promises: nothing is granted to an epoch before the promised one, and that one may be granted to", () => {
+test("lease promises: grants are refused to epochs before the promised one, and allowed to the promised one", () => {
   const granter = promises();
   granter.shutOutBefore(createEpoch(3));
   expect(granter.answer(request(2), START)).toEqual({ kind: "refuse", reason: "earlier_epoch" });
   expect(granter.answer(request(3), START).kind).toBe("grant");
 });
 
-test("lease promises: a promise found on disk holds, and a grant to a later epoch shuts out the earlier", () => {
+test("lease promises: a persisted promise is honored, and a grant to a later epoch fences off earlier ones", () => {
   const granter = promises(4);
   expect(granter.answer(request(3), START).kind).toBe("refuse");
   granter.answer(request(5), START);
   expect(granter.answer(request(4), START).kind).toBe("refuse");
 });
 
-test("lease promises: a lease longer than this datacenter would remember after a restart is refused", () => {
+test("lease promises: a lease longer than this datacenter assumes after a restart is refused", () => {
   const granter = promises();
   expect(granter.answer(request(0, DURATION_MS + 1), addMs(START, 20_000))).toEqual({
     kind: "refuse",

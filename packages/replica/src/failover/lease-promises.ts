@@ -10,15 +10,18 @@ type LeaseRequestMessage = Extract<ControlMessage, { readonly kind: "lease_reque
 
 export type LeaseAnswer =
   | { readonly kind: "grant"; readonly message: Extract<ControlMessage, { readonly kind: "lease_grant" }> }
-  /** `earlier_epoch`: a later one was promised, has begun, or was granted to. `too_long`: configured differently from here. */
+  /**
+   * `earlier_epoch`: a later epoch was promised, has begun, or was granted a lease. `too_long`: the requested duration
+   * exceeds the local setting.
+   */
   | { readonly kind: "refuse"; readonly reason: "earlier_epoch" | "too_long" };
 
 export interface LeasePromisesOptions {
-  /** The longest lease that is granted, in ms: what an earlier process of this replica may have granted. */
+  /** The maximum lease duration, in ms; also what an earlier process of this replica is assumed to have granted. */
   readonly durationMsMax: number;
-  /** When this process began, by its own clock. */
+  /** The process start time, by the local clock. */
   readonly startedAtMs: InstantMs;
-  /** The latest epoch that was promised or has begun, as found on disk. */
+  /** The latest epoch that was promised or has begun, as read from disk. */
   readonly epoch: Epoch;
 }
 
@@ -62,7 +65,7 @@ export class LeasePromises {
     }
   }
 
-  /** How long a lease that was granted here may still be in force, in ms; 0 when none is. */
+  /** The maximum remaining time of any lease granted here, in ms; 0 if all have expired. */
   leaseRemainingMs(now: InstantMs): number {
     return Math.max(0, this.#grantedUntilMs - now);
   }

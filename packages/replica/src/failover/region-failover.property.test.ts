@@ -33,9 +33,9 @@ const RUN_MS = 50_000;
 const LAST_INDEX = createLogIndex(10);
 
 interface Outcome {
-  /** Epochs in the order in which they were begun. */
+  /** The epochs begun, in order. */
   readonly begun: readonly Epoch[];
-  /** Events after which some leader served. */
+  /** The number of events after which some leader was serving. */
   readonly eventsServed: number;
 }
 
@@ -51,13 +51,13 @@ class Datacenter {
   record: LineageRecord = BLANK;
   leads = false;
   isDown = false;
-  /** Rises with every restart: what was in flight before it never ends. */
+  /** Incremented on every restart: work that was in flight never completes. */
   #incarnation = 0;
   #isPromising = false;
   #promises: LeasePromises;
   #lease: RegionLease;
   #claim: EpochClaim | null = null;
-  /** Its disk was wiped, and it has not learned yet what it may have promised. */
+  /** Set after a disk wipe, until it has recovered its promises. */
   #recovery: EpochRecovery | null = null;
 
   constructor(member: Member, world: World) {
@@ -178,7 +178,7 @@ class Datacenter {
     }
   }
 
-  /** Flushed a little later, or never: a restart in between forgets it. */
+  /** Flushed after a short delay; a restart before the flush loses it. */
   #promise(record: LineageRecord, epoch: Epoch): void {
     const incarnation = this.#incarnation;
     this.#isPromising = true;
@@ -310,7 +310,7 @@ class World {
     });
   }
 
-  /** Partitions, restarts and claims at random instants; a primary that is declared down is down, once, for good. */
+  /** Injects partitions, restarts and claims at random times. A primary declared down fails once, permanently. */
   #disturb(isPrimaryDown: boolean): void {
     const datacenters = [...this.#datacenters.values()];
     const pick = (): Datacenter =>
@@ -371,7 +371,7 @@ class World {
     this.later(6000, () => others[this.random.integer(0, others.length - 1)]?.claim(true));
   }
 
-  /** About half of the datacenters, or of the regions with all of theirs. */
+  /** Picks about half of the datacenters, or about half of the regions with all their datacenters. */
   #someOf(areRegions: boolean): readonly Datacenter[] {
     const drawn = new Map<string, boolean>();
     return [...this.#datacenters.values()].filter(({ member }) => {
@@ -394,7 +394,7 @@ const TEST_TIMEOUT_MS = 60_000;
 const SEEDS = fc.integer({ min: 1, max: 2 ** 31 - 1 });
 
 test(
-  "region failover: at no moment do two leaders serve, and no epoch is begun twice",
+  "region failover: two leaders never serve at once, and no epoch begins twice",
   () => {
     fc.assert(
       fc.property(SEEDS, (seed) => void run(seed)),
@@ -405,7 +405,7 @@ test(
 );
 
 test(
-  "region failover: with the primary region down for good another takes over, and only one serves",
+  "region failover: with the primary region permanently down another takes over, and only one serves",
   () => {
     fc.assert(
       fc.property(SEEDS, (seed) => void run(seed, true)),

@@ -45,7 +45,7 @@ test("region lease: one datacenter grants for its region, and the leader's own r
   expect(asked.isHeld(START)).toBe(true);
 });
 
-test("region lease: of five regions two others must grant, and two datacenters of one region are one", () => {
+test("region lease: of five regions two others must grant, and two datacenters of one region count once", () => {
   const asked = lease({ members: [...FIVE, member("eu-b")] });
   grantAll(asked, ["eu-a", "eu-b"], START);
   expect(asked.isHeld(START)).toBe(false);
@@ -53,7 +53,7 @@ test("region lease: of five regions two others must grant, and two datacenters o
   expect(asked.isHeld(addMs(START, 100))).toBe(true);
 });
 
-test("region lease: it counts from the sending of the request, less what clocks may drift", () => {
+test("region lease: it counts from when the request was sent, less the clock drift allowance", () => {
   const asked = lease();
   const [request] = asked.tick(START);
   asked.tick(addMs(START, 200));
@@ -63,7 +63,7 @@ test("region lease: it counts from the sending of the request, less what clocks 
   expect(asked.isHeld(asked.expiresAtMs)).toBe(false);
 });
 
-test("region lease: a grant that comes late takes nothing from a newer one", () => {
+test("region lease: a late grant does not shorten a newer one", () => {
   const asked = lease();
   const [first] = asked.tick(START);
   grantAll(asked, ["eu-a"], addMs(START, 150));
@@ -71,7 +71,7 @@ test("region lease: a grant that comes late takes nothing from a newer one", () 
   expect(asked.expiresAtMs).toBeCloseTo(START + 150 + COUNTED_MS);
 });
 
-test("region lease: grants from another epoch, a non-member or the own region, or without a request, are ignored", () => {
+test("region lease: grants from another epoch, a non-member or the local region, or without a request, are ignored", () => {
   const asked = lease();
   const requestId = asked.tick(START)[0]?.message.requestId ?? -1;
   asked.granted(parseDatacenterId("eu-a"), { epoch: createEpoch(1), requestId });
@@ -81,7 +81,7 @@ test("region lease: grants from another epoch, a non-member or the own region, o
   expect(asked.isHeld(START)).toBe(false);
 });
 
-test("region lease: a grant to an earlier process of the replica is not taken for one to this", () => {
+test("region lease: a grant to an earlier process of the replica is ignored", () => {
   const requestId = lease().tick(START)[0]?.message.requestId ?? -1;
   const restarted = lease();
   restarted.tick(addMs(START, 500));
@@ -109,7 +109,7 @@ test("region lease: one that is about to expire is retried often again", () => {
   expect(asked.nextTickAtMs).toBe(START + 8100);
 });
 
-test("region lease: with two regions, or switched off, it is always held and never asked for", () => {
+test("region lease: with two regions, or when disabled, it is always held and never requested", () => {
   for (const off of [lease({ members: members("us-a", "eu-a") }), lease({ durationMs: 0 })]) {
     expect(off.isHeld(START)).toBe(true);
     expect(off.tick(START)).toEqual([]);
@@ -117,7 +117,7 @@ test("region lease: with two regions, or switched off, it is always held and nev
   }
 });
 
-test("region lease: a third region makes it needed, and what was granted before counts on", () => {
+test("region lease: adding a third region makes it required, and earlier grants still count", () => {
   const asked = lease({ members: FIVE });
   grantAll(asked, ["eu-a"], START);
   asked.changeMembers(THREE);

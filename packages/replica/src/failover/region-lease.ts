@@ -1,14 +1,14 @@
-// The region lease: the primary region's right to serve, in two halves. The leader holds it while datacenters in a majority
-// of regions have granted it, any one of them speaking for its region; a granter remembers until when its last grant may be
-// in force, so that a claim of the next epoch can wait for it (epoch-claim.ts, which has the argument for the whole).
+// The region lease: the primary region's right to serve. The leader holds it while datacenters in a majority of regions
+// have granted it; any one datacenter grants for its region. A granter records the latest expiry of its grants, so that
+// a claim of the next epoch can wait for it (epoch-claim.ts has the full safety argument).
 //
-// Clocks. No two are compared; they need only run at about the same rate: over a real duration t each clock shows between
-// t (1 - drift) and t (1 + drift). The leader counts its lease from before it sent the request, the granter from after it
-// received it, both for durations: the leader's ends, in real time, at most L / (1 - drift) after the request was sent,
-// the granter's at least D / (1 + drift) after. With L = D (1 - drift) / (1 + drift) the leader's always ends first. That is
-// the only place where drift is corrected for.
+// Clocks are never compared; they need only run at about the same rate: over a real duration t each clock advances
+// between t (1 - drift) and t (1 + drift). The leader counts a duration L from before it sent the request, the granter
+// a duration D from after it received it. In real time, the leader's lease ends at most L / (1 - drift) after the
+// request was sent, the granter's at least D / (1 + drift) after. With L = D (1 - drift) / (1 + drift) the leader's
+// always ends first. This is the only place that corrects for drift.
 //
-// A leader asks isHeld *after* it has done what needs the lease, and before it answers.
+// A leader checks isHeld *after* the work that needs the lease, and before it responds.
 import {
   addMs,
   assert,
@@ -34,9 +34,9 @@ export interface RegionLeaseOptions {
   readonly self: Member;
   /** Every datacenter of the cluster. */
   readonly members: readonly Member[];
-  /** How long a grant lasts, in ms; 0 switches the lease off. */
+  /** How long a grant lasts, in ms; 0 disables the lease. */
   readonly durationMs: number;
-  /** The assumption about clocks, see above; 0 ≤ share < 1. */
+  /** The assumed bound on clock drift, see above; 0 ≤ share < 1. */
   readonly clockDriftShareMax: number;
 }
 
@@ -45,12 +45,12 @@ export interface LeaseRequest {
   readonly message: Extract<ControlMessage, { readonly kind: "lease_request" }>;
 }
 
-/** Whether the primary region needs a lease to serve: with three or more regions, unless it is switched off. */
+/** Whether the primary region needs a lease to serve: with three or more regions, unless it is disabled. */
 export function isLeaseNeeded(members: readonly Member[], durationMs: number): boolean {
   return durationMs > 0 && regionsOf(members).size >= REGION_LEASE_REGIONS_MIN;
 }
 
-/** The smallest number of regions of which any two sets share one. */
+/** The region quorum size: the smallest at which any two sets of regions intersect. */
 export function majorityOfRegions(members: readonly Member[]): number {
   return Math.floor(regionsOf(members).size / 2) + 1;
 }
@@ -60,23 +60,23 @@ function regionsOf(members: readonly Member[]): ReadonlySet<Region> {
 }
 
 /**
- * The leader's half, in one epoch; a replica may keep it while it does not lead. Its own region counts by itself, since a
- * leader that promises a later epoch is a leader no more. Instants are of its own monotonic clock.
+ * The leader's side, for one epoch; a replica may keep it while not the leader. The local region counts implicitly,
+ * since a leader that promises a later epoch stops leading. Instants are on the local monotonic clock.
  */
 export class RegionLease {
   readonly #options: Omit<RegionLeaseOptions, "members">;
-  /** How long a grant is counted here, by this clock, from the sending of its request. */
+  /** How long the leader treats a grant as valid, by the local clock, from when its request was sent. */
   readonly #countedMs: number;
   readonly #renewalMs: number;
   #members: readonly Member[] = [];
   #isNeeded = false;
-  /** Regions besides the own one that must grant. */
+  /** The number of other regions that must grant. */
   #grantsNeeded = 0;
-  /** The datacenters to ask. */
+  /** The datacenters to send requests to. */
   #regionOf: ReadonlyMap<DatacenterId, Region> = new Map();
-  /** When the requests of a round left; the oldest are forgotten. */
+  /** When each round of requests was sent; the oldest are evicted. */
   readonly #sentAtMs = new Map<number, InstantMs>();
-  /** The latest sending that a region has granted. */
+  /** Per region, the send time of the latest request that it granted. */
   readonly #grantedAtMs = new Map<Region, InstantMs>();
   /** Cached when grants or members change, since it is read several times per iteration. */
   #expiresAtMs = NEVER;
@@ -93,7 +93,7 @@ export class RegionLease {
     this.changeMembers(members);
   }
 
-  /** False when none is needed: `isHeld` is true then, and there is nothing to ask for. */
+  /** If false, `isHeld` is always true and no requests are sent. */
   get isNeeded(): boolean {
     return this.#isNeeded;
   }
@@ -107,7 +107,7 @@ export class RegionLease {
     return now < this.expiresAtMs;
   }
 
-  /** When `tick` has something to send, if nothing else happens. Infinity when no lease is needed. */
+  /** When `tick` next has a request to send, absent other events. Infinity if no lease is needed. */
   get nextTickAtMs(): InstantMs {
     if (!this.#isNeeded) {
       return createInstantMs(Number.POSITIVE_INFINITY);
@@ -141,7 +141,7 @@ export class RegionLease {
     this.#expiresAtMs = this.#expiry();
   }
 
-  /** A datacenter was added to the cluster or has left it. Grants stay what they were. */
+  /** Called when a datacenter is added or removed. Existing grants are unchanged. */
   changeMembers(members: readonly Member[]): void {
     if (members === this.#members) {
       return;
@@ -163,7 +163,7 @@ export class RegionLease {
     return addMs(latestFirst[this.#grantsNeeded - 1] ?? NEVER, this.#countedMs);
   }
 
-  /** Numbers follow the clock, so that a late grant to an earlier process of this replica is not taken for a new one. */
+  /** Request ids follow the clock, so that a late grant to an earlier process is not mistaken for a new one. */
   #beginRound(now: InstantMs): number {
     this.#lastRequestId = Math.max(this.#lastRequestId + 1, Math.floor(now));
     this.#lastRoundAtMs = now;

@@ -9,7 +9,7 @@ export class CommitTimes {
   readonly #indexes = new Float64Array(COMMIT_TIMES_KEPT);
   readonly #atMs = new Float64Array(COMMIT_TIMES_KEPT);
 
-  /** Remembers the commit time of `index`; NaN is not remembered. */
+  /** Records the commit time of `index`; NaN is ignored. */
   record(index: LogIndex, atMs: InstantMs): void {
     if (!Number.isNaN(atMs)) {
       this.#indexes[index % COMMIT_TIMES_KEPT] = index;
@@ -22,7 +22,7 @@ export class CommitTimes {
     this.#indexes.fill(0);
   }
 
-  /** The commit time of `index`, NaN when it is not known here (any more). */
+  /** The commit time of `index`; NaN if unknown or evicted. */
   at(index: LogIndex): InstantMs {
     const slot = index % COMMIT_TIMES_KEPT;
     return this.#indexes[slot] === index ? createInstantMs(this.#atMs[slot] ?? Number.NaN) : UNKNOWN;

@@ -3,7 +3,7 @@ import type { DatacenterId, InstantMs, LogIndex, Term } from "@kvorum/base";
 import type { Entry } from "@kvorum/raft";
 
 export interface CommittedLog {
-  /** Highest index known to be committed and present here: may be shipped on. */
+  /** Highest index known to be committed and present here: may be shipped to others. */
   readonly shippableIndex: LogIndex;
   /** Highest index that is committed and durable here: may be applied. Invariant: applicableIndex ≤ shippableIndex. */
   readonly applicableIndex: LogIndex;

@@ -12,18 +12,18 @@ const entry = (...key: readonly string[]) => ({
 });
 const users = { ...prefixRange(encodeKey(["users"])), limit: 2, reverse: false };
 
-test("coveredRange: a list that found fewer than its limit looked at all of its range", () => {
+test("coveredRange: a list with fewer results than its limit covers its whole range", () => {
   expect(coveredRange(users, [entry("users", "ada")])).toEqual(users);
 });
 
-test("coveredRange: a list that its limit stopped looked no further than its last entry", () => {
+test("coveredRange: a list that reached its limit covers the range up to its last entry", () => {
   const found = [entry("users", "ada"), entry("users", "grace")];
   expect(coveredRange(users, found)).toEqual({ ...users, end: successorOf(encodeKey(["users", "grace"])) });
   const reverse = { ...users, reverse: true };
   expect(coveredRange(reverse, found.toReversed())).toEqual({ ...reverse, start: encodeKey(["users", "ada"]) });
 });
 
-test("coveredRange: the first entry from a key on, as npm's client asks for one key, is that key, whatever was found", () => {
+test("coveredRange: a one-entry read starting at a key, the npm client's point read, covers only that key", () => {
   const start = encodeKey(["users", "ada"]);
   const asked = { start, end: END, limit: 1, reverse: false };
   const one = { ...asked, ...singleKeyRange(start) };

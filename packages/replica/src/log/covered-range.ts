@@ -4,8 +4,9 @@ import { AFTER_EVERY_PART, isSingleKeyRange, isWholeKey, singleKeyRange } from "
 import type { KvEntry, ReadRange } from "@kvorum/kv";
 
 /**
- * Up to its last entry if the limit stopped it there. A read of the first entry from a key on is a read of that key: npm's client
- * of KV Connect asks so for one key, and throws away what it finds behind it. A page of a list never begins with a whole key.
+ * Ends at the last entry if the limit was reached. A one-entry read starting at a key is a point read: the npm client
+ * of KV Connect reads one key this way, and discards any later key that it finds. A list page never starts at a
+ * complete key.
  */
 export function coveredRange(range: ReadRange, entries: readonly KvEntry[]): ReadRange {
   if (isFirstFromKeyOn(range)) {

@@ -26,7 +26,7 @@ test("lineage: an index belongs to the last epoch that started at or before it",
   expect(currentEpoch(LINEAGE)).toBe(3);
 });
 
-test("lineage: an epoch that was begun without an entry of the one before hides it", () => {
+test("lineage: an epoch hides a predecessor that has no entries", () => {
   const lineage = extendLineage(lineageOf([0, 1], [1, 11]), createEpoch(2), createLogIndex(11));
   expect(epochAt(lineage, createLogIndex(11))).toBe(2);
 });
@@ -43,12 +43,12 @@ test("lineage: a position is on it if it has the same epoch at that index", () =
   }
 });
 
-test("lineage: the same index of an earlier epoch is on a branch that forks where that epoch ended", () => {
+test("lineage: the same index in an earlier epoch is on a branch that forks where that epoch ended", () => {
   expect(placeOnLineage(LINEAGE, at(0, 11))).toEqual({ kind: "branch", forkIndex: 10 });
   expect(placeOnLineage(LINEAGE, at(1, 40))).toEqual({ kind: "branch", forkIndex: 20 });
 });
 
-test("lineage: an epoch that it skipped shares at most what came before it", () => {
+test("lineage: a skipped epoch shares at most the entries before it", () => {
   expect(placeOnLineage(LINEAGE, at(2, 40))).toEqual({ kind: "branch", forkIndex: 20 });
   expect(placeOnLineage(LINEAGE, at(2, 15))).toEqual({ kind: "branch", forkIndex: 15 });
 });
@@ -57,13 +57,13 @@ test("lineage: an epoch after the current one is later, whatever the index", () 
   expect(placeOnLineage(LINEAGE, at(4, 3))).toEqual({ kind: "later" });
 });
 
-test("lineage: a log forks from another where the first epoch that they do not share began", () => {
+test("lineage: two logs fork at the start of the first epoch that they do not share", () => {
   const log = { lineage: lineageOf([0, 1], [2, 8]), lastIndex: createLogIndex(30) };
   expect(forkIndexOf(LINEAGE, log)).toBe(7);
   expect(forkIndexOf(LINEAGE, { lineage: lineageOf([0, 1]), lastIndex: createLogIndex(30) })).toBe(10);
 });
 
-test("lineage: a log that is a prefix, or ahead in the current epoch, forks nowhere", () => {
+test("lineage: a log that is a prefix, or ahead in the current epoch, has no fork", () => {
   expect(forkIndexOf(LINEAGE, { lineage: lineageOf([0, 1]), lastIndex: createLogIndex(10) })).toBeNull();
   expect(forkIndexOf(LINEAGE, { lineage: lineageOf([0, 1], [1, 11]), lastIndex: createLogIndex(15) })).toBeNull();
   expect(forkIndexOf(LINEAGE, { lineage: LINEAGE, lastIndex: createLogIndex(500) })).toBeNull();
@@ -82,7 +82,7 @@ test("lineage: a bookmark is ok, ahead, or lost with a message that names the br
   });
 });
 
-test("lineage: whatever failovers happened, the fork is the last index at which the two logs agree", () => {
+test("lineage: after any sequence of failovers, the fork is the last index at which the two logs agree", () => {
   const steps = fc.array(fc.tuple(fc.integer({ min: 1, max: 3 }), fc.nat(5)), { maxLength: 4 });
   fc.assert(
     fc.property(steps, steps, fc.nat(30), (some, others, last) => {

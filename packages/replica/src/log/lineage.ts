@@ -15,20 +15,20 @@ import type { Lineage } from "../ports/peer-transport.ts";
 
 /** Where a position (epoch, index) lies, as seen from a lineage. */
 export type LineagePlace =
-  /** On it; or past the end of the log, in the current epoch. */
+  /** On the lineage; or past the end of the log, in the current epoch. */
   | { readonly kind: "on" }
-  /** On a branch that a forced failover left behind. The lineage shares its log up to forkIndex at the most. */
+  /** On a branch abandoned by a forced failover. The lineage shares its log up to forkIndex at most. */
   | { readonly kind: "branch"; readonly forkIndex: LogIndex }
   /** In an epoch that this lineage does not know yet: the local replica is behind. */
   | { readonly kind: "later" };
 
-/** A bookmark against what a replica knows. */
+/** Where a bookmark lies relative to a replica's log. */
 export type BookmarkPlace =
   | { readonly kind: "ok" }
   | { readonly kind: "lost"; readonly message: string }
   | { readonly kind: "ahead" };
 
-/** The epoch of the entry at `index`; of one that does not exist yet, the epoch that it would be of. */
+/** The epoch of the entry at `index`; for a future index, the epoch that it would belong to. */
 export function epochAt(lineage: Lineage, index: LogIndex): Epoch {
   return lineage[stepAt(lineage, index)]?.epoch ?? firstOf(lineage).epoch;
 }
@@ -39,7 +39,7 @@ export function currentEpoch(lineage: Lineage): Epoch {
   return current.epoch;
 }
 
-/** The lineage with one more epoch. Precondition: a later epoch than the current one, that starts no earlier. */
+/** Appends an epoch to the lineage. Precondition: it is later than the current epoch, and starts no earlier. */
 export function extendLineage(lineage: Lineage, epoch: Epoch, startIndex: LogIndex): Lineage {
   const current = lineage.at(-1);
   assert(current !== undefined, "a lineage has an epoch");
@@ -63,8 +63,8 @@ export function placeOnLineage(lineage: Lineage, { epoch, index }: Bookmark): Li
 }
 
 /**
- * The last index that a log has in common with `lineage`, given the log's own lineage; null when the log is a prefix of
- * it, or continues in its current epoch: nothing has parted.
+ * The last index that a log has in common with `lineage`, given the log's own lineage. Null if they have not diverged:
+ * the log is a prefix of it, or continues in its current epoch.
  */
 export function forkIndexOf(
   lineage: Lineage,
@@ -110,7 +110,7 @@ function isSkipped(lineage: Lineage, step: number): boolean {
   return step >= 0 && lineage[step]?.epoch === lineage[step + 1]?.epoch;
 }
 
-/** It is among the indexes that a restore skipped, or further from this log's end than a replica ever lags. */
+/** True if a restore skipped the index, or it is further from this log's end than any replica can lag. */
 function isOfOtherHistory(lineage: Lineage, { epoch, index }: Bookmark, lastIndex: LogIndex): boolean {
   const isAhead = index > lastIndex || epoch > currentEpoch(lineage);
   const isFar = lastIndex > 0 && Math.abs(index - lastIndex) > REPLICATION_LAG_ENTRIES_MAX;
@@ -124,7 +124,9 @@ function lostMessage(lineage: Lineage, { epoch, index }: Bookmark, forkIndex: Lo
   );
 }
 
-/** An epoch that is not on this lineage began after the last one before it that is, and is shared with no later one. */
+/**
+ * An epoch missing from this lineage began after the nearest earlier epoch on it, and shares nothing with later ones.
+ */
 function lastIndexSharedWith(lineage: Lineage, epoch: Epoch, index: LogIndex): LogIndex {
   const step = lineage.findLastIndex((candidate) => candidate.epoch <= epoch);
   return createLogIndex(Math.min(index, endOfStep(lineage, Math.max(0, step))));
@@ -155,7 +157,7 @@ function firstOf(lineage: Lineage): Lineage[number] {
   return first;
 }
 
-/** The latest epoch that this replica takes part in or has promised: it grants leases to none before it. */
+/** The latest epoch that this replica participates in or has promised: it grants no lease to an earlier one. */
 export function highestEpochOf({ epoch, promised }: LineageRecord): Epoch {
   return promised !== null && promised.epoch > epoch ? promised.epoch : epoch;
 }

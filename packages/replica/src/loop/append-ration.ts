@@ -10,7 +10,10 @@ import type { DiskCapacity } from "../ports/disk-capacity.ts";
 export class AppendRation {
   readonly #capacity: DiskCapacity;
   #term: Term | null = null;
-  /** For writes of that term. Negative: no append of it is taken, not even an empty one, to which the leader would send all again. */
+  /**
+   * Remaining budget for that term's writes. If negative, all its appends are dropped, even empty ones, whose responses
+   * would make the leader resend everything.
+   */
   #leftBytes = 0;
 
   constructor(capacity: DiskCapacity) {

@@ -1,7 +1,7 @@
 // Handles full disks, locally and on the other voters (docs/operations/limits.md).
 //
 // Writes need free space on the leader and on a majority of the voters. A leader with a full disk transfers leadership
-// if the others form such a majority. Deletes, which lead out of a full disk, continue until the disks are exhausted.
+// if the others form such a majority. Deletes, which free space, continue until the disks are exhausted.
 //
 // A voter reports a full disk in its heartbeats (peer-heartbeats.ts).
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
@@ -42,7 +42,7 @@ export class FullDiskHandler {
     this.#reports.set(voter, { untilMs: addMs(now, DISK_FULL_BELIEVED_MS), acceptsDeletes });
   }
 
-  /** Whether the leader and a majority have space for commands that do not make the data grow. */
+  /** Whether the leader and a majority have space for commands that do not grow the data. */
   acceptsDeletes(leader: VoterRole): boolean {
     const isExhaustedAt = (voter: DatacenterId): boolean => this.#reports.get(voter)?.acceptsDeletes === false;
     return !this.#options.capacity.isExhausted && hasMajorityWithout(leader, isExhaustedAt);

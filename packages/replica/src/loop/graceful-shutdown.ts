@@ -34,7 +34,7 @@ export class GracefulShutdown {
     return this.#phase.kind === "stopped";
   }
 
-  /** When an iteration is due whatever happens. */
+  /** When the next iteration is due at the latest. */
   get wakeAtMs(): number {
     return this.#phase.kind === "handing_over" ? this.#phase.handOver.giveUpAtMs : Number.POSITIVE_INFINITY;
   }

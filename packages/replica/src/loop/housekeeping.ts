@@ -1,6 +1,7 @@
-// The replica's tick: region lease and epoch claims, operator requests, snapshot transfers, heartbeats, divergence and compaction.
+// The replica's tick: region lease and epoch claims, operator requests, snapshot transfers, heartbeats, divergence and
+// compaction.
 //
-// The data path does not pay for it. It runs when a timer or a control message asks for it, when leadership changes, while a
+// It is off the data path. It runs when a timer or a control message requests it, when leadership changes, while a
 // multi-step operation is in flight, and otherwise once per HOUSEKEEPING_INTERVAL_MS of activity.
 import type { DatacenterId, InstantMs, LogIndex } from "@kvorum/base";
 import type { Applier } from "../apply/applier.ts";
@@ -51,7 +52,7 @@ export class Housekeeping {
     this.#options = options;
   }
 
-  /** The next iteration ticks. */
+  /** Requests a tick in the next iteration. */
   request(): void {
     this.#dueAtMs = Number.NEGATIVE_INFINITY;
   }

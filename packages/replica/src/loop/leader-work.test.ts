@@ -26,7 +26,7 @@ function workWithDueTake() {
   return { work: new LeaderWork(options), role, view, looks };
 }
 
-test("LeaderWork: a region without its lease neither takes messages nor wakes up for them", () => {
+test("LeaderWork: a region without its lease neither proposes takes nor wakes up for due messages", () => {
   const { work, role, view, looks } = workWithDueTake();
   work.propose(role, { ...view, mayServe: false }, NOW);
   expect([looks.length, work.wakeAtMs(NOW)]).toEqual([0, Number.POSITIVE_INFINITY]);

@@ -25,7 +25,7 @@ export interface LeaderWorkOptions {
   readonly capacity: Pick<DiskCapacity, "expect">;
 }
 
-/** The cluster version from which every member applies an entry whose leader time goes back. */
+/** The cluster version from which every member can apply an entry whose leader time moves backwards. */
 const REWIND_VERSION = 2;
 
 export class LeaderWork {
@@ -41,7 +41,7 @@ export class LeaderWork {
     this.#options = options;
   }
 
-  /** When a message or a sweep becomes due; infinite when none is known to. */
+  /** When the next message or sweep is due; infinite if none is known. */
   wakeAtMs(now: InstantMs): number {
     if (!this.#mayServe) {
       return Number.POSITIVE_INFINITY;
@@ -71,7 +71,7 @@ export class LeaderWork {
     return this.#options.quorumClock.read(this.#options.clock.wallNow(), now);
   }
 
-  /** Leader time ignores small differences between clocks, and goes back only for a large one that the quorum confirms. */
+  /** Leader time ignores small clock differences, and moves backwards only for a large one that the quorum confirms. */
   #nextLeaderTimeMs(role: VoterRole, wallNow: WallMs): WallMs {
     const { quorumClock, clusterVersion } = this.#options;
     const isAhead = role.leaderTimeMs - wallNow > CLOCK_TOLERANCE_MS;
@@ -99,7 +99,7 @@ export class LeaderWork {
     );
   }
 
-  /** Refuses the waiting writes that a full disk has no space for. @returns the disks that block even deletes, or null */
+  /** Rejects pending writes that do not fit on a full disk. @returns the disks that block even deletes, or null */
   #findBlockingDisks(role: VoterRole, now: InstantMs): readonly DatacenterId[] | null {
     const { disk, router } = this.#options;
     const full = disk.clearWay(role, now);

@@ -66,7 +66,7 @@ test("LeadershipWatch: emits each step of a failover", () => {
   ]);
 });
 
-test("LeadershipWatch: a leader that hears of a later one has lost leadership", () => {
+test("LeadershipWatch: a leader that learns of a later leader has lost leadership", () => {
   const leading = { role: "leader", leader: SELF, mayServe: true } as const;
   expect(told(leading, { role: "follower", leader: OTHER, term: 5 })).toEqual([
     'leadership_won {"term":3}',
@@ -77,11 +77,11 @@ test("LeadershipWatch: a leader that hears of a later one has lost leadership", 
   ]);
 });
 
-test("LeadershipWatch: a learner that knows no leader does not miss one", () => {
+test("LeadershipWatch: a learner without a known leader reports no leader loss", () => {
   expect(told({ role: "learner", leader: null })).toEqual([]);
 });
 
-test("LeadershipWatch: a learner that becomes a voter has not missed the leader that it has yet to hear of", () => {
+test("LeadershipWatch: a newly promoted voter reports no leader loss before it first learns of the leader", () => {
   expect(told({ role: "learner" }, { leader: null })).toEqual([]);
 });
 

@@ -22,7 +22,7 @@ interface Part {
   readonly term: Term;
   readonly epoch: Epoch;
   readonly leader: DatacenterId | null;
-  /** It leads, and may acknowledge and answer strong reads. */
+  /** It is the leader, and may acknowledge writes and serve strong reads. */
   readonly mayServe: boolean;
 }
 

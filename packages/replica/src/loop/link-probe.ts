@@ -22,8 +22,8 @@ export class LinkProbe {
   }
 
   /**
-   * Round trips in ms, one ping after the other, apart from each other so that one hiccup of the machine does not meet them
-   * all. Fewer than `samples` come back when `timeoutMs` passes.
+   * Returns round-trip times in ms. Pings are sequential and spaced apart, so that one stall of the machine does not
+   * affect them all. Returns fewer than `samples` if `timeoutMs` expires.
    * @throws KvorumError invalid_argument — samples outside 1..LINK_PROBE_SAMPLES_MAX
    */
   async measure(
@@ -46,7 +46,7 @@ export class LinkProbe {
     return roundTripsMs;
   }
 
-  /** The answer to a ping arrived; a late one is ignored. */
+  /** Handles a ping response; a late one is ignored. */
   returned(from: DatacenterId, pingId: number): void {
     const flight = this.#flights.get(pingId);
     if (flight !== undefined && flight.to === from) {

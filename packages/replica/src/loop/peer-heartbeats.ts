@@ -1,6 +1,7 @@
-// Sends and receives a voter's heartbeat to every member: digest, epoch announcement, disk state and clock in one message.
+// Sends and receives a voter's heartbeat to every member: digest, epoch announcement, disk state and clock in one
+// message.
 //
-// It has no timer. Raft wakes a voter several times a second, and the heartbeat shares a frame with what Raft sends then.
+// It has no timer. Raft wakes a voter several times a second, and the heartbeat shares a frame with Raft's messages.
 import type { DatacenterId, InstantMs } from "@kvorum/base";
 import { votersOf } from "@kvorum/raft";
 import type { Activity } from "../cluster/activity.ts";
@@ -80,7 +81,7 @@ export class PeerHeartbeats {
     }
   }
 
-  /** A new leader does not wait for the interval, nor do its followers, whose clocks it needs, nor does a full disk. */
+  /** The interval is skipped by a new leader, by its followers, whose clocks it needs, and on a full disk. */
   #sendDue(role: VoterRole, isIdle: boolean, now: InstantMs): void {
     const { membership, announcements, capacity } = this.#options;
     const isAnnouncing = role.isLeader && announcements.mayAnnounce(now);

@@ -33,7 +33,7 @@ export interface RoleMessagesOptions {
 }
 
 type Raft = Extract<RaftLaneMessage, { kind: "raft" }>;
-/** What a source answers to a pull. */
+/** A source's responses to a pull. */
 type SourceAnswer = Extract<
   ShipLaneMessage,
   { kind: "ship_entries" | "ship_refused" | "ship_diverged" | "snapshot_offer" }
@@ -43,8 +43,9 @@ export class RoleMessages {
   readonly #options: RoleMessagesOptions;
   readonly #ration: AppendRation;
   /**
-   * A candidate's latest request that came before this replica could vote in its epoch. To raft it is one that the network delayed.
-   * Dropped, it would cost an election timeout: of two voters of a new region both must vote, and one has only just heard of the epoch.
+   * The latest vote request that arrived before this replica could vote in its epoch. To Raft it looks like a delayed
+   * message. Dropping it would cost an election timeout: in a new region with two voters both must vote, and one has
+   * only just learned of the epoch.
    */
   #held: { readonly from: DatacenterId; readonly message: Raft; readonly untilMs: InstantMs } | null = null;
 
@@ -65,7 +66,9 @@ export class RoleMessages {
     }
   }
 
-  /** A voter takes what is of its epoch. A learner to which a voter of its epoch writes is to become one. */
+  /**
+   * A voter accepts messages of its own epoch. A learner that receives one from a voter of its epoch becomes a voter.
+   */
   fromVoter(from: DatacenterId, message: RaftLaneMessage, now: InstantMs): void {
     const { roles, announcements, participation } = this.#options;
     const { role } = roles;
@@ -112,7 +115,7 @@ export class RoleMessages {
     }
   }
 
-  /** Keeps a candidate's request until it can be answered, for a while. */
+  /** Buffers a vote request, for a limited time, until it can be answered. */
   hold(from: DatacenterId, message: Raft, now: InstantMs): void {
     if (message.message.kind === "vote_request") {
       this.#held = { from, message, untilMs: addMs(now, VOTE_REQUEST_HELD_MS_MAX) };
@@ -120,8 +123,8 @@ export class RoleMessages {
   }
 
   /**
-   * Whether a learner is to become a voter: a leader writes to it, or a candidate of the configuration that it knows, or, in an
-   * epoch that has just begun and of which it has no configuration yet, any candidate.
+   * Whether a learner should become a voter: the message is from a leader, from a candidate in its known configuration,
+   * or from any candidate in a new epoch whose configuration it does not have yet.
    */
   #isMeantForVoter(from: DatacenterId, { kind }: RaftMessage): boolean {
     const { leaderless, membership } = this.#options;

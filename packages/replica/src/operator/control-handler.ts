@@ -23,12 +23,12 @@ export interface ControlHandlerOptions {
   readonly epochs: EpochCoordinator;
 }
 
-/** The replica at this moment. */
+/** The replica's current state. */
 export interface ControlView {
   readonly role: VoterRole | LearnerRole;
   /** Whether this voter has long been without a leader that can serve. */
   readonly isLeaderless: boolean;
-  /** A change of role is in flight: the request has to wait. */
+  /** A role change is in progress: the request must wait. */
   readonly isChanging: boolean;
   readonly wallNowMs: WallMs;
   readonly now: InstantMs;
@@ -53,7 +53,7 @@ export class ControlHandler {
     this.#options = options;
   }
 
-  /** Rejects with the reason when it cannot be done, or was not done in time (CONTROL_MS_MAX). */
+  /** Rejects with the reason if the request fails or times out (CONTROL_MS_MAX). */
   submit(request: ControlRequest, now: InstantMs): Promise<ControlResult> {
     return new Promise((resolve, reject) => {
       const settle = (answer: Answer): void => (answer instanceof KvorumError ? reject(answer) : resolve(answer));
@@ -225,8 +225,8 @@ export class ControlHandler {
 }
 
 /**
- * A region may be lost while the primary moves to another, whose datacenters vote already. They notice it after a while: a request to
- * take over waits for that.
+ * A region may fail during a planned failover, when the target's datacenters are already voters. They take a while to
+ * detect that they have no leader, and a takeover request waits for that.
  */
 function mayTurnOutLeaderless({ request, submittedAtMs }: Pending, { role, isLeaderless, now }: ControlView): boolean {
   const isVoter = request.kind === "begin_epoch" && role.kind === "voter" && !isLeaderless;

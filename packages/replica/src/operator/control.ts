@@ -1,8 +1,8 @@
-// What an operator can ask of one replica: the steps of which membership changes and failovers are made.
+// Operator requests to one replica: the building blocks of membership changes and failovers.
 import type { DatacenterId, Epoch, LogIndex, Region } from "@kvorum/base";
 
 export type ControlRequest =
-  /** At the leader. Through a joint configuration; done when the new configuration is committed. */
+  /** At the leader: uses joint consensus. Done when the new configuration is committed. */
   | {
       readonly kind: "change_configuration";
       readonly voters: readonly DatacenterId[];
@@ -11,8 +11,9 @@ export type ControlRequest =
   /** At the leader: transfers leadership once the target has caught up. Done when this replica no longer leads. */
   | { readonly kind: "transfer_leadership"; readonly to: DatacenterId }
   /**
-   * At a learner of the region that is to take over, or at a voter there that has no leader any more: claims the next epoch from the other datacenters, fetches what any of
-   * them has, waits out the old region's lease, and begins the epoch with `voters` as its voters. Done when it leads.
+   * At a learner of the region that takes over, or at a leaderless voter there: claims the next epoch from the other
+   * datacenters, fetches the most advanced of their logs, waits for the old region's lease to expire, and begins the
+   * epoch with `voters`. Done when this replica is the leader.
    */
   | {
       readonly kind: "begin_epoch";
@@ -22,10 +23,10 @@ export type ControlRequest =
        */
       readonly isPrimaryDown: boolean;
     }
-  /** Makes a datacenter known to this replica that was not in the topology at its start. */
+  /** Registers a datacenter that was not in the topology when this replica started. */
   | { readonly kind: "add_member"; readonly datacenter: DatacenterId; readonly region: Region };
 
-/** Where the log stood when the request was done. */
+/** The log position when the request completed. */
 export interface ControlResult {
   readonly epoch: Epoch;
   /** begin_epoch: the last index that the new epoch has in common with the old one. Otherwise the commit index. */

@@ -31,18 +31,18 @@ export interface LostCommitsOptions {
 
 type Verdict = "committed" | "refused" | "open";
 
-/** What is known of a key that was written after the fork. */
+/** The known state of a key that was written after the fork. */
 interface Known {
   /** Null: absent; undefined: not known. */
   readonly version: Versionstamp | null | undefined;
-  /** Certainly a KvU64: every sum, min and max of KvU64s fits it. */
+  /** Known to be a KvU64, so every sum, min and max of KvU64s is valid on it. */
   readonly isU64: boolean;
 }
 
-/** Collects commits, entry by entry, in the order of the log. Mutable. */
+/** Collects commits, entry by entry, in log order. Mutable. */
 export class LostCommits {
   readonly #keyAtFork: (written: WrittenKey) => KeyAtFork;
-  /** By name (nameOf): keys that were written after the fork, as far as that is known. */
+  /** Keys known to have been written after the fork, by name (nameOf). */
   readonly #known = new Map<string, Known>();
   /** Databases with no records left from the time of the fork. */
   readonly #emptied = new Set<string>();
@@ -71,7 +71,7 @@ export class LostCommits {
     return this.#bytes;
   }
 
-  /** Commits that may have been refused. */
+  /** Commits that may have been rejected. */
   get openCommits(): number {
     return this.#openCommits;
   }
@@ -90,7 +90,7 @@ export class LostCommits {
     return [...this.#keys].map(keyOfName);
   }
 
-  /** Databases that were dropped, each once, in the order of the log. */
+  /** Dropped databases, each once, in log order. */
   get databasesDropped(): readonly string[] {
     return [...this.#databasesDropped];
   }
@@ -218,7 +218,7 @@ export class LostCommits {
 
 const OPEN: Known = { version: undefined, isU64: false };
 
-/** A sweep removes what has expired; a message that failed for the last time is written under its keys. */
+/** A sweep removes expired records; a message whose last delivery attempt failed is written to its keys. */
 function mayChangeRecords(command: Extract<Command, { readonly kind: "queue" | "sweep" }>): boolean {
   return command.kind === "sweep" || (command.step.kind === "finish" && command.step.deliveries.some(({ ok }) => !ok));
 }
@@ -233,7 +233,7 @@ function knownAfter(mutation: Mutation, versionstamp: Versionstamp): Known {
     : { version: versionstamp, isU64: isOfU64(mutation) };
 }
 
-/** Whether it leaves a KvU64, given that it is not refused. */
+/** Whether the mutation results in a KvU64, provided that it is not rejected. */
 function isOfU64(mutation: Mutation): boolean {
   switch (mutation.kind) {
     case "set":

@@ -77,7 +77,7 @@ const hexOf = (found: { readonly versionstamps: readonly Uint8Array[] }) =>
 const textOf = (keys: readonly WrittenKey[]) =>
   keys.map(({ database, key }) => `${database === "" ? "" : `${database}/`}${new TextDecoder().decode(key)}`);
 
-test("lost writes: every commit after the fork is named, with its keys and the age of the oldest", () => {
+test("lost writes: every commit after the fork is listed, with its keys and the age of the oldest", () => {
   const found = certificate(allHold(entry(3, 1, [write("b"), write("c")]), entry(4, 1, []), entry(5, 1, [write("b")])));
   expect(hexOf(found)).toEqual([stamp(3, 0), stamp(3, 1), stamp(5, 0)].map(versionstampToHex));
   expect(textOf(found.keys)).toEqual(["b", "c"]);
@@ -86,11 +86,11 @@ test("lost writes: every commit after the fork is named, with its keys and the a
   expect(found.reason).toBe("read from 3 of 3 disks of the old voters");
 });
 
-test("lost writes: with nothing after the fork nothing was lost", () => {
+test("lost writes: without entries after the fork, nothing was lost", () => {
   expect(certificate(allHold())).toMatchObject({ entries: 0, commits: 0, bytes: 0, oldestAgeMs: 0, exact: true });
 });
 
-test("lost writes: what only a minority holds was never committed", () => {
+test("lost writes: an entry on only a minority of disks was never committed", () => {
   const tail = entry(4, 1, [write("d")]);
   const common = [...SHARED, entry(3, 1, [write("b")])];
   const found = certificate([voterLog("us-a", [...common, tail]), voterLog("us-b", common), voterLog("us-c", SHARED)]);
@@ -108,7 +108,7 @@ test("lost writes: an entry of an older term that a newer log lacks was never co
   expect(textOf(found.keys)).toEqual(["new"]);
 });
 
-test("lost writes: with one disk missing an entry that it may have held is listed, and the certificate says so", () => {
+test("lost writes: with one disk missing, an entry that it may have held is listed, and the certificate reports that", () => {
   const common = [...SHARED, entry(3, 1, [write("b")])];
   const logs = [voterLog("us-a", [...common, entry(4, 1, [write("c")])]), voterLog("us-b", common)];
   const found = certificate(logs);
@@ -119,18 +119,18 @@ test("lost writes: with one disk missing an entry that it may have held is liste
   });
 });
 
-test("lost writes: what a voter knew to be committed needs no majority of disks", () => {
+test("lost writes: an entry that a voter knew to be committed needs no majority of disks", () => {
   const log = voterLog("us-a", [...SHARED, entry(3, 1, [write("b")])], { commitIndex: 3 });
   expect(certificate([log])).toMatchObject({ commits: 1, exact: true });
 });
 
-test("lost writes: of less than a majority of disks everything on any of them is listed", () => {
+test("lost writes: with less than a majority of disks, every entry on any of them is listed", () => {
   const found = certificate([voterLog("us-a", [...SHARED, entry(3, 1, [write("b")])])]);
   expect(found).toMatchObject({ commits: 1, exact: false });
   expect(certificate([voterLog("us-a", SHARED)])).toMatchObject({ commits: null, exact: false });
 });
 
-test("lost writes: entries that were compacted away cannot be listed, and the certificate says which", () => {
+test("lost writes: compacted entries cannot be listed, and the certificate identifies them", () => {
   const entries = [...SHARED, entry(3, 1, [write("b")]), entry(4, 1, [write("c")])];
   const logs = ["us-a", "us-b", "us-c"].map((datacenter) => voterLog(datacenter, entries, { firstIndex: 4 }));
   expect(certificate(logs)).toMatchObject({
@@ -140,7 +140,7 @@ test("lost writes: entries that were compacted away cannot be listed, and the ce
   });
 });
 
-test("lost writes: a commit that was sent twice counts once", () => {
+test("lost writes: a retried commit counts once", () => {
   const found = certificate(
     allHold(entry(3, 1, [write("b", { sequence: 7 })]), entry(4, 1, [write("b", { sequence: 7 })])),
   );
@@ -184,7 +184,7 @@ test("lost writes: a commit whose checks cannot be replayed is listed, and so ar
   });
 });
 
-test("lost writes: keys are of their database, and a drop is listed apart", () => {
+test("lost writes: keys are scoped to their database, and a drop is listed separately", () => {
   const ofOrders: Command = { kind: "write", write: { ...write("a"), database: "orders" } };
   const drop: Command = { kind: "drop_database", database: "carts" };
   const found = certificate(allHold(entry(3, 1, [write("a")]), entryOf(4, [ofOrders, drop])));
@@ -205,7 +205,7 @@ test("lost writes: in a database that was dropped after the fork every key is ab
   expect(found.exact).toBe(true);
 });
 
-test("lost writes: a sum that may not fit what it met may have been refused; one of absent keys and of sums was not", () => {
+test("lost writes: a sum on a possibly incompatible value may have been rejected; one on an absent key or a sum was not", () => {
   const logs = allHold(entry(3, 1, [sum("a"), sum("a")]), entry(4, 1, [write("b"), sum("b")]));
   expect(certificate(logs, { keyAtFork: () => null })).toMatchObject({ commits: 4, exact: false });
   const fitting = allHold(entry(3, 1, [sum("a"), sum("a")]));

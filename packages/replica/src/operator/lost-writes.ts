@@ -17,12 +17,12 @@ import { LOST_WRITES_SLICE_BYTES } from "../limits.ts";
 import { LostCommits, type LostCommitsOptions } from "./lost-commits.ts";
 
 /**
- * The log of one old voter, read from its disk; or what it kept of it as a quarantined branch. A disk that was wiped, or
- * whose log continues in a later epoch, is one that cannot be read.
+ * The log of one old voter, read from its disk or from its quarantined branch. A disk that was wiped, or whose log
+ * continues in a later epoch, counts as unreadable.
  */
 export interface VoterLog {
   readonly datacenter: DatacenterId;
-  /** What it knew to be committed (HardState): may lag. */
+  /** Its persisted commit index (HardState); may lag. */
   readonly commitIndex: LogIndex;
   readonly log: Pick<LogReader, "firstIndex" | "lastIndex" | "termAt" | "slice">;
 }
@@ -30,41 +30,41 @@ export interface VoterLog {
 export interface LostWritesInput extends LostCommitsOptions {
   /** The epoch that ended. */
   readonly epoch: Epoch;
-  /** The last index that the lineage which continues has of it. */
+  /** The last index of that epoch in the surviving lineage. */
   readonly forkIndex: LogIndex;
   /** The voters of that epoch. */
   readonly voters: readonly DatacenterId[];
-  /** Those of them whose disks can be read. */
+  /** The logs of the voters whose disks are readable. */
   readonly logs: readonly VoterLog[];
-  /** When the primary region was lost, or the next epoch began: the age of what was lost counts back from here. */
+  /** When the primary region failed, or the next epoch began: the age of lost writes is relative to this time. */
   readonly endedAtMs: WallMs;
 }
 
-/** Lists are in the order of the log. Null: cannot be known. */
+/** Lists are in log order. Null means unknown. */
 export interface LostWrites {
   /** Entries that carried lost commits. */
   readonly entries: number;
   readonly commits: number | null;
-  /** Of the commands that were lost. */
+  /** Total size of the lost commands. */
   readonly bytes: number | null;
-  /** How long before the end the oldest of them was taken by its leader, in ms; 0 when nothing was lost. */
+  /** How long before the epoch's end the leader accepted the oldest lost commit, in ms; 0 if nothing was lost. */
   readonly oldestAgeMs: number | null;
   readonly versionstamps: readonly Versionstamp[];
-  /** Keys that they wrote, each once. */
+  /** The keys that the lost commits wrote, each once. */
   readonly keys: readonly WrittenKey[];
-  /** Databases whose drop was lost, each once: they are still there. */
+  /** Databases whose drop was lost, each once: they still exist. */
   readonly databasesDropped: readonly string[];
-  /** False: the true loss may be smaller, or, where the reason says so, larger. */
+  /** If false, the true loss may be smaller, or larger if `reason` states that. */
   readonly exact: boolean;
   /** A sentence that explains the evidence for these results. */
   readonly reason: string;
 }
 
-/** How far the log was committed. Invariant: certainIndex ≤ possibleIndex. */
+/** Bounds on the commit index. Invariant: certainIndex ≤ possibleIndex. */
 interface CommittedReach {
   /** Every entry up to here was certainly committed. */
   readonly certainIndex: LogIndex;
-  /** No entry after this one was. */
+  /** No entry after this one was committed. */
   readonly possibleIndex: LogIndex;
 }
 
@@ -135,7 +135,7 @@ function newestOf(logs: readonly VoterLog[]): VoterLog | undefined {
   return newest;
 }
 
-/** Both ends only move back along the log: a voter that holds an entry holds every one before it. */
+/** Both bounds only move backwards along the log: a voter that holds an entry holds all earlier ones. */
 function reachOf(input: LostWritesInput, newest: VoterLog): CommittedReach {
   const { voters, logs, forkIndex } = input;
   const majority = Math.floor(voters.length / 2) + 1;
@@ -156,7 +156,9 @@ function reachOf(input: LostWritesInput, newest: VoterLog): CommittedReach {
   };
 }
 
-/** Disks that hold this entry of the newest log; one that has compacted past it held it, and it was committed. */
+/**
+ * Counts the disks that hold this entry of the newest log. A disk compacted past it counts: the entry was committed.
+ */
 function holdersOf({ logs }: LostWritesInput, newest: VoterLog, index: LogIndex): number {
   const term = newest.log.termAt(index);
   return logs.filter(({ log }) => index < log.firstIndex || log.termAt(index) === term).length;
@@ -182,7 +184,7 @@ function doubtsOf(
   return doubts;
 }
 
-/** No log goes past the fork. With a majority of the disks read, that is certain. */
+/** No log extends past the fork. The result is exact if a majority of the disks was read. */
 function nothingFound(input: LostWritesInput): LostWrites {
   const exact = 2 * input.logs.length > input.voters.length;
   return {

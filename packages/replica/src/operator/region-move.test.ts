@@ -55,7 +55,7 @@ function statusesOf({ leader, configuration, lagEntries = {}, isCommitted = true
 const toEurope = (cluster: Cluster): Move => nextRegionMove(parseRegion("eu"), MEMBERS, statusesOf(cluster));
 const UNION: Configuration = { voters: [...US, ...EU], outgoing: [], learners: ASIA };
 
-test("region move: the target region's datacenters join as voters beside the old ones", () => {
+test("region move: the target region's datacenters join as voters alongside the old ones", () => {
   expect(toEurope({ leader: US_A ?? null, configuration: START })).toEqual({
     kind: "ask",
     datacenter: "us-a",
@@ -78,7 +78,7 @@ test("region move: a lagging, unreachable or other-epoch datacenter does not joi
   expect(nextRegionMove(parseRegion("eu"), MEMBERS, elsewhere).kind).toBe("wait");
 });
 
-test("region move: leadership goes to the target's most up-to-date datacenter", () => {
+test("region move: leadership is transferred to the target's most up-to-date datacenter", () => {
   const cluster = { leader: US_A ?? null, configuration: UNION, lagEntries: { "eu-a": 30, "eu-b": 3 } };
   expect(toEurope(cluster)).toEqual({
     kind: "ask",
@@ -95,7 +95,7 @@ test("region move: the old voters become learners once a new one leads", () => {
   });
 });
 
-test("region move: it is done when the target votes alone and leads", () => {
+test("region move: it is done when the target has all voters and the leader", () => {
   const configuration = { voters: EU, outgoing: [], learners: [...ASIA, ...US] };
   expect(toEurope({ leader: parseDatacenterId("eu-a"), configuration })).toEqual({ kind: "done", leader: "eu-a" });
   expect(toEurope({ leader: US_A ?? null, configuration }).kind).toBe("wait");
@@ -127,7 +127,7 @@ test("configuration move: a leader that is to be removed transfers leadership fi
   expect(move).toMatchObject({ request: { kind: "transfer_leadership", to: "us-b" } });
 });
 
-test("configuration move: a learner that leaves needs no change of voters", () => {
+test("configuration move: removing a learner needs no change of voters", () => {
   const desired = { voters: US, learners: [...EU, ...ids("asia-a")] };
   const move = nextConfigurationMove(desired, statusesOf({ leader: US_A ?? null, configuration: START }));
   expect(move).toMatchObject({ request: { kind: "change_configuration", ...desired } });
@@ -157,7 +157,7 @@ test("configuration move: any change completes within five requests, under any l
   );
 });
 
-/** A cluster that does what it is asked; a leader that no longer votes is followed by any voter. */
+/** A fake cluster that executes each request; a leader that is no longer a voter is replaced by any voter. */
 function follow(
   cluster: Cluster,
   { request }: Extract<Move, { kind: "ask" }>,

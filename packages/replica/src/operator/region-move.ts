@@ -18,7 +18,7 @@ export interface MemberStatus extends Member {
   readonly term: Term;
   readonly commitIndex: LogIndex;
   readonly lastIndex: LogIndex;
-  /** The newest in its log, committed or not, and the index of the entry that it came with. */
+  /** The latest configuration in its log, committed or not, and the index of that entry. */
   readonly configuration: Configuration;
   readonly configurationIndex: LogIndex;
 }
@@ -48,7 +48,7 @@ export function nextRegionMove(region: Region, members: readonly Member[], statu
   return nextConfigurationMove({ voters, learners }, statuses);
 }
 
-/** The next step towards `desired`. Done when it is committed and a voter of it leads. */
+/** The next step towards `desired`. Done when it is committed and one of its voters is the leader. */
 export function nextConfigurationMove(desired: DesiredConfiguration, statuses: readonly MemberStatus[]): Move {
   if (desired.voters.length === 0) {
     return { kind: "impossible", why: "a cluster without voters cannot be led" };
@@ -126,7 +126,7 @@ function change(leader: MemberStatus, { voters, learners }: DesiredConfiguration
   };
 }
 
-/** Why one of the datacenters cannot vote yet: a voter that is far behind would hold up every commit that needs it. */
+/** Why one of the datacenters cannot vote yet: a lagging voter would delay every commit that needs it. */
 function findLagging(
   datacenters: readonly DatacenterId[],
   leader: MemberStatus,

@@ -24,13 +24,13 @@ import type { SnapshotProgress } from "../pulling/snapshot-fetch.ts";
 import type { LearnerRole } from "../roles/learner-role.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
 
-/** Where this replica's state was first seen to differ from others', and how. */
+/** The index at which this replica's state was first seen to diverge, and the mismatching digests. */
 export interface Divergence {
   readonly index: LogIndex;
   /** Digests at that index: this replica's, and another's. */
   readonly own: string;
   readonly others: string;
-  /** The datacenter that `others` is of. */
+  /** The datacenter that reported `others`. */
   readonly datacenter: DatacenterId;
 }
 
@@ -49,42 +49,44 @@ export interface ReplicaStatus {
   readonly lastIndex: LogIndex;
   readonly commitIndex: LogIndex;
   readonly appliedIndex: LogIndex;
-  /** As docs/reference/measurements.md has it; null: unknown. */
+  /** As defined in docs/reference/measurements.md; null if unknown. */
   readonly freshnessAgeMs: number | null;
-  /** How long ago the newest message from the leader left it, in ms, by whichever way it came; null: there was none. */
+  /**
+   * Time since the leader sent the latest message received here, directly or relayed, in ms; null if there was none.
+   */
   readonly silenceMs: number | null;
-  /** Entries committed, as far as this replica knows, and not applied here. */
+  /** Entries known to be committed but not yet applied here. */
   readonly lagEntries: number;
-  /** Bytes of the frames that are here and not applied; at most about one megabyte is counted. */
+  /** Bytes of frames received but not yet applied; capped at about one megabyte. */
   readonly lagBytes: number;
   /** Hex digest of the applied state; equal at equal applied index on every replica. */
   readonly stateDigest: string;
   /** A learner's source. */
   readonly shipSource: DatacenterId | null;
-  /** In force here: at a voter the newest of its log, committed or not; at a learner as applied. */
+  /** The configuration in effect: at a voter the latest in its log, committed or not; at a learner the applied one. */
   readonly configuration: Configuration;
   readonly configurationIndex: LogIndex;
   /** Where each epoch of the log began. */
   readonly lineage: Lineage;
   /** The region whose datacenters vote. */
   readonly primaryRegion: Region;
-  /** First entry that the log still holds, and the bytes of all that it holds. */
+  /** The first entry still in the log, and the log's size in bytes. */
   readonly firstIndex: LogIndex;
   readonly logBytes: number;
-  /** The leader's region lease; null elsewhere, and where none is needed. */
+  /** The leader's region lease; null at other replicas, or if no lease is needed. */
   readonly lease: { readonly held: boolean; readonly expiresInMs: number } | null;
-  /** Set once the state was found to differ from the others': the replica serves nothing. */
+  /** Set once divergence is detected: the replica serves nothing. */
   readonly diverged: Divergence | null;
   /** Null when it is caught up, or nearly so. */
   readonly catchUp: CatchUpStatus | null;
   /** A voter that lost its disk and is still recovering (recovery.ts of raft). */
   readonly isRecovering: boolean;
-  /** Of the other regions that this voter has heard of; empty at a learner. */
+  /** Per other region that has reported to this voter; empty at a learner. */
   readonly rpoExposure: readonly RegionExposure[];
-  /** Its disk has no space: it writes nothing new and continues serving reads. Ends by itself once there is space. */
+  /** Its disk is full: it writes nothing new and continues serving reads. Clears automatically once space is freed. */
   readonly isDiskFull: boolean;
   readonly openOperations: number;
-  /** Eventual reads are held back by up to this much on purpose, in ms; null: the adversary is off. */
+  /** The maximum deliberate delay of eventual reads, in ms; null if the adversary is off. */
   readonly adversaryBoundMs: number | null;
 }
 
@@ -95,7 +97,7 @@ export interface StorageStatus {
   readonly checkpointFailures: number;
   /** The last checkpoint failed. */
   readonly isCheckpointFailing: boolean;
-  /** Of the last applied entry. */
+  /** The leader time of the last applied entry. */
   readonly leaderTimeMs: WallMs;
 }
 
@@ -112,7 +114,7 @@ export interface ReplicaView {
   readonly now: InstantMs;
 }
 
-/** What follows from the log and the applied position. */
+/** Derives the status from the log and the applied position. */
 export function describeReplica(
   view: ReplicaView,
 ): Omit<ReplicaStatus, "stateDigest" | "lease" | "diverged" | "isDiskFull" | "openOperations" | "adversaryBoundMs"> {
@@ -166,7 +168,10 @@ function bytesToApply(role: VoterRole | LearnerRole, appliedIndex: LogIndex): nu
   return entries.reduce((sum, entry) => sum + entry.frame.length, 0);
 }
 
-/** What a node answers to a client's ping. A replica with state serves eventual reads even without a leader. */
+/**
+ * The readiness that a node reports to a client's ping. A replica with state serves eventual reads even without a
+ * leader.
+ */
 export function isReadyForClients({ leader, appliedIndex }: ReplicaStatus): boolean {
   return leader !== null || appliedIndex > 0;
 }

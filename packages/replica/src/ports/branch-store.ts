@@ -1,29 +1,28 @@
-// Quarantined branches: suffixes of the log that a forced failover left behind. Nothing of them is ever destroyed or revived
-// silently.
+// Quarantined branches: log suffixes abandoned by a forced failover. They are never silently deleted or restored.
 import type { Epoch, LogIndex, WallMs } from "@kvorum/base";
 import type { Entry } from "@kvorum/raft";
 
 export interface Branch {
   /**
-   * `epoch-<epoch>-after-<forkIndex>`: the same branch has the same id in every datacenter. Another one that leaves at the same place
-   * is kept beside it, with `-2` and so on behind its id.
+   * `epoch-<epoch>-after-<forkIndex>`: the same branch has the same id in every datacenter. Further branches that fork
+   * at the same position are kept too, with the suffix `-2` and so on.
    */
   readonly id: string;
-  /** The epoch that its entries are of. */
+  /** The epoch of its entries. */
   readonly epoch: Epoch;
-  /** The last index that the branch has in common with the lineage that continues. */
+  /** The last index that the branch has in common with the surviving lineage. */
   readonly forkIndex: LogIndex;
   /** The first entry that it holds: right after the fork, unless the log had been compacted beyond that. */
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
-  /** What this replica knew to be committed in its epoch: entries after it may never have been acknowledged. */
+  /** This replica's commit index in that epoch: later entries may never have been acknowledged. */
   readonly commitIndex: LogIndex;
   readonly bytes: number;
   readonly quarantinedAtMs: WallMs;
 }
 
 export interface BranchStore {
-  /** In the order of their forks. */
+  /** Sorted by fork position. */
   list(): readonly Branch[];
   /** Resolves once the whole branch is on disk. A saved branch is never overwritten: each id is saved once. */
   save(branch: Branch, entries: readonly Entry[]): Promise<void>;

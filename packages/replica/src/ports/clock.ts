@@ -1,7 +1,7 @@
 // Time as the replica sees it: wall time in production, virtual time in the simulator.
 import type { InstantMs, WallMs } from "@kvorum/base";
 
-/** Cancels a timer; harmless after it fired. */
+/** Cancels a timer; a no-op after it fired. */
 export type CancelTimer = () => void;
 
 export interface Clock {

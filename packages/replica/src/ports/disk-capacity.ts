@@ -2,11 +2,11 @@
 import { KvorumError } from "@kvorum/base";
 
 export interface DiskCapacity {
-  /** Data must not grow. Deletes and what is in flight still fit. */
+  /** Data must not grow. Deletes and in-flight writes still fit. */
   readonly isFull: boolean;
-  /** Not even that fits: only a small reserve is left. Implies `isFull`. */
+  /** Even those do not fit: only a small reserve is left. Implies `isFull`. */
   readonly isExhausted: boolean;
-  /** How much the log may grow before the disk comes close to full; negative when it is close. */
+  /** How much the log may grow before the disk is nearly full; negative if it already is. */
   readonly spareBytes: number;
   /** With less free space than this the disk is full. */
   readonly marginBytes: number;
@@ -24,17 +24,17 @@ export interface DiskCapacity {
   attend(onChange: () => void): () => void;
 }
 
-/** For work that was left undone since it does not fit. Unlike a failed flush it has harmed nothing. */
+/** The error for work that was skipped for lack of space. Unlike a failed flush, it has damaged nothing. */
 export function outOfSpace(message: string): KvorumError {
   return new KvorumError("disk_full", message, { details: { isHarmless: true } });
 }
 
-/** Whether `outOfSpace` has made it. */
+/** Whether the error was created by `outOfSpace`. */
 export function isOutOfSpace(thrown: unknown): thrown is KvorumError {
   return thrown instanceof KvorumError && thrown.code === "disk_full" && thrown.details.isHarmless === true;
 }
 
-/** Of stores that cannot tell. */
+/** For stores that cannot measure free space. */
 export const UNLIMITED_CAPACITY: DiskCapacity = {
   isFull: false,
   isExhausted: false,

@@ -2,11 +2,11 @@
 import type { DatacenterId, Epoch, LogIndex } from "@kvorum/base";
 import type { Entry, HardState, LogBase, LogReader } from "@kvorum/raft";
 
-/** Which lineage of the log this replica is on, and what it has promised about the next. */
+/** This replica's current epoch, and its promise of a later one. */
 export interface LineageRecord {
-  /** The epoch that this replica takes part in. */
+  /** The epoch that this replica participates in. */
   readonly epoch: Epoch;
-  /** A promise never again to take part in an earlier epoch than this, and its claimant. */
+  /** A promise never again to participate in an epoch before this one, and its claimant. */
   readonly promised: { readonly epoch: Epoch; readonly claimant: DatacenterId } | null;
   /** State and log are being discarded for those of a later epoch; the branch is saved. Completed at the next open. */
   readonly resetting: boolean;
@@ -14,20 +14,20 @@ export interface LineageRecord {
 
 export interface LogAppend {
   readonly hardState: HardState | undefined;
-  /** Contiguous; replace everything at and after entries[0].index. Empty for a hard state alone. */
+  /** Contiguous; they replace everything at and after entries[0].index. Empty to write only the hard state. */
   readonly entries: readonly Entry[];
   /** Drops every entry after this index; only with empty `entries`. */
   readonly truncateAfter?: LogIndex;
   readonly lineage?: LineageRecord;
 }
 
-/** Reads are synchronous and see only what was appended durably. Entries handed out own their bytes. */
+/** Reads are synchronous and see only durable appends. Returned entries own their bytes. */
 export interface LogStore extends LogReader {
-  /** As found on disk at open. {term 0, no vote, commit 0} for a new log. */
+  /** As read from disk at open. {term 0, no vote, commit 0} for a new log. */
   readonly hardState: HardState;
-  /** As found on disk, or as appended last. {epoch 0, nothing promised} for a new log. */
+  /** As read from disk, or as last appended. {epoch 0, nothing promised} for a new log. */
   readonly lineage: LineageRecord;
-  /** Bytes of the frames held; after a restart an estimate that is exact again once the log has been compacted. */
+  /** Total size of the frames, in bytes. After a restart it is an estimate until the log has been compacted. */
   readonly sizeBytes: number;
   /**
    * Resolves once everything is flushed; acknowledgements, votes and terms rely on this. At most one append is in
@@ -37,13 +37,13 @@ export interface LogStore extends LogReader {
    */
   append(append: LogAppend): Promise<void>;
   /**
-   * Drops every entry up to `through`, inclusive; that entry becomes the base. Resolves when done; reads show it from then
-   * on. May run while an append is outstanding. Precondition: base.index ≤ through ≤ lastIndex.
+   * Drops every entry up to `through`, inclusive; that entry becomes the base. Reads reflect it once this resolves. May
+   * run while an append is in flight. Precondition: base.index ≤ through ≤ lastIndex.
    */
   compact(through: LogIndex): Promise<void>;
   /**
-   * Drops every entry: the log is empty and continues after `base`. Hard state and lineage change in the same atomic write.
-   * Not while an append is outstanding.
+   * Drops every entry: the log is empty and continues after `base`. Hard state and lineage change in the same atomic
+   * write. Must not be called while an append is in flight.
    */
   reset(base: LogBase, change: { readonly hardState?: HardState; readonly lineage?: LineageRecord }): Promise<void>;
   entryAt(index: LogIndex): Entry | undefined;

@@ -15,7 +15,7 @@ export interface CommitReport {
   readonly asOfMs: InstantMs;
 }
 
-/** Voters' traffic. A message of another epoch than the receiver's is not handed to raft. */
+/** Traffic between voters. A message from another epoch is not passed to Raft. */
 export type RaftLaneMessage =
   | { readonly kind: "raft"; readonly epoch: Epoch; readonly message: RaftMessage; readonly commits?: CommitReport }
   /** Protocol version 1 sends the report as a separate message. */
@@ -24,7 +24,7 @@ export type RaftLaneMessage =
 /** Where each epoch of the log begins, ascending; the first is epoch 0 from index 1. The last one is the current epoch. */
 export type Lineage = readonly { readonly epoch: Epoch; readonly startIndex: LogIndex }[];
 
-/** What a replica's state was at an index: equal on every replica, or one of them has diverged. */
+/** A replica's state digest at an index: equal on all replicas unless one has diverged. */
 export interface DigestStatement {
   readonly index: LogIndex;
   /** Eight hex digits. */
@@ -52,22 +52,26 @@ export interface PeerHeartbeat {
 
 /** Region lease, epoch claims and heartbeats; they travel on the raft lane, also to and from learners. */
 export type ControlMessage =
-  /** The leader asks a datacenter of another region to let its epoch serve for `durationMs` from the receipt on. */
+  /**
+   * The leader requests a lease for its epoch from a datacenter of another region, valid for `durationMs` from receipt.
+   */
   | { readonly kind: "lease_request"; readonly epoch: Epoch; readonly requestId: number; readonly durationMs: number }
   | { readonly kind: "lease_grant"; readonly epoch: Epoch; readonly requestId: number }
-  /** The sender wants to begin `epoch`; the receiver's promise shuts out every earlier epoch for good. */
+  /** The sender claims `epoch`; the receiver's promise permanently fences off all earlier epochs. */
   | { readonly kind: "epoch_claim"; readonly epoch: Epoch; readonly claimId: number }
-  /** Sent once the promise is durable. `lastIndex`: how far the promiser's committed log reaches, in `logEpoch`. */
+  /** Sent once the promise is durable. `lastIndex`, `logEpoch`: the promiser's last committed entry. */
   | {
       readonly kind: "epoch_promise";
       readonly epoch: Epoch;
       readonly claimId: number;
       readonly logEpoch: Epoch;
       readonly lastIndex: LogIndex;
-      /** How long a lease that it granted to an earlier epoch may still be in force, in ms. */
+      /** The maximum remaining time of any lease that it granted to an earlier epoch, in ms. */
       readonly leaseRemainingMs: number;
     }
-  /** Promised to another claimant, or that epoch has begun. `lastIndex`: how far the refuser's log reaches, 0 for an empty one. */
+  /**
+   * The epoch was promised to another claimant, or has begun. `lastIndex`: the sender's last index, 0 for an empty log.
+   */
   | {
       readonly kind: "epoch_refused";
       readonly epoch: Epoch;
@@ -90,20 +94,23 @@ export interface SnapshotManifest {
 
 /** Log shipping: a learner pulls, a source pushes committed entries within the window that the learner grants. */
 export type ShipLaneMessage =
-  /** Starts or restarts a subscription: send committed entries from fromIndex on, at most windowBytes of frames unacknowledged. */
+  /**
+   * Starts or restarts a subscription to committed entries from fromIndex, with at most windowBytes of frames
+   * unacknowledged.
+   */
   | {
       readonly kind: "ship_pull";
       readonly subscription: number;
       readonly fromIndex: LogIndex;
-      /** Epoch of entry fromIndex - 1: the source refuses a learner whose log has left the lineage. */
+      /** Epoch of entry fromIndex - 1: the source rejects a learner whose log has diverged from the lineage. */
       readonly lastEpoch: Epoch;
-      /** The epoch that the learner takes part in: it takes entries from sources of no other. */
+      /** The learner's epoch: it accepts entries only from sources in the same epoch. */
       readonly epoch: Epoch;
       readonly windowBytes: number;
       /** The learner's timestamp, returned as echoMs. */
       readonly askedAtMs: InstantMs;
     }
-  /** Gives back window: everything up to `durableIndex` was received and flushed. */
+  /** Returns flow-control credit: everything up to `durableIndex` was received and flushed. */
   | {
       readonly kind: "ship_credit";
       readonly subscription: number;
@@ -118,12 +125,15 @@ export type ShipLaneMessage =
   | {
       readonly kind: "ship_entries";
       readonly subscription: number;
-      /** The epoch that the source takes part in; the learner's log is a part of it, as the source has checked. */
+      /** The source's epoch; the source has verified that the learner's log is part of its history. */
       readonly epoch: Epoch;
       readonly entries: readonly Entry[];
       /** Commit time per entry, NaN where the source does not know it. */
       readonly commitAtMs: readonly InstantMs[];
-      /** The entry that this subscription continues with: every one before it has been sent. Shows a loss at once. */
+      /**
+       * The next index of this subscription: all earlier entries have been sent. Lets the learner detect a loss at
+       * once.
+       */
       readonly nextIndex: LogIndex;
       /** Highest index that the source knows to be committed. */
       readonly commitIndex: LogIndex;
@@ -131,7 +141,7 @@ export type ShipLaneMessage =
        * Every commit acknowledged before this instant is at or below `commitIndex`; NaN if the source does not know.
        */
       readonly asOfMs: InstantMs;
-      /** The leader and its term as the source knows them: where strong operations are forwarded to. */
+      /** The leader and its term as known to the source: the forwarding target for strong operations. */
       readonly leader: DatacenterId | null;
       readonly term: Term;
       /** The latest askedAtMs that the source had received, by the learner's clock; NaN when none. */
@@ -141,22 +151,22 @@ export type ShipLaneMessage =
        * With echoMs it proves an age without comparing clocks.
        */
       readonly completeAgeMs: number;
-      /** The source's state at some applied index; null when it has none to state. */
+      /** The source's digest at some applied index; null if it has none. */
       readonly digest: DigestStatement | null;
     }
   | {
       readonly kind: "ship_refused";
       readonly subscription: number;
-      /** `not_a_source`: it is catching up itself, has diverged, or has promised a later epoch. */
+      /** `not_a_source`: the sender is itself catching up, has diverged, or has promised a later epoch. */
       readonly reason: "overloaded" | "not_a_source";
     }
   /** The learner is in an earlier epoch, or its log continues past the end of an epoch: this is the history to join. */
   | { readonly kind: "ship_diverged"; readonly subscription: number; readonly lineage: Lineage }
-  /** Instead of entries that were compacted away. The learner pulls its chunks, then the log from base.index + 1 on. */
+  /** Sent instead of compacted entries. The learner pulls the snapshot's chunks, then the log from base.index + 1. */
   | { readonly kind: "snapshot_offer"; readonly subscription: number; readonly manifest: SnapshotManifest }
   /** An explicit snapshot request, from a follower whose leader reported that its log is compacted. */
   | { readonly kind: "snapshot_ask"; readonly subscription: number }
-  /** Chunks are numbered from 0; one that was lost is pulled again. */
+  /** Chunks are numbered from 0; a lost chunk is pulled again. */
   | { readonly kind: "snapshot_pull"; readonly snapshotId: number; readonly chunk: number }
   | {
       readonly kind: "snapshot_chunk";
@@ -209,7 +219,7 @@ export type MessageHandler = (from: DatacenterId, message: PeerMessage | Message
  * never blocks another: messages beyond its queue limit are dropped.
  */
 export interface PeerTransport {
-  /** Never throws and never blocks; messages to an unknown or cut-off peer are dropped. */
+  /** Never throws and never blocks; messages to an unknown or partitioned peer are dropped. */
   send(to: DatacenterId, message: PeerMessage): void;
   /** Called once, before any message is delivered. */
   onMessage(handler: MessageHandler): void;

@@ -14,20 +14,20 @@ export interface StateRow {
 export interface StateSnapshot {
   read<T>(work: (reader: StateReader) => T): T;
   /**
-   * Rows of all tables in a fixed order, after the row `after` (from the beginning when null): at least one, then as many as
-   * stay within about `bytesMax`; none at the end.
+   * Rows of all tables in a fixed order, after the row `after` (from the start if null): at least one, up to about
+   * `bytesMax`; empty at the end.
    */
   rows(after: Pick<StateRow, "table" | "key"> | null, bytesMax: number): readonly StateRow[];
   close(): void;
 }
 
-/** A state that is being received, beside the one in use. */
+/** A staging state that is being received, alongside the one in use. */
 export interface StateInstall {
-  /** Rows in the order in which a snapshot gives them. Synchronous; need not be durable. */
+  /** Writes rows in snapshot order. Synchronous; need not be durable. */
   put(rows: readonly StateRow[]): void;
   /**
-   * Flushes it, and takes it in place of the old one, atomically: a crash at any point leaves the old or the new. Reads and
-   * transactions see the new one once this resolves; none may run meanwhile.
+   * Flushes the new state and atomically replaces the old one: a crash at any point leaves one or the other. Reads and
+   * transactions see the new state once this resolves; none may run meanwhile.
    */
   finish(): Promise<void>;
   /** Discards the install. Idempotent, and a no-op after finish. */
@@ -41,12 +41,12 @@ export interface StateUsage {
   readonly inUseBytes: number;
 }
 
-/** For a state that fails a checksum. Its store has failed, and repairs itself when it is opened again. */
+/** The error for a state that fails a checksum. Its store has failed, and repairs itself when it is reopened. */
 export function stateCorrupt(message: string): KvorumError {
   return new KvorumError("data_corrupt", message, { details: { isRepairable: true } });
 }
 
-/** Whether `stateCorrupt` has made it. */
+/** Whether the error was created by `stateCorrupt`. */
 export function isStateCorrupt(thrown: unknown): thrown is KvorumError {
   return thrown instanceof KvorumError && thrown.code === "data_corrupt" && thrown.details.isRepairable === true;
 }
@@ -55,15 +55,15 @@ export interface StateStore {
   /** Cheap, and up to a second old. @throws KvorumError data_corrupt — a background scrub has found corruption */
   readonly usage: StateUsage;
   /**
-   * Of the disk that it shares with the log. With it `checkpoint`, `openSnapshot`, and `put` and `finish` of an install may throw
-   * `outOfSpace`, and the store continues. Without it a full disk is a failed one.
+   * The capacity of the disk shared with the log. If set, `checkpoint`, `openSnapshot`, and an install's `put` and
+   * `finish` may throw `outOfSpace`, and the store remains usable. If not, a full disk is a disk failure.
    */
   readonly capacity?: DiskCapacity | undefined;
   /** Runs `work` on one consistent snapshot. Bytes it returns must be copied by `work` if they outlive the call. */
   read<T>(work: (reader: StateReader) => T): T;
   /**
-   * Runs `work` in one atomic transaction, synchronously: after a crash all of it is there or nothing.
-   * Reads that follow see it; it need not be on disk yet. A killed process may lose it, unless a read has followed.
+   * Runs `work` synchronously in one transaction, which is atomic across a crash. Later reads see it, but it need not
+   * be on disk yet. A killed process may lose it, unless a read has followed.
    */
   transact<T>(work: (writer: StateWriter) => T): T;
   /**
@@ -72,11 +72,11 @@ export interface StateStore {
    */
   checkpoint(): Promise<void>;
   openSnapshot(): StateSnapshot;
-  /** How many rows all tables have together, about. */
+  /** The approximate row count of all tables. */
   readonly rowsEstimated: number;
   /** The size of a table, without a scan. Call it inside `read`. */
   countRows(table: StateTable): number;
-  /** One at a time; what an earlier process left unfinished is gone. */
+  /** At most one install at a time; one left unfinished by an earlier process is discarded. */
   beginInstall(): Promise<StateInstall>;
   close(): Promise<void>;
 }

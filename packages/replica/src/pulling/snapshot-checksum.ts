@@ -2,7 +2,7 @@
 import { crc32Of } from "@kvorum/base";
 import type { StateRow } from "../ports/state-store.ts";
 
-/** The chain before the first chunk. */
+/** The chained checksum before the first chunk. */
 export const CHAIN_START = 0;
 
 /** Codes are part of the checksum: append only. */
@@ -29,7 +29,7 @@ export function checksumOfRows(rows: readonly StateRow[]): number {
   return checksum;
 }
 
-/** The chain after a chunk of this checksum: no chunk can be missing, repeated or of another snapshot. */
+/** Extends the chain with a chunk's checksum, to detect missing or duplicate chunks, and those of another snapshot. */
 export function chainChecksum(chained: number, checksum: number): number {
   const link = new DataView(new ArrayBuffer(CHECKSUM_BYTES));
   link.setUint32(0, checksum);

@@ -25,7 +25,7 @@ const SOURCE = parseDatacenterId("us-east4-a");
 const BASE = { index: createLogIndex(7), term: createTerm(1), epoch: createEpoch(0), leaderTimeMs: createWallMs(1) };
 const ROW_BYTES = 100;
 
-/** A fetch that has begun, and the chunks, one row each, that its source would send. */
+/** A started fetch, and the chunks, one row each, that its source would send. */
 function fetchOf(rowCount: number) {
   const rows = numberedRows(rowCount, ROW_BYTES);
   const manifest = { snapshotId: 4, base: BASE, rowsTotal: rowCount };
@@ -46,7 +46,7 @@ function upTo(end: number): readonly number[] {
   return Array.from({ length: end }, (_, i) => i);
 }
 
-test("SnapshotFetch: a window of chunks is pulled at once, and one more for each that comes", () => {
+test("SnapshotFetch: a window of chunks is pulled at once, then one more for each that arrives", () => {
   const { pulled, deliver, fetch } = fetchOf(40);
   expect(pulled()).toEqual(upTo(SNAPSHOT_WINDOW_CHUNKS));
   deliver(0);
@@ -55,7 +55,7 @@ test("SnapshotFetch: a window of chunks is pulled at once, and one more for each
   expect(fetch.progress).toEqual({ chunks: 2, rows: 2, rowsTotal: 40 });
 });
 
-test("SnapshotFetch: a chunk that comes proves those pulled before it lost; they are pulled again at once, and written in order", () => {
+test("SnapshotFetch: an arriving chunk proves earlier pulls lost; they are retried at once, and written in order", () => {
   const { rows, pulled, deliver, install } = fetchOf(4);
   pulled();
   deliver(2);
@@ -93,7 +93,7 @@ test("SnapshotFetch: an unresponsive source is abandoned", () => {
   });
 });
 
-test("SnapshotFetch: a damaged chunk is pulled again and not written; too many of them fail the transfer", () => {
+test("SnapshotFetch: a corrupt chunk is pulled again and not written; too many of them fail the transfer", () => {
   const { chunks, fetch, pulled, install } = fetchOf(1);
   pulled();
   const [chunk] = chunks;
@@ -110,7 +110,7 @@ test("SnapshotFetch: a damaged chunk is pulled again and not written; too many o
   expect(fetch.receive(SOURCE, damaged, NOW)).toEqual({ kind: "failed", reason: "snapshot_corrupt" });
 });
 
-test("SnapshotFetch: chunks that are whole but not of one snapshot fail the chain", () => {
+test("SnapshotFetch: intact chunks of different snapshots fail the chained checksum", () => {
   const { chunks, fetch, deliver, install } = fetchOf(3);
   deliver(0);
   const [, second, third] = chunks;

@@ -19,9 +19,9 @@ import { CHAIN_START, chainChecksum, checksumOfRows } from "./snapshot-checksum.
 
 export interface SnapshotFetchOptions {
   readonly source: DatacenterId;
-  /** As the source offered it. */
+  /** The manifest from the source's offer. */
   readonly manifest: SnapshotManifest;
-  /** Receives the rows; finishing or aborting it is the caller's. */
+  /** Receives the rows; the caller must finish or abort it. */
   readonly install: Pick<StateInstall, "put">;
   readonly transport: Pick<PeerTransport, "send">;
   readonly now: InstantMs;
@@ -38,12 +38,12 @@ export interface SnapshotProgress {
   /** Chunks and rows written so far. */
   readonly chunks: number;
   readonly rows: number;
-  /** Rows that it will have, about. */
+  /** The estimated total row count. */
   readonly rowsTotal: number;
 }
 
 interface Pull {
-  /** Rises by one per pull. */
+  /** Incremented on each pull. */
   readonly order: number;
   /** A retry: the response cannot be matched to a specific pull. */
   readonly isRepeated: boolean;
@@ -59,12 +59,12 @@ export class SnapshotFetch {
   #chainedChecksum = CHAIN_START;
   /** Chunks that arrived out of order. Invariant: in #nextChunk..#nextChunk + SNAPSHOT_WINDOW_CHUNKS - 1. */
   readonly #ahead = new Map<number, SnapshotChunk>();
-  /** Pulls without an answer, within the same bounds. Invariant: holds #nextChunk while receiving, from the first tick on. */
+  /** Pulls in flight, within the same bounds. Invariant: contains #nextChunk while receiving, after the first tick. */
   readonly #pulled = new Map<number, Pull>();
   #pulls = 0;
   #pulledEnd = 0;
   #badChunks = 0;
-  /** When the source was heard last; and the later of that and the last pull in a silence. */
+  /** The last message from the source; and the later of that and the last retry on timeout. */
   #heardAtMs: InstantMs;
   #stirredAtMs: InstantMs;
 
@@ -86,13 +86,13 @@ export class SnapshotFetch {
     return { chunks: this.#nextChunk, rows: this.#rows, rowsTotal: this.#options.manifest.rowsTotal };
   }
 
-  /** When `tick` has something to do: at once for the first time. */
+  /** When `tick` is next due; immediately at first. */
   get wakeAtMs(): InstantMs {
     return this.#pulls === 0 ? this.#stirredAtMs : this.#pullsAgainAtMs;
   }
 
   /**
-   * Takes in what the source sent; messages of others, and of other snapshots, are ignored.
+   * Handles a message from the source; messages from other peers or for other snapshots are ignored.
    * @throws KvorumError disk_full, disk_failed — the rows cannot be written; the node stops
    */
   receive(
@@ -129,7 +129,7 @@ export class SnapshotFetch {
     } else if (now - this.#heardAtMs > SNAPSHOT_SOURCE_SILENCE_MS_MAX) {
       this.#state = { kind: "failed", reason: "source_silent" };
     } else if (now >= this.#pullsAgainAtMs) {
-      // One chunk is enough to find out whether the link is back; the rest of the window follows when it comes.
+      // One chunk is enough to probe the link; the rest of the window is pulled when it arrives.
       this.#pulled.clear();
       this.#pull(this.#nextChunk);
       this.#stirredAtMs = now;
@@ -142,7 +142,7 @@ export class SnapshotFetch {
     return addMs(this.#stirredAtMs, SNAPSHOT_CHUNK_SILENCE_MS_MAX);
   }
 
-  /** Neither taken already nor beyond what was asked for. */
+  /** Whether the chunk is neither already received nor beyond the requested range. */
   #isWanted(chunk: number): boolean {
     return chunk >= this.#nextChunk && chunk < this.#pulledEnd && chunk <= this.#lastChunk && !this.#ahead.has(chunk);
   }
@@ -172,7 +172,7 @@ export class SnapshotFetch {
     }
   }
 
-  /** The pull of `chunk` is answered: those before it never will be, and those past the end were for nothing. */
+  /** Handles the response for `chunk`: retries earlier pulls, which were lost, and drops pulls past the last chunk. */
   #settlePulls(chunk: number): void {
     const answered = this.#pulled.get(chunk);
     this.#pulled.delete(chunk);

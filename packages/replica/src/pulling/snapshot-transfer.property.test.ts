@@ -43,7 +43,7 @@ class LossyTransfer {
   readonly #fetch: SnapshotFetch;
   readonly #fates: readonly Fate[];
   #messages = 0;
-  /** Overtaken by what follows, as after a connection that broke. */
+  /** Overtaken by later messages, as after a broken connection. */
   #late: PeerMessage[] = [];
   #now: InstantMs = createInstantMs(1000);
 
@@ -141,8 +141,9 @@ test("snapshot transfer: under loss, delay, duplication and corruption, rows arr
   );
 });
 
-test("snapshot transfer: losses alone never fail it while something gets through", () => {
-  // Too few in a row to take the source for dead; and the three that get through end any rhythm of pull and answer.
+test("snapshot transfer: message loss alone never fails it while some messages are delivered", () => {
+  // Too few consecutive losses to time out the source; the three deliveries keep losses from locking in step with pulls
+  // and responses.
   const losses = fc.array(fc.constantFrom<Fate>("delivered", "delivered", "lost"), { maxLength: 15 });
   fc.assert(
     fc.property(fc.nat(120), losses, (count, fates) => {

@@ -20,12 +20,12 @@ test("sourcesByPreference: the first of a region is its relay and pulls over the
   expect(sources.slice(0, 3)).toEqual([vb, va, vc]);
 });
 
-test("sourcesByPreference: a sibling asks those before it, then the WAN, so that no cycle can form", () => {
+test("sourcesByPreference: a sibling prefers its predecessors, then the WAN, so that no cycle can form", () => {
   const sources = sourcesByPreference({ self: parseDatacenterId("asia-c"), siblings, voters, leader: null, members });
   expect(sources).toEqual([la, lb, va, vb, vc]);
 });
 
-test("sourcesByPreference: siblings behind it and other learners come last, itself never", () => {
+test("sourcesByPreference: later siblings and other learners come last, and the learner itself is excluded", () => {
   const sources = sourcesByPreference({ self: parseDatacenterId("asia-a"), siblings, voters, leader: null, members });
   expect(sources).toEqual([va, vb, vc, lb, lc]);
 });

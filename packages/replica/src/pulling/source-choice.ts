@@ -12,7 +12,9 @@ export interface SourceCandidates {
   readonly members: readonly DatacenterId[];
 }
 
-/** A sibling behind this one in the order is a source only as a last resort: no cycle can form among those that are served. */
+/**
+ * A later sibling in the order is a source only as a last resort, so no cycle can form among learners that are served.
+ */
 export function sourcesByPreference(candidates: SourceCandidates): readonly DatacenterId[] {
   const { self, siblings, voters, leader, members } = candidates;
   const before = siblings.slice(0, Math.max(0, siblings.indexOf(self)));

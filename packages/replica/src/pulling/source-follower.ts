@@ -1,7 +1,7 @@
-// Keeps a learner attached to the best source that answers: one active subscription, and at most one on trial.
+// Keeps a learner subscribed to the best responsive source: one active subscription, and at most one on trial.
 //
-// The trial is how a learner moves back to its relay, or on to a new leader, without a gap: it pulls from the better
-// source under a new subscription and leaves the old one only when the new one has answered and is not behind.
+// A trial lets a learner switch back to its relay, or to a new leader, without a gap: it pulls from the better
+// source under a new subscription, and ends the old one only when the new source has responded and is not behind.
 import {
   addMs,
   createInstantMs,
@@ -55,7 +55,7 @@ export interface LogPosition {
   readonly durableIndex: LogIndex;
   /** Epoch of that entry. */
   readonly receivedEpoch: Epoch;
-  /** The epoch that the learner takes part in: it takes entries from sources of no other. */
+  /** The learner's epoch: it accepts entries only from sources in the same epoch. */
   readonly epoch: Epoch;
 }
 
@@ -63,15 +63,15 @@ interface Subscription {
   readonly id: number;
   readonly source: DatacenterId;
   readonly startedAtMs: InstantMs;
-  /** The start until the first answer. */
+  /** The time of the last response; initially the start time. */
   heardAtMs: InstantMs;
-  /** When it last brought an entry that was missing; the start until then. */
+  /** When it last delivered a new entry; initially the start time. */
   broughtAtMs: InstantMs;
   /** The last credit asked for heartbeats at the idle rate. */
   isIdle: boolean;
 }
 
-/** What the learner knows when it looks at its sources. */
+/** The learner's state, as input to source selection. */
 export interface SourceView {
   readonly now: InstantMs;
   readonly leader: DatacenterId | null;
@@ -123,7 +123,10 @@ export class SourceFollower {
     this.#trial = null;
   }
 
-  /** Whether entries belong to the active subscription, which a trial becomes by answering well. Precondition: they were asked for. */
+  /**
+   * Whether the entries belong to the active subscription; a successful trial becomes active. Precondition: they were
+   * requested.
+   */
   accepts(message: ShippedEntries, now: InstantMs): boolean {
     if (message.subscription === this.#trial?.id) {
       this.#verifyTrial(this.#trial, message, now);
@@ -144,7 +147,7 @@ export class SourceFollower {
     return true;
   }
 
-  /** The source has ended a subscription. */
+  /** Handles the source's termination of a subscription. */
   refused(message: Extract<ShipLaneMessage, { kind: "ship_refused" }>, now: InstantMs): void {
     if (message.subscription === this.#trial?.id) {
       this.#failed(this.#trial, now);
@@ -157,7 +160,7 @@ export class SourceFollower {
     }
   }
 
-  /** Part of a message of this source has arrived. Only entries, and what they were asked with, are ever so large. */
+  /** Records a partial message from this source. Only shipped entries, which respond to a pull, are ever that large. */
   hear(source: DatacenterId, now: InstantMs): void {
     for (const subscription of [this.#active, this.#trial]) {
       if (subscription?.source === source) {
@@ -178,7 +181,7 @@ export class SourceFollower {
     }
   }
 
-  /** Messages were lost on the way: asks the same source again from the first missing entry. */
+  /** After message loss, pulls from the same source again, starting at the first missing entry. */
   pullAgain(now: InstantMs): void {
     if (this.#active !== null) {
       this.#options.questions.close(this.#active.id);

@@ -19,14 +19,14 @@ test("SourceLine: failed sources come last, ordered by oldest failure", () => {
   expect(line.first(SOURCES)).toBe(B);
 });
 
-test("SourceLine: an answer restores a source's place", () => {
+test("SourceLine: a response restores a source's priority", () => {
   const line = new SourceLine();
   line.failed(A, at(1));
   line.answered(A);
   expect(line.first(SOURCES)).toBe(A);
 });
 
-test("SourceLine: a better source is tried beside the present one, though not right after it has failed", () => {
+test("SourceLine: a better source is tried alongside the current one, but not right after it has failed", () => {
   const line = new SourceLine();
   line.failed(A, at(0));
   expect(line.better(SOURCES, C, at(1))).toBe(B);

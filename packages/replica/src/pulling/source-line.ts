@@ -4,7 +4,7 @@ import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import { SHIP_SUSPECT_MS } from "../limits.ts";
 
 export class SourceLine {
-  /** In the order of the failures. */
+  /** In order of failure. */
   readonly #failedAtMs = new Map<DatacenterId, InstantMs>();
 
   failed(source: DatacenterId, now: InstantMs): void {
@@ -16,7 +16,7 @@ export class SourceLine {
     this.#failedAtMs.delete(source);
   }
 
-  /** The first that has not failed; if all have, the one whose failure is longest ago. */
+  /** The first source that has not failed; if all have, the one with the oldest failure. */
   first(byPreference: readonly DatacenterId[]): DatacenterId | undefined {
     const failures = [...this.#failedAtMs.keys()];
     return (

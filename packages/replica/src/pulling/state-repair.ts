@@ -1,7 +1,7 @@
-// Fetches a peer's state for a replica whose own was lost with its checkpoint, and whose log is compacted.
+// Fetches a peer's state for a replica that lost both its state and its checkpoint, and whose log is compacted.
 //
-// It runs before the replica starts. The log, the vote and the promises stay, so to Raft this is a node that was down, and not one
-// that has lost its disk.
+// It runs before the replica starts. The log, the vote and the promises are kept, so to Raft this is a node that was
+// down, not one that has lost its disk.
 import { addMs, type DatacenterId, type InstantMs, KvorumError } from "@kvorum/base";
 import { REPLICATION_LAG_ENTRIES_MAX, SNAPSHOT_ASK_INTERVAL_MS, STATE_REPAIR_WAIT_MS_MAX } from "../limits.ts";
 import type { ReplicaObserver } from "../observer.ts";
@@ -48,7 +48,7 @@ export async function repairState(options: StateRepairOptions): Promise<void> {
   );
 }
 
-/** Accepts a late offer of a peer that was asked before. */
+/** Also accepts a late offer from a peer that was asked earlier. */
 function askForSnapshot({ clock, log, transport }: StateRepairOptions, peer: DatacenterId): Promise<Offer | null> {
   return new Promise((resolve) => {
     const cancel = clock.callAt(addMs(clock.now(), SNAPSHOT_ASK_INTERVAL_MS), () => resolve(null));
@@ -62,7 +62,7 @@ function askForSnapshot({ clock, log, transport }: StateRepairOptions, peer: Dat
   });
 }
 
-/** A state of another epoch may be on another branch, and one far ahead is of another restore. */
+/** A state from another epoch may be on another branch, and one far ahead belongs to another restore. */
 function continuesLog({ base }: SnapshotManifest, log: LogStore): boolean {
   return (
     base.epoch === log.lineage.epoch &&

@@ -1,5 +1,5 @@
-// The leader's commands (commits, queue steps, drops of databases): what waits becomes one entry per iteration (group commit); an
-// entry applied answers its requests.
+// The leader's command queue (commits, queue steps, database drops). Pending commands become one entry per iteration
+// (group commit); their requests complete when the entry is applied.
 import { type DatacenterId, type LogIndex, mustExist, type Term } from "@kvorum/base";
 import { type CommandResult, encodeCommand, encodePayload, type Operation, type Outcome } from "@kvorum/kv";
 import type { Proposal } from "@kvorum/raft";
@@ -33,7 +33,7 @@ interface NoSpace {
 /** Appends a payload to the log, or returns why it cannot. */
 export type Propose = (payload: Uint8Array) => Proposal | NoSpace;
 
-/** An entry was applied: what became of its commands, in order. */
+/** The results of an applied entry's commands, in order. */
 export interface AppliedCommands {
   readonly index: LogIndex;
   readonly term: Term;
@@ -48,7 +48,7 @@ export interface Settled {
   readonly displaced: readonly Request[];
 }
 
-/** An operation that the leader carries out through the log. */
+/** An operation that the leader executes through the log. */
 export type LoggedOperation = Extract<Operation, { readonly kind: "commit" | "queue" | "drop_database" }>;
 
 /** The cluster version from which every member can apply each command (cluster-version.ts). */
@@ -59,8 +59,8 @@ export class CommandQueue {
   #waiting: Waiting[] = [];
   #waitingBytes = 0;
   /**
-   * By log index, all of the present epoch; an index leaves when an entry is applied there, ours or another leader's, or when it will
-   * not be seen here: the state was replaced by one that has it, or the epoch ended.
+   * By log index, all in the current epoch. An index is removed when any leader's entry is applied there, or when it
+   * will not be applied here: the state was replaced by one that includes it, or the epoch ended.
    */
   readonly #proposed = new Map<LogIndex, Proposed>();
   #proposedBytes = 0;
@@ -69,7 +69,7 @@ export class CommandQueue {
     this.#clusterVersion = clusterVersion;
   }
 
-  /** Also of commands whose deadline has passed: they are applied all the same. */
+  /** Includes commands whose deadline has passed: they are still applied. */
   get proposedBytes(): number {
     return this.#proposedBytes;
   }
@@ -82,7 +82,7 @@ export class CommandQueue {
     return requests;
   }
 
-  /** Precondition: the operation is the request's, and valid. */
+  /** Precondition: the operation belongs to the request, and is valid. */
   add(request: Request, operation: LoggedOperation): void {
     const required = REQUIRED_VERSIONS[operation.kind];
     if (this.#clusterVersion.current < required) {
@@ -201,7 +201,7 @@ export class CommandQueue {
     }
   }
 
-  /** Deletes, drops and queue steps stay. */
+  /** Deletes, drops and queue steps remain queued. */
   refuseGrowth(full: readonly DatacenterId[]): void {
     for (const { request } of this.#waiting.filter((waiting) => addsData(waiting.request.operation))) {
       refuseAsFull(request, full);
@@ -233,7 +233,7 @@ export class CommandQueue {
     return group;
   }
 
-  /** Takes are not refused: they go back to wait. */
+  /** Takes are not rejected: they resume waiting. */
   #refuseAll(group: readonly Waiting[], { full }: NoSpace): readonly Request[] {
     const requests = [...group.map(({ request }) => request), ...this.takeWaiting()];
     for (const request of requests.filter(({ operation }) => !isLongPoll(operation))) {
@@ -244,7 +244,7 @@ export class CommandQueue {
 
   #refuse(group: readonly Waiting[], reason: Extract<Proposal, { readonly ok: false }>["reason"]): readonly Request[] {
     if (reason === "change_in_flight") {
-      // A leadership transfer is in flight: these go to the next leader, or are proposed here if it fails.
+      // A leadership transfer is in flight: these are forwarded to the next leader, or proposed here if it fails.
       this.#waiting = [...group, ...this.#waiting];
       this.#waitingBytes += group.reduce((sum, { command }) => sum + command.length, 0);
       return [];

@@ -19,7 +19,7 @@ export class ForwardedOperations {
     this.#transport = transport;
   }
 
-  /** What a request for it is made of. */
+  /** Registers the operation, and returns the fields for its request. */
   take(from: DatacenterId, { requestId, operation, clientRegion }: ForwardRequest): ForwardedFields {
     const underWay = this.#underWay.get(from) ?? new Set();
     this.#underWay.set(from, underWay);

@@ -95,7 +95,7 @@ test("Forwarder: a commit without an id is never sent twice; when its leader is 
   expect(sent).toHaveLength(1);
 });
 
-test("Forwarder: a process that starts later gives its requests other ids", () => {
+test("Forwarder: a restarted process uses different request ids", () => {
   const idAt = (atMs: number): unknown => {
     const { sent, request } = forwarderWithSent();
     const later = new Forwarder(
@@ -109,7 +109,7 @@ test("Forwarder: a process that starts later gives its requests other ids", () =
   expect(idAt(2000)).not.toBe(idAt(1000));
 });
 
-test("Forwarder: a long poll travels in slices, and comes back for the next one while nothing happens", () => {
+test("Forwarder: a long poll is forwarded in slices, and returns for the next slice while nothing changes", () => {
   const { forwarder, sent, outcomes, request } = forwarderWithSent();
   const timeoutMs = 3 * LONG_POLL_FORWARD_MS;
   const take = request({ kind: "queue", step: { kind: "take", messagesMax: 1 }, timeoutMs });

@@ -23,7 +23,7 @@ export class Forwarder {
 
   constructor(transport: PeerTransport, now: InstantMs) {
     this.#transport = transport;
-    // Distinct across restarts: an answer to a request of an earlier process must not meet another of this one's.
+    // Distinct across restarts, so that a response to an earlier process matches no request of this one.
     this.#nextId = Math.floor(now * 1000) % 2 ** 31;
   }
 

@@ -1,4 +1,4 @@
-// Watches and takes in a Router: where they wait, what wakes them, and what ends them.
+// Tests watches and takes in a Router: where they wait, and how they are woken and ended.
 import { addMs, createEpoch, createLogIndex, createWallMs } from "@kvorum/base";
 import { createVersionstamp } from "@kvorum/keyspace";
 import type { Consistency, Delivery, Operation, Outcome } from "@kvorum/kv";
@@ -91,7 +91,7 @@ test("watch: while only parked polls are open, no sweep runs until one times out
   expect(harness.router.wakeAtMs(true)).toBe(addMs(harness.now, REQUEST_SWEEP_INTERVAL_MS));
 });
 
-test("watch: a strong one waits at the leader, each answer is confirmed, and it goes to the next leader", () => {
+test("watch: a strong watch waits at the leader, confirms each response, and moves to the next leader", () => {
   const harness = leadingHarness();
   const answer = harness.submit(watch("strong"));
   harness.confirm(10);
@@ -107,7 +107,7 @@ test("watch: a strong one waits at the leader, each answer is confirmed, and it 
   expect(harness.forwarded).toEqual([`watch to ${elsewhere}`]);
 });
 
-test("watch: a state that was replaced wakes all of them; a stop ends them", () => {
+test("watch: replacing the state wakes all watches; stopping ends them", () => {
   const harness = new RouterHarness();
   const answer = harness.submit(watch("eventual"));
   harness.iterate();
@@ -118,7 +118,7 @@ test("watch: a state that was replaced wakes all of them; a stop ends them", () 
   expect(kindsOf(answer)).toEqual(["shutting_down"]);
 });
 
-test("take: waits at the leader until a message is due, and is a command then", () => {
+test("take: waits at the leader until a message is due, then becomes a command", () => {
   const harness = leadingHarness();
   const answer = harness.submit(TAKE);
   expect(harness.propose(null)).toBe(0);
@@ -140,7 +140,7 @@ test("take: one that loses a race keeps waiting, and returns empty on timeout", 
   expect(answer).toEqual([NOTHING_TAKEN]);
 });
 
-test("take: when the leader steps down it goes to the next one; one from another node is given back", () => {
+test("take: when the leader steps down it is forwarded to the next; one from another node is returned to that node", () => {
   const harness = leadingHarness();
   harness.submit(TAKE);
   const forwarded = harness.submit(TAKE, { fromPeer: true });
@@ -160,7 +160,7 @@ test("queue steps: a finish is proposed at once, and a drop returns done", () =>
   expect([finish, drop].map(kindsOf)).toEqual([["queue"], ["database_dropped"]]);
 });
 
-test("queue steps: without an answer a finish may or may not have happened, a take has not", () => {
+test("queue steps: without a response, a finish has an unknown outcome and a take has no effect", () => {
   const harness = new RouterHarness();
   const finish = harness.submit({ kind: "queue", step: { kind: "finish", deliveries: [] }, timeoutMs: TIMEOUT_MS });
   const take = harness.submit(TAKE);
@@ -169,7 +169,7 @@ test("queue steps: without an answer a finish may or may not have happened, a ta
   expect([finish, take].map(kindsOf)).toEqual([["outcome_unknown"], ["deadline_exceeded"]]);
 });
 
-test("commit: a mutation that does not fit what it meets is an invalid argument, with its text", () => {
+test("commit: a mutation incompatible with the current value is an invalid argument, with its message", () => {
   const harness = leadingHarness();
   const write = { commitId: null, checks: [], mutations: [] };
   const answer = harness.submit({ kind: "commit", write, timeoutMs: TIMEOUT_MS });

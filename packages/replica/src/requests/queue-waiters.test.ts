@@ -34,7 +34,7 @@ function handlerWith(...requests: readonly Request[]) {
   return { handler, looks, ready };
 }
 
-test("QueueWaiters: a take waits until a message is due, and the state is looked at once until something changes", () => {
+test("QueueWaiters: a take waits until a message is due, and the state is read only once until it changes", () => {
   const request = take();
   const { handler, looks, ready } = handlerWith(request);
   expect(handler.takeReady(ready(LATER), WALL_NOW)).toEqual([]);
@@ -44,7 +44,7 @@ test("QueueWaiters: a take waits until a message is due, and the state is looked
   expect(handler.takeReady(ready(LATER), LATER)).toEqual([request]);
 });
 
-test("QueueWaiters: a change of the queue has it looked at again", () => {
+test("QueueWaiters: a changed queue is read again", () => {
   const request = take();
   const { handler, ready } = handlerWith(request);
   expect(handler.takeReady(ready(null), WALL_NOW)).toEqual([]);
@@ -56,7 +56,7 @@ test("QueueWaiters: a change of the queue has it looked at again", () => {
   expect(handler.takeReady(ready(READY), WALL_NOW)).toEqual([request]);
 });
 
-test("QueueWaiters: a few of those that wait go at once, the longest waiting first, and the next as they come back", () => {
+test("QueueWaiters: a few waiters are proposed at once, oldest first, and the next as they complete", () => {
   const requests = Array.from({ length: TAKES_PROPOSED_MAX + 2 }, () => take());
   const { handler, ready } = handlerWith(...requests);
   expect(handler.takeReady(ready(READY), WALL_NOW)).toEqual(requests.slice(0, TAKES_PROPOSED_MAX));
@@ -66,7 +66,7 @@ test("QueueWaiters: a few of those that wait go at once, the longest waiting fir
   expect(handler.takeReady(ready(READY), WALL_NOW)).toEqual([requests[TAKES_PROPOSED_MAX]]);
 });
 
-test("QueueWaiters: a message goes to a connected client, however long another has waited", () => {
+test("QueueWaiters: a message is delivered to a connected client, however long another has waited", () => {
   const gone = take(() => false);
   const present = take();
   const { handler, ready } = handlerWith(gone, present);
@@ -74,7 +74,7 @@ test("QueueWaiters: a message goes to a connected client, however long another h
   expect(gone.answered).toBe(true);
 });
 
-test("QueueWaiters: one that came back with nothing waits again", () => {
+test("QueueWaiters: a take that returned empty waits again", () => {
   const request = take();
   const { handler, ready } = handlerWith(request);
   expect(handler.takeReady(ready(READY), WALL_NOW)).toEqual([request]);

@@ -11,21 +11,21 @@ import type { Request } from "./request.ts";
 
 export type TakeOperation = Extract<Operation, { readonly kind: "queue" }>;
 
-/** When the first message of a database's queue is due by the applied state; null when none waits. */
+/** When the first message of a database's queue is due, according to the applied state; null if none is waiting. */
 export type FindReadyAtMs = (database: string) => WallMs | null;
 
 interface Queue {
   readonly waiting: Set<Request>;
   /** Takes in the log that have not been answered. */
   readonly proposed: Set<Request>;
-  /** As of the last look; undefined: it may have changed since. */
+  /** Cached from the last read of the state; undefined if it may have changed since. */
   readyAtMs: WallMs | null | undefined;
 }
 
 export class QueueWaiters {
   readonly #queues = new Map<string, Queue>();
 
-  /** Precondition: the request is a take. It waits here, for the first time or since it came back with nothing. */
+  /** Parks a take, either new or after it returned empty. Precondition: the request is a take. */
   add(request: Request, { database = "" }: TakeOperation): void {
     const queue = this.#queues.get(database) ?? { waiting: new Set(), proposed: new Set(), readyAtMs: undefined };
     this.#queues.set(database, queue);
@@ -63,7 +63,7 @@ export class QueueWaiters {
     }
   }
 
-  /** Takes that are to be proposed now, the longest waiting first; each is here again or removed once it was applied. */
+  /** The takes to propose now, oldest first; each is re-added or removed once it is applied. */
   takeReady(findReadyAtMs: FindReadyAtMs, wallNow: WallMs): readonly Request[] {
     const ready: Request[] = [];
     for (const [database, queue] of this.#queues) {
@@ -85,7 +85,7 @@ export class QueueWaiters {
     return requests;
   }
 
-  /** When `takeReady` finds something unless anything else happens; infinite when nothing waits. */
+  /** When `takeReady` next returns a take, absent other events; infinite if nothing is waiting. */
   wakeAtMs(wallNow: WallMs, now: InstantMs): number {
     let wakeAtMs = Number.POSITIVE_INFINITY;
     for (const { waiting, proposed, readyAtMs } of this.#queues.values()) {

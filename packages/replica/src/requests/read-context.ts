@@ -2,7 +2,7 @@
 import { assertNever, type Epoch, type InstantMs } from "@kvorum/base";
 import type { AppliedPosition, Bookmark, Consistency, Operation } from "@kvorum/kv";
 
-/** What is answered from a state: also each look of a watch, and the list of databases, which is a strong read. */
+/** Operations served from the state: reads, each read of a watch, and listing databases, which is a strong read. */
 export type ReadOperation = Extract<Operation, { readonly kind: "read" | "watch" | "list_databases" }>;
 
 const STRONG: Consistency = { level: "strong" };
@@ -12,17 +12,17 @@ export function consistencyOf(operation: ReadOperation): Consistency {
 }
 
 type BookmarkCheck =
-  /** On this replica's lineage, or further than the replica knows. */
+  /** On this replica's lineage, or ahead of what the replica knows. */
   | { readonly ok: true }
-  /** On a branch that a forced failover left behind. */
+  /** On a branch abandoned by a forced failover. */
   | { readonly ok: false; readonly message: string };
 
-/** A replica at one moment. */
+/** A replica's current state. */
 export interface ReadContext {
   readonly now: InstantMs;
   /** The last applied entry: a read sees all of it and nothing after it. */
   readonly position: AppliedPosition;
-  /** The epoch that this replica takes part in. */
+  /** The epoch that this replica participates in. */
   readonly epoch: Epoch;
   /** freshnessAgeMs, for the provenance. */
   readonly ageMs: number | null;
@@ -31,9 +31,9 @@ export interface ReadContext {
    * proof.
    */
   readonly provenAgeMs: number | null;
-  /** The region lease holds, or none is needed. While false a leader answers nothing that must be linearizable. */
+  /** The region lease is held, or none is needed. While false, a leader serves no linearizable operation. */
   readonly mayServe: boolean;
-  /** False: the state has diverged, or is being replaced. Nothing is read from it. */
+  /** False if the state has diverged or is being replaced: nothing is read from it. */
   readonly canServe: boolean;
   checkBookmark(bookmark: Bookmark): BookmarkCheck;
 }
@@ -41,13 +41,13 @@ export interface ReadContext {
 /** The decision for a read at this moment. */
 export type ReadDecision =
   | { readonly kind: "serve" }
-  /** Apply, or the region lease, may make it possible here. */
+  /** The read may become servable here after apply, or with the region lease. */
   | { readonly kind: "wait" }
-  /** Only the leader can. */
+  /** Only the leader can serve it. */
   | { readonly kind: "ask_leader" }
   | { readonly kind: "refuse"; readonly code: "bookmark_lost" | "replica_diverged"; readonly message: string };
 
-/** Whether a read of any level but strong may be answered from the applied state as it is. */
+/** Whether a read of any level but strong may be served from the current applied state. */
 export function verifyLocalRead(operation: ReadOperation, context: ReadContext): ReadDecision {
   if (!context.canServe) {
     return diverged;

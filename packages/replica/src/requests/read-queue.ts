@@ -6,13 +6,13 @@ import { SESSION_WAIT_MS_MAX } from "../limits.ts";
 import { type ReadContext, type ReadOperation, verifyConfirmedRead, verifyLocalRead } from "./read-context.ts";
 import type { Request } from "./request.ts";
 
-/** A request that reads. */
+/** A read request. */
 export interface Read {
   readonly request: Request;
   readonly operation: ReadOperation;
 }
 
-/** A read whose answer is linearizable once everything up to `index` is applied. */
+/** A read whose result is linearizable once everything up to `index` is applied. */
 export interface ConfirmedAt extends Read {
   readonly index: LogIndex;
 }
@@ -44,17 +44,17 @@ export class ReadQueue {
     return this.#unconfirmed.length > 0 || this.#local.length > 0 || (this.#isAnyPutOff && this.#confirmed.length > 0);
   }
 
-  /** Whether no read waits for a look at the state. */
+  /** Whether no read is waiting to be evaluated against the state. */
   get hasNoneToServe(): boolean {
     return this.#local.length + this.#sessions.length + this.#confirmed.length === 0;
   }
 
-  /** A read of any level but strong: is looked at in `takeDue`. */
+  /** Queues a read of any level but strong, to be evaluated in `takeDue`. */
   addLocal(read: Read): void {
     this.#local.push(read);
   }
 
-  /** A read that this leader is to confirm. */
+  /** Queues a read that needs this leader's leadership confirmation. */
   addStrong(read: Read): void {
     this.#unconfirmed.push(read);
   }
@@ -130,7 +130,7 @@ export class ReadQueue {
     }
   }
 
-  /** A read that is due, and is left to the next iteration. */
+  /** Defers a due read to the next iteration. */
   putOff(read: Read | ConfirmedAt): void {
     this.#isAnyPutOff = true;
     this.putBack(read);

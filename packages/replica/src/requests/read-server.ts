@@ -1,4 +1,4 @@
-// Serves reads from the applied state: those of an iteration from one snapshot.
+// Serves reads from the applied state, with one snapshot per iteration.
 import type { DatacenterId, InstantMs, Region } from "@kvorum/base";
 import { createVersionstamp, POSITION_MAX, partsOfVersionstamp, singleKeyRange } from "@kvorum/keyspace";
 import {
@@ -28,7 +28,7 @@ export interface ReadServerOptions {
   readonly adversary: Pick<Adversary, "view">;
 }
 
-/** An answer that is there and not given yet. */
+/** A response that is prepared but not yet sent. */
 export interface PreparedAnswer {
   readonly read: Read | ConfirmedAt;
   readonly outcome: Outcome;
@@ -39,7 +39,7 @@ export interface PreparedAnswer {
 type RangeOperation = Exclude<ReadOperation, { readonly kind: "list_databases" }>;
 type ReadOutcome = Extract<Outcome, { readonly kind: "read" }>;
 
-/** What reads of one kind are served from. */
+/** The data source for one kind of read. */
 interface Source {
   readonly reader: StateReader;
   readonly readRanges: RangesReader;
@@ -54,7 +54,10 @@ export class ReadServer {
     this.#options = options;
   }
 
-  /** Reads from one snapshot as much as an iteration may, and puts the rest off. Precondition: the applied state may serve it all. */
+  /**
+   * Reads from one snapshot up to the iteration's budget, and defers the rest. Precondition: the applied state may
+   * serve them all.
+   */
   read(due: DueReads, context: ReadContext, putOff: (read: Read) => void): readonly PreparedAnswer[] {
     if (due.local.length === 0 && due.strong.length === 0) {
       return [];
@@ -107,7 +110,7 @@ export class ReadServer {
     readObserver.served(read, answer.missed);
   }
 
-  /** The age is that of the first entry that the answer is not shown. */
+  /** The age is that of the first entry hidden from the response. */
   #heldBack(reader: StateReader, context: ReadContext, view: HeldBackView): Source {
     const { position, firstHiddenCommitAtMs, missed } = view;
     const ageMs = Number.isNaN(firstHiddenCommitAtMs) ? null : Math.max(0, context.now - firstHiddenCommitAtMs);

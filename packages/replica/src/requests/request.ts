@@ -1,4 +1,4 @@
-// One client operation while a node holds it, from submit to its single answer.
+// One client operation in flight at a node, from submit to its single response.
 import { addMs, type DatacenterId, type ErrorCode, type InstantMs, KvorumError, type Region } from "@kvorum/base";
 import type { AtomicWrite, ClientSource, Mutation, Operation, Outcome } from "@kvorum/kv";
 import { LONG_POLL_RESERVE_MS } from "../limits.ts";
@@ -6,7 +6,7 @@ import { LONG_POLL_RESERVE_MS } from "../limits.ts";
 /** An operation's progress, which determines its outcome on timeout. */
 export type RequestStage =
   | { readonly kind: "waiting" }
-  /** A long poll waits for something to happen. */
+  /** A long poll is waiting for an event. */
   | { readonly kind: "parked" }
   | { readonly kind: "proposed" }
   | { readonly kind: "confirming" }
@@ -35,7 +35,7 @@ export class Request {
   exposed = false;
   /** It was retried after an unanswered attempt that may have taken effect, so a rejection is not definitive. */
   isDoubtful = false;
-  /** A session's read waits here until then for its bookmark to be applied, and goes to the leader after. */
+  /** A session read waits locally for its bookmark until this time, and is then forwarded to the leader. */
   waitsHereUntilMs: InstantMs | undefined;
   /** Called when it is answered; set by the owner of the open-request count. */
   onAnswered: ((request: Request) => void) | undefined;
@@ -69,7 +69,7 @@ export class Request {
     return this.#onOutcome === undefined;
   }
 
-  /** The first answer wins; a later one, from a retry, is dropped. */
+  /** The first outcome wins; a later one, from a retry, is dropped. */
   answer(outcome: Outcome): void {
     const onOutcome = this.#onOutcome;
     this.#onOutcome = undefined;
@@ -118,7 +118,7 @@ export function isChange(operation: Operation): boolean {
   }
 }
 
-/** An operation in a word or two, for messages. */
+/** A short name of the operation, for messages. */
 export function nameOf(operation: Operation): string {
   switch (operation.kind) {
     case "commit":
@@ -160,7 +160,7 @@ function sizeOfMutation(mutation: Mutation): number {
   }
 }
 
-/** A thrown error as an outcome. */
+/** Converts a thrown error to an outcome. */
 export function outcomeFromError(thrown: unknown): Outcome {
   const error = KvorumError.from(thrown);
   return { kind: "failed", code: error.code, message: error.message, leader: null };

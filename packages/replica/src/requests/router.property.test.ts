@@ -1,4 +1,4 @@
-// Whatever happens around a node's reads, each is answered once, by its deadline, and never against its level.
+// Property test: under any sequence of events, each read completes once, by its deadline, at its consistency level.
 import { createEpoch, createLogIndex } from "@kvorum/base";
 import type { Consistency, Outcome } from "@kvorum/kv";
 import fc from "fast-check";
@@ -48,7 +48,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 
-/** What must hold of an answer, at the moment and in the state in which it is given. */
+/** Asserts that a response is valid for the time and state in which it is sent. */
 function assertAllowed(consistency: Consistency, outcome: Outcome, state: ReadContext): void {
   if (outcome.kind !== "read") {
     return;
@@ -115,7 +115,10 @@ class Run {
     }
   }
 
-  /** The state of an iteration's answers is that of its second look: a pause between the two voids lease and proof. */
+  /**
+   * Responses are checked against the iteration's second context read: a pause between the two invalidates lease and
+   * proof.
+   */
   #iterate(afterMs: number, pausedMeanwhile: boolean): void {
     const { harness } = this;
     harness.passMs(afterMs);
@@ -142,7 +145,7 @@ class Run {
   }
 }
 
-test("Router: no read is answered against its level, twice, or never", () => {
+test("Router: every read completes exactly once and never violates its consistency level", () => {
   fc.assert(
     fc.property(fc.boolean(), fc.array(step, { maxLength: 60 }), (isLeader, steps) => {
       const run = new Run(isLeader);

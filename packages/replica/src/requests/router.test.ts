@@ -43,7 +43,7 @@ test("reads: all that are due in one iteration are served from one snapshot", ()
   expect(harness.snapshots).toBe(1);
 });
 
-test("session: a replica at the bookmark answers, one behind waits for apply and then answers", () => {
+test("session: a replica at the bookmark serves the read, and a lagging one waits for apply first", () => {
   const harness = new RouterHarness();
   const answer = harness.read(session(12));
   harness.iterate();
@@ -57,7 +57,7 @@ test("session: a replica at the bookmark answers, one behind waits for apply and
   expect(harness.forwarded).toEqual([]);
 });
 
-test("session: one that waited long enough goes to the leader", () => {
+test("session: a read is forwarded to the leader after its local wait times out", () => {
   const harness = new RouterHarness();
   harness.read(session(12));
   harness.iterate();
@@ -69,7 +69,7 @@ test("session: one that waited long enough goes to the leader", () => {
   expect(harness.forwarded).toEqual([`session to ${elsewhere}`]);
 });
 
-test("session: half of a short timeout is left to the leader", () => {
+test("session: half of a short timeout is reserved for the leader", () => {
   const harness = new RouterHarness();
   harness.read(session(12), { timeoutMs: 200 });
   harness.iterate();
@@ -97,7 +97,7 @@ test("session: the same index of an earlier epoch is not past the bookmark", () 
   expect(told(answer)).toEqual(["local"]);
 });
 
-test("session: a bookmark that is lost only once the replica learns of the later epoch is refused then", () => {
+test("session: a waiting read is rejected once a later epoch shows that its bookmark is lost", () => {
   const harness = new RouterHarness();
   const answer = harness.read(session(12));
   harness.iterate();
@@ -135,7 +135,7 @@ test("bounded: served where the age is proven, else by the leader", () => {
   expect(harness.forwarded).toHaveLength(2);
 });
 
-test("bounded: a leader that cannot prove its age either confirms that it leads", () => {
+test("bounded: a leader that cannot prove its age either confirms its leadership", () => {
   const harness = leadingHarness();
   harness.context = { ...harness.context, provenAgeMs: null };
   const answer = harness.read(bounded(10), { fromPeer: true });
@@ -146,7 +146,7 @@ test("bounded: a leader that cannot prove its age either confirms that it leads"
   expect(told(answer)).toEqual(["strong"]);
 });
 
-test("bounded: a pause between the proof and the answer voids the proof", () => {
+test("bounded: a pause between the proof and the response invalidates the proof", () => {
   const harness = new RouterHarness();
   const answer = harness.read(bounded(60));
   harness.contexts = [{}, { provenAgeMs: 1050 }];
@@ -157,7 +157,7 @@ test("bounded: a pause between the proof and the answer voids the proof", () => 
   expect(harness.forwarded).toEqual([`bounded to ${elsewhere}`]);
 });
 
-test("fence: without the region lease a leader refuses what must be linearizable at once, and serves the rest", () => {
+test("fence: without the region lease a leader rejects linearizable operations at once, and serves the rest", () => {
   const harness = leadingHarness();
   harness.view = { ...harness.view, mayServe: false };
   harness.context = { ...harness.context, mayServe: false };
@@ -166,7 +166,7 @@ test("fence: without the region lease a leader refuses what must be linearizable
   expect(answers.flatMap(told)).toEqual(["region_fenced", "region_fenced", "local", "local"]);
 });
 
-test("fence: a strong read that was confirmed before is held back, and answered when the lease is back", () => {
+test("fence: an already confirmed strong read is held, and served when the lease is regained", () => {
   const harness = leadingHarness();
   const answer = harness.read(strong);
   harness.confirm(10);
@@ -178,7 +178,7 @@ test("fence: a strong read that was confirmed before is held back, and answered 
   expect(told(answer)).toEqual(["strong"]);
 });
 
-test("fence: a pause between the read and the answer that outlasts the lease holds the answer back", () => {
+test("fence: a response is held if the lease expires during a pause after the read", () => {
   const harness = leadingHarness();
   const answer = harness.read(strong);
   harness.confirm(10);
@@ -193,7 +193,7 @@ test("fence: a pause between the read and the answer that outlasts the lease hol
   expect(told(answer)).toEqual(["region_fenced"]);
 });
 
-test("strong: one that was confirmed and not yet applied when leadership is lost goes to the new leader", () => {
+test("strong: a read that is confirmed but not yet applied when leadership is lost is forwarded to the new leader", () => {
   const harness = leadingHarness();
   const answer = harness.read(strong);
   harness.confirm(11);
@@ -205,7 +205,7 @@ test("strong: one that was confirmed and not yet applied when leadership is lost
   expect(harness.forwarded).toEqual([`strong to ${elsewhere}`]);
 });
 
-test("diverged: nothing is read from the state, whatever the level; what the leader answers still goes there", () => {
+test("diverged: the state serves no read at any level; operations for the leader are still forwarded", () => {
   const harness = new RouterHarness();
   harness.context = { ...harness.context, canServe: false };
   const answers = [harness.read(eventual), harness.read(session(1)), harness.read(bounded(100)), harness.read(strong)];
@@ -225,7 +225,7 @@ test("diverged: a waiting session read fails, and so does a confirmed strong rea
   expect([...told(waiting), ...told(confirmed)]).toEqual(["replica_diverged", "replica_diverged"]);
 });
 
-test("overload: a stalled leader refuses at once past its bounds, by number and by bytes, and holds no more than those", () => {
+test("overload: a stalled leader rejects at once past its count and byte limits, and never exceeds them", () => {
   const harness = leadingHarness();
   let refused = 0;
   for (let i = 0; i < 100_000; i++) {

@@ -31,7 +31,7 @@ import { isNews, type VisibleChanges, Watches } from "./watches.ts";
 export interface LeaderView {
   readonly self: DatacenterId;
   readonly isLeader: boolean;
-  /** This leader's region holds its lease, or none is needed: it takes operations that must be linearizable. */
+  /** This leader's region holds its lease, or none is needed: it accepts linearizable operations. */
   readonly mayServe: boolean;
   readonly leader: DatacenterId | null;
   /** Datacenters to try when no leader is known. Empty at a voter, which learns of the leader through Raft. */
@@ -42,7 +42,7 @@ export interface RouterOptions {
   readonly clusterVersion: Pick<ClusterVersion, "current">;
   readonly transport: PeerTransport;
   readonly now: InstantMs;
-  /** Requests without an answer; past it they are refused. */
+  /** Maximum requests in flight; further ones are rejected. */
   readonly operationsOpenMax: number;
 }
 
@@ -52,10 +52,10 @@ export class Router {
   readonly #reads = new ReadQueue();
   readonly #watches = new Watches();
   readonly #takes = new QueueWaiters();
-  /** Watches whose keys were written: they read again. */
+  /** Watches whose keys were written, and that must read again. */
   #woken: Request[] = [];
   readonly #openMax: number;
-  /** Every request without an answer; bounded by #openMax. */
+  /** All requests in flight; bounded by #openMax. */
   #open = new Set<Request>();
   /** Bytes of the open commits; bounded by REQUESTS_OPEN_BYTES_MAX. */
   #openBytes = 0;
@@ -105,7 +105,7 @@ export class Router {
     return this.#takes.wakeAtMs(wallNow, now);
   }
 
-  /** Takes a new operation in and routes it. */
+  /** Accepts a new operation and routes it. */
   accept(request: Request, view: LeaderView, now: InstantMs): void {
     const isFull =
       this.#open.size >= this.#openMax ||
@@ -121,7 +121,7 @@ export class Router {
     this.#route(request, view, now);
   }
 
-  /** Takes whose message is due join the commands that wait to be proposed. */
+  /** Moves the takes whose message is due to the proposal queue. */
   takeDue(findReadyAtMs: FindReadyAtMs, wallNow: WallMs): void {
     for (const request of this.#takes.takeReady(findReadyAtMs, wallNow)) {
       if (request.operation.kind === "queue") {
@@ -130,7 +130,7 @@ export class Router {
     }
   }
 
-  /** Fails the waiting commits that would make the data grow. */
+  /** Fails the pending commits that would grow the data. */
   refuseGrowth(full: readonly DatacenterId[]): void {
     this.#commands.refuseGrowth(full);
   }
@@ -148,7 +148,7 @@ export class Router {
     this.#takes.changed(entry.queuesChanged);
   }
 
-  /** Watches of what was changed read again: to them it may not have been visible when the entry was applied. */
+  /** Wakes the watches of the changed rows, which may have been hidden from them when the entry was applied. */
   rowsVisible(changes: VisibleChanges): void {
     this.#woken.push(...this.#watches.takeTouched(changes));
   }
@@ -159,12 +159,12 @@ export class Router {
     this.#woken.push(...this.#watches.takeAll());
   }
 
-  /** What was proposed in the present epoch is answered before this replica takes part in another. */
+  /** Completes the current epoch's proposals before this replica joins another epoch. */
   epochEnded(): void {
     this.#commands.epochEnded();
   }
 
-  /** As settle, where this replica may acknowledge nothing. */
+  /** Like `settle`, for when this replica may not acknowledge. */
   disown(applied: AppliedCommands, view: LeaderView, now: InstantMs): void {
     this.#routeAll(this.#commands.disown(applied), view, now);
   }
@@ -176,14 +176,14 @@ export class Router {
     }
   }
 
-  /** Ends the long polls that wait here: this replica is stopping, and others can keep them. */
+  /** Ends the long polls parked here: this replica is stopping, and others can serve them. */
   failParked(code: ErrorCode, message: string): void {
     for (const request of [...this.#open].filter(({ stage }) => stage.kind === "parked")) {
       request.fail(code, message);
     }
   }
 
-  /** Answers the commits of an applied entry, and returns how many; reroutes those that lost their place in the log. */
+  /** Answers the commits of an applied entry, and returns how many; reroutes those whose entry was overwritten. */
   settle(applied: AppliedCommands, view: LeaderView, now: InstantMs): number {
     const { acknowledged, displaced } = this.#commands.settle(applied);
     this.#routeAll(displaced, view, now);
@@ -291,7 +291,7 @@ export class Router {
     this.#sweepAtMs = this.#nextSweepAtMs(now);
   }
 
-  /** Requests at their deadlines, and long polls that have waited for as long as they could. */
+  /** Ends requests that reached their deadlines, and long polls whose wait has timed out. */
   #endOverdue(view: LeaderView, now: InstantMs): void {
     for (const request of this.#open) {
       if (now >= request.deadlineAtMs) {
@@ -313,7 +313,7 @@ export class Router {
     }
   }
 
-  /** Soon, unless all that is open are long polls that wait. */
+  /** Soon, unless all open requests are parked long polls. */
   #nextSweepAtMs(now: InstantMs): InstantMs {
     const soonMs = addMs(now, REQUEST_SWEEP_INTERVAL_MS);
     let earliestMs = Number.POSITIVE_INFINITY;
@@ -427,7 +427,7 @@ function expire(request: Request, view: LeaderView): void {
   }
 }
 
-/** Until when nothing is to be done for an open long poll unless something happens; undefined for anything else. */
+/** Until when an open long poll needs no work, absent other events; undefined for other requests. */
 function quietUntilMs({ operation, stage, pollEndsAtMs, deadlineAtMs }: Request): number | undefined {
   if (stage.kind === "parked") {
     return pollEndsAtMs;

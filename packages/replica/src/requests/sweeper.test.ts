@@ -28,7 +28,7 @@ function sweeperWithLog() {
   return { sweeper: new Sweeper(), payloads, append, log };
 }
 
-test("Sweeper: what is due is swept by one command, and again only once that is applied", () => {
+test("Sweeper: one command sweeps what is due, and the next waits until it is applied", () => {
   const { sweeper, payloads, append } = sweeperWithLog();
   sweeper.tick(VIEW, append);
   sweeper.tick(VIEW, append);
@@ -38,7 +38,7 @@ test("Sweeper: what is due is swept by one command, and again only once that is 
   expect(payloads).toHaveLength(2);
 });
 
-test("Sweeper: wakes when the next one is due, by the wall clock as it is now", () => {
+test("Sweeper: wakes when the next sweep is due, by the current wall clock", () => {
   const { sweeper, payloads, append } = sweeperWithLog();
   sweeper.tick({ ...VIEW, sweepDueAtMs: createWallMs(WALL_NOW + 30) }, append);
   expect([payloads.length, sweeper.wakeAtMs]).toEqual([0, NOW + 30]);
@@ -59,14 +59,14 @@ test("Sweeper: a sweep of an earlier term is not waited for", () => {
   expect(payloads).toHaveLength(2);
 });
 
-test("Sweeper: a refused one is proposed again after a pause", () => {
+test("Sweeper: a rejected sweep is retried after a delay", () => {
   const { sweeper, payloads, append, log } = sweeperWithLog();
   log.refusal = { ok: false, reason: "overloaded", leader: null };
   sweeper.tick(VIEW, append);
   expect([payloads.length, sweeper.wakeAtMs]).toEqual([0, NOW + SWEEP_RETRY_MS]);
 });
 
-/** The leader looks once a second, as it does at least, until so many ms have passed. */
+/** Ticks the leader once a second, its minimum rate, until `untilMs`. */
 function lead(sweeper: Sweeper, append: Propose, { fromMs, untilMs }: { fromMs: number; untilMs: number }): void {
   for (let atMs = fromMs; atMs <= untilMs; atMs += 1_000) {
     sweeper.tick({ ...LEASE_OVER, ...at(atMs) }, append);
@@ -85,7 +85,7 @@ test("Sweeper: a new leader expires no lease until listeners have had a lease du
   expect(payloads).toHaveLength(1);
 });
 
-test("Sweeper: neither does one that slept, or whose clock was set", () => {
+test("Sweeper: a leader that was paused, or whose clock stepped, also waits a lease duration", () => {
   for (const [slept, clockSet] of [
     [7_000, 0],
     [0, 7_000],

@@ -12,14 +12,14 @@ import { encodeCommand, encodePayload, QUEUE_LEASE_MS } from "@kvorum/kv";
 import { LEADER_ASLEEP_MS_MIN, SWEEP_RETRY_MS } from "../limits.ts";
 import type { Propose } from "./command-queue.ts";
 
-/** The leader at one moment. */
+/** The leader's current state. */
 export interface SweeperView {
   readonly mayServe: boolean;
   readonly term: Term;
   readonly appliedIndex: LogIndex;
-  /** Of the applied state. */
+  /** According to the applied state. */
   readonly sweepDueAtMs: WallMs | null;
-  /** Whether a sweep now would take messages from listeners. */
+  /** Whether a sweep now would expire listeners' message leases. */
   readonly endsLeases: () => boolean;
   readonly wallNow: WallMs;
   readonly now: InstantMs;
@@ -28,15 +28,15 @@ export interface SweeperView {
 const SWEEP = encodePayload([encodeCommand({ kind: "sweep" })]);
 
 export class Sweeper {
-  /** Proposed and not applied: there is at most one. */
+  /** The sweep that is proposed but not yet applied; at most one. */
   #inFlight: { readonly index: LogIndex; readonly term: Term } | null = null;
   #wakeAtMs = Number.POSITIVE_INFINITY;
-  /** By the wall clock; infinitely long ago while this replica does not lead. */
+  /** Wall-clock time; -Infinity while this replica is not the leader. */
   #listenedAtMs = Number.NEGATIVE_INFINITY;
   /** Before this, listeners have not had time to renew their leases. */
   #mayEndLeasesAtMs = Number.POSITIVE_INFINITY;
 
-  /** When the next look is due; infinite while nothing is to be swept, or a sweep is in flight and its apply comes first. */
+  /** When the next tick is due; infinite if there is nothing to sweep, or until the sweep in flight is applied. */
   get wakeAtMs(): number {
     return this.#wakeAtMs;
   }

@@ -71,7 +71,7 @@ test("Watches: a dropped database wakes every watch in it, and no other", () => 
   expect(handler.size).toBe(1);
 });
 
-test("Watches: what only a leader may keep is handed out by itself", () => {
+test("Watches: leader-only watches can be removed separately", () => {
   const handler = new Watches();
   park(handler, watch(["a"]));
   const strong = park(handler, watch(["a"], { consistency: { level: "strong" } }));
@@ -87,7 +87,7 @@ test("Watches: one that was answered by another path is removed", () => {
   expect(handler.takeTouched({ writtenKeys: [written("a")], droppedDatabases: [] })).toEqual([]);
 });
 
-test("Watches: past its bound a watch is refused, and waits nowhere", () => {
+test("Watches: a watch past the limit is rejected, and not parked", () => {
   const handler = new Watches();
   for (let i = 0; i < WATCHES_PARKED_MAX; i++) {
     park(handler, watch(["a"]));

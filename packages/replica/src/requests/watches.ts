@@ -7,7 +7,7 @@ import { isWatchChange, type Outcome, type WatchOperation, type WrittenKey } fro
 import { WATCHES_PARKED_MAX } from "../limits.ts";
 import type { Request } from "./request.ts";
 
-/** What readers see changed, now that an entry has become visible to them. */
+/** The changes made by an entry that has become visible to readers. */
 export interface VisibleChanges {
   readonly writtenKeys: readonly WrittenKey[];
   readonly droppedDatabases: readonly string[];
@@ -26,7 +26,7 @@ export class Watches {
     return this.#parked.size;
   }
 
-  /** The watch waits from now on, or is refused: there are too many. */
+  /** Parks the watch, or rejects it if there are too many. */
   park(request: Request, operation: WatchOperation): void {
     if (this.#parked.size >= WATCHES_PARKED_MAX) {
       request.fail("resource_exhausted", `watch refused: ${this.#parked.size} watches wait at this datacenter already`);
@@ -59,7 +59,7 @@ export class Watches {
     }
   }
 
-  /** Takes out the watches of what an entry changed: each is to read again. */
+  /** Removes and returns the watches affected by an entry; each must read again. */
   takeTouched({ writtenKeys, droppedDatabases }: VisibleChanges): readonly Request[] {
     if (this.#parked.size === 0) {
       return [];
@@ -100,7 +100,7 @@ export class Watches {
   }
 }
 
-/** The watches of one database by the keys that they watch. */
+/** The watches of one database, indexed by key. */
 class KeyIndex {
   readonly #byKey = new Map<string, Set<Request>>();
 
@@ -131,7 +131,7 @@ class KeyIndex {
   }
 }
 
-/** Bytes as a string of equal char codes: a Map key. */
+/** Encodes bytes as a string with one char code per byte, for use as a Map key. */
 function textOf(key: Uint8Array): string {
   return String.fromCharCode(...key);
 }

@@ -114,7 +114,7 @@ test("nextInLine: the voter with the longest log comes first", () => {
   ).toEqual([B, C]);
 });
 
-test("nextInLine: another region comes after the own one, however much it has", () => {
+test("nextInLine: the local region comes before another, however long that one's log", () => {
   expect(
     order([
       [FAR, {}],
@@ -179,7 +179,7 @@ test("hand-over: it ends when another leader is known, not when the old one step
   expect(role.events).toEqual(['hand_over {"to":"us-east4-b","term":3}', 'handed_over {"to":"us-east4-b"}']);
 });
 
-test("hand-over: a voter that declines is not retried, the next one is tried, and then it ends", () => {
+test("hand-over: a voter that declines is not retried, the next one is tried, and then the transfer ends", () => {
   const role = new Leaving([
     [B, {}],
     [C, {}],
@@ -193,7 +193,7 @@ test("hand-over: a voter that declines is not retried, the next one is tried, an
   expect(role.events.at(-1)).toBe('hand_over_failed {"why":"nobody else can lead"}');
 });
 
-test("hand-over: while the configuration changes it waits, and tries again", () => {
+test("hand-over: waits during a configuration change, then retries", () => {
   const role = new Leaving([[B, {}]]);
   role.answer = { ok: false, reason: "change_in_flight" };
   expect(role.isOver()).toBe(false);

@@ -18,7 +18,7 @@ export interface HandOverOptions {
   readonly observer: Pick<ReplicaObserver, "event">;
 }
 
-/** What is asked of a role here. */
+/** The part of a role that a leadership transfer needs. */
 export type LeavingRole =
   | Pick<LearnerRole, "kind">
   | Pick<VoterRole, "kind" | "raftRole" | "leader" | "status" | "leave" | "transferLeadership">;
@@ -51,7 +51,7 @@ export class HandOver {
       return this.#failed("nobody took the lead in time");
     }
     if (role.raftRole === "candidate") {
-      return false; // elected or not, it will be known soon
+      return false; // the election's result will be known soon
     }
     if (role.raftRole !== "leader") {
       return this.#asked.size === 0 || this.#isTaken(role.leader);
@@ -64,7 +64,7 @@ export class HandOver {
     if (next === undefined) {
       return status.progress.size === 0 || this.#failed("nobody else can lead");
     }
-    // Refused while the configuration changes: it is tried again when that has ended.
+    // Rejected during a configuration change, and retried after it.
     if (role.transferLeadership(next, now).ok) {
       this.#asked.add(next);
       this.#options.observer.event("hand_over", { to: next, term: status.term });

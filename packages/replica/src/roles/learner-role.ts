@@ -1,5 +1,5 @@
-// A learner: pulls committed entries from a source, puts them on disk in order, and passes them on to its siblings.
-// Its log never needs truncation, since only committed entries of its own epoch's history reach it.
+// A learner: pulls committed entries from a source, persists them in order, and relays them to its siblings.
+// Its log never needs truncation, since it receives only committed entries of its own epoch's history.
 import {
   createInstantMs,
   createLogIndex,
@@ -65,9 +65,9 @@ export class LearnerRole implements CommittedLog {
   #asOfMs = createInstantMs(Number.NaN);
   #leader: DatacenterId | null = null;
   #term: Term;
-  /** The epoch that it takes part in. Another one makes it another role. */
+  /** The epoch that it participates in. Joining another epoch creates a new role. */
   readonly epoch: Epoch;
-  /** Of the last entry received. Invariant: no later than `epoch`. */
+  /** The epoch of the last entry received. Invariant: no later than `epoch`. */
   #receivedEpoch: Epoch;
 
   constructor(options: LearnerRoleOptions) {
@@ -94,7 +94,7 @@ export class LearnerRole implements CommittedLog {
     return this.#commitIndex;
   }
 
-  /** A relay passes entries on before its own flush: they are committed, so a crash here cannot take them back. */
+  /** A relay ships entries before its own flush: they are committed, so a crash here cannot undo them. */
   get shippableIndex(): LogIndex {
     return this.#receivedIndex;
   }
@@ -120,7 +120,7 @@ export class LearnerRole implements CommittedLog {
     return this.#follower.wakeAtMs;
   }
 
-  /** Complete only as far as everything known to be committed has been received; otherwise as of the oldest gap. */
+  /** NaN unless every entry known to be committed has been received. */
   asOfMs(_now: InstantMs): InstantMs {
     return this.#receivedIndex === this.#commitIndex ? this.#asOfMs : createInstantMs(Number.NaN);
   }
@@ -161,7 +161,7 @@ export class LearnerRole implements CommittedLog {
     this.#follower.refused(message, now);
   }
 
-  /** Part of a message of this source has arrived. */
+  /** Records a partial message from this source. */
   hear(source: DatacenterId, now: InstantMs): void {
     this.#follower.hear(source, now);
   }
@@ -196,7 +196,7 @@ export class LearnerRole implements CommittedLog {
       }, onDiskFailure);
   }
 
-  /** Takes in a completed disk write; called at the start of an iteration. */
+  /** Processes a completed disk write; called at the start of an iteration. */
   takePersisted(now: InstantMs): void {
     if (this.#writing?.done !== true) {
       return;
@@ -231,7 +231,7 @@ export class LearnerRole implements CommittedLog {
     };
   }
 
-  /** Takes the next entry; what is known already, or lies behind a gap, is left. */
+  /** Accepts the next entry; ignores duplicates and entries after a gap. */
   #take(entry: Entry, commitAtMs: InstantMs, now: InstantMs): void {
     if (entry.index !== this.#receivedIndex + 1) {
       return;

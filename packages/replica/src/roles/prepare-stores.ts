@@ -18,7 +18,7 @@ export const LOG_BEGINNING: LogBase = {
 };
 
 /**
- * Brings log and state to where they agree.
+ * Makes log and state consistent.
  * @throws KvorumError data_corrupt — the state is behind the log's first entry, and no peer provides a later one
  */
 export async function prepareStores(options: StateRepairOptions): Promise<void> {
@@ -32,7 +32,7 @@ export async function prepareStores(options: StateRepairOptions): Promise<void> 
   }
   const base = baseOf(state);
   if (log.termAt(base.index) !== base.term) {
-    // A snapshot was installed, and the log did not get to start after it.
+    // A snapshot was installed, but the log was not yet reset to its base.
     await log.reset(base, { hardState: hardStateAt(log.hardState, base.index) });
   }
 }
@@ -60,7 +60,7 @@ async function emptyState(state: StateStore): Promise<void> {
   }
 }
 
-/** The last entry that a state has applied, as what a log may start after. */
+/** A state's last applied entry, as a log base. */
 export function baseOf(state: StateStore): LogBase {
   const machine = state.read(createStateMachine);
   const { term, leaderTimeMs } = machine.lastEntry;

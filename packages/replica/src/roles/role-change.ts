@@ -39,7 +39,7 @@ export async function prepareLearner(stores: RoleChangeStores, former: FormerPos
   return branch;
 }
 
-/** What a replica has when it learns that its epoch is over. */
+/** A replica's position when it learns that its epoch has ended. */
 export interface FormerPosition {
   readonly lineage: Lineage;
   readonly commitIndex: LogIndex;
@@ -48,7 +48,7 @@ export interface FormerPosition {
 }
 
 export interface Rejoined {
-  /** What was quarantined; null when the log was part of the new lineage. */
+  /** The quarantined branch; null if the log was part of the new lineage. */
   readonly branch: Branch | null;
   /** The state was emptied with the log: entries of the branch had been applied. */
   readonly stateGivenUp: boolean;
@@ -93,7 +93,7 @@ function hardStateInEpoch(log: LogStore, epoch: Epoch, keptIndex: LogIndex): Har
   return log.lastIndex === 0 ? markedLost(hardState) : { ...hardState, commitIndex: keptIndex };
 }
 
-/** A promise of an epoch that has begun is kept by taking part in it. */
+/** Joining the promised epoch, or a later one, fulfills the promise. */
 function promisedAfter({ lineage: { promised } }: LogStore, epoch: Epoch): LogStore["lineage"]["promised"] {
   return promised !== null && promised.epoch > epoch ? promised : null;
 }
@@ -106,8 +106,8 @@ export interface EpochBeginning {
 }
 
 /**
- * The first entry of an epoch: the configuration that it begins with, written by the learner that claimed it after all that
- * the learner has. It is committed like any other, once a majority of the new voters holds it and one of them leads.
+ * Appends the first entry of an epoch, its initial configuration, to the end of the claimant's log. It commits like any
+ * other entry, once a majority of the new voters holds it and one of them is the leader.
  */
 export async function beginEpoch(
   { log, writes }: RoleChangeStores,
@@ -129,12 +129,12 @@ export async function beginEpoch(
   return { hardState, startIndex: entry.index };
 }
 
-/** The log starts over after a snapshot that the state store has taken in. */
+/** Resets the log to the base of a snapshot that the state store has installed. */
 export async function startLogAfter({ log, writes }: RoleChangeStores, base: LogBase): Promise<void> {
   await writes.reset(base, { hardState: hardStateAt(log.hardState, base.index) });
 }
 
-/** Sets aside what the log holds after the fork; null if that is nothing, or kept already: a crash may have come between. */
+/** Saves the entries after the fork as a branch; null if there are none, or they were already saved before a crash. */
 async function quarantine(
   { log, branches }: RoleChangeStores,
   forkIndex: LogIndex,
@@ -145,7 +145,7 @@ async function quarantine(
   const entries = entriesAfter(log, afterIndex);
   const last = entries.at(-1);
   const before = branches.list().filter((kept) => kept.epoch === lastEpoch && kept.forkIndex === forkIndex);
-  // Logs that have the same entry at an index have the same before it (Raft §5.3).
+  // Log matching: logs with the same entry at an index are identical before it (Raft §5.3).
   const isKept = (kept: Branch): boolean =>
     last !== undefined &&
     branches.entries(kept.id, last.index, 1)[0]?.term === last.term &&

@@ -33,7 +33,7 @@ import { beginEpoch, type FormerPosition, prepareLearner, rejoin, startLogAfter 
 import { VoterRole } from "./voter-role.ts";
 
 export type RoleChange =
-  /** A voter of its epoch has written to this learner as to another voter. */
+  /** A voter of the same epoch has sent this learner a message meant for a voter. */
   | { readonly kind: "vote" }
   /** The committed configuration no longer includes this voter. */
   | { readonly kind: "learn" }
@@ -68,13 +68,13 @@ export interface RolesOptions {
   readonly appliedIndex: () => number;
   /** The change was accepted: conflicting work must neither start nor continue. */
   readonly onWanted: (change: RoleChange) => void;
-  /** This replica is about to take part in a later epoch. */
+  /** This replica is about to join a later epoch. */
   readonly onEpochEnding: () => void;
-  /** The state is about to be replaced: what was opened on it must be closed. */
+  /** The state is about to be replaced: open handles on it must be closed. */
   readonly onStateLeaving: () => void;
   /** The state was replaced: reload it before anything is applied or read. */
   readonly onStateReplaced: () => void;
-  /** A checkpoint, a compaction or a snapshot's transfer is in flight: the state must not be replaced. */
+  /** A checkpoint, a compaction or a snapshot transfer is in flight: the state must not be replaced. */
   readonly isStateBusy: () => boolean;
   /** Called after the role has changed. */
   readonly onChanged: () => void;
@@ -123,7 +123,7 @@ export class Roles {
     return true;
   }
 
-  /** Begins the wanted change once nothing is being written. */
+  /** Starts the requested change once no write is in flight. */
   pursue(): void {
     const change = this.#wanted;
     const isQuiet = this.#role.isAtRest && this.#options.writes.isIdle && !this.#options.isStateBusy();
@@ -244,8 +244,9 @@ export class Roles {
   }
 
   /**
-   * A configuration of an epoch that is over names voters of that one: in a later epoch this replica takes entries and grants
-   * votes on it, but must not campaign, or the voters of the lost region would elect a leader of their own in it.
+   * The configuration of an ended epoch names that epoch's voters. In a later epoch this replica accepts entries and
+   * grants votes, but must not campaign on it, or the voters of the lost region would elect their own leader in the
+   * later epoch.
    */
   #voteless(): Configuration {
     const { self, membership } = this.#options;
@@ -263,8 +264,8 @@ export class Roles {
 }
 
 /**
- * Whether a replica that starts on these files is a voter: by the configuration that it has applied, or by one that its log
- * holds after that, committed or not; but not by one of an epoch before the one that it has joined.
+ * Whether a replica that starts on these files is a voter, according to its applied configuration or a later one in its
+ * log, committed or not. Configurations from before its current epoch do not count.
  */
 export function startsAsVoter({
   self,
@@ -272,7 +273,7 @@ export function startsAsVoter({
   log,
   appliedIndex,
 }: Pick<RolesOptions, "self" | "membership" | "log" | "appliedIndex">): boolean {
-  // A voter that has entries has a term: this one was a learner, perhaps one that had been a voter before its disk was lost.
+  // A voter with entries has a term, so this was a learner, though possibly a voter before it lost its disk.
   const wasLearner = log.hardState.term === 0 && log.lastIndex > 0;
   if (!membership.knowsItsEpoch || wasLearner) {
     return false;

@@ -39,10 +39,10 @@ import type { CommitReport, PeerTransport } from "../ports/peer-transport.ts";
 
 export interface VoterRoleOptions {
   readonly id: DatacenterId;
-  /** In force at the applied index. */
+  /** The configuration in effect at the applied index. */
   readonly configuration: Configuration;
   readonly epoch: Epoch;
-  /** As it is on disk. */
+  /** The persisted hard state. */
   readonly hardState: HardState;
   readonly timing: RaftTiming;
   readonly reads: RaftOptions["reads"];
@@ -61,11 +61,11 @@ export interface VoterRoleOptions {
   readonly onDiskFailure: (error: unknown) => void;
 }
 
-/** What an iteration of raft means for the rest of the replica. */
+/** The results of a Raft iteration for the rest of the replica. */
 export interface VoterIteration {
   readonly confirmed: readonly ConfirmedRead[];
   readonly abandoned: readonly number[];
-  /** The leader's log does not reach back far enough: the state is to be fetched from it. */
+  /** The leader has compacted the entries that this voter needs: fetch a snapshot from it. */
   readonly snapshotFrom: DatacenterId | null;
 }
 
@@ -81,9 +81,9 @@ export class VoterRole implements CommittedLog {
   #writesPending = 0;
   #committedBefore: LogIndex;
   #leaderHeardAtMs: InstantMs;
-  /** The leader's latest report of its commit index, and as of when. */
+  /** The leader's latest reported commit index, and the time as of which it is complete. */
   #complete = { commitIndex: createLogIndex(0), asOfMs: createInstantMs(Number.NaN) };
-  /** The commit index when this voter last did not lead: it reports the commit times of later entries. */
+  /** The commit index when this voter was last not the leader: it reports the commit times of later entries. */
   #ledFromIndex: LogIndex;
   /** Per follower, the last index whose commit time was sent. */
   readonly #reportedIndexes = new Map<DatacenterId, LogIndex>();
@@ -120,12 +120,12 @@ export class VoterRole implements CommittedLog {
     return this.#options.epoch;
   }
 
-  /** Whether nothing is being written. */
+  /** Whether no write is in flight. */
   get isAtRest(): boolean {
     return this.#writesPending === 0;
   }
 
-  /** Whether a snapshot would bring this log forward; ask right before it is installed. */
+  /** Whether a snapshot would advance this log; check immediately before installing it. */
   acceptsSnapshot(base: LogBase): boolean {
     return this.#raft.acceptsSnapshot(base);
   }
@@ -159,7 +159,7 @@ export class VoterRole implements CommittedLog {
     return this.status.lastIndex;
   }
 
-  /** Of the last entry. */
+  /** The leader time of the last entry. */
   get leaderTimeMs(): WallMs {
     return this.#raft.leaderTimeMs;
   }
@@ -186,7 +186,7 @@ export class VoterRole implements CommittedLog {
     this.#raft.step(message, now);
   }
 
-  /** Part of a message of this voter has arrived. */
+  /** Records a partial message from this voter. */
   hear(from: DatacenterId, now: InstantMs): void {
     if (from === this.leader) {
       this.#leaderHeardAtMs = now;
@@ -194,14 +194,17 @@ export class VoterRole implements CommittedLog {
     }
   }
 
-  /** How far the followers that answer this leader are; empty elsewhere. */
+  /** The log positions of this leader's responsive followers; empty if not the leader. */
   get followerIndexes(): readonly LogIndex[] {
     return [...this.status.progress.values()].flatMap(({ recentlyActive, matchIndex }) =>
       recentlyActive ? [matchIndex] : [],
     );
   }
 
-  /** Whether the committed configuration does not name this voter, and no leader has written to it for long: it is a learner. */
+  /**
+   * Whether this voter should become a learner: the committed configuration excludes it, and no leader has contacted it
+   * for a long time.
+   */
   isLeftBehind(now: InstantMs): boolean {
     const { configuration, configurationIndex, commitIndex } = this.status;
     const isSettled = !isJoint(configuration) && configurationIndex <= commitIndex;
@@ -261,20 +264,23 @@ export class VoterRole implements CommittedLog {
     this.#raft.leave(now);
   }
 
-  /** The state was replaced by a snapshot and the log store starts after it. Precondition: not writing. */
+  /**
+   * Called when a snapshot has replaced the state and the log was reset to its base. Precondition: no write in flight.
+   */
   snapshotInstalled(base: LogBase, configuration: Configuration, now: InstantMs): void {
     this.#raft.snapshotInstalled(base, configuration, now);
     this.#committedBefore = this.commitIndex;
     this.#options.rpo.begin(this.#options.log);
   }
 
-  /** Throws when an invariant of raft is broken; for simulators, after every step. */
+  /** Throws if a Raft invariant is violated; for simulators, after every step. */
   assertInvariants(): void {
     this.#raft.assertInvariants();
   }
 
   /**
-   * Datacenters that hold a committed entry on disk: counted by the leader; elsewhere the majority that a commit proves.
+   * How many datacenters hold a committed entry on disk: counted at the leader; elsewhere the majority that a commit
+   * implies.
    */
   datacentersDurable(index: LogIndex): number {
     return this.isLeader
@@ -326,7 +332,7 @@ export class VoterRole implements CommittedLog {
       }, onDiskFailure);
   }
 
-  /** Takes in completed disk writes; called at the start of an iteration. */
+  /** Processes completed disk writes; called at the start of an iteration. */
   takePersisted(now: InstantMs): void {
     for (const request of this.#persisted.splice(0)) {
       this.#writesPending -= 1;
@@ -338,7 +344,7 @@ export class VoterRole implements CommittedLog {
     }
   }
 
-  /** The leader fixes the commit time of what has just become durable in two datacenters. */
+  /** The leader records the commit time of entries that have just become durable in two datacenters. */
   #recordCommits(now: InstantMs): void {
     const firstIndex = createLogIndex(this.#committedBefore + 1);
     const { commitIndex } = this;
@@ -360,7 +366,7 @@ export class VoterRole implements CommittedLog {
     }
   }
 
-  /** Commit times travel with the leader's next message to each follower. */
+  /** Commit times are piggybacked on the leader's next message to each follower. */
   #takeCommitReport({ kind, to }: RaftMessage, now: InstantMs): CommitReport | null {
     if (!this.isLeader || (kind !== "append" && kind !== "heartbeat" && kind !== "timeout_now")) {
       return null;

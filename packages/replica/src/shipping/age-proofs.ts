@@ -32,7 +32,7 @@ export class AgeProofs {
     this.#learned.answered(answer);
   }
 
-  /** The role or the state has changed: earlier proofs were of another one. */
+  /** Called when the role or the state has changed, which invalidates earlier proofs. */
   reset(): void {
     this.#learned.reset();
   }

@@ -26,7 +26,7 @@ interface Opening {
   readonly kind: "opening";
   readonly source: DatacenterId;
   readonly manifest: SnapshotManifest;
-  /** Set once the store has made space. */
+  /** Set once the store has opened the staging state. */
   install: StateInstall | null;
 }
 
@@ -61,7 +61,7 @@ export class CatchUp {
       : createInstantMs(Number.POSITIVE_INFINITY);
   }
 
-  /** Asks a leader whose log does not reach back far enough for its state; at most once in a while. */
+  /** Requests a snapshot from a leader that has compacted the needed entries. Rate-limited. */
   ask(source: DatacenterId, now: InstantMs): void {
     if (!this.isBusy && !this.#options.capacity.isFull && now - this.#askedAtMs >= SNAPSHOT_ASK_INTERVAL_MS) {
       this.#askedAtMs = now;
@@ -70,7 +70,7 @@ export class CatchUp {
     }
   }
 
-  /** Begins to take a snapshot that was offered, if it is ahead of the state; precondition: it was asked for. */
+  /** Starts fetching an offered snapshot if it is ahead of the state. Precondition: it was requested. */
   offered(
     source: DatacenterId,
     { manifest }: Extract<ShipLaneMessage, { kind: "snapshot_offer" }>,
@@ -99,7 +99,7 @@ export class CatchUp {
     }
   }
 
-  /** Part of a message of this source has arrived. */
+  /** Records a partial message from this source. */
   hear(from: DatacenterId, now: InstantMs): void {
     if (this.#progress.kind === "fetching" && this.#progress.transfer.source === from) {
       this.#progress.transfer.hear(now);

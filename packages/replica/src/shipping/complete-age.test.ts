@@ -19,7 +19,7 @@ function asking(...askedAtMs: readonly number[]): CompleteAge {
   return age;
 }
 
-test("CompleteAge: nothing is proven before an answer was applied", () => {
+test("CompleteAge: nothing is proven before a response's commit index is applied", () => {
   const age = asking(100);
   expect(age.provenAsOfMs(at(5))).toBeNaN();
   age.answered(answer(100, 20, 7));
@@ -38,7 +38,7 @@ test("CompleteAge: the proven instant follows the applied index, and never decre
   expect([9, 10, 25, 30, 31].map((index) => age.provenAsOfMs(at(index)))).toEqual([Number.NaN, 100, 200, 300, 300]);
 });
 
-test("CompleteAge: a later proof about a lower index makes the earlier one worthless", () => {
+test("CompleteAge: a later proof at a lower index supersedes the earlier one", () => {
   const age = asking(100, 200);
   age.answered(answer(100, 0, 50));
   age.answered(answer(200, 0, 40));
@@ -55,14 +55,14 @@ test("CompleteAge: an echo from before a restart proves nothing, nor does a sour
   expect(age.provenAsOfMs(at(1))).toBeNaN();
 });
 
-test("CompleteAge: what another clock measured counts for more by the drift", () => {
+test("CompleteAge: a duration measured by another clock is scaled up by the drift", () => {
   const age = new CompleteAge({ clockDriftShareMax: 0.05 });
   age.asked(ms(1000));
   age.answered(answer(1000, 100, 1));
   expect(age.provenAsOfMs(at(1))).toBe(895);
 });
 
-test("CompleteAge: a learner far behind keeps its oldest proofs, so that it gets to know its age while it catches up", () => {
+test("CompleteAge: a lagging learner keeps its oldest proofs, so that it learns its age while it catches up", () => {
   const age = asking(0, 10_000);
   for (let i = 1; i <= AGE_PROOFS_PENDING_MAX + 50; i++) {
     age.answered(answer(i, 0, 10 * i));
@@ -71,7 +71,7 @@ test("CompleteAge: a learner far behind keeps its oldest proofs, so that it gets
   expect(age.provenAsOfMs(at(10_000_000))).toBe(AGE_PROOFS_PENDING_MAX);
 });
 
-test("CompleteAge: after a reset nothing is proven, and old echoes are void", () => {
+test("CompleteAge: after a reset nothing is proven, and old echoes are invalid", () => {
   const age = asking(100);
   age.answered(answer(100, 0, 1));
   age.reset();
@@ -79,7 +79,7 @@ test("CompleteAge: after a reset nothing is proven, and old echoes are void", ()
   expect(age.provenAsOfMs(at(1))).toBeNaN();
 });
 
-test("AskedEcho: gives back the latest stamp and how old the source's knowledge was when it came", () => {
+test("AskedEcho: returns the latest timestamp and the age of the source's knowledge on its receipt", () => {
   const echo = new AskedEcho();
   expect(echo.answer(ms(5))).toEqual({ echoMs: Number.NaN, completeAgeMs: Number.NaN });
   echo.received(ms(7000), ms(100));
@@ -91,11 +91,11 @@ test("AskedEcho: gives back the latest stamp and how old the source's knowledge 
 
 interface Round {
   readonly isConfirmed: boolean;
-  /** On the way from the learner to the relay, from there to the leader, back, and back to the learner. */
+  /** One-way delays: learner to relay, relay to leader, leader to relay, relay to learner. */
   readonly delaysMs: readonly [number, number, number, number];
 }
 
-/** Clocks that are off by any offset and run up to 2 % fast or slow. */
+/** Clocks with arbitrary offsets that run up to 2 % fast or slow. */
 const clock = fc
   .record({ offset: fc.integer({ min: -1e6, max: 1e6 }), drift: fc.double({ min: -0.02, max: 0.02, noNaN: true }) })
   .map(
@@ -103,7 +103,7 @@ const clock = fc
       (realMs: number) =>
         ms(offset + realMs * (1 + drift)),
   );
-/** Sums of instants up to 1e6 ms and of some delays, in doubles. */
+/** Rounding tolerance for floating-point sums of a few delays and instants up to 1e6 ms. */
 const ROUNDING_MS = 1e-6;
 const delayMs = fc.double({ min: 0, max: 500, noNaN: true });
 const round: fc.Arbitrary<Round> = fc.record({
@@ -119,8 +119,8 @@ test("CompleteAge: over any delays, offsets and allowed drifts, and over a relay
       const [relay, learner] = [new CompleteAge(options), new CompleteAge(options)];
       const [leaderEcho, relayEcho] = [new AskedEcho(), new AskedEcho()];
       let realMs = 0;
-      // A commit is acknowledged in every ms of real time, index n at n ms. The leader knows those until it was confirmed
-      // last: others may have been acknowledged behind its back.
+      // One commit is acknowledged per ms of real time, index n at n ms. The leader knows those up to its last
+      // leadership confirmation: later ones may have been acknowledged without its knowledge.
       let confirmed = { commitIndex: at(0), asOfMs: leaderAt(0) };
       for (const { isConfirmed, delaysMs } of rounds) {
         confirmed = isConfirmed ? { commitIndex: at(Math.floor(realMs)), asOfMs: leaderAt(realMs) } : confirmed;

@@ -23,18 +23,18 @@ interface Proof {
 }
 
 export interface CompleteAgeOptions {
-  /** By what share the rates of two clocks may differ: 0.01 means that 100 ms of one are 99 to 101 ms of the other. */
+  /** The maximum relative drift between two clocks: 0.01 means that 100 ms on one are 99 to 101 ms on the other. */
   readonly clockDriftShareMax: number;
 }
 
-/** The learner's side. All instants are of its own clock. */
+/** The learner's side. All instants are on the local clock. */
 export class CompleteAge {
   readonly #options: CompleteAgeOptions;
   #askedFirstAtMs = UNKNOWN;
   #askedLastAtMs = UNKNOWN;
   /** Ascending in both fields. Bounded by AGE_PROOFS_PENDING_MAX. */
   #pending: Proof[] = [];
-  /** The newest proof whose index was applied, and the newest of all. */
+  /** The latest proof whose index is applied, and the latest overall. */
   #appliedAsOfMs = UNKNOWN;
   #newestAsOfMs = UNKNOWN;
 
@@ -48,7 +48,7 @@ export class CompleteAge {
     this.#askedLastAtMs = now;
   }
 
-  /** A source answered. Sources may change at any time: a proof does not depend on whose it is. */
+  /** Records a source's response. Sources may change at any time: a proof is valid regardless of its source. */
   answered({ echoMs, completeAgeMs, commitIndex }: AgeAnswer): void {
     const isOwn = echoMs >= this.#askedFirstAtMs && echoMs <= this.#askedLastAtMs;
     if (!isOwn || !(completeAgeMs >= 0)) {
@@ -59,7 +59,7 @@ export class CompleteAge {
       return;
     }
     this.#newestAsOfMs = asOfMs;
-    // A later proof about a lower index makes earlier ones about higher indexes worthless.
+    // A later proof at a lower index supersedes earlier ones at higher indexes.
     while ((this.#pending.at(-1)?.index ?? 0) >= commitIndex && this.#pending.length > 0) {
       this.#pending.pop();
     }
@@ -69,8 +69,8 @@ export class CompleteAge {
   }
 
   /**
-   * The state that contains everything up to `appliedIndex` contains every commit that was acknowledged before this instant;
-   * NaN when nothing is proven yet. Never goes back.
+   * The state at `appliedIndex` contains every commit acknowledged before this instant; NaN if nothing is proven yet.
+   * Never decreases.
    */
   provenAsOfMs(appliedIndex: LogIndex): InstantMs {
     while (this.#pending[0] !== undefined && this.#pending[0].index <= appliedIndex) {
@@ -81,14 +81,14 @@ export class CompleteAge {
   }
 
   /**
-   * Every commit that was acknowledged before this instant is at or below `commitIndex`, applied or not: what this learner may
-   * tell its siblings together with that index. NaN when nothing is proven of it.
+   * Every commit acknowledged before this instant is at or below `commitIndex`, applied or not. This learner may report
+   * it to its siblings with that index. NaN if there is no proof for the index.
    */
   knownAsOfMs(commitIndex: LogIndex): InstantMs {
     return this.#pending.findLast((proof) => proof.index <= commitIndex)?.asOfMs ?? this.#appliedAsOfMs;
   }
 
-  /** A new epoch began, or the log was replaced: what was proven of the old one does not hold in it. */
+  /** Called when a new epoch begins or the log is replaced, which invalidates all proofs. */
   reset(): void {
     this.#pending = [];
     this.#askedFirstAtMs = UNKNOWN;
@@ -98,21 +98,21 @@ export class CompleteAge {
   }
 }
 
-/** The source's side of one subscription. Its instants are of the source's clock, but for the stamp, which is the learner's. */
+/** The source's side of one subscription. Instants are on the source's clock, except for the learner's timestamp. */
 export class AskedEcho {
   #askedAtMs = UNKNOWN;
   #receivedAtMs = UNKNOWN;
 
-  /** A stamped message came in. */
+  /** Records the receipt of a timestamped message. */
   received(askedAtMs: InstantMs, now: InstantMs): void {
     this.#askedAtMs = askedAtMs;
     this.#receivedAtMs = now;
   }
 
   /**
-   * What goes into the next ship_entries.
-   * @param asOfMs every commit that was acknowledged before it is at or below the commit index of that message: the instant at
-   * which the leader sent the round that confirmed it last; elsewhere the own proof; NaN when unknown
+   * The age fields for the next ship_entries.
+   * @param asOfMs every commit acknowledged before it is at or below that message's commit index. At the leader, the
+   * send time of its last confirmed heartbeat round; elsewhere the local proof; NaN if unknown
    */
   answer(asOfMs: InstantMs): Omit<AgeAnswer, "commitIndex"> {
     return { echoMs: this.#askedAtMs, completeAgeMs: Math.max(0, this.#receivedAtMs - asOfMs) };

@@ -12,7 +12,7 @@ const LA = parseDatacenterId("asia-a");
 const LB = parseDatacenterId("asia-b");
 const VOTERS = [VA, VB, VC];
 
-/** The digest at an index in the one right history, and in a wrong one. */
+/** The digest at an index in the correct history, and in a diverged one. */
 function right(index: number) {
   return { index: createLogIndex(index), digest: `a${index}`.padEnd(8, "0") };
 }
@@ -28,7 +28,7 @@ function watchAt(self: DatacenterId, lastIndex: number): DigestWatch {
   return watch;
 }
 
-test("DigestWatch: equal statements, also of different moments, agree", () => {
+test("DigestWatch: equal digests agree, even if reported at different times", () => {
   const watch = watchAt(VA, 10);
   watch.stated(VB, right(7), NOW);
   watch.stated(VC, right(10), NOW);
@@ -74,7 +74,7 @@ test("DigestWatch: a learner that a voter contradicts has diverged unless anothe
   expect(watch.verdict(VOTERS, AFTER_GRACE)).toMatchObject({ kind: "diverged", index: 10 });
 });
 
-test("DigestWatch: a sibling's mismatch is a suspicion that a voter resolves", () => {
+test("DigestWatch: a sibling's mismatch makes a replica suspect until a voter resolves it", () => {
   const contradicted = () => {
     const watch = watchAt(LA, 10);
     watch.stated(LB, wrong(8), NOW);
@@ -89,7 +89,7 @@ test("DigestWatch: a sibling's mismatch is a suspicion that a voter resolves", (
   expect(refuted.verdict(VOTERS, addMs(AFTER_GRACE, DIGEST_GRACE_MS))).toMatchObject({ kind: "diverged", index: 8 });
 });
 
-test("DigestWatch: a statement ahead of apply is compared when apply gets there; a few are kept", () => {
+test("DigestWatch: a digest ahead of apply is compared once its index is applied; only a few are kept", () => {
   const watch = watchAt(LA, 10);
   for (let index = 12; index < 12 + DIGEST_STATEMENTS_AHEAD_MAX; index++) {
     watch.stated(VA, right(index), NOW);
@@ -108,7 +108,7 @@ test("DigestWatch: a statement ahead of apply is compared when apply gets there;
   expect(watch.verdict([VA], AFTER_GRACE)).toEqual({ kind: "agrees" });
 });
 
-test("DigestWatch: an index that is forgotten here is not compared", () => {
+test("DigestWatch: a locally evicted index is not compared", () => {
   const watch = watchAt(VA, DIGESTS_KEPT + 5);
   watch.stated(VB, wrong(5), NOW);
   expect(watch.verdict(VOTERS, AFTER_GRACE)).toEqual({ kind: "agrees" });

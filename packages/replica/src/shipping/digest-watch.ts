@@ -9,7 +9,7 @@ import { addMs, createInstantMs, createLogIndex, type DatacenterId, type Instant
 import { DIGEST_GRACE_MS, DIGEST_STATEMENTS_AHEAD_MAX, DIGESTS_KEPT } from "../limits.ts";
 import type { DigestStatement } from "../ports/peer-transport.ts";
 
-/** A peer's digest at the first index at which it was seen to differ from this replica's; they may have parted before. */
+/** A peer's digest at the first index with an observed mismatch; the states may have diverged earlier. */
 export interface Contradiction {
   readonly datacenter: DatacenterId;
   readonly index: LogIndex;
@@ -21,7 +21,7 @@ export interface Contradiction {
 interface Difference {
   readonly index: LogIndex;
   readonly own: string;
-  /** Voters or not, the earliest first. */
+  /** Both voters and learners, earliest first. */
   readonly others: readonly Contradiction[];
 }
 
@@ -30,7 +30,7 @@ export type DigestVerdict =
   | { readonly kind: "agrees" }
   /** Contradicted, and the deciding voters may still report. */
   | { readonly kind: "pending" }
-  /** Contradicted, and the voters that spoke do not decide it. A learner asks those that it has not heard. */
+  /** Contradicted, and the voters that reported are inconclusive. A learner queries those that have not reported. */
   | ({ readonly kind: "suspect" } & Difference)
   /** Contradicted by more voters than agree: this replica must stop serving. */
   | ({ readonly kind: "diverged" } & Difference);
@@ -46,20 +46,20 @@ type Vote = "agreeing" | "contradicting" | "silent";
 
 export interface DigestWatchOptions {
   readonly self: DatacenterId;
-  /** The state when the watch begins; null for a state to which nothing was applied. */
+  /** The initial digest; null if nothing was applied. */
   readonly applied: DigestStatement | null;
 }
 
 export class DigestWatch {
   readonly #self: DatacenterId;
-  /** Ring by index of what was applied here. */
+  /** Ring buffer of the locally applied entries, by index. */
   readonly #indexes = new Float64Array(DIGESTS_KEPT);
   readonly #digests: string[] = new Array(DIGESTS_KEPT).fill("");
   readonly #peers = new Map<DatacenterId, Peer>();
   #newest: DigestStatement | null = null;
   /** Whether any peer has disagreed since the state was replaced: a fast path for most iterations. */
   #isContradicted = false;
-  /** When the newest contradiction came up; meaningless while there is none. */
+  /** When the latest contradiction was detected; meaningless while there is none. */
   #contradictedAtMs: InstantMs = createInstantMs(0);
 
   constructor({ self, applied }: DigestWatchOptions) {
@@ -72,7 +72,7 @@ export class DigestWatch {
     return this.#newest;
   }
 
-  /** An entry was applied here. In the order of the log. */
+  /** Records the digest of a locally applied entry. Call in log order. */
   applied(statement: DigestStatement, now: InstantMs): void {
     this.#remember(statement);
     for (const peer of this.#peers.values()) {
@@ -153,7 +153,8 @@ export class DigestWatch {
     if (own === undefined || (peer.compared !== null && peer.compared.index > index)) {
       return;
     }
-    // The first index of a contradiction stays, unless the peer agrees again: then its state was replaced.
+    // The first index of a contradiction is kept, unless the peer agrees again, which means that its state was
+    // replaced.
     const contradicts = peer.compared !== null && peer.compared.own !== peer.compared.other;
     if (own !== other && !contradicts) {
       this.#isContradicted = true;

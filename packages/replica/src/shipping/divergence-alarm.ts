@@ -1,5 +1,5 @@
 // The divergence alarm. Voters broadcast their digests, and a replica that a majority of them contradicts raises the
-// alarm permanently. Learners also hear from all voters, since their source may have diverged in the same way.
+// alarm permanently. Learners also receive all voters' digests, since their source may have diverged in the same way.
 import { type DatacenterId, type InstantMs, mustExist } from "@kvorum/base";
 import type { Membership } from "../cluster/membership.ts";
 import type { ReplicaObserver } from "../observer.ts";
@@ -11,7 +11,7 @@ export interface DivergenceAlarmOptions {
   readonly self: DatacenterId;
   readonly membership: Membership;
   readonly observer: ReplicaObserver;
-  /** The state at the start; null when nothing was applied. */
+  /** The initial digest; null if nothing was applied. */
   readonly applied: DigestStatement | null;
 }
 
@@ -25,7 +25,7 @@ export class DivergenceAlarm {
     this.#watch = new DigestWatch(options);
   }
 
-  /** Set once the state was found to differ; it cannot be trusted any more. */
+  /** Set once divergence is detected; the state can no longer be trusted. */
   get divergence(): Divergence | null {
     return this.#divergence;
   }
@@ -35,7 +35,7 @@ export class DivergenceAlarm {
     return this.#watch.newest;
   }
 
-  /** In a sentence; precondition: it has diverged. */
+  /** A one-sentence description. Precondition: the replica has diverged. */
   get description(): string {
     const { index, own, others, datacenter } = mustExist(this.#divergence ?? undefined, "a divergence");
     return `the state of ${this.#options.self} differs from that of ${datacenter} at index ${index}: ${own} against ${others}`;

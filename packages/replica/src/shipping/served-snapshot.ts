@@ -1,12 +1,12 @@
-// One snapshot at its source: cut into chunks as they are pulled. Only where each chunk begins is remembered, so that one can
-// be served again without the snapshot being in memory.
+// One snapshot at its source, split into chunks as they are pulled. Only each chunk's start is kept, so that a chunk
+// can be resent without holding the snapshot in memory.
 import { mustExist } from "@kvorum/base";
 import { SNAPSHOT_WINDOW_CHUNKS } from "../limits.ts";
 import type { SnapshotChunk, SnapshotManifest } from "../ports/peer-transport.ts";
 import type { StateRow, StateSnapshot } from "../ports/state-store.ts";
 import { CHAIN_START, chainChecksum, checksumOfRows } from "../pulling/snapshot-checksum.ts";
 
-/** Where a chunk begins: after which row, and with which chain. */
+/** The start of a chunk: the preceding row, and the chained checksum so far. */
 interface ChunkStart {
   readonly after: Pick<StateRow, "table" | "key"> | null;
   readonly chainedChecksum: number;
@@ -14,15 +14,15 @@ interface ChunkStart {
 
 export interface ServedSnapshotOptions {
   readonly manifest: SnapshotManifest;
-  /** Closed with this one. */
+  /** Closed together with this object. */
   readonly state: StateSnapshot;
-  /** Rows in one chunk, in bytes, about. */
+  /** The approximate size of a chunk's rows, in bytes. */
   readonly chunkBytes: number;
 }
 
 export class ServedSnapshot {
   readonly #options: ServedSnapshotOptions;
-  /** Of every chunk read so far, and of the one after them unless there is none. */
+  /** The start of every chunk read so far, and of the next one, if any. */
   readonly #starts: ChunkStart[] = [{ after: null, chainedChecksum: CHAIN_START }];
 
   constructor(options: ServedSnapshotOptions) {
@@ -33,7 +33,7 @@ export class ServedSnapshot {
     return this.#options.manifest;
   }
 
-  /** A chunk, the same rows each time; undefined past the last one, or further ahead than a window reaches. */
+  /** Reads a chunk, with the same rows each time; undefined past the last chunk, or more than a window ahead. */
   chunk(chunk: number): SnapshotChunk | undefined {
     if (chunk >= this.#starts.length + SNAPSHOT_WINDOW_CHUNKS) {
       return undefined;

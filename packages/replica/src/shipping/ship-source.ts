@@ -1,4 +1,4 @@
-// The sending end of log shipping: pushes committed entries to the learners that pulled, each within its own window.
+// The sending side of log shipping: pushes committed entries to subscribed learners, each within its own window.
 import { addMs, createLogIndex, type DatacenterId, type Epoch, type InstantMs, type LogIndex } from "@kvorum/base";
 import {
   SHIP_BATCH_BYTES_MAX,
@@ -41,10 +41,13 @@ type LearnerMessage = Pull | Extract<ShipLaneMessage, { kind: "ship_credit" | "s
 export type PullVerdict =
   | { readonly kind: "serve" }
   | { readonly kind: "refuse" }
-  /** It is in an earlier epoch, or its log has left the lineage. `isPart`: its whole log is part of the lineage. */
+  /**
+   * It is in an earlier epoch, or its log has diverged from the lineage. `isPart`: its whole log is part of the
+   * lineage.
+   */
   | { readonly kind: "elsewhere"; readonly lineage: Lineage; readonly isPart: boolean };
 
-/** The source as it is at this moment. */
+/** The source's current state. */
 export interface SourceState {
   readonly log: CommittedLog & { readonly isLeader: boolean };
   /** First entry still present. */
@@ -60,13 +63,13 @@ export interface ShipSourceOptions {
   readonly transport: PeerTransport;
   readonly commitTimes: CommitTimes;
   readonly verify: (learner: DatacenterId, pull: Pull) => PullVerdict;
-  /** A learner needs entries that are gone: it is given the state instead. */
+  /** Offers a snapshot to a learner that needs compacted entries. */
   readonly offerSnapshot: (learner: DatacenterId, subscription: number) => void;
 }
 
 export class ShipSource {
   readonly #options: ShipSourceOptions;
-  /** One per learner, its newest. Bounded by SHIP_SUBSCRIPTIONS_MAX. */
+  /** The latest subscription of each learner. Bounded by SHIP_SUBSCRIPTIONS_MAX. */
   readonly #subscriptions = new Map<DatacenterId, Subscription>();
 
   constructor(options: ShipSourceOptions) {
@@ -96,7 +99,7 @@ export class ShipSource {
     return atMs;
   }
 
-  /** How far the learners that are being served have it on disk. */
+  /** The durable indexes of the subscribed learners. */
   get durableIndexes(): readonly LogIndex[] {
     return [...this.#subscriptions.values()].map((subscription) => subscription.durableIndex);
   }

@@ -43,7 +43,7 @@ function pull(snapshotId: number, chunk: number) {
   return { kind: "snapshot_pull", snapshotId, chunk } as const;
 }
 
-test("SnapshotSource: receivers share a snapshot that suits both, and offers are idempotent", () => {
+test("SnapshotSource: receivers share a snapshot that both can use, and offers are idempotent", () => {
   const { sent, state, source } = sourceOf(3);
   source.offer(A, offerAt(10, 5), NOW);
   source.offer(A, offerAt(11, 5), NOW);
@@ -55,7 +55,7 @@ test("SnapshotSource: receivers share a snapshot that suits both, and offers are
   expect(source.baseIndexes).toEqual([10]);
 });
 
-test("SnapshotSource: one whose log has been compacted past an open snapshot gets a new one", () => {
+test("SnapshotSource: opens a new snapshot if the log has been compacted past the open one", () => {
   const { sent, state, source } = sourceOf(3);
   source.offer(A, offerAt(10, 5), NOW);
   source.offer(B, offerAt(30, 20), NOW);
@@ -63,7 +63,7 @@ test("SnapshotSource: one whose log has been compacted past an open snapshot get
   expect(state.open).toBe(2);
 });
 
-test("SnapshotSource: past its bound of open snapshots it refuses, until one was idle for long", () => {
+test("SnapshotSource: at its limit of open snapshots it rejects requests, until one times out idle", () => {
   const { sent, state, source } = sourceOf(3);
   for (let i = 0; i <= SNAPSHOTS_OPEN_MAX; i++) {
     source.offer(A, offerAt(10 * i, 10 * i), NOW);
@@ -85,7 +85,7 @@ test("SnapshotSource: a snapshot that is pulled from stays open", () => {
   expect(state.open).toBe(1);
 });
 
-test("SnapshotSource: a chunk is the same each time, even after later ones, and of the moment of the offer", () => {
+test("SnapshotSource: a chunk is the same each time, even after later ones, and reflects the state at the offer", () => {
   const { sent, state, source } = sourceOf(6);
   source.offer(A, offerAt(10, 10), NOW);
   const snapshotId = sent.takeKind("snapshot_offer")[0]?.manifest.snapshotId ?? -1;
@@ -134,7 +134,7 @@ test("SnapshotSource: chunks per iteration are limited, and duplicate pending pu
   expect(source.hasWork).toBe(false);
 });
 
-test("SnapshotSource: after its snapshots were closed a receiver is told to start over", () => {
+test("SnapshotSource: after its snapshots are closed, a receiver must start over", () => {
   const { sent, state, source } = sourceOf(3);
   source.offer(A, offerAt(10, 10), NOW);
   const snapshotId = sent.takeKind("snapshot_offer")[0]?.manifest.snapshotId ?? -1;

@@ -1,5 +1,5 @@
-// The sending end of snapshot transfer: offers the applied state to learners whose entries were compacted away, and serves
-// its chunks as they are pulled. Chunks are sent in the order of their pulls, which receivers rely on to see a loss.
+// The sending side of snapshot transfer: offers the applied state to learners that need compacted entries, and serves
+// its chunks as they are pulled. Chunks are sent in pull order, which receivers rely on to detect loss.
 import type { DatacenterId, InstantMs, LogIndex } from "@kvorum/base";
 import type { LogBase } from "@kvorum/raft";
 import {
@@ -16,19 +16,22 @@ import { ServedSnapshot } from "./served-snapshot.ts";
 export interface SnapshotSourceOptions {
   readonly transport: Pick<PeerTransport, "send">;
   readonly state: Pick<StateStore, "openSnapshot">;
-  /** Rows in one chunk, in bytes, about. SNAPSHOT_CHUNK_BYTES, or less to see small states travel in several. */
+  /**
+   * The approximate size of a chunk's rows, in bytes. SNAPSHOT_CHUNK_BYTES, or less to split small states into several
+   * chunks.
+   */
   readonly chunkBytes: number;
   readonly now: InstantMs;
 }
 
 export interface SnapshotOffer {
-  /** Of the learner's subscription, which the offer answers. */
+  /** The id of the learner's subscription that the offer responds to. */
   readonly subscription: number;
-  /** The applied position at this moment: what a snapshot opened now contains. */
+  /** The current applied position: the base of a snapshot opened now. */
   readonly base: LogBase;
   /** An already open snapshot is reused if its base is at least this: the learner can resume from it. */
   readonly baseIndexMin: LogIndex;
-  /** Rows of the state, about. */
+  /** The estimated row count of the state. */
   readonly rowsTotal: number;
 }
 
@@ -45,7 +48,7 @@ interface Pull {
 
 export class SnapshotSource {
   readonly #options: SnapshotSourceOptions;
-  /** In the order in which they were opened. Bounded by SNAPSHOTS_OPEN_MAX. */
+  /** In opening order. Bounded by SNAPSHOTS_OPEN_MAX. */
   readonly #open = new Map<number, OpenSnapshot>();
   /** Bounded by SNAPSHOT_PULLS_QUEUED_MAX. */
   #pulls: Pull[] = [];
@@ -62,7 +65,9 @@ export class SnapshotSource {
     return this.#pulls.length > 0;
   }
 
-  /** The indexes that receivers of open snapshots will want entries after: compaction should spare those. */
+  /**
+   * The base indexes of open snapshots: receivers will need the entries after them, so compaction should retain those.
+   */
   get baseIndexes(): readonly LogIndex[] {
     return [...this.#open.values()].map(({ served }) => served.manifest.base.index);
   }
@@ -85,7 +90,7 @@ export class SnapshotSource {
     this.#options.transport.send(learner, { kind: "snapshot_offer", subscription, manifest });
   }
 
-  /** Takes a pull; `pump` answers it. */
+  /** Queues a pull; `pump` responds to it. */
   receive(
     learner: DatacenterId,
     { snapshotId, chunk }: Extract<ShipLaneMessage, { kind: "snapshot_pull" }>,
@@ -126,7 +131,9 @@ export class SnapshotSource {
     return due.length;
   }
 
-  /** Closes every snapshot: before the state is replaced or the store is closed. Receivers learn it at their next pull. */
+  /**
+   * Closes all snapshots, before the state is replaced or the store is closed. Receivers find out on their next pull.
+   */
   closeAll(): void {
     for (const { served } of this.#open.values()) {
       served.close();

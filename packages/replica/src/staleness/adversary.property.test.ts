@@ -1,5 +1,6 @@
-// For all histories, bounds and moments: what the adversary shows is a prefix of the log, to the byte, the oldest one that the
-// bound allows, and never an older one than before. A failure prints its seed and path: pass them to fc.assert to replay it.
+// Property test over histories, bounds and times: the adversary shows exactly a prefix of the log, the oldest that the
+// bound allows, and never an older one than before. A failure prints its seed and path: pass them to fc.assert to
+// replay it.
 import { createEpoch, createInstantMs, createLogIndex, createTerm, createWallMs, mustExist } from "@kvorum/base";
 import { type EncodedValue, encodeKey } from "@kvorum/keyspace";
 import { type Command, encodeCommand, encodePayload, type KvEntry, type ReadRange, readRanges } from "@kvorum/kv";
@@ -56,7 +57,7 @@ const range = fc.record({
   reverse: fc.boolean(),
 });
 
-test("Adversary: shows the oldest prefix that the bound allows, to the byte, and never goes back", () => {
+test("Adversary: shows exactly the oldest prefix that the bound allows, and never moves backwards", () => {
   fc.assert(
     fc.property(
       fc.array(step, { minLength: 1, maxLength: 40 }),
@@ -78,10 +79,10 @@ test("Adversary: shows the oldest prefix that the bound allows, to the byte, and
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
 type CommandPlan = typeof commandPlan extends fc.Arbitrary<infer T> ? T : never;
 
-/** Applier and adversary as a replica has them, beside the rule that they are to follow. */
+/** Applier and adversary wired as in a replica, with a reference model. */
 class HeldBackReplica {
   readonly entries: Entry[] = [];
-  /** By the rule: the newest entry committed a bound ago, or what was shown already. */
+  /** By the model: the latest entry committed at least the bound ago, or the last one already shown. */
   expectedIndex = 0;
   readonly #state = new MapState();
   readonly #applier = applierOn(this.#state);
@@ -148,7 +149,7 @@ function readAt(entries: readonly Entry[], ranges: readonly ReadRange[]): KvEntr
   return state.read((reader) => DATABASES.map((database) => readRanges(reader, ranges, database)));
 }
 
-/** Nothing but reads and transactions is asked of it. */
+/** The store only needs to support reads and transactions. */
 function applierOn(state: MapState): Applier {
   return new Applier(state as unknown as StateStore);
 }

@@ -55,13 +55,13 @@ test("Adversary: an entry with a pending commit time is held from its apply time
   expect(shown(held.advance(at(120)))).toEqual([1, 2]);
 });
 
-test("Adversary: whatever the leader's clock says, an entry is held for no longer than the bound after it was applied", () => {
+test("Adversary: regardless of the leader's clock, an entry is held for at most the bound after it was applied", () => {
   const held = adversary();
   apply(held, 1, at(1_000_000));
   expect(held.wakeAtMs).toBe(160);
 });
 
-test("Adversary: what does not fit is shown early, the oldest first", () => {
+test("Adversary: entries over the limit are shown early, oldest first", () => {
   const held = adversary();
   apply(held, 1, at(10), { sizeBytes: HELD_BACK_BYTES_MAX });
   apply(held, 2, at(10), { sizeBytes: 1 });

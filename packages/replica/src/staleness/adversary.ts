@@ -16,13 +16,13 @@ import type { EntryWrites } from "../observer.ts";
 import type { FormerState } from "./former-rows.ts";
 import { HeldBackRows } from "./held-back-rows.ts";
 
-/** What eventual reads are shown while entries are held back. */
+/** The view that eventual reads see while entries are held back. */
 export interface HeldBackView {
-  /** Of the last entry that is shown. */
+  /** The position of the last visible entry. */
   readonly position: AppliedPosition;
-  /** Of the first entry that is not; NaN: unknown. */
+  /** The commit time of the first hidden entry; NaN if unknown. */
   readonly firstHiddenCommitAtMs: InstantMs;
-  /** What the entries that are applied and not shown have written, in log order. */
+  /** The writes of applied but hidden entries, in log order. */
   readonly missed: readonly EntryWrites[];
   /** The state at `position`, from a snapshot of the applied one. */
   over(snapshot: StateReader): StateReader;
@@ -31,11 +31,11 @@ export interface HeldBackView {
 interface HeldEntry {
   readonly former: FormerState;
   writes: EntryWrites;
-  /** By the local clock it was committed before this, regardless of the leader's clock. */
+  /** An upper bound on its commit time by the local clock, regardless of the leader's clock. */
   readonly appliedAtMs: InstantMs;
   /** Its commit time has not arrived yet. */
   isUntold: boolean;
-  /** When it was committed, as far as it matters. Invariant: never decreases from entry to entry. */
+  /** Its effective commit time. Invariant: never decreases from entry to entry. */
   committedAtMs: number;
 }
 
@@ -46,13 +46,13 @@ export class Adversary {
   #rows = new HeldBackRows();
   #bytes = 0;
 
-  /** How far behind eventual reads may be held, in ms; null: the adversary is off. */
+  /** The maximum staleness imposed on eventual reads, in ms; null if the adversary is off. */
   get boundMs(): number | null {
     return this.#boundMs;
   }
 
   /**
-   * Null turns it off. What is held back by then is shown in the next `advance`.
+   * Null disables the adversary. Entries still held back become visible in the next `advance`.
    * @throws KvorumError invalid_argument — not above 0, or above ADVERSARY_BOUND_MS_MAX
    */
   configure(boundMs: number | null): void {
@@ -66,8 +66,8 @@ export class Adversary {
   }
 
   /**
-   * An entry was applied while the adversary was on: it is held back until `advance` shows it.
-   * @param options isUntold: its commit time is not known yet, and will be `told`
+   * Holds back an entry applied while the adversary is on, until `advance` makes it visible.
+   * @param options isUntold: its commit time is not known yet, and will be passed to `told`
    */
   applied(
     former: FormerState,
@@ -95,7 +95,7 @@ export class Adversary {
     }
   }
 
-  /** Shows what may not be held back any longer. @returns what those entries have written, in log order */
+  /** Makes the entries that are due visible. @returns their writes, in log order */
   advance(now: InstantMs): readonly EntryWrites[] {
     const shown = this.#held.splice(0, this.#countDue(now));
     for (const { former } of shown) {
@@ -105,7 +105,7 @@ export class Adversary {
     return shown.map(({ writes }) => writes);
   }
 
-  /** Null: everything that is applied is shown. */
+  /** Null if all applied entries are visible. */
   get view(): HeldBackView | null {
     const [first] = this.#held;
     return first === undefined
@@ -118,7 +118,7 @@ export class Adversary {
         };
   }
 
-  /** When the next entry is to be shown; infinite while none is held back. */
+  /** When the next entry becomes visible; infinite while none is held back. */
   get wakeAtMs(): number {
     const [first] = this.#held;
     return first === undefined ? Number.POSITIVE_INFINITY : this.#dueAtMs(first);
@@ -131,7 +131,7 @@ export class Adversary {
     this.#bytes = 0;
   }
 
-  /** While the adversary is off, at once. */
+  /** Due immediately while the adversary is off. */
   #dueAtMs({ committedAtMs }: HeldEntry): number {
     return this.#boundMs === null ? Number.NEGATIVE_INFINITY : committedAtMs + this.#boundMs;
   }

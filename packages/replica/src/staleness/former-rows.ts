@@ -9,16 +9,16 @@ export type HeldTable = Extract<StateTable, "records" | "databases">;
 export interface FormerRow {
   readonly table: HeldTable;
   readonly key: Uint8Array;
-  /** Null: there was none. */
+  /** Null if the row did not exist. */
   readonly value: Uint8Array | null;
 }
 
 /** The state just before an entry, expressed as the rows that the entry changed. */
 export interface FormerState {
-  /** Of the entry before it. */
+  /** The position of the preceding entry. */
   readonly position: AppliedPosition;
   readonly rows: readonly FormerRow[];
-  /** What keeping it holds in memory, the entry's own payload included, since written keys are views into it. */
+  /** The memory that it retains, including the entry's payload, since written keys are views into it. */
   readonly sizeBytes: number;
 }
 
@@ -26,12 +26,12 @@ export function isHeldTable(table: StateTable): table is HeldTable {
   return table === "records" || table === "databases";
 }
 
-/** Bytes as a string of equal char codes: a Map key, and in the order of the bytes. */
+/** Encodes bytes as a string with one char code per byte: a Map key that preserves byte order. */
 export function rowText(key: Uint8Array): string {
   return String.fromCharCode(...key);
 }
 
-/** Writes through to `writer`, and keeps each row as it was before this writer changed it first. */
+/** Writes through to `writer`, and records each row's value before this writer's first change to it. */
 export class FormerRowsWriter implements StateWriter {
   readonly #writer: StateWriter;
   readonly #rows = new Map<string, FormerRow>();

@@ -13,7 +13,7 @@ export class HeldBackRows {
     databases: new Map(),
   };
 
-  /** Those of the next entry. */
+  /** Adds the former rows of the next entry. */
   add(rows: readonly FormerRow[]): void {
     for (const row of rows) {
       const versions = this.#tables[row.table];
@@ -27,7 +27,7 @@ export class HeldBackRows {
     }
   }
 
-  /** Forgets those of the oldest entry: from now on it is seen. */
+  /** Removes the former rows of the oldest entry, which makes it visible. */
   removeOldest(rows: readonly FormerRow[]): void {
     for (const { table, key } of rows) {
       const versions = this.#tables[table];
@@ -40,7 +40,7 @@ export class HeldBackRows {
     }
   }
 
-  /** `records` and `databases` as they were before the oldest entry; what else `reader` has is of now. */
+  /** Reads `records` and `databases` as of before the oldest entry; the other tables of `reader` are current. */
   over(reader: StateReader): StateReader {
     return {
       get: (table, key) => {
@@ -51,7 +51,7 @@ export class HeldBackRows {
     };
   }
 
-  /** The snapshot is asked for as many rows more as may have to give way. */
+  /** Raises the limit of the snapshot read by the number of rows that the overlay may replace. */
   #range(reader: StateReader, table: HeldTable, bounds: Bounds): ReturnType<StateReader["range"]> {
     const held = this.#rowsWithin(table, bounds);
     const rows = reader.range(table, { ...bounds, limit: bounds.limit + held.size });

@@ -1,4 +1,4 @@
-// A state as plain arrays of rows, for tests of snapshot transfer: what is sent and what is received can be compared at once.
+// A state as plain arrays of rows, for snapshot transfer tests: sent and received rows can be compared directly.
 import { compareBytes } from "@kvorum/base";
 import type { StateInstall, StateRow, StateSnapshot, StateStore } from "../ports/state-store.ts";
 
@@ -14,10 +14,10 @@ export function numberedRows(count: number, rowBytes: number): readonly StateRow
   return rows.sort(compareRows);
 }
 
-/** Snapshots of it are what the rows were when they were opened. */
+/** A snapshot contains the rows as of when it was opened. */
 export class PlainState implements Pick<StateStore, "openSnapshot"> {
   rows: readonly StateRow[];
-  /** Snapshots that are open. */
+  /** The number of open snapshots. */
   open = 0;
 
   constructor(rows: readonly StateRow[]) {
@@ -39,7 +39,7 @@ export class PlainState implements Pick<StateStore, "openSnapshot"> {
   }
 }
 
-/** Keeps what was put. */
+/** Records the rows passed to `put`. */
 export class PlainInstall implements Pick<StateInstall, "put"> {
   readonly rows: StateRow[] = [];
 

@@ -47,7 +47,7 @@ export class RouterHarness {
   readonly sent: { readonly to: DatacenterId; readonly message: PeerMessage }[] = [];
   now: InstantMs = createInstantMs(1000);
   view: LeaderView = { self: here, isLeader: false, mayServe: true, leader: elsewhere, guesses: [] };
-  /** What changes between the two looks of one iteration: applied in order, one per look. */
+  /** Overrides for the two context reads of one iteration: applied in order, one per read. */
   contexts: Partial<ReadContext>[] = [];
   context: ReadContext;
   snapshots = 0;
@@ -112,7 +112,7 @@ export class RouterHarness {
     return this.submit({ kind: "read", ranges: [], consistency, timeoutMs: options.timeoutMs ?? 5000 }, options);
   }
 
-  /** The end of an iteration: reads are served, overdue things are looked after. */
+  /** Runs the end of an iteration: serves reads and handles overdue requests. */
   iterate(): void {
     const look = (): ReadContext => ({ ...this.context, now: this.now, ...this.contexts.shift() });
     this.router.serveReads(this.#server, look, this.view, this.now);
@@ -123,7 +123,7 @@ export class RouterHarness {
     this.now = addMs(this.now, durationMs);
   }
 
-  /** The leader's round for the strong reads that wait is confirmed at `index`. */
+  /** Confirms the leader's ReadIndex round for the pending strong reads at `index`. */
   confirm(index: number): void {
     const readSequence = ++this.#readSequence;
     this.router.confirmReads(() => ({ ok: true, readSequence }), this.view, this.now);
@@ -135,12 +135,12 @@ export class RouterHarness {
     this.context = { ...this.context, position, epoch: position.epoch };
   }
 
-  /** An entry that changed something became visible. */
+  /** Makes an entry with these changes visible. */
   changed(changes: Partial<AppliedEntry>): void {
     this.router.entryVisible({ ...NOTHING, ...changes });
   }
 
-  /** The takes that are due are proposed, as one entry; returns how many commands it has. */
+  /** Proposes the due takes as one entry; returns its number of commands. */
   propose(readyAtMs: WallMs | null): number {
     let commands = 0;
     this.router.takeDue(() => readyAtMs, createWallMs(this.now));
@@ -155,7 +155,7 @@ export class RouterHarness {
     return commands;
   }
 
-  /** The entry proposed last was applied. */
+  /** Applies the last proposed entry. */
   settle(...results: readonly CommandResult[]): void {
     const applied = { index: this.nextIndex, term: createTerm(1), results, datacentersDurable: 2 };
     this.nextIndex = createLogIndex(this.nextIndex + 1);

@@ -1,4 +1,4 @@
-// A transport that keeps what is sent, in order, for tests of one part of the replica at a time.
+// A transport that records sent messages in order, for unit tests of replica components.
 import type { DatacenterId } from "@kvorum/base";
 import type { PeerMessage, PeerTransport } from "../ports/peer-transport.ts";
 
@@ -14,14 +14,14 @@ export class SentMessages implements Pick<PeerTransport, "send"> {
     this.#sent.push({ to, message });
   }
 
-  /** What was sent since the last take. */
+  /** The messages sent since the last take. */
   take(): readonly SentMessage[] {
     const sent = this.#sent;
     this.#sent = [];
     return sent;
   }
 
-  /** The messages of one kind that were sent since the last take; the others are forgotten too. */
+  /** The messages of one kind sent since the last take; the others are discarded. */
   takeKind<Kind extends PeerMessage["kind"]>(kind: Kind): readonly Extract<PeerMessage, { readonly kind: Kind }>[] {
     return this.take().flatMap(({ message }) => (isKind(message, kind) ? [message] : []));
   }
