@@ -50,12 +50,12 @@ beforeAll(() => {
 beforeEach(({ skip }) => skip(!hasOpenssl3, "needs OpenSSL 3"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test("checkTlsFiles: a chain expires with its intermediate, if that is first", async () => {
+test("checkTlsFiles: a chain expires with its intermediate certificate, if that expires first", async () => {
   const leftMs = (await checkTlsFiles(filesOf("node", "root"), NAME)).getTime() - Date.now();
   expect(Math.round(leftMs / DAY_MS)).toBe(1);
 });
 
-test("checkTlsFiles: a certificate for servers only is rejected", async () => {
+test("checkTlsFiles: a server-only certificate is rejected", async () => {
   await expect(checkTlsFiles(filesOf("server", "root"), NAME)).rejects.toThrow(
     "as a client certificate: INVALID_PURPOSE",
   );

@@ -71,7 +71,7 @@ export class Certificates implements Disposable {
     return this.#current.expiresAt;
   }
 
-  /** Why the files on disk are not in use, so that a restart would fail; null: they are. */
+  /** Why the files on disk were rejected, which would also make a restart fail; null if they are in use. */
   get rejection(): string | null {
     return this.#rejection;
   }
@@ -80,7 +80,7 @@ export class Certificates implements Disposable {
     this.#listeners.push(listener);
   }
 
-  /** Reads the files again, and uses them if they have changed and pass the checks. */
+  /** Reloads the files, and uses them if they have changed and are valid. */
   async reload(): Promise<void> {
     if (this.#isReloading) {
       return;
@@ -121,8 +121,8 @@ export class Certificates implements Disposable {
 }
 
 /**
- * Checks the files as a node does at its start.
- * @param name what the certificate must name; null: not checked
+ * Validates the files as a node does at startup.
+ * @param name the name that the certificate must contain; null: not checked
  * @returns when the chain expires
  * @throws KvorumError invalid_config
  */
@@ -130,7 +130,7 @@ export async function checkTlsFiles(files: TlsParts, name: string | null): Promi
   return (await checkParts(readParts(files), { files, name })).expiresAt;
 }
 
-/** @throws KvorumError invalid_config — it cannot be read, or is no PEM */
+/** @throws KvorumError invalid_config — the file cannot be read, or is not PEM */
 export function readPemFile(path: string): string {
   if (path.includes("-----BEGIN")) {
     refuse("expected the path of a PEM file, found PEM contents");

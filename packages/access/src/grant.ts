@@ -54,7 +54,7 @@ export function parseGrant(given: Omit<Grant, "rights"> & { readonly rights: rea
   return { name, rights, databases, expiresAtMs };
 }
 
-/** @throws KvorumError invalid_argument — without the name, which may be a whole token given by mistake */
+/** @throws KvorumError invalid_argument — the message omits the name, which may be a whole token given by mistake */
 export function validateTokenName(name: string): void {
   if (name === ROOT_GRANT.name) {
     refuse("the root token is a node setting: change it in KVORUM_ROOT_TOKEN_FILE");

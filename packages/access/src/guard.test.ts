@@ -51,7 +51,7 @@ test("guard: a revocation takes effect shortly, even if the clock is set back", 
   }
 });
 
-test("guard: a wrong secret and an unknown name get the same error, and a lagging datacenter sends both elsewhere", () => {
+test("guard: a wrong secret and an unknown name get the same error, which a lagging datacenter makes retryable", () => {
   const { world, guard } = createDatacenter();
   expect(guard.authorize(createToken("shop"), READ)).toEqual(guard.authorize(createToken("nobody"), READ));
   world.isCatchingUp = true;

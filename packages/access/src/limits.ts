@@ -1,4 +1,4 @@
-// Bounds of tokens and certificates, each with its unit and its reason.
+// Limits for tokens and certificates, each with its unit and rationale.
 
 /** Random bytes per token: too many to guess, so a fast hash is as safe as a slow one. */
 export const SECRET_BYTES = 32;
@@ -6,7 +6,7 @@ export const SECRET_BYTES = 32;
 export const ROOT_TOKEN_LENGTH_MIN = 32;
 /** Maximum tokens per cluster: one for each database. */
 export const TOKENS_MAX = 10_000;
-/** Databases that one token names: each operation is compared with all of them. */
+/** Maximum databases per token: each operation is compared with all of them. */
 export const TOKEN_DATABASES_MAX = 16;
 /** How long a token lookup is cached, in ms. Bounds both the delay of a replicated revocation and the hashing rate. */
 export const TOKEN_BELIEVED_MS = 100;

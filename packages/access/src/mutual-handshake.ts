@@ -1,12 +1,13 @@
-// A mutual TLS handshake of a node with itself, in memory. OpenSSL wants more of a certificate than a signature: a chain up to a
-// self-signed root, validity of every link, and the key usages of both a server and a client. Only a handshake checks all of it.
+// An in-memory mutual TLS handshake of a node with itself. Besides a signature, OpenSSL requires a chain up to a
+// self-signed root, the validity of every certificate in it, and both server and client key usages. Only a handshake
+// checks all of these.
 import { duplexPair } from "node:stream";
 import { connect, createServer, type DetailedPeerCertificate, type TLSSocket } from "node:tls";
 
 /**
- * @param pem what both ends present and trust
+ * @param pem the certificate, key and CAs that both ends use
  * @returns when the verified chain expires, in ms since 1970
- * @throws Error — an end rejected the other's certificate; says which, and why
+ * @throws Error — one end rejected the other's certificate; the message names the end and the reason
  */
 export async function performMutualHandshake(pem: {
   readonly cert: string;
@@ -36,7 +37,7 @@ export async function performMutualHandshake(pem: {
   }
 }
 
-/** A chain is valid until its first certificate expires. In ms since 1970. */
+/** The earliest expiry of any certificate in the chain, in ms since 1970. */
 export function expiryOfChain(leaf: DetailedPeerCertificate): number {
   const chain = new Set([leaf]);
   for (const certificate of chain) {

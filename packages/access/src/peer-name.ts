@@ -4,7 +4,7 @@ export function peerName({ cluster, datacenter }: { readonly cluster: string; re
   return `kvorum://${encodeURIComponent(cluster)}/${datacenter}`;
 }
 
-/** @param alternativeNames of a certificate, as Node writes them: a comma within a name is escaped */
+/** @param alternativeNames a certificate's SANs in Node's format, which escapes commas within a name */
 export function hasPeerName(alternativeNames: string | undefined, name: string): boolean {
   return (alternativeNames ?? "").split(", ").includes(`URI:${name}`);
 }

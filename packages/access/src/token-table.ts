@@ -50,7 +50,9 @@ export class TokenTable {
     return this.#read(singleKeyRange(encodeKey([name])))[0];
   }
 
-  /** False while this replica has not yet applied the token's addition: its absence proves nothing then. */
+  /**
+   * False until this replica has applied the token's creation: before that, a missing token does not imply revocation.
+   */
   isRevoked({ name, epoch, index }: TokenId): boolean {
     const current = this.find(name)?.id;
     if (current?.epoch === epoch && current.index === index) {

@@ -16,7 +16,7 @@ export function findTokenName(token: string): string | undefined {
   return TOKEN.exec(token)?.groups?.name;
 }
 
-/** The token in a header `authorization`. */
+/** Extracts the token from an `authorization` header. */
 export function findBearer(authorization: string | undefined): string | undefined {
   return BEARER.exec(authorization ?? "")?.groups?.token;
 }

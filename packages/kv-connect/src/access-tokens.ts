@@ -63,7 +63,7 @@ export function createAccessTokens(accessToken: string | null): AccessTokens {
   };
 }
 
-/** Behind a guard, which has checked the request before its body was read. */
+/** For use behind a guard, which authorizes the request before its body is read. */
 export const GUARDED_TOKENS: AccessTokens = {
   verifyAccess: () => ACCEPTED,
   nameShown: (authorization) => NAME_SHOWN.exec(authorization ?? "")?.groups?.name ?? null,
@@ -71,7 +71,7 @@ export const GUARDED_TOKENS: AccessTokens = {
   verifyData: () => ACCEPTED,
 };
 
-/** Cluster tokens contain no dot or tilde: what follows one is a mark or a name. */
+/** Cluster tokens contain no dot or tilde, so either one starts a client mark or name suffix. */
 export function tokenIn(authorization: string | undefined): string | undefined {
   return findBearer(authorization)?.split(/[.~]/, 1)[0];
 }

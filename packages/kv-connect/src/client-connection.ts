@@ -37,12 +37,12 @@ export class ClientConnection {
     }
   }
 
-  /** See takeTurn. */
+  /** Waits for admission of a commit; see takeTurn. */
   commitTurn(sizeBytes: number, writer: ResponseWriter): Promise<boolean> {
     return takeTurn(this.#commits, Math.max(sizeBytes, COMMIT_BYTES_MIN), writer);
   }
 
-  /** See takeTurn. @param entries the most entries that the read may return */
+  /** Waits for admission of a read; see takeTurn. @param entries the maximum that the read may return */
   readTurn(entries: number, writer: ResponseWriter): Promise<boolean> {
     return takeTurn(this.#reads, entries, writer);
   }

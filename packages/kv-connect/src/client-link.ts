@@ -30,7 +30,7 @@ export function departure(link: ClientLink, sizeBytes: number, workedMs = 0): Pr
   return crossing((deliver) => link.send({ sizeBytes, workedMs, deliver }));
 }
 
-/** A message that arrives at once, as on most links, costs no timer. */
+/** Creates no timer if the message is delivered synchronously, as on most links. */
 function crossing(start: (deliver: () => void) => void): Promise<boolean> {
   return new Promise((resolve) => {
     let timer: NodeJS.Timeout | null = null;

@@ -34,7 +34,7 @@ export function withoutMark(authorization: string | undefined): string | undefin
 export class ClientMarks {
   readonly #drawn = new WeakMap<object, string>();
 
-  /** The mark that a metadata exchange gives its client. @param session null for HTTP/1.1 */
+  /** The mark assigned to the client of a metadata exchange. @param session null for HTTP/1.1 */
   markFor(session: object | null, nameShown: string | null): string {
     if (nameShown !== null) {
       return `~${nameShown}`;

@@ -24,7 +24,7 @@ export class CommitIds {
 
 class Window {
   readonly #clientId: ClientId = parseClientId(randomBytes(16).toString("hex"));
-  /** In ascending order, since they are issued so. */
+  /** In ascending order, the order in which they are issued. */
   readonly #unfinished = new Set<number>();
   #next = 1;
 

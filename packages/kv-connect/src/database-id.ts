@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 const NAMESPACE = Buffer.from("6b1f0f6a2c0e4e0f9d1b7a5c3e8d4f21", "hex");
 const UUID_BYTES = 16;
 
-/** Ids of a cluster's databases. The last one is remembered: nearly every request is for it, and each would cost a hash. */
+/** Computes a cluster's database ids. Caches the last one, which saves a hash on nearly every request. */
 export function createDatabaseIds(cluster: string): (database: string) => string {
   let last: { readonly database: string; readonly id: string } | null = null;
   return (database) => {

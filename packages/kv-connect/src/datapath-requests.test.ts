@@ -33,7 +33,7 @@ function refusalOf(run: () => unknown): string {
   return "accepted";
 }
 
-test("writeFromRequest: every mutation, check and enqueue as the state machine takes them", () => {
+test("writeFromRequest: converts every mutation, check and enqueue to the state machine's form", () => {
   const mutations = [
     { key, value, mutationType: "M_SET", expireAtMs: nowMs },
     { key, mutationType: "M_DELETE", value },
@@ -158,7 +158,7 @@ test("writeFromRequest: an out-of-range timestamp means no expiry", () => {
   );
 });
 
-test("rangesFromRequest: ends are plain bytes, as npm's client sends them", () => {
+test("rangesFromRequest: range bounds are raw bytes, as npm's client sends them", () => {
   expect(rangesFromRequest(encodeMessage("SnapshotRead", { ranges: [range] }))).toEqual([range]);
 });
 
@@ -176,7 +176,7 @@ test.each<readonly [string, readonly object[]]>([
   expect(refusalOf(() => rangesFromRequest(encodeMessage("SnapshotRead", { ranges })))).toBe(text);
 });
 
-test("watchedKeysFromRequest: ten keys of 2048 bytes at most, or none", () => {
+test("watchedKeysFromRequest: accepts zero to ten keys of at most 2048 bytes", () => {
   const watch = (keys: readonly Buffer[]): unknown =>
     watchedKeysFromRequest(encodeMessage("Watch", { keys: keys.map((watched) => ({ key: watched })) }));
   expect([watch([]), watch([key])]).toEqual([[], [key]]);

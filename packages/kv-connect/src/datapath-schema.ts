@@ -1,5 +1,5 @@
-// The messages of the data path: proto/kvconnect/datapath.proto, loaded at run time, with types written by hand that say
-// how protobufjs presents them.
+// The data-path messages: proto/kvconnect/datapath.proto, loaded at run time, with hand-written types for the objects
+// that protobufjs produces.
 import { fileURLToPath } from "node:url";
 import protobuf from "protobufjs";
 import { requireWireFormat } from "./wire-format.ts";
@@ -25,7 +25,7 @@ export interface MutationMessage {
   readonly key: Uint8Array;
   readonly value: KvValueMessage | null;
   readonly mutationType: number;
-  /** int64 in decimal digits. */
+  /** An int64 as a decimal string. */
   readonly expireAtMs: string;
   readonly sumMin: Uint8Array;
   readonly sumMax: Uint8Array;
@@ -34,7 +34,7 @@ export interface MutationMessage {
 
 export interface EnqueueMessage {
   readonly payload: Uint8Array;
-  /** int64 in decimal digits. */
+  /** An int64 as a decimal string. */
   readonly deadlineMs: string;
   readonly keysIfUndelivered: readonly Uint8Array[];
   readonly backoffSchedule: readonly number[];
@@ -82,13 +82,13 @@ function load(): Readonly<Record<MessageName, protobuf.Type>> {
 }
 
 /**
- * A request's message, every field there. Its bytes are views into `bytes`.
+ * Decodes a request, with defaults for absent fields. Its byte fields are views into `bytes`.
  * @throws KvorumError invalid_argument — "Request protobuf is invalid: …"
  */
 export function decodeRequest<Name extends keyof Requests>(name: Name, bytes: Uint8Array): Requests[Name] {
   const type = typeOf(name);
   requireWireFormat(bytes, type);
-  // Enums stay numbers, since a number that the schema does not have must be seen.
+  // Enums stay numeric, so that values missing from the schema can be detected.
   return type.toObject(type.decode(bytes), { defaults: true, arrays: true, longs: String }) as Requests[Name];
 }
 

@@ -15,7 +15,7 @@ export function directionsReply(
   grpc: readonly string[],
   request: HttpRequest,
 ): Reply {
-  // Both ports of a node have TLS, or neither.
+  // TLS is enabled on both ports of a node, or on neither.
   const tls = originOf(request).startsWith("https:") ? { tls: true } : {};
   return { ...jsonReply({ grpc, ...tls, region, consistency: door, database }), contentType: DIRECTIONS_TYPE };
 }

@@ -1,9 +1,9 @@
-// Which ephemeral database a client has. Experiments with both clients decide what a client is:
+// Assigns ephemeral databases to clients. What counts as one client follows from the observed behaviour of both:
 //
-// - Deno opens an HTTP/2 connection per openKv(), exchanges metadata on it twice at once and then every minute: the
-//   connection is the client. When it breaks, its database is gone for it, as a process's memory would be.
-// - npm's client shares HTTP/1.1 sockets with everything else in its process, and exchanges metadata once, until shortly
-//   before it expires (METADATA_VALID_MS): the exchange is the client.
+// - Deno opens an HTTP/2 connection per openKv(), and exchanges metadata on it twice at first and then every minute. So
+//   each connection is a client. If it breaks, the client loses its database, as a process would lose its memory.
+// - npm's client shares HTTP/1.1 sockets with the rest of its process, and exchanges metadata again only shortly before
+//   it expires (METADATA_VALID_MS). So each exchange is a client.
 //
 // The data path needs none of this: its endpoint names the database.
 import { randomBytes } from "node:crypto";
@@ -12,10 +12,10 @@ import { EPHEMERAL_TOUCH_INTERVAL_MS, EPHEMERAL_TOUCHED_MAX } from "./limits.ts"
 
 export class EphemeralDatabases {
   readonly #names = new WeakMap<object, string>();
-  /** When each was last touched, the least recently touched first. */
+  /** The last touch time of each database, least recent first. */
   readonly #touchedAtMs = new Map<string, number>();
 
-  /** The database of a client's exchange. @param session null for HTTP/1.1 */
+  /** The database for a client's metadata exchange. @param session null for HTTP/1.1 */
   nameFor(session: object | null): string {
     const known = session === null ? undefined : this.#names.get(session);
     const name = known ?? `${EPHEMERAL_DATABASE_PREFIX}${randomBytes(16).toString("hex")}`;
@@ -43,7 +43,7 @@ export class EphemeralDatabases {
     return true;
   }
 
-  /** The touch has failed: the next call tries again. */
+  /** Called after a failed touch, so that the next call retries it. */
   forgetTouch(database: string): void {
     this.#touchedAtMs.delete(database);
   }

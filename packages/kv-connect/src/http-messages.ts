@@ -5,17 +5,17 @@ import type { Readable, Writable } from "node:stream";
 import { TLSSocket } from "node:tls";
 import type { Reply } from "./reply.ts";
 
-/** What IncomingMessage and Http2ServerRequest have in common. */
+/** The common subset of IncomingMessage and Http2ServerRequest. */
 export interface HttpRequest extends Readable {
   readonly method?: string | undefined;
   readonly url?: string | undefined;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   readonly socket?: Socket;
-  /** Of HTTP/2 only. */
+  /** HTTP/2 only. */
   readonly stream?: { readonly session?: Http2Session | undefined };
 }
 
-/** What ServerResponse and Http2ServerResponse have in common. */
+/** The common subset of ServerResponse and Http2ServerResponse. */
 export interface HttpResponse extends Writable {
   statusCode: number;
   setHeader(name: string, value: string | number): unknown;
@@ -109,7 +109,7 @@ export class ResponseWriter {
     }
   }
 
-  /** Breaks the connection, or the stream of an HTTP/2 connection: to the client it is a network error. */
+  /** Resets the connection, or the stream in HTTP/2. The client sees a network error. */
   reset(): void {
     this.#response.destroy();
   }

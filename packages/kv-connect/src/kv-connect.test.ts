@@ -60,7 +60,7 @@ async function exchange(client: RawClient, path: string, accessToken = "secret")
   return JSON.parse(answer.body.toString());
 }
 
-/** What every request of the data path carries. */
+/** The headers of every data-path request. */
 function headersOf({ token, databaseId, version }: Metadata): Record<string, string> {
   return {
     authorization: `Bearer ${token}`,
@@ -155,7 +155,7 @@ test("watch: during an audit, polls carry the client's metadata and delivered st
   expect(words.every((each) => each?.remembered?.name === "shop")).toBe(true);
 });
 
-test("watch: tells nginx not to buffer the response", async () => {
+test("watch: disables nginx's response buffering", async () => {
   const { kvConnect } = setUp();
   await using client = await openRawClient(kvConnect, "http1");
   const headers = headersOf(await exchange(client, "/"));
@@ -165,7 +165,7 @@ test("watch: tells nginx not to buffer the response", async () => {
   await kvConnect.drain();
 });
 
-test("versions: 1 has headers of its own, a missing one is refused, and so is a wrong database id", async () => {
+test("versions: version 1 uses different headers, and a missing version or a wrong database id is rejected", async () => {
   const { kvConnect } = setUp();
   await using client = await openRawClient(kvConnect, "http1");
   const metadata = await exchange(client, "/");
@@ -185,7 +185,7 @@ test("versions: 1 has headers of its own, a missing one is refused, and so is a 
   expect(await read({ ...others, "x-denokv-database-id": crypto.randomUUID() })).toEqual([400, "Invalid database id."]);
 });
 
-test("tokens: wrong ones are refused with 401 on both paths, and one database's token does not open another", async () => {
+test("tokens: invalid ones get 401 on both paths, and one database's token is not valid for another", async () => {
   const { kvConnect } = setUp();
   await using client = await openRawClient(kvConnect, "http1");
   const metadata = await exchange(client, "/db/a");
@@ -264,7 +264,7 @@ test.each<readonly [Extract<Outcome, { kind: "failed" }>["code"], number]>([
   }
 });
 
-test("eventual door: reads are local and never reported as strong, and writes are unaffected", async () => {
+test("eventual endpoint: reads are local and never reported as strong, and writes are unaffected", async () => {
   const { gateway, kvConnect } = setUp();
   await using client = await openRawClient(kvConnect, "http1");
   const metadata = await exchange(client, "/eventual");
@@ -276,7 +276,7 @@ test("eventual door: reads are local and never reported as strong, and writes ar
   expect(gateway.operations.at(-1)).toMatchObject({ kind: "read", consistency: { level: "eventual" } });
 });
 
-test("ephemeral databases: an HTTP/2 connection keeps its own, an HTTP/1.1 exchange has a new one, and each is touched", async () => {
+test("ephemeral databases: one per HTTP/2 connection, a new one per HTTP/1.1 exchange, and each is touched", async () => {
   const { gateway, kvConnect } = setUp();
   await using deno = await openRawClient(kvConnect, "http2");
   await using other = await openRawClient(kvConnect, "http2");
@@ -348,7 +348,7 @@ test("links: requests and responses use the client's link, and dropping them res
 });
 
 test.each(["http1", "http2"] as const)(
-  "watch over %s: a full frame first, then each change, and an end when the node stops",
+  "watch over %s: sends a full frame, then each change, and ends when the node stops",
   async (version) => {
     const { gateway, kvConnect } = setUp();
     await using client = await openRawClient(kvConnect, version);

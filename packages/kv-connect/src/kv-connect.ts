@@ -99,7 +99,7 @@ export class KvConnect {
     this.#operationHandler = new OperationHandler(options.gateway);
   }
 
-  /** Answers a POST request, whatever it is. Never throws. */
+  /** Handles any POST request. Never throws. */
   handle(request: HttpRequest, response: HttpResponse): void {
     const writer = new ResponseWriter(response);
     request.on("error", () => {}); // `close` follows, and readBody rejects
@@ -271,7 +271,7 @@ export class KvConnect {
   /** Checks the protocol version, token and database id that every data-path call must carry. */
   #refuseVisit({ request, target }: Visit): Reply | null {
     const version = headerOf(request, "x-denokv-version");
-    // Version 1 has another header for the id, and none for itself.
+    // Version 1 uses a different header for the id, and has no version header.
     const databaseId = headerOf(request, version === undefined ? "x-transaction-domain-id" : "x-denokv-database-id");
     const isKnown = version === undefined ? databaseId !== undefined : version === "2" || version === "3";
     if (!isKnown) {
@@ -346,7 +346,7 @@ const PATHS =
 interface ReplyWay {
   readonly link: ClientLink;
   readonly writer: ResponseWriter;
-  /** When the request had crossed the link. */
+  /** When the request arrived over the emulated link. */
   readonly arrivedAtMs: number;
 }
 

@@ -1,4 +1,4 @@
-// Bounds of the KV Connect server; what a program may store is bounded by packages/keyspace.
+// Limits of the KV Connect server. Limits on stored data are in packages/keyspace.
 import { assert } from "@kvorum/base";
 import { ATOMIC_WRITE_BYTES_MAX, READ_ENTRIES_MAX } from "@kvorum/keyspace";
 import { EPHEMERAL_IDLE_MS } from "@kvorum/kv";
@@ -14,14 +14,14 @@ export const BODIES_BYTES_MAX = 256 * 1024 * 1024;
  * Mb/s × 191 ms = 3.4 MB). More would only queue elsewhere, with the timeout running.
  */
 export const COMMITS_IN_FLIGHT_BYTES_MAX = 4 * 1024 * 1024;
-/** A commit counts as at least this much, in bytes: a thousand small ones are in flight at a time. */
+/** The minimum size charged per commit, in bytes, which allows a thousand small commits in flight. */
 export const COMMIT_BYTES_MIN = 4 * 1024;
 /**
  * Entries requested by one connection's reads whose responses are undelivered. Equals the limit of one read: at most 66
  * MB.
  */
 export const READS_IN_FLIGHT_ENTRIES_MAX = READ_ENTRIES_MAX;
-/** A metadata request contains only the client's supported versions. */
+/** Maximum metadata request, in bytes. It contains only the client's supported versions. */
 export const METADATA_BODY_BYTES_MAX = 4_096;
 
 /** Metadata lifetime, in ms. npm's client refreshes five minutes before expiry, and Deno every minute. */
@@ -58,7 +58,7 @@ export const MESSAGE_DEPTH_MAX = 100;
 /** Allowed clock skew between the leader and this node when validating an enqueue's time, in ms. */
 export const CLOCK_TOLERANCE_MS = 60_000;
 
-/** The last moment at which a value may expire, ms since 1970: what six bytes hold, in the year 10889. */
+/** The latest expiry time of a value, in ms since 1970: the largest six-byte number, in the year 10889. */
 export const EXPIRE_AT_MS_MAX = 2 ** 48 - 1;
 
 /**
@@ -67,7 +67,7 @@ export const EXPIRE_AT_MS_MAX = 2 ** 48 - 1;
  */
 export const EPHEMERAL_TOUCH_INTERVAL_MS = 50_000;
 
-/** Ephemeral databases that are remembered as touched, at 100 bytes each; one that was forgotten is touched once more. */
+/** Maximum ephemeral databases whose last touch is cached, at 100 bytes each. An evicted one is touched again. */
 export const EPHEMERAL_TOUCHED_MAX = 10_000;
 
 assert(

@@ -19,20 +19,20 @@ test.each([
 });
 
 test.each(['{"supportedVersions":[4]}', '{"supportedVersions":[]}'])(
-  "negotiateVersion: %s has nothing in common",
+  "negotiateVersion: %s has no version in common",
   (body) => {
     expect(negotiate(body)).toContain("could not negotiate a protocol version");
   },
 );
 
 test.each(["{", "null", "[]", "{}", '{"supportedVersions":["3"]}', '{"supportedVersions":[3],"more":1}', "\u{ff}"])(
-  "negotiateVersion: %s is refused",
+  "negotiateVersion: %s is rejected",
   (body) => {
     expect(negotiate(body)).toContain("The body of a metadata exchange is");
   },
 );
 
-test("metadataOf: relative URLs for versions 2 and 3, absolute ones for version 1, valid for ten minutes at least", () => {
+test("metadataOf: relative URLs for versions 2 and 3, absolute ones for version 1, valid for at least ten minutes", () => {
   const options = {
     databaseId: "id",
     target: { region: "us-east4", door: "strong", database: "shop" },
@@ -55,7 +55,7 @@ test("metadataOf: relative URLs for versions 2 and 3, absolute ones for version 
   });
 });
 
-test("metadataOf: on the eventual door the strong endpoint is the eventual one, since native Deno uses no other", () => {
+test("metadataOf: an eventual URL advertises the eventual endpoint as strong, since native Deno uses no other", () => {
   const metadata = metadataOf({
     version: 3,
     databaseId: "id",
@@ -67,7 +67,7 @@ test("metadataOf: on the eventual door the strong endpoint is the eventual one, 
   expect(metadata).toMatchObject({ endpoints: [{ url: "/eventual", consistency: "strong" }, { url: "/eventual" }] });
 });
 
-test("databaseIdOf: a UUID of version 5, the same for the same names and for no others", () => {
+test("databaseIdOf: a version 5 UUID, deterministic and unique per pair of names", () => {
   const id = databaseIdOf({ cluster: "c", database: "" });
   expect(id).toMatch(/^[0-9a-f]{8}-[0-9a-f]{4}-5[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/);
   expect(databaseIdOf({ cluster: "c", database: "" })).toBe(id);
@@ -75,7 +75,7 @@ test("databaseIdOf: a UUID of version 5, the same for the same names and for no 
   expect(databaseIdOf({ cluster: "d", database: "" })).not.toBe(id);
 });
 
-test("access tokens: a node accepts what another one has issued for the database, and for no other", () => {
+test("access tokens: a token issued by another node is valid for its database only", () => {
   const [earlier, later] = [createAccessTokens("secret"), createAccessTokens("secret")];
   const token = earlier.issue("db-1", "00112233aabbccdd");
   expect(later.verifyData(`Bearer ${token}`, "db-1")).toEqual({ ok: true });
@@ -83,7 +83,7 @@ test("access tokens: a node accepts what another one has issued for the database
   expect(createAccessTokens("other").verifyData(`Bearer ${token}`, "db-1").ok).toBe(false);
 });
 
-test("access tokens: the metadata exchange takes the access token, and the data path does not", () => {
+test("access tokens: the metadata exchange accepts the access token, and the data path does not", () => {
   const tokens = createAccessTokens("secret");
   expect(tokens.verifyAccess("Bearer secret")).toEqual({ ok: true });
   expect(tokens.verifyAccess("Bearer secrets")).toEqual({ ok: false, text: "Invalid access token." });

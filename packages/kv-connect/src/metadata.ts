@@ -5,7 +5,7 @@ import { endpointPath, type Target } from "./target.ts";
 type ProtocolVersion = 1 | 2 | 3;
 
 const VERSIONS: readonly ProtocolVersion[] = [3, 2, 1];
-/** What a client that sends no body speaks. */
+/** The version of a client that sends no body. */
 const VERSION_UNNAMED: ProtocolVersion = 1;
 
 export type Negotiation =
@@ -49,7 +49,7 @@ export interface MetadataOptions {
   readonly databaseId: string;
   readonly target: Pick<Target, "region" | "door" | "database">;
   readonly token: string;
-  /** Of the metadata URL. */
+  /** The origin of the metadata URL. */
   readonly origin: string;
   readonly nowMs: number;
 }
@@ -59,7 +59,7 @@ export interface MetadataOptions {
  * survive leader changes: this node forwards strong reads and writes to the leader. npm's client uses the eventual
  * endpoint for eventual reads and watches.
  *
- * On an eventual door the strong endpoint serves eventual reads, since native Deno has no other way to request them.
+ * For an /eventual URL the strong endpoint serves eventual reads, since native Deno has no other way to request them.
  */
 export function metadataOf({ version, databaseId, target, token, origin, nowMs }: MetadataOptions): object {
   const url = (door: Target["door"]): string => `${version === 1 ? origin : ""}${endpointPath({ ...target, door })}`;

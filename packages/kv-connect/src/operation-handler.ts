@@ -1,5 +1,5 @@
-// Submits the data path's operations to the gateway: counts them, refuses them during shutdown, and retries commits whose response was
-// lost, which only this node can do safely.
+// Submits data-path operations to the gateway. It counts them, rejects them during shutdown, and retries commits whose
+// response was lost, which only this node can do safely.
 import { setTimeout as delay } from "node:timers/promises";
 import { isTransient } from "@kvorum/base";
 import type { AtomicWrite, ClientContext, Gateway, Operation, Outcome, TraceContext } from "@kvorum/kv";

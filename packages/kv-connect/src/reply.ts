@@ -9,7 +9,7 @@ export interface Reply {
   readonly body: Uint8Array;
   /** The code of the reported KvorumError. */
   readonly code?: ErrorCode;
-  /** Called once it has arrived at the client; not at all if it never does. */
+  /** Called once the response has reached the client; never if it is lost. */
   readonly onArrived?: () => void;
 }
 

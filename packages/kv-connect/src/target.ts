@@ -1,9 +1,9 @@
-// What a URL of this server leads to:
+// Parses the URL paths of this server:
 //
 //   [/REGION] [/strong | /eventual] [/db/NAME] [/snapshot_read | /atomic_write | /watch]
 //
-// Without a call at its end it is a database's metadata URL, the one that users are given; a data-path endpoint is one
-// whose door is spelled out, since an endpoint may not end in a slash.
+// A path without a trailing call is a database's metadata URL, which users are given. A data-path endpoint always
+// includes /strong or /eventual, since an endpoint may not end in a slash.
 import { DATABASE_NAME_PATTERN, EPHEMERAL_DATABASE_PREFIX } from "@kvorum/kv";
 
 /**
@@ -18,7 +18,7 @@ export interface Target {
   /** The client's claimed region, not validated. null: local to the node. */
   readonly region: string | null;
   readonly door: Door;
-  /** "": the default database. ":memory:" alone: an ephemeral one that is yet to be given a name. */
+  /** "": the default database. A bare ":memory:": an ephemeral database that has no name yet. */
   readonly database: string;
   /** null: the metadata exchange. */
   readonly call: DataCall | null;
@@ -64,7 +64,7 @@ function isRegion(part: string | undefined): boolean {
   return part !== undefined && !isWord && !part.startsWith(EPHEMERAL_DATABASE_PREFIX);
 }
 
-/** Takes `db/NAME` or `:memory:…` off the front; null for a name that no database can have. */
+/** Removes a leading `db/NAME` or `:memory:…` from `parts`. Returns null for an invalid database name. */
 function takeDatabase(parts: string[]): string | null {
   const isEphemeral = parts[0]?.startsWith(EPHEMERAL_DATABASE_PREFIX) ?? false;
   if (parts[0] !== DATABASE && !isEphemeral) {

@@ -25,7 +25,7 @@ export interface WatchOptions {
   readonly link: ClientLink;
   readonly writer: ResponseWriter;
   readonly operationHandler: OperationHandler;
-  /** Before every poll: the database is in use. */
+  /** Called before every poll, to mark the database as in use. */
   readonly onPoll: () => void;
   /** null: the client cannot be identified. */
   readonly client: MarkedClient | null;
@@ -37,7 +37,7 @@ type ReadOutcome = Extract<Outcome, { readonly kind: "read" }>;
 /**
  * Serves the watch until it ends. Returns the failure of the first read if nothing was sent yet; otherwise null.
  *
- * On the strong door the first read is strong, so a program sees its earlier writes. Later reads use the nearest
+ * On the strong endpoint the first read is strong, so a program sees its earlier writes. Later reads use the nearest
  * replica.
  */
 export async function streamWatch(
@@ -133,7 +133,7 @@ class FrameStream {
     this.#sentAtMs = performance.now();
     const sent = this.#cross(frame, onArrived);
     this.#inFlight.add(sent);
-    void sent.then(() => this.#inFlight.delete(sent)); // it cannot fail
+    void sent.then(() => this.#inFlight.delete(sent)); // never rejects
     if (this.#inFlight.size >= WATCH_FRAMES_IN_FLIGHT_MAX) {
       await Promise.race(this.#inFlight);
     }

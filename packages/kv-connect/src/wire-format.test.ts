@@ -20,7 +20,7 @@ function problemOf(bytes: Uint8Array, name = "AtomicWrite"): string | null {
   }
 }
 
-// Each text is what prost says of these bytes, as @deno/kv's native reference does.
+// Each message is prost's error for these bytes, as reported by @deno/kv's native reference.
 test.each([
   ["0a", "AtomicWrite.checks: invalid varint"],
   ["0b0c", "AtomicWrite.checks: invalid wire type: StartGroup (expected LengthDelimited)"],
@@ -50,7 +50,7 @@ test("requireWireFormat: a negative number has ten bytes", () => {
   expect(problemOf(hexToBytes("0a0b18ffffffffffffffffff01"), "SnapshotRead")).toBeNull();
 });
 
-test("requireWireFormat: names every message on the way to what is wrong", () => {
+test("requireWireFormat: an error names every message on the path to the invalid field", () => {
   expect(problemOf(hexToBytes("120408012003"))).toBe(
     "AtomicWrite.mutations: Mutation.key: invalid wire type: Varint (expected LengthDelimited)",
   );

@@ -20,10 +20,10 @@ const INVALID_VARINT = "invalid varint";
 const IN_PIECES = "a message in several pieces";
 /** protobufjs consumes ten bytes for it, whatever they contain. */
 const ODD_VARINT = "a varint of 6 to 9 bytes where there are 32 bits";
-/** prost takes it for true, protobufjs looks at the lower 32 bits. */
+/** prost decodes it as true; protobufjs reads only the lower 32 bits. */
 const TOO_LARGE_BOOL = "a bool of more than 32 bits";
 
-/** @throws KvorumError invalid_argument — "Request protobuf is invalid: …", with the field and what is wrong there */
+/** @throws KvorumError invalid_argument — "Request protobuf is invalid: …", with the field and the reason */
 export function requireWireFormat(bytes: Uint8Array, type: Type): void {
   const problem = new WireWalk(bytes).findProblem(type, bytes.length, 0);
   if (problem !== null) {
@@ -42,7 +42,7 @@ class WireWalk {
     this.#bytes = bytes;
   }
 
-  /** What is wrong with the message that ends at `end`; null: nothing. */
+  /** Describes the error in the message that ends at `end`; null if it is valid. */
   findProblem(type: Type, end: number, depth: number): string | null {
     if (depth > MESSAGE_DEPTH_MAX) {
       return "recursion limit reached";
@@ -188,7 +188,7 @@ class WireWalk {
     return length > end - this.#at ? "buffer underflow" : this.#at + length;
   }
 
-  /** One that protobufjs reads as 32 bits: a string says what is wrong with it. */
+  /** Reads a varint that protobufjs decodes as 32 bits. A string result is an error message. */
   #readVarint32(end: number): number | string {
     const start = this.#at;
     const value = this.#readVarint(end);

@@ -1,4 +1,4 @@
-// Keys in an audit, as a person writes them: `["cart","7",12n]`.
+// Formats keys for an audit, as in source code: `["cart","7",12n]`.
 import { bytesToHex } from "@kvorum/base";
 import {
   AFTER_EVERY_PART,
@@ -12,12 +12,12 @@ import { AUDIT_KEY_TEXT_LENGTH_MAX } from "./limits.ts";
 
 const PREFIX_SEPARATOR = " + ";
 
-/** A whole key; bytes that are none of Deno KV's show what they begin with. */
+/** Formats a whole key. For bytes that are not a valid Deno KV key, shows the leading parts that decode. */
 export function keyText(bytes: Uint8Array): string {
   return shortKeyText(partsText(decodeLeadingParts(bytes, Number.POSITIVE_INFINITY)));
 }
 
-/** What all keys of each range begin with, at most `partsMax` parts; every prefix once, in the order of the ranges. */
+/** The common prefix of each range, up to `partsMax` parts. Prefixes are deduplicated, in the order of the ranges. */
 export function prefixText(ranges: readonly KeyRange[], partsMax: number): string {
   const [first, ...others] = ranges;
   if (first === undefined) {
@@ -31,7 +31,7 @@ export function prefixText(ranges: readonly KeyRange[], partsMax: number): strin
   return shortKeyText([...texts].join(PREFIX_SEPARATOR));
 }
 
-/** The parts that all keys of the range begin with. */
+/** The leading parts that all keys of the range share. */
 export function commonKeyParts(range: KeyRange, partsMax: number): Key {
   const start = decodeLeadingParts(range.start, partsMax);
   if (isSingleKeyRange(range)) {
@@ -42,7 +42,10 @@ export function commonKeyParts(range: KeyRange, partsMax: number): Key {
   return different === -1 ? start : start.slice(0, different);
 }
 
-/** The end of a prefix's range is the prefix and a byte that sorts after all: behind a text it would read as an escaped zero. */
+/**
+ * A prefix range ends with the prefix plus a byte that sorts last. After a string part, that byte would decode as an
+ * escaped zero.
+ */
 function endWithoutMark(end: Uint8Array): Uint8Array {
   return end.at(-1) === AFTER_EVERY_PART ? end.subarray(0, -1) : end;
 }

@@ -1,4 +1,4 @@
-// Which examples of an audit come first.
+// The sort order of an audit's examples.
 import type { AuditExample } from "@kvorum/protocol";
 
 /** Violations before merely stale reads, then the staler read first. */

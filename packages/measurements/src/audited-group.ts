@@ -62,7 +62,7 @@ export class AuditedGroup {
     };
   }
 
-  /** The oldest read, and the first of each kind of violation. */
+  /** The stalest read, and the first of each kind of violation. */
   get examples(): readonly AuditExample[] {
     return [...this.#examples.values()];
   }

@@ -41,7 +41,7 @@ test("DeliveredResponses: a seen state covers its versions from then on, within 
     false,
     true,
   ]);
-  // The epoch that is seen later may have begun before the version.
+  // The later epoch may have forked before this version.
   expect([had(stamp(6), 300), had(stamp(2, 1), 300)]).toEqual([false, true]);
 });
 

@@ -10,9 +10,9 @@ import type { AuditTold } from "@kvorum/protocol";
 import { AUDIT_TOLD_MAX } from "./limits.ts";
 
 interface Delivered {
-  /** By versionstamp, when each was acknowledged. */
+  /** The acknowledgement time of each commit, by versionstamp. */
   readonly commits: Map<string, InstantMs>;
-  /** In the order of time. Invariant: each is newer than the one before. */
+  /** In chronological order. Invariant: each state is newer than the previous one. */
   readonly states: (Bookmark & { readonly atMs: InstantMs })[];
 }
 
@@ -27,7 +27,7 @@ export class DeliveredResponses {
     }
   }
 
-  /** In the order of time; the oldest are forgotten. */
+  /** In chronological order; the oldest are evicted. */
   get told(): readonly AuditTold[] {
     return this.#told.slice(-AUDIT_TOLD_MAX);
   }
@@ -79,7 +79,7 @@ interface Missed {
   readonly versionstamp: Versionstamp;
 }
 
-/** A stale read of a client that nodes remember. */
+/** A stale read by a client that the nodes track. */
 interface RememberedRead<Version extends Missed> {
   readonly client: string;
   /** Responses delivered up to this time count. */

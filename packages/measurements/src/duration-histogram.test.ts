@@ -13,7 +13,7 @@ test("DurationHistogram: percentiles are exact to three digits", () => {
   expect(Math.abs(max - 1_000)).toBeLessThan(1);
 });
 
-test("DurationHistogram: nothing recorded is all zeros and no curve", () => {
+test("DurationHistogram: an empty histogram has all zeros and no CDF", () => {
   const histogram = new DurationHistogram();
   expect(histogram.distribution()).toEqual({ count: 0, min: 0, p50: 0, p90: 0, p99: 0, p999: 0, max: 0 });
   expect(histogram.cdf(10)).toEqual([]);
@@ -43,7 +43,7 @@ test("DurationHistogram: histograms from several nodes can be merged", () => {
   expect(histogram.percentileMs(50)).toBeCloseTo(110.3, 0);
 });
 
-test("DurationHistogram: nothing recorded is encoded as the empty string", () => {
+test("DurationHistogram: an empty histogram is encoded as the empty string", () => {
   expect(new DurationHistogram().encoded()).toBe("");
 });
 

@@ -1,6 +1,7 @@
-// Distributions: recorded as HDR histograms of whole microseconds, read as ms. Three significant digits: within 0.1 %.
+// Duration distributions, recorded as HDR histograms in whole microseconds and read in ms. Three significant digits
+// give a precision of 0.1 %.
 import type { EncodedHistogram } from "@kvorum/protocol";
-// Not the library's index, which instantiates WebAssembly at load and fails to under Jest's jsdom.
+// Avoids the library's index, which instantiates WebAssembly at load. That fails under Jest's jsdom.
 import { decompress, doDecode } from "hdr-histogram-js/dist/JsHistogram.encoding.js";
 import type { JsHistogram as HdrHistogram } from "hdr-histogram-js/dist/JsHistogram.js";
 import { constructorFromBucketSize } from "hdr-histogram-js/dist/JsHistogramFactory.js";
@@ -8,7 +9,7 @@ import { constructorFromBucketSize } from "hdr-histogram-js/dist/JsHistogramFact
 const COUNT_BITS = 64;
 const SIGNIFICANT_DIGITS = 3;
 const MICROSECONDS_PER_MS = 1_000;
-/** Where the histogram starts; it grows by itself. */
+/** The histogram's initial upper bound; it resizes automatically. */
 const HIGHEST_MICROSECONDS_FIRST = 1_000_000;
 
 /** A distribution in ms; all zeros when count is 0. */
@@ -30,12 +31,12 @@ export class DurationHistogram {
     return this.#hdr.totalCount;
   }
 
-  /** A negative duration (clocks of two processes, rounding) counts as 0. */
+  /** A negative duration (from rounding, or from the clocks of two processes) counts as 0. */
   record(durationMs: number): void {
     this.#hdr.recordValue(Math.max(0, Math.round(durationMs * MICROSECONDS_PER_MS)));
   }
 
-  /** Adds what a node recorded; the empty string adds nothing. */
+  /** Merges a node's encoded histogram. The empty string adds nothing. */
   addEncoded(encoded: EncodedHistogram): void {
     if (encoded !== "") {
       this.#hdr.add(decodeHdr(encoded));
@@ -49,7 +50,7 @@ export class DurationHistogram {
     }
   }
 
-  /** What `addEncoded` takes, there or at another process; the empty string when nothing was recorded. */
+  /** Encodes for `addEncoded`, in this or another process. An empty histogram is the empty string. */
   encoded(): EncodedHistogram {
     return this.count === 0 ? "" : this.#hdr.encodeIntoCompressedBase64();
   }
@@ -59,7 +60,7 @@ export class DurationHistogram {
     return this.count === 0 ? 0 : this.#hdr.getValueAtPercentile(percentile) / MICROSECONDS_PER_MS;
   }
 
-  /** What the report shows. All zeros when nothing was recorded. */
+  /** The summary for reports. All zeros if the histogram is empty. */
   distribution(): Distribution {
     return {
       count: this.count,

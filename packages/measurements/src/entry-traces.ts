@@ -14,7 +14,7 @@ const COLUMN: Readonly<Record<EntryStep, number>> = {
 };
 
 export class EntryTraces {
-  /** Which index has the slot; 0: none yet. */
+  /** The log index that occupies each slot; 0 if unused. */
   readonly #indexes = new Float64Array(ENTRY_TRACES_KEPT);
   readonly #atMs = new Float64Array(ENTRY_TRACES_KEPT * STEPS.length);
 

@@ -6,7 +6,7 @@ export class EventLog {
   #events: NodeEvent[] = [];
   #dropped = 0;
 
-  /** In their order. */
+  /** In chronological order. */
   get events(): readonly NodeEvent[] {
     return this.#events.slice(-EVENTS_KEPT_MAX);
   }

@@ -1,10 +1,10 @@
-// Bounds of what a replica measures of itself.
+// Limits of a replica's measurements.
 
 /**
  * Distinct key prefixes per client region. An application has a few record kinds, and a histogram takes about 100 kB.
  */
 export const KEY_PREFIXES_MAX = 32;
-/** Groups of an audit: kinds of records by regions by places in a program. A histogram of stale reads has some 100 kB. */
+/** Maximum groups per audit: record kinds × regions × call sites. A staleness histogram takes about 100 kB. */
 export const AUDIT_GROUPS_MAX = 500;
 /**
  * Recent responses that a node records during an audit, about 200 bytes each. At 1,000 per second this exceeds a
@@ -16,17 +16,17 @@ export const AUDIT_TOLD_MAX = 20_000;
  * in memory and on the wire.
  */
 export const AUDIT_OPEN_VERSIONS_MAX = 20_000;
-/** Characters of a key or of a group's prefixes in an audit: longer ones are cut. */
+/** Maximum characters of a key or of a group's prefixes in an audit. Longer text is truncated. */
 export const AUDIT_KEY_TEXT_LENGTH_MAX = 200;
 
 /** Events kept since the last reset. A failover produces about ten per replica, and a flapping link one per second. */
 export const EVENTS_KEPT_MAX = 1_000;
-/** Entries whose steps are remembered: at 1,000 a second the last eight seconds, in 400 kB. */
+/** Entries whose step times are kept: the last eight seconds at 1,000 per second, in 400 kB. */
 export const ENTRY_TRACES_KEPT = 8_192;
 
 /** Eventual reads awaiting a verdict. Beyond this the oldest are dropped unchecked and counted. */
 export const STALE_READS_PENDING_MAX = 200_000;
-/** Newer versions that are counted for one stale read. */
+/** Maximum newer versions counted per stale read. */
 export const STALE_READ_VERSIONS_MAX = 1000;
 /** Missed versions listed in a verdict when the reader's responses are recorded elsewhere, 100 bytes each. */
 export const STALE_READ_VERSIONS_KEPT_MAX = 100;

@@ -65,7 +65,7 @@ test("Figures: stale reads are grouped by client region and key prefix", () => {
   expect(staleReads.map(({ staleness }) => Math.round(maxMs(staleness)))).toEqual([40, 0, 90]);
 });
 
-test("Figures: reads of another level and watches are no eventual reads, however old", () => {
+test("Figures: watches and reads at other levels do not count as eventual reads, however stale", () => {
   const { figures } = createFigures();
   figures.readChecked(verdictOf({ level: "session", stalenessMs: 40, versionsMissed: 1 }));
   figures.readChecked(verdictOf({ level: "bounded", stalenessMs: 40, versionsMissed: 1 }));
@@ -73,7 +73,7 @@ test("Figures: reads of another level and watches are no eventual reads, however
   expect(figures.take({ reset: false }).staleReads).toEqual([]);
 });
 
-test("Figures: prefixes past the bound are one group", () => {
+test("Figures: prefixes over the limit share one group", () => {
   const { figures } = createFigures();
   for (let i = 0; i < KEY_PREFIXES_MAX + 10; i++) {
     figures.readChecked(verdict("us-east4", `${i}`, 0));
@@ -95,7 +95,7 @@ test("Figures: an event is timestamped when it is reported", () => {
   expect(figures.take({ reset: false })).toMatchObject({ events: [], windowStartedAtMs: 250.5 });
 });
 
-test("Figures: events past the bound push out the oldest, and are counted", () => {
+test("Figures: events over the limit evict the oldest, which are counted", () => {
   const { figures } = createFigures();
   for (let term = 1; term <= 3 * EVENTS_KEPT_MAX + 1; term++) {
     figures.event("leadership_won", { term });
@@ -125,7 +125,7 @@ test("Figures: an entry's steps are kept until its slot is reused", () => {
   expect(figures.trace([7])[0]).toMatchObject({ receivedAtMs: null, flushedAtMs: null });
 });
 
-test("Figures: an entry that replaces another at its index starts over", () => {
+test("Figures: an entry that replaces another at its index resets the trace", () => {
   const { figures } = createFigures();
   const index = createLogIndex(7);
   figures.entryStep("appended", index, at(10));

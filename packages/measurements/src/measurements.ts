@@ -1,5 +1,5 @@
-// What a replica measures of itself (docs/reference/measurements.md): distributions, verdicts and events since the last reset, running totals,
-// and the steps of recent entries. The same for a node, an embedded cluster and a simulated one.
+// A replica's measurements (docs/reference/measurements.md): distributions, verdicts and events since the last reset,
+// running totals, and the step times of recent entries. Used by nodes, embedded clusters and simulated clusters.
 import type { InstantMs, LogIndex } from "@kvorum/base";
 import type { EntryTrace, NodeFigures } from "@kvorum/protocol";
 import type { EntryStep, ReplicaEventName } from "@kvorum/replica";
@@ -62,7 +62,7 @@ export class Figures implements VerdictObserver {
     this.totals.commitsAcknowledged += 1;
   }
 
-  /** A read of another level, or a watch, may be as old, but is no eventual read. */
+  /** Watches and reads at other levels may be equally stale, but do not count as eventual reads. */
   readChecked(verdict: ReadVerdict): void {
     if (verdict.level === "eventual" && verdict.kind !== "watch") {
       this.#window.staleReads.add(verdict);
@@ -77,7 +77,7 @@ export class Figures implements VerdictObserver {
     this.#window.events.add({ atMs: this.#now(), name, details });
   }
 
-  /** The window since the last reset; with `reset` a new one starts. */
+  /** Returns the measurements since the last reset. `reset` starts a new window. */
   take({ reset }: { readonly reset: boolean }): Omit<NodeFigures, "datacenter" | "region" | "inboundLinks"> {
     const window = this.#window;
     if (reset) {

@@ -1,6 +1,6 @@
-// The middle of a few measured numbers.
+// The median of a few measurements.
 
-/** One that was measured: of an even number the lower of the two in the middle; null of none. */
+/** Always one of the values: the lower median for an even count, and null if empty. */
 export function medianOf(values: readonly number[]): number | null {
   const sorted = values.toSorted((a, b) => a - b);
   return sorted[Math.floor((sorted.length - 1) / 2)] ?? null;

@@ -23,9 +23,9 @@ export interface AuditTotals {
 
 export interface AuditedReads extends AuditTotals {
   readonly group: AuditGroup;
-  /** The datacenters that served them, sorted by name. */
+  /** The datacenters that served these reads, sorted by name. */
   readonly datacenters: readonly DatacenterId[];
-  /** Of the stale ones. */
+  /** Covers only the stale reads. */
   readonly staleness: DurationHistogram;
   readonly versionsMissedMax: number;
 }
@@ -37,11 +37,11 @@ export interface FoundExample extends AuditExample {
 }
 
 export interface AuditFindings {
-  /** Those with violations first, then by how many of their reads were stale. */
+  /** Groups with violations first, then by number of stale reads. */
   readonly groups: readonly AuditedReads[];
-  /** Violations first, then the oldest. */
+  /** Violations first, then the stalest. */
   readonly examples: readonly FoundExample[];
-  /** Of all groups. */
+  /** Summed over all groups. */
   readonly totals: AuditTotals;
   readonly readsUngrouped: number;
   readonly readsUnjudged: number;

@@ -13,10 +13,10 @@ import {
 } from "@kvorum/kv";
 import type { MissedVersion } from "./read-verdict.ts";
 
-/** As an applied entry has it. */
+/** A version written by an applied entry. */
 export interface CommittedVersion {
   readonly written: WrittenVersion;
-  /** Of the entry. */
+  /** The entry's commands. */
   readonly commands: readonly AppliedCommand[];
   readonly commitAtMs: InstantMs;
 }

@@ -19,7 +19,7 @@ export class PeerTraffic {
     };
   }
 
-  /** Since it began. */
+  /** Totals since startup. */
   get totals(): readonly SentMessages[] {
     return [...this.#sent].map(([to, counts]) => ({ to, ...counts }));
   }

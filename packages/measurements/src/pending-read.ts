@@ -13,7 +13,7 @@ import {
 } from "./missed-version.ts";
 import type { MissedVersion, ReadVerdict } from "./read-verdict.ts";
 
-/** Of nearly every read. */
+/** Shared, since nearly every read misses nothing. */
 const NONE: readonly MissedVersion[] = [];
 
 export class PendingRead implements ReadVerdict {

@@ -17,7 +17,7 @@ class Clock {
 
 const VERSION = missedAt(60);
 
-/** Of a client that the nodes remember, sent at `askedAtMs`: it missed VERSION. */
+/** The verdict on a tracked client's read that was sent at `askedAtMs` and missed VERSION. */
 function rememberedVerdictOf(askedAtMs: number, fields: Partial<ReadVerdict> = {}): ReadVerdict {
   const remembered = { name: "shop", askedAtMs: createInstantMs(askedAtMs) };
   const audit = { clientId: null, clientName: "shop", callSite: "", acknowledged: [], seen: null, remembered };
@@ -53,7 +53,7 @@ test("ReadAudit: a stale read is reported with wall-clock times, whenever its ve
   });
 });
 
-test("ReadAudit: of each group the oldest read is kept and the first of each violation, violations first", () => {
+test("ReadAudit: each group keeps its stalest read and the first of each violation, violations first", () => {
   const { audit } = audited();
   audit.readChecked(staleVerdictOf(10, { readYourWrites: missedAt(90) }));
   audit.readChecked(staleVerdictOf(60));

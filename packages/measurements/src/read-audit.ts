@@ -45,7 +45,7 @@ interface Audit {
   readonly uncheckedBefore: number;
   readonly groups: Map<string, AuditedGroup>;
   readonly clients: RememberedClients;
-  /** Reads from then on are not counted; infinite while it runs. */
+  /** Later reads are not counted. Infinity while the audit runs. */
   stoppedAtMs: number;
   readsUngrouped: number;
 }
@@ -73,7 +73,7 @@ export class ReadAudit {
     };
   }
 
-  /** Reads that were served until now are still counted when their verdict comes. */
+  /** Reads already served are still counted when their verdict arrives. */
   stop(): void {
     if (this.#audit !== null) {
       this.#audit.stoppedAtMs = Math.min(this.#audit.stoppedAtMs, this.#options.clock.now());

@@ -3,9 +3,9 @@ import type { ClientId, InstantMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { ReplicaObserver, ServedRead } from "@kvorum/replica";
 
-/** A version that a read should have shown, had it not been stale. */
+/** A version that a read missed because it was stale. */
 export interface MissedVersion {
-  /** Owns its bytes. Of a database that was dropped: the first key that the read asked for. */
+  /** Owns its bytes. For a dropped database, the first key that the read requested. */
   readonly key: Uint8Array;
   readonly versionstamp: Versionstamp;
   readonly commitAtMs: InstantMs;
@@ -15,13 +15,13 @@ export interface MissedVersion {
 
 /** The verdict on one read that was not strong, after the fact (docs/reference/measurements.md, stalenessMs). */
 export interface ReadVerdict extends ServedRead {
-  /** Of the first key or range that it read (keyPrefixOf of keyspace). */
+  /** The prefix of the first key or range read (keyPrefixOf in keyspace). */
   readonly keyPrefix: string;
   /** 0: the read was fresh. Otherwise read time - commit time of the first newer version of anything that it read. */
   readonly stalenessMs: number;
   /** Newer versions committed before the read, 0 when fresh. */
   readonly versionsMissed: number;
-  /** The first of them; null when fresh. */
+  /** The first missed version; null if the read was fresh. */
   readonly missed: MissedVersion | null;
   /**
    * For a client that the nodes track (RememberedClient): the first missed versions in log order, to be compared with

@@ -10,7 +10,7 @@ import type { ReadVerdict } from "./read-verdict.ts";
 export class RememberedClients {
   readonly #told = new DeliveredResponses();
   readonly #openReads: AuditOpenRead[] = [];
-  /** That the open reads have missed. */
+  /** The number of versions that the open reads missed. */
   #openVersions = 0;
   #readsUncompared = 0;
 

@@ -1,8 +1,8 @@
-// What every other region would lose if the primary region vanished now, put together from what the voters know: a region is fed by
-// one of them, which is not always the leader.
+// The writes that each other region would lose if the primary region failed now. It is combined from all voters'
+// reports, since a region's source is one of the voters, but not always the leader.
 import type { NodeStatus, RpoExposure } from "@kvorum/protocol";
 
-/** What a node's status says of it. */
+/** The relevant fields of a node's status. */
 export type ExposedStatus = Pick<NodeStatus, "epoch" | "role" | "commitIndex" | "rpoExposure">;
 
 /**
@@ -28,7 +28,7 @@ interface Known {
   readonly durableIndex: number;
 }
 
-/** Of two that know as much, the one that knows of more commits counts their bytes. */
+/** Compares durable indexes. On a tie, the voter that knows of more commits wins, since it counts their bytes. */
 function isFurther(one: Known, other: Known): boolean {
   return (
     one.durableIndex > other.durableIndex ||

@@ -1,4 +1,4 @@
-// The ledger against a checker that looks at the whole log at once, after the fact.
+// Compares the ledger with an offline checker that sees the whole log.
 import { fc, test } from "@fast-check/vitest";
 import {
   type ClientId,
@@ -25,7 +25,7 @@ interface Command {
   readonly keys: readonly string[];
 }
 
-/** What happens at one replica, in order. */
+/** One event at a replica. Steps run in order. */
 type Step =
   | { readonly kind: "apply"; readonly commands: readonly Command[]; readonly commitAfterMs: number }
   | {

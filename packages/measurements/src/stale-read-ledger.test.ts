@@ -26,7 +26,7 @@ class Ledger {
     this.ledger.served({ ...base, position, readAtMs: at(readAtMs), ranges, ...more });
   }
 
-  /** The next entry: one command of each writer, on the keys that follow it. */
+  /** Applies the next entry: one command per writer, on the keys listed after it. */
   apply(commitAtMs: number, ...commands: readonly (readonly [writer: Writer, ...keys: readonly string[]])[]): void {
     this.#index += 1;
     const [epoch, index] = [createEpoch(0), createLogIndex(this.#index)];
@@ -70,7 +70,7 @@ test("StaleReadLedger: a read before the commit of the next version is fresh", (
   expect(ledger.verdicts).toMatchObject([{ stalenessMs: 0, versionsMissed: 0, missed: null }]);
 });
 
-test("StaleReadLedger: a read is stale by its distance to the first newer commit, and counts every version missed", () => {
+test("StaleReadLedger: staleness is the time since the first newer commit, and every missed version is counted", () => {
   const ledger = new Ledger();
   ledger.read(100, [point("a")]);
   ledger.apply(40, [{ clientId: bob, sequence: 7 }, "b"], [{ clientId: ada, sequence: 3 }, "a"]);
@@ -82,7 +82,7 @@ test("StaleReadLedger: a read is stale by its distance to the first newer commit
   expect(ledger.verdicts).toMatchObject([{ stalenessMs: 60, versionsMissed: 2, missed }]);
 });
 
-test("StaleReadLedger: a range read misses what was written inside its range only", () => {
+test("StaleReadLedger: a range read misses only writes inside its range", () => {
   const ledger = new Ledger();
   ledger.read(10, [span("b", "d")]);
   ledger.read(11, [point("d")]);
@@ -138,7 +138,7 @@ test("StaleReadLedger: for a tracked client, every missed version is listed and 
   ]);
 });
 
-test("StaleReadLedger: past its bound the oldest read goes without a verdict, and is counted", () => {
+test("StaleReadLedger: over the limit, the oldest read is dropped unchecked and counted", () => {
   const ledger = new Ledger();
   const ranges = [point("a")];
   for (let i = 0; i <= STALE_READS_PENDING_MAX; i++) {

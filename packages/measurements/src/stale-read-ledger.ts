@@ -31,7 +31,7 @@ export class StaleReadLedger implements ReadObserver {
     this.#verify = verify;
   }
 
-  /** Reads that were dropped without a verdict since the bound was reached. */
+  /** Reads dropped without a verdict because the limit was reached. */
   get unjudged(): number {
     return this.#unjudged;
   }
@@ -58,7 +58,7 @@ export class StaleReadLedger implements ReadObserver {
     return this.#pending[this.#head]?.readAtMs ?? null;
   }
 
-  /** An entry was applied; a pending read may have been served after that, and shown it. Without a commit time it checks nothing. */
+  /** Records an applied entry, which a pending read may already have seen. Does nothing if it has no commit time. */
   applied(writes: EntryWrites): void {
     if (Number.isNaN(writes.commitAtMs)) {
       return;
@@ -86,7 +86,7 @@ export class StaleReadLedger implements ReadObserver {
     }
   }
 
-  /** Everything committed before `asOfMs` has been applied: reads up to then have their verdict. NaN checks nothing. */
+  /** Everything committed before `asOfMs` has been applied, so reads up to then get their verdict. NaN is ignored. */
   completeAsOf(asOfMs: InstantMs): void {
     let read = this.#pending[this.#head];
     while (read !== undefined && read.readAtMs <= asOfMs) {
@@ -137,7 +137,7 @@ function covers(range: ReadRange, key: Uint8Array): boolean {
   return compareBytes(range.start, key) <= 0 && compareBytes(key, range.end) < 0;
 }
 
-/** A Map key: the database's name, which has no line break, and the bytes as a string of equal char codes. */
+/** A Map key: the database name, which contains no line break, and the key with one character per byte. */
 function textOf({ database, key }: WrittenKey): string {
   return `${database}\n${String.fromCharCode(...key)}`;
 }
@@ -146,7 +146,7 @@ function reads({ database, ranges }: ServedRead, written: WrittenKey): boolean {
   return database === written.database && ranges.some((range) => covers(range, written.key));
 }
 
-/** An entry without a commit time misses nothing. */
+/** An entry without a commit time never counts as missed. */
 function missWrites(read: PendingRead, writes: EntryWrites): void {
   for (const written of writes.writtenKeys.filter((key) => reads(read, key))) {
     read.miss(versionOf(written, writes));
@@ -160,7 +160,7 @@ function versionOf(written: WrittenVersion, { commands, commitAtMs }: EntryWrite
   return { written, commands, commitAtMs };
 }
 
-/** Whatever the read saw of its database is gone. */
+/** A drop deletes everything that the read saw in its database. */
 function dropOf({ database, ranges }: ServedRead, { epoch, index, commitAtMs }: EntryWrites): CommittedVersion {
   const key = ranges[0]?.start ?? new Uint8Array(0);
   const versionstamp = createVersionstamp({ epoch, index, position: 0 });

@@ -1,4 +1,5 @@
-// Verdicts on eventual reads, per client region and key prefix: where an application sees stale data, how often, and how old.
+// Verdicts on eventual reads, per client region and key prefix: where an application sees stale data, how often, and
+// how stale.
 import type { Region } from "@kvorum/base";
 import { KEY_PREFIX_OTHER } from "@kvorum/keyspace";
 import type { StaleReadFigures } from "@kvorum/protocol";
@@ -10,7 +11,7 @@ interface Group {
   reads: number;
   stale: number;
   versionsMissedMax: number;
-  /** Of the stale ones; null until there is one, since most groups never have any. */
+  /** Covers only stale reads. Null until the first one, since most groups never have any. */
   staleness: DurationHistogram | null;
 }
 

@@ -3,7 +3,7 @@
 import * as nodeModule from "node:module";
 import { setFlagsFromString } from "node:v8";
 
-// What the sources need. The build writes here what the published package needs.
+// The Node version that the sources require. The build substitutes that of the published package.
 const nodeMajorMin = globalThis.kvorumNodeMajorMin ?? 24;
 
 if (Number(process.versions.node.split(".")[0]) < nodeMajorMin) {
@@ -16,7 +16,7 @@ for (const name of ["crypto", "dns", "fs/promises", "http", "http2", "https", "p
 }
 // Loaded code survives GC, which makes V8 grow its young generation by 30 MB. Allow that only under load.
 setFlagsFromString("--semi-space-growth-factor=1");
-// Compiled code is kept between runs: the second start takes half the time.
+// Caches compiled code between runs, which halves the time of later starts.
 nodeModule.enableCompileCache?.();
 const { main } = await import("../src/main.ts");
 // Flush now: doing it at exit would delay shutdown.

@@ -156,7 +156,7 @@ function removeMember(
   }
 }
 
-/** All links at once: each has its own pings, one after the other. */
+/** Measures all links concurrently. Each link's pings are sequential. */
 function measureLinks(
   { config, replica, emulatedWan, directory }: AdminOptions,
   request: { readonly samples: number; readonly timeoutMs: number },

@@ -1,5 +1,5 @@
-// Applying a branch to a cluster that keeps the rules of the state machine's dedup: every sequence once, none below what its
-// client has declared finished, and everything that was submitted in the log, refused or not.
+// Applies a branch to a fake cluster with the state machine's deduplication rules: each sequence applies once, and none
+// that its client has declared finished. Every submitted command is logged, even if rejected.
 import { createEpoch, createLogIndex, type LogIndex, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { createVersionstamp, type Versionstamp } from "@kvorum/keyspace";
 import { type AtomicWrite, type CommitId, encodeCommand, type Gateway, type Outcome } from "@kvorum/kv";
@@ -14,7 +14,7 @@ const REGION = parseRegion("here");
 
 class Cluster implements Gateway {
   readonly log: SurvivingLog;
-  /** Keys' sequences in the order in which they took effect. */
+  /** The keys' sequence numbers, in the order applied. */
   readonly applied: number[] = [];
   /** Outcomes to return for the next commits instead of applying them. */
   readonly failures: Outcome[] = [];
@@ -56,7 +56,7 @@ class Cluster implements Gateway {
     onOutcome(this.failures.shift() ?? this.take(write));
   }
 
-  /** A client of its own, or the application: one entry per commit. */
+  /** Commits a write from a client or from applyBranch, one entry per commit. */
   take(write: AtomicWrite): Outcome {
     const commitId = write.commitId ?? { clientId: CLIENT, sequence: 1, finishedBelow: 1 };
     const { clientId, sequence, finishedBelow } = commitId;
@@ -86,20 +86,20 @@ function stampOf(index: LogIndex): Versionstamp {
   return createVersionstamp({ epoch: createEpoch(1), index, position: 0 });
 }
 
-/** Which of the client's writes this is, by the key that it deletes. */
+/** Identifies the client's write by the key that it deletes. */
 function sequencesOf({ mutations }: AtomicWrite): readonly number[] {
   return [1, 2, 3].filter((sequence) =>
     mutations.some(({ key }) => Buffer.from(key).equals(Buffer.from(writeOf(sequence).mutations[0]?.key ?? []))),
   );
 }
 
-/** The client's write after those of the branch: it has declared everything below `finishedBelow` finished. */
+/** A client write after those of the branch, which declares all sequences below `finishedBelow` finished. */
 function laterWrite(sequence: number, finishedBelow: number): AtomicWrite {
   const commitId: CommitId = { clientId: CLIENT, sequence, finishedBelow };
   return { commitId, checks: [], mutations: [] };
 }
 
-test("applyBranch: commands are committed in order under the ids that they had, and never twice", async () => {
+test("applyBranch: commands are committed in order under their original ids, and never twice", async () => {
   const cluster = new Cluster();
   expect(await cluster.applyBranch()).toMatchObject({ applied: 3, alreadyThere: 0, refused: 0 });
   expect(await cluster.applyBranch()).toMatchObject({ applied: 0, alreadyThere: 3, refused: 0 });
@@ -126,7 +126,7 @@ test("applyBranch: writes that their client declared finished are applied once, 
   expect(cluster.applied).toEqual([1, 2, 3]);
 });
 
-test("applyBranch: where the log since the fork is compacted, what is refused is counted and left alone", async () => {
+test("applyBranch: if the log since the fork is compacted, rejected commands are counted and skipped", async () => {
   const cluster = new Cluster();
   cluster.take(laterWrite(4, 4));
   cluster.firstIndex = createLogIndex(6);

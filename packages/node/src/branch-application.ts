@@ -31,7 +31,7 @@ export interface BranchApplicationParts {
   readonly branches: BranchStore;
   readonly gateway: Gateway;
   readonly log: SurvivingLog;
-  /** The region of this node: in whose name the commits are made. */
+  /** This node's region, to which the commits are attributed. */
   readonly region: Region;
 }
 
@@ -73,7 +73,7 @@ type Fate =
 class Application {
   readonly #parts: BranchApplicationParts;
   readonly #surviving: SurvivingCommits;
-  /** Everything that was committed before the application began is at or below it. */
+  /** An upper bound on the index of every commit made before this run began. */
   readonly #startIndex: LogIndex;
 
   private constructor(parts: BranchApplicationParts, surviving: SurvivingCommits, startIndex: LogIndex) {
@@ -89,7 +89,7 @@ class Application {
     return new Application(parts, surviving, startIndex);
   }
 
-  /** Submits within the call, unless nothing is to be submitted: commands keep their order. */
+  /** Submits synchronously, if at all, so that commands keep their order. */
   async commit(bytes: Uint8Array, substitute: CommitId): Promise<Fate> {
     const command = decodeCommand(bytes);
     switch (command.kind) {

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { readBranchCommands } from "./branch-commands.ts";
 import { BRANCH, BRANCHES } from "./testing/branch.ts";
 
-test("readBranchCommands: commands come in log order with the versionstamps that they had; a no-op is none", () => {
+test("readBranchCommands: returns commands in log order with their original versionstamps, and skips no-ops", () => {
   const commands = [...readBranchCommands(BRANCHES, BRANCH.id)].flat();
   expect(commands.map(({ versionstamp, leaderTimeMs }) => [versionstamp[7], versionstamp[9], leaderTimeMs])).toEqual([
     [6, 0, 1_001],
@@ -11,6 +11,6 @@ test("readBranchCommands: commands come in log order with the versionstamps that
   ]);
 });
 
-test("readBranchCommands: an unknown branch is refused with those that are there", () => {
+test("readBranchCommands: the error for an unknown branch lists the existing ones", () => {
   expect(() => [...readBranchCommands(BRANCHES, "epoch-9-after-1")]).toThrow(/it keeps epoch-0-after-4/);
 });

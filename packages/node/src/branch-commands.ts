@@ -1,4 +1,4 @@
-// The commands of a quarantined branch as the node's store keeps them.
+// Reads the commands of a quarantined branch from the node's store.
 import { assert, createLogIndex, KvorumError } from "@kvorum/base";
 import { createVersionstamp } from "@kvorum/keyspace";
 import { decodePayload } from "@kvorum/kv";
@@ -8,8 +8,8 @@ import type { Branch, BranchStore } from "@kvorum/replica";
 import { BRANCH_BATCH_BYTES_MAX } from "./limits.ts";
 
 /**
- * In the order of the log, one batch per entry that holds commands.
- * @throws KvorumError invalid_argument — there is no such branch
+ * Yields commands in log order, one batch per entry that has any.
+ * @throws KvorumError invalid_argument — the branch does not exist
  */
 export function* readBranchCommands(branches: BranchStore, id: string): Generator<readonly BranchCommand[]> {
   for (const entry of branchEntries(branches, mustFindBranch(branches, id))) {
@@ -19,7 +19,7 @@ export function* readBranchCommands(branches: BranchStore, id: string): Generato
   }
 }
 
-/** @throws KvorumError invalid_argument — there is no such branch */
+/** @throws KvorumError invalid_argument — the branch does not exist */
 export function mustFindBranch(branches: BranchStore, id: string): Branch {
   const known = branches.list();
   const branch = known.find((candidate) => candidate.id === id);
@@ -30,7 +30,7 @@ export function mustFindBranch(branches: BranchStore, id: string): Branch {
   return branch;
 }
 
-/** Every entry of a branch, in order, about a megabyte in memory at once. */
+/** Yields every entry of a branch in order, with about a megabyte in memory at a time. */
 export function* branchEntries(branches: BranchStore, { id, firstIndex, lastIndex }: Branch): Generator<Entry> {
   let next = firstIndex;
   while (next <= lastIndex) {

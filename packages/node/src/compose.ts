@@ -68,7 +68,7 @@ export interface RunningNode {
    * DRAIN_MS_MAX.
    */
   stop(): Promise<void>;
-  /** Closes everything at once, after its state has failed. Clients retry what was in flight. Never rejects. */
+  /** Closes everything immediately, after a state failure. Clients retry their in-flight operations. Never rejects. */
   abort(): Promise<void>;
 }
 
@@ -175,7 +175,7 @@ function runningNode({ grpc, http, replica, kvConnect, logger }: NodeParts, part
   };
 }
 
-/** A corrupt state fails its close too, which must not hide the first error. */
+/** Closing a corrupt state also fails, and that error must not mask the first one. */
 function closeStores(stores: Stores): Promise<void> {
   return stores.close().catch((error: unknown) => (isStateCorrupt(error) ? undefined : Promise.reject(error)));
 }

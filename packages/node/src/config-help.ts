@@ -1,4 +1,4 @@
-// What each setting of a node means, for `--help` and the reference.
+// Descriptions of a node's settings, for `--help` and the reference.
 import type { z } from "zod";
 import { OVERRIDES, type settingsSchema, variableOf } from "./config.ts";
 

@@ -52,14 +52,14 @@ test("readConfig: a file alone is enough; servers listen on loopback and the WAN
   expect(config.configuration).toEqual({ voters: datacenters, outgoing: [], learners: [] });
 });
 
-test("readConfig: a flag wins over the environment, and the environment over the file", () => {
+test("readConfig: a flag overrides the environment, and the environment overrides the file", () => {
   const path = write(settings);
   const environment = { KVORUM_CONFIG: path, KVORUM_GRPC_PORT: "7100", KVORUM_HTTP_PORT: "7200", KVORUM_WAN: "true" };
   const config = readConfig(["--grpc-port", "7300"], environment);
   expect(config).toMatchObject({ grpcPort: 7300, httpPort: 7200, wanEnabled: true });
 });
 
-test("readConfig: without a file the environment is enough, and each datacenter is a host of its name", () => {
+test("readConfig: the environment is enough without a file, and datacenter names are used as host names", () => {
   const config = readConfig([], {
     KVORUM_CLUSTER: "c1",
     KVORUM_DATACENTER: "europe-west3-a",

@@ -1,6 +1,6 @@
-// The settings of a datacenter process: a JSON file if one is named, then environment variables, then flags; the later
-// wins. They are validated here and passed down; nothing below reads files, flags or the environment for settings.
-// In a container the environment alone is enough: every datacenter has a host of its name there.
+// The settings of a datacenter process, in increasing precedence: an optional JSON file, environment variables, flags.
+// They are validated here and passed down; no other code reads settings from files, flags or the environment. In a
+// container the environment is enough, because each datacenter's name is its host name.
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -52,13 +52,13 @@ export interface NodeConfig {
   readonly adversaryBoundMs: number | undefined;
   /** The initial voters and learners. Once the log has entries, it takes precedence. */
   readonly configuration: Configuration;
-  /** How strong reads are confirmed: by a round to a majority of voters, or by the time since the last one. */
+  /** How strong reads are confirmed: by a round trip to a majority of voters, or by a lease since the last one. */
   readonly reads: ReadConfirmation;
-  /** How long the primary region serves without contact with a majority of regions. 0: as long as it has its voters. */
+  /** How long the primary region serves without contact with a majority of regions. 0: as long as it has a quorum. */
   readonly regionLeaseMs: number;
   /** Maximum pending client operations. Further ones fail with resource_exhausted. */
   readonly operationsOpenMax: number;
-  /** On each port. Absent: the default, which depends on the limit of open files. */
+  /** Per port. Absent: the default, which depends on the open file limit. */
   readonly connectionsMax: number | undefined;
   /** Log retained for offline learners. Beyond it they need a snapshot. */
   readonly logKeptBytes: number;
@@ -93,14 +93,14 @@ export const settingsSchema = z.strictObject({
   grpcPort: port,
   httpPort: port,
   sharedHttpPort: port.optional(),
-  /** Left out: each datacenter is a host of its name and listens on the same ports as this one. */
+  /** Default: each datacenter's name is its host name, and it listens on the same ports as this one. */
   peers: z
     .array(z.strictObject({ datacenter: z.string(), region: z.string(), grpc: z.string(), http: z.string() }))
     .optional(),
   seed: z.coerce.number().int().min(0).default(1),
   adversaryBoundMs: z.coerce.number().positive().max(ADVERSARY_BOUND_MS_MAX).optional(),
   wanEnabled: z.union([z.boolean(), z.stringbool()]).default(false),
-  /** Left out: the primary region's datacenters vote, the others learn. */
+  /** Default: the primary region's datacenters are voters, and the others are learners. */
   configuration: z.strictObject({ voters: z.array(z.string()).min(1), learners: z.array(z.string()) }).optional(),
   reads: z.enum(READ_CONFIRMATIONS).default("read_index"),
   regionLeaseMs: z.coerce.number().int().min(0).max(REGION_LEASE_MS_MAX).default(REGION_LEASE_MS_DEFAULT),
@@ -118,7 +118,7 @@ export const settingsSchema = z.strictObject({
 });
 type Settings = z.output<typeof settingsSchema>;
 
-/** Settings that a flag or a KVORUM_… variable may replace. */
+/** Settings that a flag or a KVORUM_… variable may override. */
 export const OVERRIDES = {
   cluster: "cluster",
   datacenter: "datacenter",
@@ -159,8 +159,8 @@ export const USAGE = `usage: kvorum-node [--config FILE] [--cluster ID] [--datac
 Runs one datacenter of a kvorum cluster. Every flag also exists as a variable: --grpc-port is KVORUM_GRPC_PORT.`;
 
 /**
- * Reads and checks the settings.
- * @throws KvorumError invalid_config — an unknown flag, an unreadable file, or a value that does not fit; names each one
+ * Reads and validates the settings.
+ * @throws KvorumError invalid_config — an unknown flag, an unreadable file, or an invalid value; lists each problem
  */
 export function readConfig(
   args: readonly string[],
@@ -185,7 +185,7 @@ export function readConfig(
   return createConfig(parsed.data, { source, folder: file === undefined ? "." : dirname(file) });
 }
 
-/** The environment variable that sets the same as a flag. */
+/** The environment variable that corresponds to a flag. */
 export function variableOf(flag: string): string {
   return `KVORUM_${flag.toUpperCase().replaceAll("-", "_")}`;
 }
@@ -216,9 +216,9 @@ function readJson(path: string): object {
 }
 
 interface SettingsOrigin {
-  /** The file, for messages. */
+  /** The file name, for error messages. */
   readonly source: string;
-  /** Where relative paths start. */
+  /** The base directory of relative paths. */
   readonly folder: string;
 }
 
@@ -285,7 +285,7 @@ function hostsNamedAfter(
   );
 }
 
-/** A preset's name wins over a file of the same name. */
+/** A preset takes precedence over a file of the same name. */
 function readTopology(topology: string | object, { source, folder }: SettingsOrigin): Topology {
   if (typeof topology !== "string") {
     return createTopology(topology, { source: `${source}: topology` });

@@ -36,7 +36,7 @@ export function createConnectionLimits(configured: number | undefined, registry:
   return limits;
 }
 
-/** Infinite where it is unknown: only Linux has this file. */
+/** Infinity if unknown: only Linux has this file. */
 function readOpenFilesMax(): number {
   try {
     return Number(

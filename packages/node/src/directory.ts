@@ -4,7 +4,7 @@ import type { DatacenterId, Region } from "@kvorum/base";
 import type { ClusterView, MemberAddress } from "@kvorum/protocol";
 import type { Configuration } from "@kvorum/raft";
 
-/** What a node knows of its cluster besides the addresses. */
+/** A node's information about its cluster, apart from addresses. */
 export interface ClusterKnowledge {
   readonly cluster: string;
   readonly datacenter: DatacenterId;
@@ -21,12 +21,12 @@ export class Directory {
     this.#members = members;
   }
 
-  /** This node included. */
+  /** Includes this node. */
   get members(): readonly MemberAddress[] {
     return this.#members;
   }
 
-  /** Adds a datacenter, or gives one that is known its new address. */
+  /** Adds a datacenter, or updates the address of a known one. */
   add(member: MemberAddress): void {
     const isKnown = this.#members.some(({ datacenter }) => datacenter === member.datacenter);
     this.#members = isKnown

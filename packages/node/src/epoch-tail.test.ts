@@ -45,7 +45,7 @@ test("readEpochTail: from the log, from a branch, or from both", () => {
   expect(tailOf({ epoch: 0, last: 4, fork: 2, kept: true })).toEqual([[3, 4, 5, 6, 7]]);
 });
 
-test("readEpochTail: a long one comes in batches", () => {
+test("readEpochTail: a long tail is split into batches", () => {
   expect(tailOf({ epoch: 0, last: 3, fork: 0, payloadBytes: 400_000 })).toEqual([[1, 2], [3]]);
 });
 

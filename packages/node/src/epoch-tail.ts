@@ -40,7 +40,10 @@ function* logEntries(log: TailSources["log"], { forkIndex }: Fork): Generator<En
   }
 }
 
-/** One log out of parts that may overlap: it ends with the newest entry (Raft §5.4.1), and reaches back as far as there is no gap. */
+/**
+ * Merges possibly overlapping parts into one log. It ends with the newest entry (Raft §5.4.1), and extends back to the
+ * nearest gap.
+ */
 function newestRun(entries: readonly Entry[]): readonly Entry[] {
   const run: Entry[] = [];
   for (const entry of entries.toSorted((a, b) => b.term - a.term || b.index - a.index)) {
@@ -52,7 +55,7 @@ function newestRun(entries: readonly Entry[]): readonly Entry[] {
   return run.reverse();
 }
 
-/** At least one. */
+/** Returns at least one batch. */
 function batchesOf(entries: readonly Entry[]): readonly (readonly Uint8Array[])[] {
   let batch: Uint8Array[] = [];
   let sizeBytes = 0;

@@ -33,7 +33,7 @@ function createLeader() {
   };
 }
 
-test("guardForwards: an operation of a revoked token is refused and never reaches the replica", () => {
+test("guardForwards: an operation with a revoked token is rejected and never reaches the replica", () => {
   const { sent, executed, forward, revoke } = createLeader();
   forward(1, { ...DROP, tokenId });
   revoke();

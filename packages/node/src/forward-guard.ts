@@ -1,5 +1,5 @@
-// Authorizes forwarded operations again at the node that executes them. The node that the client asked uses its own copy of the
-// tokens, which misses a revocation while its disk is full or its log lags.
+// Authorizes forwarded operations again at the node that executes them. The node that the client called uses its own
+// copy of the tokens, which misses a revocation while its disk is full or its log lags.
 import { type Refusal, TOKEN_BELIEVED_MS, type TokenTable } from "@kvorum/access";
 import type { Outcome, TokenId } from "@kvorum/kv";
 import type { PeerTransport } from "@kvorum/replica";
@@ -10,7 +10,7 @@ export interface ForwardGuardOptions {
   readonly onRefused: (refusal: Refusal) => void;
 }
 
-/** The same transport, without the forwarded operations of revoked tokens: those get `unauthenticated`. */
+/** Wraps the transport, and fails forwarded operations with `unauthenticated` if their token is revoked. */
 export function guardForwards(transport: PeerTransport, options: ForwardGuardOptions): PeerTransport {
   const findRefusal = createCheck(options);
   /** By sender and request id. A watch or a take may wait past the revocation, so its response is checked too. */
@@ -46,7 +46,10 @@ export function guardForwards(transport: PeerTransport, options: ForwardGuardOpt
   };
 }
 
-/** Results are cached as briefly as the guard caches tokens: a read of the state per operation would cost throughput. */
+/**
+ * Results are cached as briefly as the guard caches tokens. Reading the state for every operation would reduce
+ * throughput.
+ */
 function createCheck({ tokens, nowMs, onRefused }: ForwardGuardOptions): (id: TokenId) => Outcome | undefined {
   const cache = new Map<string, boolean>();
   let clearedAtMs = nowMs();

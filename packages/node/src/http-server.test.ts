@@ -29,7 +29,7 @@ async function postHttp2(port: number, path: string): Promise<string> {
   return text;
 }
 
-test("http server: HTTP/1.1 and HTTP/2 with prior knowledge on one port, also at once", async () => {
+test("http server: serves HTTP/1.1 and HTTP/2 with prior knowledge on one port, concurrently", async () => {
   const server = await start();
   const http1 = async (): Promise<string> =>
     await (await fetch(`http://127.0.0.1:${server.port}/1`, { method: "POST", body: "body" })).text();
@@ -41,7 +41,7 @@ test("http server: HTTP/1.1 and HTTP/2 with prior knowledge on one port, also at
   await server.close();
 });
 
-test("http server: the first bytes may come one by one, and those of POST are not those of HTTP/2", async () => {
+test("http server: detects the protocol from bytes that arrive one by one, and does not mistake POST for HTTP/2", async () => {
   const server = await start();
   const socket = connect({ host: "127.0.0.1", port: server.port, noDelay: true });
   let text = "";
@@ -72,7 +72,7 @@ test("http server: an unknown protocol gets an HTTP/1.1 error, and a broken HTTP
   await server.close();
 });
 
-test("http server: closes also when streams of both kinds are open", async () => {
+test("http server: closes even with open streams of both protocols", async () => {
   const server = await start();
   const response = await fetch(`http://127.0.0.1:${server.port}/open`, { method: "POST" });
   const session = connectHttp2(`http://127.0.0.1:${server.port}`);
@@ -86,7 +86,7 @@ test("http server: closes also when streams of both kinds are open", async () =>
   await Promise.all(ended);
 });
 
-test("http server: an idle connection of either kind does not hold up the close", async () => {
+test("http server: an idle connection of either protocol does not delay close", async () => {
   const server = await start();
   const socket = connect({ host: "127.0.0.1", port: server.port });
   socket.on("data", () => {});
@@ -95,13 +95,13 @@ test("http server: an idle connection of either kind does not hold up the close"
   const session = connectHttp2(`http://127.0.0.1:${server.port}`);
   await once(session, "connect");
   const ended = [once(socket, "close"), once(session, "close")];
-  vi.useFakeTimers({ toFake: ["setTimeout"] }); // the close has nothing to wait for
+  vi.useFakeTimers({ toFake: ["setTimeout"] }); // close must not wait for a timer
   await server.close();
   vi.useRealTimers();
   await Promise.all(ended);
 });
 
-test("http server: a taken port is port_busy", async () => {
+test("http server: a port in use fails with port_busy", async () => {
   const server = await start();
   await expect(start(server.port)).rejects.toMatchObject({ code: "port_busy" });
   await server.close();

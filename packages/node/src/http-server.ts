@@ -33,9 +33,9 @@ export interface HttpServerOptions {
    * a live one. null: none.
    */
   readonly sharedPort: number | null;
-  /** Absent or null: clear text. */
+  /** Absent or null: plaintext. */
   readonly tls?: ServerTls | null;
-  /** Of both ports together. Absent: no limit. */
+  /** Shared by both ports. Absent: no limit. */
   readonly connectionLimit?: ConnectionLimit | undefined;
   readonly onRequest: (request: HttpRequest, response: HttpResponse) => void;
 }
@@ -46,13 +46,14 @@ export interface HttpServer {
   close(): Promise<void>;
 }
 
-// An import would load all that the module names, its WebSocket too: a tenth of the time that a datacenter takes to start.
+// An import would load all of the module's exports, including WebSocket, which takes a tenth of a datacenter's startup
+// time.
 const { createServer: createHttp1Server } = process.getBuiltinModule("node:http");
 
-/** How every HTTP/2 connection begins (RFC 9113 §3.4), and no HTTP/1.1 request does. */
+/** The first bytes of every HTTP/2 connection (RFC 9113 §3.4). No HTTP/1.1 request starts with them. */
 const HTTP2_PREFACE = "PRI ";
 
-/** @throws KvorumError port_busy — another process listens there */
+/** @throws KvorumError port_busy — another process listens on the port */
 export async function startHttpServer(options: HttpServerOptions): Promise<HttpServer> {
   const { host, port, sharedPort, tls = null, connectionLimit, onRequest } = options;
   const connections = new Connections(onRequest);
@@ -117,7 +118,7 @@ class Connections {
   readonly #carriers = new Set<Socket>();
   /** HTTP/1.1 sockets with a request in flight. */
   readonly #busy = new Set<Socket>();
-  /** By socket: those of HTTP/2, whose sessions know what is in flight. */
+  /** HTTP/2 sessions by socket. Each session tracks its own in-flight requests. */
   readonly #sessions = new Map<Socket, ServerHttp2Session>();
 
   constructor(onRequest: HttpServerOptions["onRequest"]) {
@@ -208,7 +209,7 @@ function sniff(socket: Socket, onKnown: (isHttp2: boolean) => void): void {
     head = Buffer.concat([head, chunk]);
     const start = head.toString("latin1", 0, HTTP2_PREFACE.length);
     if (start.length < HTTP2_PREFACE.length && HTTP2_PREFACE.startsWith(start)) {
-      return; // the rest is yet to come
+      return; // wait for more bytes
     }
     clearTimeout(silent);
     socket.off("readable", onReadable);

@@ -3,7 +3,7 @@ import { Registry } from "prom-client";
 import { expect, test } from "vitest";
 import { startHttp } from "./http.ts";
 
-test("http: POST goes to KV Connect, and GET returns health or a usage hint", async () => {
+test("http: POST is routed to KV Connect, and GET returns health or a usage hint", async () => {
   const posted: unknown[] = [];
   const http = await startHttp({
     host: "127.0.0.1",

@@ -11,13 +11,13 @@ import { type HttpServer, startHttpServer } from "./http-server.ts";
 export interface HttpOptions {
   readonly host: string;
   readonly port: number;
-  /** As of startHttpServer. */
+  /** See startHttpServer. */
   readonly sharedPort: number | null;
   readonly connectionLimit?: ConnectionLimit;
   readonly metrics: Registry;
-  /** Whether the node serves, and what it is, for /healthz. */
+  /** The node's health, name and role, for /healthz. */
   readonly health: () => { readonly ready: boolean; readonly datacenter: string; readonly role: string };
-  /** Whether clients should be sent here, for /readyz. */
+  /** Whether clients should be routed to this node, for /readyz. */
   readonly isReady: () => boolean;
   readonly protection: Omit<Protection, "tokens">;
   readonly kvConnect: Pick<KvConnect, "handle">;
@@ -27,7 +27,7 @@ interface Page {
   readonly status: number;
   readonly type: string;
   readonly body: string;
-  /** Of a refusal. */
+  /** The error code, if the request is rejected. */
   readonly code?: string;
 }
 
@@ -38,7 +38,7 @@ const PATHS =
   "/healthz says how this node is, /metrics what it counts. The URL of a database is for KV Connect, which POSTs: " +
   "give it to Deno.openKv(), or to openKv() of kvorum or @deno/kv.\n";
 
-/** @throws KvorumError port_busy — another process listens there */
+/** @throws KvorumError port_busy — another process listens on the port */
 export function startHttp(options: HttpOptions): Promise<HttpServer> {
   const { host, port, sharedPort, protection, kvConnect, connectionLimit } = options;
   const scrape = createScrape(options);
@@ -86,7 +86,7 @@ function createScrape({ metrics, protection }: HttpOptions): (request: HttpReque
 }
 
 function hasCertificate({ socket }: HttpRequest): boolean {
-  // A resumed session of TLS 1.3 counts as authorized without any certificate.
+  // A resumed TLS 1.3 session is reported as authorized even without a certificate.
   return (
     socket instanceof TLSSocket && socket.authorized && Date.parse(socket.getPeerCertificate().valid_to) >= Date.now()
   );

@@ -1,4 +1,4 @@
-// Bounds and timing of a datacenter process.
+// Limits and timeouts of a datacenter process.
 import { assert } from "@kvorum/base";
 import { REQUESTS_UNDER_WAY_MAX } from "@kvorum/kv-connect";
 import type { RaftTiming } from "@kvorum/raft";
@@ -6,9 +6,9 @@ import { HAND_OVER_MS_MAX } from "@kvorum/replica";
 
 /** Grace period for in-flight operations at shutdown, in ms. Equals the SDK's default timeout. */
 export const DRAIN_MS_MAX = 5_000;
-/** Terminals, npm and container engines each pass a signal on: copies that arrive within this time, in ms, are one request. */
+/** Terminals, npm and container engines each forward signals, so duplicates within this many ms count as one. */
 export const SIGNAL_REPEAT_MS = 500;
-/** A stop that takes longer than this is cut off, in ms: below the ten seconds that container engines wait. */
+/** Shutdown timeout, in ms: below the ten seconds that container engines wait. */
 export const STOP_MS_MAX = 9_000;
 
 assert(HAND_OVER_MS_MAX < DRAIN_MS_MAX, "operations that waited for a new leader have time to be answered by it");
@@ -20,16 +20,16 @@ assert(DRAIN_MS_MAX < STOP_MS_MAX, "a stop in order is not cut off");
  */
 export const RAFT_TIMING: RaftTiming = { heartbeatIntervalMs: 100, electionTimeoutMs: 1_000 };
 
-/** Entries of a branch that are in memory at once, in bytes; one entry of any size is. */
+/** Maximum bytes of a branch's entries in memory at a time. A single entry may exceed it. */
 export const BRANCH_BATCH_BYTES_MAX = 1024 * 1024;
-/** A commit of a branch that is applied again may wait this long for a leader, in ms: two elections. */
+/** How long a reapplied branch commit may wait for a leader, in ms: two elections. */
 export const BRANCH_COMMIT_TIMEOUT_MS = 10_000;
 /** How often a lagging node checks whether it has caught up, in ms. */
 export const BRANCH_APPLIED_POLL_MS = 20;
 
-/** How long the primary region may serve after a majority of regions was heard, in ms. */
+/** How long the primary region may serve after its last contact with a majority of regions, in ms. */
 export const REGION_LEASE_MS_DEFAULT = 10_000;
-/** A forced failover waits it out: longer than a minute is an outage by itself. */
+/** A forced failover waits for the lease to expire, so more than a minute would itself be an outage. */
 export const REGION_LEASE_MS_MAX = 60_000;
 /** Log retained for offline learners, in bytes: four minutes at 1 MB/s. Beyond it they need a snapshot. */
 export const LOG_KEPT_BYTES_DEFAULT = 256 * 1024 * 1024;
@@ -39,7 +39,7 @@ export const LOG_KEPT_BYTES_MIN = 64 * 1024;
 /** The largest injected wall-clock offset, in ms. More than an hour would test nothing new. */
 export const WALL_OFFSET_MS_MAX = 3_600_000;
 
-/** Strong reads by lease assume that no clock of a voter runs faster or slower than another's by more than this share. */
+/** Lease reads assume that the clock rates of any two voters differ by at most this fraction. */
 export const LEASE_READ_DRIFT_SHARE_MAX = 0.02;
 
 /** A connection whose HTTP version is still unknown after this many ms is closed. */
@@ -49,24 +49,25 @@ export const FIRST_BYTES_MS_MAX = 10_000;
  */
 export const HTTP_SILENCE_MS_MAX = 60_000;
 
-/** No limit, where Node takes 32 bits. */
+/** Stands for no limit in Node's 32-bit options. */
 const UNLIMITED = 2 ** 32 - 1;
 
 /**
- * A Deno program has one HTTP/2 connection for all its reads, writes and watches. When that is cut, it sends again whatever was under
- * way, and a sum that had been applied counts twice. So no program that does nothing wrong may meet a limit that cuts it: memory is
- * bounded per request, by packages/kv-connect. All of Node's limits, and what Deno's client does:
+ * A Deno program uses one HTTP/2 connection for all its reads, writes and watches. If it closes, Deno retries every
+ * in-flight request, and an already applied sum counts twice. So a well-behaved program must never hit a limit that
+ * closes the connection; packages/kv-connect bounds memory per request instead. Node's limits, and the behaviour of
+ * Deno's client:
  *
  * | limit | Node's default | here | why |
  * |---|---|---|---|
- * | maxSessionMemory | 10 MB | none | two lists of 6 MB at a time; past it new streams are refused |
- * | maxSessionRejectedStreams | 100 | none | what was refused is sent again, and the connection goes at the hundredth |
+ * | maxSessionMemory | 10 MB | none | two concurrent 6 MB lists exceed it, and new streams are then refused |
+ * | maxSessionRejectedStreams | 100 | none | refused streams are retried, and the hundredth closes the connection |
  * | streamResetBurst, streamResetRate | 1,000, then 33 a second | none | each watch that a program ends is a reset |
- * | maxSessionInvalidFrames | 1,000 | none | what is still on its way to a stream that has ended |
- * | maxConcurrentStreams | none | 1,000 | more requests wait in the client, with their bodies; packages/kv-connect raises it for watches |
- * | initialWindowSize | 64 KiB | 8 MiB | a commit travels in one go, on the longest link too |
- * | maxFrameSize, headerTableSize, maxHeaderListPairs, maxHeaderListSize, maxSettings | 16 KiB, 4 KiB, 128, 64 KiB, 32 | as they are | ten short headers, one frame of settings |
- * | maxOutstandingPings, maxOutstandingSettings, maxSendHeaderBlockLength, peerMaxConcurrentStreams | 10, 10, 64 KiB, 100 | as they are | of what this side sends: no pings, settings now and then, three headers, no pushes |
+ * | maxSessionInvalidFrames | 1,000 | none | frames still in flight to a closed stream |
+ * | maxConcurrentStreams | none | 1,000 | further requests queue in the client; kv-connect raises it for watches |
+ * | initialWindowSize | 64 KiB | 8 MiB | a commit fits in one window, even on the longest link |
+ * | maxFrameSize, headerTableSize, maxHeaderListPairs, maxHeaderListSize, maxSettings | 16 KiB, 4 KiB, 128, 64 KiB, 32 | unchanged | ten short headers, one settings frame |
+ * | maxOutstandingPings, maxOutstandingSettings, maxSendHeaderBlockLength, peerMaxConcurrentStreams | 10, 10, 64 KiB, 100 | unchanged | this side sends no pings, occasional settings, three headers and no pushes |
  */
 export const HTTP2_OPTIONS = {
   maxSessionMemory: UNLIMITED,
@@ -92,11 +93,13 @@ export const CAUGHT_UP_LAG_ENTRIES_MAX = 1_000;
 /** Concurrent queue inspections. Each holds an LMDB read transaction and adds one batch to every event loop iteration. */
 export const QUEUE_SCANS_MAX = 4;
 
-/** Connections on each port by default. An idle one takes tens of KiB, so this many fit in a small node's memory. */
+/**
+ * Default connection limit per port. An idle connection takes tens of KiB, so this many fit in a small node's memory.
+ */
 export const CONNECTIONS_MAX_DEFAULT = 10_000;
-/** The lowest limit that leaves places for the peers of a usual topology. */
+/** The lowest limit that leaves enough slots for the peers of a typical topology. */
 export const CONNECTIONS_MAX_MIN = 100;
 /** File descriptors that connections must leave for the log, the state and outgoing connections. */
 export const FILE_DESCRIPTORS_RESERVED = 256;
-/** A node whose state is corrupt again within this time after a repair began exits, in ms. */
+/** A node exits if its state is corrupt again within this many ms of the start of a repair. */
 export const REPAIR_INTERVAL_MS_MIN = 60_000;

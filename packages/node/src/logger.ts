@@ -2,10 +2,10 @@
 import { destination, type Logger, pino } from "pino";
 import type { NodeConfig } from "./config.ts";
 
-/** Bytes of lines that wait while the log cannot be written, a few thousand lines; later ones are dropped. */
+/** Bytes buffered while the log cannot be written: a few thousand lines. Later lines are dropped. */
 const UNWRITTEN_BYTES_MAX = 1024 * 1024;
 
-/** Writes are synchronous, so that the last lines before a crash are there. A log on a full disk stops nothing. */
+/** Writes are synchronous, so the last lines before a crash are not lost. A full log disk does not stop the node. */
 export function createLogger(config: NodeConfig): Logger {
   const stream = destination({ dest: config.logFile ?? 1, sync: true, mkdir: true, maxLength: UNWRITTEN_BYTES_MAX });
   // A failed write is retried with the next line, even if that line is dropped.

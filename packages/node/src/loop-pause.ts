@@ -3,7 +3,7 @@
 import { KvorumError } from "@kvorum/base";
 import { PAUSE_LEAD_MS, PAUSE_MS_MAX } from "@kvorum/protocol";
 
-/** What it returns throws KvorumError invalid_argument for a duration that is out of bounds. */
+/** The returned function throws KvorumError invalid_argument for an out-of-range duration. */
 export function createLoopPause(): (durationMs: number) => void {
   const neverNotified = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   let due: NodeJS.Timeout | undefined;
@@ -14,7 +14,7 @@ export function createLoopPause(): (durationMs: number) => void {
         `a pause lasts more than 0 and at most ${PAUSE_MS_MAX} ms, found ${durationMs}`,
       );
     }
-    // Requests that arrive together do not add up.
+    // Concurrent requests do not accumulate.
     clearTimeout(due);
     due = setTimeout(() => Atomics.wait(neverNotified, 0, 0, durationMs), PAUSE_LEAD_MS).unref();
   };

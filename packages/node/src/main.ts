@@ -1,4 +1,4 @@
-// Entry of the datacenter process: settings, start, signals, exit code.
+// The entry point of the datacenter process: settings, startup, signals and exit code.
 import { once } from "node:events";
 import { ERROR_CODES, KvorumError } from "@kvorum/base";
 import { reserveLookupThreads } from "@kvorum/protocol";
@@ -13,8 +13,8 @@ import { Supervisor } from "./supervise.ts";
 const STOP_SIGNALS = ["SIGTERM", "SIGINT"] as const;
 
 /**
- * Runs until SIGTERM or SIGINT, or until the command that it belongs to has ended, and stops gracefully; a second signal ends it at
- * once. A failure is one line on stderr and the exit code of its error (base/errors.ts).
+ * Runs until SIGTERM, SIGINT or the exit of its parent command, then shuts down gracefully. A second signal exits
+ * immediately. A failure prints one line on stderr and exits with its error's exit code (base/errors.ts).
  */
 export async function main(args: readonly string[]): Promise<void> {
   if (args.includes("--help")) {

@@ -8,7 +8,7 @@ function protectionOf(host: string, settings: object = {}): ProtectionConfig {
   return protectionFrom({ hasExemption: false, ...settings, ...protectionSchema.parse(settings), host }, "/etc/kvorum");
 }
 
-test("protection: loopback needs none, anything else both TLS and tokens", () => {
+test("protection: loopback needs none, and any other address needs both TLS and tokens", () => {
   for (const host of ["127.0.0.1", "127.8.0.1", "::1", "localhost"]) {
     expect(protectionOf(host).isExposed).toBe(false);
   }
@@ -35,7 +35,7 @@ test("protection: incomplete TLS, a weak root token and a second kind of token a
   expect(protectionOf("::1", { rootToken: `${ROOT.rootToken}\r\n` })).toMatchObject(ROOT);
 });
 
-test("protection: an exempt data directory needs none, until it has had both", () => {
+test("protection: an exempt data directory needs none, until it has run with both TLS and tokens", () => {
   const exempt = { hasExemption: true };
   expect(protectionOf("0.0.0.0", exempt)).toMatchObject({ isExempt: true, isExposedByUpgrade: true });
   expect(protectionOf("::1", exempt)).toMatchObject({ isExempt: true, isExposedByUpgrade: false });

@@ -7,21 +7,21 @@ import { decodeText, KvorumError } from "@kvorum/base";
 import { z } from "zod";
 
 export interface ProtectionConfig {
-  /** Paths; null: clear text. */
+  /** File paths; null: plaintext. */
   readonly tlsFiles: TlsParts | null;
   readonly wantsClientCertificates: boolean;
   /** Grants all rights, and is the same on all nodes. null: cluster tokens are not required. */
   readonly rootToken: string | null;
-  /** It listens beyond loopback without TLS or without tokens. */
+  /** The node listens beyond loopback without TLS or without tokens. */
   readonly isExposed: boolean;
-  /** Its data directory is from a release that required neither, and it has not had both since. */
+  /** The data directory is from a release that required neither TLS nor tokens, and has not run with both since. */
   readonly isExempt: boolean;
-  /** It is exposed without KVORUM_UNPROTECTED, and starts only because it is exempt. */
+  /** The node is exposed without KVORUM_UNPROTECTED, and starts only because it is exempt. */
   readonly isExposedByUpgrade: boolean;
 }
 
 const CONSENT = "anybody-may-read-and-write";
-/** Hex, base64 and base64url. KV Connect puts a dot or a tilde behind a token. */
+/** Hex, base64 and base64url. KV Connect appends a dot or a tilde to a token. */
 const ROOT_TOKEN = /^[\w+/=-]+$/;
 
 export const protectionSchema = z.object({
@@ -35,7 +35,7 @@ export const protectionSchema = z.object({
 });
 type Settings = z.output<typeof protectionSchema> & {
   readonly host: string;
-  /** Of the data directory. */
+  /** Whether the data directory is exempt. */
   readonly hasExemption: boolean;
   readonly accessToken?: string | undefined;
 };
@@ -71,7 +71,7 @@ function tlsFilesFrom({ tlsCert, tlsKey, tlsCa, clientCertificates }: Settings, 
   if ((tlsCert ?? tlsKey) !== undefined || clientCertificates === "required") {
     refuse("TLS needs all of KVORUM_TLS_CERT, KVORUM_TLS_KEY and KVORUM_TLS_CA");
   }
-  // A CA alone may be in the environment for a client of another cluster.
+  // A CA alone may be set in the environment for a client of another cluster.
   return null;
 }
 
@@ -100,7 +100,7 @@ function readTokenFile(path: string): string {
   try {
     return decodeText(readFileSync(path), path);
   } catch (error) {
-    // Without the path, which may be the token itself by mistake.
+    // Omit the path, which may be the token itself by mistake.
     return refuse(`the file that KVORUM_ROOT_TOKEN_FILE names cannot be read (${Reflect.get(Object(error), "code")})`);
   }
 }

@@ -1,4 +1,4 @@
-// The certificates, tokens and guard of a node, and what they write into its log: names and reasons, never a secret.
+// A node's certificates, tokens and guard. They log names and reasons, never a secret.
 import { Certificates, NO_GUARD, peerName, type Refusal, TokenGuard, TokenTable } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
 import type { PeerTransport, Replica, StateStore } from "@kvorum/replica";
@@ -13,7 +13,7 @@ import { isCatchingUp } from "./readiness.ts";
 export interface ProtectionParts {
   readonly config: NodeConfig;
   readonly certificates: Certificates | undefined;
-  /** The replica is opened later, with the guarded transport. Nothing asks for it before a port is open. */
+  /** The replica is opened later, with the guarded transport. This is not called before a port is open. */
   readonly replica: () => Replica;
   readonly state: StateStore;
   readonly transport: PeerTransport;
@@ -78,7 +78,7 @@ export function createProtection(parts: ProtectionParts): Protection & { readonl
     tokens,
     isCatchingUp: () => {
       const { status } = replica();
-      // With a full disk it applies nothing, and misses the tokens that are added meanwhile.
+      // A replica with a full disk applies no entries, so it misses newly added tokens.
       return isCatchingUp(status) || (status.isDiskFull && status.role !== "leader");
     },
     wallNowMs: Date.now,

@@ -11,7 +11,7 @@ const RESTARTED = {
   freshnessAgeMs: null,
 } as const;
 
-test("readiness: a voter is ready once it has caught up and may vote, and stays so when its leader is lost", () => {
+test("readiness: a voter is ready once it has caught up and may vote, and stays ready without a leader", () => {
   const current = { ...RESTARTED, freshnessAgeMs: 0 };
   expect([RESTARTED, { ...current, isRecovering: true }, current, RESTARTED].map(createReadiness())).toEqual([
     false,

@@ -22,12 +22,12 @@ function optionsFor({ state }: Stores, status: object): Parameters<typeof readSt
   return { cluster: "test", datacenter: parseDatacenterId("dc-a"), state, replica };
 }
 
-test("readState: all rows of one moment, in chunks whose checksums are chained", async () => {
+test("readState: returns all rows of one snapshot, in chunks with chained checksums", async () => {
   const stores = filledStores();
   const chunks = [];
   for await (const chunk of readState(optionsFor(stores, {}))) {
     chunks.push(chunk);
-    // Nothing of what is written meanwhile is seen.
+    // Concurrent writes are not visible.
     stores.state.transact((writer) =>
       writer.put("records", new Uint8Array([1, 255, chunks.length]), new Uint8Array(1)),
     );

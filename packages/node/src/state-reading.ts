@@ -24,8 +24,8 @@ export interface StateReadingOptions {
 }
 
 /**
- * The state as of the first chunk. The snapshot is closed after the last chunk, or when reading is abandoned.
- * @throws KvorumError resource_exhausted — there is no state yet: the replica has applied nothing, or awaits a snapshot
+ * Yields the state as of the first chunk. The snapshot is closed after the last chunk, or when reading is abandoned.
+ * @throws KvorumError resource_exhausted — no state exists yet: the replica has applied nothing, or awaits a snapshot
  * @throws KvorumError replica_diverged — the state has diverged
  */
 export async function* readState({
@@ -60,7 +60,7 @@ export async function* readState({
           },
         );
       }
-      // Heartbeats and commits come between two chunks, however fast the reader is.
+      // Yield between chunks so that heartbeats and commits run, however fast the reader is.
       await nextIteration();
     }
   } finally {

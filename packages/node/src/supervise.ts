@@ -23,7 +23,7 @@ export class Supervisor {
     this.#options = options;
   }
 
-  /** @throws as startNode */
+  /** @throws the errors of startNode */
   async start(config: NodeConfig): Promise<void> {
     this.#node = this.#startNode(config).catch((error: unknown) => {
       if (!this.#beginRepair(error)) {
@@ -38,9 +38,9 @@ export class Supervisor {
     await (await this.#node)?.stop();
   }
 
-  /** Takes every error that the node cannot continue after. */
+  /** Handles every fatal error of the node. */
   fail(error: unknown): void {
-    // Each user of a corrupt state fails with it.
+    // Every component that uses a corrupt state reports the same failure.
     if (this.#isRepairing && isStateCorrupt(error)) {
       return;
     }
@@ -52,7 +52,7 @@ export class Supervisor {
     this.#node.catch(this.#options.onFatal);
   }
 
-  /** Corruption that returns at once has a cause that a repair does not remove, such as faulty memory. */
+  /** Corruption that recurs immediately has a cause that a repair does not fix, such as faulty memory. */
   #beginRepair(error: unknown): boolean {
     if (!isStateCorrupt(error) || performance.now() - this.#repairedAtMs < REPAIR_INTERVAL_MS_MIN) {
       return false;

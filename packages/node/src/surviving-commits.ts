@@ -7,10 +7,10 @@ import { type ClientId, createLogIndex, type LogIndex } from "@kvorum/base";
 import { COMMIT_WINDOW_MAX, type CommitId } from "@kvorum/kv";
 import type { CommitRecord } from "@kvorum/replica";
 
-/** The log of this node; a Replica is one. */
+/** This node's log. Implemented by Replica. */
 export interface SurvivingLog {
   readonly status: { readonly firstIndex: LogIndex; readonly appliedIndex: LogIndex };
-  /** Of applied entries from..to that the log still holds. */
+  /** The commit records of the applied entries from..to that are still in the log. */
   commitRecords(from: LogIndex, to: LogIndex): Iterable<readonly CommitRecord[]>;
 }
 
@@ -27,7 +27,7 @@ interface Client {
   readonly settled: Set<number>;
 }
 
-/** Mutable: `read` takes in what was applied since. */
+/** Mutable: `read` adds the entries applied since the last call. */
 export class SurvivingCommits {
   readonly #log: SurvivingLog;
   readonly #clients = new Map<ClientId, Client>();
@@ -40,7 +40,7 @@ export class SurvivingCommits {
     this.#isComplete = log.status.firstIndex <= this.#next;
   }
 
-  /** Whether the log still holds everything since the fork; otherwise only the state machine can refuse. */
+  /** Whether the log still has every entry since the fork. If not, only the state machine can reject a duplicate. */
   get isComplete(): boolean {
     return this.#isComplete;
   }

@@ -1,4 +1,4 @@
-// The version of the software, as its package says.
+// The software version, from package.json.
 import manifest from "../../../package.json" with { type: "json" };
 
 export const VERSION: string = manifest.version;

@@ -56,14 +56,14 @@ import { tracesFromMessage } from "./trace-messages.ts";
 
 type AdminClient = InstanceType<ProtocolServices["Admin"]>;
 
-/** What every call of one connection shares. */
+/** State shared by all calls of one connection. */
 interface CallFrame {
   readonly client: AdminClient;
-  /** @param method what is tried, for messages */
+  /** @param method the method name, for error messages */
   readonly attempt: (method: string, timeoutMs?: number) => CallAttempt;
 }
 
-/** Dials lazily, at the first call, and again by itself for as long as calls are made. Never throws by itself. */
+/** Connects lazily at the first call, and reconnects automatically while calls are made. This function never throws. */
 export function connectAdmin(address: string, access: ClientAccess = {}): OperatorConnection {
   const client = dial(loadServices().Admin, address, access);
   const calls = new OpenCalls();

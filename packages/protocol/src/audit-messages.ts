@@ -1,4 +1,4 @@
-// An audit's plan and findings <-> the messages of the Admin service.
+// Converts an audit's plan and findings to and from Admin messages.
 import {
   bytesToHex,
   type ClientId,

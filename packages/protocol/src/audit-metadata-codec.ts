@@ -42,7 +42,7 @@ export function writeAuditWords(writer: ByteWriter, words: AuditMetadata): void 
   }
 }
 
-/** @throws KvorumError of the reader's code — malformed */
+/** @throws KvorumError with the reader's code — malformed input */
 export function readAuditWords(reader: ByteReader): AuditMetadata {
   const flags = reader.uint8();
   if (flags > (HAS_CLIENT_ID | HAS_SEEN)) {

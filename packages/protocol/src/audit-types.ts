@@ -7,7 +7,7 @@ import type { EncodedHistogram } from "./connections.ts";
 export interface AuditPlan {
   /** The same on every node. A node that returns another id, or none, missed the start request. */
   readonly auditId: string;
-  /** Key parts that make a group: 0..AUDIT_PREFIX_PARTS_MAX. */
+  /** The number of key parts to group by: 0..AUDIT_PREFIX_PARTS_MAX. */
   readonly prefixParts: number;
   /** 0..AUDIT_EXAMPLES_MAX, per node. */
   readonly examplesMax: number;
@@ -15,13 +15,13 @@ export interface AuditPlan {
 
 /** The grouping key of reads at one node. */
 export interface AuditGroup {
-  /** "": the default one. */
+  /** "": the default database. */
   readonly database: string;
-  /** The first parts of the keys, as text: `["cart","7"]`. A read of several kinds of keys has them all, with ` + ` between. */
+  /** The key prefix as text: `["cart","7"]`. A read of several kinds of keys lists all prefixes, joined by ` + `. */
   readonly keyPrefix: string;
   readonly clientRegion: Region;
   readonly source: ClientSource;
-  /** A watch reads each time that it shows something. */
+  /** Each update that a watch delivers counts as a read. */
   readonly readKind: "read" | "watch";
   /** The user-supplied client name, or "". */
   readonly clientName: string;
@@ -36,7 +36,7 @@ export interface AuditGroupFigures {
   readonly stale: number;
   readonly staleness: EncodedHistogram;
   readonly versionsMissedMax: number;
-  /** Reads that missed a write of their own client that had been acknowledged to it. */
+  /** Reads that missed an acknowledged write of the same client. */
   readonly readYourWrites: number;
   /** Reads that missed a version that their client had already seen. */
   readonly monotonicReads: number;
@@ -44,7 +44,7 @@ export interface AuditGroupFigures {
 
 /** A version that a read missed. */
 export interface AuditMissedVersion {
-  /** As text. */
+  /** The key, formatted as text. */
   readonly key: string;
   readonly versionstamp: Versionstamp;
   readonly committedAtMs: WallMs;
@@ -52,17 +52,17 @@ export interface AuditMissedVersion {
   readonly writer: ClientId | null;
 }
 
-/** A read that missed something. */
+/** A read that missed at least one version. */
 export interface AuditStaleRead {
   readonly group: AuditGroup;
   readonly readAtMs: WallMs;
-  /** The last entry that it was shown. */
+  /** The last entry visible to the read. */
   readonly position: Bookmark;
   readonly stalenessMs: number;
   readonly versionsMissed: number;
 }
 
-/** One stale read, and a version that it should have shown. */
+/** One stale read, and a version that it missed. */
 export interface AuditExample extends AuditStaleRead {
   readonly kind: "stale" | "read_your_writes" | "monotonic_reads";
   /** The reader's id; null if it sent none. */
@@ -73,10 +73,10 @@ export interface AuditExample extends AuditStaleRead {
 /** A response delivered to a client that sends no context (RememberedClient of kv). */
 export interface AuditTold {
   readonly client: string;
-  /** `acknowledged`: its commit; `saw`: the state that a read of it came from. */
+  /** `acknowledged`: the client's commit; `saw`: the state that served one of its reads. */
   readonly kind: "acknowledged" | "saw";
   readonly versionstamp: Versionstamp;
-  /** When the answer had arrived there, by the clock that all processes of a machine share. */
+  /** When the response reached the client, by the clock that all processes of a machine share. */
   readonly atMs: InstantMs;
 }
 
@@ -85,7 +85,7 @@ export interface AuditOpenRead extends AuditStaleRead {
   readonly client: string;
   /** Responses delivered up to this time count, by the clock of AuditTold. */
   readonly knownUntilMs: InstantMs;
-  /** The first of them. */
+  /** The first versions that the read missed. */
   readonly missed: readonly AuditMissedVersion[];
   /** Already counted from its own node's responses. */
   readonly readYourWrites: boolean;
@@ -99,16 +99,16 @@ export interface NodeAudit {
   readonly status: "none" | "running" | "stopped";
   readonly plan: AuditPlan | null;
   readonly startedAtMs: WallMs;
-  /** How long the oldest read has waited for its verdict; null: none waits. */
+  /** How long the oldest read has waited for its verdict; null if none is pending. */
   readonly openForMs: number | null;
   /** Checked but not grouped, because the group limit was reached. */
   readonly readsUngrouped: number;
   /** Dropped without a verdict, because too many were pending. */
   readonly readsUnjudged: number;
   readonly groups: readonly AuditGroupFigures[];
-  /** Violations first, then the oldest. */
+  /** Violations first, then the stalest. */
   readonly examples: readonly AuditExample[];
-  /** In the order of time. */
+  /** In chronological order. */
   readonly told: readonly AuditTold[];
   readonly openReads: readonly AuditOpenRead[];
   /** Reads not kept for cross-node comparison, because the limit was reached. */

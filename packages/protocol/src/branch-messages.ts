@@ -1,4 +1,4 @@
-// Branches and what becomes of them <-> the messages of admin.proto.
+// Converts branches and their apply progress to and from the messages of admin.proto.
 import { createEpoch, createLogIndex, createWallMs } from "@kvorum/base";
 import { versionstampFromBytes } from "@kvorum/keyspace";
 import type { ApplyBranchProgress__Output } from "./gen/kvorum/v1/ApplyBranchProgress.ts";

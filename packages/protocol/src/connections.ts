@@ -25,7 +25,7 @@ export interface ClusterView {
   readonly answeredBy: DatacenterId;
 }
 
-/** One packed stream. Operations given to `send` in one call travel in one message; the caller decides what to pack. */
+/** One packed stream. Operations passed to one `send` call are sent in one message; the caller controls batching. */
 export interface SessionStream {
   send(operations: readonly { readonly requestId: number; readonly operation: Operation }[]): void;
   close(): void;
@@ -33,7 +33,7 @@ export interface SessionStream {
 
 export interface SessionEvents {
   onOutcomes(outcomes: readonly { readonly requestId: number; readonly outcome: Outcome }[]): void;
-  /** Called once, when the stream is gone; operations without an outcome have an unknown one. */
+  /** Called once, when the stream ends. The outcome of pending operations is then unknown. */
   onEnd(error: Error | null): void;
 }
 
@@ -48,14 +48,14 @@ export interface KvConnection {
   close(): void;
 }
 
-/** A node's answer to a ping. */
+/** A node's response to a ping. */
 export interface Pong {
   readonly datacenter: DatacenterId;
-  /** It is accepting operations. */
+  /** Whether the node is accepting operations. */
   readonly ready: boolean;
   /** The leader, as known to the node. */
   readonly leader: DatacenterId | null;
-  /** Round trip in ms, the emulated client link included. */
+  /** Round-trip time in ms, including the emulated client link. */
   readonly rttMs: number;
 }
 
@@ -91,16 +91,16 @@ export interface NodeStatus {
   readonly pid: number;
   readonly version: string;
   readonly uptimeMs: number;
-  /** In force here. */
+  /** The configuration in effect at this node. */
   readonly configuration: Configuration;
-  /** The entry that set it; 0: as the cluster began. */
+  /** The index of the entry that set the configuration; 0 for the initial one. */
   readonly configurationIndex: number;
   /** Where each epoch of the log begins, ascending; the last is the current one. */
   readonly lineage: readonly { readonly epoch: number; readonly startIndex: number }[];
-  /** Of the log; what is below was compacted. */
+  /** The first index of the log; earlier entries were compacted. */
   readonly firstIndex: number;
   readonly logBytes: number;
-  /** The region lease as this node knows it; null: it is off. */
+  /** This node's view of the region lease; null if leases are disabled. */
   readonly lease: { readonly held: boolean; readonly expiresInMs: number } | null;
   /** Set if this replica's state diverged at an index; it then stops serving. The digests are hex. */
   readonly diverged: { readonly index: number; readonly own: string; readonly others: string } | null;
@@ -108,15 +108,15 @@ export interface NodeStatus {
   readonly catchUp: CatchUp | null;
   /** A voter that lost its disk and cannot vote yet. */
   readonly isRecovering: boolean;
-  /** Of the other regions that this voter has heard of; empty at a learner. */
+  /** For each other region known to this voter; empty at a learner. */
   readonly rpoExposure: readonly RpoExposure[];
-  /** Eventual reads that it served and that are not checked yet. */
+  /** Eventual reads that the node has served and not yet checked. */
   readonly readsAwaitingVerdict: number;
-  /** Eventual reads are held back by up to this much on purpose, in ms; null: the adversary is off. */
+  /** The maximum staleness injected into eventual reads, in ms; null if the adversary is off. */
   readonly adversaryBoundMs: number | null;
   /** Per destination, since the process started. Empty if an older version does not report it. */
   readonly sentMessages: readonly SentMessages[];
-  /** It takes no entries until there is space. */
+  /** The node accepts no entries until space is freed. */
   readonly isDiskFull: boolean;
   /** Absent for emulated datacenters and older versions. */
   readonly runtime?: NodeRuntime;
@@ -125,27 +125,30 @@ export interface NodeStatus {
 /** A node's startup and runtime settings, and its clock readings. */
 export interface NodeRuntime {
   readonly cluster: string;
-  /** By the clock of its events and traces. */
+  /** The monotonic clock that also timestamps the node's events and traces. */
   readonly monotonicAtMs: number;
   readonly wallAtMs: number;
   /** 0: off. */
   readonly regionLeaseMs: number;
   readonly links: { readonly enabled: boolean; readonly active: readonly LinkChange[] };
   readonly flushDelayMs: number;
-  /** It listens beyond loopback without TLS or tokens, which only its data directory of an earlier release permits. */
+  /**
+   * The node listens beyond loopback without TLS or tokens, allowed only because its data directory is from an earlier
+   * release.
+   */
   readonly isExposedByUpgrade: boolean;
-  /** Why the TLS files on disk are not in use; empty: they are. */
+  /** Why the TLS files on disk were rejected; empty if they are in use. */
   readonly tlsRejection: string;
-  /** A port closed a connection for its limit within the last minute. */
+  /** A port closed a connection because of its connection limit within the last minute. */
   readonly isAtConnectionLimit: boolean;
-  /** The latest epoch that it promised in a forced failover, and the claimant; 0 and empty: none. */
+  /** The latest epoch that the node promised in a forced failover, and the claimant; 0 and empty if none. */
   readonly promisedEpoch: number;
   readonly promisedTo: string;
   /** Repairs of a corrupt state since the process started. */
   readonly stateRepairs: number;
   /** The last checkpoint did not fit on the disk. */
   readonly isCheckpointFailing: boolean;
-  /** Of the last applied entry, in ms since 1970; 0: unknown. */
+  /** The leader time of the last applied entry, in ms since 1970; 0: unknown. */
   readonly leaderTimeMs: number;
   /** Differs after every restore from backup; 0: never restored. */
   readonly historyId: number;
@@ -168,11 +171,11 @@ export interface RpoExposure {
   readonly entries: number;
   /** An upper bound. */
   readonly bytes: number;
-  /** Of the oldest such commit, 0 when there is none; null: unknown. */
+  /** The age of the oldest such commit; 0 if there is none, null if unknown. */
   readonly ageMs: number | null;
 }
 
-/** What a replica that is far behind catches up from. */
+/** The source from which a lagging replica catches up. */
 export type CatchUp =
   | { readonly kind: "log"; readonly behindEntries: number }
   | { readonly kind: "snapshot"; readonly rows: number; readonly rowsTotal: number };
@@ -191,7 +194,7 @@ export type EncodedHistogram = string;
 
 export interface StaleReadFigures {
   readonly clientRegion: Region;
-  /** Of the keys read (keyPrefixOf of keyspace), or KEY_PREFIX_OTHER. */
+  /** The prefix of the keys read (keyPrefixOf in keyspace), or KEY_PREFIX_OTHER. */
   readonly keyPrefix: string;
   readonly reads: number;
   readonly stale: number;
@@ -211,11 +214,11 @@ export interface NodeFigures {
   readonly staleReads: readonly StaleReadFigures[];
   readonly datacentersDurableAtAckMin: number;
   readonly commitsAcknowledged: number;
-  /** In their order. */
+  /** In chronological order. */
   readonly events: readonly NodeEvent[];
-  /** Older ones, past a bound. */
+  /** The number of older events dropped because of the limit. */
   readonly eventsDropped: number;
-  /** The last reset, by the clock of the events. */
+  /** The time of the last reset, by the same clock as the events. */
   readonly windowStartedAtMs: number;
   /** Since the process started; never reset. */
   readonly inboundLinks: readonly LinkCounters[];
@@ -233,19 +236,19 @@ export interface NodeEvent {
  */
 export interface EntryTrace {
   readonly index: number;
-  /** By the node as the leader. */
+  /** When the node appended it as the leader. */
   readonly appendedAtMs: number | null;
-  /** By the node as a learner. */
+  /** When the node received it as a learner. */
   readonly receivedAtMs: number | null;
-  /** Durable in its datacenter. */
+  /** When it became durable at this node. */
   readonly flushedAtMs: number | null;
-  /** Durable in two datacenters, as the node as the leader learned. */
+  /** When the node, as the leader, learned that it was durable in two datacenters. */
   readonly committedAtMs: number | null;
-  /** Visible to its readers. */
+  /** When it became visible to this node's readers. */
   readonly appliedAtMs: number | null;
 }
 
-/** Traces in the order asked for. */
+/** Traces in the requested order. */
 export interface NodeTraces {
   readonly datacenter: DatacenterId;
   readonly region: Region;
@@ -256,7 +259,7 @@ export interface CommitRecord {
   readonly versionstamp: Versionstamp;
   readonly clientId: ClientId | null;
   readonly sequence: number;
-  /** The client sends no lower sequence again. A later log command with such a sequence has no effect. */
+  /** The client never retries a lower sequence. A later log command with such a sequence has no effect. */
   readonly finishedBelow: number;
 }
 
@@ -274,7 +277,7 @@ export interface AdminConnection extends AuditCalls {
     readonly timeoutMs?: number;
   }): Promise<readonly LinkMeasurement[]>;
   takeFigures(options: { readonly reset: boolean }): Promise<NodeFigures>;
-  /** Of recent entries. @throws KvorumError invalid_argument — more than TRACED_INDEXES_MAX */
+  /** Only recent entries have traces. @throws KvorumError invalid_argument — more than TRACED_INDEXES_MAX */
   traceEntries(indexes: readonly number[]): Promise<NodeTraces>;
   readCommits(range: { readonly fromIndex: number; readonly toIndex?: number }): AsyncIterable<{
     readonly commits: readonly CommitRecord[];

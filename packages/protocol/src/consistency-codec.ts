@@ -19,12 +19,12 @@ const LEVELS = { strong: 2, eventual: 3, session: 4, bounded: 5 } as const satis
   number
 >;
 
-/** The byte that the packed form begins with; the writer of the operation may add flags of its own to it. */
+/** The first byte of the packed form. The operation's encoder may add its own flags to it. */
 export function levelOfConsistency(consistency: Consistency): number {
   return LEVELS[consistency.level];
 }
 
-/** Everything but the level. */
+/** Writes the parameters, without the level. */
 export function writeConsistency(writer: ByteWriter, consistency: Consistency): void {
   switch (consistency.level) {
     case "strong":
@@ -42,7 +42,7 @@ export function writeConsistency(writer: ByteWriter, consistency: Consistency): 
   }
 }
 
-/** @throws KvorumError of the reader's code — no level, or malformed */
+/** @throws KvorumError with the reader's code — an unknown level, or malformed input */
 export function readConsistency(reader: ByteReader, level: number): Consistency {
   switch (level) {
     case LEVELS.strong:

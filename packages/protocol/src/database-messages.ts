@@ -1,4 +1,4 @@
-// The unary messages that list and drop databases <-> operations and outcomes.
+// Converts the unary messages that list and drop databases to and from operations and outcomes.
 import { KvorumError } from "@kvorum/base";
 import type { DatabaseInfo, Operation } from "@kvorum/kv";
 import type { DropDatabaseRequest__Output as DropDatabaseRequest } from "./gen/kvorum/v1/DropDatabaseRequest.ts";

@@ -16,14 +16,17 @@ import { grpcTargetOf } from "./grpc-resolver.ts";
 import { AUTHORIZATION_KEY } from "./metadata-keys.ts";
 
 export interface DialOptions extends ClientAccess {
-  /** What the certificate there must name. Default: the host of the address. */
+  /** The name that the server's certificate must contain. Default: the host of the address. */
   readonly peerName?: string;
   readonly channel?: ChannelOptions;
 }
 
 type Service<Client> = new (address: string, credentials: ChannelCredentials, options: ClientOptions) => Client;
 
-/** TLS forbids asking for a server by its IP address, which grpc-js would do. The name is sent, and neither looked up nor checked. */
+/**
+ * TLS forbids an IP address in SNI, which grpc-js would send. This placeholder is sent instead, and is neither resolved
+ * nor verified.
+ */
 const NAMELESS = { "grpc.ssl_target_name_override": "kvorum.invalid" };
 
 /**
@@ -58,7 +61,7 @@ function checkPeer(name: string, { subjectaltname }: PeerCertificate): Error | u
     : new Error(`the certificate must name ${name}, found ${subjectaltname}`);
 }
 
-/** Not call credentials, which gRPC sends over TLS only: a cluster on loopback may have tokens without it. */
+/** Avoids call credentials, which gRPC sends only over TLS: a cluster on loopback may use tokens without TLS. */
 function showing(token: string): Interceptor {
   return (options, nextCall) =>
     new InterceptingCall(nextCall(options), {

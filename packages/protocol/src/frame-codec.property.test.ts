@@ -1,4 +1,4 @@
-// The hand-written frames against proto-loader's: the same bytes, and each reads what the other wrote.
+// Compares the hand-written frame codec with proto-loader's: the bytes are equal, and each decodes the other's output.
 import { fileURLToPath } from "node:url";
 import { loadSync, type MessageTypeDefinition } from "@grpc/proto-loader";
 import fc from "fast-check";
@@ -15,14 +15,14 @@ const reference = {
   peer: definition["kvorum.v1.PeerFrame"] as MessageTypeDefinition<object, object>,
 };
 
-/** Around the lengths at which a varint grows too. */
+/** Includes the lengths at which a varint grows by a byte. */
 const packed = fc.oneof(
   fc.uint8Array({ maxLength: 300 }),
   fc.constantFrom(127, 128, 16_383, 16_384, 70_000).map((length) => new Uint8Array(length).fill(7)),
 );
 const peerFrame = fc.record({ packed, sentAtMs: fc.double(), unfinished: fc.boolean() });
 
-test("frame codec: session frames are proto-loader's, byte by byte, and are read back", () => {
+test("frame codec: session frames match proto-loader's byte for byte, and round-trip", () => {
   fc.assert(
     fc.property(packed, (bytes) => {
       const frame = sessionFrameCodec.encode({ packed: bytes });
@@ -33,7 +33,7 @@ test("frame codec: session frames are proto-loader's, byte by byte, and are read
   );
 });
 
-test("frame codec: peer frames are proto-loader's, byte by byte, and are read back", () => {
+test("frame codec: peer frames match proto-loader's byte for byte, and round-trip", () => {
   fc.assert(
     fc.property(peerFrame, (message) => {
       const frame = peerFrameCodec.encode(message);
@@ -44,7 +44,7 @@ test("frame codec: peer frames are proto-loader's, byte by byte, and are read ba
   );
 });
 
-test("frame codec: fields in another order, absent ones and those of a newer sender are read as protobuf has it", () => {
+test("frame codec: reordered, absent and unknown fields are decoded as protobuf specifies", () => {
   const newer = [
     [0x21, 1, 2, 3, 4, 5, 6, 7, 8], // field 4, 64 bits
     [0x38, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01], // field 7, a varint of ten bytes
@@ -67,7 +67,7 @@ test("frame codec: fields in another order, absent ones and those of a newer sen
   );
 });
 
-test("frame codec: a frame that is cut off within a field is refused as invalid_argument", () => {
+test("frame codec: a frame truncated within a field is rejected with invalid_argument", () => {
   const frame = peerFrameCodec.encode({ packed: new Uint8Array(200).fill(1), sentAtMs: 1.5, unfinished: false });
   const fieldEnds = [0, frame.length - 11, frame.length - 2, frame.length];
   for (let length = 0; length <= frame.length; length++) {

@@ -1,10 +1,11 @@
-// SessionFrame and PeerFrame <-> protobuf, by hand: bytes fields, and for peers a double and a flag. proto-loader's codec works on
-// any message and costs a lone operation several us per frame where this costs one; the bytes are the same.
+// A hand-written protobuf codec for SessionFrame and PeerFrame: bytes fields, plus a double and a flag for peers. For a
+// lone operation, proto-loader's generic codec takes several us per frame and this one takes 1 us. The bytes are
+// identical.
 import { assert } from "@kvorum/base";
 import type { PeerFrame__Output } from "./gen/kvorum/v1/PeerFrame.ts";
 import { readVarint, skip, take } from "./protobuf-reader.ts";
 
-/** What a gRPC method needs of a message. */
+/** The encoder and decoder that a gRPC method needs. */
 export interface FrameCodec<Input, Output> {
   readonly encode: (frame: Input) => Buffer;
   /** `packed` is a view into `bytes`. @throws KvorumError invalid_argument — malformed */
@@ -59,7 +60,7 @@ function packedFieldBytes(length: number): number {
   return 1 + varintBytes + length;
 }
 
-/** @returns where it ends */
+/** @returns the end offset */
 function writePacked(frame: Buffer, tag: number, packed: Uint8Array): number {
   let at = 0;
   frame[at++] = tag;

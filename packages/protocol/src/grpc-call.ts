@@ -1,5 +1,4 @@
-// What every client connection shares: the options of a channel, and calls as promises and
-// iterators that fail with KvorumError.
+// Shared by all client connections: channel options, and calls as promises and iterators that fail with KvorumError.
 import type {
   CallOptions,
   ChannelOptions,
@@ -21,7 +20,7 @@ import {
 import type { OpenCalls } from "./open-calls.ts";
 import { errorFromStatus } from "./status-codes.ts";
 
-/** Each connection has a socket of its own, so that closing or stalling one leaves the others alone. */
+/** Each connection has its own socket, so that closing or stalling one does not affect the others. */
 export const CHANNEL_OPTIONS: ChannelOptions = {
   "grpc.use_local_subchannel_pool": 1,
   "grpc.max_receive_message_length": MESSAGE_BYTES_MAX,
@@ -31,7 +30,7 @@ export const CHANNEL_OPTIONS: ChannelOptions = {
   "grpc.min_reconnect_backoff_ms": RECONNECT_MS_MIN,
   "grpc.max_reconnect_backoff_ms": RECONNECT_MS_MAX,
   "grpc.dns_min_time_between_resolutions_ms": LOOKUP_INTERVAL_MS,
-  "grpc.service_config_disable_resolution": 1, // nothing is configured by TXT records, so none is asked for at every lookup
+  "grpc.service_config_disable_resolution": 1, // TXT records are unused, so do not query them at every lookup
   "grpc.keepalive_time_ms": KEEPALIVE_INTERVAL_MS,
   "grpc.keepalive_timeout_ms": KEEPALIVE_TIMEOUT_MS,
   "grpc.enable_http_proxy": 0,
@@ -39,17 +38,17 @@ export const CHANNEL_OPTIONS: ChannelOptions = {
 };
 
 export interface CallAttempt {
-  /** For messages: "discover at 127.0.0.1:4100". */
+  /** For error messages: "discover at 127.0.0.1:4100". */
   readonly attempt: string;
   readonly timeoutMs: number;
-  /** Of the connection: closing them ends this one. */
+  /** The connection's in-flight calls. Closing them cancels this call. */
   readonly calls: OpenCalls;
 }
 
 /**
  * One unary call.
- * @throws KvorumError unreachable, deadline_exceeded, or what the node answered
- * @throws KvorumError closed — the connection was closed before the answer came
+ * @throws KvorumError unreachable, deadline_exceeded, or the node's error
+ * @throws KvorumError closed — the connection was closed before the response arrived
  */
 export function callUnary<Response>(
   { attempt, timeoutMs, calls }: CallAttempt,
@@ -72,8 +71,8 @@ export function callUnary<Response>(
 }
 
 /**
- * One call that is answered by a stream of messages. A caller that stops reading cancels it.
- * @throws KvorumError as callUnary does, from next()
+ * One server-streaming call. It is cancelled if the caller stops reading.
+ * @throws KvorumError from next(), the same errors as callUnary
  */
 export async function* callStream<Message, Item>(
   { attempt, timeoutMs, calls }: CallAttempt,

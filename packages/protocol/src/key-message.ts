@@ -6,7 +6,7 @@ import type { KeyPart__Output as KeyPartMessage, KeyPart as KeyPartMessageInput 
 import type { KeyParts as KeyPartsMessageInput } from "./gen/kvorum/v1/KeyParts.ts";
 
 const BIGINT_PATTERN = /^-?[0-9]+$/;
-/** Digits of the largest key bigint (255 bytes) and a sign; longer text is refused before it is parsed. */
+/** The digits of the largest key bigint (255 bytes), plus a sign. Longer text is rejected before parsing. */
 const BIGINT_CHARACTERS_MAX = 616;
 
 /**
@@ -25,8 +25,8 @@ export function keyFromMessage(message: KeyMessage | null, field: string): Uint8
 }
 
 /**
- * The bytes of a message that bounds a range: any byte string will do, since a bound need not be a key.
- * @throws KvorumError invalid_argument — absent, or parts that are no key
+ * The bytes of a range bound. Any byte string is valid, since a bound need not be a key.
+ * @throws KvorumError invalid_argument — absent, or parts that are not a valid key
  */
 export function keyBoundFromMessage(message: KeyMessage | null, field: string): Uint8Array {
   if (message?.encoded !== undefined) {
@@ -42,7 +42,10 @@ export function keyBoundFromMessage(message: KeyMessage | null, field: string): 
   }
 }
 
-/** The parts of a stored key; null for bytes that are no key (a range bound written as one by a session client). */
+/**
+ * The parts of a stored key; null if the bytes are not a valid key (a range bound written as a key by a session
+ * client).
+ */
 export function keyPartsToMessage(encoded: Uint8Array): KeyPartsMessageInput | null {
   let key: Key;
   try {

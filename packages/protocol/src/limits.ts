@@ -1,4 +1,4 @@
-// The hard bounds of the wire, with unit and reason. Server (packages/transport) and clients share them.
+// Wire protocol limits, each with its unit and rationale. Shared by the server (packages/transport) and clients.
 import { assert } from "@kvorum/base";
 import { KEY_STORED_BYTES_MAX, READ_ENTRIES_MAX, VALUE_BYTES_MAX } from "@kvorum/keyspace";
 
@@ -14,10 +14,10 @@ export const SESSION_FRAME_BYTES = 256 * KIBIBYTE;
 /** An entry's wire overhead beyond key and value: versionstamp, lengths and, in protobuf, the key's parts. */
 const ENTRY_OVERHEAD_BYTES = 256;
 
-/** The largest answer: a full read of the largest entries; in a unary answer each key travels twice. */
+/** The largest response: a full read of the largest entries. A unary response contains each key twice. */
 const OUTCOME_BYTES_MAX = READ_ENTRIES_MAX * (2 * KEY_STORED_BYTES_MAX + VALUE_BYTES_MAX + ENTRY_OVERHEAD_BYTES);
 
-/** The largest gRPC message that either side takes: the frame that an answer of the largest size ends. */
+/** The largest gRPC message that either side accepts: a frame that ends with the largest response. */
 export const MESSAGE_BYTES_MAX = OUTCOME_BYTES_MAX + SESSION_FRAME_BYTES + MEBIBYTE;
 
 /** Default operation timeout of a unary call (kv.proto). */
@@ -26,15 +26,15 @@ export const TIMEOUT_MS_DEFAULT = 5_000;
 /** The default limit of a range (kv.proto). */
 export const RANGE_LIMIT_DEFAULT = 100;
 
-/** Key parts that an audit groups reads by: more of them name single records. */
+/** Maximum key parts by which an audit groups reads. Longer prefixes would identify single records. */
 export const AUDIT_PREFIX_PARTS_MAX = 8;
-/** Examples that a node gives of an audit, at about a kilobyte each: one message. */
+/** Maximum audit examples per node. At about a kilobyte each, they fit in one message. */
 export const AUDIT_EXAMPLES_MAX = 1_000;
 
 /** Default timeout of admin calls. */
 export const ADMIN_TIMEOUT_MS_DEFAULT = 5_000;
 
-/** Reading every commit of a scenario back: some 10^5 records, seconds at most. */
+/** Timeout for reading all commits of a scenario: about 10^5 records, which takes seconds at most. */
 export const READ_COMMITS_TIMEOUT_MS = 60_000;
 
 /**
@@ -43,17 +43,19 @@ export const READ_COMMITS_TIMEOUT_MS = 60_000;
  */
 export const CONTROL_TIMEOUT_MS = 120_000;
 
-/** A branch holds what one region acknowledged alone: seconds to read, and a commit per command to apply again. */
+/**
+ * A branch holds the writes that only one region acknowledged: seconds to read, and one commit per command to reapply.
+ */
 export const READ_BRANCH_TIMEOUT_MS = 60_000;
 export const APPLY_BRANCH_TIMEOUT_MS = 3_600_000;
 
 /** A 100 GiB state takes three hours at 10 MiB/s. A slower reader would hold a snapshot open for too long. */
 export const READ_STATE_TIMEOUT_MS = 6 * 3_600_000;
 
-/** What is added to the time that a link measurement may take at the node, for the call itself. */
+/** Added to a link measurement's time limit at the node, to cover the call itself. */
 export const MEASURE_GRACE_MS = 2_000;
 
-/** Samples per link and time per measurement when the request names none (admin.proto). */
+/** Default samples per link and duration of a measurement (admin.proto). */
 export const MEASURE_SAMPLES_DEFAULT = 15;
 export const MEASURE_TIMEOUT_MS_DEFAULT = 6_000;
 
@@ -78,7 +80,9 @@ export const CONNECTION_WINDOW_BYTES = 2 * STREAM_WINDOW_BYTES;
 export const LOOKUP_INTERVAL_MS = 500;
 /** How long a lookup may take before the name's last addresses are used, in ms: more than DNS across an ocean, less than a dial. */
 export const LOOKUP_FALLBACK_MS = 400;
-/** Threads of libuv's pool: its default, which file I/O keeps, and a bound that is enough for 62 names. */
+/**
+ * The size of libuv's pool: the default, which stays available for file I/O, and a maximum that suffices for 62 names.
+ */
 export const THREAD_POOL_SIZE_DEFAULT = 4;
 export const THREAD_POOL_SIZE_MAX = 128;
 
@@ -93,7 +97,7 @@ assert(SESSION_FRAME_BYTES < OUTCOME_BYTES_MAX, "a frame is cut long before the 
 assert(RECONNECT_MS_MIN <= RECONNECT_MS_MAX, "the first pause is the shortest");
 assert(LOOKUP_INTERVAL_MS < RECONNECT_MS_MAX, "every attempt to connect may go to a new address");
 
-/** Log indexes whose traces are asked for at once: some 60 bytes each make an answer of 600 kB. */
+/** Maximum log indexes per trace request. At about 60 bytes each, the response is 600 kB. */
 export const TRACED_INDEXES_MAX = 10_000;
 
 /** The longest injected pause, in ms. A pause cannot be interrupted, and no lease or election lasts longer. */

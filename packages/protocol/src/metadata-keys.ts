@@ -1,4 +1,4 @@
-// Call metadata that kvorum gives a meaning to.
+// The gRPC metadata keys that kvorum uses.
 
 /** The client's claimed region (kv.proto). Absent: local to the datacenter that it calls. */
 export const CLIENT_REGION_KEY = "kvorum-client-region";

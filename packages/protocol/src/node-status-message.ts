@@ -1,4 +1,4 @@
-// The state of a node <-> NodeStatus of admin.proto.
+// Converts a node's status to and from NodeStatus of admin.proto.
 
 import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";

@@ -1,7 +1,7 @@
 // Tracks a connection's in-flight calls to cancel them on close. Closing the channel alone would let them run to their
 // deadlines and keep the process alive.
 
-/** The part of a gRPC call that ends it. */
+/** The cancellation interface of a gRPC call. */
 interface Cancellable {
   cancel(): void;
 }
@@ -15,7 +15,7 @@ export class OpenCalls {
     return this.#closed;
   }
 
-  /** To be taken out by `remove` once it is over. */
+  /** The caller must `remove` the call once it ends. */
   add(call: Cancellable): void {
     this.#calls.add(call);
   }

@@ -1,17 +1,18 @@
-// The packed form of operations: what travels in SessionFrame.packed from a client, and on the forward lane.
+// The packed form of operations, sent by clients in SessionFrame.packed and on the forward lane.
 //
 // Frame: u8 version (2) · u8 kind (1 operations) · items until the end. An item: varint request id · operation.
-// Operation: u8 kind, plus 128 if it names a database: then a string · varint timeoutMs · what the kind says. A read's
-//     and a watch's have 64 added if audit words follow it (audit-metadata-codec.ts).
-// Kind: 1 commit: bytes command (the encoding of @kvorum/kv, which names its database itself)
-//     | 2..5 read: the level of its consistency (consistency-codec.ts) · what the level says · varint count · ranges
-//     | 6 watch: u8 level · what it says · varint count · keys · varint count of `seen` plus 1, 0: unknown · stamps
+// Operation: u8 kind, plus 128 if a database name (string) follows · varint timeoutMs · the kind's fields. A read
+//     or watch adds 64 to its kind if audit metadata follows (audit-metadata-codec.ts).
+// Kind: 1 commit: bytes command (the encoding of @kvorum/kv, which includes the database)
+//     | 2..5 read: its consistency level (consistency-codec.ts) · the level's parameters · varint count · ranges
+//     | 6 watch: u8 level · its parameters · varint count · keys · varint count of `seen` plus 1, 0: unknown · stamps
 //     | 7 queue: step (queue-codec.ts) | 8 list_databases: nothing | 9 drop_database: nothing.
 // Range: u8 flags (1 reverse, 2 single key) · bytes start · bytes end unless single · varint limit.
 // Stamp: u8 0 absent, 1 · versionstamp.
-// A single key is a range [key, key 00): most reads are, and the end need not travel; nor need the default database.
+// A single key, as in most reads, is the range [key, key 00), whose end is omitted. So is the default database's name.
 //
-// The frame's `traces`, which earlier releases pass over: for each traced operation, varint request id · string traceparent.
+// The frame's `traces`, which earlier releases ignore: for each traced operation, varint request id · string
+// traceparent.
 import { ByteReader, ByteWriter, KvorumError, mustExist, times } from "@kvorum/base";
 import {
   isSingleKeyRange,
@@ -59,7 +60,7 @@ export function encodeOperations(items: readonly OperationItem[]): Uint8Array {
   return mustExist(packOperations(items, Number.POSITIVE_INFINITY)[0], "the frame");
 }
 
-/** Frames with the items in order; one that has passed `frameBytes` takes no further item. At least one frame. */
+/** Packs the items in order into at least one frame. A new frame starts once one exceeds `frameBytes`. */
 export function packOperations(items: readonly OperationItem[], frameBytes: number): readonly Uint8Array[] {
   return packSessionFrames(items, frameBytes).map(({ packed }) => packed);
 }
@@ -107,7 +108,7 @@ export function decodeOperations(frame: Uint8Array, traces?: Uint8Array): readon
   return traces === undefined ? items : withTraces(items, traces);
 }
 
-/** A timeout travels in whole ms, rounded up. */
+/** The timeout is encoded in whole ms, rounded up. */
 export function writeOperation(writer: ByteWriter, operation: Operation): void {
   switch (operation.kind) {
     case "commit":
@@ -133,7 +134,7 @@ export function writeOperation(writer: ByteWriter, operation: Operation): void {
   }
 }
 
-/** @throws KvorumError of the reader's code — malformed, or a command that only a replica may give */
+/** @throws KvorumError with the reader's code — malformed input, or a command that only a replica may submit */
 export function readOperation(reader: ByteReader): Operation {
   const kind = reader.uint8();
   if (kind < DATABASE_FLAG) {
@@ -147,7 +148,7 @@ export function readOperation(reader: ByteReader): Operation {
   return { ...operation, database };
 }
 
-/** An operation on the default database: what follows its kind, and its database if it names one. */
+/** Reads the fields after the kind and the optional database name, as an operation on the default database. */
 function readUnnamed(reader: ByteReader, kind: number): Operation {
   const timeoutMs = reader.varint();
   switch (kind) {

@@ -6,7 +6,7 @@ import type { StateTable } from "@kvorum/kv";
 import type { AdminConnection, DatacenterAddress } from "./connections.ts";
 import type { QueueInspection, QueueQuery } from "./queue-inspection.ts";
 
-/** A datacenter and where it is reached. */
+/** A datacenter and its addresses. */
 export type MemberAddress = Omit<DatacenterAddress, "voter">;
 
 /** The log position when a request completed. */
@@ -16,53 +16,53 @@ export interface LogPosition {
   readonly index: LogIndex;
 }
 
-/** A suffix of the log that a forced failover left behind, as one node keeps it. */
+/** A log suffix abandoned by a forced failover, as stored on one node. */
 export interface BranchInfo {
   /** The same at every node that keeps the branch. */
   readonly id: string;
-  /** The epoch that its entries are of. */
+  /** The epoch of its entries. */
   readonly epoch: Epoch;
-  /** The last index that it has in common with the lineage that continues. */
+  /** The last index that it shares with the surviving lineage. */
   readonly forkIndex: LogIndex;
-  /** The first entry that the node holds of it: right after the fork, unless its log had been compacted beyond that. */
+  /** Its first entry on this node: the one after the fork, unless the node's log was compacted past that. */
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
-  /** What the node knew to be committed in its epoch: entries after it may never have been acknowledged. */
+  /** The node's commit index in that epoch. Later entries may never have been acknowledged. */
   readonly commitIndex: LogIndex;
   readonly bytes: number;
   readonly quarantinedAtMs: WallMs;
 }
 
-/** Where an epoch was left. */
+/** The point at which an epoch ended. */
 export interface Fork {
   /** The epoch that ended. */
   readonly epoch: Epoch;
-  /** The last index that the lineage which continues has of it. */
+  /** The last index of that epoch in the surviving lineage. */
   readonly forkIndex: LogIndex;
 }
 
-/** Some of the entries that a node has of an epoch after its fork. */
+/** A batch of a node's entries of an epoch after its fork. */
 export interface EpochTailBatch {
-  /** What the node knew to be committed in that epoch. */
+  /** The node's commit index in that epoch. */
   readonly commitIndex: number;
-  /** As decodeEntry of @kvorum/raft takes them, without a gap. */
+  /** Contiguous entries, encoded for decodeEntry of @kvorum/raft. */
   readonly frames: readonly Uint8Array[];
 }
 
 /** One atomic write of a branch. */
 export interface BranchCommand {
-  /** That it had there. */
+  /** Its original versionstamp on the branch. */
   readonly versionstamp: Versionstamp;
-  /** As decodeCommand of @kvorum/kv takes it. */
+  /** Encoded for decodeCommand of @kvorum/kv. */
   readonly command: Uint8Array;
-  /** The leader's clock when it took the write. */
+  /** The leader's clock when it accepted the write. */
   readonly leaderTimeMs: WallMs;
 }
 
 /** Progress of applying a branch. */
 export interface BranchApplyProgress {
   readonly applied: number;
-  /** A key was changed since: nothing was written. */
+  /** A checked key has changed since, so nothing was written. */
   readonly checkFailed: number;
   /** The client had retried it, or the branch was already applied. */
   readonly alreadyThere: number;
@@ -75,12 +75,12 @@ export interface BranchApplyProgress {
 export interface StatePosition {
   readonly cluster: string;
   readonly datacenter: DatacenterId;
-  /** Of the last entry that it has applied. */
+  /** The epoch of the last applied entry. */
   readonly epoch: Epoch;
   readonly index: LogIndex;
   readonly term: Term;
   readonly leaderTimeMs: WallMs;
-  /** Of all tables, about. */
+  /** The approximate total over all tables. */
   readonly rows: number;
 }
 
@@ -110,7 +110,7 @@ export interface StateChunk {
 export interface OperatorConnection extends AdminConnection {
   /**
    * Resolves when the new configuration is committed.
-   * @throws KvorumError change_in_flight — another one has not ended
+   * @throws KvorumError change_in_flight — another change is in progress
    */
   changeConfiguration(change: {
     readonly voters: readonly DatacenterId[];
@@ -122,8 +122,8 @@ export interface OperatorConnection extends AdminConnection {
    */
   transferLeadership(to: DatacenterId): Promise<LogPosition>;
   /**
-   * At a learner of the region that takes over; resolves when it leads the new epoch.
-   * @throws KvorumError epoch_refused — datacenters that must promise did not; the message names them
+   * Called on a learner of the region that takes over. Resolves when it leads the new epoch.
+   * @throws KvorumError epoch_refused — some required datacenters did not promise; the message names them
    */
   beginEpoch(request: {
     readonly voters: readonly DatacenterId[];
@@ -131,21 +131,23 @@ export interface OperatorConnection extends AdminConnection {
   }): Promise<LogPosition>;
   /** Registers a datacenter with this node. Idempotent. */
   addMember(member: MemberAddress): Promise<LogPosition>;
-  /** This node forgets a datacenter. @throws KvorumError invalid_argument — it is in the configuration still */
+  /**
+   * Unregisters a datacenter from this node. @throws KvorumError invalid_argument — it is still in the configuration
+   */
   removeMember(datacenter: DatacenterId): Promise<void>;
   /**
    * Pauses the node for this duration, starting PAUSE_LEAD_MS after the response.
    * @throws KvorumError invalid_argument — longer than PAUSE_MS_MAX
    */
   pause(durationMs: number): Promise<void>;
-  /** Reads from the log and branches. No batches: the node cannot tell what it had then. */
+  /** Reads from the log and branches. No batches: the node cannot determine which entries it had. */
   readEpochTail(fork: Fork): AsyncIterable<EpochTailBatch>;
   listBranches(): Promise<readonly BranchInfo[]>;
-  /** In the order of the branch's log. @throws KvorumError invalid_argument — this node keeps no such branch */
+  /** Yields commands in log order. @throws KvorumError invalid_argument — this node has no such branch */
   readBranch(id: string): AsyncIterable<readonly BranchCommand[]>;
   /**
-   * Commits the branch's commands again, in order, each with the bytes and the commit id that it had. The last value is
-   * the total. @throws KvorumError invalid_argument — this node keeps no such branch
+   * Reapplies the branch's commands in order, each with its original bytes and commit id. The last value is the total.
+   * @throws KvorumError invalid_argument — this node has no such branch
    */
   applyBranch(id: string): AsyncIterable<BranchApplyProgress>;
   /**

@@ -1,9 +1,9 @@
-// The packed form of outcomes: what travels in SessionFrame.packed to a client, and back on the forward lane.
+// The packed form of outcomes, sent to clients in SessionFrame.packed and back on the forward lane.
 //
 // Frame: u8 version (2) · u8 kind (2 outcomes) · items until the end. An item: varint request id · outcome.
 // Outcome: u8 1 committed · versionstamp · varint datacentersDurable
 //        | u8 2 check failed · varint count · varint indexes
-//        | u8 3 read · u8 flags (1 strong, 2 place as in the frame's read before) · region, datacenter unless so ·
+//        | u8 3 read · u8 flags (1 strong, 2 same server as the frame's previous read) · region, datacenter unless 2 ·
 //          versionstamp · f64 ageMs (NaN unknown) · varint ranges · per range varint entries · entries
 //        | u8 4 failed · string code · string message · string leader (empty: unknown)
 //        | u8 5 queue · varint count · deliveries (queue-codec.ts)
@@ -59,7 +59,7 @@ export function encodeOutcomes(items: readonly OutcomeItem[]): Uint8Array {
   return mustExist(packOutcomes(items, Number.POSITIVE_INFINITY)[0], "the frame");
 }
 
-/** Frames with the items in order; one that has passed `frameBytes` takes no further item. At least one frame. */
+/** Packs the items in order into at least one frame. A new frame starts once one exceeds `frameBytes`. */
 export function packOutcomes(items: readonly OutcomeItem[], frameBytes: number): readonly Uint8Array[] {
   const frames: Uint8Array[] = [];
   const writer = new ByteWriter();
@@ -96,7 +96,7 @@ export function decodeOutcomes(frame: Uint8Array): readonly OutcomeItem[] {
   return items;
 }
 
-/** One per frame and direction, fresh at the frame's start on both sides. */
+/** The encoder and the decoder each create one at the start of every frame. */
 export function createPlaceMemory(): PlaceMemory {
   return { place: null };
 }
@@ -140,7 +140,7 @@ export function writeOutcome(writer: ByteWriter, outcome: Outcome, memory: Place
   }
 }
 
-/** @throws KvorumError of the reader's code — malformed */
+/** @throws KvorumError with the reader's code — malformed input */
 export function readOutcome(reader: ByteReader, memory: PlaceMemory): Outcome {
   const kind = reader.uint8();
   switch (kind) {

@@ -43,7 +43,7 @@ interface Cursor {
   at: number;
 }
 
-/** Up to 64 bits, of which only skipped fields use more than 32: their excess need not be right. */
+/** Reads up to 64 bits. Only skipped fields use more than 32, so the higher bits need not be exact. */
 export function readVarint(cursor: Cursor): number {
   let value = 0;
   for (let shift = 0; shift < 70; shift += 7) {

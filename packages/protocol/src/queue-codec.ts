@@ -1,4 +1,4 @@
-// The packed form of what a listener of a queue asks, and of the messages that it is handed.
+// The packed form of a queue listener's requests, and of the messages delivered to it.
 //
 // Step: u8 1 take · varint messagesMax | u8 2 keep · varint count · ids | u8 3 finish · varint count · (id · u8 ok).
 // Id: versionstamp · varint position · varint delivery. Delivery: id · bytes payload.
@@ -35,7 +35,7 @@ export function writeQueueStep(writer: ByteWriter, step: QueueStep): void {
   }
 }
 
-/** @throws KvorumError of the reader's code — malformed */
+/** @throws KvorumError with the reader's code — malformed input */
 export function readQueueStep(reader: ByteReader): QueueStep {
   const kind = reader.uint8();
   switch (kind) {
@@ -58,7 +58,7 @@ export function writeDeliveries(writer: ByteWriter, deliveries: readonly Deliver
   }
 }
 
-/** Payloads are views into the reader's bytes. @throws KvorumError of the reader's code — malformed */
+/** Payloads are views into the reader's bytes. @throws KvorumError with the reader's code — malformed input */
 export function readDeliveries(reader: ByteReader): readonly Delivery[] {
   return readItems(reader, DELIVERY_ID_BYTES_MIN + 1, (from) => ({ ...readDeliveryId(from), payload: from.bytes() }));
 }

@@ -8,7 +8,7 @@ import { versionstampFromMessage } from "./versionstamp-message.ts";
 export interface QueueQuery {
   readonly database: string;
   readonly messagesMax: number;
-  /** Any other node refuses with `not_leader`, without scanning. */
+  /** If set, a non-leader fails with `not_leader`, without scanning. */
   readonly leaderOnly: boolean;
 }
 

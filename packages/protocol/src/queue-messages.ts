@@ -1,4 +1,4 @@
-// The unary messages of a queue's listener <-> queue steps and deliveries.
+// Converts a queue listener's unary messages to and from queue steps and deliveries.
 import type { Delivery, DeliveryId, Operation } from "@kvorum/kv";
 import type { DeliveryId__Output as DeliveryIdMessage } from "./gen/kvorum/v1/DeliveryId.ts";
 import type { FinishMessagesRequest__Output as FinishMessagesRequest } from "./gen/kvorum/v1/FinishMessagesRequest.ts";

@@ -1,4 +1,4 @@
-// What a unary read request promises its caller.
+// The semantics of unary read requests.
 import { createEpoch, createLogIndex } from "@kvorum/base";
 import { createVersionstamp, POSITION_MAX } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
@@ -64,7 +64,7 @@ test("operationFromSnapshotRead: an audited client sends its identity and sessio
   expect(operationFromSnapshotRead(request({})).audit).toBeUndefined();
 });
 
-test("operationFromWatch: without a level it is a session from its bookmark on, and knows nothing at first", () => {
+test("operationFromWatch: defaults to session consistency from its bookmark, with no versions seen", () => {
   const { keys, consistency, bookmark, database } = request({ bookmark: seen, database: "orders" });
   expect(operationFromWatch({ keys, consistency, bookmark, database, audit: null }, 7)).toEqual({
     kind: "watch",

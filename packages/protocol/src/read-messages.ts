@@ -1,4 +1,4 @@
-// The unary messages of reads and the messages of a watch <-> operations and outcomes.
+// Converts unary read and watch messages to and from operations and outcomes.
 import { KvorumError } from "@kvorum/base";
 import { singleKeyRange } from "@kvorum/keyspace";
 import type { Consistency, KvEntry, Operation, Outcome, Provenance, ReadRange, WatchOperation } from "@kvorum/kv";
@@ -20,7 +20,10 @@ import { bookmarkFromMessage } from "./versionstamp-message.ts";
 type ReadOperation = Extract<Operation, { readonly kind: "read" }>;
 type ReadOutcome = Extract<Outcome, { readonly kind: "read" }>;
 
-/** The read that a request asks for: its keys first, each as a range of one key, then its ranges. @throws KvorumError invalid_argument */
+/**
+ * Converts a request to a read: its keys first, each as a single-key range, then its ranges.
+ * @throws KvorumError invalid_argument
+ */
 export function operationFromSnapshotRead(request: SnapshotReadRequest): ReadOperation {
   const keys = request.keys.map((key, i) => ({
     ...singleKeyRange(keyFromMessage(key, `keys[${i}]`)),
@@ -37,7 +40,7 @@ export function operationFromSnapshotRead(request: SnapshotReadRequest): ReadOpe
   };
 }
 
-/** The answer to a request that asked for `keyCount` keys. */
+/** The response to a request for `keyCount` keys. */
 export function snapshotReadToMessage(outcome: ReadOutcome, keyCount: number): SnapshotReadResponse {
   const keys = outcome.ranges.slice(0, keyCount).map(keyResultToMessage);
   const ranges = outcome.ranges.slice(keyCount).map((entries) => ({ entries: entries.map(entryToMessage) }));
@@ -45,8 +48,8 @@ export function snapshotReadToMessage(outcome: ReadOutcome, keyCount: number): S
 }
 
 /**
- * The first long poll of a watch: it is answered at once.
- * @param timeoutMs of each poll
+ * The first long poll of a watch, which returns immediately.
+ * @param timeoutMs the timeout of each poll
  * @throws KvorumError invalid_argument
  */
 export function operationFromWatch(request: WatchRequest, timeoutMs: number): WatchOperation {

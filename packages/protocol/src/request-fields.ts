@@ -1,11 +1,11 @@
-// Fields that most requests of the Kv service have: absent ones take their defaults here.
+// Fields common to most Kv requests. Defaults for absent fields are applied here.
 import { TIMEOUT_MS_DEFAULT } from "./limits.ts";
 
 export function timeoutMsFromMessage({ timeoutMs }: { readonly timeoutMs: number }): number {
   return timeoutMs === 0 ? TIMEOUT_MS_DEFAULT : timeoutMs;
 }
 
-/** The part of an operation that names its database; the default one needs no name. */
+/** An operation's `database` field, which is omitted for the default database. */
 export function databaseFromMessage({ database }: { readonly database: string }): { readonly database?: string } {
   return database === "" ? {} : { database };
 }

@@ -1,4 +1,4 @@
-// The gRPC services of proto/, loaded at run time and typed by what tools/generate-proto.mjs made of the same files.
+// The gRPC services of proto/, loaded at run time. tools/generate-proto.mjs generates their types from the same files.
 // The only importer of proto-loader.
 import { fileURLToPath } from "node:url";
 import { loadPackageDefinition } from "@grpc/grpc-js";
@@ -23,8 +23,8 @@ const PROTO_FILES = ["kv", "replication", "admin", "tokens"].map((name) => `kvor
 const PROTO_FOLDER = fileURLToPath(new URL("../../../proto/", import.meta.url));
 
 /**
- * How messages look at run time; must agree with tools/generate-proto.mjs. uint64 fields are numbers: indexes stay
- * below 2^48 and sequences below 2^53, and what comes from outside is checked where it enters the domain.
+ * The run-time representation of messages; must match tools/generate-proto.mjs. uint64 fields are numbers: indexes stay
+ * below 2^48 and sequences below 2^53, and external input is validated when converted to domain types.
  */
 const LOADER_OPTIONS: Options = {
   longs: Number,
@@ -36,7 +36,9 @@ const LOADER_OPTIONS: Options = {
 
 let loaded: ProtocolServices | undefined;
 
-/** The services. The files are parsed at the first call (about 25 ms), so that a program that never dials pays nothing. */
+/**
+ * Loads the services. The files are parsed at the first call (about 25 ms), so a program that never dials skips that.
+ */
 export function loadServices(): ProtocolServices {
   loaded ??= load();
   return loaded;

@@ -180,12 +180,12 @@ const outcome: fc.Arbitrary<Outcome> = fc.oneof(
 const operations = fc.array(fc.record({ requestId: fc.maxSafeNat(), operation }), { maxLength: 20 });
 const outcomes = fc.array(fc.record({ requestId: fc.maxSafeNat(), outcome }), { maxLength: 20 });
 
-/** As from a socket: in the middle of a larger Buffer. */
+/** Simulates data from a socket: a view into the middle of a larger Buffer. */
 function received(frame: Uint8Array): Buffer {
   return Buffer.concat([Buffer.from([7]), frame, Buffer.from([7])]).subarray(1, -1);
 }
 
-test("session codec: operations are read back as they were written", () => {
+test("session codec: operations round-trip", () => {
   fc.assert(
     fc.property(operations, (items: readonly OperationItem[]) => {
       expect(decodeOperations(received(encodeOperations(items)))).toEqual(items.map(withCommand));
@@ -193,7 +193,7 @@ test("session codec: operations are read back as they were written", () => {
   );
 });
 
-test("session codec: outcomes are read back as they were written", () => {
+test("session codec: outcomes round-trip", () => {
   fc.assert(
     fc.property(outcomes, (items: readonly OutcomeItem[]) => {
       expect(decodeOutcomes(received(encodeOutcomes(items)))).toEqual(items);
@@ -201,7 +201,7 @@ test("session codec: outcomes are read back as they were written", () => {
   );
 });
 
-test("session codec: split into frames, every item is in one of them, in order, and none is much above the bound", () => {
+test("session codec: splitting into frames keeps every item in order, and no frame greatly exceeds the limit", () => {
   const frameBytes = 200;
   fc.assert(
     fc.property(operations, outcomes, (asked, answered) => {
@@ -219,7 +219,7 @@ test("session codec: split into frames, every item is in one of them, in order, 
   );
 });
 
-test("session codec: a frame that was cut or changed is refused as invalid_argument, or still well formed", () => {
+test("session codec: a truncated or mutated frame is rejected with invalid_argument, or is still well formed", () => {
   fc.assert(
     fc.property(operations, outcomes, fc.nat(), fc.nat(255), (asked, answered, position, byte) => {
       for (const [frame, decode] of [
@@ -240,21 +240,21 @@ test("session codec: a frame that was cut or changed is refused as invalid_argum
   );
 });
 
-test("session codec: frames of another version or kind are refused", () => {
+test("session codec: frames of another version or kind are rejected", () => {
   for (const frame of [new Uint8Array(), Uint8Array.of(1, 1), encodeOutcomes([])]) {
     expect(() => decodeOperations(frame)).toThrow(expect.objectContaining({ code: "invalid_argument" }));
   }
   expect(() => decodeOutcomes(encodeOperations([]))).toThrow(expect.objectContaining({ code: "invalid_argument" }));
 });
 
-test("session codec: an error code that only a newer node knows is taken for internal", () => {
+test("session codec: an unknown error code from a newer node is decoded as internal", () => {
   const item = { requestId: 1, outcome: { kind: "failed", code: "no_leader", message: "", leader: null } } as const;
   const frame = encodeOutcomes([item]);
   frame.set(Buffer.from("zz"), frame.indexOf("n".charCodeAt(0)));
   expect(decodeOutcomes(frame)).toEqual([{ requestId: 1, outcome: { ...item.outcome, code: "internal" } }]);
 });
 
-test("session codec: a commit whose command is no write is refused as invalid_argument", () => {
+test("session codec: a commit whose command is not a write is rejected with invalid_argument", () => {
   for (const command of [
     { kind: "sweep" },
     { kind: "drop_database", database: "orders" },
@@ -293,7 +293,7 @@ test("session codec: a strong read of one key of the default database takes seve
 
 const EMPTY_WRITE: AtomicWrite = { commitId: null, checks: [], mutations: [] };
 
-/** What arrives carries the encoded write along, so that it need not be encoded again. */
+/** A decoded commit also carries the encoded write, so that it need not be encoded again. */
 function withCommand({ requestId, operation: asked }: OperationItem): OperationItem {
   if (asked.kind !== "commit") {
     return { requestId, operation: asked };

@@ -12,7 +12,7 @@ test.each([10, 1_000])("session frames of %i bytes: each trace arrives with its 
   expect(frames.flatMap(({ packed, traces }) => decodeOperations(packed, traces))).toEqual(items);
 });
 
-test("session frames: a trace is one more field of protobuf behind the same bytes", () => {
+test("session frames: a trace is an extra protobuf field after otherwise identical bytes", () => {
   const [without, withTrace] = [operation, traced]
     .flatMap((one) => packSessionFrames([{ requestId: 1, operation: one }], 1_000))
     .map((frame) => sessionFrameCodec.encode(frame).toString("hex"));

@@ -1,4 +1,4 @@
-// Chunks of a replica's state <-> the messages of admin.proto.
+// Converts chunks of a replica's state to and from the messages of admin.proto.
 import { createEpoch, createLogIndex, createTerm, createWallMs, KvorumError, parseDatacenterId } from "@kvorum/base";
 import type { StateTable } from "@kvorum/kv";
 import type { StateChunk__Output, StateChunk as StateChunkInput } from "./gen/kvorum/v1/StateChunk.ts";

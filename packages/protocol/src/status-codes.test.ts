@@ -1,4 +1,4 @@
-// KvorumError over gRPC and back.
+// KvorumError round-trips through gRPC.
 import { Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import { ERROR_CODES, type ErrorCode, KvorumError } from "@kvorum/base";
 import { expect, test } from "vitest";
@@ -32,7 +32,7 @@ test("status codes: only errors that had no effect and can be retried immediatel
   expect(unavailable.every((code) => ERROR_CODES[code].retryable)).toBe(true);
 });
 
-test("status codes: a bare status is understood, and says what was tried", () => {
+test("status codes: a bare status is mapped to an error that names the attempt", () => {
   const bare = (code: status): ServiceError =>
     Object.assign(new Error("x"), { code, details: "no connection", metadata: new Metadata() });
   expect(errorFromStatus(bare(status.UNAVAILABLE), "ping at x:1")).toMatchObject({
@@ -64,7 +64,7 @@ test("status codes: gRPC's internal details stay in the cause", () => {
   });
 });
 
-test("status codes: an error that is not gRPC's is passed on as it is", () => {
+test("status codes: a non-gRPC error is passed through unchanged", () => {
   const error = new KvorumError("closed", "closed");
   expect(errorFromStatus(error, "ping")).toBe(error);
   expect(errorFromStatus(new TypeError("bug"), "ping")).toMatchObject({ code: "internal", message: "bug" });

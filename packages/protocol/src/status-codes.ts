@@ -1,5 +1,5 @@
-// KvorumError <-> gRPC status. The status is what clients that know only gRPC act on; the exact code and its details
-// travel in trailing metadata (`kvorum-code`, `kvorum-details` as JSON) for those that know kvorum.
+// Converts KvorumError to and from gRPC status. Generic gRPC clients act on the status. The exact code and its details
+// are sent in trailing metadata (`kvorum-code`, and `kvorum-details` as JSON) for kvorum's clients.
 
 import { Metadata, type ServiceError, type StatusObject, status } from "@grpc/grpc-js";
 import { type ErrorCode, KvorumError } from "@kvorum/base";
@@ -8,7 +8,7 @@ import { CODE_KEY, DETAILS_KEY } from "./metadata-keys.ts";
 
 const LAST_ERROR =
   /^No connection established\. Last error: (?:Error[^:]*: )?(?<reason>.+?)(?: \(\d{4}-[^)]*\))?\. Resolution note/s;
-/** Status messages travel in HTTP/2 trailers, of which the whole block is bounded to 16 KiB by most peers. */
+/** Status messages are sent in HTTP/2 trailers, which most peers limit to 16 KiB in total. */
 const MESSAGE_CHARACTERS_MAX = 1_000;
 
 /**

@@ -1,4 +1,4 @@
-// An operator's connection to the Tokens service of one node, and grants as its messages.
+// An operator's connection to the Tokens service of one node, and the conversion of grants to and from its messages.
 import { type Grant, type KeptToken, parseGrant } from "@kvorum/access";
 import type { ClientAccess } from "./client/client-access.ts";
 import { dial } from "./dial.ts";
@@ -12,7 +12,7 @@ import { loadServices } from "./services.ts";
 export interface TokenConnection extends Disposable {
   add(token: KeptToken): Promise<unknown>;
   revoke(name: string): Promise<unknown>;
-  /** Those that this node knows now. */
+  /** The tokens currently known to this node. */
   list(): Promise<readonly Grant[]>;
 }
 
@@ -48,7 +48,7 @@ export function grantToMessage({ name, rights, databases, expiresAtMs }: Grant):
   return { name, rights: [...rights], databases: [...databases], ...(expiresAtMs === null ? {} : { expiresAtMs }) };
 }
 
-/** @throws KvorumError invalid_argument — as parseGrant */
+/** @throws KvorumError invalid_argument — see parseGrant */
 export function grantFromMessage(message: TokenGrant__Output | null): Grant {
   const { name = "", rights = [], databases = [], expiresAtMs = null } = message ?? {};
   return parseGrant({ name, rights, databases, expiresAtMs });

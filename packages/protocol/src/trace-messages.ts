@@ -1,4 +1,4 @@
-// When entries took their steps at a node <-> connections.ts.
+// Converts entry traces (step times at a node) to and from the types of connections.ts.
 import { KvorumError, parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { EntryTrace, NodeTraces } from "./connections.ts";
 import type { EntryTrace__Output, EntryTrace as EntryTraceInput } from "./gen/kvorum/v1/EntryTrace.ts";

@@ -20,7 +20,7 @@ export function versionstampFromMessage(bytes: Buffer, field: string): Versionst
   return versionstampFromBytes(plainBytes(bytes));
 }
 
-/** The place in the log of the highest versionstamp that a session has seen. @throws KvorumError invalid_argument */
+/** The log position of the highest versionstamp that a session has seen. @throws KvorumError invalid_argument */
 export function bookmarkFromMessage(bytes: Buffer): Bookmark {
   if (bytes.length === 0) {
     return NOTHING_SEEN;

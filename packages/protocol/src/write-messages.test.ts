@@ -1,4 +1,4 @@
-// What a unary write request, and the calls of a queue's listener, ask for.
+// The semantics of unary write requests and of a queue listener's calls.
 import { createEpoch, createLogIndex, createWallMs } from "@kvorum/base";
 import { createVersionstamp, encodeKey } from "@kvorum/keyspace";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-// The unary message of an atomic write <-> a commit and its outcome.
+// Converts the unary messages of an atomic write to and from a commit and its outcome.
 import { bytesToHex, createWallMs, KvorumError, parseClientId, type WallMs } from "@kvorum/base";
 import { QUEUE_BACKOFF_MS_DEFAULT } from "@kvorum/keyspace";
 import type { AtomicWrite, Check, CommitId, Enqueue, Mutation, Operation, Outcome, SumBounds } from "@kvorum/kv";
@@ -19,8 +19,8 @@ type CommitOperation = Extract<Operation, { readonly kind: "commit" }>;
 type CommitOutcome = Extract<Outcome, { readonly kind: "committed" | "check_failed" }>;
 
 /**
- * The commit that a request asks for.
- * @param now what its durations count from
+ * Converts a request to a commit.
+ * @param now the base time for its durations
  * @throws KvorumError invalid_argument
  */
 export function operationFromAtomicWrite(request: AtomicWriteRequest, now: WallMs): CommitOperation {

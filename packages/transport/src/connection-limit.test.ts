@@ -11,7 +11,7 @@ function connect(limit: ConnectionLimit, remotePort: number, caller?: "client" |
   return socket;
 }
 
-test("ConnectionLimit: idle connections displace each other, oldest first, and no authorized one", () => {
+test("ConnectionLimit: idle connections are evicted oldest first, and authorized ones never", () => {
   const limit = new ConnectionLimit(3);
   const sockets = [connect(limit, 1, "client"), ...[2, 3, 4, 5].map((port) => connect(limit, port))];
   expect(sockets.map(({ destroyed }) => destroyed)).toEqual([false, true, true, false, false]);

@@ -28,7 +28,7 @@ export class ConnectionLimit {
     return this.#evictions;
   }
 
-  /** Whether a connection was closed for the limit recently. */
+  /** Whether a connection was recently closed because of the limit. */
   get isReached(): boolean {
     return performance.now() - this.#evictedAtMs < CONNECTION_LIMIT_MEMORY_MS;
   }
@@ -63,7 +63,7 @@ export class ConnectionLimit {
   }
 }
 
-/** As grpc-js names the peer of a call. */
+/** Matches the format in which grpc-js reports a call's peer. */
 export function remoteKeyOf({ remoteAddress, remotePort }: Endpoint): string {
   return `${remoteAddress}:${remotePort}`;
 }

@@ -69,7 +69,7 @@ export class HeldMessages implements Gateway {
     });
   }
 
-  /** The connection is gone. */
+  /** Called when the connection has closed. */
   end(): void {
     this.#isOver = true;
     this.#held.clear();
@@ -87,7 +87,7 @@ export class HeldMessages implements Gateway {
     const saidAtMs = this.#options.clock.now();
     const { database = "" } = operation;
     for (const { versionstamp, position, delivery } of step.kind === "take" ? taken : step.deliveries) {
-      // A copy: it is a view into a message, payloads and all, that need not stay.
+      // Copy it: a view would retain the whole message, including its payloads.
       const id = { versionstamp: versionstampFromBytes(versionstamp.slice()), position, delivery };
       this.#held.set(nameOf(id), { id, database, context, saidAtMs });
     }

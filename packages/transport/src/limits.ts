@@ -1,4 +1,4 @@
-// The hard bounds of the transport, with unit and reason.
+// Limits of the transport, each with its unit and rationale.
 import { assert } from "@kvorum/base";
 import { QUEUE_LEASE_MS } from "@kvorum/kv";
 import { MESSAGE_BYTES_MAX, SESSION_FRAME_BYTES } from "@kvorum/protocol";
@@ -30,10 +30,10 @@ export const REDIAL_MS_MAX = 2_000;
 
 /** Dial timeout for a peer that accepts the connection but does not respond (a paused process). */
 export const DIAL_TIMEOUT_MS = 5_000;
-/** The same for one that has dialed this node meanwhile: a dial takes three round trips, at most 0.4 s each. */
+/** Dial timeout for a peer that has since dialed this node. A dial takes three round trips of at most 0.4 s each. */
 export const DIAL_TIMEOUT_ALIVE_MS = 1_500;
 
-/** Operations of one session without an outcome; past it they are refused with resource_exhausted. */
+/** Maximum pending operations per session. Further ones fail with resource_exhausted. */
 export const SESSION_OPERATIONS_MAX = 8_192;
 
 /** Unread outcome bytes per session. Beyond this the node stops reading its operations. */
@@ -48,20 +48,30 @@ export const WATCH_POLL_MS = 10_000;
 /** Unread bytes per watch. Beyond this polling pauses. Fits ten of the largest values. */
 export const WATCH_OUTGOING_BYTES_MAX = MEBIBYTE;
 
-/** A stopping server waits this long for streams to close once every operation is answered: a cut-off client never does. */
+/**
+ * How long shutdown waits for streams to close after the last response. A partitioned client never closes its stream.
+ */
 export const CLOSE_MS_MAX = 1_000;
 
 /** The size on an emulated link of a unary message without keys or values. */
 export const SMALL_MESSAGE_BYTES = 64;
 
-/** Of a port's connection limit. The rest is for peers, and for new connections until their first request. */
+/**
+ * The clients' share of a port's connection limit. The rest is for peers, and for new connections until their first
+ * request.
+ */
 export const CLIENT_CONNECTIONS_SHARE = 0.9;
-/** How long a port counts as at its limit after it closed a connection, in ms: long enough for an operator to ask. */
+/**
+ * How long a port is reported as at its limit after evicting a connection, in ms: long enough for an operator to check.
+ */
 export const CONNECTION_LIMIT_MEMORY_MS = 60_000;
 
 /** How often a server pings its connections and checks the unresponsive ones, in ms. */
 export const CONNECTION_LOOK_INTERVAL_MS = 5_000;
-/** A connection without traffic is probed by the kernel after this, in ms, then ten times a second apart: lost after 15 s in all. */
+/**
+ * TCP keepalive idle time, in ms. The kernel then sends ten probes a second apart, so a dead connection closes after 15
+ * s.
+ */
 export const TCP_KEEPALIVE_IDLE_MS = 5_000;
 /**
  * Retransmissions after which a connection is dead. With exponential backoff that takes 6 s, or 15 s on the longest

@@ -17,7 +17,7 @@ export type OnTurnedAway = (operation: Operation, outcome: Outcome) => void;
 export class OperationIntake {
   readonly onTurnedAway: OnTurnedAway | undefined;
   readonly #gateway: Gateway;
-  /** One per watch and take without an outcome: answers it with SHUTTING_DOWN. */
+  /** One callback per pending watch or take, which fails it with SHUTTING_DOWN. */
   readonly #waiting = new Set<() => void>();
   #inFlight = 0;
   #draining = false;
@@ -28,7 +28,7 @@ export class OperationIntake {
     this.onTurnedAway = onTurnedAway;
   }
 
-  /** Answers exactly once; what is refused here is answered within the call and has had no effect. */
+  /** Calls `onOutcome` exactly once. An operation rejected here fails synchronously and has no effect. */
   submit(operation: Operation, context: ClientContext, onOutcome: (outcome: Outcome) => void): void {
     const refusal = this.#refusalOf(operation);
     if (refusal !== null) {

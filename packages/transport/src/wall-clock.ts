@@ -6,7 +6,7 @@ import { realTime } from "@kvorum/runtime";
 import { monotonicNowMs } from "./monotonic-clock.ts";
 
 export interface WallClockOptions {
-  /** How far the wall clock is wrong, for tests, in ms. Default: 0. */
+  /** An injected wall-clock offset for tests, in ms. Default: 0. */
   readonly offsetMs?: number;
   /** Whether a pending timer keeps the process alive. Default: true. */
   readonly keepsAlive?: boolean;

@@ -6,7 +6,7 @@ import { effectOn, type LinkEnds, linksOf, type ResolvedChange, resolveChange } 
 import type { LinkConditions } from "./link-model.ts";
 import { clientRegionsOf, datacentersOf, type Topology } from "./topology.ts";
 
-/** Immutable; `with` makes the next one. */
+/** Immutable; `with` returns a new instance. */
 export class ActiveChanges {
   readonly #topology: Topology;
   readonly #changes: readonly ResolvedChange[];
@@ -20,7 +20,7 @@ export class ActiveChanges {
     return new ActiveChanges(topology, []);
   }
 
-  /** Replayed in this order they give the same links. */
+  /** Replaying them in this order produces the same links. */
   get list(): readonly LinkChange[] {
     return this.#changes.map((resolved) => resolved.change);
   }
@@ -41,14 +41,14 @@ export class ActiveChanges {
     return new ActiveChanges(this.#topology, effective);
   }
 
-  /** The same changes on another topology, without those whose places it does not have. */
+  /** The same changes on another topology, except those that name places missing from it. */
   on(topology: Topology): ActiveChanges {
     const places = new Set<string>([...clientRegionsOf(topology), ...datacentersOf(topology)]);
     const placed = this.list.filter(({ from, to }) => places.has(from) && (to === null || places.has(to)));
     return ActiveChanges.none(topology).with(placed);
   }
 
-  /** A link under all changes; `base` is what it is like without them. */
+  /** A link's conditions with all changes applied to `base`. */
   conditionsOf(link: LinkEnds, base: LinkConditions): LinkConditions {
     let conditions = base;
     for (const change of this.#changes) {

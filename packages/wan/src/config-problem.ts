@@ -1,4 +1,4 @@
-// What is wrong with a configuration, and where in it.
+// A configuration error and its location.
 import { KvorumError } from "@kvorum/base";
 
 export type ConfigPath = readonly (string | number)[];
@@ -14,7 +14,9 @@ export interface ConfigProblem {
 const PROBLEMS_REPORTED_MAX = 20;
 const PROBLEM_CHARACTERS_MAX = 1_500;
 
-/** The error for a file with problems: one line each, `place: message`, the first of them; also in `details.problems`. */
+/**
+ * The error for an invalid file. Lists the first problems, one `place: message` line each; also in `details.problems`.
+ */
 export function configError(problems: readonly { readonly place: string; readonly message: string }[]): KvorumError {
   const lines = problems.slice(0, PROBLEMS_REPORTED_MAX).map(({ place, message }) => shortened(`${place}: ${message}`));
   const more = problems.length - lines.length;

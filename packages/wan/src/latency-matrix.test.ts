@@ -30,7 +30,7 @@ test("measured table: 13 regions, each of the 78 pairs the same in both directio
   }
 });
 
-test("figures: every link of every preset has them", () => {
+test("link settings: every link of every preset has them", () => {
   for (const name of PRESET_NAMES) {
     const topology = findPreset(name);
     expect(topology).toBeDefined();
@@ -40,7 +40,7 @@ test("figures: every link of every preset has them", () => {
   }
 });
 
-test("figures: datacenters of one region are intraRegionRttMs apart, those of two what was measured", () => {
+test("link settings: the RTT is intraRegionRttMs within a region, and the measured value between regions", () => {
   const { figures } = createLatencyMatrix(topologyWith({}));
   expect(figures("us-east4-a", "us-east4-b")).toMatchObject({ rttMs: 1, withinRegion: true });
   expect(figures("us-east4", "us-east4-a")).toMatchObject({ rttMs: 1, withinRegion: true });
@@ -48,7 +48,7 @@ test("figures: datacenters of one region are intraRegionRttMs apart, those of tw
   expect(figures("europe-west4", "europe-west3-a").rttMs).toBe(9.7);
 });
 
-test("figures: the most specific override of a setting wins, and the others fill in", () => {
+test("link settings: the most specific override of a setting wins, and the others fill in", () => {
   const { figures } = createLatencyMatrix(
     topologyWith({
       links: [
@@ -68,12 +68,12 @@ test("figures: the most specific override of a setting wins, and the others fill
   expect(figures("us-east4-a", "us-east4-b").rttMs).toBe(2);
 });
 
-test("figures: bandwidth is a stream's window per round trip", () => {
+test("link settings: bandwidth is one stream window per round trip", () => {
   const { figures } = createLatencyMatrix(topologyWith({ profile: { streamWindowBytes: 1_000_000 } }));
   expect(figures("us-east4-a", "europe-west3-a").bandwidthBytesPerSecond).toBeCloseTo(1_000_000 / 0.0878, 3);
 });
 
-test("figures: an unknown place is refused by name", () => {
+test("link settings: an unknown place is rejected by name", () => {
   const { figures } = createLatencyMatrix(topologyWith({}));
   expect(() => figures("us-east4-a", "atlantis")).toThrow(/no region or datacenter "atlantis"/);
 });

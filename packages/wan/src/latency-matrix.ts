@@ -17,7 +17,7 @@ export interface LinkSettings {
 
 export interface LatencyMatrix {
   /**
-   * The round trip between two places, ms; undefined when neither the topology nor the measured table has it.
+   * The round-trip time between two places, in ms; undefined if neither the topology nor the measured table has it.
    * @throws KvorumError invalid_argument — an unknown place
    */
   findRttMs(a: string, b: string): number | undefined;
@@ -28,7 +28,7 @@ export interface LatencyMatrix {
   figures(a: string, b: string): LinkSettings;
 }
 
-/** The settings that a topology can give for a pair. */
+/** The settings that a topology can override per pair. */
 type GivenSetting = "rttMs" | "lossPercent" | "bandwidthBytesPerSecond";
 
 export function createLatencyMatrix(topology: Topology): LatencyMatrix {
@@ -73,7 +73,7 @@ function mustHaveRtt(
   return rttMs;
 }
 
-/** The region of every name that a link can end in. */
+/** Maps every possible link endpoint to its region. */
 function regionsByPlace(topology: Topology): ReadonlyMap<string, string> {
   const regions = new Map<string, string>(clientRegionsOf(topology).map((region) => [region, region]));
   for (const { region, datacenters } of topology.regions) {

@@ -12,10 +12,10 @@ import { BANDWIDTH_BYTES_PER_SECOND_MIN, RTT_MS_MAX } from "./limits.ts";
 export interface LinkChange {
   readonly from: string;
   readonly to: string | null;
-  /** Also the links from `to` to `from`. A round trip always concerns both. */
+  /** Also applies to the links from `to` to `from`. A round-trip time always applies to both directions. */
   readonly bothWays: boolean;
   readonly partitioned?: boolean;
-  /** Round trip, ms: each direction takes half. */
+  /** Round-trip time in ms; each direction takes half. */
   readonly rttMs?: number;
   /** Share of packets lost, 0..100. */
   readonly lossPercent?: number;
@@ -24,7 +24,7 @@ export interface LinkChange {
   readonly heal?: boolean;
 }
 
-/** What an operator changes in one go, in this order: heal everything, the switch, the seed, the changes. */
+/** One operator request, applied in this order: heal all, enable or disable, reseed, apply the changes. */
 export interface WanChange {
   readonly healAll?: boolean;
   /** Off: links have no baseline delay, but active changes still apply. */

@@ -1,17 +1,17 @@
-// What one change does to one directed link.
+// The effect of one change on one directed link.
 import { KvorumError } from "@kvorum/base";
 import { type LinkChange, validateLinkChange } from "./link-change.ts";
 import type { LinkConditions } from "./link-model.ts";
 import { meantPlaceText } from "./suggest-place.ts";
 import { clientRegionsOf, datacentersOf, type Topology } from "./topology.ts";
 
-/** A directed link between two places: datacenters, or regions standing for the clients in them. */
+/** A directed link between two places: datacenters, or regions representing their clients. */
 export interface LinkEnds {
   readonly from: string;
   readonly to: string;
 }
 
-/** A change with its names looked up in a topology. */
+/** A change with its names resolved against a topology. */
 export interface ResolvedChange {
   readonly change: LinkChange;
   readonly from: ReadonlySet<string>;
@@ -31,7 +31,7 @@ export function resolveChange(topology: Topology, change: LinkChange): ResolvedC
   return { change, from, to };
 }
 
-/** A round trip concerns both directions whichever way a change is written; everything else has a direction. */
+/** A round-trip time applies to both directions, however the change is written. All other settings are directional. */
 export function effectOn(resolved: ResolvedChange, link: LinkEnds): LinkEffect {
   const { change, from, to } = resolved;
   const forwards = from.has(link.from) && to.has(link.to);
@@ -63,7 +63,7 @@ export function linksOf(topology: Topology): readonly LinkEnds[] {
   return [...between, ...withClients];
 }
 
-/** A datacenter is itself; a region is its clients and its datacenters. */
+/** A datacenter's name selects only itself. A region's name selects its clients and its datacenters. */
 function placesNamed(topology: Topology, name: string): ReadonlySet<string> {
   const placement = topology.regions.find(({ region }) => region === name);
   if (placement !== undefined) {

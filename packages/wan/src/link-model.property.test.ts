@@ -1,4 +1,4 @@
-// Laws of a directed link, for any conditions and any traffic. A failure prints fast-check's seed and path.
+// Properties of a directed link, for any conditions and traffic. A failure prints fast-check's seed and path.
 import { createPrng } from "@kvorum/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -59,7 +59,7 @@ function arrivals(sent: readonly Sent[]): readonly number[] {
   return sent.flatMap(({ transmission }) => (transmission.kind === "arrives" ? [transmission.deliverAtMs] : []));
 }
 
-test("transmit: messages of a flow never overtake, whatever changes", () => {
+test("transmit: messages of a flow stay in order under any changes", () => {
   fc.assert(
     fc.property(runArbitrary, (run) => {
       const instants = arrivals(drive(run));
@@ -70,7 +70,7 @@ test("transmit: messages of a flow never overtake, whatever changes", () => {
   );
 });
 
-test("transmit: seed and calls decide everything", () => {
+test("transmit: results depend only on the seed and the calls", () => {
   fc.assert(
     fc.property(runArbitrary, (run) => {
       expect(drive(run)).toEqual(drive(run));
@@ -78,7 +78,7 @@ test("transmit: seed and calls decide everything", () => {
   );
 });
 
-test("transmit: nothing arrives more than a tenth of the one-way delay before it", () => {
+test("transmit: no message takes less than 90 % of the one-way delay", () => {
   fc.assert(
     fc.property(runArbitrary, (run) => {
       for (const { sentAtMs, oneWayMs, transmission } of drive(run)) {
@@ -104,7 +104,7 @@ test("transmit: the median round trip stays within max(1 ms, 2 %) of the configu
   );
 });
 
-/** Messages go out every `gapMs` for 1,000 ms or 500 messages, whichever is more; each is answered at once. */
+/** Sends a message every `gapMs` for 1,000 ms or 500 messages, whichever is more. Each gets an immediate response. */
 function medianRoundTripMs(options: { readonly seed: number; readonly rttMs: number; readonly gapMs: number }): number {
   const { seed, rttMs, gapMs } = options;
   const conditions: LinkConditions = {

@@ -55,7 +55,7 @@ test("transmit: a message that would queue too long is dropped, and the link rec
   expect(deliverAtMs(link, 2)).toBeGreaterThan(0);
 });
 
-test("transmit: a link that loses everything drops, one that loses half delays by retransmission timeouts", () => {
+test("transmit: total loss drops messages, and 50 % loss delays them by retransmission timeouts", () => {
   const dead = linkWith({ ...STEADY, lossPercent: 100 });
   expect(dead.transmit({ sentAtMs: 0, sizeBytes: 1 }, createLinkFlow())).toEqual({ kind: "dropped", reason: "loss" });
   const lossy = linkWith({ ...STEADY, lossPercent: 50 });
@@ -69,7 +69,7 @@ test("transmit: a link that loses everything drops, one that loses half delays b
   expect(repeatedTwice).toBeGreaterThan(20);
 });
 
-test("transmit: a lost message of a flow holds up those behind it, not another flow", () => {
+test("transmit: a lost message delays later ones of its flow, but no other flow", () => {
   const link = linkWith({ ...STEADY, lossPercent: 50 });
   const flow = createLinkFlow();
   const arrivals = Array.from({ length: 50 }, (_, sentAtMs) => link.transmit({ sentAtMs, sizeBytes: 1 }, flow));
@@ -109,11 +109,11 @@ test("reseed: the same seed gives the same delays again", () => {
   expect(delaysFrom(20_000)).toEqual(first);
 });
 
-test("transmit: an instant that is no number is a bug of the caller", () => {
+test("transmit: a NaN timestamp is a caller bug", () => {
   expect(() => deliverAtMs(linkWith(STEADY), Number.NaN)).toThrow(/finite instant/);
 });
 
-test("transmit: an answer waits for the rest of the service time, after what the datacenter really took", () => {
+test("transmit: a response waits for the service time minus the actual processing time", () => {
   const arrivals = [0, 4, 6, 30].map((workedMs) => {
     const link = linkWith({ ...STEADY, serviceTimeMs: 6 });
     const transmission = link.transmit({ sentAtMs: 100, sizeBytes: 0, workedMs }, createLinkFlow());

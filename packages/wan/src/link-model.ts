@@ -7,11 +7,11 @@
 import { assert, type Prng } from "@kvorum/base";
 import { QUEUE_DELAY_MS_MAX, RETRANSMISSIONS_MAX } from "./limits.ts";
 
-/** What a directed link is like at the moment. */
+/** The current conditions of a directed link. */
 export interface LinkConditions {
   /** Median delay of a small message, ms. */
   readonly oneWayMs: number;
-  /** Standard deviation of the quiet body of the delay, ms, before it is bounded by a tenth of `oneWayMs`. */
+  /** Standard deviation of the delay without spikes, in ms, before it is capped at a tenth of `oneWayMs`. */
   readonly jitterMs: number;
   /** The sender's processing time on top of the link delay, in ms, without jitter. */
   readonly serviceTimeMs: number;
@@ -37,7 +37,7 @@ export type Transmission =
   | { readonly kind: "arrives"; readonly deliverAtMs: number }
   | { readonly kind: "dropped"; readonly reason: "partition" | "loss" | "queue_full" };
 
-/** The order of one connection on a link: of two messages of a flow the later never arrives first. */
+/** Keeps the messages of one connection on a link in FIFO order. */
 export interface LinkFlow {
   /** Instant at which the last message of this flow arrives. Only the link model writes it. */
   lastDeliverAtMs: number;
@@ -49,11 +49,11 @@ export interface LinkFlow {
  */
 const JITTER_INTERVAL_MS = 10;
 
-/** Share of a link's delay that its jitter may be: a link of 0.5 ms varies by 0.05 ms. */
+/** Maximum jitter as a fraction of a link's delay: a 0.5 ms link varies by 0.05 ms. */
 const JITTER_SHARE_MAX = 0.1;
-/** Shape of the log-normal body: one draw in a hundred is above 6.4 times the median. */
+/** Shape of the log-normal jitter: one sample in a hundred exceeds 6.4 times the median. */
 const BODY_SHAPE = 0.8;
-/** Standard deviation of a log-normal body of this shape whose median is 1. */
+/** Standard deviation of a log-normal distribution with this shape and a median of 1. */
 const BODY_DEVIATION = Math.exp(BODY_SHAPE ** 2 / 2) * Math.sqrt(Math.exp(BODY_SHAPE ** 2) - 1);
 /** The largest ping spread seen in the measured table is 18.5 ms. */
 const SPIKE_MS_MIN = 10;
@@ -68,20 +68,20 @@ export function createLinkFlow(): LinkFlow {
   return { lastDeliverAtMs: Number.NEGATIVE_INFINITY };
 }
 
-/** One directed link. Its answers depend only on its random stream, its conditions and the calls so far. */
+/** One directed link. Its results depend only on its random stream, its conditions and the calls so far. */
 export class LinkModel {
   #conditions: LinkConditions;
   #weather: Prng;
   #losses: Prng;
-  /** Until when the link is busy sending what came before. */
+  /** When the link finishes sending the earlier messages. */
   #busyUntilMs = Number.NEGATIVE_INFINITY;
-  /** Of all messages accepted so far, including those still queued. */
+  /** Total bytes accepted so far, including those still queued. */
   #acceptedBytes = 0;
   #acceptedMs = 0;
   /** The last finite bandwidth at which a message was accepted. */
   #queuedBytesPerSecond = 0;
   #jitterIntervalIndex = Number.NEGATIVE_INFINITY;
-  /** A draw of the standard normal distribution, and the spike, that hold in this interval. */
+  /** The standard normal sample and the spike of the current jitter interval. */
   #bodyNormal = 0;
   #spikeMs = 0;
 
@@ -95,19 +95,19 @@ export class LinkModel {
     return this.#conditions;
   }
 
-  /** What the link has sent so far, and for how long it was sending. */
+  /** The bytes sent so far, and the time spent sending them. */
   counters(nowMs: number): { readonly bytes: number; readonly busyMs: number } {
     const queuedMs = Math.max(0, this.#busyUntilMs - nowMs);
     const queuedBytes = Math.round((queuedMs * this.#queuedBytesPerSecond) / 1e3);
     return { bytes: Math.max(0, this.#acceptedBytes - queuedBytes), busyMs: Math.max(0, this.#acceptedMs - queuedMs) };
   }
 
-  /** New conditions for everything sent from now on; what is in flight arrives as it was going to. */
+  /** Sets the conditions for later messages. In-flight messages keep their arrival times. */
   change(conditions: LinkConditions): void {
     this.#conditions = conditions;
   }
 
-  /** Restarts the random draws. */
+  /** Restarts the random stream. */
   reseed(prng: Prng): void {
     this.#weather = prng.stream("weather");
     this.#losses = prng.stream("losses");
@@ -115,8 +115,8 @@ export class LinkModel {
   }
 
   /**
-   * Sends a message. Calls are in the order of sending, give or take what the sockets between two processes reorder;
-   * messages of one flow arrive in the order of the calls.
+   * Sends a message. Calls are in send order, except for reordering by the sockets between two processes. Messages of
+   * one flow arrive in call order.
    */
   transmit(message: LinkMessage, flow: LinkFlow): Transmission {
     assert(Number.isFinite(message.sentAtMs), `a message is sent at a finite instant, found ${message.sentAtMs}`);
@@ -146,7 +146,7 @@ export class LinkModel {
     return { kind: "arrives", deliverAtMs: flow.lastDeliverAtMs };
   }
 
-  /** The one-way delay: jitter on a floor that lies below `oneWayMs` by the jitter's median. */
+  /** The one-way delay: jitter added to a floor of `oneWayMs` minus the jitter's median. */
   #drawDelayMs(sentAtMs: number): number {
     const { oneWayMs, jitterMs, spikeProbability } = this.#conditions;
     const intervalIndex = Math.floor(sentAtMs / JITTER_INTERVAL_MS);

@@ -1,9 +1,9 @@
 // Suggests the closest name for a typo.
 
-/** Letters that may be wrong, per letters written. */
+/** One edit is allowed per this many letters. */
 const LETTERS_PER_MISTAKE = 3;
 
-/** The known name that takes fewest changes of one letter; undefined: none is near enough to be meant. */
+/** The known name with the smallest edit distance; undefined if none is close enough. */
 export function nearestName(
   written: string,
   known: readonly string[],
@@ -16,7 +16,7 @@ export function nearestName(
   return near[0]?.name;
 }
 
-/** Letters to insert, remove or replace (Levenshtein), row by row. */
+/** The Levenshtein distance, computed row by row. */
 function editDistance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, i) => i);
   for (const [i, letter] of [...a].entries()) {

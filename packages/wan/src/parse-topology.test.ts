@@ -113,7 +113,7 @@ test("parseTopology: all problems are in the details", () => {
   expect(problemsOf("name: 1\nregions: 2\nzones: 3\n")).toHaveLength(4);
 });
 
-test("parseTopology: more datacenters than processes fit on a machine are refused", () => {
+test("parseTopology: rejects more datacenters than one machine can run", () => {
   const datacenters = Array.from({ length: 33 }, (_, i) => i);
   const regions = ["us-east4", "us-west1"].map(
     (region) => `  - { region: ${region}, datacenters: [${datacenters.map((i) => `${region}-n${i}`).join(", ")}] }\n`,
@@ -181,7 +181,7 @@ test.each([
   expect(problemsOf(text)[0]).toMatch(expected);
 });
 
-test("parseTopology: mistyped names say what was meant, each at its line and column", () => {
+test("parseTopology: mistyped names get suggestions, each with its line and column", () => {
   expect(problemsOf(goodBut("primaryRegion: fra ", "primaryregion: fra "))).toEqual([
     "lab.yaml:3:1: unknown field primaryregion; did you mean primaryRegion?",
   ]);

@@ -1,4 +1,4 @@
-// From a topology file, or the same as JSON, to a topology.
+// Parses a topology from a file, or from the equivalent JSON.
 import { parseDatacenterId, parseRegion } from "@kvorum/base";
 import { type ConfigProblem, configError } from "./config-problem.ts";
 import { PRESET_FILES } from "./preset-files.ts";
@@ -9,14 +9,14 @@ import { findFileProblems, findTopologyProblems } from "./topology-problems.ts";
 import { extendingTopologySchema, type TopologyFile, topologySchema } from "./topology-schema.ts";
 import { parseYamlFile } from "./yaml-file.ts";
 
-/** A topology, or what is wrong with the value that should have been one. */
+/** A topology, or the problems that make the value invalid. */
 export type TopologyFindings =
   | { readonly ok: true; readonly topology: Topology }
   | { readonly ok: false; readonly problems: readonly ConfigProblem[] };
 
 /**
  * Parses a topology file.
- * @param yamlText YAML 1.2, of which JSON is a part
+ * @param yamlText YAML 1.2, a superset of JSON
  * @throws KvorumError invalid_config — `fileName:line:column: ` and the first problem; all in `details.problems`
  */
 export function parseTopology(yamlText: string, { fileName }: { readonly fileName: string }): Topology {
@@ -29,8 +29,8 @@ export function parseTopology(yamlText: string, { fileName }: { readonly fileNam
 }
 
 /**
- * A topology from a value of the same form: a part of a larger configuration, or one that went through JSON.
- * @param source what the value is part of, for messages
+ * Creates a topology from a value with the file's schema, such as part of a larger configuration or parsed JSON.
+ * @param source the value's origin, for error messages
  * @throws KvorumError invalid_config — `source path: ` and the first problem; all in `details.problems`
  */
 export function createTopology(value: unknown, { source }: { readonly source: string }): Topology {
@@ -43,7 +43,9 @@ export function createTopology(value: unknown, { source }: { readonly source: st
   );
 }
 
-/** The topology that a value describes. Problems are placed by their path in the value, so that a larger file can show them. */
+/**
+ * Validates a value as a topology. Problems carry their path in the value, so that an enclosing file can locate them.
+ */
 export function checkTopology(value: unknown): TopologyFindings {
   return isExtending(value) ? checkExtending(value) : checkWhole(value, value);
 }
@@ -91,7 +93,7 @@ function topologyFromFile(file: TopologyFile): Topology {
   };
 }
 
-/** The measured regions from which every region with datacenters can be reached, and whose names are free. */
+/** The measured regions that can reach every region with datacenters, and whose names are not in use. */
 function reachableRegions(placements: Topology["regions"]): Topology["clientRegions"] {
   const taken = new Set<string>(placements.flatMap(({ region, datacenters }) => [region, ...datacenters]));
   return MEASURED_REGIONS.filter(

@@ -1,4 +1,4 @@
-// Topologies known by name. They are written in the form of a topology file: a copy of one is a valid file.
+// Named topologies. They use the topology file format, so a copy of one is a valid file.
 import type { WholeTopologyInput } from "./topology-schema.ts";
 
 /**

@@ -46,7 +46,7 @@ const PUBLISHED_MS = [
 const SERVICE_MS = 6;
 
 test.each(PUBLISHED_MS)(
-  "deploy: from %s the nearest and the primary are as far as published",
+  "deploy: latencies from %s to the nearest and the primary region match the published ones",
   (region, eventual, strong) => {
     const { figures } = createLatencyMatrix(deploy);
     const nearestMs = Math.min(...datacentersOf(deploy).map((datacenter) => figures(region, datacenter).rttMs));

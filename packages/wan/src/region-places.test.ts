@@ -4,7 +4,7 @@ import { findPreset } from "./presets.ts";
 import { findRegionPlace, placeOf, type RegionPlace } from "./region-places.ts";
 import { MEASURED_REGIONS } from "./region-rtt.ts";
 
-/** Kilometres that light in glass travels in a millisecond. */
+/** The speed of light in optical fibre, in km per ms. */
 const KM_PER_MS = 200;
 const EARTH_RADIUS_KM = 6_371;
 
@@ -25,7 +25,7 @@ test("region places: every measured region has one, and a custom region keeps it
   expect([placeOf("moon"), findRegionPlace("moon")]).toEqual(["moon", undefined]);
 });
 
-test("region places: nothing was measured that is faster than light between them", () => {
+test("region places: no measured round trip is faster than light", () => {
   const deploy = findPreset("deploy");
   const { findRttMs } = createLatencyMatrix(deploy ?? expect.unreachable("there is a preset deploy"));
   for (const a of MEASURED_REGIONS) {

@@ -2,7 +2,7 @@
 
 export interface RegionPlace {
   readonly name: string;
-  /** Degrees, east and north positive, of the metropolis that the cloud's documentation names. */
+  /** Degrees, east and north positive, of the city named in the cloud provider's documentation. */
   readonly longitude: number;
   readonly latitude: number;
 }
@@ -23,7 +23,7 @@ const REGION_PLACES: ReadonlyMap<string, RegionPlace> = new Map([
   ["southamerica-east1", { name: "São Paulo", longitude: -46.6, latitude: -23.5 }],
 ]);
 
-/** What people call a region, such as Singapore for asia-southeast1; the region itself where nothing is known. */
+/** A region's display name, such as Singapore for asia-southeast1; the region itself if unknown. */
 export function placeOf(region: string): string {
   return REGION_PLACES.get(region)?.name ?? region;
 }

@@ -30,7 +30,7 @@ function problemsOf(timeline: readonly unknown[], rest: Record<string, unknown> 
   );
 }
 
-test("schemaProblems: the variant whose fields were written is chosen, whatever else is wrong", () => {
+test("schemaProblems: selects the variant whose fields are present, despite other errors", () => {
   expect(problemsOf([{ at: 5, fault: { kind: "kill" } }])).toEqual([
     "timeline/0/at value: timeline[0].at: expected a text, found 5",
     "timeline/0/fault/target value: timeline[0].fault.target is missing",
@@ -53,7 +53,7 @@ test("schemaProblems: a mistyped field suggests the intended one, which is not a
   ]);
 });
 
-test("schemaProblems: a mistyped choice names the nearest one, and without one all that there are", () => {
+test("schemaProblems: a mistyped choice suggests the nearest one, or else lists all choices", () => {
   expect(problemsOf([{ at: "3s", fault: { kind: "kil", target: "a" } }])).toEqual([
     'timeline/0/fault/kind value: timeline[0].fault.kind: there is no "kil"; did you mean kill?',
   ]);
@@ -69,7 +69,7 @@ test("schemaProblems: a value that matches no variant gets the list of valid one
   expect(problemsOf([], { topology: 5 })).toEqual(["topology value: topology: expected a text or fields"]);
 });
 
-test("nearestName: a third of the letters may be wrong, and more is another word", () => {
+test("nearestName: up to a third of the letters may be wrong", () => {
   const known = ["us-east4", "europe-west3", "asia-southeast1"];
   expect(nearestName("us-east-4", known)).toBe("us-east4");
   expect(nearestName("Europe-West3", known)).toBe("europe-west3");

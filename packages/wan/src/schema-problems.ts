@@ -18,12 +18,12 @@ const TYPE_WORDS: ReadonlyMap<string, string> = new Map([
   ["array", "a list"],
 ]);
 
-/** One problem per unknown field, missing field or misfit; `value` is what was checked. */
+/** One problem per unknown field, missing field or invalid value. `value` is the validated input. */
 export function schemaProblems(issues: readonly Issue[], value: unknown): readonly ConfigProblem[] {
   return problemsOf(issues, [], value);
 }
 
-/** Paths of the issues begin at `base`. */
+/** The issues' paths are relative to `base`. */
 function problemsOf(issues: readonly Issue[], base: ConfigPath, value: unknown): readonly ConfigProblem[] {
   const placed = issues.map((issue) => ({ issue, path: [...base, ...issue.path.map(stepOf)] }));
   const missing = placed.filter(({ issue, path }) => issue.code !== "custom" && isMissing(path, value));
@@ -111,7 +111,7 @@ function unknownFieldsOf(issue: Issue, path: ConfigPath): readonly ConfigPath[] 
   return issue.code === "unrecognized_keys" ? issue.keys.map((key) => [...path, key]) : [];
 }
 
-/** A field that is missing beside an unknown one may be what was meant. */
+/** An unknown field may be a typo for a missing sibling field. */
 function meantBy(unknown: ConfigPath, missing: readonly ConfigPath[]): string | undefined {
   const place = pathText(unknown.slice(0, -1));
   const beside = missing.filter((path) => path.length === unknown.length && pathText(path.slice(0, -1)) === place);
@@ -141,7 +141,7 @@ function problemsOfUnion(issue: UnionIssue, path: ConfigPath, value: unknown): r
 
 /** How far a value is from one variant of a union. */
 interface Misfit {
-  /** It is not even an object, or not even a text. */
+  /** The value has the wrong basic type, such as not an object or not a string. */
   readonly isOfOtherType: boolean;
   /** The number of unknown and missing fields. */
   readonly fields: number;
@@ -167,7 +167,7 @@ function compareMisfits(a: Misfit, b: Misfit): number {
   return Number(a.isOfOtherType) - Number(b.isOfOtherType) || a.fields - b.fields || a.problems - b.problems;
 }
 
-/** Of a value that is none of those that there are. */
+/** The message for a value that is not one of the allowed choices. */
 function messageOfChoice(
   path: ConfigPath,
   { issue, known, value }: { readonly issue: Issue; readonly known: readonly unknown[]; readonly value: unknown },

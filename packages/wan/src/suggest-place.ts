@@ -2,19 +2,19 @@
 import { nearestName } from "./nearest-name.ts";
 import { placeOf } from "./region-places.ts";
 
-/** "did you mean asia-southeast1 (Singapore)?", or every name where none is near enough: the end of a message. */
+/** The suffix of an error message: "did you mean asia-southeast1 (Singapore)?", or all names if none is close. */
 export function meantPlaceText(written: string, known: readonly string[]): string {
   const meant = nearestName(written, known) ?? regionCalled(written, known);
   return meant === undefined ? `there are ${known.join(", ")}` : `did you mean ${withPlace(meant)}?`;
 }
 
-/** The name of a region as people read it: "asia-southeast1 (Singapore)". */
+/** A region with its display name: "asia-southeast1 (Singapore)". */
 function withPlace(name: string): string {
   const place = placeOf(name);
   return place === name ? name : `${name} (${place})`;
 }
 
-/** The region that people call so, give or take a letter, in any case, with or without its accents. */
+/** The region with this display name, ignoring case, accents and one wrong letter. */
 function regionCalled(written: string, known: readonly string[]): string | undefined {
   const nearest = nearestName(
     plain(written),
@@ -23,7 +23,7 @@ function regionCalled(written: string, known: readonly string[]): string | undef
   return known.find((name) => plain(placeOf(name)) === nearest);
 }
 
-/** Combining marks are what is left of an accent after the decomposition. */
+/** Decomposition turns accents into combining marks. */
 function plain(name: string): string {
   return name
     .normalize("NFD")

@@ -15,7 +15,7 @@ test("withDatacenter: appends to its region, and is idempotent", () => {
   expect(withDatacenter(grown, { datacenter, region: usEast })).toBe(grown);
 });
 
-test("withDatacenter: a region of clients becomes one with a datacenter", () => {
+test("withDatacenter: a client-only region becomes a region with a datacenter", () => {
   const grown = withDatacenter(deploy, { datacenter: parseDatacenterId("asia-east2-a"), region: tokyo });
   expect(grown.regions.at(-1)).toEqual({ region: tokyo, datacenters: ["asia-east2-a"] });
   expect(clientRegionsOf(grown).filter((region) => region === tokyo)).toEqual([tokyo]);
@@ -28,14 +28,14 @@ test("withDatacenter: rejects a region with no known round-trip time, and a name
   expect(() => withDatacenter(deploy, elsewhere)).toThrow(/is a datacenter of us-east4/);
 });
 
-test("withoutDatacenter: a region that loses its last one stays as a region of clients", () => {
+test("withoutDatacenter: a region that loses its last datacenter becomes a client-only region", () => {
   const alone = withDatacenter(deploy, { datacenter: parseDatacenterId("asia-east2-a"), region: tokyo });
   const shrunk = withoutDatacenter(alone, parseDatacenterId("asia-east2-a"));
   expect(datacentersOf(shrunk)).toEqual(datacentersOf(deploy));
   expect(shrunk.clientRegions).toContain(tokyo);
 });
 
-test("withoutDatacenter: the primary region passes on when its last datacenter goes", () => {
+test("withoutDatacenter: another region becomes primary when the primary loses its last datacenter", () => {
   const shrunk = ["us-east4-a", "us-east4-b", "us-east4-c"].reduce(
     (topology, name) => withoutDatacenter(topology, parseDatacenterId(name)),
     deploy,

@@ -1,12 +1,12 @@
-// A topology with one datacenter more or less: clusters grow and shrink while they run.
+// Adds a datacenter to a topology or removes one, since clusters grow and shrink at run time.
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import { createTopology } from "./parse-topology.ts";
 import { datacentersOf, regionOf, type Topology } from "./topology.ts";
 
 /**
- * The topology with `datacenter` in `region`, as the last one there; itself when it is there already.
+ * Returns the topology with `datacenter` appended to `region`, or unchanged if it is already there.
  * @throws KvorumError invalid_argument — the datacenter is in another region
- * @throws KvorumError invalid_config — a name that is taken, too many datacenters, or no round trip to the region is known
+ * @throws KvorumError invalid_config — the name is in use, too many datacenters, or the region has no known RTT
  */
 export function withDatacenter(
   topology: Topology,
@@ -30,8 +30,8 @@ export function withDatacenter(
 }
 
 /**
- * The topology without `datacenter`. A region that loses its last one stays as a region of clients.
- * @throws KvorumError invalid_argument — there is no such datacenter, or it is the only one
+ * Returns the topology without `datacenter`. A region that loses its last one becomes a client-only region.
+ * @throws KvorumError invalid_argument — the datacenter does not exist, or is the only one
  */
 export function withoutDatacenter(topology: Topology, datacenter: DatacenterId): Topology {
   const left = regionOf(topology, datacenter);

@@ -7,19 +7,19 @@ import { pairKey } from "./region-rtt.ts";
 import { clientRegionsOf, datacentersOf, type Topology } from "./topology.ts";
 import type { TopologyFile } from "./topology-schema.ts";
 
-/** A name and where the file gives it. */
+/** A name and its location in the file. */
 interface NameUse {
   readonly name: string;
   readonly path: ConfigPath;
 }
 
-/** Problems that the file shows by itself. */
+/** Problems that can be detected from the file alone. */
 export function findFileProblems(file: TopologyFile): readonly ConfigProblem[] {
   const names = namesGiven(file);
   return [...findRepeatedNames(names), ...findWrongPrimary(file), ...findWrongLinks(file, new Set(names.map(nameOf)))];
 }
 
-/** Problems of a topology whose names agree: too many datacenters, or places without a round trip between them. */
+/** Problems of a topology with consistent names: too many datacenters, or places with no known round-trip time. */
 export function findTopologyProblems(topology: Topology): readonly ConfigProblem[] {
   const count = datacentersOf(topology).length;
   const tooMany =
@@ -45,7 +45,7 @@ function namesGiven(file: TopologyFile): readonly NameUse[] {
   ];
 }
 
-/** Commands and reports name a region or a datacenter by its name alone. */
+/** Names must be unique, since commands and reports identify regions and datacenters by name alone. */
 function findRepeatedNames(names: readonly NameUse[]): readonly ConfigProblem[] {
   const seen = new Set<string>();
   return names.flatMap(({ name, path }) => {
@@ -87,7 +87,7 @@ function findWrongLinks({ links, regions }: TopologyFile, names: ReadonlySet<str
   });
 }
 
-/** One problem per pair of regions, at the one that the file gives later. */
+/** One problem per pair of regions, reported at the one that appears later in the file. */
 function findMissingRoundTrips(topology: Topology): readonly ConfigProblem[] {
   const matrix = createLatencyMatrix(topology);
   const missing = linksOf(topology).filter(({ from, to }) => matrix.findRttMs(from, to) === undefined);

@@ -1,4 +1,4 @@
-// The form of a topology file, and of the same thing as JSON in a node's configuration.
+// The schema of a topology file, and of the equivalent JSON in a node's configuration.
 import { z } from "zod";
 import {
   BANDWIDTH_BYTES_PER_SECOND_MIN,

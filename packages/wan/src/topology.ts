@@ -1,5 +1,5 @@
-// A topology: which datacenters exist, in which regions, and what the links between them are like.
-// Plain data that survives JSON: the command line parses it once and hands it to every node.
+// A topology: the datacenters, their regions, and the settings of the links between them.
+// It is JSON-serializable: the command line parses it once and passes it to every node.
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 
 export interface RegionPlacement {
@@ -17,9 +17,9 @@ export interface LinkOverride {
   readonly bandwidthBytesPerSecond?: number;
 }
 
-/** What all links have in common. */
+/** Settings shared by all links. */
 export interface LinkProfile {
-  /** Standard deviation of a one-way delay's quiet body; short links have a tenth of their delay at most. */
+  /** Standard deviation of the one-way delay without spikes. On short links it is capped at a tenth of the delay. */
   readonly jitterMs: number;
   /**
    * A datacenter's processing time for a client operation, in ms, on top of the link delay. It delays only responses to
@@ -30,7 +30,7 @@ export interface LinkProfile {
   readonly spikeProbability: number;
   /** Share of packets lost, 0..100. */
   readonly lossPercent: number;
-  /** What one TCP stream has in flight at most: bandwidth = window / RTT where a link states none. */
+  /** Maximum bytes in flight per TCP stream. A link's bandwidth defaults to window / RTT. */
   readonly streamWindowBytes: number;
 }
 
@@ -39,7 +39,7 @@ export interface Topology {
   /** The region whose datacenters are voters. */
   readonly primaryRegion: Region;
   readonly regions: readonly RegionPlacement[];
-  /** Regions without a datacenter in which clients may be. */
+  /** Client-only regions, which have no datacenter. */
   readonly clientRegions: readonly Region[];
   /** RTT between datacenters of one region, and from a client to a datacenter of its own region. */
   readonly intraRegionRttMs: number;
@@ -65,7 +65,7 @@ export function learnersOf(topology: Topology): readonly DatacenterId[] {
 }
 
 /**
- * The datacenters of a region in the order in which they take the relay's part: the first that is up has it.
+ * A region's datacenters in relay order: the first that is up is the relay.
  * @throws KvorumError invalid_argument — the region has no datacenters
  */
 export function relayOrder(topology: Topology, region: Region): readonly DatacenterId[] {

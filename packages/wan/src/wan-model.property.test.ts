@@ -1,4 +1,4 @@
-// Laws of changing a WAN. A failure prints fast-check's seed and path.
+// Properties of WAN changes. A failure prints fast-check's seed and path.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LinkChange } from "./link-change.ts";
@@ -51,7 +51,7 @@ function conditionsOf(wan: WanModel): readonly LinkConditions[] {
   return LINKS.map((link) => wan.link(link).conditions);
 }
 
-test("active: replayed at once at another node, it gives the same links, on or off", () => {
+test("active: replaying the changes at another node produces the same links, enabled or not", () => {
   fc.assert(
     fc.property(changesArbitrary, fc.boolean(), (changes, enabled) => {
       const wan = wanAfter(changes, enabled);
@@ -74,7 +74,7 @@ test("healAll: restores the topology's settings", () => {
   );
 });
 
-test("heal: undoes on its links whatever was done to them, and touches no others", () => {
+test("heal: undoes all changes on its links, and affects no others", () => {
   fc.assert(
     fc.property(changesArbitrary, place, (changes, name) => {
       const before = conditionsOf(wanAfter(changes));
@@ -91,7 +91,7 @@ test("heal: undoes on its links whatever was done to them, and touches no others
   );
 });
 
-test("partition: one way cuts exactly the links from one to the other", () => {
+test("partition: a one-way partition cuts exactly the links in that direction", () => {
   fc.assert(
     fc.property(place, place, (from, to) => {
       fc.pre(from !== to);

@@ -66,7 +66,7 @@ test("enabled: off removes delays, but faults still apply", () => {
   expect(sent).toEqual({ kind: "arrives", deliverAtMs: 5 });
 });
 
-test("configure: a region cut off keeps its inner links and its own clients", () => {
+test("configure: a partitioned region keeps its internal links and its own clients", () => {
   const wan = deployWan();
   wan.configure({ changes: [{ from: "europe-west3", to: null, bothWays: true, partitioned: true }] });
   expect(isCut(wan, "europe-west3-a", "europe-west3-b")).toBe(false);
@@ -77,7 +77,7 @@ test("configure: a region cut off keeps its inner links and its own clients", ()
   expect(isCut(wan, "us-east4-a", "asia-southeast1-a")).toBe(false);
 });
 
-test("configure: a datacenter isolated is cut off from its siblings and all clients", () => {
+test("configure: an isolated datacenter is cut off from its region's other datacenters and all clients", () => {
   const wan = deployWan();
   wan.configure({ changes: [{ from: "us-east4-a", to: null, bothWays: true, partitioned: true }] });
   expect(isCut(wan, "us-east4-a", "us-east4-b")).toBe(true);
@@ -85,7 +85,7 @@ test("configure: a datacenter isolated is cut off from its siblings and all clie
   expect(isCut(wan, "us-east4-b", "us-east4-c")).toBe(false);
 });
 
-test("configure: a one-way partition and loss have a direction, a round trip has none", () => {
+test("configure: one-way partitions and loss are directional, and a round-trip time is not", () => {
   const wan = deployWan();
   wan.configure({
     changes: [
@@ -100,7 +100,7 @@ test("configure: a one-way partition and loss have a direction, a round trip has
   expect(wan.link({ from: "asia-southeast1-b", to: "us-east4-a" }).conditions.lossPercent).toBe(0);
 });
 
-test("configure: within a region a name of the region and one of its datacenters mean the links between them", () => {
+test("configure: naming a region and one of its datacenters selects the links between them", () => {
   const wan = deployWan();
   wan.configure({ changes: [{ from: "us-east4", to: "us-east4-a", bothWays: true, rttMs: 3 }] });
   expect(wan.configuredRttMs({ from: "us-east4-b", to: "us-east4-a" })).toBe(3);
@@ -118,7 +118,7 @@ test("configure: healing one region leaves the other's partition", () => {
   expect(wan.active).not.toContainEqual(cutOff("europe-west3"));
 });
 
-test("configure: changes that others overwrite are forgotten, so that a long run does not fill the list", () => {
+test("configure: overwritten changes are dropped, so that a long run does not fill the list", () => {
   const wan = deployWan();
   for (let rttMs = 0; rttMs <= ACTIVE_CHANGES_MAX; rttMs++) {
     wan.configure({ changes: [{ from: "us-east4", to: "europe-west3", bothWays: true, rttMs }] });
@@ -149,7 +149,7 @@ test.each([
   expect(isCut(wan, "us-east4-a", "europe-west3-a")).toBe(false);
 });
 
-test("configure: a seed restarts the draws of every link", () => {
+test("configure: a seed restarts the random stream of every link", () => {
   const delayOf = (wan: WanModel, sentAtMs: number): string => {
     const link = wan.link({ from: "us-east4-a", to: "europe-west3-a" });
     const sent = link.transmit({ sentAtMs, sizeBytes: 0 }, createLinkFlow());
@@ -162,7 +162,7 @@ test("configure: a seed restarts the draws of every link", () => {
   expect(delayOf(wan, 200)).toBe(first);
 });
 
-test("changeTopology: a new datacenter has links of its own, cut where its region is cut; the others keep theirs", () => {
+test("changeTopology: a new datacenter gets its own links, which inherit its region's partitions; other links are kept", () => {
   const model = new WanModel({ topology: deploy, seed: 1, enabled: true });
   const kept = model.link({ from: "us-east4-a", to: "europe-west3-a" });
   model.configure({ changes: [{ from: "us-east4", to: null, bothWays: true, partitioned: true }] });

@@ -1,5 +1,5 @@
-// The WAN of a topology: every directed link between datacenters, and between clients and datacenters, with the changes
-// in force. Pure: the emulated WAN of the transport and the simulator's network both ask it when a message arrives.
+// The WAN of a topology: every directed link between datacenters, and between clients and datacenters, with the active
+// changes. It is pure; the transport's emulated WAN and the simulator's network both use it to compute arrival times.
 import { createPrng, type DatacenterId, KvorumError, type Prng } from "@kvorum/base";
 import { ActiveChanges } from "./active-changes.ts";
 import { createLatencyMatrix, type LinkSettings } from "./latency-matrix.ts";
@@ -9,7 +9,7 @@ import { type LinkConditions, LinkModel } from "./link-model.ts";
 import { meantPlaceText } from "./suggest-place.ts";
 import { clientRegionsOf, datacentersOf, type Topology } from "./topology.ts";
 
-/** A link that the WAN does not slow down: what a cluster bootstraps on. */
+/** A link without delay, used while a cluster bootstraps. */
 const UNDELAYED: LinkConditions = {
   oneWayMs: 0,
   jitterMs: 0,
@@ -46,7 +46,7 @@ type LinkTable = ReadonlyMap<string, ReadonlyMap<string, ModelledLink>>;
 
 export class WanModel {
   #topology: Topology;
-  /** By where they come from, and where they lead: looked up for every message, so without making a name for the pair. */
+  /** By source, then destination. Nested, to avoid building a key for every message. */
   #links: LinkTable = new Map();
   #prng: Prng;
   #changes: ActiveChanges;
@@ -64,12 +64,12 @@ export class WanModel {
     return this.#topology;
   }
 
-  /** Whether links have their own delays. Changes act in either case. */
+  /** Whether links have their baseline delays. Changes apply either way. */
   get enabled(): boolean {
     return this.#enabled;
   }
 
-  /** The changes in force; replayed in this order they give the same links. */
+  /** The active changes. Replaying them in this order produces the same links. */
   get active(): readonly LinkChange[] {
     return this.#changes.list;
   }
@@ -87,15 +87,15 @@ export class WanModel {
   }
 
   /**
-   * The median round trip of small messages now in force, ms; a client's with the time that the datacenter takes to answer. A
-   * partition does not show in it.
+   * The current median round-trip time of small messages, in ms. For a client it includes the service time. Partitions
+   * do not affect it.
    */
   configuredRttMs({ from, to }: LinkEnds): number {
     const delays = [this.link({ from, to }), this.link({ from: to, to: from })].map(({ conditions }) => conditions);
     return delays.reduce((sumMs, { oneWayMs, serviceTimeMs }) => sumMs + oneWayMs + serviceTimeMs, 0);
   }
 
-  /** The same without what the datacenter takes; 0 between places that have no link. */
+  /** Like `configuredRttMs`, without the service time; 0 between places that have no link. */
   networkRttMs({ from, to }: LinkEnds): number {
     const links = [this.#links.get(from)?.get(to), this.#links.get(to)?.get(from)];
     return links.reduce((sumMs, link) => sumMs + (link?.model.conditions.oneWayMs ?? 0), 0);
@@ -136,7 +136,7 @@ export class WanModel {
     }
   }
 
-  /** Every link of a topology; a model that exists is kept. */
+  /** Builds every link of a topology, reusing existing models. */
   #linksOn(topology: Topology): LinkTable {
     const matrix = createLatencyMatrix(topology);
     const clientRegions = new Set<string>(clientRegionsOf(topology));

@@ -7,7 +7,7 @@ test("parseYamlFile: a merge key includes its anchor's fields, and sibling field
   expect(value).toEqual({ a: { x: 1, y: 2 }, b: { x: 1, y: 3 } });
 });
 
-test("parseYamlFile: what is wrong with a merged field is said where the anchor has it", () => {
+test("parseYamlFile: an error in a merged field is reported at its position in the anchor", () => {
   const { errorOf } = parseYamlFile("a: &base\n  x: 1\nb:\n  <<: *base\n  y: 3\n", "x.yaml");
   const problemAt = (...path: readonly string[]) => ({ path, at: "value" as const, message: "wrong" });
   expect(errorOf([problemAt("b", "x"), problemAt("b", "y")]).message).toBe("x.yaml:2:6: wrong\nx.yaml:5:6: wrong");
@@ -32,7 +32,7 @@ test.for([
   expect(() => parseYamlFile(text, "x.yaml")).toThrow(message);
 });
 
-test("parseYamlFile: a no-break space in front of a field is named beside what is wrong with the field", () => {
+test("parseYamlFile: a no-break space before a field is reported along with the field's error", () => {
   const { errorOf } = parseYamlFile("a:\n  \u00a0b: 1\n", "x.yaml");
   const { message } = errorOf([{ path: ["a", "\u00a0b"], at: "key", message: "unknown field" }]);
   expect(message).toMatch(/^x\.yaml:2:3: a no-break space .*\nx\.yaml:2:3: unknown field$/);

@@ -1,4 +1,4 @@
-// A YAML file as a value whose parts can be found again in the text: errors name line and column.
+// Parses a YAML file and keeps source positions, so that errors report line and column.
 import type { KvorumError } from "@kvorum/base";
 import {
   type Document,
@@ -17,7 +17,10 @@ import { YAML_TEXT_CHARACTERS_MAX } from "./limits.ts";
 
 export interface YamlFile {
   readonly value: unknown;
-  /** The invalid_config error for problems, each with the file, line and column of its place or of what should hold it. */
+  /**
+   * The invalid_config error for these problems, each with the file, line and column of its node, or of its parent if
+   * missing.
+   */
   errorOf(problems: readonly ConfigProblem[]): KvorumError;
 }
 
@@ -31,7 +34,7 @@ export function parseYamlFile(text: string, fileName: string): YamlFile {
     throw configError([{ place: `${fileName}:1:1`, message }]);
   }
   const lines = new LineCounter();
-  // What the library would only warn of, a schema refuses.
+  // The schema rejects anything that the library would only warn about.
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, merge: true, logLevel: "error" });
   const placeOf = (offset: number): string => {
     const { line, col } = lines.linePos(offset);
@@ -140,7 +143,7 @@ interface Child {
   readonly value: unknown;
 }
 
-/** Of a mapping also what it has by a merge key. */
+/** For a mapping, includes the entries that it inherits through a merge key. */
 function childOf(resolve: (node: unknown) => unknown, node: unknown, step: string | number): Child | null {
   if (isMap(node)) {
     const own = node.items.find(({ key }) => isScalar(key) && key.value === step);

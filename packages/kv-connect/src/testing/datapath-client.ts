@@ -1,5 +1,4 @@
-// The client's half of the data path for tests: requests encoded and answers decoded from the same schema, by protobufjs
-// alone.
+// A data-path client for tests. It encodes requests and decodes responses with the same schema, using only protobufjs.
 import { fileURLToPath } from "node:url";
 import protobuf from "protobufjs";
 

@@ -21,11 +21,11 @@ interface RawRequest {
 
 export interface RawClient extends AsyncDisposable {
   post(request: RawRequest): Promise<RawAnswer>;
-  /** The body as it comes; reading it to its end waits for the server. */
+  /** Streams the response body, which ends when the server ends it. */
   stream(request: RawRequest): Promise<Readable>;
 }
 
-/** A server of one kind of HTTP in front of `kvConnect`, and a client of it. */
+/** Starts a server for `kvConnect` with the given HTTP version, and returns a client for it. */
 export async function openRawClient(kvConnect: KvConnect, version: "http1" | "http2"): Promise<RawClient> {
   const server: Server =
     version === "http1"
@@ -85,7 +85,7 @@ async function close(server: Server): Promise<void> {
   await closed;
 }
 
-/** Frames of a watch as they come, without their length; an empty one is a ping. */
+/** Yields a watch's frames as they arrive, without the length prefix. An empty frame is a ping. */
 export async function* framesOf(stream: Readable): AsyncGenerator<Buffer> {
   let received = Buffer.alloc(0);
   for await (const chunk of stream) {

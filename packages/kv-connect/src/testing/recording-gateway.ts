@@ -6,11 +6,11 @@ import { MemoryReplica } from "@kvorum/storage/testing";
 export class RecordingGateway implements Gateway {
   readonly operations: Operation[] = [];
   readonly clientRegions: Region[] = [];
-  /** Answers in place of the replica, unless it returns undefined. */
+  /** Responds instead of the replica, unless it returns undefined. */
   intercept: (operation: Operation) => Outcome | "never" | undefined = () => undefined;
   readonly #replica = new MemoryReplica();
 
-  /** Those that commits were sent to, in order of first use. */
+  /** The databases that received commits, in order of first use. */
   get databases(): readonly string[] {
     const writes = this.operations.filter((operation) => operation.kind === "commit");
     return [...new Set(writes.map(({ write }) => write.database ?? ""))];

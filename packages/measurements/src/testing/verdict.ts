@@ -1,4 +1,4 @@
-// Verdicts on reads as a replica would give them, for tests of what is made of them.
+// Read verdicts like a replica's, for testing the code that consumes them.
 import { createEpoch, createInstantMs, createLogIndex, parseClientId, parseRegion } from "@kvorum/base";
 import { createVersionstamp, encodeKey, type Key, singleKeyRange } from "@kvorum/keyspace";
 import type { MissedVersion, ReadVerdict } from "../read-verdict.ts";
@@ -29,7 +29,7 @@ export function verdictOf(fields: Partial<ReadVerdict> & { readonly key?: Key } 
   };
 }
 
-/** The same read, stale by so much. */
+/** The same read, stale by `stalenessMs`. */
 export function staleVerdictOf(stalenessMs: number, fields: Parameters<typeof verdictOf>[0] = {}): ReadVerdict {
   const read = verdictOf(fields);
   return { ...read, stalenessMs, versionsMissed: 1, missed: missedAt(read.readAtMs - stalenessMs), ...fields };

@@ -1,4 +1,5 @@
-// A histogram for Prometheus that costs the hot path two additions. Labels, units and cumulation are the work of a scrape.
+// A Prometheus histogram that costs two additions on the hot path. Labels, units and cumulative counts are computed at
+// scrape time.
 import type { Metric, Registry } from "prom-client";
 
 type Labels = Readonly<Record<string, string | number>>;
@@ -10,7 +11,7 @@ interface Sample {
 }
 
 export interface HistogramOptions {
-  /** Its last word is the unit in which it is shown. */
+  /** The suffix is the unit in which values are exported. */
   readonly name: `${string}_${"seconds" | "ms"}`;
   readonly help: string;
   readonly series: readonly DurationBuckets[];
@@ -20,7 +21,7 @@ export const MS_PER_SECOND = 1_000;
 
 export function registerHistogram(registry: Registry, { name, help, series }: HistogramOptions): void {
   const get = (): object => ({ name, help, type: "histogram", values: series.flatMap((one) => one.samples(name)) });
-  // prom-client's own histogram cannot be given counts. A registry asks a metric for no more than this.
+  // The counts of prom-client's own histogram cannot be set. A registry needs only these members of a metric.
   registry.registerMetric({ name, get } as unknown as Metric);
 }
 
@@ -30,7 +31,7 @@ export class DurationBuckets {
   readonly #labels: Labels;
   #sumMs = 0;
 
-  /** @param boundsMs ascending; each belongs to the bucket below it */
+  /** @param boundsMs the buckets' inclusive upper bounds, ascending */
   constructor(boundsMs: readonly number[], labels: Labels = {}) {
     this.#boundsMs = Float64Array.of(...boundsMs, Number.POSITIVE_INFINITY);
     this.#counts = new Float64Array(this.#boundsMs.length);

@@ -4,7 +4,10 @@ import type { ReadVerdict, VerdictObserver } from "@kvorum/measurements";
 import type { Registry } from "prom-client";
 import { DurationBuckets, registerHistogram } from "./duration-buckets.ts";
 
-/** In ms. Two datacenters of a region are 0.5 to 3 ms apart and a flush takes 0.1 to 10: fine up to there, then to an outage. */
+/**
+ * In ms. Datacenters of a region are 0.5 to 3 ms apart and a flush takes 0.1 to 10 ms. Buckets are fine in that range,
+ * then coarse up to an outage.
+ */
 const QUORUM_BUCKETS_MS = [0.25, 0.5, 1, 2, 3, 5, 7.5, 10, 15, 25, 50, 100, 250, 1_000, 5_000];
 /**
  * In ms. One-way delays between regions are 5 to 200 ms. Buckets there grow by at most a third, so a doubled lag always

@@ -8,7 +8,7 @@ import { registerMetrics } from "./metrics.ts";
 const TOTALS = { entriesWithoutCommitTime: 3, commitsAcknowledged: 5 };
 const SILENT = { totals: [] };
 
-/** The lines of a scrape about kvorum, without those that say what a metric is. */
+/** The kvorum lines of a scrape, without the metrics' descriptions. */
 async function scrape(registry: Registry): Promise<readonly string[]> {
   return (await registry.metrics()).split("\n").filter((line) => line.startsWith("kvorum_"));
 }
@@ -46,7 +46,7 @@ test("metrics: RPO exposure has a gauge per region, removed when it is unknown",
   expect((await scrape(registry)).filter((line) => line.startsWith("kvorum_rpo_exposure"))).toEqual([]);
 });
 
-test("metrics: an unknown age is not a number, and counters show their current values", async () => {
+test("metrics: an unknown age is NaN, and counters show their current values", async () => {
   const registry = new Registry();
   registerMetrics(registry, { status: () => statusOf({}), totals: TOTALS, reads: { unjudged: 2 }, traffic: SILENT });
   const lines = await scrape(registry);
@@ -70,7 +70,7 @@ test("metrics: messages are counted by destination and kind", async () => {
   expect(lines).toContain('kvorum_peer_messages_total{to="dc-b",kind="heartbeat"} 2');
 });
 
-test("metrics: every lag has a distribution by its name", async () => {
+test("metrics: every lag has a histogram with its name", async () => {
   const registry = new Registry();
   const metrics = new LagMetrics(registry);
   metrics.quorum(2.4);
@@ -86,7 +86,7 @@ test("metrics: every lag has a distribution by its name", async () => {
   }
 });
 
-test("metrics: fresh reads are those of the bucket of 0", async () => {
+test("metrics: fresh reads are counted in the 0 bucket", async () => {
   const registry = new Registry();
   const metrics = new LagMetrics(registry);
   for (const stalenessMs of [0, 0, 0.4, 80]) {

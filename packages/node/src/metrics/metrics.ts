@@ -1,5 +1,5 @@
-// The node's gauges and counters for Prometheus, by the names of docs/operations/observe.md. Read when they are asked for: a scrape costs
-// a look at the replica, the hot path pays nothing. Distributions are those of lag-metrics.ts.
+// The node's Prometheus gauges and counters, named as in docs/operations/observe.md. They are read from the replica at
+// scrape time, so the hot path has no overhead. Histograms are in lag-metrics.ts.
 import type { PeerTraffic, Totals } from "@kvorum/measurements";
 import type { RegionExposure, ReplicaStatus } from "@kvorum/replica";
 import { Counter, Gauge, type Registry } from "prom-client";
@@ -13,7 +13,8 @@ export interface MetricsSource {
 }
 
 export function registerMetrics(registry: Registry, source: MetricsSource): void {
-  // The status of a replica that lags reads from its log. All gauges of a scrape are collected in one go, and share one.
+  // Computing a lagging replica's status reads its log. A scrape collects all gauges together, so they share one
+  // status.
   let shared: ReplicaStatus | undefined;
   const status = (): ReplicaStatus => {
     if (shared === undefined) {

@@ -14,7 +14,7 @@ export function registerIdentity(registry: Registry, { cluster, datacenter, regi
   info("kvorum_node_info", "Always 1: which datacenter this is.", { cluster_id: cluster, datacenter, region });
 }
 
-/** Without TLS there is no such metric. */
+/** The metric is not registered without TLS. */
 export function registerCertificate(registry: Registry, certificates: Certificates | undefined): void {
   if (certificates !== undefined) {
     new Gauge({

@@ -1,4 +1,5 @@
-// Clients' operations by kind and outcome, with their durations. Each is counted once, at the node that the client has asked.
+// Client operations by kind and outcome, with their durations. Each is counted once, at the node that the client
+// called.
 
 import { mustExist } from "@kvorum/base";
 import { isTimed, OPERATION_LABELS, type OperationLabel, type OutcomeLabel } from "@kvorum/kv";

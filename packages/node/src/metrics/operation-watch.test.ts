@@ -15,7 +15,7 @@ function open() {
   return { watch, registry, lines, clock };
 }
 
-test("operations: durations are in seconds, and a bound belongs to its bucket", async () => {
+test("operations: durations are in seconds, and bucket bounds are inclusive", async () => {
   const { watch, registry } = open();
   watch.answered(DROP, FAILED, 250);
   watch.answered(DROP, FAILED, 60_000);
@@ -31,7 +31,7 @@ test("operations: durations are in seconds, and a bound belongs to its bucket", 
   }
 });
 
-test("operations: many failures are one line, and hide none that is traced", () => {
+test("operations: many failures are logged as one line, without hiding a traced one", () => {
   const { watch, lines, clock } = open();
   watch.answered(DROP, FAILED, 1);
   watch.answered(DROP, FAILED, 1);
@@ -42,7 +42,7 @@ test("operations: many failures are one line, and hide none that is traced", () 
   expect(JSON.stringify(lines)).not.toContain("private");
 });
 
-test("operations: a slow one is logged, a watch that has waited is not", () => {
+test("operations: a slow operation is logged, but a long-waiting watch is not", () => {
   const { watch, lines } = open();
   const waiting = { kind: "watch", keys: [], seen: null, consistency: { level: "eventual" }, timeoutMs: 1 } as const;
   for (const operation of [waiting, DROP]) {

@@ -26,7 +26,7 @@ interface Answered {
 
 export class OperationWatch {
   readonly #options: OperationWatchOptions;
-  /** For each kind of warning: when it was last logged, and how often it was due since. */
+  /** For each kind of warning: when it was last logged, and how often it has occurred since. */
   readonly #warnings = new Map<string, { readonly loggedAtMs: number; operations: number }>();
 
   constructor(options: OperationWatchOptions) {

@@ -7,7 +7,7 @@ import type { Branch, BranchStore } from "@kvorum/replica";
 
 export const CLIENT = parseClientId("0".repeat(32));
 
-/** What the client wrote under a sequence. */
+/** The client's write with this sequence number. */
 export function writeOf(sequence: number): AtomicWrite {
   return {
     commitId: { clientId: CLIENT, sequence, finishedBelow: 1 },
@@ -41,7 +41,7 @@ export const BRANCH: Branch = {
   quarantinedAtMs: createWallMs(5_000),
 };
 
-/** Hands out one entry at a time, as a store with a small batch does. */
+/** Returns one entry at a time, like a store with a small batch size. */
 export const BRANCHES: BranchStore = {
   list: () => [BRANCH],
   save: async () => undefined,

@@ -12,7 +12,7 @@ function open() {
   return { entries: new EntrySpans(tracer, new SpanClock()), onEnd: vi.spyOn(processor, "onEnd") };
 }
 
-test("entry spans: from the first arrival to applied, whether the trace is named before or after", () => {
+test("entry spans: cover first arrival to apply, whether the trace is linked before or after", () => {
   const { entries, onEnd } = open();
   entries.follow(1, PARENT);
   entries.arrived(1, 1_000);
@@ -22,7 +22,7 @@ test("entry spans: from the first arrival to applied, whether the trace is named
   expect(onEnd.mock.calls.map(([{ duration }]) => duration[0])).toEqual([3, 3]);
 });
 
-test("entry spans: traces of an entry and entries that are waited for are bounded", () => {
+test("entry spans: traces per entry and pending entries are bounded", () => {
   const { entries, onEnd } = open();
   const last = SPANS_WAITING_MAX + 1;
   for (let index = 1; index < last + 2 * TRACES_PER_ENTRY_MAX; index++) {

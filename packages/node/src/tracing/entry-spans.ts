@@ -35,7 +35,7 @@ export class EntrySpans {
     }
   }
 
-  /** An append has brought the entry, perhaps not for the first time. */
+  /** Records that an append delivered the entry, possibly not for the first time. */
   arrived(index: number, atMs: number): void {
     if (this.#steps.at(index).receivedAtMs === null) {
       this.#steps.record("received", index, atMs);
@@ -46,9 +46,9 @@ export class EntrySpans {
     return this.#steps.at(index).committedAtMs !== null;
   }
 
-  /** @returns false: the entry is followed for enough traces already */
+  /** @returns false if the entry already has the maximum number of traces */
   follow(index: number, parent: TraceContext): boolean {
-    // The commits of an entry are answered one after the other.
+    // The responses to an entry's commits are sent consecutively.
     this.#latest = { index, traces: this.#latest.index === index ? this.#latest.traces + 1 : 1 };
     if (this.#latest.traces > TRACES_PER_ENTRY_MAX) {
       return false;

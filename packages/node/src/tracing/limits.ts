@@ -1,4 +1,4 @@
-// Limits of what tracing may cost a node.
+// Limits on a node's tracing overhead.
 
 /**
  * Maximum spans waiting for a request, response or entry, each: a second of heavy load. Beyond it the oldest is
@@ -6,14 +6,19 @@
  */
 export const SPANS_WAITING_MAX = 8_192;
 
-/** Traces that one entry is followed for. An entry may hold thousands of commits, and each costs a span at every datacenter. */
+/** Maximum traces per entry. An entry may hold thousands of commits, and each costs a span at every datacenter. */
 export const TRACES_PER_ENTRY_MAX = 16;
 
-/** How long a node that stops waits for its last spans to leave. A collector that is down must not hold up a rolling update. */
+/**
+ * How long shutdown waits for the last spans to be exported. A collector that is down must not delay a rolling update.
+ */
 export const FLUSH_MS_MAX = 1_000;
 
-/** Between two warnings that spans were lost. */
+/** Minimum interval between warnings about lost spans. */
 export const EXPORT_LOG_INTERVAL_MS = 60_000;
 
-/** Spans follow the wall clock once it is this far from where the monotonic one puts it. Date.now() itself is off by up to 1 ms. */
+/**
+ * Spans resync to the wall clock once it differs this much from the monotonic estimate. Date.now() itself is off by up
+ * to 1 ms.
+ */
 export const CLOCK_STEP_MS_MIN = 2;

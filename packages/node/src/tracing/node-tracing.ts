@@ -98,7 +98,7 @@ export class NodeTracing implements Tracing {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    const flushed = this.#provider.shutdown().catch(() => {}); // the exporter has logged why
+    const flushed = this.#provider.shutdown().catch(() => {}); // the exporter has logged the error
     await Promise.race([flushed, delay(FLUSH_MS_MAX, undefined, { ref: false })]);
   }
 

@@ -1,9 +1,9 @@
-// Tracing, if the variables ask for it. Only then are OpenTelemetry's libraries loaded.
+// Enables tracing if environment variables request it. OpenTelemetry's libraries are loaded only then.
 import { KvorumError } from "@kvorum/base";
 import { noTracing, type Tracing, type TracingParts } from "./tracing.ts";
 import { readTracingConfig } from "./tracing-config.ts";
 
-/** Never rejects: a platform may set these variables for all its programs, and a datacenter serves without traces. */
+/** Never rejects: a platform may set these variables for all programs, and a datacenter can serve without tracing. */
 export async function openTracing(parts: TracingParts): Promise<Tracing> {
   const config = readTracingConfig(process.env);
   if (config.status !== "on") {

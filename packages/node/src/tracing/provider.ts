@@ -1,4 +1,4 @@
-// OpenTelemetry's SDK, put together by hand: no instrumentation of libraries, nothing global, no detector that asks the network.
+// Sets up OpenTelemetry's SDK manually: no library instrumentation, no globals, and no detectors that use the network.
 import { defaultResource, detectResources, envDetector, resourceFromAttributes } from "@opentelemetry/resources";
 import {
   AlwaysOffSampler,

@@ -1,4 +1,5 @@
-// The time of spans. Monotonic clocks differ between machines, so each node converts its own instants, and none is sent.
+// The clock for spans. Monotonic clocks differ between machines, so each node converts its own timestamps and sends
+// none.
 import { monotonicNowMs } from "@kvorum/transport";
 import { CLOCK_STEP_MS_MIN } from "./limits.ts";
 

@@ -1,4 +1,5 @@
-// OpenTelemetry's variables, as far as its libraries leave them to us. The exporters read the other OTEL_EXPORTER_OTLP_… themselves.
+// The OpenTelemetry variables that its libraries do not read. The exporters read the other OTEL_EXPORTER_OTLP_…
+// variables.
 import { z } from "zod";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -9,7 +10,7 @@ export type TracingConfig =
   | { readonly status: "unfit"; readonly reason: string }
   | { readonly status: "on"; readonly settings: TracingSettings };
 
-/** Off unless an endpoint or an exporter is named. An empty variable is none, and case does not matter. */
+/** Tracing is off unless an endpoint or an exporter is set. Empty variables count as unset, and case is ignored. */
 export function readTracingConfig(environment: Environment): TracingConfig {
   const given = Object.fromEntries(
     Object.entries(environment).map(([name, value]) => [name, value?.trim().toLowerCase() || undefined]),

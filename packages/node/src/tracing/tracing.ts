@@ -1,4 +1,4 @@
-// Tracing as the rest of a node sees it: wrappers around the replica, which knows nothing of it.
+// The tracing interface for the rest of a node: wrappers around the replica, which is unaware of tracing.
 import type { DatacenterId } from "@kvorum/base";
 import type { Gateway } from "@kvorum/kv";
 import type { PeerTransport, ReplicaObserver } from "@kvorum/replica";
@@ -6,7 +6,7 @@ import { isNote, type NodeIdentity } from "@kvorum/transport";
 import type { Logger } from "pino";
 
 export interface Tracing extends Pick<ReplicaObserver, "entryStep" | "event">, AsyncDisposable {
-  /** For the replica, in place of the one that was given. */
+  /** The wrapped transport, to be passed to the replica. */
   readonly transport: PeerTransport;
   around(gateway: Gateway): Gateway;
 }
@@ -14,7 +14,7 @@ export interface Tracing extends Pick<ReplicaObserver, "entryStep" | "event">, A
 export interface TracingParts {
   readonly identity: NodeIdentity;
   readonly transport: PeerTransport;
-  /** All datacenters, as of now. */
+  /** The current datacenters. */
   readonly members: () => readonly { readonly datacenter: DatacenterId }[];
   readonly logger: Logger;
 }

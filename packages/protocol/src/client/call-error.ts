@@ -69,7 +69,7 @@ function parseDetails(json: unknown): Readonly<Record<string, unknown>> {
     const details: unknown = JSON.parse(json);
     return typeof details === "object" && details !== null ? { ...details } : {};
   } catch {
-    // A proxy may have cut the trailer: the code alone still says what happened.
+    // A proxy may have truncated the trailer. The code alone still identifies the error.
     return {};
   }
 }

@@ -3,19 +3,22 @@ import { createSecureContext, type SecureContext } from "node:tls";
 import { readPemFile } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";
 
-/** Each is PEM, or the path of a file with it. */
+/** Each field is PEM text, or the path of a PEM file. */
 export interface ClientTls {
   /** The CAs that sign the cluster's certificates. Default: Node's trust store. */
   readonly ca?: string | undefined;
-  /** With `key`, for a cluster that wants certificates of its clients. */
+  /** Used with `key`, for a cluster that requires client certificates. */
   readonly cert?: string | undefined;
   readonly key?: string | undefined;
 }
 
 export interface ClientAccess {
-  /** Default: KVORUM_TOKEN; for a KV Connect URL before that DENO_KV_ACCESS_TOKEN. */
+  /** Default: KVORUM_TOKEN. For a KV Connect URL, DENO_KV_ACCESS_TOKEN takes precedence over it. */
   readonly accessToken?: string | undefined;
-  /** Switches TLS on, as kvorums:// and https:// do. Its parts default to KVORUM_TLS_CA, KVORUM_TLS_CLIENT_CERT, KVORUM_TLS_CLIENT_KEY. */
+  /**
+   * Enables TLS, as kvorums:// and https:// do. Its fields default to KVORUM_TLS_CA, KVORUM_TLS_CLIENT_CERT and
+   * KVORUM_TLS_CLIENT_KEY.
+   */
   readonly tls?: ClientTls | undefined;
 }
 

@@ -15,7 +15,7 @@ function holdLookups(): readonly Callback[] {
 
 afterEach(() => void vi.restoreAllMocks());
 
-test("lookUpHost: a name takes one thread, however often it is dialed", async () => {
+test("lookUpHost: a name uses one thread, however often it is dialed", async () => {
   const pending = holdLookups();
   const lookups = Promise.allSettled([lookUpHost("dead.test"), lookUpHost("dead.test")]);
   expect(pending).toHaveLength(1);

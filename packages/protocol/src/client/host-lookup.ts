@@ -11,7 +11,7 @@ import { LOOKUP_FALLBACK_MS, THREAD_POOL_SIZE_DEFAULT, THREAD_POOL_SIZE_MAX } fr
 
 type Addresses = readonly LookupAddress[];
 
-/** Per process, as the thread pool is. */
+/** Process-wide, like the thread pool. */
 const inFlight = new Map<string, Promise<Addresses>>();
 const lastKnown = new Map<string, Addresses>();
 
@@ -60,7 +60,7 @@ function startLookup(host: string): Promise<Addresses> {
   inFlight.set(host, lookup);
   lookup.then(
     (addresses) => lastKnown.set(host, addresses),
-    // A name that no longer exists may have left its address to another host; a timeout says nothing about that.
+    // The address of a name that no longer exists may have been reassigned. A timeout does not imply that.
     (error: NodeJS.ErrnoException) => error.code === "ENOTFOUND" && lastKnown.delete(host),
   );
   return lookup;

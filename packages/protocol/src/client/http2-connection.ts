@@ -22,7 +22,7 @@ const LOOKUP = "deno" in process.versions || "bun" in process.versions ? {} : { 
 
 export interface CallEvents {
   onMessage(message: Buffer): void;
-  /** Called once, and last. Null: status OK. */
+  /** Called once, as the last event. Null: status OK. */
   onEnd(failure: CallFailure | null): void;
 }
 
@@ -73,7 +73,7 @@ export class Http2Connection {
     const stream = this.#session.request({ ...GRPC_HEADERS, ...headers });
     const finish = (failure: CallFailure | null): void => {
       if (this.#calls.delete(call)) {
-        // Servers rate-limit resets, so a stream that both sides have ended gets none.
+        // Servers rate-limit resets, so a stream that both sides have ended is not reset.
         if (failure !== null || !stream.writableEnded) {
           stream.close(constants.NGHTTP2_CANCEL);
         }

@@ -1,3 +1,3 @@
-// What the SDK needs. Nothing here imports grpc-js or reads proto/ (ADR 22).
+// The parts that the SDK uses. Nothing here imports grpc-js or reads proto/ (ADR 22).
 export { type ClientAccess, completeAccess } from "./client-access.ts";
 export { connectKv } from "./kv-connection.ts";

@@ -1,4 +1,4 @@
-// The channel against a plain HTTP/2 server that misbehaves. transport/src/grpc tests it against the real server.
+// Tests the channel against a misbehaving HTTP/2 server. transport/src/grpc tests it against the real server.
 import { once } from "node:events";
 import { createServer, type ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";

@@ -1,5 +1,5 @@
-// Calls to the Kv service of one node. It connects at the first call, and again after a connection is lost.
-// There is no backoff and no keepalive here: the SDK paces its retries and pings a silent node.
+// Calls to the Kv service of one node. It connects at the first call, and reconnects after a connection is lost.
+// It has no backoff or keepalive: the SDK paces its retries and pings an unresponsive node.
 import type { SecureContext } from "node:tls";
 import { KvorumError } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
@@ -51,9 +51,9 @@ export class KvChannel {
   }
 
   /**
-   * A unary call with an empty request. After a timeout the next call resolves the name and connects again, because the node may
-   * have moved to another address.
-   * @throws KvorumError unreachable, deadline_exceeded, closed, or what the node answered
+   * A unary call with an empty request. After a timeout the next call resolves the name and reconnects, because the
+   * node may have moved to another address.
+   * @throws KvorumError unreachable, deadline_exceeded, closed, or the node's error
    */
   request(method: "Discover" | "Ping", timeoutMs: number): Promise<Buffer> {
     const attempt = `${method.toLowerCase()} at ${this.address}`;

@@ -1,4 +1,4 @@
-// The client's end of one Session stream: packs operations into frames and hands out outcomes.
+// The client end of one Session stream: packs operations into frames and dispatches outcomes.
 import { KvorumError } from "@kvorum/base";
 import type { SessionEvents, SessionStream } from "../connections.ts";
 import { sessionFrameCodec } from "../frame-codec.ts";

@@ -5,7 +5,7 @@ import { createAlarm, createSystemTimers, EARLY_MS_MAX } from "./alarm.ts";
 
 const IDLE = { timerLateMs: 0.06, turnMs: 0.01 };
 
-/** Sets an alarm on a virtual loop and runs it; says when it rang and what the loop did until then. */
+/** Sets an alarm on a virtual loop and runs it. Returns when the alarm fired, and the loop's activity until then. */
 function ringAfter(
   delayMs: number,
   loop = IDLE,
@@ -21,7 +21,7 @@ function ringAfter(
 }
 
 test.each([0.01, 0.3, 0.5, 1, 1.15, 2.5, 44.9, 110.3])(
-  "set: on an idle loop an alarm in %f ms is right within 0.07 ms",
+  "set: on an idle loop an alarm in %f ms is accurate to 0.07 ms",
   (delayMs) => {
     const { errorMs } = ringAfter(delayMs);
     expect(errorMs).toBeGreaterThanOrEqual(-EARLY_MS_MAX);

@@ -21,14 +21,14 @@ export interface Alarm {
 
 /** The alarm's timer functions, replaceable in tests. */
 export interface AlarmTimers {
-  /** If set, timers and naps end only on ticks of this length. */
+  /** If set, timers and sleeps end only on ticks of this length. */
   readonly coarseTickMs?: number | null;
   now(): InstantMs;
   /** Calls back after whole milliseconds, or somewhat later. */
   afterMs(delayMs: number, callback: () => void): () => void;
   /** Calls back in the next event loop iteration. */
   nextTurn(callback: () => void): () => void;
-  /** Stops the thread; returns after `durationMs` or a little later. */
+  /** Blocks the thread for `durationMs` or slightly longer. */
   nap(durationMs: number): void;
 }
 
@@ -42,7 +42,7 @@ export const EARLY_MS_MAX = 0.05;
 const TIMER_LEAD_MS = 0.2;
 /** The longest sleep, which bounds the latency added to incoming input. */
 const NAP_MS_MAX = 0.15;
-/** The kernel's timer slack (50 us) and the way back into the loop. */
+/** The kernel's timer slack (50 us), plus the time to return to the event loop. */
 const NAP_LATE_MS = 0.06;
 /** A loop iteration longer than this was not idle. */
 const IDLE_TURN_MS_MAX = 0.05;

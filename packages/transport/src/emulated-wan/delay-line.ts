@@ -1,4 +1,4 @@
-// One connection on one directed link: asks the model when a message arrives, and keeps the order of the connection.
+// One connection on one directed link. It gets arrival times from the link model, and preserves message order.
 import { createLinkFlow, type LinkFlow, type LinkMessage, type LinkModel } from "@kvorum/wan";
 import type { DelayQueue } from "./delay-queue.ts";
 
@@ -10,7 +10,7 @@ export class DelayLine {
   readonly #link: LinkModel;
   readonly #queue: DelayQueue;
   readonly #flow: LinkFlow = createLinkFlow();
-  /** Messages of this line in the queue. */
+  /** The number of this line's messages in the queue. */
   #heldCount = 0;
 
   constructor({ link, queue }: { readonly link: LinkModel; readonly queue: DelayQueue }) {

@@ -6,7 +6,7 @@ import { DELIVERIES_PER_TURN_MAX, HELD_BYTES_MAX } from "./limits.ts";
 
 const LOOP = { timerLateMs: 0.3, turnMs: 0.01 };
 
-test("hold: messages come out in the order of their instants, those of one instant as they went in", () => {
+test("hold: messages are delivered by due time, and in insertion order on a tie", () => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: -5, max: 40 }), { maxLength: 300 }), (delays) => {
       const timers = createVirtualTimers(LOOP);
@@ -24,7 +24,7 @@ test("hold: messages come out in the order of their instants, those of one insta
   );
 });
 
-test("hold: messages held while others are delivered are delivered too", () => {
+test("hold: messages queued during a delivery are also delivered", () => {
   const timers = createVirtualTimers(LOOP);
   const queue = new DelayQueue(timers);
   const delivered: number[] = [];
@@ -55,7 +55,7 @@ test("hold: a burst that is due at once does not block the event loop", () => {
   expect(new Set(turnOf).size).toBe(3);
 });
 
-test("hold: a full queue refuses, and takes messages again when it has drained", () => {
+test("hold: a full queue rejects messages, and accepts them again once drained", () => {
   const timers = createVirtualTimers(LOOP);
   const queue = new DelayQueue(timers);
   const message = { deliverAtMs: timers.now() + 5, sizeBytes: HELD_BYTES_MAX * 0.6, deliver: () => {} };
@@ -65,7 +65,7 @@ test("hold: a full queue refuses, and takes messages again when it has drained",
   expect(queue.hold(message)).toBe(true);
 });
 
-test("clear: what is held is dropped", () => {
+test("clear: queued messages are dropped", () => {
   const timers = createVirtualTimers(LOOP);
   const queue = new DelayQueue(timers);
   let delivered = 0;

@@ -11,7 +11,7 @@ export interface HeldMessage {
 export class DelayQueue {
   readonly #timers: AlarmTimers;
   readonly #alarm: ReturnType<typeof createAlarm>;
-  /** Invariant: ascending by deliverAtMs; of equal instants the one held first is first. */
+  /** Invariant: ascending by deliverAtMs, with ties in insertion order. */
   readonly #held: HeldMessage[] = [];
   #heldBytes = 0;
 
@@ -44,7 +44,7 @@ export class DelayQueue {
     return true;
   }
 
-  /** Drops what is held. */
+  /** Drops all queued messages. */
   clear(): void {
     this.#alarm.clear();
     this.#held.length = 0;
@@ -65,7 +65,9 @@ export class DelayQueue {
     }
   }
 
-  /** Behind everything due at or before the instant. Near the end, as a rule: links differ, time does not go back. */
+  /**
+   * The position after all messages due by this time. Usually near the end: link delays differ, but time is monotonic.
+   */
   #positionAfter(deliverAtMs: number): number {
     let low = 0;
     let high = this.#held.length;

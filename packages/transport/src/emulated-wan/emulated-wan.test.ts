@@ -33,7 +33,7 @@ interface Arrival {
   readonly afterMs: number;
 }
 
-/** Frankfurt's WAN on virtual time, switched on, and a record of what arrives when after the start. */
+/** Frankfurt's WAN, enabled and on virtual time. Records each arrival and its time since the start. */
 class Frankfurt {
   readonly timers: VirtualTimers = createVirtualTimers({ timerLateMs: 0.06, turnMs: 0.01 });
   readonly wan: EmulatedWan;
@@ -67,7 +67,7 @@ class Frankfurt {
   }
 }
 
-test("receive: the delay counts from the stamp, so that what the socket took is part of it", () => {
+test("receive: the delay counts from the send timestamp, so it includes the time spent in the socket", () => {
   const frankfurt = new Frankfurt();
   frankfurt.runFor(10);
   frankfurt.receive("sent at 0", 0);
@@ -77,14 +77,14 @@ test("receive: the delay counts from the stamp, so that what the socket took is 
   expect(frankfurt.afterMsOf("sent at 7")).toBeCloseTo(51, 0);
 });
 
-test("receive: a frame that is late already is delivered within the call", () => {
+test("receive: an overdue frame is delivered synchronously", () => {
   const frankfurt = new Frankfurt();
   frankfurt.runFor(60);
   frankfurt.receive("late", 0);
   expect(frankfurt.labels).toEqual(["late"]);
 });
 
-test("receive: nothing is held before the WAN is switched on", () => {
+test("receive: nothing is delayed before the WAN is enabled", () => {
   const frankfurt = new Frankfurt();
   frankfurt.wan.configure({ enabled: false });
   frankfurt.receive("at once", 0);
@@ -92,7 +92,7 @@ test("receive: nothing is held before the WAN is switched on", () => {
   expect(frankfurt.wan.configuredRttMs(VIRGINIA, FRANKFURT)).toBe(0);
 });
 
-test("receive: switching the WAN off does not let a frame overtake those that are held", () => {
+test("receive: disabling the WAN does not let a frame overtake queued ones", () => {
   const frankfurt = new Frankfurt();
   frankfurt.receive("first", 0);
   frankfurt.wan.configure({ enabled: false });
@@ -103,7 +103,7 @@ test("receive: switching the WAN off does not let a frame overtake those that ar
   expect(frankfurt.labels).toEqual(["first", "second"]);
 });
 
-test("receive: after the loop was busy a late frame does not overtake one that is due and still held", () => {
+test("receive: after a busy loop, an overdue frame does not overtake one that is due and still queued", () => {
   const frankfurt = new Frankfurt();
   frankfurt.receive("first", 0);
   frankfurt.timers.nap(100);
@@ -139,7 +139,7 @@ test("receive: a cut link drops frames, optionally in one direction, until it is
   expect(frankfurt.wan.isCut(VIRGINIA_B)).toBe(false);
 });
 
-test("receive: one sender's slow link holds up no other", () => {
+test("receive: one sender's slow link does not delay other senders", () => {
   const frankfurt = new Frankfurt();
   frankfurt.wan.configure({ changes: [{ from: VIRGINIA, to: FRANKFURT, bothWays: true, rttMs: 1_000 }] });
   frankfurt.receive("slow", 0, VIRGINIA);
@@ -149,7 +149,7 @@ test("receive: one sender's slow link holds up no other", () => {
   expect(frankfurt.afterMsOf("slow")).toBeCloseTo(500, 0);
 });
 
-test("receive: frames of one sender keep their order, whatever the link does", () => {
+test("receive: frames of one sender stay in order under any link conditions", () => {
   const restless = createTopology(
     { ...TOPOLOGY, profile: { jitterMs: 5, spikeProbability: 0.1, lossPercent: 5, streamWindowBytes: 20_000 } },
     { source: "test" },
@@ -199,7 +199,7 @@ test("openClientLink: service time delays only the response", () => {
   expect(frankfurt.afterMsOf("response")).toBeCloseTo(81.7, 0);
 });
 
-test("openClientLink: clients of a region that is cut off reach their own region only", () => {
+test("openClientLink: clients in a partitioned region reach only their own region", () => {
   const frankfurt = new Frankfurt();
   frankfurt.wan.configure({ changes: [{ from: "europe-west3", to: null, bothWays: true, partitioned: true }] });
   for (const region of ["europe-west3", "us-west2"]) {
@@ -217,7 +217,7 @@ test("openClientLink: a region without link settings and a frame from an unknown
   expect(() => frankfurt.receive("echo", 0, FRANKFURT)).toThrow(/no link from datacenter europe-west3-a to/);
 });
 
-test("close: what is held is never delivered", () => {
+test("close: queued messages are never delivered", () => {
   const frankfurt = new Frankfurt();
   frankfurt.receive("held", 0);
   frankfurt.wan.close();

@@ -17,20 +17,20 @@ import { DelayLine } from "./delay-line.ts";
 import { DelayQueue } from "./delay-queue.ts";
 import { STAMP_AGE_MS_MAX } from "./limits.ts";
 
-/** A frame of another datacenter, as it came off the socket. */
+/** A frame from another datacenter, as read from the socket. */
 export interface InboundFrame {
   readonly from: DatacenterId;
   /** The sender's monotonic clock when it handed the frame to its socket. */
   readonly sentAtMs: number;
   /** The frame's size on the link. */
   readonly sizeBytes: number;
-  /** It is a later part of a frame that came in parts. Default: false. */
+  /** Whether this is a later part of a fragmented frame. Default: false. */
   readonly continues?: boolean;
   /** Called at most once, when the frame arrives; never if a partition drops it. Must not throw. */
   readonly deliver: () => void;
 }
 
-/** A client's message on its way in or out. */
+/** An incoming or outgoing client message. */
 export interface ClientMessage {
   readonly sizeBytes: number;
   /**
@@ -47,42 +47,45 @@ export interface ClientMessage {
  * order per direction.
  */
 export interface ClientLink {
-  /** Holds a request for the one-way delay from the client's region to here, counted from now. */
+  /** Delays a request by the one-way delay from the client's region to this datacenter, starting now. */
   receive(message: ClientMessage): void;
-  /** Holds a response for the one-way delay from here to the client's region, counted from now. */
+  /** Delays a response by the one-way delay from this datacenter to the client's region, starting now. */
   send(message: ClientMessage): void;
 }
 
 export interface EmulatedWan {
   /** Initially false, so a cluster bootstraps without delays. Partitions and other changes still apply. */
   readonly enabled: boolean;
-  /** Every change in force; replayed in this order at another node they give the same links. */
+  /** The active changes. Replaying them in this order at another node produces the same links. */
   readonly active: readonly LinkChange[];
   /**
-   * Delivers a frame at `sentAtMs` plus the delay of its directed link: at once, within this call, when that has
-   * passed. Frames of one sender are delivered in the order of the calls.
-   * @throws KvorumError invalid_argument — `from` is not of the topology, or is this datacenter
+   * Delivers a frame at `sentAtMs` plus the delay of its directed link, or synchronously if that time has passed.
+   * Frames of one sender are delivered in call order.
+   * @throws KvorumError invalid_argument — `from` is not in the topology, or is this datacenter
    */
   receive(frame: InboundFrame): void;
-  /** Whether the link from here to there is cut: send nothing into it. */
+  /** Whether the link from this datacenter to `to` is cut, in which case nothing should be sent on it. */
   isCut(to: DatacenterId): boolean;
   /** @throws KvorumError invalid_argument — the topology has no link settings for clients of this region */
   openClientLink(clientRegion: Region): ClientLink;
   /** @throws KvorumError invalid_argument — an unknown name or an out-of-range setting; nothing is changed */
   configure(change: WanChange): void;
-  /** The round trip in force between two places: datacenters, or a client's region and a datacenter. */
+  /** The current round-trip time between two datacenters, or between a client's region and a datacenter. */
   configuredRttMs(from: string, to: string): number;
   /** The round-trip time from a place to here, excluding service time; 0 for an unknown place. */
   networkRttMs(from: string): number;
   inboundCounters(): readonly LinkCounters[];
   /**
    * Adds the links of a joining datacenter. Idempotent.
-   * @throws KvorumError invalid_argument, invalid_config — as withDatacenter of @kvorum/wan does
+   * @throws KvorumError invalid_argument, invalid_config — see withDatacenter of @kvorum/wan
    */
   addDatacenter(member: { readonly datacenter: DatacenterId; readonly region: Region }): void;
-  /** Takes its links away; nothing of it may be received afterwards. @throws KvorumError invalid_argument — there is none */
+  /**
+   * Removes a datacenter's links. Nothing may be received from it afterwards.
+   * @throws KvorumError invalid_argument — unknown datacenter
+   */
   removeDatacenter(datacenter: DatacenterId): void;
-  /** Drops what is held and ends the timers. Nothing may be received or sent afterwards. */
+  /** Drops queued messages and cancels the timers. Nothing may be received or sent afterwards. */
   close(): void;
 }
 
@@ -91,14 +94,14 @@ export interface EmulatedWanOptions {
   readonly localDatacenter: DatacenterId;
   /** Seeds every link. The same on all nodes. */
   readonly seed: number;
-  /** The machine's clock and timers unless a test brings its own. */
+  /** Default: the system clock and timers. Tests may supply their own. */
   readonly timers?: AlarmTimers;
 }
 
 /**
- * Everything from one datacenter passes through one delay line, whatever its lane: the lanes are streams of one HTTP/2
- * connection, so on a real link too a lost packet holds all of them up, and they share its bandwidth. A client
- * connection has a line of its own per direction: clients of one region do not wait for each other's lost packets.
+ * All lanes from one datacenter share one delay line. They are streams of one HTTP/2 connection, so on a real link they
+ * also share its bandwidth, and a lost packet blocks them all. Each client connection has its own line per direction,
+ * so one client's lost packets do not delay other clients in its region.
  */
 export function createEmulatedWan(options: EmulatedWanOptions): EmulatedWan {
   const { topology, localDatacenter: local, seed, timers = createSystemTimers() } = options;
@@ -150,7 +153,7 @@ export function createEmulatedWan(options: EmulatedWanOptions): EmulatedWan {
   };
 }
 
-/** A stamp of this machine's clock lies shortly before now; anything else counts as now. */
+/** A timestamp from this machine's clock is in the recent past. Any other is treated as now. */
 function plausibleSentAtMs(sentAtMs: number, nowMs: number): number {
   const ageMs = nowMs - sentAtMs;
   return ageMs >= 0 && ageMs <= STAMP_AGE_MS_MAX ? sentAtMs : nowMs;

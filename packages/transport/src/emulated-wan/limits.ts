@@ -1,19 +1,19 @@
-// Hard bounds of the emulated WAN, each with its unit and reason.
+// Limits of the emulated WAN, each with its unit and rationale.
 
 /**
- * What one node holds for all its links at most. The widest windows between datacenters hold some MB for each of a dozen
- * links; beyond this a peer or client ignores its window, and its messages are dropped.
+ * Maximum bytes that a node queues over all its links. The largest windows between datacenters take a few MB for each
+ * of a dozen links. Beyond this, a peer or client is ignoring its window, and its messages are dropped.
  */
 export const HELD_BYTES_MAX = 256 * 1024 * 1024;
 
-/** What a held message costs besides its payload: the closures and objects that wait with it. */
+/** Memory per queued message besides its payload: the closures and objects that it retains. */
 export const HELD_MESSAGE_OVERHEAD_BYTES = 512;
 
 /** Deliveries before yielding to the event loop: at about 10 us each, it is blocked for at most 1 ms. */
 export const DELIVERIES_PER_TURN_MAX = 100;
 
 /**
- * A frame stamped longer ago comes from another machine's clock, or from a process that was stopped: it counts as sent
- * now. Loopback delivers within milliseconds.
+ * An older timestamp is from another machine's clock or from a paused process, so the frame counts as sent now.
+ * Loopback delivers within milliseconds.
  */
 export const STAMP_AGE_MS_MAX = 5_000;

@@ -1,4 +1,4 @@
-// The Admin service as an operator's connection sees it: what changes a cluster, and what is read as a stream.
+// Tests the Admin service through an operator's connection: cluster changes and streaming reads.
 import { createLogIndex, type Epoch, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { connectAdmin } from "@kvorum/protocol";
 import { expect, test } from "vitest";
@@ -13,7 +13,7 @@ async function run(): Promise<{ readonly address: string } & AsyncDisposable> {
   return { address: `127.0.0.1:${server.port}`, [Symbol.asyncDispose]: () => server.stop(0) };
 }
 
-test("Admin: the steps of a failover reach the node, and what it refuses comes back with its details", async () => {
+test("Admin: failover steps reach the node, and rejections return with their details", async () => {
   await using node = await run();
   const admin = connectAdmin(node.address);
   const [a, b] = [parseDatacenterId("dc-a"), parseDatacenterId("dc-b")];
@@ -26,7 +26,7 @@ test("Admin: the steps of a failover reach the node, and what it refuses comes b
   admin.close();
 });
 
-test("Admin: a branch is listed, read and applied again, each as a stream", async () => {
+test("Admin: a branch is listed, read and reapplied, each as a stream", async () => {
   await using node = await run();
   const admin = connectAdmin(node.address);
   expect(await admin.listBranches()).toEqual([FAKE_BRANCH]);
@@ -51,7 +51,7 @@ test("Admin: an impossible epoch is a caller error", async () => {
   admin.close();
 });
 
-test("Admin: a state is read as chunks, the position with the first", async () => {
+test("Admin: a state is read in chunks, and the first carries the position", async () => {
   await using node = await run();
   const admin = connectAdmin(node.address);
   const chunks = await Array.fromAsync(admin.readState());

@@ -1,4 +1,4 @@
-// The Admin service: wire messages in, the node's handlers, wire messages out.
+// The Admin service: decodes requests, calls the node's handlers, and encodes responses.
 
 import type { Guard } from "@kvorum/access";
 import {

@@ -10,7 +10,7 @@ export interface Caller {
   readonly region: Region;
   readonly link: ClientLink;
   readonly token: string | undefined;
-  /** Of the call. The operations of a session have each their own. */
+  /** The call's trace. Each operation of a session has its own. */
   readonly trace?: TraceContext | undefined;
 }
 

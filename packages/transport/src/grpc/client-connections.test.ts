@@ -6,7 +6,7 @@ import { ClientConnections } from "./client-connections.ts";
 import { onConnection } from "./server-connections.ts";
 import { type ConnectionPorts, lostIn } from "./unacknowledged.ts";
 
-/** How an HTTP/2 client begins: its preface, and settings that say nothing. */
+/** The first bytes that an HTTP/2 client sends: its preface and an empty SETTINGS frame. */
 const GREETING = Buffer.concat([
   Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"),
   Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]),

@@ -11,13 +11,13 @@ import { type ConnectionPorts, findUnacknowledged } from "./unacknowledged.ts";
 interface Connection {
   readonly session: ServerHttp2Session;
   readonly ports: ConnectionPorts;
-  /** It was pinged, and has not answered. */
+  /** A ping is outstanding. */
   isSilent: boolean;
 }
 
 export class ClientConnections {
   readonly #findUnacknowledged: typeof findUnacknowledged;
-  /** By peerOf. */
+  /** Keyed by peerOf. */
   readonly #connections = new Map<string, Connection>();
   readonly #timer = setInterval(() => void this.look(), CONNECTION_LOOK_INTERVAL_MS).unref();
 
@@ -26,7 +26,7 @@ export class ClientConnections {
     this.#findUnacknowledged = find;
   }
 
-  /** To be called when a connection begins. */
+  /** Must be called for each new connection. */
   follow(session: ServerHttp2Session): void {
     const { remotePort = 0, localPort = 0 } = session.socket;
     const peer = peerOf(session);
@@ -38,7 +38,7 @@ export class ClientConnections {
     });
   }
 
-  /** Calls back when the process at the other end answers; never if the connection ends before. */
+  /** Calls back when the remote process responds; never if the connection closes first. */
   ping(peer: string, onAnswer: () => void): void {
     const connection = this.#connections.get(peer);
     if (connection !== undefined) {

@@ -1,4 +1,4 @@
-// One operation of a unary call, over the caller's emulated link and back.
+// Passes a unary call's operation and outcome through the caller's emulated link.
 import { KvorumError } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import { encodeOperations, encodeOutcomes } from "@kvorum/protocol";
@@ -14,8 +14,8 @@ export async function exchange(intake: OperationIntake, caller: Caller, parse: (
 }
 
 /**
- * The operation, once it has crossed the link: malformed requests too are refused only then.
- * @throws KvorumError as `parse` does
+ * Returns the operation once it has crossed the link. A malformed request is also rejected only then.
+ * @throws KvorumError the errors of `parse`
  */
 export async function receive<Received extends Operation>(caller: Caller, parse: () => Received): Promise<Received> {
   const request = attempt(parse);
@@ -46,7 +46,7 @@ export function errorFromOutcome(outcome: Outcome): KvorumError {
 
 interface Exchanged {
   readonly outcome: Outcome;
-  /** When the request had crossed the link. */
+  /** When the request arrived over the emulated link. */
   readonly arrivedAtMs: number;
 }
 

@@ -54,7 +54,7 @@ function deliveriesOf(response: unknown): readonly { readonly id: unknown; reado
     .deliveries;
 }
 
-test("foreign client: unary Kv takes typed keys and gives back what was written", async () => {
+test("foreign client: unary Kv accepts typed keys and returns what was written", async () => {
   const kv = dial("kvorum/v1/kv.proto", PROTO_FOLDER, "kvorum.v1.Kv");
   const key = {
     parts: {
@@ -93,7 +93,7 @@ const u64 = (value: bigint): unknown => {
   return { encoding: "VALUE_ENCODING_LE64", data };
 };
 
-test("foreign client: sum, min and max of counters, in a database of their own that is listed and dropped", async () => {
+test("foreign client: sum, min and max of counters, in a separate database that is listed and dropped", async () => {
   const kv = dial("kvorum/v1/kv.proto", PROTO_FOLDER, "kvorum.v1.Kv");
   const database = "counters";
   const write = (mutation: unknown): Promise<unknown> => call(kv, "AtomicWrite", { database, mutations: [mutation] });
@@ -113,7 +113,7 @@ test("foreign client: sum, min and max of counters, in a database of their own t
   kv.close();
 });
 
-test("foreign client: a drop that names no database is refused, since it would empty the default one", async () => {
+test("foreign client: a drop that names no database is rejected, since it would empty the default one", async () => {
   const kv = dial("kvorum/v1/kv.proto", PROTO_FOLDER, "kvorum.v1.Kv");
   await expect(call(kv, "DropDatabase", {})).rejects.toMatchObject({
     code: 3,
@@ -122,9 +122,9 @@ test("foreign client: a drop that names no database is refused, since it would e
   kv.close();
 });
 
-test("foreign client: a message is taken, kept, refused, taken again under another name and finished", async () => {
+test("foreign client: a message is taken, kept alive, failed, redelivered under another id and finished", async () => {
   const kv = dial("kvorum/v1/kv.proto", PROTO_FOLDER, "kvorum.v1.Kv");
-  const payload = Buffer.from([255, 15, 34, 2, 104, 105]); // V8 for "hi"
+  const payload = Buffer.from([255, 15, 34, 2, 104, 105]); // "hi" in V8's serialization format
   const taken = call(kv, "TakeMessages", {});
   await call(kv, "AtomicWrite", { enqueues: [{ payload }] });
   const [first] = deliveriesOf(await taken);
@@ -160,7 +160,7 @@ test("foreign client: watch sends the current state, then each change of a watch
   kv.close();
 });
 
-test("foreign client: a watch of more keys than allowed, or bounded, ends with what is wrong", async () => {
+test("foreign client: a watch with too many keys or bounded consistency ends with a descriptive error", async () => {
   const kv = dial("kvorum/v1/kv.proto", PROTO_FOLDER, "kvorum.v1.Kv");
   for (const request of [
     { keys: Array.from({ length: 11 }, (_, i) => keyOf(`${i}`)) },
@@ -174,7 +174,7 @@ test("foreign client: a watch of more keys than allowed, or bounded, ends with w
   kv.close();
 });
 
-test("foreign client: malformed input is refused whole, with status, code and the field at fault", async () => {
+test("foreign client: malformed input is rejected as a whole, with status, code and the invalid field", async () => {
   const kv = dial("kvorum/v1/kv.proto", PROTO_FOLDER, "kvorum.v1.Kv");
   const good = {
     set: { key: { parts: { parts: [{ string: "half" }] } }, value: { encoding: "VALUE_ENCODING_BYTES" } },
@@ -198,7 +198,7 @@ test("foreign client: malformed input is refused whole, with status, code and th
   kv.close();
 });
 
-test("foreign client: the health service says SERVING, and NOT_SERVING when the node says so", async () => {
+test("foreign client: the health service reports SERVING, or NOT_SERVING once the node sets it", async () => {
   const health = dial("health/v1/health.proto", HEALTH_FOLDER, "grpc.health.v1.Health");
   expect(await call(health, "check", { service: "kvorum.v1.Kv" })).toEqual({ status: "SERVING" });
   server.setServing(false);
@@ -207,7 +207,7 @@ test("foreign client: the health service says SERVING, and NOT_SERVING when the 
   health.close();
 });
 
-test("foreign client: reflection lists the services and gives their schema", async () => {
+test("foreign client: reflection lists the services and returns their schema", async () => {
   const reflection = dial(
     "grpc/reflection/v1/reflection.proto",
     REFLECTION_FOLDER,

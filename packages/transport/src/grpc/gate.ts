@@ -86,9 +86,9 @@ function refusalOf({ path, said, certificate }: Knock, { guard, tls, onRefused }
   return verdict?.ok === false ? verdict : null;
 }
 
-/** @param name that it must have; null: any */
+/** @param name the name that the certificate must contain; null: any */
 function verifyCertificate(shown: PeerCertificate | undefined, name: string | null): Refusal | null {
-  // A connection may outlast the certificate that it began with.
+  // A certificate may expire while its connection is open.
   if (shown === undefined || Date.parse(shown.valid_to) < Date.now()) {
     return { ok: false, code: "unauthenticated", message: NO_CERTIFICATE };
   }

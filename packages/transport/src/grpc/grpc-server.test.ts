@@ -1,4 +1,4 @@
-// The server as clients see it: kvorum's own connections, and one that knows only proto/.
+// Tests the server through kvorum's own connections, and through a client that knows only proto/.
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { setImmediate } from "node:timers/promises";
@@ -125,7 +125,7 @@ async function untilQuiet(figure: () => number): Promise<void> {
   }
 }
 
-test("gRPC server: a session carries operations of one call in one message and answers each", async () => {
+test("gRPC server: a session sends the operations of one call in one message, and each gets a response", async () => {
   await using node = await run();
   const { stream, outcomeOf } = openSession(node.connect());
   stream.send([
@@ -145,7 +145,7 @@ test("gRPC server: a session carries operations of one call in one message and a
   stream.close();
 });
 
-test("gRPC server: an operation outside the limits is refused on its own, others of its frame are served", async () => {
+test("gRPC server: an operation that exceeds a limit is rejected, and the others in its frame are served", async () => {
   await using node = await run();
   const { stream, outcomeOf } = openSession(node.connect());
   const tooMany: Operation = {
@@ -207,14 +207,14 @@ test("gRPC server: stop cancels watches and takes immediately, and completes oth
   expect(await outcomeOf(1)).toMatchObject({ kind: "failed", code: "shutting_down" });
   expect(await outcomeOf(2)).toMatchObject({ kind: "failed", code: "shutting_down" });
   for (const answer of held) {
-    answer({ kind: "queue", deliveries: [] }); // to the first two it comes too late
+    answer({ kind: "queue", deliveries: [] }); // too late for the first two
   }
   expect(await outcomeOf(3)).toEqual({ kind: "queue", deliveries: [] });
   await stopped;
   expect(await ended).toBeNull();
 });
 
-test("gRPC server: a stopping node ends a foreign client's watch with a status that says to ask elsewhere", async () => {
+test("gRPC server: shutdown ends a foreign client's watch with a status that means retry on another node", async () => {
   await using node = await run();
   const client = dial(loadServices().Kv, node.address, {});
   const call = client.watch({ keys: [{ encoded: KEY }] });
@@ -225,7 +225,7 @@ test("gRPC server: a stopping node ends a foreign client's watch with a status t
   client.close();
 });
 
-test("gRPC server: a watch polls with what it has seen; strong stays strong, anything else becomes a session", async () => {
+test("gRPC server: a watch polls with its seen versions; strong stays strong, and other levels become session", async () => {
   const asked: Operation[] = [];
   const replica = new MemoryReplica();
   const gateway: Gateway = {
@@ -241,7 +241,7 @@ test("gRPC server: a watch polls with what it has seen; strong stays strong, any
     ["CONSISTENCY_EVENTUAL", { level: "eventual" }, { level: "session", bookmark: { epoch: 0, index: 1 } }],
   ] as const) {
     const call = client.watch({ keys: [{ encoded: KEY }], consistency: level });
-    call.on("error", () => undefined); // of its own cancellation
+    call.on("error", () => undefined); // ignore the error from cancelling it
     await once(call, "data");
     expect(asked.splice(0)).toMatchObject([
       { kind: "watch", seen: null, consistency: first },
@@ -252,7 +252,7 @@ test("gRPC server: a watch polls with what it has seen; strong stays strong, any
   client.close();
 });
 
-test("gRPC server: a client that sends its last operation and closes its side still gets the outcome, then the end", async () => {
+test("gRPC server: a client that half-closes after its last operation still gets the outcome before the stream ends", async () => {
   const held: (() => void)[] = [];
   const hold = ({ deliver }: { readonly deliver: () => void }): void => void held.push(deliver);
   await using node = await run({}, { openClientLink: () => ({ receive: hold, send: hold }) });
@@ -285,7 +285,7 @@ test("gRPC server: a client that reads no outcomes gets backpressure, and is ser
   await outcomeOf({ kind: "commit", timeoutMs: 5_000, write });
   const large = await outcomeOf(readOperation);
   let submitted = 0;
-  // Answers synchronously, so that the outcomes of one frame fill the stream before the next frame is read.
+  // Responds synchronously, so that the outcomes of one frame fill the stream before the next frame is read.
   const gateway: Gateway = {
     submit: (_operation, _context, onOutcome) => {
       submitted += 1;
@@ -305,7 +305,7 @@ test("gRPC server: a client that reads no outcomes gets backpressure, and is ser
   let received = 0;
   const all = Promise.withResolvers<void>();
   call.on("data", (frame: SessionFrame) => {
-    // grpc-js buffers without a bound until the first message was asked for: so the client takes one and stops.
+    // grpc-js buffers without limit until the first message is requested, so the client reads one and stops.
     if (received === 0) {
       call.pause();
     }
@@ -320,12 +320,12 @@ test("gRPC server: a client that reads no outcomes gets backpressure, and is ser
   call.resume();
   await all.promise;
   expect(submitted).toBe(received);
-  call.on("error", () => undefined); // the cancellation of the next line
+  call.on("error", () => undefined); // ignore the error from the cancellation below
   call.cancel();
   client.close();
 });
 
-test("gRPC server: a busy port is said to be busy", async () => {
+test("gRPC server: a port in use is reported as busy", async () => {
   await using node = await run();
   const options = { host: "127.0.0.1", port: node.server.port, identity: IDENTITY, emulatedWan: NO_WAN };
   await expect(startGrpcServer({ ...options, services: createFakeServices() })).rejects.toMatchObject({
@@ -382,7 +382,7 @@ test("gRPC server: an absent node is unreachable, and the error names the attemp
   connection.close();
 });
 
-test("gRPC server: requests and answers of a client's region cross its link, both ways, and no other client's do", async () => {
+test("gRPC server: requests and responses cross the link of the client's region, and other clients are unaffected", async () => {
   const crossed: string[] = [];
   const emulatedWan: Pick<EmulatedWan, "openClientLink"> = {
     openClientLink: (region) => ({
@@ -410,14 +410,14 @@ test("gRPC server: requests and answers of a client's region cross its link, bot
   const metadata = new Metadata();
   metadata.set(CLIENT_REGION_KEY, "far-away1");
   const watch = client.watch({ keys: [{ encoded: KEY }] }, metadata);
-  watch.on("error", () => undefined); // of its own cancellation
+  watch.on("error", () => undefined); // ignore the error from cancelling it
   await once(watch, "data");
   expect(crossed).toEqual(["far-away1 in true", "far-away1 out true"]);
   stream.close();
   client.close();
 });
 
-test("gRPC server: nothing of a client whose link is cut gets to the gateway", async () => {
+test("gRPC server: no request reaches the gateway from a client whose link is cut", async () => {
   const submitted: Operation[] = [];
   const replica = new MemoryReplica();
   const gateway: Gateway = {
@@ -446,7 +446,7 @@ test("gRPC server: a client in a region without link settings gets an error, on 
   await expect(node.connect("mars1").ping(TIMEOUT_MS)).rejects.toMatchObject({ code: "invalid_argument" });
 });
 
-test("gRPC server: a session that sends a malformed frame is ended with what is wrong", async () => {
+test("gRPC server: a malformed frame ends its session with a descriptive error", async () => {
   await using node = await run();
   const client = dial(loadServices().Kv, node.address, {});
   const call = client.session();

@@ -47,7 +47,7 @@ export interface GrpcServerOptions {
 export interface GrpcServer {
   /** The port that was bound. */
   readonly port: number;
-  /** What health checks answer from now on; SERVING at first. */
+  /** Sets the health check status, which is initially SERVING. */
   setServing(serving: boolean): void;
   /**
    * Rejects new operations, completes accepted ones, then ends sessions and peer streams and closes the port. The
@@ -65,9 +65,9 @@ const SERVER_OPTIONS = {
 };
 const SERVICE_NAMES = ["", "kvorum.v1.Kv", "kvorum.v1.Replication", "kvorum.v1.Admin"];
 
-/** @throws KvorumError port_busy — another process listens there */
+/** @throws KvorumError port_busy — another process listens on the port */
 export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcServer> {
-  setLogVerbosity(logVerbosity.NONE); // what grpc-js would print on stderr, it also reports as errors
+  setLogVerbosity(logVerbosity.NONE); // grpc-js also reports as errors whatever it would log to stderr
   const handshakes = new Handshakes(options.emulatedWan);
   const { protection, connectionLimit } = options;
   const gates = protection === undefined ? [] : [createGate(protection, connectionLimit)];

@@ -11,12 +11,12 @@ function leftMsOf(said: Readonly<Record<string, string>>, nowMs: number): number
   return handshakes.leftMs(Metadata.fromHttp2Headers(said), { caller: CALLER, nowMs });
 }
 
-test("handshakes: a client's first call waits for one round trip, later ones for what is left of it", () => {
+test("handshakes: a client's first call waits for one round trip, and later ones for the remainder", () => {
   const said = { [CLIENT_REGION_KEY]: "far" };
   expect([1_000, 1_050, 1_180, 5_000].map((nowMs) => leftMsOf(said, nowMs))).toEqual([90, 40, 0, 0]);
 });
 
-test("handshakes: a peer's lane is accepted one round trip later, on an old connection too", () => {
+test("handshakes: a peer's lane is accepted one round trip later, even on an established connection", () => {
   const said = { [DATACENTER_KEY]: "far-a" };
   expect([1_000, 5_000].map((nowMs) => leftMsOf(said, nowMs))).toEqual([270, 90]);
 });

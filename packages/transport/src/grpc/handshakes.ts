@@ -22,7 +22,7 @@ export class Handshakes {
     this.#emulatedWan = emulatedWan;
   }
 
-  /** To be called when a connection begins. */
+  /** Must be called for each new connection. */
   follow(session: ServerHttp2Session): void {
     const caller = peerOf(session);
     this.begin(caller, monotonicNowMs());
@@ -45,7 +45,7 @@ export class Handshakes {
     return Math.max(0, connectedAtMs - nowMs) + acceptingMs;
   }
 
-  /** Holds every call back for that long. */
+  /** Delays every call by its remaining handshake time. */
   readonly interceptor: ServerInterceptor = (_method, call) =>
     new ServerInterceptingCall(call, {
       start: (next) =>

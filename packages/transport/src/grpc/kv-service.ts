@@ -37,7 +37,7 @@ export interface KvServiceOptions {
   readonly services: Pick<NodeServices, "discover" | "isReady">;
   readonly intake: OperationIntake;
   readonly emulatedWan: Pick<EmulatedWan, "openClientLink">;
-  /** Sessions that are open; the service adds and removes its own. */
+  /** The open sessions. The service adds and removes its own. */
   readonly sessions: Set<Session>;
   readonly connections: Pick<ClientConnections, "ping">;
 }
@@ -142,7 +142,7 @@ function openSession({ intake, sessions, connections }: KvServiceOptions, call: 
     gateway: intake,
     line: {
       askProcess: (onAnswer) => connections.ping(call.getPeer(), onAnswer),
-      // A real link that is cut ends the connection.
+      // On a real network, a cut link closes the connection.
       askMachine: (onAnswer) => void thereAndBack(caller).then(onAnswer),
     },
     clock: createWallClock({ keepsAlive: false }),

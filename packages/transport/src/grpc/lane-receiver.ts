@@ -11,14 +11,14 @@ export interface LaneReceiverOptions {
   /** Added to the sender's stamps (peer-clock.ts). Default: 0. */
   readonly clockShiftMs?: number;
   readonly onFrame: (packed: Uint8Array) => void;
-  /** A part of a frame has arrived, and it is not the last one. */
+  /** Called when any part of a frame but the last arrives. */
   readonly onPart: () => void;
 }
 
-/** A frame whose parts are coming in. */
+/** A frame being reassembled. */
 interface Incoming {
   readonly parts: Uint8Array[];
-  /** How many of them the emulated WAN has let through: of a link that is cut or full some never are. */
+  /** The number of parts that the emulated WAN has delivered. A cut or full link drops some. */
   arrived: number;
 }
 

@@ -9,9 +9,9 @@ import { LANE_QUEUE_BYTES_MAX, LANE_SOCKET_BYTES, PEER_FRAME_BYTES } from "../li
 import { PeerFrameWriter } from "../peer-codec/peer-frame.ts";
 import { isNote } from "../peer-codec/trace-note.ts";
 
-/** The writing half of a gRPC stream, as far as a lane needs it. */
+/** The subset of a gRPC stream's writable side that a lane uses. */
 export interface FrameStream {
-  /** `onTaken` is called when the socket has taken the frame. */
+  /** `onTaken` is called when the socket has accepted the frame. */
   write(frame: PeerFrameInput, onTaken: () => void): unknown;
 }
 
@@ -24,15 +24,15 @@ export interface LaneSenderOptions {
 export class LaneSender {
   readonly #options: LaneSenderOptions;
   #writer = new PeerFrameWriter();
-  /** Trace notes share no frame with messages, and leave ahead of them (trace-note.ts). */
+  /** Trace notes use separate frames, which are sent before the messages (trace-note.ts). */
   #notes = new PeerFrameWriter();
-  /** Full frames, in order, before what is in the writer. */
+  /** Completed frames, in order. They precede the writer's contents. */
   #frames: Uint8Array[] = [];
   #framesBytes = 0;
   #stream: FrameStream | null = null;
-  /** Whether the receiver puts frames together that come in parts. */
+  /** Whether the receiver can reassemble fragmented frames. */
   #takesParts = false;
-  /** Bytes handed to the stream that its socket has not taken. */
+  /** Bytes written to the stream but not yet accepted by its socket. */
   #socketBytes = 0;
   #flushScheduled = false;
 
@@ -60,8 +60,8 @@ export class LaneSender {
   }
 
   /**
-   * From here on frames go to `stream`, first those that wait.
-   * @param said the metadata with which the receiver has opened or accepted the stream
+   * Sends frames to `stream` from now on, starting with the queued ones.
+   * @param said the metadata with which the receiver opened or accepted the stream
    */
   attach(stream: FrameStream, said: Metadata): void {
     this.#stream = stream;
@@ -70,7 +70,7 @@ export class LaneSender {
     this.#flush();
   }
 
-  /** The stream is gone, and with it what waits. */
+  /** Called when the stream has ended. Drops the queued messages. */
   detach(): void {
     this.#stream = null;
     this.#frames = [];

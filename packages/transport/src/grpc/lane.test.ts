@@ -12,7 +12,7 @@ import { A, B } from "../testing/peer-transport-contract.ts";
 import { LaneReceiver } from "./lane-receiver.ts";
 import { LaneSender } from "./lane-sender.ts";
 
-/** A write that a gateway forwards: the value makes it as large as wanted. */
+/** A forwarded write, sized by its value. */
 function forwarded(requestId: number, valueBytes: number): PeerMessage {
   const value = { encoding: "bytes", data: new Uint8Array(valueBytes).fill(requestId) } as const;
   const write = { commitId: null, checks: [], mutations: [{ kind: "set", key: new Uint8Array([1]), value }] } as const;
@@ -20,7 +20,7 @@ function forwarded(requestId: number, valueBytes: number): PeerMessage {
   return { kind: "forward_request", requestId, clientRegion: parseRegion("here"), operation };
 }
 
-/** What the sender writes to a stream whose receiver said this when it was opened. */
+/** The frames that the sender writes to a stream whose receiver sent this metadata. */
 async function framesOf(messages: readonly PeerMessage[], said: Metadata): Promise<readonly PeerFrame[]> {
   const frames: PeerFrame[] = [];
   const sender = new LaneSender({ nowMs: () => createInstantMs(0), onDrop: () => expect.unreachable() });
@@ -36,7 +36,7 @@ async function framesOf(messages: readonly PeerMessage[], said: Metadata): Promi
   return frames;
 }
 
-/** Numbers of the requests that arrive, and how often a part was heard of. */
+/** Returns the ids of the delivered requests, and the number of `onPart` calls. */
 function receive(frames: readonly PeerFrame[], emulatedWan: Pick<EmulatedWan, "receive">) {
   const [requestIds, parts] = [[] as number[], { count: 0 }];
   const receiver = new LaneReceiver({
@@ -84,7 +84,7 @@ test("lane: a message with a dropped part is lost, and the next one arrives", as
   }
 });
 
-test("lane: trace notes leave first and in a frame of their own, which an earlier release may drop", () => {
+test("lane: trace notes are sent first, in a separate frame that an earlier release may drop", () => {
   const note = (id: number): PeerMessage => messageOfNote({ about: "request", id, traceparent: "any" });
   const sender = new LaneSender({ nowMs: () => createInstantMs(0), onDrop: () => expect.unreachable() });
   for (const message of [note(1), forwarded(1, 1), note(2), forwarded(2, 1)]) {

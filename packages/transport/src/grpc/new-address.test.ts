@@ -21,7 +21,7 @@ async function openVoid() {
   return { server, port: typeof address === "object" ? (address?.port ?? 0) : 0 };
 }
 
-test("new address: a client looks the name up again when nothing answers at the old address", async ({ skip }) => {
+test("new address: a client resolves the name again when the old address does not respond", async ({ skip }) => {
   const probe = createServer().listen(0, "127.0.0.2");
   await once(probe, "listening").catch(() => skip("127.0.0.2 is not a loopback address here, as on macOS"));
   probe.close();

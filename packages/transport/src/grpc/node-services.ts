@@ -1,4 +1,4 @@
-// What a node gives the server to serve, in domain types.
+// The handlers that a node provides to the server, in domain types.
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { Gateway } from "@kvorum/kv";
 import type {
@@ -31,17 +31,17 @@ export interface NodeIdentity {
   readonly region: Region;
 }
 
-/** The Admin service. A thrown KvorumError becomes the caller's. */
+/** The Admin service. A thrown KvorumError is returned to the caller. */
 export interface AdminHandlers {
   getStatus(): NodeStatus;
   configureWan(change: WanChange): { readonly enabled: boolean; readonly active: readonly LinkChange[] };
   configureAdversary(boundMs: number | null): void;
   configureDisk(flushDelayMs: number): void;
-  /** Returns at once; the pause begins when the answer has left. */
+  /** Returns immediately. The pause begins after the response is sent. */
   pause(durationMs: number): void;
   measureLinks(options: { readonly samples: number; readonly timeoutMs: number }): Promise<readonly LinkMeasurement[]>;
   takeFigures(options: { readonly reset: boolean }): NodeFigures;
-  /** When these entries of the log took which step here, in the order given. */
+  /** This node's step times for these log entries, in the given order. */
   traceEntries(indexes: readonly number[]): NodeTraces;
   startAudit(plan: AuditPlan): void;
   stopAudit(): void;
@@ -58,9 +58,9 @@ export interface AdminHandlers {
   listBranches(): readonly BranchInfo[];
   /** The commands of a branch in log order, in batches. */
   readBranch(id: string): Iterable<readonly BranchCommand[]>;
-  /** Commits them again; the last value is the total. */
+  /** Reapplies the branch's commands. The last value is the total. */
   applyBranch(id: string): AsyncIterable<BranchApplyProgress>;
-  /** Yields nothing if this node cannot tell what it had then. */
+  /** Yields nothing if this node cannot determine which entries it had. */
   readEpochTail(fork: Fork): Iterable<EpochTailBatch>;
   /** The replica's state at the moment of the call, in chunks. */
   readState(): AsyncIterable<StateChunk>;
@@ -69,9 +69,9 @@ export interface AdminHandlers {
 
 export interface NodeServices {
   readonly gateway: Gateway;
-  /** The cluster as this node knows it now. */
+  /** This node's current view of the cluster. */
   readonly discover: () => ClusterView;
-  /** Whether operations can be taken now. */
+  /** Whether the node is accepting operations. */
   readonly isReady: () => boolean;
   readonly admin: AdminHandlers;
   readonly peerInbox: PeerInbox;

@@ -12,7 +12,7 @@ test("peer clock: no shift on one machine or without metadata, and an hour for a
   expect(clockShiftMs(said)).toBeCloseTo(3_600_000, -1);
 });
 
-test("peer clock: what is unknown stays so, and nothing has happened in the future", () => {
+test("peer clock: unknown timestamps stay unknown, and none is in the future", () => {
   const told = {
     kind: "commit_times",
     firstIndex: createLogIndex(1),

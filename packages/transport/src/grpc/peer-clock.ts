@@ -8,10 +8,12 @@ import { SAME_CLOCK_MS_MAX } from "../limits.ts";
 import { monotonicNowMs } from "../monotonic-clock.ts";
 
 const CLOCK_ORIGIN_KEY = "kvorum-clock-origin-ms";
-/** A process that is interrupted between the two readings finds too little. */
+/** Preemption between the two clock reads makes a sample too low, so the maximum of several is used. */
 const ORIGIN_READINGS = 3;
 
-/** When the monotonic clock showed zero, in ms since 1970. It moves only when the wall clock is set. */
+/**
+ * The wall time at which the monotonic clock was zero, in ms since 1970. It changes only when the wall clock is set.
+ */
 export function clockOriginMs(): number {
   return Math.max(...times(ORIGIN_READINGS, () => Date.now() - monotonicNowMs()));
 }
@@ -29,7 +31,7 @@ export function clockShiftMs(said: Metadata): number {
   return Math.abs(shiftMs) > SAME_CLOCK_MS_MAX ? shiftMs : 0;
 }
 
-/** None of its instants is later than `now`, however far the other wall clock is ahead. Echoes are of the own clock already. */
+/** Clamps timestamps to `now`, however far the peer's wall clock is ahead. Echoed timestamps are already local. */
 export function byOwnClock(message: PeerMessage, shiftMs: number, now: InstantMs): PeerMessage {
   const shifted = (atMs: InstantMs): InstantMs => createInstantMs(Math.min(atMs + shiftMs, now));
   const shift = <Times extends Pick<CommitReport, "commitAtMs" | "asOfMs">>(report: Times): Times => ({

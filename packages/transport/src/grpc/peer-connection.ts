@@ -31,14 +31,14 @@ export interface PeerConnectionOptions {
   /** host:port of the peer */
   readonly address: string;
   readonly historyId: () => HistoryId;
-  /** Asked at every dial: certificates are replaced. */
+  /** Called at every dial, since certificates are rotated. */
   readonly access: () => DialOptions;
   /** Called when the peer does not accept a stream, if the reason has changed. */
   readonly onUnreached: (reason: string) => void;
   readonly nowMs: () => InstantMs;
   /** Called for each message dropped because the queue is full. */
   readonly onDrop: () => void;
-  /** Makes the receiver of answers for a stream of this lane. */
+  /** Creates the receiver of responses for a stream of this lane. */
   readonly openReceiver: (lane: PeerLane, said: Metadata) => Pick<LaneReceiver, "receive">;
 }
 
@@ -58,7 +58,7 @@ type State =
 
 export class PeerConnection {
   readonly #options: PeerConnectionOptions;
-  /** Every lane that was ever used: all are opened again after a loss. */
+  /** Every lane used so far. All are reopened after a reconnect. */
   readonly #senders = new Map<PeerLane, LaneSender>();
   #state: State = { status: "idle" };
   #redialMs = REDIAL_MS_MIN;
@@ -73,7 +73,7 @@ export class PeerConnection {
     return this.#state.status === "linked" && this.#state.link.answered;
   }
 
-  /** Dials at the first message. While the peer is known to be gone (between two dials) messages are dropped. */
+  /** Dials at the first message. Messages are dropped while the peer is known to be down (between two dials). */
   send(lane: PeerLane, message: PeerMessage): void {
     const sender = this.#senderOf(lane);
     if (this.#state.status === "idle") {
@@ -191,7 +191,7 @@ export class PeerConnection {
     return this.#state.status === "linked" && this.#state.link === link;
   }
 
-  /** The link is gone: pause, then dial again. */
+  /** Handles a lost connection: backs off, then redials. */
   #lose(link: Link): void {
     if (!this.#isCurrent(link)) {
       return;

@@ -8,7 +8,7 @@ export type HistoryId = number | null;
 
 const HISTORY_KEY = "kvorum-history";
 const EMPTY = "empty";
-/** Of a cluster that was never restored, and of releases that send none. */
+/** The id of a cluster that was never restored. Also assumed for releases that send none. */
 const ORIGINAL = "0";
 
 export function advertiseHistory(metadata: Metadata, own: HistoryId): void {

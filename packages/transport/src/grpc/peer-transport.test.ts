@@ -1,4 +1,4 @@
-// The gRPC peer transport against the contract, over loopback sockets, and what only it can show.
+// Runs the contract tests on the gRPC peer transport over loopback sockets, plus gRPC-specific tests.
 import { createServer, type Server } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import { createInstantMs, type DatacenterId, mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
@@ -19,7 +19,7 @@ interface RunningProcess {
   readonly transport: GrpcPeerTransport;
 }
 
-/** Ports are taken once per datacenter, so that a restarted process is found at its old address. */
+/** Each datacenter reserves its port once, so that a restarted process keeps its address. */
 async function reservePort(): Promise<number> {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -90,7 +90,7 @@ function createGrpcWorld(): GrpcWorld {
 
 testPeerTransport("gRPC peer transport", createGrpcWorld);
 
-test("gRPC peer transport: what waits for a peer that accepts and never answers is bounded, the rest dropped", async () => {
+test("gRPC peer transport: the queue for a peer that accepts but never responds is bounded, and the excess is dropped", async () => {
   const silent = createServer();
   await new Promise<void>((resolve) => silent.listen(0, "127.0.0.1", resolve));
   const transport = new GrpcPeerTransport({
@@ -120,7 +120,7 @@ test("gRPC peer transport: what waits for a peer that accepts and never answers 
   silent.close();
 });
 
-test("gRPC peer transport: a caller of another cluster, or that is no peer, is refused", () => {
+test("gRPC peer transport: a caller that is from another cluster or is not a peer is rejected", () => {
   const transport = new GrpcPeerTransport({
     cluster: CLUSTER,
     local: A,

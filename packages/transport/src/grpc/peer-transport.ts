@@ -1,6 +1,6 @@
-// The peer transport over gRPC. Requests travel on the streams that this node dials, one per lane; answers of the lanes that have
-// them (peer-messages.ts) go back on the stream that the peer dialed. What comes in is held by the emulated WAN until the link's model
-// says it has arrived.
+// The peer transport over gRPC. Requests are sent on the streams that this node dials, one per lane. On lanes with
+// responses (peer-messages.ts), those return on the stream that the peer dialed. The emulated WAN delays incoming
+// messages until the link model's arrival time.
 import { Metadata, type ServerDuplexStream } from "@grpc/grpc-js";
 import { peerName, type ServerTls } from "@kvorum/access";
 import { assert, type DatacenterId, type InstantMs, KvorumError } from "@kvorum/base";
@@ -27,9 +27,9 @@ import { advertiseVersion, negotiateVersion } from "./peer-version.ts";
 
 export type AcceptedLane = ServerDuplexStream<PeerFrame, PeerFrameInput>;
 
-/** Where the server hands over the streams that peers open. */
+/** Receives from the server the streams that peers open. */
 export interface PeerInbox {
-  /** @throws KvorumError data_mismatch — the caller is of another cluster or not a datacenter of this one */
+  /** @throws KvorumError data_mismatch — the caller is from another cluster, or is not a datacenter of this one */
   accept(caller: { readonly cluster: string; readonly datacenter: string }, lane: PeerLane, call: AcceptedLane): void;
   /** Ends the streams that peers opened; they may open new ones. */
   endAccepted(): void;
@@ -48,14 +48,14 @@ export interface GrpcPeerTransportOptions {
   readonly peers: readonly PeerAddress[];
   readonly emulatedWan: Pick<EmulatedWan, "receive" | "isCut">;
   readonly nowMs: () => InstantMs;
-  /** Absent: clear text. */
+  /** Absent: plaintext. */
   readonly certificates?: ServerTls["certificates"] | undefined;
-  /** Asked for every stream. Absent: a history that was never restored. */
+  /** Called for every stream. Absent: a history that was never restored. */
   readonly historyId?: () => HistoryId;
   readonly onUnreached?: (peer: DatacenterId, reason: string) => void;
 }
 
-/** A peer as this node sees it: the connection dialed to it, and the streams that it opened here. */
+/** A peer's state at this node: the outgoing connection to it, and the streams that it opened. */
 interface Peer {
   readonly id: DatacenterId;
   readonly address: string;
@@ -75,7 +75,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
   #droppedMessages = 0;
   #droppedFrames = 0;
   #closed = false;
-  /** From the first peer on another machine on. */
+  /** Started when the first peer on another machine connects. */
   #clockTimer: NodeJS.Timeout | undefined;
 
   constructor(options: GrpcPeerTransportOptions) {
@@ -135,7 +135,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
       }
     };
     call.on("data", (frame: PeerFrame) => {
-      // What a replaced stream still holds is of an earlier connection, perhaps of an earlier process.
+      // Data buffered in a replaced stream is from an earlier connection, possibly of an earlier process.
       if (peer.accepted.get(lane) === accepted) {
         receiver.receive(frame);
       }
@@ -257,7 +257,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     });
   }
 
-  /** Nothing more comes from a peer that has been forgotten. */
+  /** Delivers nothing from a removed peer. */
   #deliver(peer: Peer, read: () => readonly Parameters<MessageHandler>[1][]): void {
     if (this.#closed || this.#peers.get(peer.id) !== peer) {
       return;
@@ -269,7 +269,9 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     }
   }
 
-  /** A malformed frame is counted and lost, like one on a broken connection: the replicas repair such a loss anyway. */
+  /**
+   * A malformed frame is counted and dropped, as on a broken connection. The replicas recover from such losses anyway.
+   */
   #decode(peer: Peer, lane: PeerLane, packed: Uint8Array): readonly PeerMessage[] {
     try {
       return decodePeerFrame(lane, packed, { from: peer.id, to: this.#options.local }).map(fromVersion1);

@@ -16,7 +16,7 @@ test("server connections: the flow-control window covers the longest link's band
   });
   const session = connect(`http://127.0.0.1:${server.port}`);
   await once(session, "remoteSettings");
-  await new Promise((resolve) => session.ping(resolve)); // answered behind what the server said when the connection began
+  await new Promise((resolve) => session.ping(resolve)); // acknowledged after the server's initial frames
   const { initialWindowSize } = session.remoteSettings;
   const { remoteWindowSize } = session.state;
   session.destroy();

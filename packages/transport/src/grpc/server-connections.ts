@@ -26,7 +26,7 @@ export function onConnection(
   }
 }
 
-/** The other end, as a call on the connection names it. */
+/** The remote address, in the format that calls on the connection report. */
 export function peerOf({ socket }: ServerHttp2Session): string {
   return remoteKeyOf(socket);
 }

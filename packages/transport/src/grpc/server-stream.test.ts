@@ -3,7 +3,7 @@ import { Writable } from "node:stream";
 import { expect, test } from "vitest";
 import { serverStream } from "./server-stream.ts";
 
-test("server stream: a slow reader gets everything, and the waits for it leave no listener", async () => {
+test("server stream: a slow reader receives every message, and waiting for it leaks no listener", async () => {
   const items = Array.from({ length: 30 }, (_, i) => `item ${i}`);
   const taken: string[] = [];
   const call = new Writable({

@@ -25,11 +25,11 @@ export function serverStream<Request, Response, Item>(
     }
   };
   return (call) => {
-    void stream(call); // it settles by ending the call
+    void stream(call); // it always settles by ending the call
   };
 }
 
-/** Leaves no listener behind: a long stream waits again and again. */
+/** Removes its listeners, since a long stream waits many times. */
 async function untilTakenOrCancelled(call: EventEmitter): Promise<void> {
   const over = new AbortController();
   try {

@@ -38,7 +38,7 @@ export class Session {
   /** Arrival time of the batch's latest request: a frame is sent once all of its service times have elapsed. */
   #latestArrivalMs = 0;
   #operationsInFlight = 0;
-  /** Written and not yet taken by the socket: a client that does not read. */
+  /** Bytes written but not yet accepted by the socket. They accumulate if the client does not read. */
   #outgoingBytes = 0;
   #status: "open" | "ending" | "gone" = "open";
 
@@ -49,7 +49,7 @@ export class Session {
     this.#onTurnedAway = onTurnedAway;
   }
 
-  /** @param onGone called once, when the stream is over */
+  /** @param onGone called once, when the stream ends */
   start(onGone: () => void): void {
     const gone = (): void => {
       if (this.#status !== "gone") {
@@ -62,14 +62,14 @@ export class Session {
       this.#caller.link.receive({ sizeBytes, deliver: () => this.#take(frame) });
       this.#pauseIfFull();
     });
-    // The client's half-close crosses its link behind its operations.
+    // The client's half-close crosses its link after its operations.
     this.#call.on("end", () => this.#caller.link.receive({ sizeBytes: 0, deliver: () => this.end() }));
     this.#call.on("cancelled", gone);
     this.#call.on("error", gone);
     this.#call.on("finish", gone);
   }
 
-  /** Ends the stream once every operation that was taken is answered, behind the last outcome. */
+  /** Ends the stream after the outcomes of all accepted operations have been sent. */
   end(): void {
     if (this.#status === "open") {
       this.#status = "ending";
@@ -140,7 +140,7 @@ export class Session {
     });
   }
 
-  /** Frames that came together are taken one by one, so that the outcomes of each are weighed before the next. */
+  /** Frames that arrived together are processed one at a time, so each frame's outcomes are counted before the next. */
   #pauseIfFull(): void {
     if (this.#outcomes.length > 0 || this.#outgoingBytes > SESSION_OUTGOING_BYTES_MAX) {
       this.#call.pause();
@@ -153,7 +153,7 @@ export class Session {
     }
   }
 
-  /** The end of the stream crosses the link behind the outcomes, so that it overtakes none. */
+  /** The end of the stream crosses the link after the outcomes, so that it cannot overtake them. */
   #endIfDone(): void {
     if (this.#status === "ending" && this.#operationsInFlight === 0 && this.#outcomes.length === 0) {
       this.#caller.link.send({ sizeBytes: 0, deliver: () => this.#call.end() });

@@ -1,4 +1,4 @@
-// The Tokens service: wire messages in, the node's table of tokens, wire messages out.
+// The Tokens service: decodes requests, calls the node's token table, and encodes responses.
 import type { Metadata } from "@grpc/grpc-js";
 import type { Guard, TokenTable } from "@kvorum/access";
 import { KvorumError } from "@kvorum/base";

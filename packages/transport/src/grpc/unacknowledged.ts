@@ -15,14 +15,14 @@ const REMOTE_ADDRESS = 2;
 const RETRANSMISSIONS = 6;
 const HEX = 16;
 
-/** Those of `connections` whose last bytes were sent RETRANSMISSIONS_MAX times again without being acknowledged. */
+/** The connections whose last bytes were retransmitted RETRANSMISSIONS_MAX times without an acknowledgement. */
 export async function findUnacknowledged(connections: readonly ConnectionPorts[]): Promise<readonly ConnectionPorts[]> {
   const texts = await Promise.all(TABLES.map((table) => readFile(table, "latin1").catch(() => "")));
   const lost = new Set(texts.flatMap(lostIn));
   return connections.filter((connection) => lost.has(nameOf(connection)));
 }
 
-/** @param table as the kernel writes it: a heading, then a row per connection */
+/** @param table in the kernel's format: a header line, then one row per connection */
 export function lostIn(table: string): readonly string[] {
   const rows = table.split("\n").slice(1);
   return rows.flatMap((row) => {
@@ -39,7 +39,7 @@ function nameOf({ localPort, remotePort }: ConnectionPorts): string {
   return `${localPort}-${remotePort}`;
 }
 
-/** Of an address such as 0100007F:1F90. */
+/** Parses the port of an address such as 0100007F:1F90. */
 function portOf(address = ""): number {
   return Number.parseInt(address.slice(address.lastIndexOf(":") + 1), HEX);
 }

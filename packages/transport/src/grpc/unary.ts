@@ -1,4 +1,4 @@
-// A unary handler as an async function: a value is the response, a thrown KvorumError the status.
+// Adapts an async function into a unary handler. Its result becomes the response, and a thrown KvorumError the status.
 import type { handleUnaryCall, ServerUnaryCall } from "@grpc/grpc-js";
 import { KvorumError } from "@kvorum/base";
 import { errorToStatus } from "@kvorum/protocol";
@@ -14,6 +14,6 @@ export function unary<Request, Response>(
         callback(errorToStatus(KvorumError.from(error)));
       }
     };
-    void answer(); // it settles by calling back, whatever happens
+    void answer(); // it always settles by calling back
   };
 }

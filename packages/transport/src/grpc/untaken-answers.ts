@@ -3,7 +3,7 @@
 import type { Outcome } from "@kvorum/kv";
 import { UNTAKEN_BYTES_MAX } from "../limits.ts";
 
-/** In the place of an answer. */
+/** Sent instead of the response. */
 export const TOO_MUCH_UNTAKEN: Outcome = {
   kind: "failed",
   code: "resource_exhausted",
@@ -14,14 +14,14 @@ export const TOO_MUCH_UNTAKEN: Outcome = {
 interface Call {
   readonly cancelled: boolean;
   getPeer(): string;
-  /** grpc-js says so whenever a stream closes, after its answer too. */
+  /** grpc-js emits this whenever a stream closes, even after its response was sent. */
   once(event: "cancelled", listener: () => void): unknown;
 }
 
 export class UntakenAnswers {
   readonly #bytes = new Map<string, number>();
 
-  /** The outcome, which counts until its call is over, or a refusal. */
+  /** Returns the outcome, which counts toward the limit until its call ends, or a rejection. */
   admit(call: Call, outcome: Outcome): Outcome {
     if (outcome.kind !== "read" || call.cancelled) {
       return outcome;

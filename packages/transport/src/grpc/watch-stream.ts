@@ -24,7 +24,7 @@ export class WatchStream {
   readonly #call: WatchCall;
   readonly #caller: Caller;
   readonly #intake: OperationIntake;
-  /** Sent and not yet taken by the socket. */
+  /** Bytes written but not yet accepted by the socket. */
   #outgoingBytes = 0;
   #onSpace: (() => void) | null = null;
 
@@ -40,7 +40,7 @@ export class WatchStream {
     try {
       await this.#watch(await receive(this.#caller, () => operationFromWatch(this.#call.request, WATCH_POLL_MS)));
     } catch (error) {
-      await departure(this.#caller.link, 0); // behind the messages, so that it overtakes none
+      await departure(this.#caller.link, 0); // after the messages, so that it cannot overtake them
       this.#call.emit("error", errorToStatus(KvorumError.from(error)));
     }
   }

@@ -1,4 +1,4 @@
-// The memory network against the contract, on virtual time.
+// Runs the contract tests on the memory network, on virtual time.
 import { addMs, createInstantMs, type DatacenterId, type InstantMs, mustExist } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { A, B, C, Inbox, type PeerWorld, testPeerTransport } from "../testing/peer-transport-contract.ts";
@@ -55,7 +55,7 @@ function sendAll(delaysMs: readonly number[]): readonly { readonly pingId: numbe
   return arrivals;
 }
 
-test("memory network: a later message that would be faster waits for the one before it", () => {
+test("memory network: a faster message does not overtake an earlier one", () => {
   expect(sendAll([10, 2, 30])).toEqual([
     { pingId: 0, atMs: createInstantMs(10) },
     { pingId: 1, atMs: createInstantMs(10) },

@@ -19,22 +19,22 @@ export interface Transmission {
   readonly sentAtMs: InstantMs;
   /** Approximate wire size of the message or part. */
   readonly sizeBytes: number;
-  /** It is a later part. */
+  /** Whether this is a later part of a message. */
   readonly continues: boolean;
-  /** Of the connection, in this direction: messages of one flow do not overtake each other. */
+  /** The connection's flow in this direction. Messages of one flow stay in order. */
   readonly flow: LinkFlow;
 }
 
 export interface MemoryNetworkOptions {
   readonly clock: Pick<Clock, "now" | "callAt">;
-  /** When a message that leaves now arrives, not before now; null when it is lost. */
+  /** The arrival time of a message sent now, never in the past; null if it is lost. */
   readonly transmit: (transmission: Transmission) => InstantMs | null;
 }
 
 /** Whether a fault affects the connection from `dialer` to `acceptor`. */
 export type Concerns = (dialer: DatacenterId, acceptor: DatacenterId) => boolean;
 
-/** A running process. What is on its way to it is lost when it stops, even if another starts in its place. */
+/** A running process. Messages in flight to it are lost when it stops, even if another process replaces it. */
 interface Attachment {
   readonly id: DatacenterId;
   handler: MessageHandler | null;
@@ -44,7 +44,7 @@ interface Connection {
   readonly dialer: Attachment;
   readonly acceptor: Attachment;
   readonly questions: Map<PeerLane, Stream>;
-  /** For the lanes on which a request has arrived. */
+  /** The response streams of the lanes on which a request has arrived. */
   readonly answers: Map<PeerLane, Stream>;
   readonly flowThere: LinkFlow;
   readonly flowBack: LinkFlow;
@@ -67,17 +67,19 @@ const SILENCE_MS_MAX = KEEPALIVE_INTERVAL_MS + KEEPALIVE_TIMEOUT_MS;
 export class MemoryNetwork {
   readonly #options: MemoryNetworkOptions;
   readonly #attachments = new Map<DatacenterId, Attachment>();
-  /** The latest of each pair, by dialer, then acceptor: looked up for every message, so without making a name for the pair. */
+  /**
+   * The latest connection of each pair, by dialer, then acceptor. Nested, to avoid building a key for every message.
+   */
   readonly #connections = new Map<DatacenterId, Map<DatacenterId, Connection>>();
   #standstills: readonly Concerns[] = [];
-  /** Streams that hold something; of connections that were replaced, too. */
+  /** Streams with held messages, including those of replaced connections. */
   readonly #holding = new Set<Stream>();
 
   constructor(options: MemoryNetworkOptions) {
     this.#options = options;
   }
 
-  /** A process of this datacenter starts; one that was there is detached. */
+  /** Starts a process of this datacenter, and detaches the previous one, if any. */
   attach(datacenter: DatacenterId): PeerTransport {
     const attachment: Attachment = { id: datacenter, handler: null };
     this.#attachments.set(datacenter, attachment);
@@ -93,12 +95,12 @@ export class MemoryNetwork {
     };
   }
 
-  /** The process stops: it sends nothing more, and what is on its way to it is lost. */
+  /** Stops the process. It sends nothing more, and messages in flight to it are lost. */
   detach(datacenter: DatacenterId): void {
     this.#attachments.delete(datacenter);
   }
 
-  /** Connections break, and what is in flight on them is lost. */
+  /** Breaks connections, and drops their in-flight messages. */
   disconnect(concerns: Concerns): void {
     for (const dialed of this.#connections.values()) {
       for (const connection of dialed.values()) {
@@ -155,7 +157,7 @@ export class MemoryNetwork {
     }
   }
 
-  /** @returns whether it will arrive, if the connection lives */
+  /** @returns whether the message will arrive, provided that the connection stays up */
   #transmit(
     stream: Stream,
     weight: Pick<Transmission, "flow" | "sizeBytes" | "continues">,

@@ -4,11 +4,11 @@ import type { AtomicWrite, KvEntry, Mutation, Operation, Outcome, QueueStep } fr
 import type { Entry, RaftMessage } from "@kvorum/raft";
 import type { CommitReport, Lineage, StateRow } from "@kvorum/replica";
 
-/** Small fields of a message, or of a part of it, together. */
+/** The combined size of the small fields of a message, or of a part of it. */
 export const FIELDS_BYTES = 24;
 const INSTANT_BYTES = 8;
 const LINEAGE_STEP_BYTES = 6;
-/** Table and two lengths of a row. */
+/** A row's table id and two lengths. */
 const ROW_HEAD_BYTES = 4;
 
 export function nothing(): number {

@@ -63,7 +63,7 @@ function decode(bytes: Uint8Array): ControlMessage {
   return read;
 }
 
-test("control codec: a message is read back as it was written", () => {
+test("control codec: messages round-trip", () => {
   fc.assert(
     fc.property(message, (one) => {
       expect(decode(encode(one))).toEqual(one);
@@ -71,7 +71,7 @@ test("control codec: a message is read back as it was written", () => {
   );
 });
 
-test("control codec: kinds leave those below 20 to the messages of consensus", () => {
+test("control codec: kinds below 20 are reserved for consensus messages", () => {
   fc.assert(
     fc.property(message, (one) => {
       expect(encode(one)[0]).toBeGreaterThanOrEqual(CONTROL_KIND_FIRST);
@@ -79,7 +79,7 @@ test("control codec: kinds leave those below 20 to the messages of consensus", (
   );
 });
 
-test("control codec: a message that was cut is refused", () => {
+test("control codec: a truncated message is rejected", () => {
   fc.assert(
     fc.property(message, fc.nat(), (one, position) => {
       const whole = encode(one);
@@ -90,7 +90,7 @@ test("control codec: a message that was cut is refused", () => {
   );
 });
 
-test("control codec: a lease without an end is refused", () => {
+test("control codec: a lease that never expires is rejected", () => {
   for (const endless of [Number.POSITIVE_INFINITY, Number.NaN, -1]) {
     const request = { kind: "lease_request", epoch: createEpoch(1), requestId: 1, durationMs: endless } as const;
     expect(() => decode(encode(request))).toThrow(expect.objectContaining({ code: "data_corrupt" }));

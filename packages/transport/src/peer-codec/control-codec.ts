@@ -1,5 +1,6 @@
-// Region lease, epoch claims and heartbeats as bytes: u8 kind from 20 up, then the fields in the order written here. They share
-// the raft lane with the messages of consensus, whose kinds are below 20: one byte says which codec reads the rest.
+// Encodes region lease, epoch claim and heartbeat messages: u8 kind (20 and up), then the fields in the order written
+// here. They share the raft lane with consensus messages, whose kinds are below 20, so the first byte selects the
+// codec.
 import { type ByteReader, type ByteWriter, createWallMs, parseDatacenterId, times } from "@kvorum/base";
 import type { Announcement, ControlMessage, PeerHeartbeat } from "@kvorum/replica";
 import {
@@ -28,7 +29,7 @@ const DIGEST = 26;
 /** Since protocol version 2. */
 const HEARTBEAT = 27;
 
-/** What protocol version 1 cannot say has these values. */
+/** Defaults for the fields that protocol version 1 lacks. */
 export const EMPTY_HEARTBEAT: PeerHeartbeat = {
   kind: "heartbeat",
   digest: null,

@@ -1,4 +1,4 @@
-// What the codecs of several lanes share: how a writer of messages looks, and fields such as log positions, lineages, digests and
+// Shared by the codecs of several lanes: the writer type, and fields such as log positions, lineages, digests and
 // entries.
 import {
   type ByteReader,
@@ -19,7 +19,7 @@ import type { PlaceMemory } from "@kvorum/protocol";
 import { decodeEntry, ENTRY_HEADER_BYTES, type Entry } from "@kvorum/raft";
 import type { DigestStatement, Lineage, PeerMessage } from "@kvorum/replica";
 
-/** Writes messages of each kind. The memory is that of the frame which the message goes into. */
+/** A writer for each message kind. The memory belongs to the frame being written. */
 export type Writers<Message extends PeerMessage> = {
   readonly [Kind in Message["kind"]]: (
     writer: ByteWriter,

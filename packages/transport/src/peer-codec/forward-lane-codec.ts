@@ -1,5 +1,5 @@
-// The messages of the forward lane as bytes: u8 kind, varint id, then the fields in the order written here. Operations
-// and outcomes are in the packed form of the session stream.
+// Encodes forward lane messages: u8 kind, varint id, then the fields in the order written here. Operations and outcomes
+// use the packed form of the session stream.
 import { type ByteReader, type ByteWriter, createEpoch, createLogIndex, parseRegion } from "@kvorum/base";
 import { type PlaceMemory, readOperation, readOutcome, writeOperation, writeOutcome } from "@kvorum/protocol";
 import type { ForwardLaneMessage } from "@kvorum/replica";

@@ -293,7 +293,7 @@ for (const lane of ["raft", "ship", "forward"] as const) {
   });
 }
 
-test("peer codec: an entry whose bytes changed on the way is refused by its checksum", () => {
+test("peer codec: an entry corrupted in transit fails its checksum", () => {
   const [message] = fc.sample(
     entry.map((one) => ({ kind: "ship_entries", subscription: 1, entries: [one] }) as const),
     1,

@@ -1,8 +1,8 @@
-// Peer messages <-> the bytes of PeerFrame.packed. Each lane has its own messages and so its own codec, the raft lane two:
-// control messages travel with those of consensus. A frame belongs to one lane. Frame: u8 version (2) · messages until the end.
+// Converts peer messages to and from PeerFrame.packed. Each lane has its own messages and codec; the raft lane has two,
+// for control and consensus messages. A frame belongs to one lane. Frame: u8 version (2) · messages until the end.
 //
-// Sender and receiver of a Raft message are the two ends of the connection, so they do not travel. Entries travel as the
-// frames that the leader encoded once; decoding verifies their checksums.
+// A Raft message's sender and receiver are not encoded, since they are the two ends of the connection. Entries are sent
+// as the frames that the leader encoded once; decoding verifies their checksums.
 import { ByteReader, ByteWriter } from "@kvorum/base";
 import { createPlaceMemory, type PlaceMemory } from "@kvorum/protocol";
 import type { PeerLane, PeerMessage } from "@kvorum/replica";
@@ -14,12 +14,12 @@ import { readShipMessage } from "./ship-lane-codec.ts";
 
 const FRAME_VERSION = 2;
 
-/** Collects the messages of one lane that leave together. */
+/** Batches the messages of one lane into a frame. */
 export class PeerFrameWriter {
   readonly #writer = new ByteWriter();
   #memory: PlaceMemory = createPlaceMemory();
 
-  /** Bytes collected; 0 when no message is. */
+  /** Bytes written so far; 0 if the frame has no messages. */
   get length(): number {
     return this.#writer.length;
   }
@@ -32,15 +32,15 @@ export class PeerFrameWriter {
     rowOf(message).write(this.#writer, message, this.#memory);
   }
 
-  /** The frame; the writer starts afresh. */
+  /** Returns the frame and resets the writer. */
   take(): Uint8Array {
     return this.#writer.take();
   }
 }
 
 /**
- * The messages of a frame that came on `lane`. Byte strings in them are views into `frame`.
- * @throws KvorumError data_corrupt — malformed, of another version, or an entry whose checksum is wrong
+ * Decodes a frame received on `lane`. Byte strings in the messages are views into `frame`.
+ * @throws KvorumError data_corrupt — a malformed frame, another version, or an entry with a wrong checksum
  */
 export function decodePeerFrame(lane: PeerLane, frame: Uint8Array, ends: Ends): readonly PeerMessage[] {
   const reader = new ByteReader(frame, { what: `${lane} frame from ${ends.from}`, code: "data_corrupt" });
@@ -56,7 +56,7 @@ export function decodePeerFrame(lane: PeerLane, frame: Uint8Array, ends: Ends): 
   return messages;
 }
 
-/** What reading a message takes besides its bytes. `kind` is the first of them, not yet read. */
+/** The context for decoding a message. `kind` is its first byte, which is not yet consumed. */
 interface Reading {
   readonly lane: PeerLane;
   readonly kind: number;

@@ -1,4 +1,4 @@
-// What the transport has to know of each kind of peer message: one row for each. Its lane's codec writes and reads it.
+// The transport's properties of each peer message kind, one row per kind. The codec of its lane encodes and decodes it.
 import type { ByteWriter } from "@kvorum/base";
 import type { PlaceMemory } from "@kvorum/protocol";
 import type { PeerLane, PeerMessage } from "@kvorum/replica";
@@ -27,7 +27,7 @@ export interface PeerMessageRow<Message extends PeerMessage = PeerMessage> {
    * request.
    */
   readonly isAnswer: boolean;
-  /** @param memory of the frame that the message goes into */
+  /** @param memory the state of the frame being written */
   write(writer: ByteWriter, message: Message, memory: PlaceMemory): void;
   /** The approximate payload size, without encoding, for the bandwidth of emulated links. */
   contentBytes(message: Message): number;

@@ -1,4 +1,4 @@
-// The messages of the raft lane as bytes: u8 kind, then the fields in the order written here. Raft's own begin with the epoch
+// Encodes raft lane messages: u8 kind, then the fields in the order written here. Raft messages begin with the epoch
 // and the term.
 import type { ByteReader, ByteWriter, DatacenterId, Epoch, Term } from "@kvorum/base";
 import { decodeConfiguration, encodeConfiguration, type RaftMessage, type RaftStatus } from "@kvorum/raft";
@@ -17,7 +17,7 @@ import {
   writeInstants,
 } from "./fields.ts";
 
-/** The two ends of a connection, which every Raft message on it names. */
+/** The two ends of a connection: the sender and receiver of every Raft message on it. */
 export interface Ends {
   readonly from: DatacenterId;
   readonly to: DatacenterId;

@@ -1,5 +1,5 @@
-// The messages of the ship lane as bytes: u8 kind, varint subscription, then the fields in the order written here. Those of
-// snapshot transfer have a codec of their own.
+// Encodes ship lane messages: u8 kind, varint subscription, then the fields in the order written here. Snapshot
+// transfer has its own codec.
 import { type ByteReader, type ByteWriter, parseDatacenterId } from "@kvorum/base";
 import type { ShipLaneMessage } from "@kvorum/replica";
 import {

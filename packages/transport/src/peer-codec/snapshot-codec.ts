@@ -1,5 +1,5 @@
-// The messages of snapshot transfer as bytes, a part of the ship lane: u8 kind (32 and up), varint id of the subscription
-// or of the snapshot, then the fields in the order written here.
+// Encodes the ship lane's snapshot transfer messages: u8 kind (32 and up), varint subscription or snapshot id, then the
+// fields in the order written here.
 import { type ByteReader, type ByteWriter, createWallMs, times } from "@kvorum/base";
 import type { ShipLaneMessage, StateRow } from "@kvorum/replica";
 import { readBoolean, readEpoch, readIndex, readTerm, type Writers, writeBoolean } from "./fields.ts";
@@ -11,7 +11,7 @@ export type SnapshotMessage = Extract<
 type SnapshotOffer = Extract<SnapshotMessage, { readonly kind: "snapshot_offer" }>;
 type SnapshotChunk = Extract<SnapshotMessage, { readonly kind: "snapshot_chunk" }>;
 
-/** The least kind of these messages; those of log shipping lie below. */
+/** The lowest kind of a snapshot message. Log shipping uses the kinds below it. */
 export const SNAPSHOT_KIND_FIRST = 32;
 
 const OFFER = SNAPSHOT_KIND_FIRST;
@@ -72,8 +72,8 @@ export const snapshotWriters: Writers<SnapshotMessage> = {
 };
 
 /**
- * @param kind as read from the message's first byte
- * @throws KvorumError data_corrupt — malformed. A chunk's checksum is the receiver's to verify: it can pull it again
+ * @param kind the message's first byte
+ * @throws KvorumError data_corrupt — malformed. The receiver verifies a chunk's checksum, since it can pull it again
  */
 export function readSnapshotMessage(reader: ByteReader, kind: number): SnapshotMessage {
   const id = reader.varint();

@@ -31,7 +31,7 @@ export function writeNote(writer: ByteWriter, { about, id, traceparent }: TraceN
   writer.string(traceparent);
 }
 
-/** What follows kind and id. */
+/** Reads the fields after the kind and id. */
 export function readNote(reader: ByteReader, about: TraceNote["about"], id: number): NoteMessage {
   return messageOfNote({ about, id, traceparent: reader.string() });
 }

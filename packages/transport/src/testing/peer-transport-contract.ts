@@ -20,13 +20,13 @@ export interface Received {
   readonly message: PeerMessage;
 }
 
-/** What the processes of a datacenter have received. */
+/** Records the messages that a datacenter's processes have received. */
 export class Inbox {
   readonly messages: Received[] = [];
-  /** Lanes on which a part of a message came, one for each. */
+  /** The lane of each message part received. */
   readonly parts: PeerLane[] = [];
 
-  /** For one process. `reply` sees each message after it is noted. */
+  /** The handler for one process. `reply` is called with each message after it is recorded. */
   handler(reply?: (from: DatacenterId, message: PeerMessage) => void): MessageHandler {
     return (from, message) => {
       if (message.kind === "part") {
@@ -39,20 +39,20 @@ export class Inbox {
   }
 }
 
-/** Three datacenters A, B, C, none of which runs at first. */
+/** Three datacenters A, B and C, all initially stopped. */
 export interface PeerWorld extends AsyncDisposable {
-  /** A process starts; `received` of the datacenter grows from here on. `reply` sees each message after it is noted. */
+  /** Starts a process, whose messages are added to `received`. `reply` is called with each after it is recorded. */
   start(id: DatacenterId, reply?: (from: DatacenterId, message: PeerMessage) => void): Promise<PeerTransport>;
-  /** The process is gone at once, as by kill -9. */
+  /** Kills the process immediately, like kill -9. */
   stop(id: DatacenterId): Promise<void>;
   /** Everything that this datacenter's processes received, in order. */
   received(id: DatacenterId): readonly Received[];
-  /** The same of parts of messages. */
+  /** Like `received`, for message parts. */
   parts(id: DatacenterId): readonly PeerLane[];
   /** Cuts, or heals, the directed link. */
   cut(from: DatacenterId, to: DatacenterId): void;
   heal(from: DatacenterId, to: DatacenterId): void;
-  /** Lets a little time pass. */
+  /** Advances time slightly. */
   step(): Promise<void>;
 }
 
@@ -195,7 +195,7 @@ async function until(world: PeerWorld, holds: () => boolean): Promise<void> {
   }
 }
 
-/** Delivery is best effort while connecting, so resend at each step until `holds`. */
+/** Delivery is best effort while connecting, so resend at each step until `holds` returns true. */
 async function sendUntil(world: PeerWorld, send: () => void, holds: () => boolean): Promise<void> {
   while (!holds()) {
     send();

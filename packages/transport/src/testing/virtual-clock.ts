@@ -9,7 +9,7 @@ interface Alarm {
 
 export class VirtualClock {
   #now: InstantMs = createInstantMs(0);
-  /** By instant, then by the order of the calls. */
+  /** Ordered by time, then by call order. */
   readonly #alarms: Alarm[] = [];
 
   now(): InstantMs {
@@ -28,7 +28,7 @@ export class VirtualClock {
     };
   }
 
-  /** Time passes; what falls due is called in order, each at its instant. */
+  /** Advances time, and runs due callbacks in order, each at its scheduled time. */
   advance(durationMs: number): void {
     const end = addMs(this.#now, durationMs);
     for (let alarm = this.#alarms[0]; alarm !== undefined && alarm.at <= end; alarm = this.#alarms[0]) {

@@ -6,7 +6,7 @@ import type { AlarmTimers } from "../emulated-wan/alarm.ts";
 export interface VirtualTimers extends AlarmTimers {
   /** Runs the loop, timers included, until `atMs`. */
   runUntil(atMs: number): void;
-  /** How long the thread slept in naps, all in all. */
+  /** The total time that the thread has slept. */
   readonly nappedMs: number;
   /** Loop iterations so far. */
   readonly turns: number;

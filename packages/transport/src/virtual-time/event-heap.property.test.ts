@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { EventHeap } from "./event-heap.ts";
 
-test("event heap: gives events back by instant, and those of one instant in the order of asking", () => {
+test("event heap: pops events by time, and in scheduling order on a tie", () => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 5 })), (instants) => {
       const heap = new EventHeap();

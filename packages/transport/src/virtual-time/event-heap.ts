@@ -2,7 +2,7 @@
 
 export interface ScheduledEvent {
   readonly atMs: number;
-  /** Breaks ties: of two events at one instant, the one scheduled first runs first. */
+  /** Breaks ties: events with the same time run in scheduling order. */
   readonly sequence: number;
   /** The length of the causal chain that led to this event at about the same instant. */
   readonly generation: number;
@@ -36,7 +36,7 @@ export class EventHeap {
     events[index] = event;
   }
 
-  /** Takes the earliest event out; undefined when there is none. */
+  /** Removes and returns the earliest event; undefined if the heap is empty. */
   pop(): ScheduledEvent | undefined {
     const earliest = this.#events[0];
     const last = this.#events.pop();
@@ -46,7 +46,7 @@ export class EventHeap {
     return earliest;
   }
 
-  /** Puts `event` at the root and lets it sink to its place. */
+  /** Puts `event` at the root and sifts it down. */
   #sink(event: ScheduledEvent): void {
     const events = this.#events;
     let index = 0;

@@ -18,7 +18,7 @@ export class Gate {
     return this.#state === "shut";
   }
 
-  /** Runs `callback` now, or when the process wakes, or never. */
+  /** Runs `callback` now, on resume if the process is paused, or never if it is dead. */
   enter(callback: () => void): void {
     if (this.#state === "open") {
       callback();
@@ -52,7 +52,7 @@ export class Gate {
   }
 }
 
-/** The clock as a process behind the gate has it. */
+/** The clock as seen by a process behind the gate. */
 export function clockBehind(gate: Gate, clock: Clock): Clock {
   return {
     now: () => clock.now(),
@@ -61,7 +61,7 @@ export function clockBehind(gate: Gate, clock: Clock): Clock {
       let isCancelled = false;
       const cancel = clock.callAt(at, () => gate.enter(() => isCancelled || callback()));
       return () => {
-        isCancelled = true; // it may have rung while the process was frozen
+        isCancelled = true; // it may have fired while the process was paused
         cancel();
       };
     },
@@ -69,7 +69,7 @@ export function clockBehind(gate: Gate, clock: Clock): Clock {
   };
 }
 
-/** What is sent leaves at once: nothing runs in a frozen process that could send. */
+/** Sends are not gated, since a paused process runs no code that could send. */
 export function transportBehind(gate: Gate, transport: PeerTransport): PeerTransport {
   return {
     send: (to, message) => transport.send(to, message),

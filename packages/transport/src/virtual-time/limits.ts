@@ -1,4 +1,4 @@
-// Limits and constants of virtual time, each with its unit and reason.
+// Limits and constants of virtual time, each with its unit and rationale.
 
 /**
  * Microtasks between two events. The longest chain from a flush to a replica iteration is 5 (1-3 per async function
@@ -15,5 +15,5 @@ export const MICROTASK_DEPTH_ALWAYS = 2;
  */
 export const STANDSTILL_MS = 1;
 export const GENERATIONS_AT_STANDSTILL_MAX = 1_000;
-/** The wall clock of a virtual world begins here: 2023-11-14T22:13:20Z. */
+/** The initial virtual wall clock: 2023-11-14T22:13:20Z. */
 export const VIRTUAL_WALL_START_AT_MS = 1_700_000_000_000;

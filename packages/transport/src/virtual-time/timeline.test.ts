@@ -14,7 +14,7 @@ test("timeline: time jumps from event to event, and stops at the given end", asy
   expect(seen).toEqual([3, 5, 1_000_000]);
 });
 
-test("timeline: an event for the past runs now, and one that was cancelled never", async () => {
+test("timeline: an event scheduled in the past runs now, and a cancelled one never runs", async () => {
   const timeline = new Timeline();
   const seen: string[] = [];
   timeline.schedule(7, () => {
@@ -55,7 +55,7 @@ test("timeline: stops on request, or when a callback throws", async () => {
   await expect(timeline.runUntil(10)).rejects.toThrow("broken");
 });
 
-test("timeline: a burst is no loop, however much arrives at once and whatever follows from it", async () => {
+test("timeline: a burst is not a livelock, whatever its size and the events that it causes", async () => {
   const timeline = new Timeline();
   const messages = 30 * GENERATIONS_AT_STANDSTILL_MAX;
   let answered = 0;

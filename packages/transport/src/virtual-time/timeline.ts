@@ -14,17 +14,17 @@ export class Timeline {
   #sequence = 0;
   #mustDrain = true;
   #eventsRun = 0;
-  /** Since when less than STANDSTILL_MS has passed. */
+  /** The start of the current STANDSTILL_MS window. */
   #movedAtMs = 0;
-  /** Of the event that ran last. */
+  /** The generation of the last event run. */
   #generation = 0;
 
-  /** Ms since the world began, with a fraction. */
+  /** Fractional ms since the start of the simulation. */
   get nowMs(): number {
     return this.#nowMs;
   }
 
-  /** Callbacks that have run: the work that a run was. */
+  /** The number of callbacks run, a measure of a run's work. */
   get eventsRun(): number {
     return this.#eventsRun;
   }
@@ -43,7 +43,7 @@ export class Timeline {
     return this.schedule(this.#nowMs + durationMs, callback);
   }
 
-  /** The running event settled a promise, or called something that did: its reactions run before the next event. */
+  /** Signals that the running event settled a promise, directly or not, so its reactions run before the next event. */
   promiseSettled(): void {
     this.#mustDrain = true;
   }

@@ -4,7 +4,7 @@ import type { CancelTimer, Clock } from "@kvorum/replica";
 import { VIRTUAL_WALL_START_AT_MS } from "./limits.ts";
 import { Timeline } from "./timeline.ts";
 
-/** Callbacks due at the same instant run in the order in which they were asked for. */
+/** Callbacks due at the same instant run in scheduling order. */
 export class VirtualClock implements Clock {
   readonly timeline = new Timeline();
   readonly #settles: "always" | "when_told";
@@ -34,7 +34,7 @@ export class VirtualClock implements Clock {
   }
 
   /**
-   * Runs callbacks in order until `done` says so, and lets promises settle between them.
+   * Runs callbacks in order until `done` returns true, and lets promises settle between them.
    * @throws KvorumError invariant_broken — `withinMs` of virtual time passed first
    */
   async runUntil(done: () => boolean, options: { readonly withinMs: number; readonly what: string }): Promise<void> {
@@ -44,7 +44,7 @@ export class VirtualClock implements Clock {
     assert(isDone, `${options.what}: not within ${options.withinMs} ms of virtual time (now ${nowMs} ms)`);
   }
 
-  /** Lets `durationMs` of virtual time pass. */
+  /** Advances virtual time by `durationMs`. */
   async advance(durationMs: number): Promise<void> {
     this.timeline.promiseSettled();
     await this.timeline.runUntil(this.timeline.nowMs + durationMs);
