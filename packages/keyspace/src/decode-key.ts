@@ -1,4 +1,4 @@
-// From bytes back to a key; key-format.ts shows the layout.
+// Decodes keys from bytes; see key-format.ts for the layout.
 
 import { bytesToHex, copyBytes, KvorumError } from "@kvorum/base";
 import { readFloat64 } from "./float64.ts";
@@ -13,7 +13,7 @@ import {
   TAG,
 } from "./key-format.ts";
 
-/** Longer texts are decoded faster as a whole. */
+/** Longer strings are faster to decode in one call. */
 const ASCII_LENGTH_MAX = 24;
 const NOT_ASCII = 0x80;
 
@@ -22,7 +22,7 @@ const TAGS: ReadonlySet<number> = new Set(Object.values(TAG));
 const utf8Decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /**
- * Decodes a key. Tolerates what other clients write: a NaN with a payload, a bigint with leading zeros.
+ * Decodes a key. Accepts non-canonical encodings from other clients: a NaN with a payload, a bigint with leading zeros.
  * @throws KvorumError invalid_argument — an unknown tag, a truncated part, or invalid UTF-8
  */
 export function decodeKey(bytes: Uint8Array): Key {
@@ -150,7 +150,7 @@ function takeByte(cursor: Cursor): number {
   return byte;
 }
 
-/** A copy of the next bytes. */
+/** Consumes the next `length` bytes and returns a copy. */
 function takeBytes(cursor: Cursor, length: number): Uint8Array {
   const end = cursor.offset + length;
   if (end > cursor.bytes.length) {

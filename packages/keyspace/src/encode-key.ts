@@ -1,4 +1,4 @@
-// From a key to its bytes; key-format.ts shows the layout.
+// Encodes keys to bytes; see key-format.ts for the layout.
 
 import { compareBytes, concatBytes, hexToBytes, isUint8Array, KvorumError } from "@kvorum/base";
 import { writeFloat64 } from "./float64.ts";
@@ -20,15 +20,15 @@ const SHORT_TEXT_CHARACTERS = 48;
 const utf8Encoder = new TextEncoder();
 
 /**
- * The bytes of a key. All NaNs are one key; -0 and 0 are two. A lone surrogate becomes U+FFFD, as in Deno.
- * @throws KvorumError invalid_argument — a part of another type, or a bigint of more than 255 bytes
+ * Encodes a key. All NaNs encode to the same key; -0 and 0 are distinct. A lone surrogate becomes U+FFFD, as in Deno.
+ * @throws KvorumError invalid_argument — a part of an unsupported type, or a bigint of more than 255 bytes
  */
 export function encodeKey(key: Key): Uint8Array {
   return concatBytes(key.map(encodePart));
 }
 
 /**
- * Negative, zero or positive as `a` sorts before, with or after `b`.
+ * Returns a negative number if `a` sorts before `b`, zero if they are equal, and a positive number otherwise.
  * @throws KvorumError invalid_argument — a key that cannot be encoded
  */
 export function compareKeys(a: Key, b: Key): number {

@@ -11,7 +11,7 @@ import { compareKeys, encodeKey } from "./encode-key.ts";
 import type { Key, KeyPart } from "./key-format.ts";
 import { prefixRange } from "./key-range.ts";
 
-// @deno/kv does not export packKey; a path into the package does.
+// @deno/kv does not export packKey, so it is loaded by its path inside the package.
 const require = createRequire(import.meta.url);
 const { packKey }: { packKey: (key: Key) => Uint8Array } = require(
   join(dirname(require.resolve("@deno/kv")), "kv_key.js"),
@@ -28,7 +28,7 @@ const text = fc.oneof(
 );
 const cornerNumbers = fc.constantFrom(0, -0, 1, -1, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY, Number.NaN);
 const number = fc.oneof(cornerNumbers, fc.double(), fc.integer());
-/** Powers of 256 and their neighbours: where the number of bytes changes. */
+/** Powers of 256 and their neighbours, where the encoded length changes. */
 const cornerBigints = fc
   .tuple(fc.integer({ min: 0, max: 20 }), fc.constantFrom(-1n, 0n, 1n), fc.boolean())
   .map(([size, offset, negative]) => (256n ** BigInt(size) + offset) * (negative ? -1n : 1n));
@@ -46,7 +46,7 @@ test("decodeKey: round-trips every encoded key", () => {
   );
 });
 
-test("encodeKey: the order of encodings is the order of keys", () => {
+test("encodeKey: preserves key order", () => {
   fc.assert(
     fc.property(key, key, (a, b) => {
       const expected = orderOfKeys(a, b);
@@ -69,7 +69,7 @@ test("encodeKey: two keys that differ in one part sort by that part", () => {
   );
 });
 
-test("encodeKey: equals fdb-tuple, numbers taken as doubles", () => {
+test("encodeKey: matches fdb-tuple, with numbers encoded as doubles", () => {
   fc.assert(
     fc.property(key, (parts) => {
       expect(bytesToHex(encodeKey(parts))).toBe(bytesToHex(pack(parts.map(partOfFdbTuple))));
@@ -78,7 +78,7 @@ test("encodeKey: equals fdb-tuple, numbers taken as doubles", () => {
   );
 });
 
-test("encodeKey: equals packKey of @deno/kv, but for its -0 and NaN", () => {
+test("encodeKey: matches packKey of @deno/kv, except for -0 and NaN", () => {
   fc.assert(
     fc.property(
       key.filter((parts) => !parts.some((part) => Object.is(part, -0) || Number.isNaN(part))),
@@ -90,7 +90,7 @@ test("encodeKey: equals packKey of @deno/kv, but for its -0 and NaN", () => {
   );
 });
 
-test("prefixRange: holds a key if and only if it extends the prefix", () => {
+test("prefixRange: contains a key if and only if the key extends the prefix", () => {
   fc.assert(
     fc.property(key, key, fc.boolean(), (prefix, other, extend) => {
       const candidate = extend ? [...prefix, ...other] : other;
@@ -104,7 +104,7 @@ test("prefixRange: holds a key if and only if it extends the prefix", () => {
   );
 });
 
-/** The order of keys as Deno documents it, written without the encoding: -1, 0 or 1. */
+/** Compares keys in Deno's documented order, independently of the encoding. Returns -1, 0 or 1. */
 function orderOfKeys(a: Key, b: Key): number {
   for (const [i, part] of a.entries()) {
     const other = b[i];

@@ -1,4 +1,4 @@
-// Keys, byte by byte, against the published layout.
+// Checks encoded keys byte by byte against the published layout.
 import { bytesToHex, hexToBytes, KvorumError } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { decodeKey } from "./decode-key.ts";
@@ -36,7 +36,7 @@ const EXAMPLES: readonly (readonly [name: string, key: Key, hex: string])[] = [
   ["a tuple", ["user", 1n, true], "02 75736572 00 15 01 27"],
 ];
 
-test.each(EXAMPLES)("encodeKey: %s has Deno's bytes, and they decode to it", (_name, example, hex) => {
+test.each(EXAMPLES)("encodeKey: %s encodes to the same bytes as in Deno, and round-trips", (_name, example, hex) => {
   const encoded = encodeKey(example);
   expect(bytesToHex(encoded)).toBe(hex.replaceAll(" ", ""));
   // A lone surrogate is the only part that does not round-trip: it becomes U+FFFD.
@@ -44,7 +44,7 @@ test.each(EXAMPLES)("encodeKey: %s has Deno's bytes, and they decode to it", (_n
   expect(decodeKey(encoded)).toStrictEqual(expected);
 });
 
-test("encodeKey: a bigint of 255 bytes is the longest", () => {
+test("encodeKey: a bigint is limited to 255 bytes", () => {
   const longest = 256n ** 255n - 1n;
   expect(decodeKey(encodeKey([longest, -longest]))).toEqual([longest, -longest]);
   expect(() => encodeKey([longest + 1n])).toThrow(/at most 255 bytes of magnitude, found 256/);
@@ -56,7 +56,7 @@ test("encodeKey: every NaN is the same key", () => {
   expect(encodeKey([negativeNan])).toEqual(encodeKey([Number.NaN]));
 });
 
-test("encodeKey: bytes of a Buffer or of a part of a buffer are the same key", () => {
+test("encodeKey: a Buffer or a subarray encodes to the same key as its bytes", () => {
   const whole = Uint8Array.of(9, 1, 2, 9);
   expect(encodeKey([Buffer.from([1, 2])])).toEqual(encodeKey([whole.subarray(1, 3)]));
 });
@@ -94,7 +94,7 @@ test("decodeKey: accepts non-canonical encodings from other clients", () => {
   expect(decodeKey(hexToBytes("210007ffffffffffff"))).toEqual([Number.NaN]);
 });
 
-test("decodeKey: shares no bytes with what it read", () => {
+test("decodeKey: the result shares no memory with the input", () => {
   const encoded = encodeKey([Uint8Array.of(1, 2)]);
   const decoded = decodeKey(encoded);
   encoded.fill(0xee);

@@ -8,7 +8,7 @@
 //   number          21 · IEEE 754 big-endian, all bits flipped when negative, else the sign bit
 //   false, true     26, 27
 export type KeyPart = Uint8Array | string | number | bigint | boolean;
-/** A key: parts in order of significance. The empty key names nothing that can be written. */
+/** A key: parts in order of significance. The empty key cannot be written. */
 export type Key = readonly KeyPart[];
 
 /** First byte of a part. */
@@ -23,16 +23,21 @@ export const TAG = {
   true: 0x27,
 } as const;
 
-/** Bytes of a bigint whose length is in its tag; longer ones have a tag of their own and a length byte. */
+/**
+ * The longest bigint whose length is encoded in its tag, in bytes. Longer ones have their own tag and a length byte.
+ */
 export const BIGINT_SHORT_BYTES_MAX = 8;
 export const NUMBER_BYTES = 8;
 export const SIGN_BIT = 0x80;
-/** Follows a zero byte that belongs to a part; a zero without it ends the part. */
+/** Escapes a zero byte inside a part; an unescaped zero terminates the part. */
 export const ESCAPE = 0xff;
-/** No part of a key starts with this byte, so it sorts after every key, and behind a prefix after every key that extends it. */
+/**
+ * No key part starts with this byte, so it sorts after every key. Appended to a prefix, it sorts after every key that
+ * extends the prefix.
+ */
 export const AFTER_EVERY_PART = 0xff;
 
-/** Flips every bit from `from` on, in place: what makes larger magnitudes of negative numbers sort first. */
+/** Flips every bit from offset `from` on, in place, so that negative numbers of larger magnitude sort first. */
 export function complement(bytes: Uint8Array, from: number): void {
   for (let i = from; i < bytes.length; i++) {
     bytes[i] = (bytes[i] as number) ^ 0xff;

@@ -4,7 +4,7 @@ import { KEY_PREFIX_OTHER, keyPrefixOf } from "./key-prefix.ts";
 import { prefixRange } from "./key-range.ts";
 import { KEY_PREFIX_TEXT_LENGTH_MAX } from "./limits.ts";
 
-test("keyPrefixOf: the first part, as JSON writes it", () => {
+test("keyPrefixOf: formats the first part as JSON", () => {
   expect(keyPrefixOf(encodeKey(["cart", "alice", 7]))).toBe('"cart"');
   expect(keyPrefixOf(encodeKey([7, "cart"]))).toBe("7");
   expect(keyPrefixOf(encodeKey([7n]))).toBe("7n");

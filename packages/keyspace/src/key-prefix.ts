@@ -9,8 +9,8 @@ import { KEY_PREFIX_TEXT_LENGTH_MAX } from "./limits.ts";
 export const KEY_PREFIX_OTHER = "(other)";
 
 /**
- * The first part of a key, or of the start of a range, as it would be written in JSON: `"cart"`, `7`, `7n`, `true`, `0x00ff`.
- * Long ones are cut. Never throws.
+ * Formats the first part of a key or range start as JSON-like text: `"cart"`, `7`, `7n`, `true`, `0x00ff`. Truncates
+ * long parts. Never throws.
  */
 export function keyPrefixOf(bytes: Uint8Array): string {
   const [first] = decodeLeadingParts(bytes, 1);

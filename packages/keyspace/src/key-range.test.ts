@@ -1,18 +1,18 @@
 import { expect, test } from "vitest";
 import { isSingleKeyRange, prefixRange, singleKeyRange } from "./key-range.ts";
 
-test("prefixRange: starts after the prefix itself and ends after everything below it", () => {
+test("prefixRange: excludes the prefix itself and includes every key under it", () => {
   expect(prefixRange(Uint8Array.of(2, 97, 0))).toEqual({
     start: Uint8Array.of(2, 97, 0, 0x00),
     end: Uint8Array.of(2, 97, 0, 0xff),
   });
 });
 
-test("prefixRange: of the empty prefix covers every key", () => {
+test("prefixRange: the empty prefix covers every key", () => {
   expect(prefixRange(new Uint8Array(0))).toEqual({ start: Uint8Array.of(0), end: Uint8Array.of(0xff) });
 });
 
-test("singleKeyRange: is recognised as one", () => {
+test("singleKeyRange: is detected as a single-key range", () => {
   expect(isSingleKeyRange(singleKeyRange(Uint8Array.of(2, 97, 0)))).toBe(true);
   expect(isSingleKeyRange(singleKeyRange(new Uint8Array(0)))).toBe(true);
 });

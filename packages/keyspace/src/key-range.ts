@@ -24,7 +24,7 @@ export function isSingleKeyRange({ start, end }: KeyRange): boolean {
   if (end.length !== start.length + 1 || end[start.length] !== 0) {
     return false;
   }
-  // Compared in place: every point read comes through here, and a view of `end` would cost more than the comparison.
+  // Compare in place: this runs for every point read, and a view of `end` would cost more than the comparison.
   for (let i = 0; i < start.length; i++) {
     if (start[i] !== end[i]) {
       return false;

@@ -1,4 +1,4 @@
-// Deno.KvU64: a 64-bit unsigned integer as a value of its own kind, which sum, min and max work on.
+// Deno.KvU64: the 64-bit unsigned integer value type that sum, min and max operate on.
 const U64_MAX = 0xffff_ffff_ffff_ffffn;
 
 /**
@@ -8,8 +8,8 @@ class KvU64 {
   readonly value: bigint;
 
   /**
-   * @throws TypeError — not a bigint (Deno's text)
-   * @throws RangeError — negative, or above 2^64 - 1 (Deno's texts)
+   * @throws TypeError — not a bigint (Deno's message)
+   * @throws RangeError — negative, or above 2^64 - 1 (Deno's messages)
    */
   constructor(value: bigint) {
     if (typeof value !== "bigint") {

@@ -1,4 +1,4 @@
-// Against V8 itself, both ways.
+// Tests encoding and decoding against V8 itself.
 import { deserialize, serialize } from "node:v8";
 import { bytesToHex } from "@kvorum/base";
 import fc from "fast-check";
@@ -40,14 +40,14 @@ test.each([
   expect(findV8Number(Uint8Array.from(data))).toBe(value);
 });
 
-test("findV8Number: leaves a Buffer as it was, whose slices share its memory", () => {
+test("findV8Number: does not modify a Buffer, whose slices share its memory", () => {
   const data = serialize(2n ** 70n + 1n);
   const before = bytesToHex(data);
   findV8Number(data);
   expect(bytesToHex(data)).toBe(before);
 });
 
-test("encodeV8Number: V8 reads what was written, and a bigint has the very bytes of V8", () => {
+test("encodeV8Number: V8 decodes the result, and a bigint matches V8's bytes exactly", () => {
   fc.assert(
     fc.property(fc.oneof(number, bigint), (value) => {
       const data = encodeV8Number(value);
@@ -59,7 +59,7 @@ test("encodeV8Number: V8 reads what was written, and a bigint has the very bytes
   );
 });
 
-test("encodeV8Number: a number is a double, also a small integer", () => {
+test("encodeV8Number: every number is a double, even a small integer", () => {
   expect(bytesToHex(encodeV8Number(1))).toBe("ff0f4e000000000000f03f");
 });
 

@@ -10,7 +10,7 @@
 import { assert, bytesToHex, concatBytes, hexToBytes } from "@kvorum/base";
 
 const HEADER_TAG = 0xff;
-/** What is written: every reader of 16 reads 15. */
+/** The format that is written: every reader of format 16 also reads 15. */
 const FORMAT = 15;
 const FORMAT_OLDEST = 14;
 const FORMAT_NEWEST = 16;
@@ -23,10 +23,10 @@ const TAG_BIGINT = 0x5a;
 const DOUBLE_BYTES = 8;
 /** A digit of a bigint has 64 bits. */
 const DIGIT_HEX_LENGTH = 16;
-/** 5 * 7 bits hold any 32. */
+/** Five groups of 7 bits fit any 32-bit value. */
 const VARINT_BYTES_MAX = 5;
 
-/** The number or bigint that V8 serialized to `data`; undefined for a value of another type, or for no value at all. */
+/** Decodes the number or bigint that V8 serialized to `data`. Returns undefined for another type or invalid data. */
 export function findV8Number(data: Uint8Array): number | bigint | undefined {
   const format = data[1] ?? 0;
   if (data[0] !== HEADER_TAG || format < FORMAT_OLDEST || format > FORMAT_NEWEST) {
@@ -58,7 +58,7 @@ export function encodeV8Number(value: number | bigint): Uint8Array {
 function encodeDouble(value: number): Uint8Array {
   const data = new Uint8Array(HEADER_BYTES + 1 + DOUBLE_BYTES);
   data.set([HEADER_TAG, FORMAT, TAG_DOUBLE]);
-  // One bit pattern for every NaN: engines keep different ones.
+  // Canonicalize NaN: its bit pattern differs between engines.
   viewOf(data).setFloat64(HEADER_BYTES + 1, Number.isNaN(value) ? Number.NaN : value, true);
   return data;
 }
@@ -84,12 +84,12 @@ function findBigint(body: Uint8Array): bigint | undefined {
   return (varint.value & 1) === 1 ? -value : value;
 }
 
-/** By way of hex digits, which takes a time that grows with the length alone. */
+/** Converts via hex digits, which takes linear time. */
 function magnitudeOf(littleEndian: Uint8Array): bigint {
   return BigInt(`0x0${bytesToHex(new Uint8Array(littleEndian).reverse())}`);
 }
 
-/** An unsigned varint at the front, and how many bytes it takes; like V8 it forgets what is above 32 bits. */
+/** Decodes a leading unsigned varint and returns it with its length in bytes. Like V8, it discards bits above 32. */
 function findVarint(bytes: Uint8Array): { readonly value: number; readonly length: number } | undefined {
   let value = 0;
   for (const [i, byte] of bytes.entries()) {

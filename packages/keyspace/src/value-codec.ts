@@ -1,15 +1,15 @@
-// How a JavaScript value becomes the bytes of a record, as Deno KV stores it: a top-level Uint8Array as it is, a KvU64 as
-// eight little-endian bytes, anything else by V8's structured clone. The store itself never looks inside.
+// Encodes JavaScript values as Deno KV stores them: a top-level Uint8Array verbatim, a KvU64 as eight little-endian
+// bytes, and anything else by V8's structured clone. Values are opaque to the store.
 //
-// The serializer needs the runtime's help, so it comes in as a port.
+// The serializer depends on the runtime, so it is injected as a port.
 import { isUint8Array, KvorumError, sharedCopy } from "@kvorum/base";
 import { isKvU64, KvU64 } from "./kv-u64.ts";
 import { U64_VALUE_BYTES, VALUE_BYTES_MAX } from "./limits.ts";
 
-/** How a value's bytes are to be read: KV Connect's VE_V8, VE_LE64 and VE_BYTES. */
+/** The encoding of a value's bytes: KV Connect's VE_V8, VE_LE64 and VE_BYTES. */
 export type ValueEncoding = "v8" | "le64" | "bytes";
 
-/** A value as it is stored and shipped. The bytes must not change any more. */
+/** A value as it is stored and shipped. The bytes must not be modified. */
 export interface EncodedValue {
   readonly encoding: ValueEncoding;
   readonly data: Uint8Array;
@@ -17,21 +17,23 @@ export interface EncodedValue {
 
 /** V8's structured clone. */
 export interface ValueSerializer {
-  /** @throws DataCloneError — a function, a symbol or another thing that cannot be cloned */
+  /** @throws DataCloneError — a function, a symbol or another uncloneable value */
   serialize(value: unknown): Uint8Array;
   deserialize(bytes: Uint8Array): unknown;
 }
 
 const V8_HEADER_TAG = 0xff;
-/** V8 14.9 (Deno 2.8 and later) writes 16; below 4 GB the stream is otherwise that of 15 (denoland/deno#35118). */
+/**
+ * V8 14.9 (Deno 2.8 and later) writes format 16, which is otherwise identical to 15 below 4 GB (denoland/deno#35118).
+ */
 const V8_FORMAT_NEWEST = 16;
-/** The newest that the V8 of Node 24 reads. */
+/** The newest format that Node 24's V8 reads. */
 const V8_FORMAT_READABLE = 15;
 
 /**
- * The bytes to store for `value`; the caller's own bytes are copied.
- * @throws KvorumError invalid_argument — more than 65,536 bytes (Deno's text)
- * @throws DataCloneError of the serializer, as it is — the value cannot be cloned
+ * Encodes `value` for storage. Copies the caller's bytes.
+ * @throws KvorumError invalid_argument — more than 65,536 bytes (Deno's message)
+ * @throws DataCloneError from the serializer, unchanged — the value cannot be cloned
  */
 export function encodeValue(value: unknown, serializer: ValueSerializer): EncodedValue {
   const encoded = encodeAnySize(value, serializer);
@@ -42,8 +44,8 @@ export function encodeValue(value: unknown, serializer: ValueSerializer): Encode
 }
 
 /**
- * The value that was encoded; shares no bytes with `encoded`, which it leaves as it was.
- * @throws KvorumError invalid_argument — bytes that the encoding does not allow
+ * Decodes a value. The result shares no memory with `encoded`, which is not modified.
+ * @throws KvorumError invalid_argument — the bytes are invalid for the encoding
  */
 export function decodeValue(encoded: EncodedValue, serializer: ValueSerializer): unknown {
   switch (encoded.encoding) {

@@ -1,9 +1,9 @@
-// How deep a value may be nested. What is written is checked by its bytes.
+// The nesting limit of values. Writes are checked in their serialized form.
 import { KvorumError } from "@kvorum/base";
 import { VALUE_DEPTH_MAX } from "./limits.ts";
 import { openV8, skipLeaf, walkV8 } from "./walk-v8.ts";
 
-/** The shortest that opens and closes a level: a Set in a Set. */
+/** The fewest bytes that open and close a nesting level: a Set in a Set. */
 const LEVEL_BYTES_MIN = 3;
 
 /** Whether `data` is nested deeper than VALUE_DEPTH_MAX. False for malformed V8 data, which fails when decoded. */
@@ -28,8 +28,8 @@ export function tooDeep(cause?: unknown): KvorumError {
 }
 
 /**
- * The result of `convert`, which calls itself for every level of a value that may have any number of them.
- * @throws KvorumError invalid_argument — so many that the stack did not suffice
+ * Runs `convert`, which recurses over a value of unbounded depth, and returns its result.
+ * @throws KvorumError invalid_argument — the stack overflowed
  */
 export function convertNested<T>(convert: () => T): T {
   try {

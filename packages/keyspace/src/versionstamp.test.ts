@@ -29,7 +29,7 @@ test("createVersionstamp: two bytes of epoch, six of index, two of position", ()
   expect(versionstampToHex(versionstamp)).toBe("0102030405060708090a");
 });
 
-test("versionstamp: parts, bytes and hex lead back to each other", () => {
+test("versionstamp: parts, bytes and hex round-trip", () => {
   fc.assert(
     fc.property(parts, (original) => {
       const versionstamp = createVersionstamp(original);
@@ -59,12 +59,12 @@ test("createVersionstamp: a position beyond two bytes is a bug", () => {
 });
 
 test.each(["", "00", "0102030405060708090", "0102030405060708090a0b", "0102030405060708090g"])(
-  "parseVersionstampHex: refuses %j",
+  "parseVersionstampHex: rejects %j",
   (text) => {
     expect(() => parseVersionstampHex(text)).toThrow(/^invalid versionstamp/);
   },
 );
 
-test("versionstampFromBytes: refuses any length but ten", () => {
+test("versionstampFromBytes: rejects any length but ten", () => {
   expect(() => versionstampFromBytes(new Uint8Array(9))).toThrow("a versionstamp has 10 bytes, found 9");
 });

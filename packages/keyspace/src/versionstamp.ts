@@ -1,7 +1,7 @@
 // The versionstamp of a commit: ten bytes, u16 epoch · u48 log index · u16 position in the entry, big-endian.
 //
-// Byte order is commit order: within an entry by position, along the log by index, across a forced region failover by
-// epoch, so that no commit of a lost branch shares a versionstamp with one of the new.
+// Byte order is commit order: by position within an entry, by index along the log, and by epoch across a forced region
+// failover. So a commit of a lost branch never shares a versionstamp with a commit of the new epoch.
 import {
   type Brand,
   broken,
@@ -21,7 +21,7 @@ export type Versionstamp = Brand<Uint8Array, "Versionstamp">;
 export interface VersionstampParts {
   readonly epoch: Epoch;
   readonly index: LogIndex;
-  /** The command's place in its entry, 0..65535. */
+  /** The command's position in its entry, 0..65535. */
   readonly position: number;
 }
 
@@ -51,7 +51,7 @@ export function createVersionstamp(parts: VersionstampParts): Versionstamp {
 }
 
 export function partsOfVersionstamp(versionstamp: Versionstamp): VersionstampParts {
-  // By hand: a DataView would move the ten bytes out of the heap first.
+  // Decoded manually: a DataView would first move the ten bytes off-heap.
   const uint16 = (offset: number): number => (versionstamp[offset] ?? 0) * 0x100 + (versionstamp[offset + 1] ?? 0);
   return {
     epoch: createEpoch(uint16(0)),
@@ -61,7 +61,7 @@ export function partsOfVersionstamp(versionstamp: Versionstamp): VersionstampPar
 }
 
 /**
- * The same bytes with the type of a versionstamp; not copied, so they must not change any more.
+ * Casts bytes to a versionstamp without copying; the caller must not modify them afterwards.
  * @throws KvorumError invalid_argument — not ten bytes
  */
 export function versionstampFromBytes(bytes: Uint8Array): Versionstamp {
@@ -72,8 +72,8 @@ export function versionstampFromBytes(bytes: Uint8Array): Versionstamp {
 }
 
 /**
- * Reads the form that the API shows: 20 hex digits.
- * @throws KvorumError invalid_argument — anything else; Deno says "invalid versionstamp"
+ * Parses the API's format: 20 hex digits.
+ * @throws KvorumError invalid_argument — any other input; Deno's message is "invalid versionstamp"
  */
 export function parseVersionstampHex(text: string): Versionstamp {
   if (!HEX_PATTERN.test(text)) {
@@ -86,12 +86,14 @@ export function parseVersionstampHex(text: string): Versionstamp {
   return bytes as Versionstamp;
 }
 
-/** 20 lower-case hex digits, as Deno's API shows a versionstamp. Their order as text is commit order too. */
+/** Formats a versionstamp as in Deno's API: 20 lower-case hex digits. These strings also sort in commit order. */
 export function versionstampToHex(versionstamp: Versionstamp): string {
   return bytesToHex(versionstamp);
 }
 
-/** Negative, zero or positive as `a` was committed before, with or after `b`. */
+/**
+ * Returns a negative number if `a` was committed before `b`, zero if they are equal, and a positive number otherwise.
+ */
 export function compareVersionstamps(a: Versionstamp, b: Versionstamp): number {
   return compareBytes(a, b);
 }
@@ -101,7 +103,7 @@ function quote(text: string): string {
   return JSON.stringify(text.length > 40 ? `${text.slice(0, 40)}…` : text);
 }
 
-/** Whether two places hold the same version of a key; null: the key is absent. */
+/** Whether two versions of a key are equal; null means that the key is absent. */
 export function isSameVersion(one: Versionstamp | null, other: Versionstamp | null): boolean {
   return one === null || other === null ? one === other : compareVersionstamps(one, other) === 0;
 }

@@ -8,7 +8,7 @@ import { versionstampedKey } from "./versionstamped-key.ts";
 
 const DIGITS = "0001000000000000002a";
 
-test("versionstampedKey: a string part of twenty digits after the key", () => {
+test("versionstampedKey: appends a string part of twenty digits to the key", () => {
   const key = encodeKey(["log", 7n]);
   const suffixed = versionstampedKey(key, parseVersionstampHex(DIGITS));
   expect(suffixed.length).toBe(key.length + KEY_VERSIONSTAMP_SUFFIX_BYTES);

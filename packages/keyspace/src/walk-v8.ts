@@ -1,17 +1,17 @@
-// The structure of a value in V8's structured clone, without the stack that V8 itself takes for every level of it: values may be
-// nested deeper than V8 reads them.
+// Walks the structure of a V8 structured clone iteratively. V8 itself recurses for every level, and values may be
+// nested deeper than it can read.
 //
 //   ff 0e .. ff 10            header: format 14, 15 (Node), 16 (Deno from 2.8 on)
 //   o (key value)* { n        object
-//   A n value*n (key value)* $ n n      array; - stands for a hole
-//   a n (key value)* @ n n    array with many holes
+//   A n value*n (key value)* $ n n      array; - is a hole
+//   a n (key value)* @ n n    sparse array
 //   ; (key value)* : n        Map
 //   ' value* , n              Set
-//   r part* .                 error: E R F S T U say its class; m text, s text and c value are its message, stack and cause
-//   ^ n                       the object that was begun as the n-th, from 0 on
+//   r part* .                 error: E R F S T U give its class; m text, s text and c value: message, stack and cause
+//   ^ n                       reference to the n-th object opened, 0-based
 //   \ ...                     host object: Deno and Node each have their own form
 //
-// Anything else is a leaf: a tag, and what it needs. n are varints; 00 before a tag is padding.
+// Anything else is a leaf: a tag and its data. Each n is a varint; 00 before a tag is padding.
 import { ByteReader } from "@kvorum/base";
 
 const HEADER_TAG = 0xff;
@@ -25,7 +25,7 @@ export type V8ErrorPart = "E" | "R" | "F" | "S" | "T" | "U" | "m" | "s" | "c";
 
 /** A typed array or DataView. */
 export interface V8View {
-  /** V8's number for its class. */
+  /** V8's tag for the view's class. */
   readonly classTag: number;
   readonly byteOffset: number;
   readonly byteLength: number;
@@ -34,12 +34,12 @@ export interface V8View {
 
 /** Receives the parts of a value in order. */
 export interface V8Visitor {
-  /** @param length of an array, 0 of anything else */
+  /** @param length the array length; 0 for other containers */
   open?(container: V8Container, length: number): void;
   close?(): void;
   /** Must read the rest of the leaf. References, holes and host objects count as leaves. */
   leaf(tag: string): void;
-  /** A class, or what the next value is to the error. */
+  /** Reports an error's class, or which of its fields the next value is. */
   errorPart?(part: V8ErrorPart): void;
 }
 
@@ -60,7 +60,7 @@ export function walkV8(reader: ByteReader, visitor: V8Visitor): number {
   const outerClosingTags: string[] = [];
   let closingTag = "";
   let depth = 0;
-  /** A part of an error has been named, and its value comes next. */
+  /** The tag of an error field has been read, and its value is next. */
   let isPartNamed = false;
   do {
     const tag = readV8Tag(reader);
@@ -158,7 +158,7 @@ export function skipLeaf(tag: string, reader: ByteReader): void {
       return;
     case "~": {
       const length = reader.varint();
-      reader.varint(); // what it may grow to
+      reader.varint(); // maximum length
       reader.skip(length);
       findV8View(reader);
       return;
@@ -176,7 +176,7 @@ function skipText(reader: ByteReader): void {
   reader.skip(reader.varint());
 }
 
-/** The view that a buffer was written for follows it at once. */
+/** A view is serialized immediately after its buffer. */
 export function findV8View(reader: ByteReader): V8View | null {
   if (reader.peek() !== VIEW_TAG) {
     return null;

@@ -1,4 +1,4 @@
-// Bounds of the state machine; the limits of the data model itself are those of keyspace.
+// Limits of the state machine; those of the data model are in the keyspace package.
 import { assert } from "@kvorum/base";
 import {
   CHECKS_MAX,
@@ -10,41 +10,41 @@ import {
   VALUE_BYTES_MAX,
 } from "@kvorum/keyspace";
 
-/** Commands of one entry: each has a position of two bytes in its versionstamp. */
+/** Commands per entry: each has a two-byte position in its versionstamp. */
 export const COMMANDS_PER_ENTRY_MAX = POSITION_MAX + 1;
 
 /** Largest sequence of a commit id: six bytes, 90 years at 100,000 a second. */
 export const SEQUENCE_MAX = 2 ** 48 - 1;
 /**
- * Sequences from the oldest unfinished commit of a client to its newest. It bounds what is remembered per client (about
- * 20 KB on disk) and is four times the 256 commits that a busy client has in flight.
+ * Maximum distance in sequences from a client's oldest unfinished commit to its newest. It bounds the dedup state per
+ * client (about 20 KB on disk) and is four times the 256 commits that a busy client has in flight.
  */
 export const COMMIT_WINDOW_MAX = 1_024;
-/** Clients whose results are remembered, the most recently used ones. A retry of a forgotten client is applied again. */
+/** Clients in the dedup table, which keeps the most recently used. A retry from an evicted client is applied again. */
 export const DEDUP_CLIENTS_MAX = 10_000;
 
 /** The largest staleness bound, in ms: an hour. Beyond that, use an eventual read. */
 export const STALENESS_MS_MAX = 3_600_000;
 
-/** Databases of a cluster, the default one included: all of their names and sizes fit one answer. */
+/** Databases per cluster, including the default one: all their names and sizes fit in one response. */
 export const DATABASES_MAX = 10_000;
-/** Characters of a database's name. */
+/** Length of a database name, in characters. */
 export const DATABASE_NAME_LENGTH_MAX = 64;
 /** Names that need no escaping in the path of a URL. The default database's name is empty. */
 export const DATABASE_NAME_PATTERN = /^[A-Za-z0-9._:-]{1,64}$/;
-/** A database whose name begins like this goes when it has not been used for EPHEMERAL_IDLE_MS. */
+/** A database with this name prefix is dropped after it has been idle for EPHEMERAL_IDLE_MS. */
 export const EPHEMERAL_DATABASE_PREFIX = ":memory:";
 /** Five minutes, in ms. A client keeps its ephemeral database alive by writing more often; an empty write is enough. */
 export const EPHEMERAL_IDLE_MS = 300_000;
 
-/** Rows that one sweep changes, about: one command of the log must not hold up the others for long. */
+/** Approximate number of rows that one sweep changes, so that it does not block other commands for long. */
 export const SWEEP_ROWS_MAX = 1_000;
 
 /** How long a message's lease lasts without a keep-alive, in ms (Deno). */
 export const QUEUE_LEASE_MS = 5_000;
-/** Messages of one take: as many as a listener of Deno works on at a time. */
+/** Messages per take: as many as a Deno listener handles concurrently. */
 export const QUEUE_TAKE_MESSAGES_MAX = 100;
-/** Payload bytes of one take, at least one message apart from that: its answer is one frame. */
+/** Payload bytes per take, since the response is one frame. The first message is exempt. */
 export const QUEUE_TAKE_BYTES_MAX = 1 << 20;
 /** Deliveries in one keep or finish. */
 export const QUEUE_DELIVERIES_MAX = 1_000;
@@ -58,13 +58,13 @@ export const QUEUE_SCAN_BATCH_ROWS = 1_000;
 /** Timers that a metrics scrape reads to count leases: those of 100 fully busy listeners. */
 export const QUEUE_COUNT_TIMERS_MAX = 10_000;
 
-/** Characters of a call site and of a client's name in an audit: a path and a line, a word. */
+/** Length limits of an audit's call site (a path and a line) and client name (a word), in characters. */
 export const AUDIT_CALL_SITE_LENGTH_MAX = 256;
 export const AUDIT_CLIENT_NAME_LENGTH_MAX = 64;
-/** Ranges of acknowledged commits that a client names with a read: gaps are commits in flight or of unknown outcome. */
+/** Ranges of acknowledged commits that a client sends with a read. Gaps are commits in flight or of unknown outcome. */
 export const AUDIT_SEQUENCE_RANGES_MAX = 32;
 
-/** Widest counts and lengths that the command codec's fields hold. */
+/** Largest counts and lengths that fit the command codec's fields. */
 export const UINT8_MAX = 0xff;
 export const UINT16_MAX = 0xffff;
 export const UINT32_MAX = 0xffff_ffff;

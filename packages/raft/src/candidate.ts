@@ -31,8 +31,8 @@ export function handleTimeoutNow(state: RaftState, leader: DatacenterId): void {
 }
 
 /**
- * Stops campaigning for good and notifies the leader. A leader continues until it has transferred leadership. So does a
- * voter that is being elected: the node that stepped down for it is waiting for a leader.
+ * Stops campaigning permanently and notifies the leader. A leader continues until it has transferred leadership. So
+ * does a voter that is being elected: the node that stepped down for it is waiting for a leader.
  */
 export function leave(state: RaftState): void {
   state.isLeaving = true;
@@ -73,7 +73,10 @@ function countVote(state: RaftState, role: CandidateRole, voter: DatacenterId, g
   }
 }
 
-/** Votes are asked for only once the term, the own vote and the whole log are durable: a crash must not shrink what was asked for. */
+/**
+ * Votes are requested only once the term, the self-vote and the whole log are durable, so that a crash cannot lose what
+ * the request advertised.
+ */
 function campaignInNextTerm(state: RaftState, { isTransfer }: { readonly isTransfer: boolean }): void {
   state.persistence.adoptTerm(createTerm(state.term + 1));
   state.persistence.castVote(state.id);

@@ -1,4 +1,4 @@
-// A configuration as the payload of its entry: u8 version (1) · voters · outgoing · learners, each a count and names.
+// Encoding of a configuration entry's payload: u8 version (1) · voters · outgoing · learners, each a count and names.
 import { ByteReader, ByteWriter, type DatacenterId, KvorumError, parseDatacenterId } from "@kvorum/base";
 import { type Configuration, findConfigurationProblem } from "./configuration.ts";
 
@@ -15,7 +15,7 @@ export function encodeConfiguration(configuration: Configuration): Uint8Array {
   return writer.take();
 }
 
-/** @throws KvorumError data_corrupt — malformed, of a version that this build does not know, or not a possible configuration */
+/** @throws KvorumError data_corrupt — malformed, an unknown version, or an invalid configuration */
 export function decodeConfiguration(bytes: Uint8Array): Configuration {
   const reader = new ByteReader(bytes, { what: "configuration", code: "data_corrupt" });
   const version = reader.uint8();

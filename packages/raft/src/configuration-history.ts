@@ -1,5 +1,5 @@
-// The configurations that this replica's log holds and that may still matter: the newest is in force, and if its entry is
-// overwritten, the one before it is again (Raft §6).
+// The configurations in this replica's log that may still matter. The newest is in effect; if its entry is overwritten,
+// the previous one takes effect again (Raft §6).
 import { assert, createLogIndex, type LogIndex, mustExist } from "@kvorum/base";
 import type { Configuration } from "./configuration.ts";
 import { decodeConfiguration } from "./configuration-codec.ts";
@@ -8,7 +8,7 @@ import { APPEND_BYTES_MAX } from "./limits.ts";
 import type { RaftLog } from "./raft-log.ts";
 
 export interface ConfigurationAt {
-  /** The entry that brought it; at a start, and after a snapshot, the index at which it was known to be in force. */
+  /** The index of its entry. At startup and after a snapshot, an index at which it was known to be in effect. */
   readonly index: LogIndex;
   readonly configuration: Configuration;
 }
@@ -31,7 +31,7 @@ export class ConfigurationHistory {
     return this.#known.slice(Math.max(0, newestCommitted)).map((each) => each.configuration);
   }
 
-  /** Takes note of entries that were appended, over a suffix that they may have overwritten. */
+  /** Records appended entries, which may have overwritten a suffix of the log. */
   append(entries: readonly Entry[], commitIndex: LogIndex): void {
     const first = entries[0];
     if (first === undefined) {
@@ -60,7 +60,7 @@ export class ConfigurationHistory {
   }
 }
 
-/** Reads what the log holds after the configuration `first`. */
+/** Loads the configurations that follow `first` in the log. */
 export function loadConfigurations(log: RaftLog, first: ConfigurationAt): ConfigurationHistory {
   const history = new ConfigurationHistory(first);
   for (let index = createLogIndex(first.index + 1); index <= log.lastIndex; ) {

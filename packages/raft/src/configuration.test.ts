@@ -20,7 +20,7 @@ function namesOf(text: string): readonly DatacenterId[] {
   return text.split("").map(parseDatacenterId);
 }
 
-test("createConfiguration: refuses no voters, too many, and one datacenter twice", () => {
+test("createConfiguration: rejects zero voters, too many voters, and a duplicate datacenter", () => {
   const rest = { outgoing: [], learners: [] };
   const many = Array.from({ length: 10 }, (_, i) => parseDatacenterId(`dc-${i}`));
   expect(() => createConfiguration({ ...rest, voters: [] })).toThrow(/needs a voter/);
@@ -31,7 +31,7 @@ test("createConfiguration: refuses no voters, too many, and one datacenter twice
   );
 });
 
-test("configurationTowards: is joint when the voters change, and at once final when only the learners do", () => {
+test("configurationTowards: is joint when the voters change, and final when only the learners do", () => {
   const current = { voters: namesOf("abc"), outgoing: [], learners: namesOf("d") };
   const joint = configurationTowards(current, { voters: namesOf("cde"), learners: namesOf("ab") });
   expect(joint).toEqual({ voters: namesOf("cde"), outgoing: namesOf("abc"), learners: namesOf("ab") });
@@ -61,7 +61,7 @@ propertyTest.prop([possible, fc.nat(), fc.nat(255)])(
   },
 );
 
-test("configuration codec: a later version is refused", () => {
+test("configuration codec: a later version is rejected", () => {
   const bytes = encodeConfiguration({ voters: namesOf("a"), outgoing: [], learners: [] });
   bytes[0] = 2;
   expect(() => decodeConfiguration(bytes)).toThrow(expect.objectContaining({ code: "data_corrupt" }));

@@ -7,8 +7,8 @@ import { assert, type DatacenterId } from "@kvorum/base";
 import { VOTERS_MAX } from "./limits.ts";
 
 /**
- * Immutable. Invariants: voters, outgoing and learners are distinct datacenters each; none of `voters` is a learner. One that
- * is both outgoing and a learner votes until the change is done.
+ * Immutable. Invariants: voters, outgoing and learners each have no duplicates; none of `voters` is a learner. A node
+ * that is both outgoing and a learner votes until the change is complete.
  */
 export interface Configuration {
   /** The voters; in a joint configuration, the incoming voters. */
@@ -19,10 +19,10 @@ export interface Configuration {
   readonly learners: readonly DatacenterId[];
 }
 
-/** What a change asks for. */
+/** The target of a membership change. */
 export type Membership = Pick<Configuration, "voters" | "learners">;
 
-/** @throws KvorumError invariant_broken — no voters, too many, one named twice, or one that is a learner as well */
+/** @throws KvorumError invariant_broken — no voters, too many, a duplicate, or a voter that is also a learner */
 export function createConfiguration(configuration: Configuration): Configuration {
   const problem = findConfigurationProblem(configuration);
   assert(problem === undefined, `a configuration ${problem}`);
@@ -50,12 +50,12 @@ export function isJoint(configuration: Configuration): boolean {
   return configuration.outgoing.length > 0;
 }
 
-/** The sets of voters of which each must agree by itself: two in a joint configuration. */
+/** The voter sets that each need their own majority: two in a joint configuration. */
 export function halvesOf({ voters, outgoing }: Configuration): readonly (readonly DatacenterId[])[] {
   return outgoing.length === 0 ? [voters] : [voters, outgoing];
 }
 
-/** Whether it has a vote now, in either half. */
+/** Whether `id` is a voter in either half. */
 export function isVoter(configuration: Configuration, id: DatacenterId): boolean {
   return configuration.voters.includes(id) || configuration.outgoing.includes(id);
 }
@@ -72,7 +72,7 @@ export function configurationTowards(current: Configuration, next: Membership): 
   return createConfiguration({ ...next, outgoing: isSame ? [] : current.voters });
 }
 
-/** What a joint configuration leads to. */
+/** The configuration that follows a joint one. */
 export function finalConfiguration({ voters, learners }: Configuration): Configuration {
   return { voters, outgoing: [], learners };
 }

@@ -12,7 +12,7 @@ export class EntryTail {
     this.#firstIndex = firstIndex;
   }
 
-  /** Index of the first entry held; the next index to come while none is. */
+  /** Index of the first entry; the next index to be appended if the tail is empty. */
   get firstIndex(): LogIndex {
     return this.#firstIndex;
   }
@@ -30,7 +30,7 @@ export class EntryTail {
     return this.#entries[index - this.#firstIndex];
   }
 
-  /** Bytes of those of from..to that are held. */
+  /** Total bytes of the entries from..to that are in the tail. */
   bytesOf(from: LogIndex, to: LogIndex): number {
     let bytes = 0;
     for (let index = Math.max(from, this.#firstIndex); index <= to; index++) {
@@ -45,7 +45,7 @@ export class EntryTail {
     this.#bytes += entry.frame.length;
   }
 
-  /** Forgets `index` and everything after it; below the first entry the tail starts over at `index`, empty. */
+  /** Removes the entries from `index` on. If `index` precedes the first entry, the tail restarts empty at `index`. */
   truncateFrom(index: LogIndex): void {
     const kept = Math.max(0, index - this.#firstIndex);
     this.#bytes -= this.bytesOf(index, this.lastIndex);
@@ -54,8 +54,8 @@ export class EntryTail {
   }
 
   /**
-   * Once more than `bytesMax` are held, drops the oldest entries up to `upTo` until a quarter of that is free: the move
-   * of the array is paid once per quarter, not per entry.
+   * When the size exceeds `bytesMax`, evicts the oldest entries up to `upTo` until a quarter of it is free. This
+   * amortizes the cost of shifting the array.
    */
   evict(upTo: LogIndex, bytesMax: number): void {
     if (this.#bytes <= bytesMax) {
@@ -75,7 +75,7 @@ export class EntryTail {
     this.#bytes = bytes;
   }
 
-  /** Entries from..to inclusive, at least one, then as many as stay within `bytesMax`. Both ends must be held. */
+  /** Entries from..to inclusive: at least one, then as many as fit in `bytesMax`. Both ends must be in the tail. */
   slice(from: LogIndex, to: LogIndex, bytesMax: number): readonly Entry[] {
     assert(from >= this.#firstIndex, `index ${from} lies before the tail's first, ${this.#firstIndex}`);
     assert(to <= this.lastIndex, `index ${to} lies after the tail's last, ${this.lastIndex}`);

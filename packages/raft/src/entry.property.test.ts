@@ -14,12 +14,12 @@ const entries: fc.Arbitrary<Entry> = fc
   })
   .map(createEntry);
 
-test.prop([entries])("entry frame: decodes to what was encoded", (entry) => {
+test.prop([entries])("entry frame: round-trips", (entry) => {
   expect(decodeEntry(entry.frame)).toEqual(entry);
 });
 
 test.prop([entries, fc.nat(), fc.integer({ min: 1, max: 255 })])(
-  "entry frame: one altered byte is found",
+  "entry frame: one altered byte is detected",
   (entry, at, flip) => {
     const frame = entry.frame.slice();
     const position = at % frame.length;
@@ -28,6 +28,6 @@ test.prop([entries, fc.nat(), fc.integer({ min: 1, max: 255 })])(
   },
 );
 
-test.prop([entries, fc.nat()])("entry frame: a torn end is found", (entry, cut) => {
+test.prop([entries, fc.nat()])("entry frame: a torn end is detected", (entry, cut) => {
   expect(() => decodeEntry(entry.frame.subarray(0, cut % entry.frame.length))).toThrow(/checksum|at least/);
 });

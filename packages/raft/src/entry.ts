@@ -30,7 +30,7 @@ export interface Entry {
   readonly kind: EntryKind;
   /** The leader's wall clock when it appended the entry. Invariant: never decreases along the log. */
   readonly leaderTimeMs: WallMs;
-  /** Of `commands` opaque to raft; the state machine's codec gives it meaning. */
+  /** For `commands`, opaque to Raft; the state machine's codec interprets it. */
   readonly payload: Uint8Array;
   /** The encoded entry, checksum included. */
   readonly frame: Uint8Array;
@@ -58,8 +58,8 @@ export function createEntry(fields: Omit<Entry, "frame">): Entry {
 }
 
 /**
- * Reads a frame. The entry keeps views into `frame`: the caller must own those bytes for as long as the entry lives.
- * @throws KvorumError data_corrupt — too short, checksum wrong, or a version or kind that this build does not know
+ * Decodes a frame. The entry keeps views into `frame`, so the caller must own those bytes for the entry's lifetime.
+ * @throws KvorumError data_corrupt — too short, a checksum mismatch, or an unknown version or kind
  */
 export function decodeEntry(frame: Uint8Array): Entry {
   if (frame.length < ENTRY_HEADER_BYTES) {

@@ -1,8 +1,8 @@
-// The leader's view of one follower: what it has, what to send next, and how much is in flight.
+// The leader's view of one follower: how far its log matches, what to send next, and how much is in flight.
 //
-// `probe`: the logs are not known to match; one append is in flight at a time, until it or a heartbeat is answered.
+// `probe`: the logs are not known to match; one append is in flight at a time, until it or a heartbeat gets a response.
 // `replicate`: they match up to `matchIndex`; appends are pipelined, within a window in bytes.
-// `snapshot`: its next entry was compacted; it was told to fetch a snapshot, and nothing is sent until it has one.
+// `snapshot`: its next entry was compacted; it was sent a snapshot notice, and nothing is sent until it has a snapshot.
 import { assert, createInstantMs, createLogIndex, type InstantMs, type LogIndex } from "@kvorum/base";
 import { INFLIGHT_APPENDS_MAX, INFLIGHT_BYTES_MAX } from "./limits.ts";
 import type { Progress } from "./status.ts";
@@ -29,11 +29,12 @@ export class FollowerProgress {
   /** The earliest time for the next commit-index-only message. */
   noticeAtMs: InstantMs = createInstantMs(Number.NEGATIVE_INFINITY);
   /**
-   * Its acknowledgements count from its answer to this heartbeat round on, and nothing is sent before; 0: they count. It has lost its disk
-   * or was removed, and earlier acknowledgements may still be in flight.
+   * The follower's acknowledgements count only once it has responded to this heartbeat round, and nothing is sent until
+   * then; 0 if they count. Set when it lost its disk or was removed, since earlier acknowledgements may still be in
+   * flight.
    */
   #countsFromRound: number;
-  /** When any message of this term arrived from it. */
+  /** When the follower's last message of this term arrived. */
   heardAtMs: InstantMs;
   /** Whether it last reported that it is shutting down. */
   isLeaving = false;
@@ -57,19 +58,19 @@ export class FollowerProgress {
     return this.#nextIndex;
   }
 
-  /** Whether what it acknowledges is on the disk that it has now. */
+  /** Whether the follower's acknowledgements refer to its current disk. */
   get isCounted(): boolean {
     return this.#countsFromRound === 0;
   }
 
-  /** It has answered a heartbeat of this round. */
+  /** Records the follower's response to a heartbeat of this round. */
   echoed(round: number): void {
     if (round >= this.#countsFromRound) {
       this.#countsFromRound = 0;
     }
   }
 
-  /** Bytes of entries that may be sent now; 0 when it must wait for an answer. */
+  /** Bytes of entries that may be sent now; 0 while waiting for a response. */
   get windowBytes(): number {
     if (!this.isCounted) {
       return 0;
@@ -91,7 +92,7 @@ export class FollowerProgress {
     this.#toldCommitIndex = createLogIndex(Math.max(this.#toldCommitIndex, Math.min(commitIndex, lastIndex)));
   }
 
-  /** An append up to `lastIndex` is in flight. `stallAtMs`: when to ask, should no answer come. */
+  /** Records an in-flight append up to `lastIndex`. `stallAtMs`: when to probe if no response arrives. */
   sent(lastIndex: LogIndex, bytes: number, stallAtMs: InstantMs): void {
     if (this.#state === "probe") {
       this.#isProbeOut = true;
@@ -125,8 +126,8 @@ export class FollowerProgress {
   }
 
   /**
-   * The follower has no entry that matches the one at `rejectedIndex`; the logs may agree at `agreementIndex`. An answer
-   * to an append that was overtaken by another answer changes nothing.
+   * The follower has no entry that matches the one at `rejectedIndex`; the logs may agree at `agreementIndex`. A stale
+   * rejection, superseded by another response, is ignored.
    */
   rejected(rejectedIndex: LogIndex, agreementIndex: LogIndex): void {
     const isStale = this.#state === "probe" ? rejectedIndex !== this.#nextIndex - 1 : rejectedIndex <= this.#matchIndex;
@@ -155,8 +156,8 @@ export class FollowerProgress {
   }
 
   /**
-   * Whether an append or a notice has waited too long for its answer, at a follower that does answer heartbeats. A probe is then
-   * free to be sent again. True at most once per `nextStallAtMs`.
+   * Whether an append or a notice has timed out at a follower that still responds to heartbeats. A probe may then be
+   * resent. True at most once per `nextStallAtMs`.
    */
   takeStall(now: InstantMs, nextStallAtMs: InstantMs): boolean {
     if (!this.#isWaiting() || now < this.#stallAtMs) {
@@ -167,7 +168,7 @@ export class FollowerProgress {
     return true;
   }
 
-  /** @param activeSinceMs the follower counts as active if heard from after this instant */
+  /** @param activeSinceMs the follower counts as active if a message from it arrived after this instant */
   snapshot(activeSinceMs: InstantMs): Progress {
     return {
       state: this.#state,

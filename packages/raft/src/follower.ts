@@ -70,7 +70,7 @@ export function handleHeartbeat(state: RaftState, message: Heartbeat): void {
   }
 }
 
-/** Tells the leader not to transfer leadership to this voter, if it is shutting down. */
+/** If this voter is shutting down, notifies the leader so that it does not transfer leadership here. */
 export function tellIfLeaving(state: RaftState, leader: DatacenterId): void {
   if (state.isLeaving) {
     answerHeartbeat(state, leader, 0);
@@ -82,7 +82,10 @@ export function refuseStaleLeader(state: RaftState, leader: DatacenterId): void 
   answerHeartbeat(state, leader, 0);
 }
 
-/** How many entries at the front are in the log already: only a conflict may cost entries, a late append must not. */
+/**
+ * Counts the leading entries that are already in the log. Only a conflict may truncate the log; a delayed append must
+ * not.
+ */
 function countPresent(state: RaftState, entries: readonly Entry[]): number {
   const missing = entries.findIndex((entry) => state.log.termAt(entry.index) !== entry.term);
   return missing === -1 ? entries.length : missing;

@@ -1,9 +1,10 @@
-// Heartbeat rounds: every broadcast has a number, which followers echo. A round that a majority has echoed proves that this
-// leader still led when it was sent, and so serves the reads that were asked for before (ReadIndex, thesis §6.4).
+// Heartbeat rounds: every broadcast has a number, which followers echo. A round that a majority has echoed proves that
+// this node was still the leader when it was sent, and so confirms the reads requested before it (ReadIndex, thesis
+// §6.4).
 //
-// Rounds and read sequences rise over the life of the process and are never used twice, in whatever term. Reads
-// that arrive together share a round; one that has been broadcast takes in no later read: an echo may already be in flight,
-// from before the read was asked for.
+// Rounds and read sequences increase over the life of the process and are never reused, even across terms. Reads that
+// arrive together share a round. No read joins a round that has been broadcast: an echo that predates the read may
+// already be in flight.
 import { assert, createInstantMs, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
 import type { Configuration } from "./configuration.ts";
 import { READ_ROUNDS_IN_FLIGHT_MAX, ROUNDS_UNCONFIRMED_MAX } from "./limits.ts";
@@ -32,22 +33,22 @@ export class HeartbeatRounds {
   #confirmedAtMs = NEVER;
   readonly #echoes = new Map<DatacenterId, number>();
 
-  /** The round broadcast last: what every heartbeat carries. */
+  /** The latest broadcast round, which every heartbeat carries. */
   get round(): number {
     return this.#round;
   }
 
-  /** When the newest round that a majority has echoed was sent; NaN before there is one. */
+  /** When the newest round that a majority has echoed was sent; NaN until the first. */
   get confirmedAtMs(): InstantMs {
     return this.#confirmedAtMs;
   }
 
-  /** Whether reads wait for a round, and one more may wait for its echoes. */
+  /** Whether reads are waiting for a round, and the limit on rounds in flight allows another. */
   get isReadWaiting(): boolean {
     return this.#isGathering && this.#waiting.length < READ_ROUNDS_IN_FLIGHT_MAX;
   }
 
-  /** Takes a read in, for the next round. @returns its sequence */
+  /** Adds a read to the next round. @returns its sequence */
   gather(): number {
     if (!this.#isGathering) {
       this.#isGathering = true;
@@ -56,14 +57,17 @@ export class HeartbeatRounds {
     return this.#readSequence;
   }
 
-  /** The sequence of a read that needs no round. Not while reads are being gathered. */
+  /** Allocates the sequence of a read that needs no round. Must not be called while reads are being gathered. */
   nextReadSequence(): number {
     assert(!this.#isGathering, "a read that needs no round cannot overtake those that wait");
     this.#readSequence++;
     return this.#readSequence;
   }
 
-  /** The next round is about to be broadcast. @param readIndex where its reads are served; null while none can be */
+  /**
+   * Starts the next round, just before it is broadcast. @param readIndex the index at which its reads are served; null
+   * while no read can be served
+   */
   start(now: InstantMs, readIndex: LogIndex | null): void {
     this.#round++;
     this.#sent.push({ round: this.#round, sentAtMs: now });
@@ -76,13 +80,15 @@ export class HeartbeatRounds {
     }
   }
 
-  /** A voter still followed this leader when it echoed `round`, so also when that was sent. */
+  /**
+   * Records an echo. The voter still followed this leader when it echoed `round`, and so also when the round was sent.
+   */
   echo(from: DatacenterId, round: number): void {
     assert(round <= this.#round, `${from} echoed round ${round}, broadcast were ${this.#round}`);
     this.#echoes.set(from, Math.max(this.#echoes.get(from) ?? 0, round));
   }
 
-  /** Reads of the rounds that a majority has confirmed, this leader counted; each is handed out once. */
+  /** Returns the reads of the rounds that a majority, including this leader, has confirmed. Each is returned once. */
   takeConfirmed(configuration: Configuration, self: DatacenterId): readonly ConfirmedRead[] {
     const confirmed = majorityValue(configuration, (voter) =>
       voter === self ? this.#round : (this.#echoes.get(voter) ?? 0),
@@ -92,7 +98,7 @@ export class HeartbeatRounds {
     return this.#waiting.splice(0, countUpTo(this.#waiting, confirmed)).map(({ read }) => read);
   }
 
-  /** Leadership is lost. @returns the sequences of reads that will never be confirmed */
+  /** Called when leadership is lost. @returns the sequences of reads that will never be confirmed */
   abandon(): readonly number[] {
     const sequences = this.#waiting.map(({ read }) => read.readSequence);
     if (this.#isGathering) {

@@ -1,11 +1,11 @@
-// What a leader adds to its own log.
+// Appends to the leader's own log.
 import { createLogIndex, type WallMs } from "@kvorum/base";
 import { createEntry, ENTRY_HEADER_BYTES, type Entry, type EntryKind } from "./entry.ts";
 import { UNCOMMITTED_BYTES_MAX } from "./limits.ts";
 import type { LeaderRole } from "./role.ts";
 import type { RaftState } from "./state.ts";
 
-/** Whether one more payload of this size would exceed what a leader holds uncommitted. A lone payload always fits. */
+/** Whether another payload of this size would exceed the limit on uncommitted bytes. A lone payload always fits. */
 export function isOverloaded(state: RaftState, payloadBytes: number): boolean {
   const { uncommittedBytes } = state.log;
   return uncommittedBytes > 0 && uncommittedBytes + ENTRY_HEADER_BYTES + payloadBytes > UNCOMMITTED_BYTES_MAX;

@@ -1,4 +1,5 @@
-// How a leader makes sure that it still leads, for reads (thesis §6.4): a round of heartbeats, or a lease from earlier rounds.
+// How a leader confirms its leadership for reads (thesis §6.4): by a heartbeat round, or by a lease from earlier
+// rounds.
 import type { ConfirmedRead } from "./ready.ts";
 import { broadcastHeartbeat } from "./replication.ts";
 import type { LeaderRole } from "./role.ts";
@@ -20,14 +21,14 @@ export function isReadRoundDue(state: RaftState, role: LeaderRole): boolean {
   return state.rounds.isReadWaiting && isCommitIndexKnown(state, role);
 }
 
-/** Broadcasts a round of heartbeats; reads that wait go along. */
+/** Broadcasts a heartbeat round, which covers the waiting reads. */
 export function startRound(state: RaftState, role: LeaderRole): void {
   state.rounds.start(state.now, isCommitIndexKnown(state, role) ? state.log.commitIndex : null);
   broadcastHeartbeat(state, role);
   confirmReads(state);
 }
 
-/** Hands out the reads of rounds that a majority has echoed. */
+/** Emits the reads of the rounds that a majority has echoed. */
 export function confirmReads(state: RaftState): void {
   for (const read of state.rounds.takeConfirmed(state.configuration, state.id)) {
     state.outbox.confirm(read);
@@ -40,8 +41,9 @@ export function isCommitIndexKnown(state: RaftState, role: LeaderRole): boolean 
 }
 
 /**
- * Whether no other leader can have been elected yet (thesis §6.4.1): a majority heard this one at `confirmedAtMs` or later, and
- * gives no vote for an election timeout, as their clocks go. Options.ts states what is assumed.
+ * Whether no other leader can have been elected yet (thesis §6.4.1): a majority received this leader's heartbeat at
+ * `confirmedAtMs` or later, and grants no vote for an election timeout by their own clocks. See options.ts for the
+ * assumptions.
  */
 function hasLease(state: RaftState, role: LeaderRole): boolean {
   const { readConfirmation, rounds, timing, now } = state;

@@ -16,7 +16,9 @@ import type { RaftState } from "./state.ts";
 
 const EMPTY_PAYLOAD = new Uint8Array(0);
 
-/** A majority has voted for this candidate. The no-op commits what earlier terms left behind (Raft §5.4.2, §8). */
+/**
+ * Called when a majority has voted for this candidate. The no-op commits entries of earlier terms (Raft §5.4.2, §8).
+ */
 export function becomeLeader(state: RaftState): void {
   const nextIndex = createLogIndex(state.log.lastIndex + 1);
   const role: LeaderRole = {
@@ -90,10 +92,10 @@ export function handleLeaderResponse(state: RaftState, message: AppendResponse |
 }
 
 /**
- * Handles a recovery request. Discards the follower's acknowledgements, including any that arrive before it answers the
- * next heartbeat round, which only its current incarnation can do.
- * @returns whether it cannot have lost anything: it became a voter in this term, and has neither acknowledged nor asked
- * before
+ * Handles a recovery request. Discards the follower's acknowledgements, including any that arrive before it responds to
+ * the next heartbeat round, which only its current incarnation can do.
+ * @returns whether it cannot have lost anything: it became a voter in this term, and has sent neither an
+ * acknowledgement nor a recovery request before
  */
 export function forgetAcknowledged(state: RaftState, role: LeaderRole, follower: DatacenterId): boolean {
   const progress = role.progress.get(follower);
@@ -150,8 +152,8 @@ function handleHeartbeatResponse(
 }
 
 /**
- * Commits what a majority holds durably, this voter's own disk counted like any other: directly only entries of its own
- * term, and with them all before (Raft §5.4.2).
+ * Commits the entries that are durable on a majority, counting this voter's disk like any other. Only entries of the
+ * current term commit directly; earlier ones commit with them (Raft §5.4.2).
  */
 export function advanceCommit(state: RaftState, role: LeaderRole): void {
   const index = majorityValue(state.configuration, (voter) => durableIndexOf(state, role, voter));
@@ -174,7 +176,8 @@ function checkQuorum(state: RaftState, role: LeaderRole): boolean {
   const { electionTimeoutMs } = state.timing;
   const heardAtMs = majorityValue(state.configuration, (voter) => role.progress.get(voter)?.heardAtMs ?? state.now);
   const nextCheckAtMs = addMs(heardAtMs, electionTimeoutMs);
-  // Compared as it is stored: a sum and a difference may round apart, and the next check would be due at once, for ever.
+  // Compare the value that is stored: a sum and a difference may round differently, and the next check would always be
+  // due.
   if (nextCheckAtMs <= state.now) {
     return false;
   }

@@ -6,7 +6,7 @@ import type { Transfer } from "./raft.ts";
 import type { LeaderRole } from "./role.ts";
 import type { RaftState } from "./state.ts";
 
-/** Begins a transfer; one to this leader itself is done already. */
+/** Begins a transfer. A transfer to this leader itself completes immediately. */
 export function beginTransfer(state: RaftState, role: LeaderRole, to: DatacenterId): Transfer {
   const { configuration, index } = state.configurationAt;
   if (!configuration.voters.includes(to)) {
@@ -49,7 +49,8 @@ export function giveUpTransferIfLate(state: RaftState, role: LeaderRole): void {
 }
 
 /**
- * From here on `to` may be elected even by voters that hear this leader, so the lease is void for the rest of the term.
+ * From here on, `to` may be elected even by voters in contact with this leader, so the lease is void for the rest of
+ * the term.
  */
 export function inviteTakeover(state: RaftState, role: LeaderRole, to: DatacenterId): void {
   role.isTakeoverInvited = true;

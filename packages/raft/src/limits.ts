@@ -4,14 +4,14 @@ import { assert } from "@kvorum/base";
 const MIB = 1024 * 1024;
 
 /**
- * Entries of one append. Large enough that its fixed cost vanishes, below gRPC's 4 MiB message; a heartbeat behind it
- * waits 30 ms on the 275 Mb/s of an ocean crossing, less than an election timeout.
+ * Bytes per append. Large enough to amortize its fixed cost, and below gRPC's 4 MiB message limit. A heartbeat queued
+ * behind it waits 30 ms on a 275 Mb/s transoceanic link, less than an election timeout.
  */
 export const APPEND_BYTES_MAX = 1 * MIB;
 
 /**
- * Entries sent to one follower and not yet acknowledged: bandwidth x round trip, with a flush in the round trip.
- * 10 Gb/s x 2.4 ms between zones is 3 MB; 275 Mb/s x 106 ms across an ocean is 3.6 MB: both with a factor of two to spare.
+ * Bytes sent to one follower and not yet acknowledged: bandwidth x round-trip time, including a flush.
+ * 10 Gb/s x 2.4 ms between zones is 3 MB; 275 Mb/s x 106 ms across an ocean is 3.6 MB. The limit is twice that.
  */
 export const INFLIGHT_BYTES_MAX = 8 * MIB;
 
@@ -40,8 +40,8 @@ export const TAIL_BYTES_MAX = 16 * MIB;
 export const READ_ROUNDS_IN_FLIGHT_MAX = 64;
 
 /**
- * Rounds whose send times are kept until a majority has echoed them. Heartbeats alone need an election timeout's worth, ten or
- * twenty; past the bound the oldest is forgotten, and a later one confirms as well.
+ * Rounds whose send times are kept until a majority has echoed them. Heartbeats alone need an election timeout's worth,
+ * ten or twenty. Beyond the limit the oldest is dropped, since a later round also confirms it.
  */
 export const ROUNDS_UNCONFIRMED_MAX = 256;
 
@@ -54,10 +54,10 @@ export const COMMIT_NOTICE_INTERVAL_MS = 5;
 /** Heartbeats of an idle leader per election timeout: two in a row may be lost without causing an election. */
 export const IDLE_HEARTBEATS_PER_ELECTION_TIMEOUT = 4;
 
-/** A follower that answers heartbeats but acknowledges nothing for this many heartbeat intervals is probed. */
+/** A follower that responds to heartbeats but acknowledges nothing for this many heartbeat intervals is probed. */
 export const STALL_HEARTBEATS = 2;
 
-/** Voters of one configuration. Each adds a message to every commit; beyond nine the majority only gets slower. */
+/** Voters per configuration. Each adds a message to every commit; beyond nine the majority only gets slower. */
 export const VOTERS_MAX = 9;
 
 assert(READ_ROUNDS_IN_FLIGHT_MAX < ROUNDS_UNCONFIRMED_MAX, "a round with reads should find its send time");

@@ -1,4 +1,4 @@
-// The messages of Raft between voters. Plain data: the transport encodes them, the simulator passes them on as they are.
+// Raft messages between voters. Plain data: the transport encodes them, and the simulator passes them on unchanged.
 import type { DatacenterId, LogIndex, Term } from "@kvorum/base";
 import type { Configuration } from "./configuration.ts";
 import type { Entry } from "./entry.ts";
@@ -7,15 +7,15 @@ import type { RaftStatus } from "./status.ts";
 interface Addressed {
   readonly from: DatacenterId;
   readonly to: DatacenterId;
-  /** The sender's term; for a pre-vote request, and for its grant, the term of the election that it is about (thesis §9.6). */
+  /** The sender's term. For a pre-vote request and its grant, the term of the proposed election (thesis §9.6). */
   readonly term: Term;
 }
 
-/** Asks for a vote (Raft §5.2, §5.4.1). With `preVote` nothing changes at the receiver (thesis §9.6). */
+/** Requests a vote (Raft §5.2, §5.4.1). With `preVote`, the receiver's state does not change (thesis §9.6). */
 export interface VoteRequest extends Addressed {
   readonly kind: "vote_request";
   readonly preVote: boolean;
-  /** The leader itself requested this election (thesis §3.10), so a voter takes part even though it hears a leader. */
+  /** The leader itself requested this election (thesis §3.10), so a voter takes part even if it has a live leader. */
   readonly isTransfer: boolean;
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
@@ -43,7 +43,9 @@ export type AppendResponse = Addressed & { readonly kind: "append_response" } & 
         readonly ok: false;
         /** The prevIndex that did not match. */
         readonly rejectedIndex: LogIndex;
-        /** The follower's guess of the greatest index where both logs may agree, and its term there (fast path back). */
+        /**
+         * The follower's guess of the greatest index where both logs may agree, and its term there (fast backtracking).
+         */
         readonly hintIndex: LogIndex;
         readonly hintTerm: Term;
       }
@@ -52,7 +54,7 @@ export type AppendResponse = Addressed & { readonly kind: "append_response" } & 
 /** The round of a heartbeat that only announces the commit index. It confirms nothing, so it gets no response. */
 export const COMMIT_NOTICE_ROUND = 0;
 
-/** Keeps leadership and confirms it: `round` is echoed (thesis §6.4). */
+/** Maintains and confirms leadership: the follower echoes `round` (thesis §6.4). */
 export interface Heartbeat extends Addressed {
   readonly kind: "heartbeat";
   /** Never above what the follower is known to match. */
@@ -70,7 +72,10 @@ export interface HeartbeatResponse extends Addressed {
   readonly isLeaving: boolean;
 }
 
-/** The leader's log starts after `index`, of `indexTerm`: it can send nothing that continues from where the follower's ends. */
+/**
+ * The leader's log starts after `index`, of term `indexTerm`, so it no longer has the entries that the follower needs
+ * next.
+ */
 export interface SnapshotNotice extends Addressed {
   readonly kind: "snapshot_notice";
   readonly index: LogIndex;
@@ -90,22 +95,22 @@ export interface RecoveryRequest extends Addressed {
 /** Sent once term and vote are durable. */
 export interface RecoveryResponse extends Addressed {
   readonly kind: "recovery_response";
-  /** As far as it can tell it has never taken part in an election. */
+  /** As far as the sender knows, it has never taken part in an election. */
   readonly isBlank: boolean;
-  /** It knows of a committed entry of its epoch. */
+  /** The sender knows of a committed entry of its epoch. */
   readonly isEpochUnderWay: boolean;
   /**
-   * The sender is the leader, made the requester a voter in its own term, and has not heard from it as one: there is
-   * nothing to recover.
+   * The sender is the leader, made the requester a voter in its own term, and has received nothing from it as a voter,
+   * so the requester has nothing to recover.
    */
   readonly isNewVoter: boolean;
-  /** Where its log ends on disk. */
+  /** The end of the sender's durable log. */
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
-  /** A leader has forgotten what the asker had acknowledged. */
+  /** If the sender is the leader, it has discarded the requester's acknowledgements. */
   readonly role: RaftStatus["role"];
   readonly commitIndex: LogIndex;
-  /** The configuration in force at the sender, and since when. */
+  /** The sender's current configuration, and the index at which it took effect. */
   readonly configuration: Configuration;
   readonly configurationIndex: LogIndex;
 }

@@ -1,4 +1,4 @@
-// The effects that collect between two takeReady.
+// The effects that accumulate between two takeReady calls.
 import type { RaftMessage } from "./message.ts";
 import type { ConfirmedRead, PersistRequest, Ready, SnapshotWanted } from "./ready.ts";
 
@@ -34,7 +34,7 @@ export class Outbox {
     this.#snapshotWanted = wanted;
   }
 
-  /** Everything collected, with the write that goes along; the outbox is empty afterwards. */
+  /** Drains the outbox into a Ready, together with the persist request. */
   take(persist: PersistRequest | undefined): Ready {
     const ready = {
       messages: this.#messages,

@@ -17,7 +17,7 @@ export class Persistence {
    * This disk lost entries. Persisted as a commit index past the end of any log, so it survives a crash (recovery.ts).
    */
   #isLossMarked: boolean;
-  /** Term and vote as they are on disk; `#writing` as they will be once the outstanding request is durable. */
+  /** The term and vote on disk; `#writing` has their values once the outstanding request is durable. */
   #durable: HardState;
   #writing: HardState | undefined;
   #sequence = 0;
@@ -25,7 +25,7 @@ export class Persistence {
 
   constructor(hardState: HardState, log: RaftLog) {
     this.#log = log;
-    // A log that was taken over by a learner may be of later terms than the disk's last vote: whatever is in it is durable too.
+    // A log received as a learner may have later terms than the last vote on disk. Its terms are durable too.
     const isBehind = hardState.term < log.lastTerm;
     this.#term = isBehind ? log.lastTerm : hardState.term;
     this.#vote = isBehind ? null : hardState.vote;
@@ -34,7 +34,7 @@ export class Persistence {
     this.#durable = { term: this.#term, vote: this.#vote, commitIndex: hardState.commitIndex };
   }
 
-  /** Neither on disk nor since has this voter entered a term or given a vote. */
+  /** This voter has never entered a term or cast a vote, either on disk or since startup. */
   get isBlank(): boolean {
     return this.#isBlank;
   }
@@ -47,7 +47,7 @@ export class Persistence {
     return this.#vote;
   }
 
-  /** Whether the current term and vote, and the mark of a loss, would survive a crash now. */
+  /** Whether the current term, vote and data-loss marker would survive a crash now. */
   get isHardStateDurable(): boolean {
     const isLossMarked = this.#durable.commitIndex === LOG_INDEX_MAX;
     return (
@@ -65,8 +65,8 @@ export class Persistence {
   }
 
   /**
-   * Enters a later term, without a vote in it yet. Messages of the old term that still wait are dropped: entries that
-   * they acknowledge may be overwritten before they are ever written.
+   * Enters a later term, without a vote in it yet. Drops the deferred messages of the old term: the entries that they
+   * acknowledge may be overwritten before they are ever written.
    */
   adoptTerm(term: Term): void {
     assert(term > this.#term, `term ${term} must follow term ${this.#term}`);
@@ -86,12 +86,12 @@ export class Persistence {
     this.#isBlank = false;
   }
 
-  /** Sets or clears the mark of a loss. */
+  /** Sets or clears the data-loss marker. */
   markLoss(isLost: boolean): void {
     this.#isLossMarked = isLost;
   }
 
-  /** The log is about to be replaced: messages that still wait may acknowledge what it loses. */
+  /** Called before the log is replaced, since deferred messages may acknowledge entries that it loses. */
   dropDeferred(): void {
     this.#deferred = [];
   }
@@ -101,7 +101,10 @@ export class Persistence {
     return this.isHardStateDurable && index <= this.#log.persistedIndex;
   }
 
-  /** Keeps a message until all that is pending now is durable. Of the acknowledgements in a row to one leader the last is enough. */
+  /**
+   * Defers a message until all pending changes are durable. Of consecutive acknowledgements to one leader, only the
+   * last is needed.
+   */
   defer(message: RaftMessage): void {
     const last = this.#deferred.at(-1);
     if (last !== undefined && isAcknowledgement(last) && isAcknowledgement(message) && last.to === message.to) {
@@ -131,8 +134,8 @@ export class Persistence {
   }
 
   /**
-   * The outstanding request is durable.
-   * @returns messages that waited for it and no longer wait for anything
+   * Marks the outstanding request as durable.
+   * @returns the deferred messages that can now be sent
    */
   acknowledge(sequence: number): readonly RaftMessage[] {
     assert(this.#writing !== undefined, `no write is outstanding, yet ${sequence} is said to be durable`);
@@ -148,7 +151,7 @@ export class Persistence {
     return released;
   }
 
-  /** A commit index alone is not worth a flush: it goes along with the next write. */
+  /** A commit index alone is not worth a flush; it is included in the next write. */
   get #isDirty(): boolean {
     return !this.isHardStateDurable || this.#log.persistedIndex < this.#log.lastIndex;
   }

@@ -1,11 +1,11 @@
-// Majorities of a configuration's voters. Each voter is a datacenter of its own, so a majority of voters is a majority
-// of datacenters. A joint configuration asks both of its halves (Raft §6).
+// Majorities of a configuration's voters. Each voter is its own datacenter, so a majority of voters is a majority of
+// datacenters. A joint configuration requires a majority in both halves (Raft §6).
 import { assert, type DatacenterId } from "@kvorum/base";
 import { type Configuration, halvesOf, isJoint, votersOf } from "./configuration.ts";
 
 export type VoteResult = "won" | "lost" | "pending";
 
-/** The smallest number of voters of which any two sets share a member. */
+/** The quorum size: the smallest size at which any two sets of voters intersect. */
 export function majorityOf(voters: readonly DatacenterId[]): number {
   return Math.floor(voters.length / 2) + 1;
 }
@@ -20,8 +20,8 @@ export function votersAtLeast(
 }
 
 /**
- * The greatest value that a majority of the voters of every half has reached: of match indexes the index that may commit
- * (Raft §5.3), of echoed rounds the one that is confirmed (thesis §6.4).
+ * The greatest value that a majority in every half has reached. For match indexes, this is the index that may commit
+ * (Raft §5.3); for echoed rounds, the confirmed round (thesis §6.4).
  */
 export function majorityValue<T extends number>(
   configuration: Configuration,
@@ -34,7 +34,7 @@ export function majorityValue<T extends number>(
   return isDecided ? value : majorityValueOf(configuration.outgoing, reachedBy);
 }
 
-/** What the votes so far amount to; a voter that is missing from `votes` has not answered. */
+/** Tallies the votes so far; a voter that is missing from `votes` has not responded. */
 export function voteResultOf(configuration: Configuration, votes: ReadonlyMap<DatacenterId, boolean>): VoteResult {
   const results = halvesOf(configuration).map((voters) => voteResultOfHalf(voters, votes));
   if (results.includes("lost")) {

@@ -41,7 +41,7 @@ propertyTest.prop([ascendingTerms, ascendingTerms, fc.nat(20)])(
   },
 );
 
-test("entries: at least one however small the bound, and a batch may end where memory takes over", () => {
+test("entries: returns at least one however small the limit, and a batch may end where the in-memory tail begins", () => {
   const { log } = logOf([1, 1]);
   log.append([createTestEntry(3, 1, 100), createTestEntry(4, 1, 100)]);
   const all = createLogIndex(4);

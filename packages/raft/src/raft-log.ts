@@ -1,10 +1,12 @@
-// The log as one voter sees it: what its disk holds, overlaid by a tail in memory, with the two marks that matter.
+// One voter's view of the log: the entries on disk, overlaid by an in-memory tail, with the commit and persisted
+// indexes.
 //
-// Everything before the tail is persisted and read from the LogReader; from the tail's first index on, memory is the
-// truth, also where the disk still holds entries that a new leader has overwritten. One write may be in flight: what it
-// makes durable is what is still in the log when it ends (`#writingIndex`), so an overwritten suffix is never counted.
+// Entries before the tail are persisted and read from the LogReader. From the tail's first index on, memory is
+// authoritative, even where the disk still holds entries that a new leader has overwritten. One write may be in flight.
+// Only its entries that are still in the log when it completes count as durable (`#writingIndex`), so an overwritten
+// suffix is never counted.
 //
-// The reader's log may be compacted at any moment, so where it starts is asked anew each time.
+// The reader's log may be compacted at any time, so its start is never cached.
 import { assert, createLogIndex, type Epoch, type LogIndex, mustExist, type Term, type WallMs } from "@kvorum/base";
 import type { Entry } from "./entry.ts";
 import { EntryTail } from "./entry-tail.ts";
@@ -25,9 +27,9 @@ export class RaftLog {
   #lastLeaderTimeMs: WallMs;
   #commitIndex: LogIndex;
   #persistedIndex: LogIndex;
-  /** Frames after the commit index, of entries that arrived since the start. */
+  /** Frame bytes of the entries after the commit index that were appended since startup. */
   #uncommittedBytes = 0;
-  /** Last index of the write in flight that is still in the log; undefined while no write is. */
+  /** Last index of the in-flight write that is still in the log; undefined while no write is in flight. */
   #writingIndex: LogIndex | undefined;
 
   constructor(reader: LogReader, commitIndex: LogIndex) {
@@ -42,7 +44,7 @@ export class RaftLog {
     this.#persistedIndex = reader.lastIndex;
   }
 
-  /** What the log on disk starts after. Memory may reach back further. */
+  /** The base of the log on disk. The in-memory tail may start earlier. */
   get base(): LogBase {
     return this.#reader.base;
   }
@@ -80,7 +82,7 @@ export class RaftLog {
     return this.#reader.termAt(index);
   }
 
-  /** As termAt, where the caller knows the entry to be present. */
+  /** Like termAt, for an entry that the caller knows is present. */
   mustTermAt(index: LogIndex): Term {
     return mustExist(this.termAt(index), `term of entry ${index}`);
   }
@@ -92,8 +94,8 @@ export class RaftLog {
   }
 
   /**
-   * Entries from..to inclusive: at least one if `from` is present, at most about `bytesMax` of frames. May end before `to`
-   * where memory takes over from disk; a caller that wants more asks again from the next index.
+   * Entries from..to inclusive: at least one if `from` is present, at most about `bytesMax` of frames. May end before
+   * `to`, where the in-memory tail begins; the caller then continues from the next index.
    */
   entries(from: LogIndex, to: LogIndex, bytesMax: number): readonly Entry[] {
     const last = createLogIndex(Math.min(to, this.lastIndex));
@@ -113,8 +115,8 @@ export class RaftLog {
 
   /**
    * The greatest index at or before `index` whose term is at most `term`: where two logs may still agree. Terms never
-   * decrease along the log, so it is a binary search, and one round skips a whole term (end of Raft §5.3). What was compacted
-   * cannot be compared: it may agree.
+   * decrease along the log, so it is a binary search, and one round skips a whole term (end of Raft §5.3). Compacted
+   * entries cannot be compared, so they may agree.
    */
   agreementIndex(index: LogIndex, term: Term): LogIndex {
     let low = Math.min(index, this.#reader.base.index);
@@ -148,7 +150,7 @@ export class RaftLog {
     }
   }
 
-  /** @returns whether the commit index rose */
+  /** @returns whether the commit index advanced */
   commitTo(index: LogIndex): boolean {
     if (index <= this.#commitIndex) {
       return false;
@@ -163,7 +165,10 @@ export class RaftLog {
     return true;
   }
 
-  /** Starts over after `base`, as the reader's log does now: everything up to there is committed, and nothing is after it. */
+  /**
+   * Resets the log to `base`, to match the reader's log: everything up to the base is committed, and no entry follows
+   * it.
+   */
   resetTo(base: LogBase): void {
     assert(this.#writingIndex === undefined, "a write is in flight");
     assert(
@@ -179,7 +184,7 @@ export class RaftLog {
     this.#uncommittedBytes = 0;
   }
 
-  /** Hands out what is not persisted; one write at a time. */
+  /** Returns the unpersisted entries to write; one write at a time. */
   startWrite(): readonly Entry[] {
     assert(this.#writingIndex === undefined, "a write is in flight");
     this.#writingIndex = this.lastIndex;
@@ -187,7 +192,7 @@ export class RaftLog {
     return from > this.lastIndex ? [] : this.#tail.slice(from, this.lastIndex, Number.POSITIVE_INFINITY);
   }
 
-  /** The write handed out last is durable. */
+  /** Marks the in-flight write as durable. */
   endWrite(): void {
     assert(this.#writingIndex !== undefined, "no write is in flight");
     this.#persistedIndex = createLogIndex(Math.max(this.#persistedIndex, this.#writingIndex));
@@ -226,7 +231,9 @@ export class RaftLog {
   }
 }
 
-/** Whether a log that ends there holds whatever one that ends at `end` may have had committed (Raft §5.4.1). */
+/**
+ * Whether a log that ends at `by` contains every entry that may be committed in a log that ends at `end` (Raft §5.4.1).
+ */
 export function isLogEndCovered(end: LogEnd, by: LogEnd): boolean {
   return by.lastTerm > end.lastTerm || (by.lastTerm === end.lastTerm && by.lastIndex >= end.lastIndex);
 }

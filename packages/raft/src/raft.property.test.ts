@@ -1,4 +1,5 @@
-// Random schedules over three and five voters, and over six datacenters of which some vote, checked after every step. A failure names its seed; to replay it alone:
+// Random schedules over three and five voters, and over six datacenters of which some vote, checked after every step.
+// A failure prints its seed; to replay only that seed:
 //   KVORUM_SEED=<seed> npx vitest run --project unit packages/raft/src/raft.property.test.ts
 import { expect, test } from "vitest";
 import { runSchedule, type ScheduleResult } from "./testing/random-schedule.ts";

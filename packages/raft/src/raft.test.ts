@@ -8,7 +8,7 @@ const folder = new URL("../testdata/", import.meta.url);
 const isRewriting = process.env.KVORUM_REWRITE === "1";
 const files = readdirSync(folder).filter((file) => file.endsWith(".txt"));
 
-test("testdata: holds the scripts", () => {
+test("testdata: contains the scripts", () => {
   expect(files.length).toBeGreaterThan(10);
 });
 

@@ -1,7 +1,9 @@
-// Consensus for the voters of the primary region, without I/O: messages, time and finished writes go in, effects come out.
+// Consensus for the voters of the primary region, without I/O: the inputs are messages, time and completed writes, and
+// the outputs are effects.
 //
-// The driver tells what happened (step, tick, propose, readIndex, persisted), then takes a Ready, sends its messages, writes its
-// persist request, and says so when that is durable. Time and randomness are arguments, so a seed and a schedule fix a run.
+// The driver reports events (step, tick, propose, readIndex, persisted), then takes a Ready, sends its messages, writes
+// its persist request, and reports when that is durable. Time and randomness are arguments, so a seed and a schedule
+// determine a run.
 import type { DatacenterId, InstantMs, LogIndex, Term, WallMs } from "@kvorum/base";
 import type { Configuration, Membership } from "./configuration.ts";
 import type { Entry } from "./entry.ts";
@@ -23,18 +25,18 @@ export type Proposal =
     };
 
 export type ReadTicket =
-  /** Answered by a confirmed or abandoned read of this sequence in a later Ready; several calls may share one. */
+  /** A later Ready reports this sequence as confirmed or abandoned; several calls may share a sequence. */
   | { readonly ok: true; readonly readSequence: number }
   | { readonly ok: false; readonly reason: "not_leader"; readonly leader: DatacenterId | null };
 
-/** `change_in_flight`: a change of the configuration or another transfer has not ended. */
+/** `change_in_flight`: a membership change or another transfer is in flight. */
 export type Transfer =
   | { readonly ok: true }
   | { readonly ok: false; readonly reason: "not_leader" | "not_voter" | "change_in_flight" };
 
-/** One voter. Synchronous; every call returns at once, and its effects wait in the next Ready. */
+/** One voter. Synchronous: every call returns immediately, and its effects are queued for the next Ready. */
 export interface Raft {
-  /** A snapshot, as of now. */
+  /** A snapshot of the current status. */
   readonly status: RaftStatus;
   /** Cheap accessors for status fields that are read on every loop iteration. */
   readonly role: RaftStatus["role"];
@@ -42,7 +44,7 @@ export interface Raft {
   readonly leader: RaftStatus["leader"];
   /** When `tick` must be called next, at the latest. */
   readonly wakeAtMs: InstantMs;
-  /** Time has passed. Harmless at any time. */
+  /** Advances time. Safe to call at any time. */
   tick(now: InstantMs): void;
   /** Handles a message. Delayed, lost and duplicate messages are harmless. */
   step(message: RaftMessage, now: InstantMs): void;
@@ -50,7 +52,7 @@ export interface Raft {
   hearLeader(now: InstantMs): void;
   /** An idle leader sends fewer heartbeats; election timeouts do not change. No effect in other roles. */
   setIdle(isIdle: boolean): void;
-  /** Of the last entry. */
+  /** The leader time of the last entry. */
   readonly leaderTimeMs: WallMs;
   /**
    * Appends one `commands` entry with this payload at the leader. Only such an entry can set leader time back.
@@ -77,32 +79,36 @@ export interface Raft {
    */
   leave(now: InstantMs): void;
   /**
-   * Asks for a linearizable read point. Several calls between two takeReady share one heartbeat round (thesis §6.4); with a
-   * lease in force (options.ts) it is there at the next takeReady, without a round.
+   * Requests a linearizable read index. Calls between two takeReady calls share one heartbeat round (thesis §6.4). With
+   * a valid lease (options.ts), the next takeReady confirms the read without a round.
    */
   readIndex(now: InstantMs): ReadTicket;
-  /** The persist request of this sequence is durable. */
+  /** Reports that the persist request with this sequence is durable. */
   persisted(sequence: number, now: InstantMs): void;
   /**
-   * Whether a state at `base` would bring this log forward. Ask right before the log store is reset to `base`: a log that has
-   * caught up meanwhile must keep what it has acknowledged. False while a persist request is outstanding.
+   * Whether a snapshot at `base` is ahead of this log. Call just before the log store is reset to `base`: a log that
+   * has caught up meanwhile must keep the entries that it has acknowledged. False while a persist request is
+   * outstanding.
    */
   acceptsSnapshot(base: LogBase): boolean;
   /**
-   * State and log store now start at `base`, with `configuration` in force there. From acceptsSnapshot to this call nothing else
-   * may be called. The leader learns of it.
-   * @throws KvorumError invariant_broken — acceptsSnapshot would say no
+   * Reports that the state and the log store start at `base`, with `configuration` in effect there. No other method may
+   * be called between acceptsSnapshot and this one. Notifies the leader.
+   * @throws KvorumError invariant_broken — acceptsSnapshot would return false
    */
   snapshotInstalled(base: LogBase, configuration: Configuration, now: InstantMs): void;
-  /** Whether takeReady has something to do. */
+  /** Whether takeReady has pending effects. */
   hasReady(): boolean;
-  /** The effects so far. May turn out empty: what was due can be held back by flow control. */
+  /** Returns the pending effects. May be empty, since flow control can hold back messages that are due. */
   takeReady(): Ready;
-  /** How many voters, of both halves of a joint configuration, hold `index` durably, as far as this leader knows; elsewhere only this voter is counted. */
+  /**
+   * How many voters, in both halves of a joint configuration, this leader knows to hold `index` durably. In other
+   * roles, only this voter is counted.
+   */
   durableVoters(index: LogIndex): number;
   /**
-   * Entries from..to inclusive from memory or the log, at least one if `from` is present, at most about bytesMax; for apply
-   * and shipping. May end before `to`: ask again from the next index.
+   * Entries from..to inclusive from memory or the log, for apply and shipping: at least one if `from` is present, at
+   * most about bytesMax. May end before `to`; the caller then continues from the next index.
    */
   entries(from: LogIndex, to: LogIndex, bytesMax: number): readonly Entry[];
   /** @throws KvorumError invariant_broken — always a bug; for simulators, after every step */

@@ -1,5 +1,5 @@
-// What a step of Raft asks its driver to do, and the log it reads back. Persist before send, send before reply: the
-// order is written down here and nowhere else.
+// The effects that Raft asks its driver to perform, and the log that it reads back. Persist before send, send before
+// reply: this order is defined only here.
 import type { DatacenterId, Epoch, LogIndex, Term, WallMs } from "@kvorum/base";
 import type { Entry } from "./entry.ts";
 import type { RaftMessage } from "./message.ts";
@@ -15,7 +15,7 @@ export interface HardState {
   readonly commitIndex: LogIndex;
 }
 
-/** The entry that a compacted or reset log starts after. Index 0, term 0, epoch 0: nothing was ever dropped. */
+/** The entry that a compacted or reset log starts after. Index 0, term 0, epoch 0 if no entry was ever dropped. */
 export interface LogBase {
   readonly index: LogIndex;
   readonly term: Term;
@@ -23,7 +23,7 @@ export interface LogBase {
   readonly leaderTimeMs: WallMs;
 }
 
-/** The durable log as Raft reads it: synchronous, only what was persisted. */
+/** Raft's synchronous view of the durable log; it contains only persisted entries. */
 export interface LogReader {
   readonly base: LogBase;
   /** First index still present, base.index + 1; 1 for a log that was never compacted. */
@@ -38,7 +38,7 @@ export interface LogReader {
 
 /** One batch of durable writes. Entries replace everything in the log at and after `entries[0].index`. */
 export interface PersistRequest {
-  /** Rises by one per request; given back to `Raft.persisted`. */
+  /** Increments with each request; passed back to `Raft.persisted`. */
   readonly sequence: number;
   readonly hardState: HardState | undefined;
   readonly entries: readonly Entry[];
@@ -52,7 +52,7 @@ export interface ConfirmedRead {
   readonly index: LogIndex;
 }
 
-/** The leader's log no longer reaches back to where this one ends: a state at `index` or later is needed. */
+/** The leader has compacted the entries that this log needs next, so a snapshot at `index` or later is required. */
 export interface SnapshotWanted {
   readonly from: DatacenterId;
   readonly index: LogIndex;
@@ -60,9 +60,9 @@ export interface SnapshotWanted {
 
 /** The effects of all steps since the last `takeReady`. */
 export interface Ready {
-  /** Send at once, in this order. */
+  /** Send immediately, in this order. */
   readonly messages: readonly RaftMessage[];
-  /** At most one request is outstanding: the next is handed out only after `persisted`; meanwhile writes collect. */
+  /** At most one request is outstanding: the next is issued only after `persisted`, and writes accumulate meanwhile. */
   readonly persist: PersistRequest | undefined;
   readonly confirmedReads: readonly ConfirmedRead[];
   /** Reads that can no longer be confirmed, since leadership was lost. */

@@ -39,7 +39,9 @@ export function beginChange(state: RaftState, role: LeaderRole, next: Membership
   );
 }
 
-/** The commit index of this term has risen: what a committed configuration calls for is done. */
+/**
+ * Called when the commit index advances in this term: takes the next step of a change whose configuration is committed.
+ */
 export function advanceChange(state: RaftState, role: LeaderRole): void {
   const { configuration, index } = state.configurationAt;
   if (state.log.commitIndex < index) {

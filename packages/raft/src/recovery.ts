@@ -51,7 +51,7 @@ import type { RaftState } from "./state.ts";
 
 interface Asking {
   readonly phase: "asking";
-  /** Its voters must answer. */
+  /** The configuration whose voters must respond. */
   configurationAt: ConfigurationAt;
   readonly answers: Map<DatacenterId, RecoveryResponse>;
   /** When to retry the voters that have not responded. */
@@ -63,7 +63,7 @@ interface CatchingUp {
   /** The highest term in the responses, and its possible leaders that have discarded this voter's acknowledgements. */
   readonly term: Term;
   readonly leadersOfTerm: ReadonlySet<DatacenterId>;
-  /** The greatest commit index of the answers. */
+  /** The greatest commit index in the responses. */
   readonly commitIndexMin: LogIndex;
   /** The most up-to-date log among the responders. */
   readonly logEndMin: LogEnd;
@@ -82,7 +82,8 @@ export function beginRecoveryIfLost(state: RaftState, hardState: HardState): voi
   const mayHaveVoted = state.isVoter || log.lastIndex === 0 || log.epochAt(log.lastIndex) === state.epoch;
   const isLost = isCutShort || (persistence.isBlank && mayHaveVoted);
   const hasOthers = votersOf(state.configuration).some((voter) => voter !== state.id);
-  // A voter that knows of no other may be one by a configuration that is long over, unless its disk is as new as its cluster.
+  // If this voter knows of no other voter, its configuration may be long obsolete, unless its disk is as new as its
+  // cluster.
   if (isLost && (hasOthers || isCutShort)) {
     state.recovery = {
       phase: "asking",
@@ -117,7 +118,7 @@ export function hearWhileAsking(state: RaftState, asking: Asking, voter: Datacen
   }
 }
 
-/** An answer is sent once the term and the vote are durable; it is no use before. */
+/** Responds only once the term and the vote are durable; an earlier response would be useless. */
 export function answerRecovery(state: RaftState, request: RecoveryRequest, isNewVoter: boolean): void {
   const { role } = state.role;
   const { configuration, index: configurationIndex } = state.configurationAt;
@@ -202,7 +203,10 @@ function spendVotes({ id, persistence }: RaftState, { answers }: Asking): void {
   }
 }
 
-/** A voter by an entry of this leader, which has not heard from it before: it cannot have voted yet, and does so for the leader. */
+/**
+ * This leader added this voter and had received nothing from it before. So it cannot have voted yet, and votes for the
+ * leader.
+ */
 function followFromNowOn(state: RaftState, { from: leader, term }: RecoveryResponse): void {
   const { persistence } = state;
   if (term > persistence.term) {
@@ -218,7 +222,7 @@ function catchUp(state: RaftState, asking: Asking): void {
   spendVotes(state, asking);
   const { log, term, persistence } = state;
   const answers = [...asking.answers.values()];
-  // One that answered as a follower in this term may have led it before, and messages of that time may still be in flight.
+  // A voter that responded as a follower may have led this term earlier, and messages from then may still be in flight.
   const mayLead = answers.filter(
     (answer) => answer.term < term || answer.role === "leader" || answer.role === "candidate",
   );

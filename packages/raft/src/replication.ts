@@ -1,5 +1,5 @@
-// What a leader sends: appends within each follower's window, heartbeats, and the commit index when nothing else carries it
-// (Raft §5.3).
+// The leader's outgoing messages: appends within each follower's window, heartbeats, and commit notices when no other
+// message carries the commit index (Raft §5.3).
 import { addMs, createLogIndex, type DatacenterId, type InstantMs, type LogIndex, type Term } from "@kvorum/base";
 import type { Entry } from "./entry.ts";
 import type { FollowerProgress } from "./follower-progress.ts";
@@ -13,7 +13,7 @@ import { COMMIT_NOTICE_ROUND } from "./message.ts";
 import type { LeaderRole } from "./role.ts";
 import type { RaftState } from "./state.ts";
 
-/** Sends every follower what it may have now. Called once per takeReady: what was proposed together travels together. */
+/** Sends each follower what its window allows. Called once per takeReady, so entries proposed together are batched. */
 export function replicate(state: RaftState, role: LeaderRole): void {
   for (const [follower, progress] of role.progress) {
     sendEntries(state, follower, progress);
@@ -46,8 +46,8 @@ export function broadcastHeartbeat(state: RaftState, role: LeaderRole): void {
 }
 
 /**
- * Probes a follower that answers heartbeats but not appends. In `replicate`, sends an empty append after those in
- * flight: a follower that has them all acknowledges after its flush; one that lost an append rejects, and only the
+ * Probes a follower that responds to heartbeats but not to appends. In `replicate`, sends an empty append after those
+ * in flight: a follower that has them all acknowledges after its flush; one that lost an append rejects, and only the
  * missing entries are resent. In `snapshot`, resends the notice.
  */
 export function askStalled(state: RaftState, follower: DatacenterId, progress: FollowerProgress): void {
@@ -95,7 +95,7 @@ function sendAppend(
   state.send({ kind: "append", from, to: follower, term, ...slice, commitIndex: log.commitIndex });
 }
 
-/** What the follower needs next was compacted: it must fetch a state from elsewhere. */
+/** The follower's next entry was compacted, so it must fetch a snapshot from elsewhere. */
 function sendSnapshotNotice(state: RaftState, follower: DatacenterId, progress: FollowerProgress): void {
   const { index, term: indexTerm } = state.log.base;
   progress.awaitSnapshot(index, stallAtMs(state));

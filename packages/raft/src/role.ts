@@ -4,9 +4,9 @@ import type { FollowerProgress } from "./follower-progress.ts";
 
 export interface FollowerRole {
   readonly role: "follower";
-  /** Null until this term's leader has been heard from. */
+  /** Null until a message from this term's leader arrives. */
   leader: DatacenterId | null;
-  /** When it campaigns unless a leader is heard. */
+  /** The election deadline, which a message from the leader resets. */
   electionAtMs: InstantMs;
 }
 
@@ -32,7 +32,7 @@ export interface LeaderRole {
   readonly departing: Set<DatacenterId>;
   /** Removed in this term and not added again, whether or not they are still in `departing`. */
   readonly removed: Set<DatacenterId>;
-  /** Voters when the term began: any other is one by an entry of this leader. */
+  /** The voters at the start of the term; any other voter was added by this leader. */
   readonly votersBefore: ReadonlySet<DatacenterId>;
   /** Voters that have sent a recovery request. */
   readonly askers: Set<DatacenterId>;
@@ -42,9 +42,9 @@ export interface LeaderRole {
   /** When the next check-quorum is due. */
   quorumCheckAtMs: InstantMs;
   transfer: LeadershipTransfer | null;
-  /** A voter was told to campaign: from then on the term may end at any time, and no lease can be had in it. */
+  /** timeout_now was sent: the term may end at any time, so the lease is void for the rest of it. */
   isTakeoverInvited: boolean;
-  /** Something may have to be sent to followers at the next takeReady. */
+  /** The next takeReady may have messages to send to followers. */
   isSendDue: boolean;
   /** Heartbeats are sent at the idle rate. */
   isIdle: boolean;

@@ -8,7 +8,10 @@ import type { LogBase } from "./ready.ts";
 import { endRecoveryIfCaughtUp } from "./recovery.ts";
 import type { RaftState } from "./state.ts";
 
-/** The leader's log starts after an index that this one has not reached, as far as the leader knows. */
+/**
+ * Handles a notice that the leader's log starts after an index that, as far as the leader knows, this log has not
+ * reached.
+ */
 export function handleSnapshotNotice(state: RaftState, message: SnapshotNotice): void {
   const { log } = state;
   if (log.termAt(message.index) === message.indexTerm) {
@@ -22,12 +25,12 @@ export function handleSnapshotNotice(state: RaftState, message: SnapshotNotice):
   }
 }
 
-/** Whether a state at `base` is ahead of this log, and no write is in flight that would be lost with it. */
+/** Whether a snapshot at `base` is ahead of this log, and no in-flight write would be lost by installing it. */
 export function isSnapshotAcceptable(state: RaftState, base: LogBase): boolean {
   return isAhead(state, base) && state.log.termAt(base.index) !== base.term;
 }
 
-/** State and log store start at `base` now. */
+/** Called once the state and the log store start at `base`. */
 export function installSnapshot(state: RaftState, base: LogBase, configuration: Configuration): void {
   assert(isAhead(state, base), `a snapshot at ${base.index} brings forward the log at ${state.log.commitIndex}`);
   state.persistence.dropDeferred();

@@ -1,4 +1,4 @@
-// What a voter is in every role: identity, term and vote, log, and the effects that it has yet to hand out.
+// The state that all roles share: identity, term and vote, log, and pending effects.
 import {
   addMs,
   createInstantMs,
@@ -35,7 +35,7 @@ export interface RaftStateFields {
   readonly now: InstantMs;
 }
 
-/** Mutable; owned by one Raft. The files of the roles change it; nothing else does. */
+/** Mutable; owned by one Raft. Only the role modules modify it. */
 export class RaftState {
   readonly id: DatacenterId;
   readonly configurations: ConfigurationHistory;
@@ -53,7 +53,7 @@ export class RaftState {
   recovery: Recovery | undefined;
   /** Shutting down: it votes and accepts entries, but neither campaigns nor accepts a leadership transfer. */
   isLeaving = false;
-  /** When a leader was last heard, of whatever term; no vote is given soon after (thesis §4.2.3). */
+  /** When a message from a leader of any term last arrived; no vote is granted soon after (thesis §4.2.3). */
   leaderHeardAtMs: InstantMs;
   readonly #random: Prng;
 
@@ -67,7 +67,7 @@ export class RaftState {
     this.persistence = new Persistence(fields.hardState, fields.log);
     this.now = fields.now;
     this.#random = fields.random;
-    // A leader with a lease may have been heard just before the crash.
+    // This voter may have extended a leader's lease just before the crash.
     const isLeasePossible = fields.readConfirmation.kind === "lease" && this.term > 0;
     this.leaderHeardAtMs = isLeasePossible ? this.now : createInstantMs(Number.NEGATIVE_INFINITY);
     // A single voter need not wait.
@@ -75,7 +75,7 @@ export class RaftState {
     this.role = { role: "follower", leader: null, electionAtMs: isAlone ? this.now : this.drawElectionAtMs() };
   }
 
-  /** In force here, committed or not. */
+  /** The configuration in effect here, committed or not. */
   get configuration(): Configuration {
     return this.configurationAt.configuration;
   }
@@ -92,7 +92,7 @@ export class RaftState {
     return this.persistence.term;
   }
 
-  /** The leader of this term, as far as known. */
+  /** The leader of this term, if known. */
   get leader(): DatacenterId | null {
     if (this.role.role === "leader") {
       return this.id;
@@ -106,7 +106,7 @@ export class RaftState {
     return addMs(this.now, this.timing.electionTimeoutMs * patience * (1 + this.#random.float()));
   }
 
-  /** Adds entries to the log; a configuration among them is in force at once (Raft §6). */
+  /** Appends entries to the log; a configuration among them takes effect immediately (Raft §6). */
   append(entries: readonly Entry[]): void {
     this.log.append(entries);
     this.configurations.append(entries, this.log.commitIndex);

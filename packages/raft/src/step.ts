@@ -1,4 +1,4 @@
-// Where messages go: first their terms are compared, then each kind has its handler.
+// Message dispatch: compares terms first, then calls the handler for the message's kind.
 import { handleTimeoutNow, handleVoteResponse } from "./candidate.ts";
 import { becomeFollower, followLeader, handleAppend, handleHeartbeat, refuseStaleLeader } from "./follower.ts";
 import { forgetAcknowledged, handleLeaderResponse } from "./leader.ts";
@@ -20,7 +20,7 @@ export function handleMessage(state: RaftState, message: RaftMessage): void {
   const { recovery, role } = state;
   if (message.kind === "recovery_request" && role.role === "leader") {
     answerRecovery(state, message, forgetAcknowledged(state, role, message.from));
-    startRound(state, role); // the asker counts again once it has answered this
+    startRound(state, role); // the requester counts again once it has responded to this round
   } else if (message.kind === "recovery_request") {
     answerRecovery(state, message, false);
   } else if (message.kind === "recovery_response") {

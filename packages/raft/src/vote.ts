@@ -17,7 +17,8 @@ export function handleVoteRequest(state: RaftState, message: VoteRequest): void 
   }
   if (message.preVote) {
     const granted = message.term > state.term && state.log.isCovered(message);
-    // A granted pre-vote names the term that it is for, a refused one the term that the asker may have missed.
+    // A granted pre-vote carries the proposed term; a rejected one carries the current term, which the candidate may
+    // have missed.
     answer(state, message, { granted, term: granted ? message.term : state.term });
     return;
   }
@@ -32,7 +33,10 @@ export function handleVoteRequest(state: RaftState, message: VoteRequest): void 
   answer(state, message, { granted, term: state.term });
 }
 
-/** Whether a leader was heard within the shortest election timeout; a leader hears itself, and checks its quorum. */
+/**
+ * Whether a leader's message arrived within the minimum election timeout. A leader counts itself, and relies on
+ * check-quorum.
+ */
 function isLeaderAlive(state: RaftState): boolean {
   return state.role.role === "leader" || state.now < state.leaderHeardAtMs + state.timing.electionTimeoutMs;
 }

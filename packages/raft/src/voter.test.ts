@@ -30,7 +30,7 @@ test("follower: commits no entry that the append did not match (Raft figure 2, A
   expect(raft.status.commitIndex).toBe(1);
 });
 
-test("follower: a late append costs no entries that it does not mention (Raft figure 2, AppendEntries 3)", () => {
+test("follower: a delayed append does not truncate later entries (Raft figure 2, AppendEntries 3)", () => {
   const raft = createRaft(createTestOptions([]));
   const entries = [createTestEntry(1, 2), createTestEntry(2, 2), createTestEntry(3, 2)];
   raft.step(appendFromB({ entries }), now);
@@ -48,7 +48,7 @@ test("follower: a committed entry cannot be overwritten", () => {
   expect(raft.entries(createLogIndex(2), createLogIndex(2), 0)[0]?.term).toBe(2);
 });
 
-test("follower: a snapshot notice at an entry that it holds commits that entry, and is answered (Raft §7)", () => {
+test("follower: a snapshot notice at an entry that it holds commits that entry, and gets a response (Raft §7)", () => {
   const raft = createRaft(createTestOptions([1, 1, 1]));
   const notice = { kind: "snapshot_notice", from: b, to: a, term: createTerm(2), indexTerm: createTerm(1) } as const;
   raft.step({ ...notice, index: createLogIndex(2) }, now);
@@ -57,7 +57,7 @@ test("follower: a snapshot notice at an entry that it holds commits that entry, 
   expect(raft.takeReady().snapshotWanted).toBeUndefined();
 });
 
-test("follower: a snapshot notice at an entry of another term asks for a state, which replaces the log", () => {
+test("follower: a snapshot notice at an entry of another term requests a snapshot, which replaces the log", () => {
   const options = createTestOptions([1, 1, 1]);
   const raft = createRaft(options);
   const notice = { kind: "snapshot_notice", from: b, to: a, term: createTerm(2), indexTerm: createTerm(2) } as const;
@@ -81,13 +81,13 @@ test("follower: a heartbeat past the end of the log reveals that acknowledged en
   expect(() => raft.step({ ...heartbeat, commitIndex: createLogIndex(2) }, now)).toThrow(/entries were lost/);
 });
 
-test("step: a leader that is no voter here, and may be by a later configuration, is followed", () => {
+test("step: follows a leader that is not a voter here, but may be in a later configuration", () => {
   const raft = createRaft(createTestOptions([]));
   raft.step(appendFromB({ from: parseDatacenterId("x"), term: createTerm(9) }), now);
   expect(raft.status).toMatchObject({ term: 9, leader: "x" });
 });
 
-test("status: is a snapshot, which later steps leave as it was", () => {
+test("status: is a snapshot, which later steps do not change", () => {
   const raft = createRaft(createTestOptions([]));
   const before = raft.status;
   raft.step(appendFromB({}), now);
@@ -100,13 +100,13 @@ test("createRaft: starts at the applied index when the hard state's commit index
   expect(raft.status.commitIndex).toBe(2);
 });
 
-test("createRaft: refuses a disk whose log ends before what was applied", () => {
+test("createRaft: rejects a disk whose log ends before the applied index", () => {
   expect(() => createRaft({ ...createTestOptions([1]), appliedIndex: createLogIndex(2) })).toThrow(
     /before commit index 2/,
   );
 });
 
-test("createRaft: a replica that is no voter never campaigns, and grants votes (thesis §4.2.2)", () => {
+test("createRaft: a non-voter never campaigns, but grants votes (thesis §4.2.2)", () => {
   const configuration = { voters: [b], outgoing: [], learners: [a] };
   const raft = createRaft({ ...createTestOptions([1]), configuration });
   raft.tick(raft.wakeAtMs);
@@ -116,13 +116,13 @@ test("createRaft: a replica that is no voter never campaigns, and grants votes (
   expect(raft.takeReady().messages).toMatchObject([{ kind: "vote_response", to: b, granted: true }]);
 });
 
-test("createRaft: enters the term of a log that it has taken over as a learner", () => {
+test("createRaft: enters the term of a log that it received as a learner", () => {
   const options = createTestOptions([1, 4]);
   const raft = createRaft({ ...options, hardState: { ...options.hardState, term: createTerm(2) } });
   expect(raft.status.term).toBe(4);
 });
 
-test("propose: a follower refuses, and names the leader that it knows", () => {
+test("propose: a follower rejects it, and returns the known leader", () => {
   const raft = createRaft(createTestOptions([]));
   raft.step(appendFromB({}), now);
   const proposal = raft.propose(new Uint8Array(1), createWallMs(0), now);

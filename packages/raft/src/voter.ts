@@ -1,4 +1,4 @@
-// One voter: hands every input to the role that it is in, and collects the effects. What happens in a role is in
+// One voter: dispatches every input to its current role, and collects the effects. The roles are implemented in
 // follower.ts, candidate.ts and leader.ts.
 import {
   assert,
@@ -33,8 +33,8 @@ import type { RaftStatus } from "./status.ts";
 import { handleMessage } from "./step.ts";
 
 /**
- * Starts a voter as a follower, from what its disk holds.
- * @throws KvorumError invariant_broken — the disk contradicts itself, or the options do
+ * Starts a voter as a follower, from its state on disk.
+ * @throws KvorumError invariant_broken — the disk contents or the options are inconsistent
  */
 export function createRaft(options: RaftOptions): Raft {
   const { id, timing, epoch, hardState, random, now, appliedIndex } = options;
@@ -44,7 +44,7 @@ export function createRaft(options: RaftOptions): Raft {
   );
   const { base, lastIndex } = options.log;
   assert(appliedIndex >= base.index, `the log starts after ${base.index}, applied was up to ${appliedIndex}`);
-  // A commit index past the end is the mark of a loss (recovery.ts).
+  // A commit index past the end of the log is the data-loss marker (recovery.ts).
   const knownIndex = hardState.commitIndex <= lastIndex ? hardState.commitIndex : base.index;
   const log = new RaftLog(options.log, createLogIndex(Math.max(knownIndex, appliedIndex)));
   const configuration = createConfiguration(options.configuration);
@@ -233,7 +233,7 @@ class RaftVoter implements Raft {
     }
   }
 
-  /** Every input passes here: the clock never runs back, and the status is out of date. */
+  /** Called for every input: keeps the clock monotonic and invalidates the cached status. */
   #enter(now: InstantMs): RaftState {
     this.#state.now = createInstantMs(Math.max(this.#state.now, now));
     this.#status = undefined;

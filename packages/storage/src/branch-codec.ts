@@ -1,5 +1,5 @@
-// The bytes of what is known about a branch: u32 crc32 of what follows · id as a string · varint epoch · varint fork index ·
-// varint first index · varint last index · varint commit index · varint bytes · f64 when it was quarantined, in ms.
+// On-disk format of a branch's metadata: u32 crc32 of what follows · id as a string · varint epoch · varint fork index
+// · varint first index · varint last index · varint commit index · varint bytes · f64 when it was quarantined, in ms.
 import { ByteReader, ByteWriter, createEpoch, createLogIndex, createWallMs } from "@kvorum/base";
 import type { Branch } from "@kvorum/replica";
 import { checkedBody, withChecksum } from "./checksummed.ts";
@@ -17,7 +17,7 @@ export function encodeBranch(branch: Branch): Uint8Array {
   return withChecksum(body.take());
 }
 
-/** @throws KvorumError data_corrupt — the checksum is wrong or the fields are */
+/** @throws KvorumError data_corrupt — a checksum mismatch or invalid fields */
 export function decodeBranch(bytes: Uint8Array): Branch {
   const reader = new ByteReader(checkedBody(bytes, "branch"), { what: "branch", code: "data_corrupt" });
   const branch = {

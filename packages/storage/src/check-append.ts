@@ -4,7 +4,7 @@ import { assert, createLogIndex, type LogIndex } from "@kvorum/base";
 import type { LogReader } from "@kvorum/raft";
 import type { LogAppend, LogStore } from "@kvorum/replica";
 
-/** @throws KvorumError invariant_broken — a gap, a start before the log, a term that decreases, or two ways to cut the log */
+/** @throws KvorumError invariant_broken — a gap, a start before the log, a decreasing term, or two truncation points */
 export function checkAppend(
   log: Pick<LogReader, "firstIndex" | "lastIndex" | "termAt">,
   { entries, truncateAfter }: LogAppend,

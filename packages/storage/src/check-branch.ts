@@ -4,8 +4,8 @@ import type { Entry } from "@kvorum/raft";
 import type { Branch } from "@kvorum/replica";
 
 /**
- * @throws KvorumError invariant_broken — its id is taken; the entries are not those from the first index to the last, one by one, or begin
- *   before the fork
+ * @throws KvorumError invariant_broken — a duplicate id, or entries that are not contiguous from the first index to the
+ * last or that begin before the fork
  */
 export function checkBranch(branch: Branch, entries: readonly Entry[], known: readonly Branch[]): void {
   assert(!known.some(({ id }) => id === branch.id), `branch ${branch.id} is kept already, and is not written over`);

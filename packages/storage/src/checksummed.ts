@@ -1,9 +1,9 @@
-// Bytes with a CRC-32 before them, for records that are not entry frames (those carry their own).
+// Bytes prefixed with a CRC-32, for records other than entry frames, which have their own.
 import { concatBytes, crc32Of, KvorumError } from "@kvorum/base";
 
 const CHECKSUM_BYTES = 4;
 
-/** `body` with its checksum before it. */
+/** Returns `body` prefixed with its checksum. */
 export function withChecksum(body: Uint8Array): Uint8Array {
   const checksum = new Uint8Array(CHECKSUM_BYTES);
   new DataView(checksum.buffer).setUint32(0, crc32Of(body));
@@ -11,8 +11,8 @@ export function withChecksum(body: Uint8Array): Uint8Array {
 }
 
 /**
- * The body of what `withChecksum` made, as a view.
- * @throws KvorumError data_corrupt — too short, or another checksum than the body's
+ * Verifies the output of `withChecksum` and returns its body, as a view.
+ * @throws KvorumError data_corrupt — too short, or a checksum mismatch
  */
 export function checkedBody(bytes: Uint8Array, what: string): Uint8Array {
   if (bytes.length < CHECKSUM_BYTES) {

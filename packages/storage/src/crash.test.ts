@@ -21,7 +21,7 @@ const STEPS_PER_ROUND_MAX = 60;
 const TIMEOUT_MS = 60_000;
 const SEED = Number(process.env.KVORUM_SEED ?? 20261122);
 
-test("stores of a killed process: nothing acknowledged is lost, nothing torn is accepted", {
+test("stores of a killed process: no acknowledged write is lost, and no torn write is accepted", {
   timeout: TIMEOUT_MS,
 }, async () => {
   await using folder = await createTemporaryFolder();
@@ -69,7 +69,9 @@ async function runAndKill(directory: string, doneSteps: number, killAfterStep: n
   return acknowledged;
 }
 
-/** Compares with the script and returns how many of its steps the stores hold: those acknowledged, and maybe one more. */
+/**
+ * Checks the stores against the script and returns how many steps they hold: those acknowledged, and possibly one more.
+ */
 function judge(stores: Stores, acknowledged: number, context: string): number {
   const [step, next] = stepsAt(acknowledged);
   const { log, state } = stores;
@@ -118,7 +120,7 @@ function traceEvent(line: string): readonly string[] {
   return /write\(1, "\d+\\n"/.test(line) ? ["acknowledged"] : [];
 }
 
-/** strace is not everywhere, and where it is a container may forbid it. */
+/** strace may be missing, or forbidden by the container. */
 function canTrace(): boolean {
   try {
     execFileSync("strace", ["-e", "trace=none", "true"], { stdio: "ignore" });

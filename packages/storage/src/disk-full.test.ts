@@ -66,7 +66,7 @@ test("a full disk: state changes are read from memory, and committed once there 
   expect(lengthOfValue(stores.state.openSnapshot())).toBe(3_000_000);
 });
 
-test("a full disk: a checkpoint is refused, and the one before it is restored after a power cut", async (context) => {
+test("a full disk: a checkpoint is rejected, and the previous one is restored after a power failure", async (context) => {
   await using disk = await mountOrSkip(context);
   const stores = await openOn(disk);
   stores.state.capacity?.attend(() => undefined);
@@ -83,7 +83,7 @@ test("a full disk: a checkpoint is refused, and the one before it is restored af
   expect([reopened.stateOrigin, lengthOfValue(reopened.state)]).toEqual(["restored", 1]);
 });
 
-test("a full disk: a received state that does not fit leaves the one in use", async (context) => {
+test("a full disk: a received state that does not fit leaves the active one intact", async (context) => {
   await using disk = await mountOrSkip(context);
   await using stores = await openOn(disk);
   putValue(stores, 1);
@@ -170,7 +170,7 @@ async function mountSmallDisk(): Promise<TemporaryFolder> {
   };
 }
 
-/** Tries on a mount point of its own and takes it away again. */
+/** Mounts and unmounts a temporary mount point as a probe. */
 function canMount(): boolean {
   try {
     execFileSync("unshare", ["--mount", "mount", "-t", "tmpfs", "-o", `size=${DISK_SIZE}`, "kvorum-test", "/mnt"], {

@@ -1,5 +1,5 @@
-// The bytes of a hard state on disk. Big-endian: u32 crc32 of what follows · varint term · varint commit index · vote as a
-// string, empty for none.
+// On-disk format of the hard state. Big-endian: u32 crc32 of what follows · varint term · varint commit index · vote as
+// a string, empty for none.
 import { ByteReader, ByteWriter, createLogIndex, createTerm, parseDatacenterId } from "@kvorum/base";
 import type { HardState } from "@kvorum/raft";
 import { checkedBody, withChecksum } from "./checksummed.ts";
@@ -15,7 +15,7 @@ export function encodeHardState(hardState: HardState): Uint8Array {
   return withChecksum(body.take());
 }
 
-/** @throws KvorumError data_corrupt — the checksum is wrong or the fields are */
+/** @throws KvorumError data_corrupt — a checksum mismatch or invalid fields */
 export function decodeHardState(bytes: Uint8Array): HardState {
   const reader = new ByteReader(checkedBody(bytes, "hard state"), { what: "hard state", code: "data_corrupt" });
   const term = createTerm(reader.varint());

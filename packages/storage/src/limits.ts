@@ -1,11 +1,14 @@
 // Hard bounds of the stores, with their unit and reason.
 import { assert } from "@kvorum/base";
 
-/** Bytes. LMDB's page: the platform's default of 4096 takes keys of up to 1978 bytes, 8192 up to 4026 (measured). */
+/**
+ * LMDB's page size, in bytes. The platform default of 4096 allows keys of up to 1978 bytes, and 8192 up to 4026
+ * (measured).
+ */
 export const PAGE_SIZE_BYTES = 8192;
-/** Bytes. The longest key that LMDB takes at this page size (measured). */
+/** The longest key that LMDB accepts at this page size, in bytes (measured). */
 const LMDB_KEY_SIZE_BYTES_MAX = 4026;
-/** Bytes. A key of Deno KV reaches 2070; the rest is space for range bounds and for the state machine's prefixes. */
+/** In bytes. A Deno KV key is at most 2070; the rest is for range bounds and the state machine's prefixes. */
 export const KEY_SIZE_BYTES_MAX = 2600;
 /** Entries whose checksums are verified when a log is opened: more than a group of appends ever holds, read in a few ms. */
 export const TAIL_VERIFIED_ENTRIES = 1024;
@@ -39,19 +42,23 @@ export const SCAN_STEP_BYTES: number = 256 * 1024;
 export const MAINTENANCE_INTERVAL_MS = 1_000;
 /** Intervals between two passes of the scrub: ten minutes, so that a small state is not read all the time. */
 export const SCRUB_PAUSE_STEPS = 600;
-/** Intervals after a rewrite that found no space. */
+/** Intervals to wait before retrying a rewrite that failed for lack of space. */
 export const REWRITE_RETRY_STEPS = 10;
-/** Free pages from which a state is rewritten, if they are also half of its file, in bytes: less is not worth a copy. */
+/**
+ * Bytes of free pages that trigger a rewrite of the state, if they are also half of its file. Less is not worth a copy.
+ */
 export const REWRITE_FREE_BYTES_MIN: number = 32 * 1024 * 1024;
 /** Changes that a frozen state holds in memory before writes are refused, in bytes. */
 export const FROZEN_BYTES_MAX: number = 16 * 1024 * 1024;
 /** Rows per commit when it thaws: the space that a commit reserves grows with its rows. */
 export const THAW_COMMIT_ROWS = 16;
-/** Bytes. A failed write with less free space than this is reported as a full disk: LMDB itself says EIO to a short write. */
+/**
+ * A failed write with fewer free bytes than this is reported as a full disk, since LMDB reports a short write as EIO.
+ */
 export const DISK_FULL_FREE_BYTES_MAX = 1 << 20;
-/** Attempts to take the lock of a data directory while other processes do the same. */
+/** Attempts to acquire the lock of a data directory under contention. */
 export const LOCK_ATTEMPTS_MAX = 8;
-/** Random pause between them: many times what one attempt takes. */
+/** Random backoff between attempts, in ms: much longer than one attempt. */
 export const LOCK_BACKOFF_MS_MAX = 50;
 /** Children or records per node of the memory store's tree: small copies per write, a depth of 4 at 10^6 records. */
 export const TREE_NODE_ITEMS_MAX = 32;
@@ -67,14 +74,20 @@ export const FLUSH_DELAY_MS_MAX = 10_000;
 
 /** The share of a disk that is left free, for writes that are in flight when it becomes full. */
 export const MARGIN_SHARE: number = 1 / 16;
-/** Bytes of that margin: at least the largest entry, at most what a follower's window of 8 MiB takes in log and state. */
+/**
+ * Bounds of that margin, in bytes: at least the largest entry, and at most the space that a follower's 8 MiB window
+ * uses in log and state.
+ */
 export const MARGIN_BYTES_MIN: number = 1024 * 1024;
 export const MARGIN_BYTES_MAX: number = 64 * 1024 * 1024;
-/** What a byte of an entry takes on disk, about: one in the log, two in the half-full pages of the state. */
+/** Approximate disk bytes per entry byte: one in the log, and two in the state's half-full pages. */
 export const DISK_BYTES_PER_ENTRY_BYTE = 3;
 /** Free-space polling interval, in ms: an idle store rarely wakes, and blocked writes resume promptly. */
 export const SPACE_CHECK_INTERVAL_MS = 250;
-/** And after so many bytes of entries: one system call for a thousand small writes, well within the least margin. */
+/**
+ * Free space is also polled after this many entry bytes: one system call per thousand small writes, well within the
+ * minimum margin.
+ */
 export const SPACE_CHECK_BYTES: number = 256 * 1024;
 /** Ballast size, in bytes: written in a millisecond, and enough for a quiet store's writes between two polls. */
 export const BALLAST_BYTES: number = 1024 * 1024;
@@ -86,17 +99,17 @@ export const BALLAST_STEP_BYTES: number = 32 * 1024;
 export const BALLAST_KEPT_BYTES: number = 8 * BALLAST_STEP_BYTES;
 /** Bytes of zeros per write: enough to amortize the system call. */
 export const PAD_WRITE_BYTES: number = 1024 * 1024;
-/** Pages that a commit may take whatever its rows: the paths to the roots of its tables, and LMDB's list of free pages. */
+/** A commit's fixed overhead in pages: the paths to the roots of its tables, and LMDB's free list. */
 export const COMMIT_PAGES = 16;
-/** Bytes of zeros ahead in the state's file: at least a few small commits, at most what is written in a few ms. */
+/** Zeros preallocated in the state's file, in bytes: at least a few small commits, at most a few ms of writing. */
 export const SPARE_BYTES_MIN: number = 512 * 1024;
 export const SPARE_BYTES_MAX: number = 8 * 1024 * 1024;
-/** Bytes that a new LMDB environment takes with its lock file and empty tables, twice over. */
+/** Twice the size of a new LMDB environment with its lock file and empty tables, in bytes. */
 export const NEW_ENVIRONMENT_BYTES: number = 256 * 1024;
 
 /** The margin of a memory disk: a few seconds of a simulation's writes. */
 export const MEMORY_MARGIN_BYTES: number = 8 * 1024;
 /** Its ballast: a few votes and small entries, so that simulations also exhaust it. */
 export const MEMORY_BALLAST_BYTES = 512;
-/** What a state row, or a log append without its entries, counts as on a memory disk. */
+/** The size charged on a memory disk for a state row, or for a log append without its entries. */
 export const MEMORY_RECORD_BYTES = 64;

@@ -16,7 +16,7 @@ export function encodeLineage({ epoch, promised, resetting }: LineageRecord): Ui
   return withChecksum(body.take());
 }
 
-/** @throws KvorumError data_corrupt — the checksum is wrong or the fields are */
+/** @throws KvorumError data_corrupt — a checksum mismatch or invalid fields */
 export function decodeLineage(bytes: Uint8Array): LineageRecord {
   const reader = new ByteReader(checkedBody(bytes, "lineage"), { what: "lineage", code: "data_corrupt" });
   const epoch = createEpoch(reader.varint());

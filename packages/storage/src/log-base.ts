@@ -1,10 +1,10 @@
-// The entry that a log starts after, and its bytes on disk: u32 crc32 of what follows · varint index · varint term · varint
-// epoch · f64 leader time in ms · u8 whether the log is being emptied.
+// The log's base, the entry that it starts after. On disk: u32 crc32 of what follows · varint index · varint term ·
+// varint epoch · f64 leader time in ms · u8 whether the log is being emptied.
 import { ByteReader, ByteWriter, createEpoch, createLogIndex, createTerm, createWallMs } from "@kvorum/base";
 import type { Entry, LogBase } from "@kvorum/raft";
 import { checkedBody, withChecksum } from "./checksummed.ts";
 
-/** Of a log that nothing was ever dropped from. */
+/** The base of a log from which no entry was ever dropped. */
 export const INITIAL_LOG_BASE: LogBase = {
   index: createLogIndex(0),
   term: createTerm(0),
@@ -12,14 +12,16 @@ export const INITIAL_LOG_BASE: LogBase = {
   leaderTimeMs: createWallMs(0),
 };
 
-/** A base as it is recorded. */
+/** A base as stored on disk. */
 export interface LogBaseRecord {
   readonly base: LogBase;
-  /** The log was reset: entries that are still found, after the base too, are of the log before and are being removed. */
+  /**
+   * The log was reset: any remaining entries, even after the base, belong to the previous log and are being removed.
+   */
   readonly isEmptying: boolean;
 }
 
-/** What remains of an entry once it and everything before it is dropped. */
+/** The base of a log that is compacted through this entry. */
 export function logBaseFromEntry({ index, term, epoch, leaderTimeMs }: Entry): LogBase {
   return { index, term, epoch, leaderTimeMs };
 }
@@ -34,7 +36,7 @@ export function encodeLogBase({ base, isEmptying }: LogBaseRecord): Uint8Array {
   return withChecksum(body.take());
 }
 
-/** @throws KvorumError data_corrupt — the checksum is wrong or the fields are */
+/** @throws KvorumError data_corrupt — a checksum mismatch or invalid fields */
 export function decodeLogBase(bytes: Uint8Array): LogBaseRecord {
   const reader = new ByteReader(checkedBody(bytes, "log base"), { what: "log base", code: "data_corrupt" });
   const base = {

@@ -20,10 +20,10 @@ async function writeLog(directory: string): Promise<void> {
   await stores.log.compact(at(4));
 }
 
-test("offline log: it shows what a stopped node had, and changes nothing", async () => {
+test("offline log: reads a stopped node's log, and changes nothing", async () => {
   await using folder = await createTemporaryFolder();
   await writeLog(folder.path);
-  await writeFile(join(folder.path, "lock"), JSON.stringify({ ...ownProcessMark(), pid: 0 })); // of a killed process
+  await writeFile(join(folder.path, "lock"), JSON.stringify({ ...ownProcessMark(), pid: 0 })); // left by a kill
   const file = join(folder.path, "log", "files", "000000000000001.log");
   const before = await readFile(file);
   await using log = await openLogOffline(folder.path);

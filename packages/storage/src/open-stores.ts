@@ -28,7 +28,7 @@ export interface LmdbStores extends Stores {
    * was rolled back to its checkpoint or emptied, and the rest must be replayed from the log.
    */
   readonly stateOrigin: StateOrigin;
-  /** For an `exit` listener, which cannot wait for `close`: makes the end count as clean. Never throws. */
+  /** Records a clean shutdown from an `exit` listener, which cannot wait for `close`. Never throws. */
   closeAtExit(): void;
 }
 

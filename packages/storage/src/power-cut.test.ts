@@ -26,8 +26,8 @@ function valueIn(stores: LmdbStores): number | undefined {
 }
 
 /**
- * Closes the stores, tears the state's file, and makes all marks those of an earlier boot. A state that was replaced may be on its way
- * to the trash: it needs no tearing.
+ * Closes the stores, tears the state's file, and rewrites all marks with an earlier boot id. A replaced state may be in
+ * the middle of removal, and need not be torn.
  */
 async function cutPower(directory: string, stores: LmdbStores): Promise<void> {
   await stores.close();
@@ -49,7 +49,7 @@ function leaveLock(directory: string, bootId: string | null): Promise<void> {
   return writeFile(join(directory, "lock"), JSON.stringify({ ...ownProcessMark(), pid: 0, bootId }));
 }
 
-test("power cut: the state goes back to its last checkpoint, again and again, and the log stays", async () => {
+test("power cut: the state rolls back to its last checkpoint every time, and the log is kept", async () => {
   await using folder = await createTemporaryFolder();
   const first = await openIn(folder.path);
   await first.log.append({ hardState: undefined, entries: createTestEntries(1, 9, 1) });
@@ -70,14 +70,14 @@ test("power cut: the state goes back to its last checkpoint, again and again, an
   expect(folders).toHaveLength(2);
 });
 
-test("power cut: a process killed before it had restored the state leaves that to the next", async () => {
+test("power cut: if a process is killed before it restores the state, the next one restores it", async () => {
   await using folder = await createTemporaryFolder();
   const first = await openIn(folder.path);
   write(first, 1);
   await first.state.checkpoint();
   write(first, 2);
   await cutPower(folder.path, first);
-  await leaveLock(folder.path, ownProcessMark().bootId); // of a process of this boot that only took the lock
+  await leaveLock(folder.path, ownProcessMark().bootId); // left by a process of this boot that only took the lock
   await using second = await openIn(folder.path);
   expect([second.stateOrigin, valueIn(second)]).toEqual(["restored", 1]);
 });

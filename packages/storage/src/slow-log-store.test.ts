@@ -34,7 +34,7 @@ class HeldClock {
   }
 }
 
-/** Every delay is over as soon as microtasks have run. */
+/** Every delay elapses as soon as microtasks have run. */
 const IMPATIENT = {
   now: () => createInstantMs(0),
   callAt: (_: InstantMs, ring: () => void) => {
@@ -74,7 +74,7 @@ function openSlow(): { readonly log: SlowLogStore; readonly clock: HeldClock } {
   return { log, clock };
 }
 
-test("slow log store: nothing is acknowledged or shown before its delay is over", async () => {
+test("slow log store: nothing is acknowledged or visible before its delay has elapsed", async () => {
   const { log, clock } = openSlow();
   await log.append({ hardState: undefined, entries: createTestEntries(1, 4, 1) });
   log.setFlushDelayMs(DELAY_MS);
@@ -119,7 +119,7 @@ test("slow log store: closing waits for in-flight writes", async () => {
   await expect(log.append({ hardState: undefined, entries: [] })).rejects.toMatchObject({ code: "closed" });
 });
 
-test("slow log store: a delay outside its range is refused", () => {
+test("slow log store: an out-of-range delay is rejected", () => {
   const { log } = openSlow();
   for (const delayMs of [-1, 10_001, Number.NaN]) {
     expect(() => log.setFlushDelayMs(delayMs)).toThrow(/0\.\.10000 ms/);

@@ -12,7 +12,7 @@ export class SlowLogStore implements LogStore {
   readonly #log: LogStore;
   readonly #clock: Pick<Clock, "now" | "callAt">;
   #flushDelayMs = 0;
-  /** The last entry that reads see while an append waits; undefined: all that the store shows. */
+  /** The last entry that reads see while an append waits; undefined if no entry is hidden. */
   #lastShownIndex: number | undefined;
   #isAppending = false;
   readonly #underWay = new Set<Promise<void>>();

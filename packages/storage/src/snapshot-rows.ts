@@ -11,7 +11,7 @@ const KEY_END = new Uint8Array(KEY_SIZE_BYTES_MAX + 1).fill(0xff);
 
 export type RowPosition = Pick<StateRow, "table" | "key">;
 
-/** What StateSnapshot.rows promises, over any reader. The rows own their bytes. */
+/** Implements StateSnapshot.rows over any reader. The rows own their bytes. */
 export function snapshotRows(
   reader: Pick<StateReader, "range">,
   after: RowPosition | null,

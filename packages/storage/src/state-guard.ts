@@ -30,7 +30,7 @@ export class StateGuard {
   }
 }
 
-/** @throws KvorumError invariant_broken — an empty key or one that LMDB would refuse */
+/** @throws KvorumError invariant_broken — an empty key or one that LMDB would reject */
 export function assertStateKey(key: Uint8Array): void {
   const fits = key.length >= 1 && key.length <= KEY_SIZE_BYTES_MAX;
   if (!fits) {

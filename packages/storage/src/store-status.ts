@@ -13,7 +13,7 @@ export class StoreStatus {
 
   /**
    * @throws KvorumError closed — after close
-   * @throws KvorumError disk_full, disk_failed — the failure that ended this store
+   * @throws KvorumError disk_full, disk_failed — the error that failed this store
    */
   assertUsable(): void {
     if (this.#refusal !== undefined) {

@@ -9,7 +9,7 @@ export interface StoredLog extends AsyncDisposable {
   readonly base: LogBase;
   /** base.index when it holds no entry. */
   readonly lastIndex: LogIndex;
-  /** Of an entry or of the base; undefined outside of the log. */
+  /** The term of an entry or of the base; undefined outside the log. */
   termAt(index: LogIndex): Term | undefined;
   /** Entries from..to inclusive, at least one if present, at most about `bytesMax` of frames. They own their bytes. */
   slice(from: LogIndex, to: LogIndex, bytesMax: number): readonly Entry[];

@@ -33,7 +33,7 @@ export class TermRuns {
     return createLogIndex(this.#lastIndex);
   }
 
-  /** Of the base too; undefined before it and past the end. */
+  /** The term of an entry or of the base; undefined before the base and past the end. */
   termAt(index: LogIndex): Term | undefined {
     if (index === this.#base.index) {
       return createTerm(this.#base.term);
@@ -57,7 +57,7 @@ export class TermRuns {
     this.#lastIndex = lastIndex;
   }
 
-  /** Forgets the entry at `index` and all after it. */
+  /** Removes the entries from `index` on. */
   truncateFrom(index: LogIndex): void {
     assert(index > this.#base.index, `the log starts after ${this.#base.index}, it cannot be cut at ${index}`);
     if (index > this.#lastIndex) {
@@ -67,21 +67,21 @@ export class TermRuns {
     this.#lastIndex = index - 1;
   }
 
-  /** Forgets the entries up to the one that becomes the base. */
+  /** Removes the entries up to the new base. */
   compact(base: LogBase): void {
     assert(base.index <= this.#lastIndex, `a log that ends at ${this.#lastIndex} is not compacted to ${base.index}`);
     this.#base = base;
     this.#runs = base.index === this.#lastIndex ? [] : this.#runs.slice(this.#runOf(base.index + 1));
   }
 
-  /** Forgets everything: an empty log that continues after `base`. */
+  /** Resets to an empty log that continues after `base`. */
   reset(base: LogBase): void {
     this.#base = base;
     this.#lastIndex = base.index;
     this.#runs = [];
   }
 
-  /** The run that holds `index`: most reads are of the newest one, the rest are found by bisection. */
+  /** The run that contains `index`. Most reads hit the newest run; the rest use binary search. */
   #runOf(index: number): number {
     let low = 0;
     let high = this.#runs.length - 1;

@@ -15,14 +15,14 @@ function setNumber(key: string, value: number): Mutation {
   return { kind: "set", key: encodeKey([key]), value: { encoding: "v8", data: encodeV8Number(value) } };
 }
 
-test("stage: a mutation sees what those before it in the same write did", () => {
+test("stage: a mutation sees the effects of earlier ones in the same write", () => {
   const kv = new TestMachine();
   kv.commitAt(1, { mutations: [setNumber("a", 1), sum("a", 2), sum("b", 5), remove(["b"]), sum("b", 1)] });
   expect(kv.get(["a"])?.value.data).toEqual(encodeV8Number(3));
   expect(kv.get(["b"])?.value.data).toEqual(encodeV8Number(1));
 });
 
-test("stage: a mutation that does not fit refuses the whole write and leaves no row behind", () => {
+test("stage: an invalid mutation rejects the whole write and leaves no rows", () => {
   const kv = new TestMachine();
   kv.commitAt(1, { mutations: [setNumber("n", 1)] });
   const before = ["records", "databases", "timers", "queue"].map((table) => kv.rows(table));
@@ -44,7 +44,7 @@ test("stage: a mutation that does not fit refuses the whole write and leaves no 
   expect(["records", "databases", "timers", "queue"].map((table) => kv.rows(table))).toEqual(before);
 });
 
-test("stage: a refused write does not make its database", () => {
+test("stage: a rejected write does not create its database", () => {
   const kv = new TestMachine();
   kv.writeAt(1, { database: "orders", mutations: [set(["a"], 1), sum("a", 1)] });
   expect(kv.store.read(listDatabases)).toEqual([]);
@@ -60,7 +60,7 @@ test("stage: a rejection is deduplicated: a retry is rejected even if it would s
   expect(kv.writeAt(4, once)).toEqual(refused);
 });
 
-test("stage: a versionstamped set appends its own commit's versionstamp, which sorts as commits do", () => {
+test("stage: a versionstamped set appends its commit's versionstamp, which sorts in commit order", () => {
   const kv = new TestMachine();
   const key = encodeKey(["log"]);
   const mutation = { kind: "set_versionstamped", key, value: { encoding: "bytes", data: key } } as const;
@@ -82,7 +82,7 @@ test("stage: a delete of an absent key writes nothing and reports no change", ()
   expect(kv.rows("records")).toEqual([]);
 });
 
-test("listDatabases: sizes are those of the keys and values that are there", () => {
+test("listDatabases: sizes match the stored keys and values", () => {
   const kv = new TestMachine();
   kv.commitAt(1, { mutations: [set(["a"], 1, 2, 3), set(["b"], 1)] });
   kv.commitAt(2, { mutations: [set(["a"], 1), remove(["b"]), set(["c"])] });

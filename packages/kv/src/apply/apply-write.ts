@@ -1,4 +1,4 @@
-// One atomic write against the state: all checks, then all mutations and messages in order, or nothing.
+// Applies one atomic write: all checks, then all mutations and messages in order, or nothing.
 
 import { DATABASES_MAX } from "../limits.ts";
 import type { AtomicWrite, Check, CommandResult } from "../operations/command.ts";
@@ -11,8 +11,8 @@ import { putRecord, removeRecord } from "./records.ts";
 import { resolveMutations } from "./resolve-mutations.ts";
 
 /**
- * Sees the effects of everything applied before it in the same transaction. Decides first, writes after: a write that is
- * refused has touched nothing. One without mutations commits too, and has its versionstamp.
+ * Sees the effects of everything applied before it in the same transaction. Validates before writing, so a rejected
+ * write changes nothing. A write without mutations also commits and gets a versionstamp.
  */
 export function applyWrite(context: ApplyContext, write: AtomicWrite): CommandResult {
   const { writer, databases, versionstamp } = context;

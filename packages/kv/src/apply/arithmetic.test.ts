@@ -1,5 +1,6 @@
-// The rules and texts of Deno KV, one example each. Every combination of these values, operands and bounds was compared with
-// the engine of @deno/kv (5,566 cases); it differs only in the text for stored bytes that are no V8 value at all.
+// Deno KV's rules and error messages, one example each. Every combination of these values, operands and bounds was
+// compared with the engine of @deno/kv (5,566 cases); the only difference is the message for stored bytes that are not
+// a V8 value.
 import { serialize } from "node:v8";
 import { type EncodedValue, findV8Number } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
@@ -21,7 +22,7 @@ function u64(value: bigint): EncodedValue {
   return { encoding: "le64", data };
 }
 
-/** The result as a number of its kind, or the text of the refusal. */
+/** Returns the result as a number of its type, or the error message. */
 function resultOf(
   kind: "sum" | "min" | "max",
   current: EncodedValue | undefined,

@@ -10,7 +10,7 @@ export type ArithmeticResult =
   | { readonly ok: true; readonly value: EncodedValue }
   | { readonly ok: false; readonly message: string };
 
-/** A value that sums: KvU64s wrap around, the others are V8's and do not. */
+/** An operand or result of a sum. KvU64s wrap around; V8 numbers and bigints do not. */
 type Summand =
   | { readonly type: "KvU64"; readonly value: bigint }
   | { readonly type: "BigInt"; readonly value: bigint }
@@ -76,14 +76,14 @@ function sumV8(
     : withinBounds(sum, { min, max, clamp: bounds?.clamp ?? false });
 }
 
-/** A bigint that fits a KvU64 may be added to one: programs older than the type did so. */
+/** A bigint that fits a KvU64 may be added to one, for compatibility with programs that predate the type. */
 function toTypeOf(former: Summand, operand: Summand): Summand {
   const fits =
     former.type === "KvU64" && operand.type === "BigInt" && BigInt.asUintN(U64_BITS, operand.value) === operand.value;
   return fits ? { type: "KvU64", value: operand.value } : operand;
 }
 
-/** Undefined: the types differ. */
+/** Returns undefined if the types differ. */
 function sumOf(a: Summand, b: Summand): Summand | undefined {
   if (a.type === "Number" && b.type === "Number") {
     return { type: "Number", value: a.value + b.value };
@@ -97,7 +97,7 @@ function sumOf(a: Summand, b: Summand): Summand | undefined {
   return undefined;
 }
 
-/** Bounds have the type of the sum: the operand's. */
+/** Bounds have the same type as the sum, which is the operand's type. */
 function withinBounds(
   sum: Summand,
   { min, max, clamp }: { readonly min: Summand | null; readonly max: Summand | null; readonly clamp: boolean },
@@ -112,12 +112,12 @@ function withinBounds(
   return result === sum || clamp ? { ok: true, value: encodeSummand(result) } : refused(OUT_OF_RANGE);
 }
 
-/** Null for no bound, which may be no bytes too; undefined for bytes that are no number. */
+/** Returns null if the bound is absent or empty, and undefined if its bytes are not a number. */
 function findBound(data: SumBounds["min"]): Summand | null | undefined {
   return data === null || data.length === 0 ? null : findSummand({ encoding: "v8", data });
 }
 
-/** Undefined: not a value that sums. */
+/** Returns undefined if the value cannot be summed. */
 function findSummand({ encoding, data }: EncodedValue): Summand | undefined {
   if (encoding === "le64") {
     return { type: "KvU64", value: decodeU64(data) };

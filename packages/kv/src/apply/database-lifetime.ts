@@ -24,7 +24,7 @@ export function idleAtMs(database: Database): WallMs {
   return createWallMs(database.usedAtMs + EPHEMERAL_IDLE_MS);
 }
 
-/** Removes a database's name at once and leaves its rows to the sweeps. One that does not exist is gone already. */
+/** Removes a database's name immediately; sweeps remove its rows later. A no-op if it does not exist. */
 export function dropDatabase({ databases, writer, changes, nowMs }: ApplyContext, name: string): void {
   const database = databases.find(name);
   if (database !== undefined) {
@@ -34,7 +34,7 @@ export function dropDatabase({ databases, writer, changes, nowMs }: ApplyContext
   }
 }
 
-/** How a timer names its database. */
+/** The fields that identify a timer's database. */
 export function timerOwner({ number, name }: Database): {
   readonly databaseNumber: number;
   readonly databaseName: string;

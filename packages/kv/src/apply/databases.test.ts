@@ -19,7 +19,7 @@ function namesOf(kv: TestMachine): readonly string[] {
   return kv.store.read(listDatabases).map(({ name }) => name);
 }
 
-test("database: the same key in two of them is two records, and each is made by its first write", () => {
+test("database: each has its own record for a key, and is created by its first write", () => {
   const kv = new TestMachine();
   kv.commitAt(1, { database: "orders", mutations: [set(["a"], 1)] });
   expect(namesOf(kv)).toEqual(["orders"]);
@@ -43,7 +43,7 @@ test("database: written keys carry their database's name", () => {
   ]);
 });
 
-test.each(["", "orders"])("drop_database: %j is empty at once, and what is written next is all it has", (database) => {
+test.each(["", "orders"])("drop_database: %j is empty immediately, and contains only later writes", (database) => {
   const kv = new TestMachine();
   const enqueue = { payload: Uint8Array.of(1), deliverAtMs: createWallMs(0), keysIfUndelivered: [], backoffMs: [] };
   kv.commitAt(1, { database, mutations: [set(["a"], 1), set(["b"], 1)], enqueues: [enqueue] });
@@ -55,14 +55,14 @@ test.each(["", "orders"])("drop_database: %j is empty at once, and what is writt
   expect(kv.store.read(listDatabases)).toMatchObject([{ name: database, records: 1 }]);
 });
 
-test("drop_database: one that is not there is dropped already", () => {
+test("drop_database: dropping a missing database is a no-op", () => {
   const kv = new TestMachine();
   const applied = kv.applyAt(1, drop("never"));
   expect(applied).toMatchObject({ commands: [{ result: { kind: "done" } }], droppedDatabases: [] });
   expect(kv.sweepDueAtMs).toBeNull();
 });
 
-test("drop_database: sweeps remove what is left of it, with its timers, part by part, and nothing else", () => {
+test("drop_database: sweeps remove its rows and timers incrementally, and nothing else", () => {
   const kv = new TestMachine();
   const value = { encoding: "bytes", data: Uint8Array.of(1) } as const;
   const enqueue = { payload: Uint8Array.of(1), deliverAtMs: createWallMs(0), keysIfUndelivered: [], backoffMs: [] };
@@ -83,7 +83,7 @@ test("drop_database: sweeps remove what is left of it, with its timers, part by 
   expect(kv.sweepDueAtMs).toBeNull();
 });
 
-test("ephemeral: goes when nothing was written to it for a while; an empty write is use enough", () => {
+test("ephemeral: is dropped after the idle timeout, which even an empty write resets", () => {
   const kv = new TestMachine();
   kv.commitAt(0, { database: MEMORY, mutations: [set(["a"], 1)] });
   kv.commitAt(EPHEMERAL_IDLE_MS - 1, { database: MEMORY });
@@ -97,7 +97,7 @@ test("ephemeral: goes when nothing was written to it for a while; an empty write
   expect([namesOf(kv), kv.rows("records"), kv.rows("timers")]).toEqual([[], [], []]);
 });
 
-test("ephemeral: one that was dropped and made again is not taken for the former one", () => {
+test("ephemeral: a recreated database is not mistaken for the dropped one", () => {
   const kv = new TestMachine();
   kv.commitAt(0, { database: MEMORY });
   kv.applyAt(1, drop(MEMORY));
@@ -106,7 +106,7 @@ test("ephemeral: one that was dropped and made again is not taken for the former
   expect(kv.get(["a"], MEMORY)).toBeDefined();
 });
 
-test("database: no more are made than there may be, the default one always", () => {
+test("database: none is created beyond the limit, except the default one", () => {
   const kv = new TestMachine();
   kv.store.transact((writer) =>
     writer.put("databases", Uint8Array.of(0), encodeCounters({ nextNumber: 7, databases: DATABASES_MAX })),

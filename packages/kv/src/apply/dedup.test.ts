@@ -16,7 +16,7 @@ function committed(index: number): CommandResult {
   return { kind: "committed", versionstamp: stamp(index) };
 }
 
-/** A command of `client` with a new sequence at `index`, in a transaction of its own; what was known of it. */
+/** Sends a command of `client` with a new sequence at `index`, in its own transaction. Returns the lookup result. */
 function send(store: MemoryState, table: DedupTable, client: number, index: number, sequence = 1): string {
   const stage = table.stage();
   const kind = store.transact((writer) => {
@@ -35,7 +35,7 @@ function openTable(store: MemoryState, clientsMax: number): DedupTable {
   return store.read((reader) => new DedupTable(reader, { clientsMax }));
 }
 
-test("session: the record decodes to what the draft commits, results in the order of the log", () => {
+test("session: the record decodes to the committed draft, with results in log order", () => {
   const draft = new SessionDraft(undefined, stamp(1));
   draft.remember(5, committed(3));
   draft.remember(2, { kind: "check_failed", failedChecks: [0, 99] });
@@ -46,7 +46,7 @@ test("session: the record decodes to what the draft commits, results in the orde
   expect([decoded.floor, decoded.lastUsed]).toEqual([2, stamp(7)]);
 });
 
-test("session: refuses bytes cut short or of another version", () => {
+test("session: rejects truncated bytes and unknown versions", () => {
   const draft = new SessionDraft(undefined, stamp(1));
   draft.remember(1, committed(1));
   const bytes = draft.encode();
@@ -68,7 +68,7 @@ test("session: the floor rises with finishedBelow and never falls", () => {
   expect(session.floor).toBe(3);
 });
 
-test("session: a client far ahead of its window drags the floor along, and is remembered within bounds", () => {
+test("session: a client far ahead of its window raises the floor, so memory stays bounded", () => {
   const draft = new SessionDraft(undefined, stamp(1));
   for (let sequence = 1; sequence <= 3 * COMMIT_WINDOW_MAX; sequence++) {
     expect(draft.recall(commitId(1, sequence, 1), stamp(1))).toBeUndefined();
@@ -82,7 +82,7 @@ test("session: a client far ahead of its window drags the floor along, and is re
   expect(next.commit()).toMatchObject({ floor: 2 ** 47 - COMMIT_WINDOW_MAX + 1, results: new Map() });
 });
 
-test("session: a draft that is dropped leaves the session as it was", () => {
+test("session: a discarded draft leaves the session unchanged", () => {
   const first = new SessionDraft(undefined, stamp(1));
   first.remember(1, committed(1));
   const session = first.commit();
@@ -106,7 +106,7 @@ test("dedup: the least recently used client is evicted, and a use moves a client
   expect(store.dump().length).toBe(2);
 });
 
-test("dedup: the order of forgetting survives a restart", () => {
+test("dedup: the eviction order survives a restart", () => {
   const store = new MemoryState();
   const table = openTable(store, 3);
   for (const [index, client] of [9, 2, 5, 9].entries()) {
@@ -119,7 +119,7 @@ test("dedup: the order of forgetting survives a restart", () => {
   expect(send(store, restarted, 2, 8)).toBe("new");
 });
 
-test("dedup: more clients in one transaction than the table holds leave the newest", () => {
+test("dedup: a transaction with more clients than the table holds keeps the newest", () => {
   const store = new MemoryState();
   const table = openTable(store, 3);
   send(store, table, 1, 1);

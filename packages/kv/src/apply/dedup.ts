@@ -1,8 +1,8 @@
 // The dedup table: client -> session, in memory, with one record per client in the store.
 //
-// It is part of the replicated state: which client is forgotten follows from the log alone, never from how entries were
-// grouped into transactions or when a replica was restarted. Changes are staged beside the table and join it only when
-// the store's transaction has committed, so a transaction that fails leaves nothing behind here either.
+// It is part of the replicated state: evictions depend only on the log, never on how entries were grouped into
+// transactions or when a replica was restarted. Changes are staged separately and merged only after the store's
+// transaction has committed, so a failed transaction leaves the table unchanged.
 import { assert, type ClientId, mustExist, successorOf } from "@kvorum/base";
 import { compareVersionstamps, type Versionstamp } from "@kvorum/keyspace";
 import { clientIdFromBytes, clientIdToBytes } from "../codec/client-id-codec.ts";
@@ -32,21 +32,21 @@ export class DedupTable {
     this.#sessions = new Map(loadSessions(reader).sort(([, a], [, b]) => compareVersionstamps(a.lastUsed, b.lastUsed)));
   }
 
-  /** Changes for one transaction. One stage at a time; a stage that is not committed is forgotten. */
+  /** Starts staging one transaction's changes. One stage at a time; an uncommitted stage is discarded. */
   stage(): DedupStage {
     return new DedupStage(this.#sessions, this.#options);
   }
 }
 
-/** What the commands of one transaction did to the table. */
+/** One transaction's changes to the table. */
 export class DedupStage {
   readonly #base: Map<ClientId, ClientSession>;
   readonly #options: DedupOptions;
-  /** Clients used in this transaction; least recently used first, all later than those of the base. */
+  /** Clients used in this transaction, least recently used first. All are more recent than those of the base. */
   readonly #used = new Map<ClientId, SessionDraft>();
   /** Evicted clients, from the base or from earlier in this transaction. */
   readonly #forgotten = new Set<ClientId>();
-  /** Walks the base in its order, so that all evictions of a transaction together look at each client once. */
+  /** Iterates over the base in LRU order, so that a transaction's evictions visit each client at most once. */
   readonly #oldest: Iterator<ClientId>;
   /** The last of #used. */
   #latest: { readonly clientId: ClientId; readonly draft: SessionDraft } | undefined;
@@ -64,7 +64,7 @@ export class DedupStage {
     return this.#use(commitId.clientId, at).recall(commitId, at);
   }
 
-  /** Keeps the result of a command that recall did not know. */
+  /** Stores the result of a command that `recall` did not find. */
   remember(commitId: CommitId, result: CommandResult): void {
     mustExist(this.#used.get(commitId.clientId), "the draft of a client whose commit was recalled").remember(
       commitId.sequence,
@@ -82,7 +82,7 @@ export class DedupStage {
     }
   }
 
-  /** The transaction has committed: the table takes the changes. */
+  /** Merges the changes into the table, after the transaction has committed. */
   commit(): void {
     for (const clientId of this.#forgotten) {
       this.#base.delete(clientId);
@@ -93,7 +93,7 @@ export class DedupStage {
     }
   }
 
-  /** The client's draft, moved to the end of the order of use. */
+  /** Returns the client's draft and marks it as most recently used. */
   #use(clientId: ClientId, at: Versionstamp): SessionDraft {
     if (this.#latest?.clientId === clientId) {
       return this.#latest.draft;

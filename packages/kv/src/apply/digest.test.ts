@@ -1,4 +1,4 @@
-// The digest tells apart two replicas whose rows differ, as soon as a command meets the difference.
+// The digest distinguishes two replicas whose rows differ, as soon as a command touches the differing rows.
 import { createWallMs } from "@kvorum/base";
 import { encodeKey } from "@kvorum/keyspace";
 import { expect, test } from "vitest";

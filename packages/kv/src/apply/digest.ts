@@ -12,10 +12,10 @@ import type { CommittedEntry } from "../operations/entry.ts";
 
 const KIND_CODES = { noop: 0, commands: 1, configuration: 2 } as const satisfies Record<CommittedEntry["kind"], number>;
 
-/** What applying an entry did. */
+/** The effect of applying an entry. */
 export interface EntryEffect {
   readonly results: readonly CommandResult[];
-  /** Of the rows written and removed, in order (write-checksum.ts). */
+  /** Checksum of the rows written and removed, in order (write-checksum.ts). */
   readonly writesChecksum: number;
 }
 
@@ -35,8 +35,8 @@ export function nextDigest(previous: number, entry: CommittedEntry, effect: Entr
   return crc32Of(link.take());
 }
 
-/** Eight hex digits, as status and alarms show it. */
+/** Formats a digest as eight hex digits, for status and alarms. */
 export function formatDigest(digest: number): string {
-  // In halves: V8 writes a number past 31 bits as it does a fraction, which is slow.
+  // Format in two halves: V8 formats a number above 31 bits as a floating-point number, which is slow.
   return (digest >>> 16).toString(16).padStart(4, "0") + (digest & 0xffff).toString(16).padStart(4, "0");
 }

@@ -27,7 +27,7 @@ function payloadsOf(deliveries: readonly { readonly payload: Uint8Array }[]): re
   return deliveries.map(({ payload }) => payload[0]);
 }
 
-test("take: messages that are due, in the order in which they became so, then as they were enqueued", () => {
+test("take: returns due messages ordered by due time, then by enqueue order", () => {
   const kv = new TestMachine();
   const late = { deliverAtMs: createWallMs(20) };
   kv.commitAt(10, { enqueues: [message(1, late), message(2), message(3)] });
@@ -39,7 +39,7 @@ test("take: messages that are due, in the order in which they became so, then as
   expect(readyAtMs(kv)).toBe(99);
 });
 
-test("take: a message names its commit, and each hand-out is another delivery", () => {
+test("take: a message identifies its commit, and each take is a new delivery", () => {
   const kv = new TestMachine();
   const versionstamp = kv.commitAt(10, { enqueues: [message(1), message(2)] });
   expect(kv.takeAt(11)).toMatchObject([
@@ -50,7 +50,7 @@ test("take: a message names its commit, and each hand-out is another delivery", 
   expect(kv.takeAt(11 + QUEUE_LEASE_MS, 1)).toMatchObject([{ versionstamp, position: 0, delivery: 2 }]);
 });
 
-test("take: stops before its answer grows too large", () => {
+test("take: stops before the response grows too large", () => {
   const kv = new TestMachine();
   const payload = new Uint8Array(65_536);
   const fitting = QUEUE_TAKE_BYTES_MAX / payload.length;
@@ -96,7 +96,7 @@ test("finish: a failed attempt is retried after each backoff, then the payload i
   expect([kv.rows("queue"), readyAtMs(kv)]).toEqual([[], null]);
 });
 
-test("finish: of a delivery that was taken over does nothing, and neither does one sent twice", () => {
+test("finish: is a no-op for a superseded delivery or a duplicate request", () => {
   const kv = new TestMachine();
   kv.commitAt(10, { enqueues: [message(1)] });
   const first = kv.takeAt(10);
@@ -124,7 +124,7 @@ test("keep: a listener keeps its lease as long as it renews it", () => {
   expect(kv.sweepDueAtMs).toBeNull();
 });
 
-test("lease: one that was confirmed and runs out is a failed attempt", () => {
+test("lease: a confirmed lease that expires is a failed attempt", () => {
   const kv = new TestMachine();
   kv.commitAt(10, { enqueues: [message(1, { backoffMs: [700] })] });
   kv.keepAt(10, ...kv.takeAt(10));
@@ -148,7 +148,7 @@ test("lease: unconfirmed deliveries use up no attempt, up to a limit", () => {
   expect(kv.get(["lost"])?.value.data).toEqual(Uint8Array.of(1));
 });
 
-test("lease: what is kept as undelivered in a sweep outlives an expiry of its key that is due in the same sweep", () => {
+test("lease: an undelivered payload survives an expiry of its key that is due in the same sweep", () => {
   const kv = new TestMachine();
   const value = { encoding: "bytes", data: Uint8Array.of(9) } as const;
   const expireAtMs = createWallMs(QUEUE_LEASE_MS + 500);

@@ -34,14 +34,14 @@ import { putRecord } from "./records.ts";
 
 const LAST_DELIVERY = 0xffff_ffff;
 
-/** When the first message that waits is, or was, due: null if none waits. A leased one does not. */
+/** The due time of the first waiting message, or null if none is waiting. Leased messages do not count. */
 export function queueReadyAtMs(reader: StateReader, databaseName: string): WallMs | null {
   const number = findDatabaseNumber(reader, databaseName);
   const [first] = number === undefined ? [] : waitingMessages(reader, number, 1);
   return first?.dueAtMs ?? null;
 }
 
-/** Whether a sweep at that leader time ends the lease of a message. */
+/** Whether a sweep at this leader time would expire a message's lease. */
 export function isLeaseOver(reader: StateReader, atMs: WallMs): boolean {
   return dueTimers(reader, atMs, SWEEP_ROWS_MAX).some(({ kind }) => kind === "lease");
 }
@@ -51,7 +51,7 @@ export function enqueueMessage(context: ApplyContext, database: Database, id: Me
   wait(context, database, id, { deliveries: 0, failures: 0, silentDeliveries: 0, dueAtMs: message.deliverAtMs });
 }
 
-/** What a step hands out; nothing but a take does. A database that does not exist has no messages. */
+/** Returns the step's deliveries; only a take has any. A database that does not exist has no messages. */
 export function applyQueueStep(context: ApplyContext, databaseName: string, step: QueueStep): Delivery[] {
   if (context.databases.find(databaseName) === undefined) {
     return [];
@@ -73,7 +73,7 @@ export function applyQueueStep(context: ApplyContext, databaseName: string, step
   }
 }
 
-/** A lease has run out; the sweep has removed its timer. */
+/** Handles an expired lease. The sweep has already removed its timer. */
 export function endLease(context: ApplyContext, database: Database, id: MessageId): void {
   const status = mustExist(findStatus(context.writer, database.number, id), "the status of a leased message");
   const isConfirmed = status.state.kind === "leased" && status.state.isConfirmed;

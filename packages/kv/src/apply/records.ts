@@ -1,4 +1,4 @@
-// Writing records: with every one that is put or removed goes its expiry, and the sizes of its database are kept exact.
+// Writes and removes records together with their expiry timers, and keeps the database's sizes exact.
 import type { WallMs } from "@kvorum/base";
 import type { EncodedValue } from "../operations/command.ts";
 import type { Database } from "../state/database-stage.ts";
@@ -7,7 +7,7 @@ import { putTimer, removeTimer } from "../state/timers.ts";
 import type { ApplyContext } from "./apply-context.ts";
 import { timerOwner } from "./database-lifetime.ts";
 
-/** Puts a record at the command's versionstamp. Whatever the key had, its expiry too, ends. */
+/** Writes a record at the command's versionstamp, replacing the key's previous value and expiry. */
 export function putRecord(
   context: ApplyContext,
   database: Database,

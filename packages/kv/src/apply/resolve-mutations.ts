@@ -17,7 +17,7 @@ export type Resolution =
 /** Reads the value that a key has before the write. */
 type ReadValue = (key: Uint8Array) => EncodedValue | undefined;
 
-/** One effect per mutation, in order: each mutation sees those before it. Reads only what arithmetic needs. */
+/** Returns one effect per mutation, in order; each mutation sees the earlier ones. Reads values only for arithmetic. */
 export function resolveMutations(
   mutations: readonly Mutation[],
   versionstamp: Versionstamp,
@@ -51,7 +51,7 @@ function currentValue(
   return earlier === undefined ? readValue(key) : (earlier.value ?? undefined);
 }
 
-/** The effect, or why there is none. */
+/** Returns the effect, or an error message. */
 function effectOfArithmetic(mutation: Arithmetic, current: EncodedValue | undefined): Effect | string {
   const result = arithmeticResult(mutation, current);
   return result.ok ? { key: mutation.key, value: result.value, expireAtMs: null } : result.message;

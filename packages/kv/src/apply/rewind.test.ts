@@ -12,7 +12,7 @@ function message(payload: number, deliverAtMs = 0) {
   return { ...fields, payload: Uint8Array.of(payload), deliverAtMs: createWallMs(deliverAtMs) };
 }
 
-test("rewind: a lease and a backoff from a wrong time last as long as usual, and a delay stays", () => {
+test("rewind: a lease and a backoff set by a wrong clock get their normal duration, and a delay is unchanged", () => {
   const kv = new TestMachine();
   kv.commitAt(AHEAD, { enqueues: [message(1), message(2), message(3, AHEAD + 1)] });
   const [failing] = kv.takeAt(AHEAD);

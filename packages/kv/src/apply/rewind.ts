@@ -31,7 +31,7 @@ export function rewind(context: RewindContext, fromMs: WallMs): void {
   const { writer, databases, nowMs } = context;
   const lastMs = createWallMs(fromMs + EPHEMERAL_IDLE_MS);
   for (const timer of timersBetween(writer, nowMs, lastMs)) {
-    // An idle timer that is due early moves itself.
+    // An idle timer that fires early reschedules itself.
     if (timer.kind === "leftovers" || timer.kind === "idle") {
       removeTimer(writer, timer);
       putTimer(writer, { ...timer, dueAtMs: nowMs });

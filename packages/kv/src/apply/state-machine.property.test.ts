@@ -1,5 +1,5 @@
-// For all histories: apply does what the naive model does, and how entries were grouped into transactions, which of
-// those failed, and when the replica was restarted leaves no trace in the bytes. A failure prints its seed and path: pass
+// For all histories, apply matches the naive model, and the stored bytes do not depend on how entries were grouped into
+// transactions, which transactions failed, or when the replica was restarted. A failure prints its seed and path: pass
 // them to fc.assert to replay it.
 import { bytesToHex, mustExist } from "@kvorum/base";
 import { type EncodedValue, encodeV8Number, versionstampToHex } from "@kvorum/keyspace";
@@ -29,7 +29,7 @@ const VALUES: readonly EncodedValue[] = [
 const WHOLE_STORE = { start: new Uint8Array(0), end: Uint8Array.of(0xff), limit: 1_000, reverse: false };
 
 const keyNumber = fc.nat({ max: 3 });
-/** The default database most of the time. */
+/** Biased towards the default database. */
 const database = fc.constantFrom(DATABASES[0], DATABASES[0], DATABASES[1], DATABASES[2]);
 const mutationPlan = fc.record({
   kind: fc.constantFrom("set", "set", "expiring", "versionstamped", "delete", "sum", "sum", "min", "max"),
@@ -75,14 +75,14 @@ const entryPlan = fc.record({
   passedMs: fc.constantFrom(0, 0, 1, 500, 3_000, 5_000, 10_000, 400_000),
 });
 const historyPlan: fc.Arbitrary<HistoryPlan> = fc.array(entryPlan, { minLength: 1, maxLength: 14 });
-/** How one transaction goes: its entries, whether it fails first, whether the replica restarts after it. */
+/** The plan of one transaction: its entries, whether it fails first, and whether the replica restarts after it. */
 const transactionPlan = fc.record({
   entries: fc.integer({ min: 1, max: 6 }),
   fails: fc.boolean(),
   restarts: fc.boolean(),
 });
 
-test("stage: results, records, sizes and queues are those of the naive model after every entry", () => {
+test("stage: results, records, sizes and queues match the naive model after every entry", () => {
   fc.assert(
     fc.property(historyPlan, (plan) => {
       const expected: View[] = [];
@@ -99,7 +99,7 @@ test("stage: results, records, sizes and queues are those of the naive model aft
   );
 });
 
-test("stage: other transactions, failures and restarts give the same bytes, results and digests", () => {
+test("stage: bytes, results and digests do not depend on transaction boundaries, failures or restarts", () => {
   fc.assert(
     fc.property(historyPlan, fc.array(transactionPlan, { minLength: 1, maxLength: 12 }), (plan, transactions) => {
       const entries = historyOf(plan).map(({ entry }) => entry);
@@ -161,7 +161,7 @@ function openMachine(store: MemoryState): StateMachine {
   );
 }
 
-/** What clients can see. */
+/** The client-visible state. */
 interface View {
   /** By database and key. */
   readonly records: ReadonlyMap<string, string>;
@@ -197,7 +197,7 @@ function viewOfModel(model: NaiveModel): View {
   return { records: new Map(records), databases, readyAtMs: DATABASES.map((name) => model.readyAtMs(name)) };
 }
 
-/** Applies all entries, the transactions' sizes taken in turn. */
+/** Applies all entries, cycling through the transaction sizes. */
 function applyInTransactions(
   store: MemoryState,
   entries: readonly CommittedEntry[],

@@ -42,13 +42,13 @@ test("stage: the versionstamp is epoch, index and the command's position in the 
   expect(get(store, "c")).toEqual({ data: [3], versionstamp: "00000000000000010001" });
 });
 
-test("stage: an atomic write with nothing in it commits with a versionstamp", () => {
+test("stage: an empty atomic write commits with a versionstamp", () => {
   const { store, machine } = open();
   const [applied] = apply(store, machine, [entry(1, [write({}), write({})])]);
   expect(resultsOf(applied).map(stampOf)).toEqual(["00000000000000010000", "00000000000000010001"]);
 });
 
-test("stage: mutations apply in order, the last one of a key stays", () => {
+test("stage: mutations apply in order, and the last one per key wins", () => {
   const { store, machine } = open();
   apply(store, machine, [
     entry(1, [write({ mutations: [set(["a"], 1), remove(["a"]), set(["a"], 2), set(["b"], 1), remove(["b"])] })]),
@@ -57,7 +57,7 @@ test("stage: mutations apply in order, the last one of a key stays", () => {
   expect(get(store, "b")).toBeNull();
 });
 
-test("stage: a check sees what earlier commands of the same entry did", () => {
+test("stage: a check sees the effects of earlier commands in the same entry", () => {
   const { store, machine } = open();
   const ifAbsent = write({ checks: [check(["a"], null)], mutations: [set(["a"], 1)] });
   const [applied] = apply(store, machine, [entry(1, [ifAbsent, ifAbsent])]);
@@ -85,7 +85,7 @@ test("stage: a deleted key is absent to a check, whatever versionstamp it had", 
   expect(resultsOf(applied)).toMatchObject([{ kind: "committed" }, { kind: "check_failed" }, { kind: "committed" }]);
 });
 
-test("stage: a write whose checks fail names all of them and changes nothing", () => {
+test("stage: a write whose checks fail reports all of them and changes nothing", () => {
   const { store, machine } = open();
   apply(store, machine, [entry(1, [write({ mutations: [set(["a"], 1)] })])]);
   const before = store.dump().filter((row) => row.startsWith("records"));
@@ -102,7 +102,7 @@ test("stage: a write whose checks fail names all of them and changes nothing", (
   expect(store.dump().filter((row) => row.startsWith("records"))).toEqual(before);
 });
 
-test("stage: a refused write between two others of one transaction leaves no trace of itself", () => {
+test("stage: a rejected write between two others in one transaction has no effect", () => {
   const { store, machine } = open();
   const [applied] = apply(store, machine, [
     entry(1, [
@@ -118,7 +118,7 @@ test("stage: a refused write between two others of one transaction leaves no tra
   expect([get(store, "a")?.data, get(store, "b"), get(store, "c")?.data]).toEqual([[1], null, [1]]);
 });
 
-test("stage: a noop moves the applied position and the digest, nothing else", () => {
+test("stage: a noop changes only the applied position and the digest", () => {
   const { store, machine } = open();
   const [applied] = apply(store, machine, [noop(1)]);
   expect(applied).toMatchObject({ index: 1, commands: [], writtenKeys: [] });
@@ -135,7 +135,7 @@ test("stage: an entry is applied once and in order, or not at all", () => {
   }
 });
 
-test("stage: an epoch that goes back is refused, and so is a leader time outside of commands", () => {
+test("stage: a decreasing epoch is rejected, and so is a decreasing leader time outside a commands entry", () => {
   const { store, machine } = open();
   apply(store, machine, [entry(1, [write({})], createEpoch(2))]);
   expect(() => apply(store, machine, [entry(2, [write({})], createEpoch(1))])).toThrow("an epoch never decreases");
@@ -159,7 +159,7 @@ test("stage: after a failed transaction the machine's position matches the store
   expect(applied?.commands).toMatchObject([{ result: { kind: "committed" }, repeated: false }]);
 });
 
-test("stage: what was staged on another position than the machine's cannot be committed", () => {
+test("stage: entries staged at another position than the machine's cannot be committed", () => {
   const { store, machine } = open();
   const dropped = store.transact((writer) => machine.stage(writer, [noop(1)]));
   apply(new MemoryState(), machine, [noop(1)]);
@@ -188,7 +188,7 @@ test("createStateMachine: resumes from the store's position after a restart, wit
   expect(get(store, "a")?.data).toEqual([1]);
 });
 
-test("stage: a commit sent twice is applied once and answered the same", () => {
+test("stage: a retried commit is applied once and returns the same result", () => {
   const { store, machine } = open();
   const once = write({ commitId: commitId(1, 1), mutations: [set(["a"], 1)] });
   const [first, second] = apply(store, machine, [
@@ -212,7 +212,7 @@ test("stage: a retry of a failed check fails again, even if the check would pass
   expect(get(store, "a")).toBeNull();
 });
 
-test("stage: a sequence that the client has finished with is refused", () => {
+test("stage: a sequence that the client has finished is rejected", () => {
   const { store, machine } = open();
   const [applied] = apply(store, machine, [
     entry(1, [
@@ -231,7 +231,7 @@ test("stage: a sequence that the client has finished with is refused", () => {
   expect(get(store, "a")?.data).toEqual([1]);
 });
 
-test("digest: the same entries with another outcome have another digest", () => {
+test("digest: the same entries with a different outcome have a different digest", () => {
   const [one, other] = [open(), open()];
   const ifAbsent = [entry(2, [write({ checks: [check(["a"], null)], mutations: [set(["a"], 1)] })])];
   apply(one.store, one.machine, [entry(1, [write({})])]);
@@ -256,7 +256,7 @@ function stampOf(result: ReturnType<typeof resultsOf>[number]): string {
   return result.kind === "committed" ? versionstampToHex(result.versionstamp) : result.kind;
 }
 
-test("cluster: the first entry of an epoch extends the lineage, and a reopened machine knows it", () => {
+test("cluster: the first entry of an epoch extends the lineage, which survives a reopen", () => {
   const store = new MemoryState();
   const machine = store.read(createStateMachine);
   apply(store, machine, [entry(1, [write({ mutations: [set(["a"], 1)] })]), entry(2, [write({})], createEpoch(3))]);
@@ -268,7 +268,7 @@ test("cluster: the first entry of an epoch extends the lineage, and a reopened m
   expect(store.read(createStateMachine).cluster.lineage).toEqual(lineage);
 });
 
-test("cluster: a configuration entry is kept as it is and changes no record", () => {
+test("cluster: a configuration entry is stored verbatim and changes no record", () => {
   const store = new MemoryState();
   const machine = store.read(createStateMachine);
   const payload = Uint8Array.of(1, 2, 3);

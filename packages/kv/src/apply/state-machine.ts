@@ -78,7 +78,10 @@ export class StateMachine {
     return this.#state.position;
   }
 
-  /** Term and leader time of the last applied entry: with the position, what a log that starts after it is based on. */
+  /**
+   * Term and leader time of the last applied entry. With the position, they form the base of a log that starts after
+   * it.
+   */
   get lastEntry(): { readonly term: Term; readonly leaderTimeMs: WallMs } {
     return this.#state;
   }
@@ -99,8 +102,8 @@ export class StateMachine {
   }
 
   /**
-   * Applies entries, the first of them right after the applied position, within the caller's transaction.
-   * @throws KvorumError invariant_broken — a gap or repetition in the log, or an epoch or leader time that goes back
+   * Applies entries within the caller's transaction. The first must directly follow the applied position.
+   * @throws KvorumError invariant_broken — a gap or duplicate in the log, or a decreasing epoch or leader time
    * @throws KvorumError data_corrupt — a payload that cannot be decoded; the caller must abort the transaction and stop
    */
   stage(writer: StateWriter, entries: readonly CommittedEntry[]): StagedEntries {

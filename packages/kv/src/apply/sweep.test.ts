@@ -30,7 +30,7 @@ test("sweep: removes records due by leader time, reports their keys, and leaves 
   expect(kv.sweepDueAtMs).toBe(60);
 });
 
-test("sweep: a record is shown until a sweep has removed it", () => {
+test("sweep: a record is visible until a sweep has removed it", () => {
   const kv = new TestMachine();
   kv.commitAt(10, { mutations: [expiring("a", 20)] });
   kv.commitAt(99, { mutations: [set(["b"], 1)] });
@@ -62,7 +62,7 @@ test("sweep: a later expiry replaces the earlier one", () => {
   expect(kv.get(["a"])).toBeUndefined();
 });
 
-test("sweep: is bounded, the rest is due at once, and the sizes follow", () => {
+test("sweep: is bounded, leaves the rest due immediately, and updates the sizes", () => {
   const kv = new TestMachine();
   const count = SWEEP_ROWS_MAX + 200;
   for (let i = 0; i < count; i += 400) {
@@ -79,13 +79,13 @@ test("sweep: is bounded, the rest is due at once, and the sizes follow", () => {
   expect(kv.sweepDueAtMs).toBeNull();
 });
 
-test("sweepDueAtMs: a machine that is loaded again knows it", () => {
+test("sweepDueAtMs: is restored when the machine is reloaded", () => {
   const kv = new TestMachine();
   kv.commitAt(10, { mutations: [expiring("a", 50)] });
   expect(kv.store.read(createStateMachine).sweepDueAtMs).toBe(50);
 });
 
-test("sweepDueAtMs: a transaction that fails does not move it", () => {
+test("sweepDueAtMs: is unchanged by a failed transaction", () => {
   const kv = new TestMachine();
   kv.commitAt(10, { mutations: [expiring("a", 50)] });
   const { machine, store } = kv;

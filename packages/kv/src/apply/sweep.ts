@@ -1,5 +1,5 @@
-// What has fallen due by leader time, a bounded part of it per command: as the log is the only clock, every replica removes the
-// same rows at the same entry.
+// Processes the timers that are due by leader time, a bounded number per command. The log is the only clock, so every
+// replica removes the same rows at the same entry.
 
 import { SWEEP_ROWS_MAX } from "../limits.ts";
 import type { Database } from "../state/database-stage.ts";
@@ -11,7 +11,7 @@ import { dropDatabase, idleAtMs } from "./database-lifetime.ts";
 import { endLease } from "./queue.ts";
 import { removeRecord } from "./records.ts";
 
-/** Ends when about SWEEP_ROWS_MAX rows have changed; what is left is due at once. */
+/** Stops after about SWEEP_ROWS_MAX changed rows; the remaining timers are due immediately. */
 export function sweep(context: ApplyContext): void {
   const rowsStart = context.writer.rowsChanged;
   for (const timer of dueTimers(context.writer, context.nowMs, SWEEP_ROWS_MAX)) {
@@ -72,7 +72,7 @@ function removeLeftovers(context: ApplyContext, timer: Timer, rowsMax: number): 
   }
 }
 
-/** Whether none is left. */
+/** Returns whether all records are removed. */
 function removeRecordsOf({ writer }: ApplyContext, timer: Timer, rowsMax: number): boolean {
   const rows = writer.range("records", { ...boundsOf(timer), limit: rowsMax, reverse: false });
   for (const [key, record] of rows) {
@@ -85,7 +85,7 @@ function removeRecordsOf({ writer }: ApplyContext, timer: Timer, rowsMax: number
   return rows.length < rowsMax;
 }
 
-/** Whether none is left. */
+/** Returns whether all queue rows are removed. */
 function removeQueueOf({ writer }: ApplyContext, timer: Timer, rowsMax: number): boolean {
   const rows = writer.range("queue", { ...boundsOf(timer), limit: rowsMax, reverse: false });
   for (const [key, row] of rows) {
@@ -98,7 +98,7 @@ function removeQueueOf({ writer }: ApplyContext, timer: Timer, rowsMax: number):
   return rows.length < rowsMax;
 }
 
-/** All rows whose keys begin with the number of the timer's database. */
+/** The key range of all rows of the timer's database. */
 function boundsOf({ databaseNumber }: Timer): { readonly start: Uint8Array; readonly end: Uint8Array } {
   return { start: recordKey(databaseNumber, new Uint8Array(0)), end: recordKey(databaseNumber + 1, new Uint8Array(0)) };
 }

@@ -12,14 +12,14 @@ function checksumOf(work: (writer: ChecksummedWriter) => void): number {
   });
 }
 
-test("checksum: the same key with another value, or removed, gives another one", () => {
+test("checksum: differs for another value or a removal of the same key", () => {
   const written = checksumOf((writer) => writer.put("records", KEY, Uint8Array.of(1)));
   const other = checksumOf((writer) => writer.put("records", KEY, Uint8Array.of(2)));
   const removed = checksumOf((writer) => writer.remove("records", KEY));
   expect(new Set([written, other, removed, 0]).size).toBe(4);
 });
 
-test("checksum: the order of writes counts", () => {
+test("checksum: depends on the order of writes", () => {
   const twice = (values: readonly number[]): number =>
     checksumOf((writer) => {
       for (const value of values) {
@@ -29,7 +29,7 @@ test("checksum: the order of writes counts", () => {
   expect(twice([1, 2])).not.toBe(twice([2, 1]));
 });
 
-test("checksum: a row that is counted and written otherwise counts alike", () => {
+test("checksum: counting a row that is written elsewhere equals writing it", () => {
   const written = checksumOf((writer) => {
     writer.put("queue", KEY, Uint8Array.of(1));
     writer.remove("queue", KEY);
@@ -41,7 +41,7 @@ test("checksum: a row that is counted and written otherwise counts alike", () =>
   expect(counted).toBe(written);
 });
 
-test("writer: knows how many rows have changed, and whether timers are among them", () => {
+test("writer: tracks how many rows have changed, and whether any is a timer", () => {
   new MemoryState().transact((writer) => {
     const checksummed = new ChecksummedWriter(writer);
     checksummed.put("records", KEY, KEY);

@@ -16,7 +16,7 @@ export class ChecksummedWriter implements StateWriter {
     this.#writer = writer;
   }
 
-  /** Rows put and removed since this writer was made. */
+  /** Rows put and removed since this writer was created. */
   get rowsChanged(): number {
     return this.#rowsChanged;
   }
@@ -47,12 +47,12 @@ export class ChecksummedWriter implements StateWriter {
     this.count(key, null);
   }
 
-  /** Counts a row that is written some other way; null: it is removed. */
+  /** Adds a row that is written elsewhere to the checksum; null means removed. */
   count(key: Uint8Array, value: Uint8Array | null): void {
     this.#checksum = crc32Of(value ?? REMOVED, crc32Of(key, this.#checksum));
   }
 
-  /** The checksum of what was written since the last call; 0 for nothing. */
+  /** Returns the checksum of the writes since the last call, or 0 if there were none. */
   take(): number {
     const checksum = this.#checksum;
     this.#checksum = 0;

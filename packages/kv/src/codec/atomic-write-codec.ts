@@ -1,8 +1,8 @@
-// An atomic write as bytes: u8 has commit id · [16 bytes client id · u48 sequence · u48 finished below] · u8 length,
-// database · u16 checks · u16 mutations · u16 enqueues · per check: u16 length, key, u8 has versionstamp, [10 bytes] · per
-// mutation mutation-codec.ts · per enqueue enqueue-codec.ts.
+// Encoding of an atomic write: u8 has commit id · [16 bytes client id · u48 sequence · u48 finished below] · u8 length,
+// database · u16 checks · u16 mutations · u16 enqueues · per check: u16 length, key, u8 has versionstamp, [10 bytes] ·
+// per mutation mutation-codec.ts · per enqueue enqueue-codec.ts.
 //
-// This is the hot path of every replica: only the result's own objects to decode.
+// This is every replica's hot path: decoding allocates only the result's objects.
 import type { ByteReader, ByteWriter } from "@kvorum/base";
 import { VERSIONSTAMP_BYTES, versionstampFromBytes } from "@kvorum/keyspace";
 import { UINT16_MAX } from "../limits.ts";
@@ -22,12 +22,12 @@ import { MUTATION_BYTES_MIN, mutationSizeBytes, readMutation, writeMutation } fr
 import { appendUint48, readUint48 } from "./uint48.ts";
 
 const COMMIT_ID_BYTES = CLIENT_ID_BYTES + 6 + 6;
-/** Flag of the commit id, length of the name, three counts. */
+/** The commit id flag, the name length and three counts. */
 const HEADER_BYTES = 8;
 /** A check of an empty key without a versionstamp. */
 const CHECK_BYTES_MIN = 3;
 
-/** Bytes that writeAtomicWrite takes. */
+/** The number of bytes that writeAtomicWrite writes. */
 export function atomicWriteSizeBytes(write: AtomicWrite): number {
   let size = HEADER_BYTES + (write.commitId === null ? 0 : COMMIT_ID_BYTES) + (write.database ?? "").length;
   for (const check of write.checks) {

@@ -1,9 +1,12 @@
-// A client id as its 16 bytes: in commands, and as its key in the dedup table.
+// Encodes a client id as 16 bytes, for commands and as its key in the dedup table.
 import { bytesToHex, type ClientId, copyBytes, equalBytes, hexToBytes, parseClientId } from "@kvorum/base";
 
 export const CLIENT_ID_BYTES = 16;
 
-/** The id that was converted last: commands come in runs of one client, and converting costs as much as the rest of a command. */
+/**
+ * Caches the last converted id: consecutive commands tend to share a client, and the conversion costs as much as the
+ * rest of a command.
+ */
 let last = { clientId: parseClientId("00".repeat(CLIENT_ID_BYTES)), bytes: hexToBytes("00".repeat(CLIENT_ID_BYTES)) };
 
 /** The caller must not modify the result. */

@@ -81,7 +81,7 @@ const command: fc.Arbitrary<Command> = fc.oneof(
   database.map((name): Command => ({ kind: "drop_database", database: name })),
 );
 
-test("decodeCommand: gives back every command", () => {
+test("decodeCommand: round-trips every command", () => {
   fc.assert(
     fc.property(command, (original) => {
       expect(decodeCommand(encodeCommand(original))).toEqual(original);
@@ -101,7 +101,7 @@ test("encodeCommand: a write fills its precomputed size, and the default databas
   );
 });
 
-test("decodePayload: gives back every list of commands", () => {
+test("decodePayload: round-trips every list of commands", () => {
   fc.assert(
     fc.property(fc.array(command, { minLength: 1, maxLength: 20 }), (originals) => {
       const commands = originals.map(encodeCommand);
@@ -110,7 +110,7 @@ test("decodePayload: gives back every list of commands", () => {
   );
 });
 
-test("decodeCommand: damaged bytes are refused or decode to what encodes back to them, and nothing else happens", () => {
+test("decodeCommand: corrupt bytes are either rejected or round-trip", () => {
   fc.assert(
     fc.property(command, fc.nat(), fc.integer({ min: 0, max: 255 }), (original, at, byte) => {
       const bytes = encodeCommand(original);

@@ -32,7 +32,7 @@ const EVERYTHING_WRITTEN: AtomicWrite = {
 };
 const EVERYTHING = writeCommand(EVERYTHING_WRITTEN);
 
-test("encodeCommand: the bytes of version 2 stay as they are, since logs hold them", () => {
+test("encodeCommand: the version 2 encoding is stable, since logs contain it", () => {
   const command = encodeCommand(
     writeCommand(
       write({
@@ -52,7 +52,7 @@ test("encodeCommand: the bytes of version 2 stay as they are, since logs hold th
   );
 });
 
-test("decodeCommand: gives back every field, as views into the command", () => {
+test("decodeCommand: returns every field, as views into the command", () => {
   const command = encodeCommand(EVERYTHING);
   const decoded = decodeCommand(command);
   expect(decoded).toEqual(EVERYTHING);
@@ -66,7 +66,7 @@ test("decodeCommand: a command in the middle of a Buffer decodes to plain bytes"
   expect(decoded).toStrictEqual(decodeCommand(command));
 });
 
-test("decodeCommand: refuses a command cut anywhere, or with a byte too many", () => {
+test("decodeCommand: rejects a command that is truncated anywhere or has a trailing byte", () => {
   const command = encodeCommand(EVERYTHING);
   for (let length = 0; length < command.length; length++) {
     expect(() => decodeCommand(command.subarray(0, length)), `${length} bytes`).toThrow(KvorumError);

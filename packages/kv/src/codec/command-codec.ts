@@ -1,6 +1,6 @@
-// A command as bytes: what a log entry's payload carries, encoded once by the node that took it.
-// u8 version (2) · u8 kind · for a write atomic-write-codec.ts · for a queue step its database and queue-step-codec.ts · for
-// a drop the name of the database.
+// Encoding of a command in a log entry's payload. The node that receives a command encodes it once.
+// u8 version (2) · u8 kind · for a write atomic-write-codec.ts · for a queue step its database and queue-step-codec.ts
+// · for a drop the database name.
 import { assert, ByteReader, ByteWriter } from "@kvorum/base";
 import type { Command } from "../operations/command.ts";
 import { atomicWriteSizeBytes, readAtomicWrite, writeAtomicWrite } from "./atomic-write-codec.ts";
@@ -15,7 +15,7 @@ const KIND_SWEEP = 3;
 const KIND_DROP_DATABASE = 4;
 
 /**
- * A command that has been validated; owns its bytes.
+ * Encodes a validated command into a new buffer.
  * @throws KvorumError invariant_broken — a field too large for the encoding
  */
 export function encodeCommand(command: Command): Uint8Array {
@@ -23,8 +23,8 @@ export function encodeCommand(command: Command): Uint8Array {
 }
 
 /**
- * Keys, values and versionstamps of the result are views into `bytes`, which must not change while it lives.
- * @throws KvorumError data_corrupt — anything that encodeCommand does not produce, or a version not known here
+ * Keys, values and versionstamps of the result are views into `bytes`, which must not change while it is in use.
+ * @throws KvorumError data_corrupt — anything that encodeCommand does not produce, or an unknown version
  */
 export function decodeCommand(bytes: Uint8Array): Command {
   const reader = new ByteReader(bytes, { what: "command", code: "data_corrupt" });
@@ -37,7 +37,7 @@ export function decodeCommand(bytes: Uint8Array): Command {
   return command;
 }
 
-/** In a buffer of exactly its size: writes are nearly all of the log. */
+/** Encodes into a buffer of the exact size, since writes make up nearly all of the log. */
 function encodeWrite({ write }: Extract<Command, { kind: "write" }>): Uint8Array {
   const sizeBytes = HEADER_BYTES + atomicWriteSizeBytes(write);
   const writer = new ByteWriter(sizeBytes);

@@ -1,4 +1,4 @@
-// The fields that the parts of a command share: keys, values, moments and names. Big-endian, lengths in front.
+// Fields shared by the parts of a command: keys, values, timestamps and names. Big-endian and length-prefixed.
 import { type ByteReader, type ByteWriter, broken, createWallMs, type WallMs } from "@kvorum/base";
 import { UINT8_MAX, UINT16_MAX, UINT32_MAX } from "../limits.ts";
 import type { EncodedValue } from "../operations/command.ts";
@@ -42,7 +42,7 @@ export function readValue(reader: ByteReader): EncodedValue {
   return { encoding, data: readLongBytes(reader) };
 }
 
-/** A point in time as f64: byte order is the order in time. */
+/** A timestamp as f64, so that byte order is chronological order. */
 export function writeMoment(writer: ByteWriter, atMs: WallMs): void {
   writer.float64(atMs);
 }
@@ -75,14 +75,14 @@ export function readFlag(reader: ByteReader): boolean {
   return flag > 1 ? reader.fail(`a flag of ${flag}`) : flag === 1;
 }
 
-/** Refuses an announced number of items that cannot be there, before any is read. */
+/** Rejects an item count that the remaining bytes cannot hold, before any item is read. */
 export function assertAnnounced(reader: ByteReader, items: () => string, bytesMin: number): void {
   if (bytesMin > reader.remaining) {
     reader.fail(`${items()} announced, ${reader.remaining} bytes left`);
   }
 }
 
-/** Builds its message only when it must: this runs for every field. */
+/** Builds its message only on failure, since this runs for every field. */
 export function assertFits(what: string, found: number, max: number): void {
   if (found > max) {
     broken(`a command holds at most ${max} ${what}, found ${found}`);

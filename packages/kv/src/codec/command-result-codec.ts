@@ -1,6 +1,6 @@
-// What became of a command, as bytes: in the dedup table, and in the digest of the applied state.
-// u8 kind · for a commit 10 bytes versionstamp · for failed checks u16 count and u16 per index · for an invalid one its text ·
-// for a queue step u16 count and the ids of its deliveries, whose payloads they name.
+// Encoding of a command's result, for the dedup table and the digest of the applied state.
+// u8 kind · for a commit 10 bytes versionstamp · for failed checks u16 count and u16 per index · for an invalid write
+// its message · for a queue step u16 count and the delivery ids, which identify the payloads.
 import type { ByteReader, ByteWriter } from "@kvorum/base";
 import { VERSIONSTAMP_BYTES, versionstampFromBytes } from "@kvorum/keyspace";
 import type { CommandResult } from "../operations/command.ts";
@@ -46,7 +46,7 @@ export function writeResult(writer: ByteWriter, result: CommandResult): void {
   }
 }
 
-/** The result of a write, the only ones that are remembered; it owns its bytes. */
+/** Reads the result of a write, the only kind that is stored. The result owns its bytes. */
 export function readResult(reader: ByteReader): CommandResult {
   const kind = reader.uint8();
   switch (kind) {

@@ -1,5 +1,5 @@
-// One message of a command, and the same bytes as its row in the queue: u32 length, payload · f64 due · u8 pauses, u32 each
-// in ms · u8 keys if undelivered, u16 length and key each.
+// Encoding of an enqueued message, in a command and in its queue row: u32 length, payload · f64 due · u8 backoff
+// intervals, u32 each in ms · u8 keys if undelivered, u16 length and key each.
 import { type ByteReader, type ByteWriter, times } from "@kvorum/base";
 import { UINT8_MAX } from "../limits.ts";
 import type { Enqueue } from "../operations/command.ts";
@@ -14,12 +14,12 @@ import {
   writeMoment,
 } from "./command-fields.ts";
 
-/** An empty payload without pauses and keys. */
+/** An empty payload without backoff intervals or keys. */
 export const ENQUEUE_BYTES_MIN = 14;
 const PAUSE_BYTES = 4;
 const KEY_BYTES_MIN = 2;
 
-/** Bytes that writeEnqueue takes. */
+/** The number of bytes that writeEnqueue writes. */
 export function enqueueSizeBytes(enqueue: Enqueue): number {
   let bytes = ENQUEUE_BYTES_MIN + enqueue.payload.length + enqueue.backoffMs.length * PAUSE_BYTES;
   for (const key of enqueue.keysIfUndelivered) {

@@ -1,5 +1,6 @@
-// One mutation of a command: u8 kind · key · for all but a delete its value, then f64 expiry or the bounds of a sum if the
-// kind says so. A bound is u32 length and a V8 value; u8 flags before them say which are there and whether to clamp.
+// Encoding of a mutation: u8 kind · key · except for a delete its value, then f64 expiry or the bounds of a sum,
+// depending on the kind. A bound is u32 length and a V8 value; u8 flags before the bounds indicate which are present
+// and whether to clamp.
 import type { ByteReader, ByteWriter } from "@kvorum/base";
 import type { Mutation, SumBounds } from "../operations/command.ts";
 import {
@@ -34,7 +35,7 @@ const BOUND_CLAMP = 4;
 const BOUND_FLAGS = BOUND_MIN | BOUND_MAX | BOUND_CLAMP;
 const BOUND_LENGTH_BYTES = 4;
 
-/** Bytes that writeMutation takes. */
+/** The number of bytes that writeMutation writes. */
 export function mutationSizeBytes(mutation: Mutation): number {
   const bytes = MUTATION_BYTES_MIN + mutation.key.length;
   switch (mutation.kind) {

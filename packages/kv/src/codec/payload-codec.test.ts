@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { COMMANDS_PER_ENTRY_MAX } from "../limits.ts";
 import { decodePayload, encodePayload } from "./payload-codec.ts";
 
-test("encodePayload: the bytes of version 1 stay as they are, since logs hold them", () => {
+test("encodePayload: the version 1 encoding is stable, since logs contain it", () => {
   const payload = encodePayload([Uint8Array.of(0xaa), Uint8Array.of(0xbb, 0xcc)]);
   expect(bytesToHex(payload)).toBe("01" + "00000002" + "00000001aa" + "00000002bbcc");
 });

@@ -1,5 +1,5 @@
 // The payload of a `commands` entry: the encoded commands in order, u8 version (1) · u32 count · per command u32 length
-// and its bytes. A command's place in it is its position in the versionstamp.
+// and its bytes. A command's index in the payload is the position in its versionstamp.
 import { assert, ByteReader, ByteWriter } from "@kvorum/base";
 import { COMMANDS_PER_ENTRY_MAX } from "../limits.ts";
 
@@ -24,8 +24,8 @@ export function encodePayload(commands: readonly Uint8Array[]): Uint8Array {
 }
 
 /**
- * The commands of a payload, as views into it.
- * @throws KvorumError data_corrupt — anything that encodePayload does not produce, or a version not known here
+ * Returns the commands of a payload, as views into it.
+ * @throws KvorumError data_corrupt — anything that encodePayload does not produce, or an unknown version
  */
 export function decodePayload(payload: Uint8Array): Uint8Array[] {
   const reader = new ByteReader(payload, { what: "entry payload", code: "data_corrupt" });

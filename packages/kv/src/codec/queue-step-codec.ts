@@ -1,5 +1,5 @@
-// A queue step as bytes: u8 kind · for a take u32 messages · else u16 deliveries, each 10 bytes versionstamp, u16 position,
-// u32 delivery, and for a finish u8 whether it went well.
+// Encoding of a queue step: u8 kind · for a take u32 messages · else u16 deliveries, each 10 bytes versionstamp, u16
+// position, u32 delivery, and for a finish u8 success flag.
 import { type ByteReader, type ByteWriter, times } from "@kvorum/base";
 import { VERSIONSTAMP_BYTES, versionstampFromBytes } from "@kvorum/keyspace";
 import { UINT16_MAX } from "../limits.ts";

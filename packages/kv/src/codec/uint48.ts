@@ -1,4 +1,5 @@
-// 48-bit unsigned integers as two fields: JavaScript's bit operations end at 32, and BigInt is too slow here.
+// 48-bit unsigned integers as two fields: JavaScript's bit operations are limited to 32 bits, and BigInt is too slow
+// here.
 import { type ByteReader, type ByteWriter, broken } from "@kvorum/base";
 
 const UINT32 = 2 ** 32;

@@ -1,4 +1,4 @@
-// The number of a value encoding in stored bytes: those of KV Connect (VE_V8, VE_LE64, VE_BYTES).
+// The stored codes of value encodings, the same as in KV Connect (VE_V8, VE_LE64, VE_BYTES).
 import type { ValueEncoding } from "@kvorum/keyspace";
 
 const CODES = { v8: 1, le64: 2, bytes: 3 } as const satisfies Record<ValueEncoding, number>;
@@ -8,7 +8,7 @@ export function codeOfEncoding(encoding: ValueEncoding): number {
   return CODES[encoding];
 }
 
-/** The encoding of a code, or undefined if there is none. */
+/** Returns the encoding for a code, or undefined if the code is unknown. */
 export function findEncoding(code: number): ValueEncoding | undefined {
   return ENCODINGS[code];
 }

@@ -12,7 +12,7 @@ function ranges(count: number): AuditMetadata["acknowledged"] {
   return Array.from({ length: count }, (_, i) => ({ first: 2 * i + 1, last: 2 * i + 1 }));
 }
 
-test("audit words: as long as a replica keeps them they are allowed", () => {
+test("audit words: are accepted up to the length that a replica stores", () => {
   validate({});
   validate({
     callSite: "x".repeat(AUDIT_CALL_SITE_LENGTH_MAX),

@@ -12,11 +12,11 @@ import type { Bookmark } from "./operation.ts";
 import { refuse } from "./refuse.ts";
 import type { SequenceRange } from "./sequence-ranges.ts";
 
-/** Where an operation came in: through the session stream of the SDK, a unary call, KV Connect, or from another node. */
+/** How an operation arrived: through the SDK's session stream, a unary call or KV Connect, or from another node. */
 export type ClientSource = "sdk" | "grpc" | "kv-connect" | "peer";
 
 export interface AuditMetadata {
-  /** Under which the client's commits are in the log; null: it has made none. */
+  /** The id that the client's commits have in the log; null if it has made none. */
   readonly clientId: ClientId | null;
   /** The user-assigned name, or "". */
   readonly clientName: string;
@@ -27,7 +27,7 @@ export interface AuditMetadata {
    * violation.
    */
   readonly acknowledged: readonly SequenceRange[];
-  /** The newest state that an answer had come from when it sent the read; null: it had none. */
+  /** The newest state that the client had seen in a response when it sent the read; null if none. */
   readonly seen: Bookmark | null;
   /**
    * Set for a client that cannot report what it has seen, so the nodes track that for it, whichever node it called.
@@ -37,9 +37,9 @@ export interface AuditMetadata {
 }
 
 export interface RememberedClient {
-  /** What the nodes know it by. */
+  /** The name by which the nodes identify the client. */
   readonly name: string;
-  /** When it had sent the read, by the clock that all processes of a machine share. */
+  /** When the client sent the read, by the clock that all processes of a machine share. */
   readonly askedAtMs: InstantMs;
 }
 
@@ -50,7 +50,7 @@ export function seenAfter(seen: Bookmark | null, versionstamp: Versionstamp): Bo
   return isBehind ? seen : { epoch, index };
 }
 
-/** @throws KvorumError invalid_argument — longer than a replica keeps */
+/** @throws KvorumError invalid_argument — longer than a replica stores */
 export function validateAuditWords(words: AuditMetadata | undefined): void {
   if (words === undefined) {
     return;

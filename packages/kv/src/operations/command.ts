@@ -10,11 +10,11 @@ export interface Check {
   readonly versionstamp: Versionstamp | null;
 }
 
-/** What a sum may not exceed, as V8 values of the operand's type; never with a KvU64. */
+/** The bounds of a sum, as V8 values of the operand's type. Not allowed with a KvU64. */
 export interface SumBounds {
   readonly min: Uint8Array | null;
   readonly max: Uint8Array | null;
-  /** A result outside becomes the bound; otherwise it is an error. */
+  /** Whether an out-of-range result is clamped to the bound; otherwise it is an error. */
   readonly clamp: boolean;
 }
 
@@ -23,10 +23,10 @@ export type Mutation =
       readonly kind: "set";
       readonly key: Uint8Array;
       readonly value: EncodedValue;
-      /** When the leader may remove it, ms since 1970 by its clock. Absent: never. */
+      /** When the leader may remove the record, in Unix ms by the leader's clock. Absent: never. */
       readonly expireAtMs?: WallMs;
     }
-  /** A set whose key gets one part more: the commit's versionstamp, as a string of 20 hex digits. */
+  /** A set that appends a part to its key: the commit's versionstamp, as a string of 20 hex digits. */
   | {
       readonly kind: "set_versionstamped";
       readonly key: Uint8Array;
@@ -34,28 +34,28 @@ export type Mutation =
       readonly expireAtMs?: WallMs;
     }
   | { readonly kind: "delete"; readonly key: Uint8Array }
-  /** KvU64, or a V8 number or bigint; an absent key takes the operand. Any former expiry ends. */
+  /** KvU64, or a V8 number or bigint; an absent key is set to the operand. Clears any expiry. */
   | { readonly kind: "sum"; readonly key: Uint8Array; readonly operand: EncodedValue; readonly bounds?: SumBounds }
-  /** Of KvU64s. */
+  /** For KvU64s only. */
   | { readonly kind: "min" | "max"; readonly key: Uint8Array; readonly operand: EncodedValue };
 
-/** A message for the queue of the database, delivered at least once, not before its time. */
+/** A message for the database's queue, delivered at least once and not before it is due. */
 export interface Enqueue {
   /** A V8 value. */
   readonly payload: Uint8Array;
   readonly deliverAtMs: WallMs;
-  /** Where the payload is put when every attempt has failed. */
+  /** The keys under which the payload is stored if every attempt fails. */
   readonly keysIfUndelivered: readonly Uint8Array[];
   /** Backoff after each failed attempt, in ms; after the last one the message is undelivered. */
   readonly backoffMs: readonly number[];
 }
 
-/** Makes a commit idempotent: retried with the same pair it is applied once. */
+/** Makes a commit idempotent: retries with the same client id and sequence are applied once. */
 export interface CommitId {
   readonly clientId: ClientId;
   /** 1-based, unique per client. Less than COMMIT_WINDOW_MAX ahead of finishedBelow. */
   readonly sequence: number;
-  /** Every sequence below this one is finished at the client: its result may be forgotten. 1..sequence. */
+  /** The client has finished every sequence below this one, so their results may be discarded. 1..sequence. */
   readonly finishedBelow: number;
 }
 
@@ -66,16 +66,16 @@ export interface AtomicWrite {
   readonly mutations: readonly Mutation[];
   /** Absent: none. */
   readonly enqueues?: readonly Enqueue[];
-  /** Made by its first write. Absent or "": the default one. */
+  /** Created by its first write. Absent or "": the default database. */
   readonly database?: string;
 }
 
-/** Names one delivery of a message: another delivery of the same message has another one. */
+/** Identifies one delivery of a message; each redelivery has a new id. */
 export interface DeliveryId {
-  /** Of the commit that enqueued it, and its place among the enqueues there. */
+  /** The versionstamp of the enqueuing commit, and the message's position among its enqueues. */
   readonly versionstamp: Versionstamp;
   readonly position: number;
-  /** How often the message has been handed out, this time included: 1-based. */
+  /** How many times the message has been delivered, including this delivery: 1-based. */
   readonly delivery: number;
 }
 
@@ -84,9 +84,9 @@ export interface Delivery extends DeliveryId {
   readonly payload: Uint8Array;
 }
 
-/** What a listener of a queue asks of the log. */
+/** A queue listener's request, executed through the log. */
 export type QueueStep =
-  /** Up to `messagesMax` messages that are due, each for QUEUE_LEASE_MS. */
+  /** Leases up to `messagesMax` due messages, each for QUEUE_LEASE_MS. */
   | { readonly kind: "take"; readonly messagesMax: number }
   /** Keep-alive: extends their leases. */
   | { readonly kind: "keep"; readonly deliveries: readonly DeliveryId[] }
@@ -96,13 +96,13 @@ export type QueueStep =
    */
   | { readonly kind: "finish"; readonly deliveries: readonly (DeliveryId & { readonly ok: boolean })[] };
 
-/** What an entry of the log asks of the state machine. */
+/** A state machine command in a log entry. */
 export type Command =
   | { readonly kind: "write"; readonly write: AtomicWrite }
   | { readonly kind: "queue"; readonly database: string; readonly step: QueueStep }
   /**
-   * What is due by the leader's time, a bounded part of it: expired records go, messages whose listener was lost are
-   * delivered again, records of dropped databases are removed.
+   * Processes a bounded part of the work that is due by leader time: removes expired records, redelivers messages whose
+   * listener was lost, and removes records of dropped databases.
    */
   | { readonly kind: "sweep" }
   | { readonly kind: "drop_database"; readonly database: string };
@@ -116,9 +116,9 @@ export type CommandResult =
   /** Nothing was changed; the indexes of all failed checks, ascending. */
   | { readonly kind: "check_failed"; readonly failedChecks: readonly number[] }
   | { readonly kind: "sequence_reused" }
-  /** Of a queue step; `deliveries` is empty except for a take. */
+  /** The result of a queue step; `deliveries` is empty except for a take. */
   | { readonly kind: "queue"; readonly deliveries: readonly Delivery[] }
-  /** Of a sweep or a drop. */
+  /** The result of a sweep or a drop. */
   | { readonly kind: "done" };
 
 /** A replica's applied position. */

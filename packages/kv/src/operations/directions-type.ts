@@ -1,3 +1,3 @@
-// What kvorum's client asks for, and a node answers with, where KV Connect exchanges metadata: the way from a database's URL to the
-// gRPC ports of its cluster.
+// The media type with which kvorum's client and a node use the KV Connect metadata exchange to resolve a database URL
+// to the cluster's gRPC ports.
 export const DIRECTIONS_TYPE = "application/vnd.kvorum.directions+json";

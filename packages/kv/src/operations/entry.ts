@@ -1,9 +1,9 @@
-// A committed log entry as the state machine sees it, and what applying it did.
+// A committed log entry as the state machine sees it, and the result of applying it.
 import type { Epoch, LogIndex, Term, WallMs } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { CommandResult, CommitId } from "./command.ts";
 
-/** The fields of a raft Entry that determine the state. The payload must not change while the result lives. */
+/** The fields of a raft Entry that determine the state. The payload must not change while the result is in use. */
 export interface CommittedEntry {
   readonly epoch: Epoch;
   readonly index: LogIndex;
@@ -21,21 +21,21 @@ export interface CommittedEntry {
 export interface AppliedCommand {
   readonly commitId: CommitId | null;
   readonly result: CommandResult;
-  /** The result was known from an earlier entry or command, or refused: nothing was changed here. */
+  /** The command was a duplicate of an earlier one, or deduplication rejected it: nothing was changed. */
   readonly repeated: boolean;
 }
 
 /** A key within its database. */
 export interface WrittenKey {
-  /** "": the default one. */
+  /** "": the default database. */
   readonly database: string;
   /** May be a view into the entry's payload. */
   readonly key: Uint8Array;
 }
 
-/** A version of a key: what a command set it to, or that it was removed. */
+/** A version of a key: a command's write or removal of it. */
 export interface WrittenVersion extends WrittenKey {
-  /** Of the command. */
+  /** The command's versionstamp. */
   readonly versionstamp: Versionstamp;
 }
 
@@ -44,9 +44,9 @@ export interface AppliedEntry {
   readonly index: LogIndex;
   /** In payload order: commands[i] is at position i. Empty for a noop. */
   readonly commands: readonly AppliedCommand[];
-  /** Keys whose records were set or removed, also by expiry and undelivered messages, in order, repeats included. */
+  /** Keys that were set or removed, including by expiry and undelivered messages. In order, with duplicates. */
   readonly writtenKeys: readonly WrittenVersion[];
-  /** Databases that were dropped: all of their keys are gone. */
+  /** Databases that were dropped, with all their keys. */
   readonly droppedDatabases: readonly string[];
   /** Databases whose queue may have newly due messages: waiting listeners should poll again. */
   readonly queuesChanged: readonly string[];

@@ -47,7 +47,7 @@ export function isTimed(label: OperationLabel): boolean {
   return label !== "watch" && label !== "queue_take";
 }
 
-/** By OpenTelemetry's conventions for databases. */
+/** Follows OpenTelemetry's semantic conventions for databases. */
 export function attributesOfOperation(label: OperationLabel): Record<string, string> {
   return { "db.system.name": "kvorum", "db.operation.name": label };
 }

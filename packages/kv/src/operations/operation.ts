@@ -6,27 +6,30 @@ import type { AtomicWrite, Delivery, QueueStep } from "./command.ts";
 import type { KvEntry, ReadRange } from "./read.ts";
 import type { TraceContext } from "./trace-context.ts";
 
-/** A place in the log that a session has seen: in which lineage, and how far. */
+/** The log position that a session has seen, including its lineage. */
 export interface Bookmark {
   readonly epoch: Epoch;
   readonly index: LogIndex;
 }
 
-/** Per-read promise. */
+/** The consistency level of a read. */
 export type Consistency =
   /** Linearizable: served by the leader. */
   | { readonly level: "strong" }
   /** Read your writes, monotonic reads: served by a replica at or past the bookmark. */
   | { readonly level: "session"; readonly bookmark: Bookmark }
-  /** Served by a replica that can prove that it misses nothing older than this, in ms; else by the leader. */
+  /** Served by a replica that can prove that it is at most this stale, in ms; otherwise by the leader. */
   | { readonly level: "bounded"; readonly maxStalenessMs: number }
   /** A consistent prefix of the log, from the nearest live replica. */
   | { readonly level: "eventual" };
 
 export type Operation = Asked & {
-  /** The span that it is a part of. It travels beside the packed operation, and never into the log. */
+  /** The parent span. Sent alongside the encoded operation, and never written to the log. */
   readonly trace?: TraceContext;
-  /** Set by the node that authorized it, so that the leader can do so again. Absent: the root token, or none. Never in the log. */
+  /**
+   * Set by the authorizing node, so that the leader can authorize again. Absent: the root token, or none. Never in the
+   * log.
+   */
   readonly tokenId?: TokenId;
 };
 
@@ -41,7 +44,7 @@ type Asked =
       readonly write: AtomicWrite;
       /** The write as encoded by encodeCommand, if it arrived that way; avoids re-encoding it for the log. */
       readonly command?: Uint8Array;
-      /** How long the client still waits, in ms. */
+      /** The client's remaining timeout, in ms. */
       readonly timeoutMs: number;
     }
   | {
@@ -50,9 +53,9 @@ type Asked =
       readonly ranges: readonly ReadRange[];
       readonly consistency: Consistency;
       readonly timeoutMs: number;
-      /** Absent or "": the default one. One that was never written to is empty. */
+      /** Absent or "": the default database. A database that was never written to is empty. */
       readonly database?: string;
-      /** Of a client whose reads are audited. */
+      /** Set by a client whose reads are audited. */
       readonly audit?: AuditMetadata;
     }
   /**
@@ -66,27 +69,27 @@ type Asked =
       /** Per key: its versionstamp, or null if absent. A null list requests an immediate response. */
       readonly seen: readonly (Versionstamp | null)[] | null;
       /**
-       * `session`: an answer is never older than the bookmark, whichever replica gives it. `strong`: the leader answers, each time
-       * with what a strong read would see. Not `bounded`.
+       * `session`: a response is never older than the bookmark, whichever replica serves it. `strong`: the leader
+       * serves every response as a strong read. `bounded` is not supported.
        */
       readonly consistency: Consistency;
       readonly timeoutMs: number;
       readonly database?: string;
-      /** As of a read: of a client whose watches are audited. */
+      /** Set by a client whose watches are audited, as for a read. */
       readonly audit?: AuditMetadata;
     }
-  /** Carried out by the leader, through the log. A `take` is answered when a message is due, or with none when the time is over. */
+  /** Executed by the leader, through the log. A `take` returns when a message is due, or empty on timeout. */
   | { readonly kind: "queue"; readonly step: QueueStep; readonly timeoutMs: number; readonly database?: string }
-  /** The databases that were written to and not dropped, with their sizes: a strong read. */
+  /** Lists the databases that were written to and not dropped, with their sizes. A strong read. */
   | { readonly kind: "list_databases"; readonly timeoutMs: number }
-  /** Removes a database with everything in it, through the log. The default one is emptied. */
+  /** Removes a database and all its contents, through the log. The default database is emptied. */
   | { readonly kind: "drop_database"; readonly database: string; readonly timeoutMs: number };
 
 export interface DatabaseInfo {
-  /** "": the default one. */
+  /** "": the default database. */
   readonly name: string;
   readonly records: number;
-  /** Keys and values. */
+  /** Total size of keys and values. */
   readonly bytes: number;
 }
 
@@ -109,7 +112,7 @@ export type Outcome =
       readonly datacentersDurable: number;
     }
   | { readonly kind: "check_failed"; readonly failedChecks: readonly number[] }
-  /** Of a queue step; `deliveries` is empty except for a take. */
+  /** The outcome of a queue step; `deliveries` is empty except for a take. */
   | { readonly kind: "queue"; readonly deliveries: readonly Delivery[] }
   | { readonly kind: "databases"; readonly databases: readonly DatabaseInfo[] }
   | { readonly kind: "database_dropped" }
@@ -128,11 +131,13 @@ export interface ClientContext {
   readonly source?: ClientSource;
   /** The client's access token. It never leaves the node that received it. */
   readonly token?: string | undefined;
-  /** Whether the client is still connected; a disconnected one is delivered no message. Absent: always connected. */
+  /**
+   * Whether the client is still connected; no message is delivered to a disconnected client. Absent: always connected.
+   */
   readonly isThere?: () => boolean;
 }
 
-/** The gateway of a node: any operation, from any client, at any node; it answers exactly once. */
+/** A node's gateway: accepts any operation from any client at any node, and responds exactly once. */
 export interface Gateway {
   submit(operation: Operation, context: ClientContext, onOutcome: (outcome: Outcome) => void): void;
 }

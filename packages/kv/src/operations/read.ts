@@ -1,4 +1,4 @@
-// What a read asks for and what it returns: encoded keys and values, in the bytes of the store.
+// The request and result types of a read: keys and values in their stored encoding.
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { EncodedValue } from "./command.ts";
 

@@ -20,7 +20,7 @@ propertyTest.prop([fc.array(fc.integer({ min: 1, max: AUDIT_SEQUENCE_RANGES_MAX 
   },
 );
 
-test("SequenceRanges: past its bound the oldest ranges are forgotten", () => {
+test("SequenceRanges: evicts the oldest ranges beyond its limit", () => {
   const acknowledged = new SequenceRanges();
   for (let sequence = 1; sequence <= 4 * AUDIT_SEQUENCE_RANGES_MAX; sequence += 2) {
     acknowledged.add(sequence);

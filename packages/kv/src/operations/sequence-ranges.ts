@@ -1,15 +1,17 @@
-// Which commits of one client are known to be acknowledged: sequences as ranges, since most of them follow each other. Bounded by
-// forgetting the oldest: what is forgotten counts as not acknowledged.
+// The acknowledged commits of one client, as ranges of sequences, since most are consecutive. The size is bounded by
+// evicting the oldest ranges, which then count as unacknowledged.
 import { AUDIT_SEQUENCE_RANGES_MAX } from "../limits.ts";
 
-/** Both ends belong to it. 1 ≤ first ≤ last. */
+/** Inclusive at both ends. 1 ≤ first ≤ last. */
 export interface SequenceRange {
   readonly first: number;
   readonly last: number;
 }
 
 export class SequenceRanges {
-  /** Invariant: ascending, and between two of them at least one sequence is missing. A new array after each change. */
+  /**
+   * Invariant: ascending, with a gap of at least one sequence between ranges. Replaced by a new array on each change.
+   */
   #ranges: readonly SequenceRange[] = [];
 
   get ranges(): readonly SequenceRange[] {

@@ -4,7 +4,7 @@ import { findTraceContext, traceparentOf } from "./trace-context.ts";
 
 const [TRACE, SPAN] = ["ab".repeat(16), "cd".repeat(8)];
 
-test.each([`00-${TRACE}-${SPAN}-01`, `07-${TRACE}-${SPAN}-01-more`])("traceparent: %s is understood", (text) => {
+test.each([`00-${TRACE}-${SPAN}-01`, `07-${TRACE}-${SPAN}-01-more`])("traceparent: %s is parsed", (text) => {
   expect(traceparentOf(mustExist(findTraceContext(text), text))).toBe(`00-${TRACE}-${SPAN}-01`);
 });
 

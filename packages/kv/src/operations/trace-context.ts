@@ -1,4 +1,4 @@
-// The span that an operation is a part of, and its text form: the `traceparent` of W3C Trace Context.
+// An operation's parent span, and its text form: the `traceparent` of W3C Trace Context.
 
 /** Has the shape of OpenTelemetry's SpanContext. */
 export interface TraceContext {
@@ -8,13 +8,13 @@ export interface TraceContext {
   readonly spanId: string;
   /** One byte. Its lowest bit is the sampled flag. */
   readonly traceFlags: number;
-  /** The span is of another process. */
+  /** The span belongs to another process. */
   readonly isRemote?: boolean;
 }
 
 const TRACEPARENT = /^(?!ff)([\da-f]{2})-(?!0{32})([\da-f]{32})-(?!0{16})([\da-f]{16})-([\da-f]{2})(-.*)?$/;
 
-/** A malformed one counts as none: no operation fails for its trace. Versions after 00 may have more fields. */
+/** A malformed header is ignored, so that tracing never fails an operation. Versions after 00 may have more fields. */
 export function findTraceContext(traceparent: string | undefined): TraceContext | undefined {
   const [, version, traceId = "", spanId = "", flags = "", more] = TRACEPARENT.exec(traceparent ?? "") ?? [];
   if (version === undefined || (version === "00" && more !== undefined)) {

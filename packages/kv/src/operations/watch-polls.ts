@@ -10,7 +10,7 @@ export function isWatchChange(answer: ReadOutcome, { seen }: Pick<WatchOperation
   return seen === null || seenIn(answer).some((found, i) => !isSameVersion(found, seen[i] ?? null));
 }
 
-/** Per key, the versionstamp that an answer shows; null for an absent key. */
+/** Each key's versionstamp in a response; null for an absent key. */
 export function seenIn({ ranges }: ReadOutcome): readonly (Versionstamp | null)[] {
   return ranges.map(([entry]) => entry?.versionstamp ?? null);
 }

@@ -41,7 +41,7 @@ const APPLIED_KEY = new TextEncoder().encode("applied");
 const CLUSTER_KEY = new TextEncoder().encode("cluster");
 const LINEAGE_ROW_BYTES = 8;
 
-/** The position of a store to which nothing has been applied. */
+/** The position of a store before the first entry is applied. */
 const NOTHING_APPLIED: AppliedState = {
   position: { epoch: createEpoch(0), index: createLogIndex(0) },
   term: createTerm(0),
@@ -53,7 +53,7 @@ const FIRST_CLUSTER_STATE: ClusterState = {
   configuration: null,
 };
 
-/** @throws KvorumError data_corrupt — a record that writeAppliedState did not write, or a version not known here */
+/** @throws KvorumError data_corrupt — a record that writeAppliedState did not write, or an unknown version */
 export function readAppliedState(reader: StateReader): AppliedState {
   const bytes = reader.get("meta", APPLIED_KEY);
   return bytes === undefined ? NOTHING_APPLIED : decodeAppliedState(bytes);
@@ -70,7 +70,7 @@ export function writeAppliedState(writer: StateWriter, state: AppliedState): voi
   writer.put("meta", APPLIED_KEY, bytes.take());
 }
 
-/** @throws KvorumError data_corrupt — a record that writeClusterState did not write, or a version not known here */
+/** @throws KvorumError data_corrupt — a record that writeClusterState did not write, or an unknown version */
 export function readClusterState(reader: StateReader): ClusterState {
   const bytes = reader.get("meta", CLUSTER_KEY);
   return bytes === undefined ? FIRST_CLUSTER_STATE : decodeClusterState(bytes);

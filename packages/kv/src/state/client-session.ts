@@ -12,21 +12,21 @@ import { COMMIT_WINDOW_MAX } from "../limits.ts";
 import type { CommandResult, CommitId } from "../operations/command.ts";
 
 export interface ClientSession {
-  /** Versionstamp of the client's newest command: the order in which clients are forgotten. */
+  /** Versionstamp of the client's newest command, which determines the eviction order. */
   readonly lastUsed: Versionstamp;
-  /** Invariant: never decreases; every remembered sequence is in floor..floor + COMMIT_WINDOW_MAX - 1. */
+  /** Invariant: never decreases; every stored sequence is in floor..floor + COMMIT_WINDOW_MAX - 1. */
   readonly floor: number;
-  /** By sequence, in the order of the log. */
+  /** Keyed by sequence, in log order. */
   readonly results: ReadonlyMap<number, CommandResult>;
 }
 
 const SESSION_VERSION = 1;
-/** Version, versionstamp and floor; and a result that committed. */
+/** Sizes of the header (version, versionstamp and floor) and of a committed result. */
 const HEADER_BYTES = 17;
 const RESULT_BYTES_USUAL = 17;
 const SEQUENCE_REUSED: CommandResult = { kind: "sequence_reused" };
 
-/** A session as one transaction leaves it. The session itself stays as it was until the transaction has committed. */
+/** A session with one transaction's changes. The session itself is unchanged until the transaction has committed. */
 export class SessionDraft {
   readonly #results: ReadonlyMap<number, CommandResult>;
   readonly #added = new Map<number, CommandResult>();
@@ -52,13 +52,13 @@ export class SessionDraft {
     return sequence < this.#floor ? SEQUENCE_REUSED : (this.#added.get(sequence) ?? this.#results.get(sequence));
   }
 
-  /** Keeps the result of a sequence that recall did not know. */
+  /** Stores the result of a sequence that `recall` did not find. */
   remember(sequence: number, result: CommandResult): void {
     assert(sequence >= this.#floor, "a result is remembered at or above the floor");
     this.#added.set(sequence, result);
   }
 
-  /** The draft as its record in the store: equal sessions have equal bytes, however many transactions made them. */
+  /** Encodes the draft for the store. Equal sessions have equal bytes, regardless of transaction boundaries. */
   encode(): Uint8Array {
     const count = this.#results.size + this.#added.size;
     const writer = new ByteWriter(HEADER_BYTES + count * RESULT_BYTES_USUAL);
@@ -72,14 +72,14 @@ export class SessionDraft {
     return writer.take();
   }
 
-  /** The session that follows. */
+  /** Returns the updated session. */
   commit(): ClientSession {
     const results = new Map<number, CommandResult>();
     this.#forEachUnfinished((sequence, result) => results.set(sequence, result));
     return { lastUsed: this.#lastUsed, floor: this.#floor, results };
   }
 
-  /** In the order of the log. Finished sequences are mostly the oldest ones, but a client may finish them in any order. */
+  /** Visits in log order. Finished sequences are mostly the oldest ones, but a client may finish them in any order. */
   #forEachUnfinished(visit: (sequence: number, result: CommandResult) => void): void {
     for (const results of [this.#results, this.#added]) {
       results.forEach((result, sequence) => {
@@ -91,7 +91,7 @@ export class SessionDraft {
   }
 }
 
-/** @throws KvorumError data_corrupt — anything that a draft does not encode, or a version not known here */
+/** @throws KvorumError data_corrupt — anything that a draft does not encode, or an unknown version */
 export function decodeSession(bytes: Uint8Array): ClientSession {
   const reader = new ByteReader(bytes, { what: "dedup record", code: "data_corrupt" });
   const version = reader.uint8();

@@ -1,15 +1,15 @@
-// The rows of the table `databases`. 01 · name -> u8 version (1) · u32 number · f64 records · f64 bytes · f64 last use, of an
-// ephemeral one. 00 -> u8 version (1) · u32 next number · u32 databases: a number is given once, so that what is left of a
-// dropped database is never taken for one of the same name.
+// The rows of the table `databases`. 01 · name -> u8 version (1) · u32 number · f64 records · f64 bytes · f64 last use,
+// if ephemeral. 00 -> u8 version (1) · u32 next number · u32 databases. Numbers are never reused, so that the remaining
+// rows of a dropped database are never attributed to a new one of the same name.
 import { ByteReader, ByteWriter, createWallMs, type WallMs } from "@kvorum/base";
 
-/** A database as the rows have it. */
+/** A database's stored metadata. */
 export interface DatabaseRow {
   readonly number: number;
   readonly records: number;
-  /** Of keys and values. */
+  /** Total size of keys and values. */
   readonly bytes: number;
-  /** Leader time of the last write to an ephemeral one; 0 for any other. */
+  /** Leader time of the last write to an ephemeral database; 0 for any other. */
   readonly usedAtMs: WallMs;
 }
 
@@ -45,7 +45,7 @@ export function encodeDatabaseRow({ number, records, bytes, usedAtMs }: Database
   return row.take();
 }
 
-/** @throws KvorumError data_corrupt — a row that encodeDatabaseRow did not write, or a version not known here */
+/** @throws KvorumError data_corrupt — a row that encodeDatabaseRow did not write, or an unknown version */
 export function decodeDatabaseRow(row: Uint8Array): DatabaseRow {
   const reader = openRow(row);
   const decoded = {
@@ -66,7 +66,7 @@ export function encodeCounters({ nextNumber, databases }: DatabaseCounters): Uin
   return writer.take();
 }
 
-/** @throws KvorumError data_corrupt — a row that encodeCounters did not write, or a version not known here */
+/** @throws KvorumError data_corrupt — a row that encodeCounters did not write, or an unknown version */
 export function decodeCounters(row: Uint8Array): DatabaseCounters {
   const reader = openRow(row);
   const counters = { nextNumber: reader.uint32(), databases: reader.uint32() };

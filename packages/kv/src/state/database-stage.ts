@@ -1,5 +1,5 @@
-// The databases as one transaction sees and changes them. Their sizes change with nearly every command, and are written once
-// per transaction; what the digest chains is their sizes after each entry, which do not depend on the transaction.
+// Stages one transaction's changes to database metadata. Sizes change with nearly every command, and are written once
+// per transaction. The digest chains the sizes after each entry, which do not depend on transaction boundaries.
 import { createWallMs, mustExist, type WallMs } from "@kvorum/base";
 import { DATABASES_MAX } from "../limits.ts";
 import {
@@ -22,14 +22,14 @@ export interface Database {
   usedAtMs: WallMs;
 }
 
-/** Called with the row of a database as an entry leaves it; null: it is gone. */
+/** Called with a database's row after an entry; null if the database was dropped. */
 type CountRow = (key: Uint8Array, row: Uint8Array | null) => void;
 
 const NO_DATABASES: DatabaseCounters = { nextNumber: 0, databases: 0 };
 
 export class DatabaseStage {
   readonly #reader: StateReader;
-  /** Looked up so far; null: there is none of this name. */
+  /** Cache of lookups; null if no database has this name. */
   readonly #known = new Map<string, Database | null>();
   /** Names whose rows are to be written. */
   readonly #changed = new Set<string>();
@@ -46,19 +46,19 @@ export class DatabaseStage {
     return known === undefined ? this.#load(name) : (known ?? undefined);
   }
 
-  /** Whether a database of this name exists or may be made: the default one always. */
+  /** Whether this database exists or may be created. Always true for the default database. */
   mayUse(name: string): boolean {
     return name === "" || this.find(name) !== undefined || this.#readCounters().databases < DATABASES_MAX;
   }
 
-  /** The database to write to, made if there is none; its row is written when the transaction ends. */
+  /** Returns the database to write to, creating it if missing. Its row is written when the transaction ends. */
   use(name: string): Database {
     const database = this.find(name) ?? this.#create(name);
     this.#markChanged(name);
     return database;
   }
 
-  /** Forgets the name; the records are for a sweep to remove. */
+  /** Removes the name; a sweep removes the records later. */
   drop(name: string): void {
     const { nextNumber, databases } = this.#readCounters();
     this.#setCounters({ nextNumber, databases: databases - 1 });

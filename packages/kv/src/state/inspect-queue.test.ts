@@ -58,7 +58,7 @@ test("scanQueue: large payloads shorten the list, not the count", () => {
   expect([counts.ready, messages.length]).toEqual([40, QUEUE_INSPECT_BYTES_MAX / VALUE_BYTES_MAX]);
 });
 
-test("countMessages: follows enqueue, take, finish, lease expiry and drop over all databases", () => {
+test("countMessages: tracks enqueue, take, finish, lease expiry and drop across all databases", () => {
   const kv = new TestMachine();
   const count = (): object => {
     const rows = kv.rows("queue").length;

@@ -6,11 +6,12 @@ import { databaseKey, databaseNameOf, decodeDatabaseRow, NAMES_END, NAMES_START 
 import type { StateReader } from "./state-access.ts";
 
 /**
- * The databases that were written to and not dropped, by name; the default one, whose name is empty, first.
+ * Lists the databases that were written to and not dropped, sorted by name. The default database, whose name is empty,
+ * is first.
  * @throws KvorumError data_corrupt — a row that cannot be decoded
  */
 export function listDatabases(reader: StateReader): DatabaseInfo[] {
-  // One more than are counted: the default database is made even when the others are as many as there may be.
+  // One above the limit: the default database is created even when the others have reached it.
   const bounds = { start: NAMES_START, end: NAMES_END, limit: DATABASES_MAX + 1, reverse: false };
   return reader.range("databases", bounds).map(([key, row]) => {
     const { records, bytes } = decodeDatabaseRow(row);
@@ -18,7 +19,9 @@ export function listDatabases(reader: StateReader): DatabaseInfo[] {
   });
 }
 
-/** The number of a database, which its records' keys begin with; undefined: it was never written to, or dropped since. */
+/**
+ * Returns a database's number, the prefix of its record keys; undefined if it was never written to or has been dropped.
+ */
 export function findDatabaseNumber(reader: StateReader, name: string): number | undefined {
   const row = reader.get("databases", databaseKey(name));
   return row === undefined ? undefined : decodeDatabaseRow(row).number;

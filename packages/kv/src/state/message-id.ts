@@ -1,4 +1,4 @@
-// What names a message of a queue: the commit that enqueued it, and its place among the enqueues there.
+// The id of a queue message: the commit that enqueued it, and its position among that commit's enqueues.
 import type { ByteReader, ByteWriter } from "@kvorum/base";
 import { VERSIONSTAMP_BYTES, type Versionstamp, versionstampFromBytes } from "@kvorum/keyspace";
 
@@ -7,13 +7,13 @@ export interface MessageId {
   readonly position: number;
 }
 
-/** 10 bytes versionstamp, u16 position: in byte order messages are in the order of their commits. */
+/** 10 bytes versionstamp, u16 position, so that byte order is commit order. */
 export function writeMessageId(writer: ByteWriter, { versionstamp, position }: MessageId): void {
   writer.raw(versionstamp);
   writer.uint16(position);
 }
 
-/** Owns its bytes. */
+/** The result owns its bytes. */
 export function readMessageId(reader: ByteReader): MessageId {
   const versionstamp = versionstampFromBytes(reader.raw(VERSIONSTAMP_BYTES).slice());
   return { versionstamp, position: reader.uint16() };

@@ -1,10 +1,10 @@
-// The rows of the table `queue`, by database number, so that what is left of a dropped database is one range:
+// The rows of the table `queue`, prefixed by database number, so that a dropped database's rows form one range:
 //
 //   number · 01 · message id         -> the message as it was enqueued (enqueue-codec.ts), never rewritten
 //   number · 02 · message id         -> its status
-//   number · 03 · f64 due · id       -> nothing: the messages that wait, in the order in which they are due
+//   number · 03 · f64 due · id       -> empty: an index of waiting messages by due time
 //
-// A status is u8 version (1) · u32 deliveries · u16 failed attempts · u16 silent deliveries · u8 state · f64 moment.
+// A status is u8 version (1) · u32 deliveries · u16 failed attempts · u16 silent deliveries · u8 state · f64 time.
 import { ByteReader, ByteWriter, successorOf, type WallMs } from "@kvorum/base";
 import { readMoment, writeMoment } from "../codec/command-fields.ts";
 import { ENQUEUE_BYTES_MIN, readEnqueue, writeEnqueue } from "../codec/enqueue-codec.ts";
@@ -12,9 +12,9 @@ import type { Enqueue } from "../operations/command.ts";
 import { type MessageId, readMessageId, writeMessageId } from "./message-id.ts";
 import type { StateReader, StateWriter } from "./state-access.ts";
 
-/** Where a message is between being enqueued and done. */
+/** The delivery status of a pending message. */
 export interface MessageStatus {
-  /** How often it has been handed out. */
+  /** How many times it has been delivered. */
   readonly deliveries: number;
   readonly failures: number;
   /** Deliveries whose lease expired without a listener's confirmation. */
@@ -45,7 +45,7 @@ export function putMessage(writer: StateWriter, databaseNumber: number, id: Mess
   writer.put("queue", rowKey(databaseNumber, PART_MESSAGE, id), row.take());
 }
 
-/** Payload and keys are views into the reader's bytes. Undefined: done, or never there. */
+/** Payload and keys are views into the reader's bytes. Undefined if the message is finished or never existed. */
 export function findMessage(reader: StateReader, databaseNumber: number, id: MessageId): Enqueue | undefined {
   const row = reader.get("queue", rowKey(databaseNumber, PART_MESSAGE, id));
   return row === undefined ? undefined : readEnqueue(openRow(row));
@@ -73,7 +73,7 @@ export function removeWaiting(writer: StateWriter, databaseNumber: number, id: M
   writer.remove("queue", waitingKey(databaseNumber, dueAtMs, id));
 }
 
-/** The first messages that wait, in the order in which they are due. */
+/** The first waiting messages, ordered by due time. */
 export function waitingMessages(
   reader: StateReader,
   databaseNumber: number,
@@ -102,7 +102,7 @@ export function statusesAfter(
   return rows.flatMap(([key, row]) => findStatusInRow(key, row) ?? []);
 }
 
-/** The status in a row of the queue, with the message that it is of; undefined for a row of another part. */
+/** Decodes a status row of the queue, with its message id; undefined for any other kind of row. */
 export function findStatusInRow(
   key: Uint8Array,
   row: Uint8Array,

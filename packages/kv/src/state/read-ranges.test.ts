@@ -23,7 +23,7 @@ function list(prefix: Key, limit: number, reverse: boolean): readonly number[] {
   return found.map((row) => row.value.data[0] ?? -1);
 }
 
-test("readRanges: ascends from the start, as many as the limit allows", () => {
+test("readRanges: ascends from the start, up to the limit", () => {
   expect(list(["n"], 4, false)).toEqual([0, 1, 2, 3]);
 });
 
@@ -31,7 +31,7 @@ test("readRanges: in reverse the same range descends, and the limit counts from 
   expect(list(["n"], 4, true)).toEqual([29, 28, 27, 26]);
 });
 
-test("readRanges: never has fewer entries than the limit while there are more", () => {
+test("readRanges: returns fewer entries than the limit only at the end of the range", () => {
   for (const limit of [1, 29, 30, 31, 1_000]) {
     expect(list(["n"], limit, false).length).toBe(Math.min(limit, 30));
     expect(list(["n"], limit, true).length).toBe(Math.min(limit, 30));
@@ -50,7 +50,7 @@ test("readRanges: a range from the empty key covers the store", () => {
   expect(all?.length).toBe(31);
 });
 
-test("readRanges: takes the range that npm @deno/kv asks for a get, whose end is no key", () => {
+test("readRanges: accepts the range that npm @deno/kv sends for a get, whose end is not a key", () => {
   const [first] = read([{ start: encodeKey(["n", 7]), end: Uint8Array.of(0xff), limit: 1, reverse: false }]);
   expect(first).toMatchObject([{ key: encodeKey(["n", 7]) }]);
 });
@@ -59,8 +59,8 @@ test("readRanges: a range that ends before it starts is empty", () => {
   expect(read([{ start: Uint8Array.of(9), end: Uint8Array.of(1), limit: 5, reverse: false }])).toEqual([[]]);
 });
 
-test("readRanges: what was read outlives the snapshot", () => {
-  // MemoryState overwrites what it lent when the read ends.
+test("readRanges: results outlive the snapshot", () => {
+  // MemoryState overwrites the bytes that it returned when the read ends.
   const [rows] = read([{ ...prefixRange(encodeKey(["n"])), limit: 2, reverse: false }]);
   expect(rows).toMatchObject([
     { key: encodeKey(["n", 0]), value: { encoding: "bytes", data: Uint8Array.of(0) } },
@@ -68,7 +68,7 @@ test("readRanges: what was read outlives the snapshot", () => {
   ]);
 });
 
-test("readRanges: another database is another keyspace, and its keys come back without its number", () => {
+test("readRanges: each database is its own keyspace, and keys are returned without the database number", () => {
   const machine = store.read(createStateMachine);
   apply(store, machine, [entry(2, [write({ mutations: [set(["n", 5], 5)], database: "orders" })])]);
   const whole = { start: new Uint8Array(0), end: Uint8Array.of(0xff), limit: 1_000, reverse: true };

@@ -17,7 +17,10 @@ export function readRanges(reader: StateReader, ranges: readonly ReadRange[], da
   return rangesReader(reader)(ranges, database);
 }
 
-/** As readRanges, for many reads of one snapshot: each database is looked up once, which costs as much as reading a key. */
+/**
+ * Like readRanges, for many reads of one snapshot. Looks each database up only once, since a lookup costs as much as
+ * reading a key.
+ */
 export function rangesReader(reader: StateReader): RangesReader {
   const numbers = new Map<string, number | undefined>();
   return (ranges, database = "") => {

@@ -16,7 +16,7 @@ const RECORD: StoredRecord = {
   value: { encoding: "v8", data: Uint8Array.of(0xff, 0x10, 0x30) },
 };
 
-test("encodeRecord: the bytes of version 2 stay as they are, since stores hold them", () => {
+test("encodeRecord: the version 2 encoding is stable, since stores contain it", () => {
   expect(bytesToHex(encodeRecord(RECORD, null))).toBe("02" + "01" + "00000000000000050001" + "ff1030");
   expect(bytesToHex(encodeRecord(RECORD, createWallMs(1)))).toBe(
     "02" + "81" + "00000000000000050001" + "3ff0000000000000" + "ff1030",
@@ -24,7 +24,7 @@ test("encodeRecord: the bytes of version 2 stay as they are, since stores hold t
 });
 
 test.each([null, createWallMs(1_700_000_000_000)])(
-  "decodeRecord: gives back the record, its value without a copy",
+  "decodeRecord: returns the record without copying its value",
   (expireAtMs) => {
     const bytes = encodeRecord(RECORD, expireAtMs);
     expect(recordFacts(bytes)).toEqual({ valueBytes: 3, expireAtMs });

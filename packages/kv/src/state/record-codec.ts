@@ -1,7 +1,7 @@
-// A record as the state store holds it: u8 version (2) · u8 value encoding, plus 128 if it expires · 10 bytes versionstamp ·
-// [f64 expiry] · value. The value's bytes are those the client wrote, never touched.
+// Encoding of a record in the state store: u8 version (2) · u8 value encoding, plus 128 if it expires · 10 bytes
+// versionstamp · [f64 expiry] · value. The value's bytes are stored as the client wrote them.
 //
-// Its key is u32 database number, then the client's key: a database is one range, and so is what is left of a dropped one.
+// Its key is u32 database number, then the client's key, so each database, including a dropped one, is one range.
 import { copyBytes, createWallMs, equalBytes, KvorumError, sharedBytes, type WallMs } from "@kvorum/base";
 import { VERSIONSTAMP_BYTES, type Versionstamp, versionstampFromBytes } from "@kvorum/keyspace";
 import { codeOfEncoding, findEncoding } from "../codec/value-encoding-code.ts";
@@ -59,8 +59,8 @@ export function recordIsAt(bytes: Uint8Array, versionstamp: Versionstamp): boole
 }
 
 /**
- * What a record takes and when it goes, without its value.
- * @throws KvorumError data_corrupt — too short, or a version not known here
+ * Returns a record's value size and expiry without decoding its value.
+ * @throws KvorumError data_corrupt — too short, or an unknown version
  */
 export function recordFacts(bytes: Uint8Array): {
   readonly valueBytes: number;
@@ -71,7 +71,7 @@ export function recordFacts(bytes: Uint8Array): {
   return { valueBytes: bytes.length - valueOffset, expireAtMs };
 }
 
-/** Where a client's key is in the table `records`, or a bound of a range. */
+/** Maps a client's key or range bound to its key in the table `records`. */
 export function recordKey(databaseNumber: number, key: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(NUMBER_BYTES + key.length);
   bytes[0] = databaseNumber >>> 24;

@@ -1,8 +1,8 @@
-// What the state machine needs of a store: ordered tables, one snapshot for reads, one transaction for writes.
+// The store interface of the state machine: ordered tables, one snapshot for reads, one transaction for writes.
 
 /**
- * records: database number and key -> record. databases: name -> number and sizes. queue: messages of all databases. timers:
- * what falls due, in order of time. dedup: client id -> results. meta: applied position and digest.
+ * records: database number and key -> record. databases: name -> number and sizes. queue: messages of all databases.
+ * timers: scheduled work, by due time. dedup: client id -> results. meta: applied position and digest.
  */
 export type StateTable = "records" | "databases" | "queue" | "timers" | "dedup" | "meta";
 

@@ -1,5 +1,5 @@
-// The table `timers`: one timeline of everything that falls due by leader time, in all databases. f64 due · u8 kind · u32
-// database number · what it is about -> the database's name. A sweep takes from its front.
+// The table `timers`: the scheduled work of all databases, ordered by due time in leader time. f64 due · u8 kind · u32
+// database number · subject -> the database's name. A sweep processes it from the front.
 import { ByteReader, ByteWriter, createWallMs, successorOf, type WallMs } from "@kvorum/base";
 import { SWEEP_ROWS_MAX } from "../limits.ts";
 import { type MessageId, readMessageId, writeMessageId } from "./message-id.ts";
@@ -13,9 +13,11 @@ export type Timer = {
   | { readonly kind: "expiry"; readonly key: Uint8Array }
   /** A message's lease has expired without a keep-alive. */
   | { readonly kind: "lease"; readonly messageId: MessageId }
-  /** An ephemeral database may be idle. It is moved only when it is due: writes do not touch it. */
+  /** An ephemeral database may be idle. The timer is rescheduled only when it fires; writes do not update it. */
   | { readonly kind: "idle" }
-  /** A dropped database has rows left. The last of its moment, so that the others do not wait for it. */
+  /**
+   * A dropped database has rows left. Sorts last among timers with the same due time, so that it does not delay them.
+   */
   | { readonly kind: "leftovers" }
 );
 
@@ -41,13 +43,13 @@ export function isPending(reader: StateReader, timer: Timer): boolean {
   return reader.get("timers", timerKey(timer)) !== undefined;
 }
 
-/** When the first timer is due; null: there is none. */
+/** When the first timer is due; null if no timer exists. */
 export function firstDueAtMs(reader: StateReader): WallMs | null {
   const [first] = reader.range("timers", { start: FIRST_KEY, end: LAST_KEY, limit: 1, reverse: false });
   return first === undefined ? null : openKey(first[0]).dueAtMs;
 }
 
-/** Timers that are due at `nowMs`, the earliest ones first. Their bytes are views into the reader's. */
+/** Timers that are due at `nowMs`, earliest first. Their bytes are views into the reader's. */
 export function dueTimers(reader: StateReader, nowMs: WallMs, limit: number): Timer[] {
   return readTimers(reader, FIRST_KEY, keyAfter(nowMs), limit);
 }

@@ -1,4 +1,4 @@
-// Short ways to write commands and entries in tests.
+// Shorthands for commands and entries in tests.
 import {
   createEpoch,
   createLogIndex,
@@ -28,7 +28,7 @@ export function check(key: Key, versionstamp: Versionstamp | null): Check {
   return { key: encodeKey(key), versionstamp };
 }
 
-/** Client 1, 2, … of a test. */
+/** A commit id of test client 1, 2, …. */
 export function commitId(client: number, sequence: number, finishedBelow = 1): CommitId {
   return { clientId: parseClientId(client.toString(16).padStart(32, "0")), sequence, finishedBelow };
 }
@@ -41,7 +41,7 @@ export function entry(index: number, writes: readonly AtomicWrite[], epoch: Epoc
   return { ...commandEntry(index, 1_000 + index, writes.map(writeCommand)), epoch };
 }
 
-/** An entry of any commands, at a leader time. */
+/** An entry with arbitrary commands, at a leader time. */
 export function commandEntry(index: number, atMs: number, commands: readonly Command[]): CommittedEntry {
   return {
     epoch: createEpoch(0),

@@ -1,5 +1,5 @@
-// Histories of commands from plans, as property tests draw them: a plan is made concrete while the naive model runs it, which
-// knows what versionstamps a check can name and what deliveries a listener can have.
+// Builds command histories from the plans that property tests generate. A plan is resolved while the naive model runs
+// it, since the model knows the valid versionstamps for a check and the deliveries that a listener can hold.
 import { bytesToHex, createEpoch, createLogIndex, createTerm, createWallMs, type Epoch, mustExist } from "@kvorum/base";
 import { createVersionstamp, type EncodedValue, encodeKey } from "@kvorum/keyspace";
 import { encodeCommand } from "../codec/command-codec.ts";
@@ -9,7 +9,7 @@ import type { CommittedEntry } from "../operations/entry.ts";
 import { commitId, remove, write } from "./fixtures.ts";
 import { NaiveModel } from "./naive-model.ts";
 
-/** Few enough that clients are forgotten all the time. */
+/** Small enough that clients are evicted frequently. */
 export const CLIENTS_MAX = 3;
 interface MutationPlan {
   readonly kind: "set" | "expiring" | "versionstamped" | "delete" | "sum" | "min" | "max";
@@ -38,7 +38,7 @@ interface QueuePlan {
   readonly database: string;
   readonly step: "take" | "keep" | "finish";
   readonly messagesMax: number;
-  /** Which of the deliveries so far, counted from the newest one. */
+  /** Selects among earlier deliveries, counting back from the newest. */
   readonly deliveries: readonly { readonly back: number; readonly ok: boolean }[];
 }
 
@@ -48,7 +48,7 @@ type CommandPlan =
   | { readonly kind: "sweep" }
   | { readonly kind: "drop_database"; readonly database: string };
 
-/** Entry by entry; no commands make it a noop. */
+/** One element per entry; an entry without commands is a noop. */
 export type HistoryPlan = readonly {
   readonly commands: readonly CommandPlan[];
   /** 0: the entry begins the next epoch. */
@@ -61,7 +61,7 @@ export interface HistoryStep {
   readonly results: readonly CommandResult[];
 }
 
-/** The entries of a plan, each with the results of the model; `look` sees the model after every entry. */
+/** The entries of a plan, each with the model's results. `look` is called with the model after every entry. */
 export function historyOf(plan: HistoryPlan, look: (model: NaiveModel) => void = () => undefined): HistoryStep[] {
   const model = new NaiveModel(CLIENTS_MAX);
   const deliveries: Delivery[] = [];

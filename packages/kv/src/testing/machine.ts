@@ -1,4 +1,4 @@
-// A state machine on a store of its own, driven command by command at leader times that a test picks.
+// A state machine with its own store, driven command by command at leader times that the test chooses.
 import { mustExist, type WallMs } from "@kvorum/base";
 import { encodeKey, type Key, singleKeyRange, type Versionstamp } from "@kvorum/keyspace";
 import { createStateMachine } from "../apply/state-machine.ts";
@@ -27,7 +27,7 @@ export class TestMachine {
     return mustExist(resultsOf(this.applyAt(atMs, writeCommand(write(fields))))[0], "a result");
   }
 
-  /** The versionstamp of a write that commits. */
+  /** Applies a write that must commit, and returns its versionstamp. */
   commitAt(atMs: number, fields: Partial<AtomicWrite>): Versionstamp {
     const result = this.writeAt(atMs, fields);
     if (result.kind !== "committed") {

@@ -15,7 +15,7 @@ export class MemoryState {
     return lend(this.#tables, work);
   }
 
-  /** Takes the changes only if `work` returns. */
+  /** Commits the changes only if `work` returns without throwing. */
   transact<T>(work: (writer: StateWriter) => T): T {
     const changed = tablesOf((table) => new Map(this.#tables[table]));
     const result = lend(changed, work);
@@ -33,7 +33,7 @@ export class MemoryState {
   }
 }
 
-/** Runs `work` with copies, and sees that they are as they were when it ends: stores hand out their own bytes. */
+/** Runs `work` on copies and verifies that it did not modify them, since real stores return their own buffers. */
 function lend<T>(tables: Tables, work: (writer: StateWriter) => T): T {
   const lent: (readonly [bytes: Uint8Array, copy: Uint8Array])[] = [];
   const lendCopy = (bytes: Uint8Array): Uint8Array => {
@@ -75,7 +75,7 @@ function tablesOf(create: (table: StateTable) => Table): Tables {
   };
 }
 
-/** Hex of equal digit width sorts as its bytes do. */
+/** Fixed-width hex sorts in byte order. */
 function sortedKeys(table: Table): string[] {
   return [...table.keys()].sort();
 }

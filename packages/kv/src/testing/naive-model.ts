@@ -36,7 +36,7 @@ interface NaiveMessage {
   delivery: number;
   failures: number;
   silent: number;
-  /** When it is due while it waits; when its lease ends otherwise. */
+  /** The due time while waiting; otherwise the lease expiry. */
   atMs: number;
   state: "waiting" | "leased" | "confirmed";
 }
@@ -105,7 +105,7 @@ export class NaiveModel {
     return result;
   }
 
-  /** On a copy of the records, which is kept only if nothing refuses. */
+  /** Works on a copy of the records, which is kept only if the write succeeds. */
   #execute(write: AtomicWrite, { versionstamp, nowMs }: Moment): CommandResult {
     const name = write.database ?? "";
     const former = this.databases.get(name);
@@ -160,7 +160,7 @@ export class NaiveModel {
     return [];
   }
 
-  /** One thing that is due after another, the earliest first. */
+  /** Processes due items one at a time, earliest first. */
   #sweep(moment: Moment): void {
     const { nowMs } = moment;
     for (const [name, database] of this.databases) {
@@ -269,17 +269,17 @@ function fail(database: NaiveDatabase, message: NaiveMessage, { versionstamp, no
   }
 }
 
-/** Sorts as messages were enqueued. */
+/** Sorts in enqueue order. */
 function idOf({ versionstamp, position }: Pick<DeliveryId, "versionstamp" | "position">): string {
   return `${versionstampToHex(versionstamp)} ${padded(position)}`;
 }
 
-/** What a database takes: keys and values. */
+/** The total size of a database's keys and values. */
 export function bytesOf({ records }: NaiveDatabase): number {
   return [...records].reduce((sum, [key, { value }]) => sum + key.length / 2 + value.data.length, 0);
 }
 
-/** So that numbers sort as text. */
+/** Zero-pads a number so that it sorts as text. */
 function padded(number: number): string {
   return String(number).padStart(6, "0");
 }

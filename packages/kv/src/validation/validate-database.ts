@@ -1,10 +1,10 @@
-// The gateway's check of the name of a database.
+// The gateway's validation of a database name.
 import { DATABASE_NAME_PATTERN } from "../limits.ts";
 import { refuse } from "../operations/refuse.ts";
 
 /**
- * Absent or empty is the default database.
- * @throws KvorumError invalid_argument — not a name that a database may have
+ * An absent or empty name means the default database.
+ * @throws KvorumError invalid_argument — an invalid database name
  */
 export function validateDatabaseName(name: string | undefined): void {
   if (name !== undefined && name !== "" && !DATABASE_NAME_PATTERN.test(name)) {

@@ -1,10 +1,10 @@
-// The gateway's check of a queue step.
+// The gateway's validation of a queue step.
 import { POSITION_MAX } from "@kvorum/keyspace";
 import { QUEUE_DELIVERIES_MAX, QUEUE_TAKE_MESSAGES_MAX, UINT32_MAX } from "../limits.ts";
 import type { DeliveryId, QueueStep } from "../operations/command.ts";
 import { refuse } from "../operations/refuse.ts";
 
-/** @throws KvorumError invalid_argument — more at a time than the limits allow, or what no delivery can be */
+/** @throws KvorumError invalid_argument — a count outside the limits, or an invalid delivery id */
 export function validateQueueStep(step: QueueStep): void {
   switch (step.kind) {
     case "take":

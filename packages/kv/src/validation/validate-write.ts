@@ -1,5 +1,6 @@
-// The gateway's check of an atomic write against the limits of the data model. Messages are those of Deno (ext/kv), where
-// Deno has one. What leader time decides, such as the longest delay of a message, is for the client: it is not known here.
+// The gateway's validation of an atomic write against the limits of the data model. Error messages match Deno's
+// (ext/kv), where Deno has one. Limits that depend on leader time, such as a message's maximum delay, are left to the
+// client: leader time is not known here.
 import { KvorumError } from "@kvorum/base";
 import {
   ATOMIC_WRITE_BYTES_MAX,
@@ -19,7 +20,7 @@ import type { AtomicWrite, CommitId, Enqueue, Mutation } from "../operations/com
 import { refuse } from "../operations/refuse.ts";
 import { validateDatabaseName } from "./validate-database.ts";
 
-/** What a pause counts towards the size of a write (KV Connect). */
+/** Bytes that a backoff interval adds to the size of a write (KV Connect). */
 const PAUSE_BYTES = 4;
 
 /**
@@ -56,7 +57,10 @@ function validateCommitId({ sequence, finishedBelow }: CommitId): void {
   }
 }
 
-/** Counts as Deno does: the key of a mutation with a value twice towards the whole, once towards the keys. */
+/**
+ * Counts as Deno does: the key of a mutation with a value counts twice towards the total size, and once towards the key
+ * size.
+ */
 function validateSizes(write: AtomicWrite, enqueues: readonly Enqueue[]): void {
   let totalBytes = 0;
   let keyBytes = 0;
@@ -82,7 +86,7 @@ function validateSizes(write: AtomicWrite, enqueues: readonly Enqueue[]): void {
   }
 }
 
-/** What a mutation has apart from its key. */
+/** Validates a mutation and returns its size without the key. */
 function validMutationBytes(mutation: Exclude<Mutation, { readonly kind: "delete" }>): number {
   switch (mutation.kind) {
     case "set":

@@ -187,7 +187,7 @@ test.each<readonly [string, readonly ReadRange[], string]>([
   expect(() => validateRanges(ranges)).toThrow(message);
 });
 
-test("validateOperation: looks into commits, reads and timeouts", () => {
+test("validateOperation: validates commits, reads and timeouts", () => {
   const commit: Operation = { kind: "commit", write: write({}), timeoutMs: 5 };
   const read: Operation = { kind: "read", ranges: [range({})], consistency: { level: "strong" }, timeoutMs: 5 };
   expect(() => validateOperation(commit)).not.toThrow();
@@ -254,7 +254,7 @@ test.each<readonly [string, QueueStep, string | null]>([
   }
 });
 
-test("validateOperation: a database to be dropped has a name that it can have", () => {
+test("validateOperation: a drop requires a valid database name", () => {
   expect(() => validateOperation({ kind: "drop_database", database: "", timeoutMs: 5 })).not.toThrow();
   expect(() => validateOperation({ kind: "drop_database", database: "é", timeoutMs: 5 })).toThrow("a database's name");
   expect(() => validateOperation({ kind: "list_databases", timeoutMs: 5 })).not.toThrow();

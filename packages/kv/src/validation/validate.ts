@@ -1,5 +1,5 @@
-// The gateway's check of an operation against the limits of the data model; behind it they are trusted. Messages are
-// those of Deno (ext/kv), where Deno has one.
+// The gateway's validation of an operation against the limits of the data model; later stages trust it. Error messages
+// match Deno's (ext/kv), where Deno has one.
 import { KEY_READ_BYTES_MAX, READ_ENTRIES_MAX, READ_RANGES_MAX, WATCH_KEYS_MAX } from "@kvorum/keyspace";
 import { STALENESS_MS_MAX } from "../limits.ts";
 import { validateAuditWords } from "../operations/audit-metadata.ts";
@@ -64,7 +64,7 @@ export function validateRanges(ranges: readonly ReadRange[]): void {
   }
 }
 
-/** @throws KvorumError invalid_argument — a bound that is no integer in 0..STALENESS_MS_MAX */
+/** @throws KvorumError invalid_argument — a bound that is not an integer in 0..STALENESS_MS_MAX */
 export function validateConsistency(consistency: Consistency): void {
   if (consistency.level !== "bounded") {
     return;

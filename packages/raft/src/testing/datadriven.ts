@@ -1,9 +1,9 @@
-// Tests as readable text: blocks of comment, commands, `----`, output, in the manner of etcd's raft tests.
+// Data-driven tests in the style of etcd's raft tests: blocks of comment, commands, `----` and output.
 //
-// A script is run against a handler and rendered again with the outputs found; the test compares the two texts, so that a
-// failure is a diff, and a rewrite is the rendered text (KVORUM_REWRITE=1).
+// A script is run against a handler and rendered again with the actual outputs. The test compares the two texts, so a
+// failure is a diff, and KVORUM_REWRITE=1 replaces the script with the rendered text.
 
-/** One command line: its verb, its positional words and its `key=value` words. */
+/** One command line: its verb, its positional arguments and its `key=value` options. */
 export interface ScriptCommand {
   readonly line: string;
   readonly verb: string;
@@ -11,7 +11,7 @@ export interface ScriptCommand {
   readonly options: ReadonlyMap<string, string>;
 }
 
-/** Runs every command of a script in order and renders the script with the outputs found. */
+/** Runs every command of a script in order and renders the script with the actual outputs. */
 export function runScript(script: string, run: (command: ScriptCommand) => readonly string[]): string {
   const blocks = script.trim().split(/\n\s*\n/);
   return `${blocks.map((block) => renderBlock(block, run)).join("\n\n")}\n`;

@@ -1,4 +1,4 @@
-// Small parts that unit tests start from.
+// Fixtures for unit tests.
 import {
   createEpoch,
   createInstantMs,

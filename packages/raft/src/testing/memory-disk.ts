@@ -1,9 +1,9 @@
-// A voter's disk for tests: a write is either wholly on it or not at all, and it survives a crash.
+// A voter's disk for tests: writes are atomic and survive a crash.
 import { assert, createEpoch, createLogIndex, createTerm, createWallMs, type LogIndex, type Term } from "@kvorum/base";
 import type { Entry } from "../entry.ts";
 import type { HardState, LogBase, LogReader, PersistRequest } from "../ready.ts";
 
-/** Of a log from which nothing was ever dropped. */
+/** The base of a log from which no entry was ever dropped. */
 export const INITIAL_BASE: LogBase = {
   index: createLogIndex(0),
   term: createTerm(0),

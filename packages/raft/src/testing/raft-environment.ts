@@ -1,8 +1,9 @@
-// A few voters, their disks and the links between them, in virtual time. Nothing happens by itself: a script or a random
-// schedule says which message arrives, which write ends, whose clock has moved.
+// A few voters, their disks and the links between them, in virtual time. Nothing happens by itself: a script or a
+// random schedule decides which message arrives, which write completes and which clock advances.
 //
-// The model: the state machine is the index up to which it has applied, and the configuration there. Links are FIFO and may lose messages, and repeat one only where the schedule says so; a disk write is atomic; a crash loses memory
-// and may lose the write in flight.
+// The model: the state machine is just its applied index and the configuration there. Links are FIFO, may lose
+// messages, and duplicate one only when the schedule asks for it. A disk write is atomic. A crash loses memory and may
+// lose the write in flight.
 import {
   assert,
   createEpoch,
@@ -28,7 +29,7 @@ import { createRaft } from "../voter.ts";
 import { createTestEntries } from "./fixtures.ts";
 import { INITIAL_BASE, MemoryDisk } from "./memory-disk.ts";
 
-/** What a state machine knows, and keeps across a crash: the last entry applied, and the configuration in force there. */
+/** The state machine's state, which survives a crash: the last applied entry, and the configuration in effect there. */
 export interface AppliedState {
   readonly base: LogBase;
   readonly configuration: Configuration;
@@ -46,7 +47,7 @@ export interface TestVoter {
   isWiped: boolean;
 }
 
-/** Called with what a voter hands out, before any of it happens. */
+/** Called with a voter's Ready, before its effects are performed. */
 export type ReadyListener = (voter: TestVoter, ready: Ready) => void;
 
 export interface EnvironmentOptions {
@@ -98,12 +99,12 @@ export class RaftEnvironment {
     return mustExist(this.voters.get(id), `voter ${id}`);
   }
 
-  /** The Raft of a voter that is up. */
+  /** The Raft instance of a running voter. */
   raft(id: DatacenterId): Raft {
     return mustExist(this.voter(id).raft, `running voter ${id}`);
   }
 
-  /** Memory is lost; `writeSurvives` says whether the write in flight had reached the disk. */
+  /** Loses the voter's memory. `writeSurvives`: whether the write in flight had reached the disk. */
   crash(id: DatacenterId, writeSurvives: boolean): void {
     const voter = this.voter(id);
     if (writeSurvives && voter.writing !== undefined) {
@@ -135,7 +136,7 @@ export class RaftEnvironment {
     });
   }
 
-  /** A crash, and the disk is replaced by an empty one. */
+  /** Crashes the voter and replaces its disk with an empty one. */
   wipe(id: DatacenterId, refilledFrom: DatacenterId | null = null, lastIndex = 0): void {
     this.crash(id, false);
     const voter = this.voter(id);
@@ -155,14 +156,14 @@ export class RaftEnvironment {
     }
   }
 
-  /** The log on disk loses everything up to `index`, which was applied. */
+  /** Compacts the log on disk up to `index`, which must be applied. */
   compact(id: DatacenterId, index: LogIndex): void {
     const { applied, disk } = this.voter(id);
     assert(index <= applied.base.index, `${id} has applied up to ${applied.base.index}, not ${index}`);
     disk.compact(index);
   }
 
-  /** Brings the state of `from` to `to`, if `to` is ready for it. @returns whether it was */
+  /** Installs a snapshot of `from` on `to`, if `to` accepts it. @returns whether it was installed */
   install(from: DatacenterId, to: DatacenterId): boolean {
     const { base, configuration } = this.voter(from).applied;
     const target = this.voter(to);
@@ -187,7 +188,7 @@ export class RaftEnvironment {
     }
   }
 
-  /** The write in flight ends. */
+  /** Completes the write in flight. */
   persist(id: DatacenterId): PersistRequest {
     const voter = this.voter(id);
     const request = mustExist(voter.writing, `write in flight at ${id}`);
@@ -203,25 +204,27 @@ export class RaftEnvironment {
     return this.#links.get(`${from}->${to}`) ?? [];
   }
 
-  /** The oldest message of a link arrives. */
+  /** Delivers the oldest message of a link. */
   deliver(from: DatacenterId, to: DatacenterId): RaftMessage {
     const message = mustExist(this.#links.get(`${from}->${to}`)?.shift(), `message from ${from} to ${to}`);
     this.raft(to).step(message, this.now);
     return message;
   }
 
-  /** Up to `count` of the oldest messages of a link are lost. */
+  /** Drops up to `count` of the oldest messages of a link. */
   drop(from: DatacenterId, to: DatacenterId, count: number): readonly RaftMessage[] {
     return this.#links.get(`${from}->${to}`)?.splice(0, count) ?? [];
   }
 
-  /** The oldest message of a link will arrive once more, behind all others: worse than what the transport promises. */
+  /**
+   * Duplicates the oldest message of a link at the end of its queue, which is worse than the transport's guarantees.
+   */
   repeat(from: DatacenterId, to: DatacenterId): void {
     const messages = this.#links.get(`${from}->${to}`);
     messages?.push(...messages.slice(0, 1));
   }
 
-  /** From now on everything sent over the link, either way, is lost, and so is what is in flight. */
+  /** Cuts the link in both directions: messages in flight and all later ones are lost. */
   cut(a: DatacenterId, b: DatacenterId): void {
     for (const [from, to] of [
       [a, b],

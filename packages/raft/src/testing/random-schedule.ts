@@ -20,7 +20,7 @@ import { SafetyChecker } from "./safety-checker.ts";
 
 export interface ScheduleOptions {
   readonly seed: number;
-  /** How many run raft, and how many of them vote at first. */
+  /** The number of nodes that run Raft, and of initial voters among them. */
   readonly idsCount: number;
   readonly votersCount: number;
   readonly stepsCount: number;
@@ -40,7 +40,7 @@ type Action = (voter: TestVoter, peer: TestVoter) => void;
 
 const NAMES = ["a", "b", "c", "d", "e", "f"];
 const TIMING = { electionTimeoutMs: 30, heartbeatIntervalMs: 5 };
-/** What one kind of step weighs against the others; every seed shifts each by up to SWARM either way, so that runs differ in kind. */
+/** Relative weights of the step kinds. Each seed scales each by up to SWARM either way, to diversify the runs. */
 const WEIGHTS = {
   deliver: 160,
   persist: 50,
@@ -118,7 +118,7 @@ class Schedule {
     this.#environment = new RaftEnvironment({
       ids: NAMES.slice(0, options.idsCount),
       voters: NAMES.slice(0, options.votersCount),
-      // Their clocks agree: with a lease or without, reads must be linearizable.
+      // The clocks agree, so reads must be linearizable with or without a lease.
       reads: options.seed % 2 === 0 ? { kind: "lease", clockDriftShareMax: 0 } : { kind: "read_index" },
       seed: options.seed,
       timing: TIMING,
@@ -221,7 +221,7 @@ class Schedule {
     this.#checker.check(voter);
   }
 
-  /** Of every peer with something in flight, perhaps the oldest message arrives. */
+  /** May deliver the oldest in-flight message from each peer. */
   #deliverSome(voter: TestVoter): void {
     for (const peer of this.#voters) {
       if (this.#random.float() < DELIVER_PROBABILITY) {
@@ -332,7 +332,7 @@ class Schedule {
     }
   }
 
-  /** A learner with an empty disk takes over a state: raft is not told, since learners do not run it. */
+  /** Seeds an empty learner with a peer's state. Raft is not notified, since learners do not run it. */
   #seed(voter: TestVoter, peer: TestVoter): void {
     const { base, configuration } = peer.applied;
     const isVoterWithoutKnowing = voter.isWiped && !isVoter(configuration, voter.id);
@@ -345,7 +345,7 @@ class Schedule {
     this.#restart(voter);
   }
 
-  /** As many disks are lost at a time as every configuration, the first one included, can bear. */
+  /** Wipes only as many disks at a time as every configuration, including the initial one, can tolerate. */
   #wipe(voter: TestVoter): void {
     const initial = { voters: this.#voters.slice(0, this.#options.votersCount).map(({ id }) => id), outgoing: [] };
     const halves = [{ ...initial, learners: [] }, ...this.#checker.configurations].flatMap(halvesOf);

@@ -5,16 +5,18 @@ import { majorityOf } from "../quorum.ts";
 import type { ConfirmedRead } from "../ready.ts";
 import { entriesOf, type RaftEnvironment, type TestVoter } from "./raft-environment.ts";
 
-/** Knows everything that any voter ever committed, and every leader there ever was. */
+/** Records every entry that any voter has committed, and every leader. */
 export class SafetyChecker {
   readonly #environment: RaftEnvironment;
   readonly #leaders = new Map<number, DatacenterId>();
-  /** Every committed entry, index 1 first: its term, and the term of the voter that was first seen to know. */
+  /**
+   * Every committed entry, from index 1: its term, and the term of the first voter seen to know that it is committed.
+   */
   readonly #committed: { readonly term: number; readonly seenInTerm: number }[] = [];
-  /** As each voter had it when it was looked at last: what it decides next, it decides by this. */
+  /** Each voter's configuration at its last check, which governs its next decision. */
   readonly #configurations = new Map<DatacenterId, Configuration>();
   readonly #commitIndexes = new Map<DatacenterId, number>();
-  /** Open reads: the commit index that was known anywhere when the read was asked for. */
+  /** Pending reads: the highest commit index known to any voter when the read was requested. */
   readonly #reads = new Map<string, number>();
   readsConfirmed = 0;
   changesCommitted = 0;
@@ -27,7 +29,7 @@ export class SafetyChecker {
     return this.#committed.length;
   }
 
-  /** Every configuration that some voter goes by, up or down. */
+  /** Every configuration that is in effect on some voter, running or crashed. */
   get configurations(): readonly Configuration[] {
     return [...this.#configurations.values()];
   }
@@ -56,7 +58,7 @@ export class SafetyChecker {
     this.readsConfirmed++;
   }
 
-  /** Sequences start over in a new process. */
+  /** Read sequences restart in a new process. */
   crashed(id: DatacenterId): void {
     this.#commitIndexes.delete(id);
     for (const name of [...this.#reads.keys()].filter((each) => each.startsWith(`${id}/`))) {
@@ -64,7 +66,7 @@ export class SafetyChecker {
     }
   }
 
-  /** Checks a voter that has just been touched. */
+  /** Checks a voter after a step that involved it. */
   check(voter: TestVoter): void {
     if (voter.raft === undefined) {
       return;
@@ -96,7 +98,9 @@ export class SafetyChecker {
     }
   }
 
-  /** Election safety (Raft §5.2) and leader completeness (§5.4), which binds leaders of later terms than the commit's. */
+  /**
+   * Election safety (Raft §5.2) and leader completeness (§5.4), which applies to leaders of terms after the commit's.
+   */
   #checkLeader({ id, raft, disk }: TestVoter): void {
     if (raft === undefined || raft.status.role !== "leader") {
       return;
@@ -116,7 +120,7 @@ export class SafetyChecker {
     }
   }
 
-  /** State machine safety (Raft §5.4.3): what is committed once stays, on a majority of disks. */
+  /** State machine safety (Raft §5.4.3): a committed entry is never lost, and is on a majority of disks. */
   #checkCommitted({ id, raft, disk }: TestVoter): void {
     const before = this.#commitIndexes.get(id) ?? 0;
     if (raft === undefined || raft.status.commitIndex === before) {
@@ -152,7 +156,7 @@ export class SafetyChecker {
     }
   }
 
-  /** A voter that was wiped may be counted for what it had acknowledged before: it makes up for that before it votes again. */
+  /** A wiped voter still counts for entries that it had acknowledged, since it recovers them before it votes again. */
   #isHeldBy(id: DatacenterId, index: number, term: number): boolean {
     const { disk, isWiped } = this.#environment.voter(id);
     return isWiped || disk.base.index >= index || disk.termAt(createLogIndex(index)) === term;

@@ -31,7 +31,7 @@ export class ScriptSession {
   #environment: RaftEnvironment | undefined;
   readonly #held: RaftMessage[] = [];
   #output: string[] = [];
-  /** Messages and writes are printed as well as what becomes of them. */
+  /** Prints messages and writes as well as their outcomes. */
   #isVerbose = true;
 
   readonly #handlers: Readonly<Record<string, Handler>> = {
@@ -68,7 +68,7 @@ export class ScriptSession {
     times: (command) => this.#log(command, (entry) => entry.leaderTimeMs),
   };
 
-  /** @returns the lines to print; an invariant that breaks is printed too, and ends nothing */
+  /** @returns the lines to print; an invariant violation is printed too, and does not stop the script */
   run(command: ScriptCommand): readonly string[] {
     const handler = this.#handlers[command.verb];
     if (handler === undefined) {
@@ -100,7 +100,7 @@ export class ScriptSession {
     return [...this.#env.voters.keys()].filter((id) => only?.includes(id) ?? true);
   }
 
-  /** `disk a terms=1,1,2 term=2 vote=b commit=1` — what a voter finds at start. */
+  /** `disk a terms=1,1,2 term=2 vote=b commit=1` — sets a voter's initial disk contents. */
   #disk({ words, options }: ScriptCommand): void {
     const terms = (options.get("terms") ?? "").split(",").filter((term) => term !== "");
     const vote = options.get("vote");
@@ -114,7 +114,9 @@ export class ScriptSession {
     });
   }
 
-  /** `wipe a [from=b last=3]` — an empty disk; or one that has been given the first entries again, as a learner is. */
+  /**
+   * `wipe a [from=b last=3]` — empties the disk, and optionally refills it with the first entries, as for a learner.
+   */
   #wipe(command: ScriptCommand): void {
     const from = command.options.get("from");
     const lastIndex = Number(command.options.get("last") ?? 0);
@@ -155,7 +157,7 @@ export class ScriptSession {
     }
   }
 
-  /** `run 200 [only=a,b]` — time passes in steps of 5 ms, and things settle after each; voters left out stand still. */
+  /** `run 200 [only=a,b]` — advances time in steps of 5 ms and settles after each; other voters are paused. */
   #run(command: ScriptCommand): void {
     const ids = this.#idsOf(command);
     for (let passedMs = 0; passedMs < Number(command.words[0]); passedMs += RUN_STEP_MS) {
@@ -167,7 +169,7 @@ export class ScriptSession {
     }
   }
 
-  /** `wake a` — time passes up to this voter's deadline; only it notices. */
+  /** `wake a` — advances time to this voter's deadline, and ticks only this voter. */
   #wake(id: DatacenterId): void {
     const raft = this.#env.raft(id);
     this.#env.now = createInstantMs(Math.max(this.#env.now, raft.wakeAtMs));
@@ -218,7 +220,7 @@ export class ScriptSession {
     this.#output.push(transfer.ok ? `${id} hands over` : `${id} refuses: ${transfer.reason}`);
   }
 
-  /** `install a b` — the state of a, as far as a has applied, is brought to b. */
+  /** `install a b` — installs a snapshot of a's applied state on b. */
   #install(command: ScriptCommand): void {
     const [from, to] = [this.#id(command, 0), this.#id(command, 1)];
     const { index } = this.#env.voter(from).applied.base;
@@ -257,7 +259,7 @@ export class ScriptSession {
     }
   }
 
-  /** `deliver a b [count|all]` — messages from a arrive at b, which then hands out what follows. */
+  /** `deliver a b [count|all]` — delivers messages from a to b, then processes b's Ready. */
   #deliver(command: ScriptCommand): void {
     const from = this.#id(command, 0);
     const to = this.#id(command, 1);
@@ -277,7 +279,7 @@ export class ScriptSession {
     this.#output.push(...lost.map((message) => `lost ${describeMessage(message)}`));
   }
 
-  /** `hold a b` — what is in flight stays behind in an old connection, until `release`. */
+  /** `hold a b` — holds the in-flight messages in an old connection until `release`. */
   #hold(command: ScriptCommand): void {
     this.#held.push(...this.#env.drop(this.#id(command, 0), this.#id(command, 1), Number.POSITIVE_INFINITY));
   }
@@ -289,7 +291,7 @@ export class ScriptSession {
     }
   }
 
-  /** `settle [trace] [only=a,b]` — messages arrive and writes end until nothing is left to do; time stands still. */
+  /** `settle [trace] [only=a,b]` — delivers messages and completes writes until quiescent, without advancing time. */
   #settle(command: ScriptCommand): void {
     const ids = this.#idsOf(command);
     this.#isVerbose = command.words.includes("trace");

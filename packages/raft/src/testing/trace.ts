@@ -1,4 +1,4 @@
-// How scripts and failing random runs print what happens.
+// Formats the events of scripts and failing random runs.
 import { LOG_INDEX_MAX } from "@kvorum/base";
 import type { Configuration } from "../configuration.ts";
 import type { Entry } from "../entry.ts";
@@ -23,7 +23,7 @@ export function describeWrite(request: PersistRequest): string {
   return parts.join(" ");
 }
 
-/** A voter that has lost what it held writes a commit index past the end of any log. */
+/** A voter that has lost data writes a commit index past the end of any log. */
 function describeCommit({ commitIndex }: HardState): string {
   return commitIndex === LOG_INDEX_MAX ? "lost" : String(commitIndex);
 }
@@ -47,7 +47,7 @@ function describeRecovery(message: RecoveryResponse): string {
   return `${knows} commit=${message.commitIndex} configuration=${describeConfiguration(message.configuration)}`;
 }
 
-/** Index and term of each entry; of a long run the first and the last. */
+/** Index and term of each entry; for a long run, only the first and the last. */
 function describeEntries(entries: readonly Entry[]): string {
   const names = entries.map((entry) => `${entry.index}/${entry.term}`);
   const shown = names.length <= 4 ? names.join(",") : `${names[0]}..${names.at(-1)}`;

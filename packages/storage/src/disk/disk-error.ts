@@ -4,19 +4,19 @@ import { constants } from "node:os";
 import { isError, KvorumError } from "@kvorum/base";
 import { DISK_FULL_FREE_BYTES_MAX } from "../limits.ts";
 
-/** LMDB's own codes (lmdb.h): a damaged page, a page that is not there, a file that is no LMDB file. */
+/** LMDB's error codes (lmdb.h): a corrupt page, a missing page, and a file that is not an LMDB file. */
 const LMDB_CORRUPTED = -30796;
 const LMDB_PAGE_NOTFOUND = -30797;
 const LMDB_INVALID = -30793;
 const CORRUPT_CODES: ReadonlySet<unknown> = new Set([LMDB_CORRUPTED, LMDB_PAGE_NOTFOUND, LMDB_INVALID]);
 const FULL_CODES: ReadonlySet<unknown> = new Set(["ENOSPC", "EDQUOT", constants.errno.ENOSPC, constants.errno.EDQUOT]);
-/** Of a failed copy lmdb-js gives only the words of the C library. */
+/** For a failed copy, lmdb-js reports only the C library's error message. */
 const FULL_TEXT = /^(?:No space left on device|Dis[ck] quota exceeded)/;
 const WRITING_CALLS: ReadonlySet<unknown> = new Set(["write", "writev", "open", "mkdir", "copyfile"]);
 
 /**
  * The KvorumError for a failed open, write or flush: disk_full, data_corrupt, or disk_failed for everything else.
- * @param attempt what was tried, such as "append to the log"
+ * @param attempt the failed operation, such as "append to the log"
  */
 export function diskErrorFrom(
   thrown: unknown,

@@ -26,11 +26,11 @@ export class FolderCapacity implements DiskCapacity {
   #cancelPoll: CancelTimer | undefined;
   /** Work waiting for space. Each callback retries and returns whether it is done. */
   readonly #waiting = new Set<() => boolean>();
-  /** Of entries that are proposed and not yet applied. Most of their space is taken only by the apply. */
+  /** Space for entries that are proposed but not yet applied. Most of it is used only when they are applied. */
   #expectedBytes = 0;
   /** Announced or written since the last poll. */
   #unseenBytes = 0;
-  /** Must be free beside the margin before the disk has space again. */
+  /** Bytes that must be free beyond the margin before the disk stops counting as full. */
   #demandedBytes = 0;
   #findReservedBytes: () => number = () => 0;
   #spareBytes = Number.POSITIVE_INFINITY;
@@ -57,7 +57,7 @@ export class FolderCapacity implements DiskCapacity {
     return this.#marginBytes;
   }
 
-  /** Sets aside the space that the next checkpoint needs: the disk counts as full before growth would take it. */
+  /** Reserves the space that the next checkpoint needs: the disk counts as full before growth would use it. */
   reserve(findReservedBytes: () => number): void {
     this.#findReservedBytes = findReservedBytes;
   }
@@ -102,7 +102,7 @@ export class FolderCapacity implements DiskCapacity {
     return freeBytes - bytes >= marginBytes * SPARE_FROM;
   }
 
-  /** The disk counts as full until so many bytes fit. */
+  /** The disk counts as full until this many bytes fit. */
   demand(bytes: number): void {
     this.#demandedBytes = bytes;
     this.#become("exhausted");
@@ -135,7 +135,10 @@ export class FolderCapacity implements DiskCapacity {
     return this.untilFits(this.#demandedBytes);
   }
 
-  /** After a write that failed although it seemed to fit. @throws KvorumError disk_full — space is not being monitored */
+  /**
+   * Waits for the next poll, after a write that seemed to fit has failed. @throws KvorumError disk_full — space is not
+   * being monitored
+   */
   untilNextPoll(): Promise<void> {
     let attempts = 0;
     return this.#until(0, () => attempts++ > 0 && this.#attendance !== undefined);

@@ -5,7 +5,7 @@ import { isRefusedWrite } from "./disk-error.ts";
 
 const ZEROS = new Uint8Array(PAD_WRITE_BYTES);
 
-/** Makes the file if it is missing. @returns its size in bytes: less than `wantedBytes` if the disk has no more */
+/** Creates the file if it is missing. @returns its size in bytes: less than `wantedBytes` if the disk is full */
 export function padFile(path: string, wantedBytes: number): number {
   try {
     for (let missing = wantedBytes - sizeOf(path); missing > 0; missing -= ZEROS.length) {

@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { isRunning, NO_PROCESS, ownProcessMark } from "./process-mark.ts";
 
-test("isRunning: this process runs, one that started at another time under its number does not", () => {
+test("isRunning: true for this process, and false for the same pid with another start time", () => {
   const own = ownProcessMark();
   expect(isRunning(own)).toBe(true);
   expect(isRunning({ ...own, pid: NO_PROCESS })).toBe(false);

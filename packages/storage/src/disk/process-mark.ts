@@ -6,7 +6,7 @@ export const NO_PROCESS = 0;
 
 export interface ProcessMark {
   readonly pid: number;
-  /** When the process started, in clock ticks since boot; null where the system does not say. */
+  /** When the process started, in clock ticks since boot; null if the system does not report it. */
   readonly startTicks: string | null;
   /** Null: unknown. */
   readonly bootId: string | null;
@@ -18,7 +18,7 @@ export function ownProcessMark(): ProcessMark {
   return { pid: process.pid, startTicks: findProcessInfo(process.pid)?.startTicks ?? null, bootId: readBootId() };
 }
 
-/** Whether the marked process may still run, as far as this one can see (not into another container). */
+/** Whether the marked process may still be running. Processes in other containers are not visible. */
 export function isRunning({ pid, startTicks, bootId }: ProcessMark): boolean {
   // Without /proc, earlier releases recorded no boot.
   const mayBeThisBoot = bootId === null ? readKernelBootId() === null : isThisBoot(bootId);

@@ -1,9 +1,9 @@
 // A file system as full-disk handling sees it: a real one, or a memory disk.
 
 export interface DiskSpace {
-  /** Infinite if the file system does not report it: then only a refused write shows that it is full. */
+  /** Infinite if the file system does not report it; then only a rejected write reveals a full disk. */
   readonly freeBytes: number;
-  /** With less free than this the disk counts as full. */
+  /** The disk counts as full below this much free space. */
   readonly marginBytes: number;
 }
 

@@ -86,7 +86,7 @@ test("data folder: a live process that is invisible from here also holds the loc
   const args = [writer, folder.path, "1", "0", `${Number.MAX_SAFE_INTEGER}`];
   const other = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
   await once(other.stdout, "data");
-  // As another container reads the mark: no process of that number runs there.
+  // As seen from another container, where no process has that pid.
   const unseen = { ...ownProcessMark(), startTicks: "1" };
   await leaveLock(folder.path, unseen);
   const identity = { ...IDENTITY, cluster: "crash-test" };
@@ -127,7 +127,7 @@ test("data folder: without a start time, a live pid in the mark does not hold th
   await leaveLock(folder.path, mark);
   const second = openLmdbStores({ directory: folder.path, identity: IDENTITY });
   await expect(second).rejects.toMatchObject({ code: "data_locked", details: { pid: process.pid } });
-  // Closing a file drops every POSIX lock of the process on it: the refused attempt must not have done that.
+  // Closing a file drops all of the process's POSIX locks on it; the rejected attempt must not have done that.
   const program = `import { findLockHolder } from ${JSON.stringify(new URL("./kernel-lock.ts", import.meta.url))};
     console.log(findLockHolder(process.argv[1]));`;
   const seen = spawnSync(process.execPath, ["--input-type=module", "-e", program, folder.path], { encoding: "utf8" });
@@ -154,7 +154,7 @@ test.each([
   expect(stores.log.lastIndex).toBe(1);
 });
 
-test("data folder: stores that cannot be opened leave an unclean lock as it was", async () => {
+test("data folder: a failure to open the stores leaves an unclean lock unchanged", async () => {
   await using folder = await createTemporaryFolder();
   await writeSomething(folder.path);
   await leaveLock(folder.path, { pid: 0, startTicks: null, bootId: null });
@@ -168,7 +168,7 @@ test("data folder: stores that cannot be opened leave an unclean lock as it was"
   });
 });
 
-test("data folder: a path that is a file is refused as a failed disk, with the path", async () => {
+test("data folder: a path that is a file is rejected as a disk failure, with the path", async () => {
   await using folder = await createTemporaryFolder();
   const file = join(folder.path, "file");
   await writeFile(file, "");

@@ -29,7 +29,7 @@ export interface DataFolder {
   markClean(): void;
   /** Releases the directory as cleanly closed, after the state was flushed. */
   release(): Promise<void>;
-  /** Releases the directory as it was found, if its stores could not be opened or flushed. */
+  /** Releases the directory in its original state, if its stores could not be opened or flushed. */
   putBack(): Promise<void>;
   /** Releases the directory with an untrusted state: the next open restores the checkpoint. */
   distrust(): Promise<void>;

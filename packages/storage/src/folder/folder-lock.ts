@@ -1,5 +1,6 @@
-// One process per data directory. The kernel lock (kernel-lock.ts) excludes others. The file `lock` records which process has the
-// directory open, and in which boot: if it is still there at the next start, the last end was not clean.
+// One process per data directory. The kernel lock (kernel-lock.ts) excludes others. The file `lock` records which
+// process has the directory open, and in which boot. If it still exists at the next start, the last shutdown was
+// unclean.
 import { rmSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -8,11 +9,11 @@ import { isRunning, NO_PROCESS, ownProcessMark, type ProcessMark } from "../disk
 import { findLockHolder, tryKernelLock } from "./kernel-lock.ts";
 
 export interface FolderLock {
-  /** The last holder, if its end was not clean. */
+  /** The previous holder, if it shut down uncleanly. */
   readonly abandonedBy: ProcessMark | undefined;
-  /** Records a clean end. Precondition: the state is flushed and will not change. */
+  /** Records a clean shutdown. Precondition: the state is flushed and will not change. */
   markClean(): void;
-  /** Restores the record as it was found, so that an unclean end stays one. */
+  /** Restores the original record, so that an unclean shutdown is still detected. */
   putBack(): Promise<void>;
   /** Records an unknown boot, so that the next holder does not trust unflushed data. */
   distrust(): Promise<void>;
@@ -49,7 +50,7 @@ export async function acquireFolderLock(directory: string): Promise<FolderLock> 
   };
 }
 
-/** Takes nothing. @throws KvorumError data_locked */
+/** Does not acquire the lock. @throws KvorumError data_locked */
 export async function assertNotLocked(directory: string): Promise<void> {
   const path = join(directory, "lock");
   const mark = await readMark(path);
@@ -74,7 +75,7 @@ async function readMark(path: string): Promise<ProcessMark | undefined> {
   }
 }
 
-/** Anything else was torn by a crash. */
+/** A malformed mark was torn by a crash, and counts as a dead process. */
 function parseMark(text: string): ProcessMark {
   const gone: ProcessMark = { pid: NO_PROCESS, startTicks: null, bootId: null };
   try {

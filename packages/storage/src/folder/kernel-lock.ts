@@ -31,13 +31,13 @@ export async function tryKernelLock(dataDirectory: string): Promise<(() => Promi
     if (!wasFree) {
       break;
     }
-    // Several became readers at once, and all of them withdraw.
+    // Several contenders became readers at once; all of them back off.
     await new Promise((resolve) => realTime.setTimeout(resolve, Math.random() * LOCK_BACKOFF_MS_MAX));
   }
   return null;
 }
 
-/** The pid of the process that has this data directory open, as its own container numbers it. */
+/** The pid of the process that has this data directory open, in that process's own container. */
 export function findLockHolder(dataDirectory: string): number | undefined {
   const directory = lockDirectoryIn(dataDirectory);
   if (!existsSync(join(directory, "data.mdb"))) {

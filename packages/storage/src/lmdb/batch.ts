@@ -17,9 +17,9 @@ const BATCH: Batch = {
 };
 
 /**
- * Commits what `work` writes, all or nothing, on a worker thread. Resolves once it is flushed, unless the environment is
- * opened with noSync. `work` runs at once, before this returns.
- * @throws what LMDB says of a commit that failed; commitErrorOf knows the cause
+ * Atomically commits the writes of `work` on a worker thread. Resolves once they are flushed, unless the environment is
+ * opened with noSync. `work` runs synchronously, before this returns.
+ * @throws LMDB's error for a failed commit; commitErrorOf extracts the cause
  */
 export async function commitBatch(environment: BinaryDatabase, work: (batch: Batch) => void): Promise<void> {
   try {

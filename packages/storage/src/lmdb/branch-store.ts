@@ -42,8 +42,8 @@ export class LmdbBranchStore implements BranchStore {
 
   /**
    * Opens the branches in `directory`, if it exists.
-   * @throws KvorumError data_corrupt — what is known of a branch fails its checksum
-   * @throws KvorumError disk_full, disk_failed — the operating system refused
+   * @throws KvorumError data_corrupt — a branch's metadata fails its checksum
+   * @throws KvorumError disk_full, disk_failed — an operating system error
    */
   static async open(directory: string, capacity?: FolderCapacity): Promise<LmdbBranchStore> {
     const store = new LmdbBranchStore(directory, capacity);
@@ -153,7 +153,7 @@ function writeBranch(
   batch.put(branches, idBytes(branch.id), encodeBranch(branch));
 }
 
-/** An id has no zero byte: ids that begin alike do not mix. */
+/** An id contains no zero byte, so ids with a common prefix have separate key ranges. */
 function branchKey(id: string, entryKey: Uint8Array): Uint8Array {
   return concatBytes([idBytes(id), Uint8Array.of(0), entryKey]);
 }

@@ -42,7 +42,7 @@ export class Checkpoints {
     try {
       await environment.copyTo(checkpoint);
     } catch (error) {
-      // Classified while the disk is still full. Nothing is left, since the next start needs a little space itself.
+      // Classify while the disk is still full. Then remove the partial copy, since the next start needs some space.
       const failure = diskErrorFrom(error, { attempt: "copy the state", directory });
       await this.#folders.remove(checkpoint);
       throw failure.code === "disk_full" ? noSpace : failure;

@@ -1,11 +1,11 @@
-// How lmdb-js reads and writes the rows of a table as plain bytes. It reads into buffers that it reuses, and by itself makes two or three
-// Buffers of each row of a range (measured: 1.2 us a row, and 0.4 so).
+// An lmdb-js encoding for rows as plain bytes. lmdb-js reads into reused buffers, and by default creates two or three
+// Buffers per row of a range (measured: 1.2 us per row, and 0.4 us with this encoding).
 import { sharedCopy } from "@kvorum/base";
 
 export const COPIED_ENCODING: { readonly encoder: object; readonly keyEncoder: object } = {
   encoder: {
     encode: (value: Uint8Array) => value,
-    // The `length` of a reused buffer is the value's, whatever the buffer has space for.
+    // The `length` of a reused buffer is the value's length, not the buffer's capacity.
     decode: (reused: Uint8Array) => copyOf(reused, 0, reused.length),
   },
   keyEncoder: {

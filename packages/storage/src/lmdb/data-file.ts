@@ -41,7 +41,7 @@ function checkMetaPages(path: string, pages: readonly DataView[]): void {
   }
 }
 
-/** Bytes that the file does not have read as zero, which no magic is. */
+/** Bytes past the end of the file read as zero, which is never a valid magic number. */
 function readMetaPages(file: number): readonly DataView[] {
   const bytes = new Uint8Array(META_PAGES * PAGE_SIZE_BYTES);
   readSync(file, bytes, { position: 0 });

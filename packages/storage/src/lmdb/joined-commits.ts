@@ -21,10 +21,13 @@ export interface RowChange {
   readonly isAppend?: true;
 }
 
-/** Commits within the call, or aborts when it is given ABORT. */
+/** Commits synchronously, or aborts if passed ABORT. */
 type EndTransaction = (result: unknown) => void;
 
-/** Those with an open transaction. lmdb-js closes its environments when the process exits, and would wait for them for ever. */
+/**
+ * Instances with an open transaction. lmdb-js closes its environments at process exit, and would block on these
+ * forever.
+ */
 const OPEN = new Set<JoinedCommits>();
 process.prependListener("exit", () => {
   for (const commits of OPEN) {
@@ -32,7 +35,7 @@ process.prependListener("exit", () => {
   }
 });
 
-/** Not in a worker, which can be terminated without notice: lmdb-js would wait for its transaction for ever. */
+/** False in a worker, which can be terminated without notice: lmdb-js would wait for its transaction forever. */
 function mayStayOpen(): boolean {
   return isMainThread && OPEN.size <= JOINED_STORES_MAX;
 }
@@ -56,7 +59,7 @@ export class JoinedCommits {
     this.#spare = spare;
   }
 
-  /** The last commit found no space, or a frozen file. Its changes are seen only inside `transact`. */
+  /** The last commit was blocked by a full disk or a frozen file. Its changes are visible only inside `transact`. */
   get isHeld(): boolean {
     return this.#isHeld;
   }
@@ -69,14 +72,17 @@ export class JoinedCommits {
     return this.#sizeBytes;
   }
 
-  /** Commits, and holds all later changes, so that the file keeps these rows. @returns false if that commit found no space */
+  /**
+   * Commits, then holds all later changes in memory so that the file does not change. @returns false if that commit
+   * failed for lack of space
+   */
   freeze(): boolean {
     this.commit();
     this.#frozenEnds = this.#isHeld ? null : [];
     return this.isFrozen;
   }
 
-  /** Commits what was held. One commit of it all might not find the space that it must reserve. */
+  /** Commits the held changes in batches, since a single commit might not be able to reserve enough space. */
   thaw(): void {
     const changes = this.#changes;
     const ends = [...(this.#frozenEnds ?? []), changes.length];
@@ -97,7 +103,7 @@ export class JoinedCommits {
     }
   }
 
-  /** All of its changes stay, or none if it throws. */
+  /** Atomic: keeps all changes of `work`, or none if it throws. */
   transact<T>(work: () => T): T {
     try {
       return this.#attempt(work);
@@ -187,7 +193,7 @@ export class JoinedCommits {
     end(result);
   }
 
-  /** lmdb-js keeps a transaction open until what its callback has returned is settled. */
+  /** lmdb-js keeps a transaction open until the promise returned by its callback settles. */
   #begin(): EndTransaction {
     let end: EndTransaction | undefined;
     this.#environment.transactionSync(() => ({

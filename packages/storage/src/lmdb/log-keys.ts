@@ -1,4 +1,4 @@
-// Keys of the log's tree: the records about the log first, then the entries in index order.
+// Keys of the log's tree: the metadata records first, then the entries in index order.
 
 const RECORD_PREFIX = 0;
 const ENTRY_PREFIX = 1;

@@ -12,11 +12,11 @@ export interface RecoveredLog {
   readonly lineage: LineageRecord;
   /** Describes exactly the entries that belong to the log. */
   readonly terms: TermRuns;
-  /** Of the verified tail; 0 for an empty log. */
+  /** The mean frame size of the verified tail; 0 for an empty log. */
   readonly frameBytesMean: number;
   /** Entries dropped by a compaction or reset but not yet removed when the process ended; null if none. */
   readonly dropped: { readonly from: LogIndex; readonly to: LogIndex } | null;
-  /** A reset has to be finished: see LogBaseRecord. */
+  /** An interrupted reset must be completed; see LogBaseRecord. */
   readonly isEmptying: boolean;
 }
 
@@ -53,7 +53,7 @@ function extendTerms(terms: TermRuns, tree: LogTree, lastIndex: LogIndex): void 
   }
 }
 
-/** Reads the last entries and returns how long their frames are on average. */
+/** Verifies the last entries and returns their mean frame size. */
 function verifyTail(terms: TermRuns, tree: LogTree): number {
   const { firstIndex, lastIndex } = terms;
   let bytes = 0;
@@ -65,7 +65,9 @@ function verifyTail(terms: TermRuns, tree: LogTree): number {
   return count === 0 ? 0 : bytes / count;
 }
 
-/** The last entry with the term of entry `low`, by bisection: terms never decrease along the log (Raft §5.3). */
+/**
+ * Finds the last entry with the term of entry `low` by binary search: terms never decrease along the log (Raft §5.3).
+ */
 function lastIndexOfTerm(tree: LogTree, low: number, high: number): LogIndex {
   const { term } = tree.readEntry(low);
   let known = low;

@@ -43,7 +43,7 @@ export class LogTree {
     return bytes === undefined ? { base: INITIAL_LOG_BASE, isEmptying: false } : decodeLogBase(plainBytes(bytes));
   }
 
-  /** @throws KvorumError data_corrupt — it is missing, damaged or another's */
+  /** @throws KvorumError data_corrupt — the entry is missing or corrupt, or has another index */
   readEntry(index: number): Entry {
     const frame = this.#database.get(entryKeyFromIndex(index));
     if (frame === undefined) {
@@ -52,7 +52,7 @@ export class LogTree {
     return decodeEntryAt(index, frame);
   }
 
-  /** Entries from..to inclusive, at least one, then as many as stay within `bytesMax`. All of them must be there. */
+  /** Entries from..to inclusive: at least one, then as many as fit in `bytesMax`. All of them must exist. */
   readEntries(from: number, to: number, bytesMax: number): readonly Entry[] {
     const entries: Entry[] = [];
     let bytes = 0;
@@ -69,7 +69,7 @@ export class LogTree {
     return entries;
   }
 
-  /** Bytes of the frames of from..to. */
+  /** Total frame bytes of the entries from..to. */
   measureEntries(from: number, to: number): number {
     let bytes = 0;
     for (const { value } of this.#database.getRange({
@@ -81,12 +81,12 @@ export class LogTree {
     return bytes;
   }
 
-  /** How many entries lie at or after an index. */
+  /** The number of entries at or after `index`. */
   countFrom(index: number): number {
     return this.#database.getKeysCount({ start: entryKeyFromIndex(index), end: ENTRY_KEY_END });
   }
 
-  /** The lowest or highest index that has an entry; undefined when there is none. */
+  /** The lowest or highest entry index; undefined if the tree has no entries. */
   edgeIndex(edge: "lowest" | "highest"): LogIndex | undefined {
     const bounds =
       edge === "highest"

@@ -1,4 +1,4 @@
-// A damaged log in LMDB is refused, wherever the damage is read.
+// A corrupt LMDB log is rejected as soon as the corruption is read.
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createLogIndex } from "@kvorum/base";
@@ -14,7 +14,7 @@ import { openOldLog } from "./old-log.ts";
 const ENTRIES = TAIL_VERIFIED_ENTRIES + 50;
 const at = createLogIndex;
 
-/** A log of entries 1..ENTRIES in three terms, with `damage` done to it. */
+/** Creates a log of entries 1..ENTRIES in three terms, and applies `damage` to it. */
 function createDamagedLog(directory: string, damage: (database: BinaryDatabase) => void): Promise<void> {
   const entries = [
     ...createTestEntries(1, 500, 1),
@@ -30,7 +30,7 @@ function flipBit(database: BinaryDatabase, key: Uint8Array): void {
   void database.put(key, bytes);
 }
 
-test("old log: terms are found again by bisection", async () => {
+test("old log: terms are recovered by binary search", async () => {
   await using folder = await createTemporaryFolder();
   await createDamagedLog(folder.path, () => undefined);
   const log = openOldLog(folder.path);
@@ -62,7 +62,7 @@ test.each([
   expect(() => openOldLog(folder.path)).toThrow(expect.objectContaining({ code: "data_corrupt" }));
 });
 
-test("old log: a flipped bit before the verified tail is refused when it is read", async () => {
+test("old log: a flipped bit before the verified tail is detected on read", async () => {
   await using folder = await createTemporaryFolder();
   await createDamagedLog(folder.path, (database) => flipBit(database, entryKeyFromIndex(9)));
   const log = openOldLog(folder.path);

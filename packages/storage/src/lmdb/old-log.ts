@@ -1,4 +1,4 @@
-// A log as earlier releases kept it, in LMDB: only read.
+// Read-only access to the LMDB log of earlier releases.
 import type { LogIndex, Term } from "@kvorum/base";
 import type { Entry } from "@kvorum/raft";
 import type { StoredLog } from "../stored-log.ts";

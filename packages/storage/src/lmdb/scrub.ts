@@ -10,7 +10,7 @@ import { type RowPosition, snapshotRows } from "../snapshot-rows.ts";
 import { StateEnvironment } from "./state-environment.ts";
 import { DATA_FILE } from "./state-folders.ts";
 
-/** The next rows of a state that may change between calls; none at its end. @throws KvorumError data_corrupt */
+/** Reads the next rows of a state that may change between calls; empty at the end. @throws KvorumError data_corrupt */
 export type ReadRows = (after: RowPosition | null) => readonly StateRow[];
 
 /** One step per event loop iteration. It holds no read transaction in between, so the file does not grow meanwhile. */

@@ -9,7 +9,7 @@ import { padFile } from "../disk/pad-file.ts";
 import { COMMIT_PAGES, PAGE_SIZE_BYTES, SPARE_BYTES_MAX, SPARE_BYTES_MIN } from "../limits.ts";
 import type { BinaryDatabase } from "./environment.ts";
 
-/** What a commit changes. */
+/** The size of a commit's changes. */
 export interface CommitSize {
   readonly rows: number;
   readonly sizeBytes: number;
@@ -19,7 +19,7 @@ export interface CommitSize {
 const ROW_PAGES = 2;
 /** Pages that were split are a third full at worst. */
 const FILE_BYTES_PER_ROW_BYTE = 3;
-/** Of the pages in use, the share that is kept spare: a larger state is padded less often. */
+/** Spare space as a fraction of the pages in use, so that a larger state is padded less often. */
 const SPARE_SHARE = 1 / 8;
 
 export class SparePages {
@@ -61,7 +61,10 @@ export class SparePages {
     return copiedBytes + sizeBytes * FILE_BYTES_PER_ROW_BYTE + COMMIT_PAGES * PAGE_SIZE_BYTES;
   }
 
-  /** The worst case of a large commit is far from what it takes. Past SPARE_BYTES_MAX it is enough that the disk has it free. */
+  /**
+   * A large commit uses far less than its worst case. Beyond SPARE_BYTES_MAX, free disk space suffices without
+   * preallocation.
+   */
   #provide(bytes: number): boolean {
     const neededBytes = this.#usedBytesMax + Math.min(bytes, SPARE_BYTES_MAX);
     if (this.#fileBytes < neededBytes) {

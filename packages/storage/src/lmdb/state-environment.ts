@@ -49,7 +49,7 @@ export class StateEnvironment {
   readonly #spare: SparePages;
   readonly #commits: JoinedCommits;
   readonly #snapshots = new Set<SnapshotHandle>();
-  /** Called when the last snapshot is closed, once the environment is to go. */
+  /** Called when the last snapshot of a retired environment is closed. */
   #onUnused: (() => void) | undefined;
   #closing: Promise<void> | undefined;
 
@@ -66,7 +66,7 @@ export class StateEnvironment {
   /**
    * Opens or creates the environment.
    * @throws KvorumError data_corrupt — the file is damaged
-   * @throws KvorumError disk_full, disk_failed — the operating system refused
+   * @throws KvorumError disk_full, disk_failed — an operating system error
    */
   static async open(options: StateEnvironmentOptions): Promise<StateEnvironment> {
     let environment: BinaryDatabase | undefined;
@@ -80,7 +80,7 @@ export class StateEnvironment {
     }
   }
 
-  /** The last commit found no space (joined-commits.ts). */
+  /** The last commit failed for lack of space (joined-commits.ts). */
   get isHeld(): boolean {
     return this.#commits.isHeld;
   }
@@ -111,7 +111,7 @@ export class StateEnvironment {
     return Object.values(this.#tables).reduce((sum, table) => sum + statisticOf(table.getStats(), "entryCount"), 0);
   }
 
-  /** `get` and `range` see its changes at once; snapshots, copies and the file after `commit`. */
+  /** Its changes are visible to `get` and `range` immediately, and to snapshots, copies and the file after `commit`. */
   transact<T>(work: () => T): T {
     return this.#commits.transact(work);
   }
@@ -159,18 +159,18 @@ export class StateEnvironment {
     return pairs;
   }
 
-  /** Inside `transact`. */
+  /** Call inside `transact`. */
   put(table: StateTable, key: Uint8Array, value: Uint8Array): void {
     const stored = this.hasChecksums ? withRowChecksum(key, value) : value;
     this.#commits.change({ table: this.#tables[table], key, value: stored });
   }
 
-  /** As `put`, in a new environment, for a key above all others of its table. */
+  /** Like `put`, in a new environment, for a key above all others of its table. */
   append(table: StateTable, key: Uint8Array, value: Uint8Array): void {
     this.#commits.change({ table: this.#tables[table], key, value: withRowChecksum(key, value), isAppend: true });
   }
 
-  /** Inside `transact`. */
+  /** Call inside `transact`. */
   remove(table: StateTable, key: Uint8Array): void {
     this.#commits.change({ table: this.#tables[table], key, value: null });
   }
@@ -267,7 +267,7 @@ function corruptionIn(directory: string, message: string): KvorumError {
 }
 
 function hasTable(environment: BinaryDatabase, name: string): boolean {
-  // lmdb-js has no type for `create`, nor for the result without the table.
+  // lmdb-js's types omit `create`, and the undefined result for a missing table.
   const options = { name, create: false, ...COPIED_ENCODING };
   return (environment.openDB(options) as unknown) !== undefined;
 }
@@ -277,7 +277,10 @@ function openTables(environment: BinaryDatabase, suffix: string): Tables {
   return Object.fromEntries(tables) as Tables;
 }
 
-/** LMDB walks from `start` on: under reverse that is the upper bound, which is excluded here, and the lower one is not. */
+/**
+ * LMDB iterates from `start`. In reverse that is the upper bound, which is exclusive here, while the lower bound is
+ * inclusive.
+ */
 function lmdbRange({ start, end, limit, reverse }: RangeBounds): RangeOptions {
   return reverse
     ? { start: end, exclusiveStart: true, end: start, inclusiveEnd: true, reverse: true, limit }

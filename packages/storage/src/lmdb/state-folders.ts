@@ -33,15 +33,15 @@ interface StatePointer {
   readonly volumeId?: string | undefined;
 }
 
-/** How the state was found. */
+/** The origin of the state at open. */
 export type StateOrigin =
-  /** As it was left. */
+  /** Unchanged since it was last used. */
   | "kept"
   /** The directory is new, so the state is empty. */
   | "created"
-  /** It could not be trusted: taken back to its checkpoint. */
+  /** It could not be trusted, and was rolled back to its checkpoint. */
   | "restored"
-  /** It could not be trusted, and there was no intact checkpoint: empty. */
+  /** It could not be trusted and had no intact checkpoint, so it is empty. */
   | "lost";
 
 /** How the previous process ended: flushed and closed, killed during this boot, or neither. */
@@ -133,7 +133,7 @@ export class StateFolders {
     await rm(path, { recursive: true, force: true });
   }
 
-  /** Once a peer's state has replaced them. */
+  /** Removes the corrupt state and checkpoint, once a peer's state has replaced them. */
   removeDamaged(): Promise<void> {
     return rm(join(this.#directory, DAMAGED_DIRECTORY), { recursive: true, force: true });
   }
@@ -212,7 +212,8 @@ async function preparePointer(
     return { ...found, bootId: isThisBoot(found.bootId) ? found.bootId : bootId, volumeId };
   }
   if (found !== undefined) {
-    // The state that is not trusted goes first: a full disk has no space for two. Without a boot it stays distrusted after a crash here.
+    // Remove the untrusted state first: a full disk has no space for two. Clearing the boot id keeps it untrusted after
+    // a crash here.
     await replaceFile(join(directory, POINTER_FILE), pointerText({ ...found, bootId: NO_BOOT }));
     await rm(join(directory, found.state), { recursive: true, force: true });
   }
@@ -244,7 +245,7 @@ async function readPointer(directory: string): Promise<StatePointer | undefined>
   }
 }
 
-/** @throws KvorumError data_corrupt — no pointer of this format */
+/** @throws KvorumError data_corrupt — not a valid pointer of this format */
 function parsePointer(path: string, text: string): StatePointer {
   let fields: unknown;
   try {

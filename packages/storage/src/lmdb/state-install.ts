@@ -4,10 +4,10 @@ import type { StateInstall, StateRow } from "@kvorum/replica";
 import { assertStateKey } from "../state-guard.ts";
 import type { StateEnvironment } from "./state-environment.ts";
 
-/** What the store does for its install. */
+/** The store's callbacks for an install. */
 export interface InstallActions {
   readonly open: () => Promise<StateEnvironment>;
-  /** Puts the environment in place of the store's own, which owns it from then on. */
+  /** Replaces the store's environment with this one, which the store then owns. */
   readonly takeIn: (environment: StateEnvironment) => Promise<void>;
   readonly discard: (environment: StateEnvironment) => Promise<void>;
   /** @throws KvorumError disk_full — the environment has no space to grow */
@@ -19,7 +19,7 @@ export interface InstallActions {
 
 export class LmdbStateInstall implements StateInstall {
   readonly #actions: InstallActions;
-  /** Undefined before begin, and once it was handed over or thrown away. */
+  /** Undefined before begin, and after it was handed over or discarded. */
   #environment: StateEnvironment | undefined;
 
   constructor(actions: InstallActions) {

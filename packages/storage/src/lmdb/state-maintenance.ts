@@ -13,7 +13,7 @@ export interface StateMaintenanceOptions {
   /** A checkpoint, an install or a snapshot is in flight. */
   readonly isBusy: () => boolean;
   readonly rewrite: () => Promise<void>;
-  /** Maintenance has stopped. */
+  /** Called with the error that stopped maintenance. */
   readonly onError: (error: unknown) => void;
 }
 

@@ -24,12 +24,12 @@ export class StateRewrite {
     this.target = target;
   }
 
-  /** @throws KvorumError disk_full — harmless; whatever `readRows` throws */
+  /** @throws KvorumError disk_full — harmless; also rethrows errors of `readRows` */
   copy(readRows: ReadRows): Promise<void> {
     return forAllRows(readRows, (rows) => this.#append(rows));
   }
 
-  /** Takes the changes of one successful transaction of the source. */
+  /** Mirrors the changes of one successful transaction of the source. */
   mirror(changes: readonly TableChange[]): void {
     this.target.transact(() => {
       for (const { table, key, value } of changes.filter((change) => this.#isCopied(change))) {

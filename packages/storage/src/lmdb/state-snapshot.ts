@@ -1,5 +1,5 @@
-// A read transaction of LMDB that stays open. Single keys are read as ranges too: lmdb-js 3.5.6 takes a given transaction
-// for a range and not for a get (measured).
+// A long-lived LMDB read transaction. Single keys are also read as ranges, since lmdb-js 3.5.6 honours an explicit
+// transaction for a range but not for a get (measured).
 import { KvorumError, successorOf } from "@kvorum/base";
 import type { StateReader } from "@kvorum/kv";
 import type { StateRow, StateSnapshot } from "@kvorum/replica";

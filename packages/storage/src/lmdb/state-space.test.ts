@@ -87,7 +87,7 @@ async function open(directory: string, capacityBytes = 1e12, lastEnd: FolderEnd 
   return { store, expected, put, remove, rows, during, isFull, untilRewritten };
 }
 
-test("state space: after large deletes a rewrite returns the space, and keeps the writes that came meanwhile", async () => {
+test("state space: a rewrite after large deletes reclaims the space, and keeps concurrent writes", async () => {
   const directory = await newDirectory();
   const { store, expected, put, remove, rows, during, untilRewritten } = await open(directory);
   for (let i = 0; i < 700; i++) {
@@ -127,7 +127,7 @@ test("state space: a disk with space for two copies takes checkpoints, and a pow
   expect((await open(directory)).rows()).toEqual(expected);
 });
 
-test("state space: the disk is full while a checkpoint still fits, and deleting a third of the data ends that", async () => {
+test("state space: the disk is full while a checkpoint still fits, until a third of the data is deleted", async () => {
   const { store, expected, put, remove, rows, during, isFull, untilRewritten } = await open(
     await newDirectory(),
     24 * MB,

@@ -57,7 +57,7 @@ export class LmdbStateStore implements StateStore {
   /** Written since #usage was measured. */
   #unmeasuredBytes = 0;
   #rewrite: StateRewrite | undefined;
-  /** Of the running transaction, while a rewrite is in flight. */
+  /** The running transaction's changes, recorded while a rewrite is in flight. */
   #changes: TableChange[] = [];
   /** Checkpoints, installs and rewrites that are queued or running. */
   #folderJobs = 0;
@@ -67,7 +67,7 @@ export class LmdbStateStore implements StateStore {
   #commitTimer: NodeJS.Timeout | undefined;
   /** Serializes changes to state.json: a checkpoint of the old state must not follow the install of a new one. */
   #folderWork: Promise<void> = Promise.resolve();
-  /** The states that were in use before, which open snapshots may still read. */
+  /** Previously active states, which open snapshots may still read. */
   readonly #retired = new Set<StateEnvironment>();
   #closing: Promise<void> | undefined;
 
@@ -83,7 +83,7 @@ export class LmdbStateStore implements StateStore {
     this.#status = status;
     this.#usage = environment.usage;
     this.#checkpoints = new Checkpoints(folders, capacity);
-    // A job that is running has its space already.
+    // A running job has already allocated its space.
     capacity.reserve(() =>
       this.#folderJobs > 0 ? 0 : Math.max(0, this.#usage.sizeBytes - this.#checkpoints.sizeBytes),
     );
@@ -113,7 +113,7 @@ export class LmdbStateStore implements StateStore {
 
   /**
    * @throws KvorumError data_corrupt — the file is damaged
-   * @throws KvorumError disk_full, disk_failed — the operating system refused
+   * @throws KvorumError disk_full, disk_failed — an operating system error
    */
   static async open(folders: StateFolders, capacity: FolderCapacity): Promise<LmdbStateStore> {
     const directory = folders.stateDirectory;
@@ -205,7 +205,7 @@ export class LmdbStateStore implements StateStore {
     return this.#maintenance.step();
   }
 
-  /** Flushes what is committed, for a process that is exiting. @throws if the store has failed or the flush does */
+  /** Flushes committed changes, for a process that is exiting. @throws if the store has failed or the flush fails */
   flushSync(): void {
     this.#status.assertUsable();
     const file = openSync(join(this.#environment.directory, DATA_FILE), "r+");
@@ -252,7 +252,7 @@ export class LmdbStateStore implements StateStore {
     }
   }
 
-  /** Needs no more space than the old checkpoint frees, so that deleting data leads out of a full disk. */
+  /** Needs no more space than the old checkpoint frees, so that deleting data recovers from a full disk. */
   async #rewriteState(): Promise<void> {
     const { inUseBytes } = this.#measure();
     const isTight = !this.capacity.fitsEasily(2 * inUseBytes);
@@ -302,7 +302,7 @@ export class LmdbStateStore implements StateStore {
     }
   }
 
-  /** A received state comes with its checkpoint: that of the old state must not be restored after a power failure. */
+  /** A received state gets its own checkpoint: the old state's must not be restored after a power failure. */
   async #takeIn(environment: StateEnvironment): Promise<void> {
     try {
       environment.commit();
@@ -367,7 +367,7 @@ export class LmdbStateStore implements StateStore {
     return isFrozen ? uncommittedBytes > FROZEN_BYTES_MAX : isHeld;
   }
 
-  /** @returns whether there is nothing left to retry */
+  /** @returns whether nothing is left to retry */
   readonly #commitUnasked = (): boolean => {
     try {
       this.#commit();

@@ -5,7 +5,7 @@ import type { FramePlace } from "./log-change.ts";
 const INITIAL_ENTRIES = 1_024;
 
 export class EntryPlaces {
-  /** Of the entry at position 0 of the arrays. */
+  /** The log index of the entry at position 0 of the arrays. */
   #originIndex: number;
   #firstIndex: number;
   #lastIndex: number;
@@ -13,7 +13,7 @@ export class EntryPlaces {
   #lengths = new Uint32Array(INITIAL_ENTRIES);
   #totalBytes = 0;
 
-  /** Of none; the next entry is the one after `index`. */
+  /** Starts empty; the next entry is the one after `index`. */
   constructor(index: number) {
     this.#originIndex = index + 1;
     this.#firstIndex = index + 1;
@@ -28,7 +28,7 @@ export class EntryPlaces {
     return this.#lastIndex;
   }
 
-  /** Of all frames together. */
+  /** The total size of all frames. */
   get totalBytes(): number {
     return this.#totalBytes;
   }
@@ -39,7 +39,7 @@ export class EntryPlaces {
     return { offset: this.#offsets[position] as number, lengthBytes: this.#lengths[position] as number };
   }
 
-  /** Of the entry after the last one. */
+  /** Adds the location of the next entry. */
   add({ offset, lengthBytes }: FramePlace): void {
     const position = this.#lastIndex + 1 - this.#originIndex;
     if (position === this.#offsets.length) {
@@ -53,14 +53,14 @@ export class EntryPlaces {
     this.#totalBytes += lengthBytes;
   }
 
-  /** Forgets the entry at `index` and all after it. */
+  /** Removes the entries from `index` on. */
   truncateFrom(index: number): void {
     for (; this.#lastIndex >= Math.max(index, this.#firstIndex); this.#lastIndex--) {
       this.#totalBytes -= this.at(this.#lastIndex).lengthBytes;
     }
   }
 
-  /** Forgets the entries up to `index`. */
+  /** Removes the entries up to `index`. */
   dropThrough(index: number): void {
     for (; this.#firstIndex <= Math.min(index, this.#lastIndex); this.#firstIndex++) {
       this.#totalBytes -= this.at(this.#firstIndex).lengthBytes;

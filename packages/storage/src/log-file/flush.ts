@@ -5,7 +5,7 @@ import { QUICK_FLUSH_MS_MAX } from "../limits.ts";
 
 export type Flush = (descriptor: number) => Promise<void>;
 
-/** The event loop keeps running, so a datacenter sends appends and answers heartbeats however slow its disk is. */
+/** The event loop keeps running, so a datacenter sends appends and responds to heartbeats however slow its disk is. */
 export const flushOnThread: Flush = promisify(fdatasync);
 
 export interface FlushWays {

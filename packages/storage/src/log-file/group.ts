@@ -16,9 +16,9 @@ export const GROUP_HEADER_BYTES: number = CHECKSUM_OFFSET + 4;
 export interface Group {
   readonly number: number;
   readonly body: Uint8Array;
-  /** Where its body begins in the file. */
+  /** The file offset of the group's body. */
   readonly bodyOffset: number;
-  /** Where the next one begins. */
+  /** The file offset of the next group. */
   readonly endOffset: number;
   readonly header: Uint8Array;
 }
@@ -43,13 +43,13 @@ export function groupHeader(mark: Uint8Array, number: number, body: Uint8Array):
 
 export interface FoundGroups {
   readonly groups: readonly Group[];
-  /** Where they end. */
+  /** The file offset after the last group. */
   readonly endOffset: number;
   /** A valid group follows invalid bytes. */
   readonly isDamaged: boolean;
 }
 
-/** The groups of a file from `offset` on, the first of which has `number`. One that is torn does not count. */
+/** Finds a file's groups from `offset` on; the first has `number`. A torn group is excluded. */
 export function findGroups(bytes: Uint8Array, mark: Uint8Array, from: GroupStart): FoundGroups {
   const groups: Group[] = [];
   let endOffset = from.offset;

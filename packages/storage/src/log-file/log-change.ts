@@ -1,5 +1,5 @@
-// The body of a group: what it changes of the records about the log, where it cuts the log, and the frames of new entries. Each record
-// and each frame has a checksum of its own, by which it is checked whenever it is read.
+// The body of a group: updated metadata records, the truncation point, and the frames of new entries. Each record and
+// frame has its own checksum, which is verified on every read.
 import { ByteReader, ByteWriter, createLogIndex, type LogIndex } from "@kvorum/base";
 import type { Entry, HardState } from "@kvorum/raft";
 import type { LineageRecord } from "@kvorum/replica";
@@ -7,7 +7,7 @@ import { decodeHardState, encodeHardState } from "../hard-state-codec.ts";
 import { decodeLineage, encodeLineage } from "../lineage-codec.ts";
 import { decodeLogBase, encodeLogBase, type LogBaseRecord } from "../log-base.ts";
 
-/** A base with `isEmptying` leaves no entry at all. */
+/** A base with `isEmptying` removes all entries. */
 export interface LogChange {
   readonly hardState?: HardState | undefined;
   readonly lineage?: LineageRecord | undefined;
@@ -15,7 +15,7 @@ export interface LogChange {
   readonly base?: LogBaseRecord | undefined;
 }
 
-/** Where a frame lies, from the beginning of the body or of the file. */
+/** A frame's location, relative to the start of the body or of the file. */
 export interface FramePlace {
   readonly offset: number;
   readonly lengthBytes: number;
@@ -23,17 +23,17 @@ export interface FramePlace {
 
 export interface LogChangeBytes {
   readonly body: Uint8Array;
-  /** Where the frame of each entry begins in it. */
+  /** The offset of each entry's frame in the body. */
   readonly offsets: readonly number[];
 }
 
-/** Bits of the first byte: what follows it. */
+/** Flags in the first byte, for the fields that follow. */
 const HARD_STATE = 1;
 const LINEAGE = 2;
 const BASE = 4;
 const TRUNCATE_AFTER = 8;
 
-/** What the records of a group and the length of a frame take at most, nearly always: a buffer that fits is not copied. */
+/** Upper bounds, nearly always, on a group's records and a frame's length field, to avoid growing the buffer. */
 const RECORDS_BYTES_MAX = 128;
 const VARINT_BYTES_MAX = 8;
 
@@ -67,7 +67,9 @@ export function encodeLogChange(change: LogChange, entries: readonly Entry[]): L
   return { body: writer.take(), offsets };
 }
 
-/** @throws KvorumError data_corrupt — the bytes are malformed, or a record fails its checksum; frames are not looked at */
+/**
+ * @throws KvorumError data_corrupt — the bytes are malformed, or a record fails its checksum; frames are not verified
+ */
 export function decodeLogChange(body: Uint8Array): LogChange & { readonly frames: readonly FramePlace[] } {
   const reader = new ByteReader(body, { what: "group of the log", code: "data_corrupt" });
   const has = reader.uint8();

@@ -35,7 +35,7 @@ export class LogContents {
     return mustExist(this.segments.at(-1), "the last file of the log");
   }
 
-  /** The file that has an entry, and the last one that it has in a row with it. */
+  /** The segment that holds an entry, and the last index of its contiguous run there. */
   runOf(index: number): { readonly segment: Segment; readonly lastIndex: number } {
     const position = this.segments.findLastIndex(({ firstIndex }) => firstIndex <= index);
     const segment = mustExist(this.segments[position], `the file of entry ${index}`);
@@ -43,7 +43,7 @@ export class LogContents {
     return { segment, lastIndex: Math.min(this.terms.lastIndex, ...later) };
   }
 
-  /** What the next group of the last file changes. @throws KvorumError data_corrupt — an entry is missing */
+  /** Applies the next group of the last file. @throws KvorumError data_corrupt — an entry is missing */
   take(change: LogChange, entries: readonly PlacedEntry[]): void {
     this.hardState = change.hardState ?? this.hardState;
     this.lineage = change.lineage ?? this.lineage;
@@ -64,13 +64,13 @@ export class LogContents {
     last.firstIndex = Math.min(last.firstIndex, replacedFrom);
   }
 
-  /** Forgets the entry at `index` and all after it. */
+  /** Removes the entries from `index` on. */
   truncateFrom(index: number): void {
     this.terms.truncateFrom(createLogIndex(index));
     this.places.truncateFrom(index);
   }
 
-  /** Takes the files off the list whose entries all lie before the log, and returns them. */
+  /** Removes from the list and returns the segments whose entries all precede the log's start. */
   dropSegments(): readonly Segment[] {
     const kept = this.segments.findLastIndex(({ firstIndex }) => firstIndex <= this.base.index + 1);
     return this.segments.splice(0, Math.max(0, kept));
@@ -94,8 +94,8 @@ export class LogContents {
   }
 
   /**
-   * When a log is opened, the files of its first entries may be gone. Then a later group says that it begins after them.
-   * @throws KvorumError data_corrupt — others are missing
+   * On open, the files of the first entries may be missing. A later group then records a base after those entries.
+   * @throws KvorumError data_corrupt — other entries are missing
    */
   #beginAtGap(index: number): void {
     if (this.terms.lastIndex > this.base.index && this.base === this.#recordedBase) {

@@ -20,17 +20,17 @@ export interface LogFile {
   readonly sizeBytes: number;
   /** Returns a copy. @throws KvorumError data_corrupt — the file is too short */
   read(offset: number, lengthBytes: number): Uint8Array;
-  /** Over what is there, and past its end. */
+  /** Overwrites existing bytes, and extends the file as needed. */
   write(offset: number, parts: readonly Uint8Array[]): void;
   /** Truncates the file to `sizeBytes`. */
   truncate(sizeBytes: number): void;
-  /** Resolves when all that was written before is on disk. */
+  /** Resolves when all earlier writes are durable. */
   flush(): Promise<void>;
   close(): void;
 }
 
 export interface LogFolder {
-  /** In their order. */
+  /** The file names, sorted. */
   names(): readonly string[];
   open(name: string): LogFile;
   /** Creates an empty file. Its name is durable once the directory is flushed. */
@@ -94,7 +94,7 @@ class DiskFile implements LogFile {
     const wanted = parts.reduce((sum, { length }) => sum + length, 0);
     const written = writevSync(this.#descriptor, parts, offset);
     if (written < wanted) {
-      // The disk is full, or the write was too large for one call: the rest says which.
+      // The disk is full, or the write was too large for one call. Writing the remainder shows which.
       this.#writeRest(offset + written, Buffer.concat(parts).subarray(written));
     }
     this.#sizeBytes = Math.max(this.#sizeBytes, offset + wanted);

@@ -22,11 +22,11 @@ import { SLOTS_END_OFFSET, TailCopies } from "./tail-copies.ts";
 type RecordChange = Parameters<LogStore["reset"]>[1];
 
 export interface FileLogOptions {
-  /** For messages. */
+  /** For error messages. */
   readonly directory: string;
-  /** Bytes after which the log continues in another file. */
+  /** The file size at which the log rolls over to a new file, in bytes. */
   readonly fileBytes?: number;
-  /** Without it a write that finds no space ends the store. */
+  /** Without it, a write that finds the disk full fails the store. */
   readonly capacity?: FolderCapacity | undefined;
 }
 
@@ -38,9 +38,9 @@ export class FileLogStore implements LogStore {
   readonly #status: StoreStatus;
   readonly #contents: LogContents;
   #nextNumber: number;
-  /** Where the next group goes in the last file; behind it are zeros, or nothing. */
+  /** The offset of the next group in the last file; only zeros may follow it. */
   #nextOffset: number;
-  /** Of the last file. Undefined while that has no slots: the next append begins another. */
+  /** The last file's tail copies. Undefined if it has no slots; the next append then starts a new file. */
   #tailCopies: TailCopies | undefined;
   /** Resolves when the last written group is flushed; at most one is unflushed. Never rejects. */
   #flushed: Promise<unknown> = Promise.resolve();
@@ -208,7 +208,7 @@ export class FileLogStore implements LogStore {
     }
   }
 
-  /** Resolves once it is flushed; reads see it from then on. A failure ends the store. */
+  /** Resolves once the change is flushed and visible to reads. An error fails the store. */
   #commit(attempt: string, change: LogChange, entries: readonly Entry[]): Promise<void> {
     const committed = this.#flushed.then(async () => {
       try {
@@ -218,7 +218,7 @@ export class FileLogStore implements LogStore {
         throw this.#status.fail(diskErrorFrom(error, { attempt, directory: this.#directory }));
       }
     });
-    this.#flushed = committed.catch(() => {}); // its caller gets it
+    this.#flushed = committed.catch(() => {}); // the caller gets the error
     return committed;
   }
 
@@ -284,7 +284,7 @@ export class FileLogStore implements LogStore {
     }
   }
 
-  /** With the records as they are. */
+  /** Starts a new file, whose first group restates the current records. */
   async #beginFile(): Promise<TailCopies> {
     const { hardState, lineage, base, lastIndex } = this;
     const name = segmentName(this.#nextNumber);
@@ -295,7 +295,7 @@ export class FileLogStore implements LogStore {
     });
     const { file } = this.#contents.lastSegment;
     const { body } = encodeLogChange({ hardState, lineage, base: { base, isEmptying: false } }, []);
-    // The header is flushed first: recovery takes a longer file without one for a damaged file.
+    // The header is flushed first: recovery treats a longer file without a header as corrupt.
     await this.#withSpace(bytes.length, () => file.write(0, [bytes]));
     await file.flush();
     this.#nextOffset = bytes.length;
@@ -318,7 +318,7 @@ export class FileLogStore implements LogStore {
   async #closeOnce(): Promise<void> {
     await this.#commit("close the log", {}, [])
       .then(() => this.#contents.lastSegment.file.truncate(this.#nextOffset))
-      .catch(() => {}); // a store that has failed is closed all the same
+      .catch(() => {}); // a failed store is still closed
     this.#status.close();
     closeFiles(this.#contents);
   }

@@ -18,7 +18,7 @@ const OLD = {
 };
 const nobodyElse = async (): Promise<void> => {};
 
-test("moved log: has everything that LMDB had, and is found as files from then on", async () => {
+test("moved log: keeps everything from LMDB, and opens from files afterwards", async () => {
   await using folder = await createTemporaryFolder();
   const [fifth] = ENTRIES.slice(4);
   const base = { base: logBaseFromEntry(fifth ?? expect.fail()), isEmptying: false };

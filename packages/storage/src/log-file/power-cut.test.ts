@@ -10,11 +10,11 @@ import { FileLogStore } from "./log-store.ts";
 const CUTS = 1_000;
 const SEED = Number(process.env.KVORUM_SEED ?? 20261222);
 const FLUSHES_MAX = 12;
-/** So small that every few appends begin a file. */
+/** Small enough to roll over every few appends. */
 const OPTIONS = { directory: "a disk without power", fileBytes: 4_000 };
 const ENTRY_BYTES_MAX = 1_500;
 
-/** What a log must have. */
+/** The expected contents of a log. */
 interface Expected {
   readonly term: number;
   readonly baseIndex: number;

@@ -1,4 +1,4 @@
-// The entries of a log out of its files.
+// Reads a log's entries from its files.
 import { KvorumError } from "@kvorum/base";
 import { decodeEntry, type Entry } from "@kvorum/raft";
 import type { LogContents } from "./log-contents.ts";
@@ -9,7 +9,7 @@ interface WantedEntries {
   readonly bytesMax: number;
 }
 
-/** As LogReader.slice: at least one if `from` is in the log. */
+/** Like LogReader.slice: returns at least one entry if `from` is in the log. */
 export function sliceEntries(contents: LogContents, { from, to, bytesMax }: WantedEntries): readonly Entry[] {
   const { terms, places } = contents;
   if (!terms.holds(from) || to < from) {

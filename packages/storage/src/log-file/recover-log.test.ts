@@ -40,7 +40,7 @@ function flipBit(bytes: Buffer, position: number): Buffer {
   return bytes;
 }
 
-test("damaged log: half of a group at its end is dropped, the rest is there", async () => {
+test("damaged log: a half-written last group is dropped, and the rest is intact", async () => {
   await using folder = await createTemporaryFolder();
   await writeLog(folder.path);
   const torn = Buffer.from("the first bytes of a group that the power cut off");
@@ -76,7 +76,7 @@ test.each([
   await expect(open(folder.path)).rejects.toMatchObject(CORRUPT);
 });
 
-test("damaged log: a flipped bit before the verified tail is refused when it is read", async () => {
+test("damaged log: a flipped bit before the verified tail is detected on read", async () => {
   await using folder = await createTemporaryFolder();
   await writeLog(folder.path);
   await change(folder.path, 0, (bytes) => flipBit(bytes, SLOTS_END_OFFSET + 982));

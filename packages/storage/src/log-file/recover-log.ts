@@ -19,13 +19,13 @@ interface LogEnd extends GroupStart {
 
 export interface RecoveredLog {
   readonly contents: LogContents;
-  /** Where the next group goes, in the last file. */
+  /** The position of the next group in the last file. */
   readonly next: LogEnd;
-  /** Files that are no part of the log: one that was begun and never used, or ones whose removal was cut short. */
+  /** Files that are not part of the log: one that was created but never used, or ones whose removal was interrupted. */
   readonly leftovers: readonly string[];
 }
 
-/** Changes nothing. @throws KvorumError data_corrupt — something that was acknowledged is missing or damaged */
+/** Read-only. @throws KvorumError data_corrupt — acknowledged data is missing or damaged */
 export function recoverLog(folder: LogFolder): RecoveredLog {
   const names = folder.names().filter((name) => firstGroupOf(name) !== undefined);
   const leftovers: string[] = [];
@@ -61,12 +61,12 @@ export function closeFiles({ segments }: LogContents): void {
 
 interface NumberedFile {
   readonly name: string;
-  /** Of its first group. */
+  /** The number of the file's first group. */
   readonly number: number;
   readonly isLast: boolean;
 }
 
-/** @returns where its groups end; null: it has none */
+/** @returns the end of the file's groups; null if it has none */
 function recoverFile(contents: LogContents, folder: LogFolder, { name, number, isLast }: NumberedFile): LogEnd | null {
   const file = folder.open(name);
   const stored = file.read(0, file.sizeBytes);

@@ -19,7 +19,7 @@ export interface Segment {
   readonly file: LogFile;
   readonly mark: Uint8Array;
   readonly hasSlots: boolean;
-  /** Its entries are read from here on, up to where the next file's begin. */
+  /** The first index that is read from this segment; its entries end where the next segment's begin. */
   firstIndex: number;
 }
 
@@ -27,7 +27,7 @@ export function segmentName(groupNumber: number): string {
   return `${String(groupNumber).padStart(NAME_DIGITS, "0")}.log`;
 }
 
-/** The number of its first group; undefined: the name is none of a log's file. */
+/** Parses the number of the first group from a file name; undefined if it is not a segment name. */
 export function firstGroupOf(name: string): number | undefined {
   const digits = NAME.exec(name)?.groups?.number;
   return digits === undefined ? undefined : Number(digits);

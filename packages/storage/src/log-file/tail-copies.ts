@@ -44,7 +44,7 @@ export class TailCopies {
     this.#tail = joined.subarray(joined.length - tailBytesOf(this.#endOffset));
   }
 
-  /** Once per flush. */
+  /** Call once per flush. */
   write(): void {
     const header = new Uint8Array(SLOT_HEADER_BYTES);
     const view = new DataView(header.buffer);
@@ -55,7 +55,7 @@ export class TailCopies {
   }
 }
 
-/** The file's contents with the intact slots applied, and those of them that changed anything. */
+/** Returns the file's contents with the intact slots applied, and the slots that changed anything. */
 export function applyTailCopies(found: Uint8Array): { readonly bytes: Uint8Array; readonly repairs: TailCopy[] } {
   const repairs = SLOT_OFFSETS.flatMap((offset) => readSlot(found.subarray(offset, offset + SLOT_BYTES))).filter(
     ({ offset, bytes }) => !equalBytes(bytes, found.subarray(offset, offset + bytes.length)),

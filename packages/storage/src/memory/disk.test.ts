@@ -9,7 +9,7 @@ import { openMemoryStores } from "./open-stores.ts";
 const SEEDS = 200;
 const KEY = Uint8Array.of(1);
 
-/** A disk whose flushes complete when the test says so. */
+/** A disk whose flushes the test completes manually. */
 function createSlowDisk(seed: number): { readonly disk: MemoryDisk; readonly pending: (() => void)[] } {
   const pending: (() => void)[] = [];
   return { disk: createMemoryDisk({ random: createPrng(seed), completeFlush: (done) => pending.push(done) }), pending };
@@ -39,7 +39,7 @@ test("memory disk: an append resolves when its flush completes, not before", asy
   expect([resolved, log.lastIndex]).toEqual([true, 1]);
 });
 
-test("memory disk: a crash keeps what was acknowledged and leaves the append in flight whole or not at all", async () => {
+test("memory disk: a crash keeps acknowledged writes, and the in-flight append is atomic", async () => {
   const outcomes = { lost: 0, kept: 0 };
   for (let seed = 1; seed <= SEEDS; seed++) {
     const { disk, pending } = createSlowDisk(seed);
@@ -52,7 +52,7 @@ test("memory disk: a crash keeps what was acknowledged and leaves the append in 
     await acknowledged;
     void before.log.append({ hardState: createTestHardState(2, 0, "a"), entries: createTestEntries(4, 9, 2) });
     disk.crash();
-    completeAll(pending); // of the dead process: must do nothing
+    completeAll(pending); // flushes of the dead process: must have no effect
     const { log } = openMemoryStores(disk);
     const found = log.slice(createLogIndex(1), log.lastIndex, 1e9);
     const kept = log.hardState.term === 2;
@@ -65,7 +65,7 @@ test("memory disk: a crash keeps what was acknowledged and leaves the append in 
   expect(outcomes.kept).toBeGreaterThan(SEEDS / 10);
 });
 
-test("memory disk: a crash takes the state back to the last completed checkpoint, all tables together", async () => {
+test("memory disk: a crash rolls all tables back to the last completed checkpoint", async () => {
   const { disk, pending } = createSlowDisk(1);
   const { state } = openMemoryStores(disk);
   const write = (value: number): void =>
@@ -116,7 +116,7 @@ test("memory disk: compaction, reset, install and save are atomic across a crash
     void log.compact(createLogIndex(3));
     void branches.save(createTestBranch({ epoch: 0, forkIndex: 5, count: 1 }), createTestEntries(6, 1, 1));
     disk.crash();
-    completeAll(pending); // of the dead process: must do nothing
+    completeAll(pending); // flushes of the dead process: must have no effect
     const after = openMemoryStores(disk);
     expect(after.log.lastIndex).toBe(5);
     seen.add(
@@ -129,7 +129,7 @@ test("memory disk: compaction, reset, install and save are atomic across a crash
   expect([...seen].toSorted()).toEqual(expected.toSorted());
 });
 
-test("memory disk: a checkpoint that completes after an install does not bring the old state back", async () => {
+test("memory disk: a checkpoint that completes after an install does not restore the old state", async () => {
   const { disk, pending } = createSlowDisk(1);
   const { state } = openMemoryStores(disk);
   state.transact((writer) => writer.put("records", KEY, Uint8Array.of(1)));
@@ -154,7 +154,7 @@ test("memory disk: a wipe removes the log with its base", async () => {
 });
 
 test.each(["disk_full", "disk_failed"] as const)(
-  "memory disk: a write that fails as %s ends the log store",
+  "memory disk: a write that fails with %s stops the log store",
   async (code) => {
     let failure: typeof code | null = null;
     const disk = createMemoryDisk({ random: createPrng(1), failWrites: () => failure });
@@ -208,7 +208,7 @@ test("memory disk: counts its operations", async () => {
   });
 });
 
-test("memory disk: stores of a crashed process refuse to be used, and a disk has one process at a time", async () => {
+test("memory disk: stores of a crashed process are unusable, and a disk has one process at a time", async () => {
   const { disk } = createSlowDisk(1);
   const dead = openMemoryStores(disk);
   expect(() => openMemoryStores(disk)).toThrow(/one process/);

@@ -12,7 +12,7 @@ export interface MemoryDiskOptions {
   readonly random: Prng;
   /** Calls `done` once a flush that begins now is complete: later, or never. By default in a microtask. */
   readonly completeFlush?: (done: () => void) => void;
-  /** Asked before every append to the log whether it fails, which ends that log store. By default none does. */
+  /** Called before every log append to inject a failure, which stops that log store. By default no append fails. */
   readonly failWrites?: () => WriteFailure | null;
 }
 
@@ -33,7 +33,7 @@ export interface DiskCounters {
 /** One process's use of the disk, from opening its stores to closing them or crashing. */
 export interface DiskSession {
   readonly volume: MemoryVolume;
-  /** Counted up by the stores. */
+  /** Incremented by the stores. */
   readonly counters: DiskCounters;
   /** @throws KvorumError closed — the disk crashed under this process */
   assertAlive(): void;
@@ -102,14 +102,14 @@ export class MemoryDisk {
     this.#branches = new BranchFile();
   }
 
-  /** A bit of this log entry flips on the disk: reading it throws `data_corrupt` until it is replaced or dropped. */
+  /** Flips a bit of this log entry on disk: reading it throws `data_corrupt` until it is replaced or dropped. */
   rot(index: LogIndex): void {
     this.#log.rot(index);
   }
 
   /**
    * Begins a process's use of the disk; only one at a time.
-   * @throws KvorumError data_corrupt — an entry near the end of the log has rotted
+   * @throws KvorumError data_corrupt — an entry near the end of the log is corrupt
    */
   beginSession(): DiskSession {
     assert(this.#session === undefined, "a disk has one process at a time: close its stores or crash it first");

@@ -12,10 +12,10 @@ import { findGroups, groupHeader, MARK_BYTES } from "../log-file/group.ts";
 import { decodeLogChange, encodeLogChange, type LogChange } from "../log-file/log-change.ts";
 
 const BYTE_MAX = 0xff;
-/** Of the groups of every file here: there is one at a time. */
+/** The group mark, shared by all files here, since only one exists at a time. */
 const MARK = new Uint8Array(MARK_BYTES).fill(BYTE_MAX);
 
-/** What a compaction or a reset does in one step. */
+/** The atomic change of a compaction or a reset. */
 export type LogDrop =
   | { readonly kind: "compact"; readonly through: LogIndex }
   | {
@@ -57,14 +57,14 @@ export class LogFile {
     return this.#sizeBytes;
   }
 
-  /** A flushed entry, without reading its bytes: of its term, for instance. Undefined outside of the log. */
+  /** Returns a flushed entry without reading its bytes, for example to get its term. Undefined outside the log. */
   entryAt(index: number): Entry | undefined {
     return this.#entries[index - this.#base.index - 1];
   }
 
   /**
-   * A flushed entry as its bytes on the disk are now.
-   * @throws KvorumError data_corrupt — they have rotted
+   * Reads a flushed entry from its current bytes on disk.
+   * @throws KvorumError data_corrupt — the bytes are corrupt
    */
   readEntry(index: number): Entry | undefined {
     const entry = this.entryAt(index);
@@ -76,7 +76,7 @@ export class LogFile {
     this.#rotten.add(index);
   }
 
-  /** Hands an append to the disk; it is not durable yet. */
+  /** Writes an append without making it durable. */
   write(append: LogAppend): void {
     assert(this.#unflushed === undefined, "at most one append is being flushed");
     this.#unflushed = append;
@@ -173,7 +173,7 @@ export class LogFile {
     }
   }
 
-  /** Of entries from..to, which go. */
+  /** Discards the bookkeeping of the entries from..to, which are being removed. */
   #forget(from: number, to: number): void {
     for (let index = from; index <= to; index++) {
       this.#sizeBytes -= this.entryAt(index)?.frame.length ?? 0;
@@ -189,13 +189,13 @@ function withFlippedBit(frame: Uint8Array): Uint8Array {
   return flipped;
 }
 
-/** As a real disk has it. */
+/** Encodes an append as a group, as on a real disk. */
 function groupBytesOf({ entries, ...change }: LogAppend): Uint8Array {
   const { body } = encodeLogChange(change, entries);
   return concatBytes([groupHeader(MARK, 0, body), body]);
 }
 
-/** The beginning of `bytes`, then garbage or nothing: what a write that was cut short may leave. */
+/** Simulates a torn write: a prefix of `bytes`, optionally followed by garbage. */
 function tear(bytes: Uint8Array, random: Prng): Uint8Array {
   const kept = random.integer(0, bytes.length - 1);
   const torn = bytes.slice(0, random.integer(kept, bytes.length));

@@ -1,5 +1,5 @@
-// The log on a memory disk. Mirrors lmdb/log-store.ts: an append resolves when the disk says that its flush is complete, and
-// until then reads see neither the new entries nor those that they replace.
+// The log on a memory disk. Mirrors log-file/log-store.ts: an append resolves when its flush completes, and until then
+// reads see neither the new entries nor those that they replace.
 import { assert, createLogIndex, createTerm, KvorumError, type LogIndex, type Term } from "@kvorum/base";
 import type { Entry, HardState, LogBase } from "@kvorum/raft";
 import type { LineageRecord, LogAppend, LogStore } from "@kvorum/replica";

@@ -1,4 +1,4 @@
-// Opens the stores that a memory disk holds, and closes them together. Mirrors lmdb/open-stores.ts.
+// Opens the stores that a memory disk holds, and closes them together. Mirrors ../open-stores.ts.
 import { addMs } from "@kvorum/base";
 import type { Clock } from "@kvorum/replica";
 import { FolderCapacity } from "../disk/folder-capacity.ts";
@@ -9,11 +9,11 @@ import { MemoryLogStore } from "./log-store.ts";
 import { MemoryStateStore } from "./state-store.ts";
 
 /**
- * Opens the stores on `disk`: a new process on it. What an earlier one left in flight at a crash is taken if it is whole
- * and dropped if it is torn; the state of one that crashed is that of its last checkpoint.
+ * Opens the stores on `disk`, as a new process. A write that was in flight at a crash is kept if complete and dropped
+ * if torn. After a crash, the state is that of the last checkpoint.
  * @param clock polls the free space. Without one the disk's capacity is ignored.
- * @throws KvorumError invariant_broken — stores are open on it already
- * @throws KvorumError data_corrupt — an entry near the log's end has rotted
+ * @throws KvorumError invariant_broken — stores are already open on it
+ * @throws KvorumError data_corrupt — an entry near the end of the log is corrupt
  */
 export function openMemoryStores(disk: MemoryDisk, clock?: Clock): Stores {
   const session = disk.beginSession();

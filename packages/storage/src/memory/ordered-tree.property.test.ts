@@ -30,7 +30,7 @@ test("ordered tree: agrees with a sorted map, and earlier trees never change", (
   );
 });
 
-test("ordered tree: 20,000 records in random order, all of them removed again", () => {
+test("ordered tree: inserts 20,000 records in random order and removes them all", () => {
   const random = createPrng(1);
   const keys = Array.from({ length: 20_000 }, () => Uint8Array.from({ length: 8 }, () => random.integer(0, 255)));
   let tree = OrderedTree.empty;

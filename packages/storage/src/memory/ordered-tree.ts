@@ -42,7 +42,7 @@ export class OrderedTree {
     return new OrderedTree(tree);
   }
 
-  /** The tree without `key`; itself when it has none. */
+  /** The tree without `key`; the same tree if the key is absent. */
   without(key: Bytes): OrderedTree {
     const tree = this.#tree.clone();
     return tree.delete(key) ? new OrderedTree(tree) : this;

@@ -20,18 +20,18 @@ export const EMPTY_IMAGE: StateImage = {
 export class StateFile {
   #current = EMPTY_IMAGE;
   #checkpoint: StateImage | undefined;
-  /** How many received states were put in place. */
+  /** The number of received states that were installed. */
   #installs = 0;
-  /** A received state that is being put in place. */
+  /** A received state that is being installed. */
   #installing: StateImage | undefined;
-  /** A process has it open: what it writes is not flushed. */
+  /** A process has the file open, so its writes are not flushed. */
   #isOpen = false;
 
   get current(): StateImage {
     return this.#current;
   }
 
-  /** Both the state and its checkpoint are found corrupt. Precondition: no process has the file open. */
+  /** Simulates corruption of both the state and its checkpoint. Precondition: no process has the file open. */
   lose(): void {
     this.#current = EMPTY_IMAGE;
     this.#checkpoint = undefined;
@@ -50,7 +50,10 @@ export class StateFile {
     this.#current = image;
   }
 
-  /** Begins a checkpoint of what is current now; calling the result completes it, unless another state came meanwhile. */
+  /**
+   * Begins a checkpoint of the current state. Calling the result completes it, unless another state was installed
+   * meanwhile.
+   */
   beginCheckpoint(): () => void {
     const image = this.#current;
     const installs = this.#installs;
@@ -61,13 +64,13 @@ export class StateFile {
     };
   }
 
-  /** Begins to put another state in place; calling the result completes it. */
+  /** Begins to install another state; calling the result completes it. */
   beginInstall(image: StateImage): () => void {
     this.#installing = image;
     return () => this.#install(image);
   }
 
-  /** @param takesInstall whether an install that was in flight had come far enough */
+  /** @param takesInstall whether an in-flight install survives the crash */
   crash(takesInstall: () => boolean): void {
     if (this.#installing !== undefined && takesInstall()) {
       this.#install(this.#installing);

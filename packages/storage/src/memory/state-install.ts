@@ -6,7 +6,7 @@ import { assertStateKey } from "../state-guard.ts";
 import type { OrderedTree } from "./ordered-tree.ts";
 import { EMPTY_IMAGE, type StateImage } from "./state-file.ts";
 
-/** What the store does for its install. */
+/** The store's callbacks for an install. */
 export interface InstallActions {
   readonly takeIn: (image: StateImage) => Promise<void>;
   readonly onEnd: () => void;
@@ -14,7 +14,7 @@ export interface InstallActions {
 
 export class MemoryStateInstall implements StateInstall {
   readonly #actions: InstallActions;
-  /** Undefined once it was handed over or thrown away. */
+  /** Undefined after it was handed over or discarded. */
   #tables: Record<StateTable, OrderedTree> | undefined = { ...EMPTY_IMAGE };
 
   constructor(actions: InstallActions) {

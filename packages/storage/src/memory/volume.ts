@@ -12,7 +12,7 @@ export class MemoryVolume implements Volume {
     this.#storedBytes = storedBytes;
   }
 
-  /** Another program fills the disk until this much is left; null: the capacity is unlimited again. */
+  /** Simulates another program filling the disk until this much is free; null makes the capacity unlimited again. */
   setFreeBytes(freeBytes: number | null): void {
     this.#capacityBytes = this.#usedBytes + (freeBytes ?? Number.POSITIVE_INFINITY);
   }

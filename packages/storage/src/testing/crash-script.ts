@@ -5,7 +5,7 @@ import type { StateReader, StateWriter } from "@kvorum/kv";
 import type { Entry, HardState } from "@kvorum/raft";
 import { createTestEntry, createTestHardState } from "./entries.ts";
 
-/** One append and the log that it leaves. */
+/** One append and the resulting log. */
 export interface CrashStep {
   /** 1-based. */
   readonly number: number;
@@ -49,7 +49,7 @@ export function applyEntry(writer: StateWriter, entry: Entry): void {
   writer.put("meta", APPLIED_KEY, new TextEncoder().encode(`${entry.index}`));
 }
 
-/** The records that applying `entries` leaves, in key order. */
+/** The records that result from applying `entries`, in key order. */
 export function recordsAfter(entries: readonly Entry[]): readonly (readonly [Uint8Array, Uint8Array])[] {
   const records = new Map(entries.map((entry) => [entry.index % RECORDS, entry]));
   return [...records]

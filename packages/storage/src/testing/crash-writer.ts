@@ -8,7 +8,7 @@ import type { Stores } from "../stores.ts";
 import { appliedIndexOf, applyEntry, type CrashStep, crashSteps } from "./crash-script.ts";
 
 const STDOUT = 1;
-/** Steps from one received state to the next. */
+/** Steps between two installs. */
 const INSTALL_PERIOD = 9;
 const ROWS_BYTES_MAX = 20_000;
 const [directory, seed, doneSteps, stepsMax, mode] = process.argv.slice(2);
@@ -46,7 +46,7 @@ function applyCommitted({ state }: Stores, step: CrashStep): void {
   }
 }
 
-/** Compacts the log up to what a checkpoint holds. */
+/** Compacts the log up to a checkpoint. */
 async function keepHouse({ log, state }: Stores): Promise<void> {
   const applied = state.read(appliedIndexOf);
   await state.checkpoint();

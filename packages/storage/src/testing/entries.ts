@@ -1,9 +1,9 @@
-// Entries, and records about logs, for the tests of the stores.
+// Entries and log metadata for the store tests.
 import { createEpoch, createLogIndex, createTerm, createWallMs, parseDatacenterId } from "@kvorum/base";
 import { createEntry, type Entry, type HardState } from "@kvorum/raft";
 import type { Branch, LineageRecord } from "@kvorum/replica";
 
-/** An entry whose payload says what it is: the same arguments give the same bytes. */
+/** An entry with a self-describing payload: the same arguments give the same bytes. */
 export function createTestEntry(fields: {
   readonly index: number;
   readonly term: number;

@@ -208,12 +208,12 @@ function registerRefusals(contract: LogContract): void {
   });
 }
 
-/** How a random append is drawn: how far back it begins, how many entries it has, whether the term rises. */
+/** A random append: how far back it begins, how many entries it has, and whether the term increases. */
 const stepArbitrary = fc.record({
   back: fc.nat({ max: 6 }),
   count: fc.nat({ max: 8 }),
   termRises: fc.boolean(),
-  /** How many entries before the new ones stay when it compacts; null when it does not. */
+  /** How many entries before the new ones a compaction keeps; null for no compaction. */
   compactsBehind: fc.option(fc.nat({ max: 8 }), { nil: null }),
   reopensAfter: fc.integer({ min: 0, max: 9 }).map((draw) => draw === 0),
 });
@@ -257,7 +257,7 @@ async function compareWithModel(harness: LogStoreHarness, steps: readonly Step[]
     const kept = model.slice(baseIndex);
     expect(kept.map((entry) => log.termAt(entry.index))).toEqual(kept.map((entry) => entry.term));
     expect(log.termAt(at(model.length + 1))).toBeUndefined();
-    expect(log.sizeBytes).toBe(kept.reduce((sum, entry) => sum + entry.frame.length, 0)); // frames of one size: exact
+    expect(log.sizeBytes).toBe(kept.reduce((sum, entry) => sum + entry.frame.length, 0)); // exact: same-size frames
   }
 }
 

@@ -15,7 +15,7 @@ export class PowerCutFolder implements LogFolder {
   readonly #random: Prng;
   #flushedNames = new Map<string, StoredFile>();
   #names = new Map<string, StoredFile>();
-  /** Counted up by each cut: files that were open before are dead. */
+  /** Incremented by each power cut, which invalidates the files that were open. */
   #life = 0;
   #flushesLeft = Number.POSITIVE_INFINITY;
   #onCut: () => void = () => {};
@@ -116,7 +116,10 @@ export class PowerCutFolder implements LogFolder {
     this.#onCut();
   }
 
-  /** Its length is that before, that after, or any between; each sector is old, which behind the old end means empty, or new. */
+  /**
+   * The surviving length is anywhere from the old to the new one. Each sector is either old (zeros past the old end) or
+   * new.
+   */
   #remainsOf({ flushed, written }: StoredFile, isKept: () => boolean): Uint8Array {
     const [shorter, longer] = [flushed.length, written.length].sort((a, b) => a - b) as [number, number];
     const remains = new Uint8Array(isKept() ? longer : this.#random.integer(shorter, longer));

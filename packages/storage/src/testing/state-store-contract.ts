@@ -351,7 +351,7 @@ function registerModel(name: string, createHarness: CreateHarness): void {
   });
 }
 
-/** Runs the changes and compares what the transaction sees of them; returns the model as they leave it. */
+/** Runs the changes, checks the transaction's view of them, and returns the updated model. */
 function runTransaction(
   state: StateStore,
   model: ReadonlyMap<StateTable, TableModel>,
@@ -408,7 +408,7 @@ function fillTables(state: StateStore, count: number): readonly StateRow[] {
   return rows;
 }
 
-/** All rows, fetched part by part. */
+/** All rows, fetched in batches. */
 function rowsOf(snapshot: StateSnapshot, bytesMax: number): readonly StateRow[] {
   const rows: StateRow[] = [];
   for (let part = snapshot.rows(null, bytesMax); part.length > 0; part = snapshot.rows(rows.at(-1) ?? null, bytesMax)) {

@@ -1,4 +1,4 @@
-// A log in LMDB, as earlier releases wrote it.
+// Writes an LMDB log in the format of earlier releases.
 import type { Entry, HardState } from "@kvorum/raft";
 import type { LineageRecord } from "@kvorum/replica";
 import { encodeHardState } from "../hard-state-codec.ts";
@@ -14,7 +14,7 @@ interface OldLog {
   readonly base?: LogBaseRecord;
 }
 
-/** @param damage done to it at the end */
+/** @param damage applied to the finished log */
 export async function writeOldLog(
   directory: string,
   { entries, hardState, lineage, base }: OldLog,
