@@ -60,7 +60,7 @@ export default defineConfig({
           exclude: SLOW_UNIT,
           // Loading the same modules again for each of 300 files took two fifths of the time.
           isolate: false,
-          setupFiles: ["test/support/put-back.ts", "test/support/fixed-draws.ts"],
+          setupFiles: ["test/support/restore-globals.ts", "test/support/fixed-seed.ts"],
           testTimeout: unitTestTimeoutMs,
         },
       },
@@ -75,7 +75,7 @@ export default defineConfig({
           name: "integration",
           include: QUICK_INTEGRATION,
           isolate: false,
-          setupFiles: ["test/support/put-back.ts", "test/support/fixed-draws.ts"],
+          setupFiles: ["test/support/restore-globals.ts", "test/support/fixed-seed.ts"],
           testTimeout: processTestTimeoutMs,
           hookTimeout: processTestTimeoutMs,
         },
@@ -90,7 +90,7 @@ export default defineConfig({
             "test/{tidy,mutants,docker,simulation,chaos,long,distance,browser,package,hosts,kubernetes,windows}/**",
           ],
           isolate: false,
-          setupFiles: ["test/support/put-back.ts", "test/support/fixed-draws.ts"],
+          setupFiles: ["test/support/restore-globals.ts", "test/support/fixed-seed.ts"],
           // One file more at a time: clusters mostly wait for their elections and leases.
           sequence: { groupOrder: 1 },
           maxWorkers: 3,

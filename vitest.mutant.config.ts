@@ -10,7 +10,7 @@ export default defineConfig({
     include: "test" in killedBy ? [killedBy.test] : [],
     experimental: { viteModuleRunner: false, nodeLoader: false },
     execArgv: ["--import", import.meta.resolve("./test/mutants/register.ts")],
-    setupFiles: ["test/support/put-back.ts", "test/support/fixed-draws.ts"],
+    setupFiles: ["test/support/restore-globals.ts", "test/support/fixed-seed.ts"],
     // A timeout on a busy machine must not count as a kill.
     testTimeout: 0,
     bail: 1,

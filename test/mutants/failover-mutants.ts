@@ -7,12 +7,12 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     pitfall: "a learner asks its best source again and again, though that is dead: the others are never asked",
     edits: [
       {
-        file: "packages/replica/src/pulling/source-line.ts",
+        file: "packages/replica/src/pulling/source-ranking.ts",
         find: "byPreference.find((source) => !this.#failedAtMs.has(source)) ??",
         replace: "byPreference[0] ??",
       },
     ],
-    killedBy: { test: "packages/replica/src/pulling/source-line.test.ts" },
+    killedBy: { test: "packages/replica/src/pulling/source-ranking.test.ts" },
   },
   {
     name: "voter-never-claims",
@@ -32,7 +32,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     pitfall: "a voter gives its log up for an answer to what it had asked as something else",
     edits: [
       {
-        file: "packages/replica/src/cluster/open-questions.ts",
+        file: "packages/replica/src/cluster/pending-requests.ts",
         find: "return question?.to === from ? question.purpose : null;",
         replace: 'return question?.purpose ?? (from.length > 0 ? "entries" : null);',
       },

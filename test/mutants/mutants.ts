@@ -326,7 +326,7 @@ export const MUTANTS: readonly Mutant[] = [
         file: "packages/kv/src/apply/records.ts",
         find: "endFormer(context, database, { storedKey, key });",
         replace:
-          'const was = writer.get("records", storedKey); expireAtMs ??= was === undefined ? null : recordFacts(was).expireAtMs; endFormer(context, database, { storedKey, key });',
+          'const was = writer.get("records", storedKey); expireAtMs ??= was === undefined ? null : recordMetadata(was).expireAtMs; endFormer(context, database, { storedKey, key });',
       },
     ],
     killedBy: { checker: "expiry" },

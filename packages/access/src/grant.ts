@@ -81,7 +81,7 @@ export function needOf(operation: Operation): Need {
 }
 
 /** Describes the missing permission without revealing whether a database exists; null if none is missing. */
-export function findLack(grant: Grant, { rights, database }: Need): string | null {
+export function findMissingPermission(grant: Grant, { rights, database }: Need): string | null {
   if (database !== undefined && !opens(grant, database)) {
     const named = database === "" ? "the default database" : `the database ${JSON.stringify(database)}`;
     return `the token ${grant.name} is not for ${named}`;

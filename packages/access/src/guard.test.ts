@@ -2,7 +2,7 @@ import { createEpoch, createLogIndex } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { parseGrant } from "./grant.ts";
 import { TokenGuard } from "./guard.ts";
-import { TOKEN_BELIEVED_MS } from "./limits.ts";
+import { TOKEN_CACHE_MS } from "./limits.ts";
 import { createToken, hashOfToken } from "./token.ts";
 
 const SHOP = { name: "shop", rights: ["read"], databases: ["", "shop-*"], expiresAtMs: 9_000 };
@@ -42,7 +42,7 @@ test("guard: a token grants access to its databases until it expires", () => {
 });
 
 test("guard: a revocation takes effect shortly, even if the clock is set back", () => {
-  for (const stepMs of [TOKEN_BELIEVED_MS, -1_000]) {
+  for (const stepMs of [TOKEN_CACHE_MS, -1_000]) {
     const { world, guard } = createDatacenter();
     expect(guard.authorize(token, READ).ok).toBe(true);
     world.kept.clear();

@@ -1,7 +1,7 @@
 // Verifies a caller's token. Errors never contain a token or reveal whether a name exists.
 import type { TokenId } from "@kvorum/kv";
-import { findLack, type Grant, type Need, ROOT_GRANT } from "./grant.ts";
-import { TOKEN_BELIEVED_MS } from "./limits.ts";
+import { findMissingPermission, type Grant, type Need, ROOT_GRANT } from "./grant.ts";
+import { TOKEN_CACHE_MS } from "./limits.ts";
 import { findTokenName, hashOfToken, isTokenOf } from "./token.ts";
 import type { TokenTable } from "./token-table.ts";
 
@@ -70,13 +70,13 @@ export class TokenGuard implements Guard {
         `the token ${grant.name} expired at ${new Date(grant.expiresAtMs).toISOString()}`,
       );
     }
-    const lack = findLack(grant, need);
+    const lack = findMissingPermission(grant, need);
     return lack === null ? { ok: true, ...identified } : this.#refuse("permission_denied", lack);
   }
 
   #identify(token: string, nowMs: number): Identified | undefined {
     // Absolute difference, since the clock may have been set back.
-    if (Math.abs(nowMs - this.#believedSinceMs) >= TOKEN_BELIEVED_MS) {
+    if (Math.abs(nowMs - this.#believedSinceMs) >= TOKEN_CACHE_MS) {
       this.#believed = new Map();
       this.#believedSinceMs = nowMs;
     }

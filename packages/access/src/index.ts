@@ -9,7 +9,7 @@ export {
 export { EVERY_DATABASE, type Grant, type Need, parseGrant, RIGHTS, type Right, validateTokenName } from "./grant.ts";
 export { type Guard, NO_GUARD, type Refusal, TokenGuard, type Verdict } from "./guard.ts";
 export { guardedGateway } from "./guarded-gateway.ts";
-export { ROOT_TOKEN_LENGTH_MIN, TOKEN_BELIEVED_MS } from "./limits.ts";
+export { ROOT_TOKEN_LENGTH_MIN, TOKEN_CACHE_MS } from "./limits.ts";
 export { expiryOfChain } from "./mutual-handshake.ts";
 export { hasPeerName, peerName } from "./peer-name.ts";
 export { createToken, findBearer, hashOfToken } from "./token.ts";

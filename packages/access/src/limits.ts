@@ -9,7 +9,7 @@ export const TOKENS_MAX = 10_000;
 /** Maximum databases per token: each operation is compared with all of them. */
 export const TOKEN_DATABASES_MAX = 16;
 /** How long a token lookup is cached, in ms. Bounds both the delay of a replicated revocation and the hashing rate. */
-export const TOKEN_BELIEVED_MS = 100;
+export const TOKEN_CACHE_MS = 100;
 /** How long a token change may wait for a leader, in ms: one election. */
 export const TOKEN_COMMIT_TIMEOUT_MS = 4_000;
 /**

@@ -48,4 +48,4 @@ export { RunningHash } from "./running-hash.ts";
 export { sharedBytes, sharedCopy } from "./shared-bytes.ts";
 export { addMs, createInstantMs, createWallMs, type InstantMs, type WallMs } from "./time.ts";
 export { times } from "./times.ts";
-export { WaitingLine } from "./waiting-line.ts";
+export { WeightedSemaphore } from "./weighted-semaphore.ts";

@@ -103,9 +103,9 @@ export { TemporaryCluster, type TemporaryClusterOptions } from "./processes/temp
 export { temporaryStartFolder } from "./processes/temporary-folder.ts";
 export { watchCluster } from "./processes/watch-cluster.ts";
 export { ClusterPoller, type PolledCluster, type PolledStatus, summarizeStatus } from "./steps/cluster-poller.ts";
-export { handOverLead } from "./steps/hand-over-lead.ts";
+export { findLeader } from "./steps/find-leader.ts";
 export { memberStatusFrom } from "./steps/member-status.ts";
 export { moveRegion } from "./steps/move-region.ts";
 export type { Operator } from "./steps/operator.ts";
 export { reach } from "./steps/reach.ts";
-export { findLeader } from "./steps/who-leads.ts";
+export { transferLeadershipTo } from "./steps/transfer-leadership.ts";

@@ -38,9 +38,9 @@ import { liveClock } from "./live/live-clock.ts";
 import { locateNodes } from "./live/locate-nodes.ts";
 import type { ProcessState, Site } from "./live/site.ts";
 import { configureWan, readWanSettings } from "./live/wan-settings.ts";
-import { handOverLead } from "./steps/hand-over-lead.ts";
 import { failedOver } from "./steps/lost-writes-summary.ts";
 import { DEFAULT_RUN } from "./steps/operator.ts";
+import { transferLeadershipTo } from "./steps/transfer-leadership.ts";
 
 /** Closing it closes its connections; the cluster keeps running. */
 export class LiveCluster implements Cluster {
@@ -180,7 +180,7 @@ export class LiveCluster implements Cluster {
       },
       transferLeadership: async (to) => {
         using connections = new ClusterConnections(this.record);
-        await handOverLead(connections, to, run);
+        await transferLeadershipTo(connections, to, run);
       },
       failOver: async (to: Region, force) => failedOver(await this.failOver({ to, force }, run)),
     };

@@ -24,7 +24,7 @@ export const FOLDER_SETTINGS: ReplicaSettings = {
 export const MEMORY_SETTINGS: ReplicaSettings = { ...FOLDER_SETTINGS, logKeptBytesMax: 1 * MIB };
 
 /** Longest run of replica steps as microtasks, in ms. Bounds the delay of the program's timers; yielding is cheap. */
-export const MICROTASK_TURNS_MS_MAX = 1;
+export const MICROTASK_RUN_MS_MAX = 1;
 
 /** The maximum timer interval, in ms. The keep-alive timer fires every 24 days and does nothing. */
 export const KEEP_ALIVE_INTERVAL_MS = 2_147_483_647;

@@ -3,7 +3,7 @@ import { PassThrough } from "node:stream";
 import { expect, test } from "vitest";
 import { ClientConnection } from "./client-connection.ts";
 import { type HttpResponse, ResponseWriter } from "./http-messages.ts";
-import { COMMITS_IN_FLIGHT_BYTES_MAX, REQUESTS_UNDER_WAY_MAX } from "./limits.ts";
+import { COMMITS_IN_FLIGHT_BYTES_MAX, REQUESTS_IN_FLIGHT_MAX } from "./limits.ts";
 
 /** A response, and a function that disconnects its client. */
 function openResponse(): { readonly writer: ResponseWriter; hangUp(): Promise<void> } {
@@ -18,7 +18,7 @@ test("client connection: commits over the in-flight byte limit wait in order, an
   const [first, second, third] = [openResponse(), openResponse(), openResponse()];
   const begun: string[] = [];
   const begin = async (name: string, { writer }: typeof first): Promise<void> => {
-    begun.push(`${name} ${await connection.commitTurn(COMMITS_IN_FLIGHT_BYTES_MAX, writer)}`);
+    begun.push(`${name} ${await connection.admitCommit(COMMITS_IN_FLIGHT_BYTES_MAX, writer)}`);
   };
   const turns = [begin("first", first), begin("second", second), begin("third", third)];
   await turns[0];
@@ -34,8 +34,8 @@ test("client connection: the request limit grows with watches, so they never exh
   const settings = ({ maxConcurrentStreams }: { readonly maxConcurrentStreams?: number }): void =>
     void allowed.push(maxConcurrentStreams);
   const connection = new ClientConnection({ destroyed: false, settings } as unknown as Http2Session);
-  for (let i = 0; i < REQUESTS_UNDER_WAY_MAX; i++) {
+  for (let i = 0; i < REQUESTS_IN_FLIGHT_MAX; i++) {
     connection.addWatch(openResponse().writer);
   }
-  expect(allowed).toEqual([2 * REQUESTS_UNDER_WAY_MAX, 4 * REQUESTS_UNDER_WAY_MAX]);
+  expect(allowed).toEqual([2 * REQUESTS_IN_FLIGHT_MAX, 4 * REQUESTS_IN_FLIGHT_MAX]);
 });

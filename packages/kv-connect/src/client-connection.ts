@@ -1,21 +1,21 @@
 // State shared by the requests of one connection. A Deno program uses one connection with unbounded concurrency, so
 // excess requests queue here in arrival order, before their timeout starts.
 import type { Http2Session } from "node:http2";
-import { WaitingLine } from "@kvorum/base";
+import { WeightedSemaphore } from "@kvorum/base";
 import type { ResponseWriter } from "./http-messages.ts";
 import {
   COMMIT_BYTES_MIN,
   COMMITS_IN_FLIGHT_BYTES_MAX,
   READS_IN_FLIGHT_ENTRIES_MAX,
-  REQUESTS_UNDER_WAY_MAX,
+  REQUESTS_IN_FLIGHT_MAX,
 } from "./limits.ts";
 
 export class ClientConnection {
   readonly #session: Http2Session | null;
-  readonly #commits = new WaitingLine(COMMITS_IN_FLIGHT_BYTES_MAX);
-  readonly #reads = new WaitingLine(READS_IN_FLIGHT_ENTRIES_MAX);
+  readonly #commits = new WeightedSemaphore(COMMITS_IN_FLIGHT_BYTES_MAX);
+  readonly #reads = new WeightedSemaphore(READS_IN_FLIGHT_ENTRIES_MAX);
   #watches = 0;
-  #streamsMax = REQUESTS_UNDER_WAY_MAX;
+  #streamsMax = REQUESTS_IN_FLIGHT_MAX;
 
   /** @param session null for HTTP/1.1, which has one request per connection at a time */
   constructor(session: Http2Session | null) {
@@ -31,19 +31,19 @@ export class ClientConnection {
     writer.onceClosed(() => {
       this.#watches -= 1;
     });
-    if (2 * this.#watches > this.#streamsMax - REQUESTS_UNDER_WAY_MAX && this.#session?.destroyed === false) {
+    if (2 * this.#watches > this.#streamsMax - REQUESTS_IN_FLIGHT_MAX && this.#session?.destroyed === false) {
       this.#streamsMax *= 2;
       this.#session.settings({ maxConcurrentStreams: this.#streamsMax });
     }
   }
 
   /** Waits for admission of a commit; see takeTurn. */
-  commitTurn(sizeBytes: number, writer: ResponseWriter): Promise<boolean> {
+  admitCommit(sizeBytes: number, writer: ResponseWriter): Promise<boolean> {
     return takeTurn(this.#commits, Math.max(sizeBytes, COMMIT_BYTES_MIN), writer);
   }
 
   /** Waits for admission of a read; see takeTurn. @param entries the maximum that the read may return */
-  readTurn(entries: number, writer: ResponseWriter): Promise<boolean> {
+  admitRead(entries: number, writer: ResponseWriter): Promise<boolean> {
     return takeTurn(this.#reads, entries, writer);
   }
 }
@@ -52,7 +52,7 @@ export class ClientConnection {
  * Resolves when the request is admitted; it holds its slot until the client has received the response. False: the
  * client disconnected and will retry on another connection, so the request must not run here.
  */
-function takeTurn(line: WaitingLine, size: number, writer: ResponseWriter): Promise<boolean> {
+function takeTurn(line: WeightedSemaphore, size: number, writer: ResponseWriter): Promise<boolean> {
   return new Promise((resolve) => {
     line.enter(size, () => {
       resolve(!writer.gone);

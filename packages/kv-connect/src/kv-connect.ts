@@ -249,7 +249,7 @@ export class KvConnect {
         return await this.#read(visit);
       case "atomic_write": {
         const write = writeFromRequest(body, { nowMs: this.#options.wallNowMs() });
-        if (!(await visit.connection.commitTurn(body.length, visit.writer))) {
+        if (!(await visit.connection.admitCommit(body.length, visit.writer))) {
           return null;
         }
         const outcome = await this.#operationHandler.commit({ ...write, database: target.database }, asker);
@@ -288,7 +288,7 @@ export class KvConnect {
   async #read({ target, asker, body, client, audit, connection, writer }: Visit): Promise<Reply | null> {
     const ranges = rangesFromRequest(body);
     const entries = ranges.reduce((sum, { limit }) => sum + limit, 0);
-    if (!(await connection.readTurn(entries, writer))) {
+    if (!(await connection.admitRead(entries, writer))) {
       return null;
     }
     const outcome = await this.#operationHandler.submit(

@@ -6,7 +6,7 @@ import { EPHEMERAL_IDLE_MS } from "@kvorum/kv";
 /** Maximum data-path request, in bytes: twice the largest atomic write, to allow for bounds and framing. */
 export const BODY_BYTES_MAX = 2 * 1024 * 1024;
 /** Concurrent requests per HTTP/2 connection, raised for watches. Further requests queue in the client. */
-export const REQUESTS_UNDER_WAY_MAX = 1_000;
+export const REQUESTS_IN_FLIGHT_MAX = 1_000;
 /** Total body bytes of this node's unanswered requests: 300 of the largest atomic writes. */
 export const BODIES_BYTES_MAX = 256 * 1024 * 1024;
 /**

@@ -342,7 +342,7 @@ function openGrpc({ logger, gateway, operations, protection, ...parts }: GrpcPar
     identity: { cluster, datacenter, region: regionOf(topology, datacenter) },
     protection,
     connectionLimit: parts.connectionLimits.grpc,
-    onTurnedAway: (operation, outcome) => operations.answered(operation, outcome, 0),
+    onRejected: (operation, outcome) => operations.answered(operation, outcome, 0),
     services: {
       gateway,
       admin: createAdmin({

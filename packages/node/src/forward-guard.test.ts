@@ -1,4 +1,4 @@
-import { TOKEN_BELIEVED_MS } from "@kvorum/access";
+import { TOKEN_CACHE_MS } from "@kvorum/access";
 import { createEpoch, createLogIndex, parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { Operation } from "@kvorum/kv";
 import type { PeerMessage, PeerTransport } from "@kvorum/replica";
@@ -27,7 +27,7 @@ function createLeader() {
     sent,
     executed,
     transport,
-    revoke: () => Object.assign(state, { isRevoked: true, nowMs: TOKEN_BELIEVED_MS }),
+    revoke: () => Object.assign(state, { isRevoked: true, nowMs: TOKEN_CACHE_MS }),
     forward: (requestId: number, operation: Operation) =>
       deliver(LEARNER, { kind: "forward_request", requestId, operation, clientRegion: parseRegion("here") }),
   };

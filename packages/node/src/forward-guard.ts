@@ -1,6 +1,6 @@
 // Authorizes forwarded operations again at the node that executes them. The node that the client called uses its own
 // copy of the tokens, which misses a revocation while its disk is full or its log lags.
-import { type Refusal, TOKEN_BELIEVED_MS, type TokenTable } from "@kvorum/access";
+import { type Refusal, TOKEN_CACHE_MS, type TokenTable } from "@kvorum/access";
 import type { Outcome, TokenId } from "@kvorum/kv";
 import type { PeerTransport } from "@kvorum/replica";
 
@@ -54,7 +54,7 @@ function createCheck({ tokens, nowMs, onRefused }: ForwardGuardOptions): (id: To
   const cache = new Map<string, boolean>();
   let clearedAtMs = nowMs();
   return (id) => {
-    if (nowMs() - clearedAtMs >= TOKEN_BELIEVED_MS) {
+    if (nowMs() - clearedAtMs >= TOKEN_CACHE_MS) {
       cache.clear();
       clearedAtMs = nowMs();
     }

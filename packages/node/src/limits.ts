@@ -1,8 +1,8 @@
 // Limits and timeouts of a datacenter process.
 import { assert } from "@kvorum/base";
-import { REQUESTS_UNDER_WAY_MAX } from "@kvorum/kv-connect";
+import { REQUESTS_IN_FLIGHT_MAX } from "@kvorum/kv-connect";
 import type { RaftTiming } from "@kvorum/raft";
-import { HAND_OVER_MS_MAX } from "@kvorum/replica";
+import { LEADERSHIP_TRANSFER_MS_MAX } from "@kvorum/replica";
 
 /** Grace period for in-flight operations at shutdown, in ms. Equals the SDK's default timeout. */
 export const DRAIN_MS_MAX = 5_000;
@@ -11,7 +11,10 @@ export const SIGNAL_REPEAT_MS = 500;
 /** Shutdown timeout, in ms: below the ten seconds that container engines wait. */
 export const STOP_MS_MAX = 9_000;
 
-assert(HAND_OVER_MS_MAX < DRAIN_MS_MAX, "operations that waited for a new leader have time to be answered by it");
+assert(
+  LEADERSHIP_TRANSFER_MS_MAX < DRAIN_MS_MAX,
+  "operations that waited for a new leader have time to be answered by it",
+);
 assert(DRAIN_MS_MAX < STOP_MS_MAX, "a stop in order is not cut off");
 
 /**
@@ -75,7 +78,7 @@ export const HTTP2_OPTIONS = {
   maxSessionInvalidFrames: UNLIMITED,
   streamResetBurst: UNLIMITED,
   streamResetRate: UNLIMITED,
-  settings: { maxConcurrentStreams: REQUESTS_UNDER_WAY_MAX, initialWindowSize: 8 * 1024 * 1024 },
+  settings: { maxConcurrentStreams: REQUESTS_IN_FLIGHT_MAX, initialWindowSize: 8 * 1024 * 1024 },
 } as const;
 /**
  * Flow-control window per HTTP/2 connection. 142 Mb/s at a 191 ms round-trip time is 3.4 MB, and the window is

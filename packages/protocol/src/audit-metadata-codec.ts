@@ -43,7 +43,7 @@ export function writeAuditWords(writer: ByteWriter, words: AuditMetadata): void 
 }
 
 /** @throws KvorumError with the reader's code — malformed input */
-export function readAuditWords(reader: ByteReader): AuditMetadata {
+export function readAuditMetadata(reader: ByteReader): AuditMetadata {
   const flags = reader.uint8();
   if (flags > (HAS_CLIENT_ID | HAS_SEEN)) {
     reader.fail(`audit words with unknown flags ${flags}`);

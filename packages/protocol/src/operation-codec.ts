@@ -30,7 +30,7 @@ import {
   type ReadRange,
   traceparentOf,
 } from "@kvorum/kv";
-import { readAuditWords, writeAuditWords } from "./audit-metadata-codec.ts";
+import { readAuditMetadata, writeAuditWords } from "./audit-metadata-codec.ts";
 import { levelOfConsistency, readConsistency, writeConsistency } from "./consistency-codec.ts";
 import type { PackedFrame } from "./frame-codec.ts";
 import { readQueueStep, writeQueueStep } from "./queue-codec.ts";
@@ -159,7 +159,7 @@ function readUnnamed(reader: ByteReader, kind: number): Operation {
     case WATCH:
       return { kind: "watch", ...readWatch(reader), timeoutMs };
     case WATCH | AUDIT_FLAG:
-      return { kind: "watch", ...readWatch(reader), timeoutMs, audit: readAuditWords(reader) };
+      return { kind: "watch", ...readWatch(reader), timeoutMs, audit: readAuditMetadata(reader) };
     case QUEUE:
       return { kind: "queue", step: readQueueStep(reader), timeoutMs };
     case LIST_DATABASES:
@@ -171,7 +171,7 @@ function readUnnamed(reader: ByteReader, kind: number): Operation {
       const consistency = readConsistency(reader, isAudited ? kind - AUDIT_FLAG : kind);
       const ranges = times(reader.count(RANGE_BYTES_MIN), () => readRange(reader));
       const read = { kind: "read", ranges, consistency, timeoutMs } as const;
-      return isAudited ? { ...read, audit: readAuditWords(reader) } : read;
+      return isAudited ? { ...read, audit: readAuditMetadata(reader) } : read;
     }
   }
 }

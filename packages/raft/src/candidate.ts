@@ -1,7 +1,7 @@
 // The candidate: runs a pre-vote (thesis §9.6), then enters the next term and requests votes (Raft §5.2).
 import { createTerm, type DatacenterId, type Term } from "@kvorum/base";
 import { isVoter, votersOf } from "./configuration.ts";
-import { becomeFollower, tellIfLeaving } from "./follower.ts";
+import { becomeFollower, notifyIfLeaving } from "./follower.ts";
 import { becomeLeader } from "./leader.ts";
 import type { VoteResponse } from "./message.ts";
 import { voteResultOf } from "./quorum.ts";
@@ -24,7 +24,7 @@ export function campaign(state: RaftState): void {
 
 /** Leadership transfer: the leader itself asked for the election, so the pre-vote is skipped (thesis §3.10). */
 export function handleTimeoutNow(state: RaftState, leader: DatacenterId): void {
-  tellIfLeaving(state, leader);
+  notifyIfLeaving(state, leader);
   if (isElectable(state)) {
     campaignInNextTerm(state, { isTransfer: true });
   }
@@ -38,7 +38,7 @@ export function leave(state: RaftState): void {
   state.isLeaving = true;
   const { role } = state;
   if (role.role === "follower" && role.leader !== null) {
-    tellIfLeaving(state, role.leader);
+    notifyIfLeaving(state, role.leader);
   } else if (role.role === "pre_candidate") {
     becomeFollower(state, { term: state.term, leader: null });
   }

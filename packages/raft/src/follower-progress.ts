@@ -25,7 +25,7 @@ export class FollowerProgress {
   #snapshotIndex: LogIndex = createLogIndex(0);
   /** When to probe a follower that has not responded to what was sent. */
   #stallAtMs: InstantMs = createInstantMs(Number.POSITIVE_INFINITY);
-  #toldCommitIndex: LogIndex = createLogIndex(0);
+  #sentCommitIndex: LogIndex = createLogIndex(0);
   /** The earliest time for the next commit-index-only message. */
   noticeAtMs: InstantMs = createInstantMs(Number.NEGATIVE_INFINITY);
   /**
@@ -83,13 +83,13 @@ export class FollowerProgress {
   }
 
   /** The commit index carried by the messages sent so far, which may still be lost. */
-  get toldCommitIndex(): LogIndex {
-    return this.#toldCommitIndex;
+  get sentCommitIndex(): LogIndex {
+    return this.#sentCommitIndex;
   }
 
   /** A message in flight carries `commitIndex` to a log that will end at `lastIndex`. */
   told(commitIndex: LogIndex, lastIndex: LogIndex): void {
-    this.#toldCommitIndex = createLogIndex(Math.max(this.#toldCommitIndex, Math.min(commitIndex, lastIndex)));
+    this.#sentCommitIndex = createLogIndex(Math.max(this.#sentCommitIndex, Math.min(commitIndex, lastIndex)));
   }
 
   /** Records an in-flight append up to `lastIndex`. `stallAtMs`: when to probe if no response arrives. */
@@ -112,17 +112,17 @@ export class FollowerProgress {
    * @returns whether `matchIndex` advanced
    */
   acknowledged(matchIndex: LogIndex, stallAtMs: InstantMs): boolean {
-    const isNews = matchIndex > this.#matchIndex;
+    const hasChanges = matchIndex > this.#matchIndex;
     this.#matchIndex = createLogIndex(Math.max(this.#matchIndex, matchIndex));
     if (this.#state === "probe" || (this.#state === "snapshot" && this.#matchIndex >= this.#snapshotIndex)) {
       this.#enterReplicate();
     }
-    if (isNews) {
+    if (hasChanges) {
       this.#releaseInflight();
       this.#nextIndex = createLogIndex(Math.max(this.#nextIndex, this.#matchIndex + 1));
       this.#stallAtMs = stallAtMs;
     }
-    return isNews;
+    return hasChanges;
   }
 
   /**

@@ -33,7 +33,7 @@ export function followLeader(state: RaftState, leader: DatacenterId): void {
   assert(role.role !== "leader", `${leader} claims to lead term ${state.term}, which ${state.id} leads`);
   if (role.role !== "follower" || role.leader === null) {
     becomeFollower(state, { term: state.term, leader });
-    tellIfLeaving(state, leader);
+    notifyIfLeaving(state, leader);
     return;
   }
   assert(role.leader === leader, `${leader} claims to lead term ${state.term}, which ${role.leader} leads`);
@@ -71,7 +71,7 @@ export function handleHeartbeat(state: RaftState, message: Heartbeat): void {
 }
 
 /** If this voter is shutting down, notifies the leader so that it does not transfer leadership here. */
-export function tellIfLeaving(state: RaftState, leader: DatacenterId): void {
+export function notifyIfLeaving(state: RaftState, leader: DatacenterId): void {
   if (state.isLeaving) {
     answerHeartbeat(state, leader, 0);
   }

@@ -6,10 +6,10 @@ import { becomeFollower } from "./follower.ts";
 import { FollowerProgress } from "./follower-progress.ts";
 import { appendEntry } from "./leader-append.ts";
 import { confirmReads, isReadRoundDue, startRound } from "./leader-reads.ts";
-import { continueTransfer, endTransferTo, giveUpTransferIfLate } from "./leadership-transfer.ts";
+import { abortTransferOnTimeout, continueTransfer, endTransferTo } from "./leadership-transfer.ts";
 import type { AppendResponse, HeartbeatResponse } from "./message.ts";
 import { majorityValue } from "./quorum.ts";
-import { advanceChange, dismissDeparted, followVoters } from "./reconfiguration.ts";
+import { advanceChange, followVoters, untrackRemoved } from "./reconfiguration.ts";
 import { askStalled, replicate, stallAtMs } from "./replication.ts";
 import type { LeaderRole } from "./role.ts";
 import type { RaftState } from "./state.ts";
@@ -50,9 +50,9 @@ export function tickLeader(state: RaftState, role: LeaderRole): void {
   }
   if (state.now >= role.heartbeatAtMs) {
     startRound(state, role);
-    dismissDeparted(state, role);
+    untrackRemoved(state, role);
   }
-  giveUpTransferIfLate(state, role);
+  abortTransferOnTimeout(state, role);
   role.isSendDue = true;
 }
 

@@ -30,7 +30,7 @@ export function continueTransfer(state: RaftState, role: LeaderRole): void {
   const { transfer, progress } = role;
   const { commitIndex, lastIndex } = state.log;
   if (transfer !== null && commitIndex === lastIndex && progress.get(transfer.to)?.matchIndex === lastIndex) {
-    inviteTakeover(state, role, transfer.to);
+    sendTimeoutNow(state, role, transfer.to);
   }
 }
 
@@ -42,7 +42,7 @@ export function endTransferTo(role: LeaderRole, follower: DatacenterId): void {
 }
 
 /** Aborts a transfer that has not completed within an election timeout; this leader continues. */
-export function giveUpTransferIfLate(state: RaftState, role: LeaderRole): void {
+export function abortTransferOnTimeout(state: RaftState, role: LeaderRole): void {
   if (role.transfer !== null && state.now >= role.transfer.giveUpAtMs) {
     role.transfer = null;
   }
@@ -52,7 +52,7 @@ export function giveUpTransferIfLate(state: RaftState, role: LeaderRole): void {
  * From here on, `to` may be elected even by voters in contact with this leader, so the lease is void for the rest of
  * the term.
  */
-export function inviteTakeover(state: RaftState, role: LeaderRole, to: DatacenterId): void {
+export function sendTimeoutNow(state: RaftState, role: LeaderRole, to: DatacenterId): void {
   role.isTakeoverInvited = true;
   state.send({ kind: "timeout_now", from: state.id, to, term: state.term });
 }

@@ -98,7 +98,7 @@ export interface RecoveryResponse extends Addressed {
   /** As far as the sender knows, it has never taken part in an election. */
   readonly isBlank: boolean;
   /** The sender knows of a committed entry of its epoch. */
-  readonly isEpochUnderWay: boolean;
+  readonly hasEpochCommit: boolean;
   /**
    * The sender is the leader, made the requester a voter in its own term, and has received nothing from it as a voter,
    * so the requester has nothing to recover.

@@ -14,7 +14,7 @@ import type { Entry } from "./entry.ts";
 import { becomeFollower } from "./follower.ts";
 import { FollowerProgress } from "./follower-progress.ts";
 import { appendEntry } from "./leader-append.ts";
-import { inviteTakeover } from "./leadership-transfer.ts";
+import { sendTimeoutNow } from "./leadership-transfer.ts";
 import { broadcastHeartbeat } from "./replication.ts";
 import type { LeaderRole } from "./role.ts";
 import type { RaftState } from "./state.ts";
@@ -76,13 +76,13 @@ export function followVoters(state: RaftState, role: LeaderRole, nextIndex: LogI
 }
 
 /** Stops tracking removed voters that know their removal is committed, or are unresponsive. */
-export function dismissDeparted(state: RaftState, role: LeaderRole): void {
+export function untrackRemoved(state: RaftState, role: LeaderRole): void {
   const silentAtMs = addMs(state.now, -state.timing.electionTimeoutMs);
   for (const follower of role.departing) {
     const progress = role.progress.get(follower);
     if (
       progress === undefined ||
-      progress.toldCommitIndex >= state.configurationAt.index ||
+      progress.sentCommitIndex >= state.configurationAt.index ||
       progress.heardAtMs <= silentAtMs
     ) {
       role.departing.delete(follower);
@@ -112,7 +112,7 @@ function stepDownRemoved(state: RaftState, role: LeaderRole): void {
   const matchOf = (voter: DatacenterId): number => role.progress.get(voter)?.matchIndex ?? 0;
   const [furthest] = state.configuration.voters.toSorted((left, right) => matchOf(right) - matchOf(left));
   if (furthest !== undefined) {
-    inviteTakeover(state, role, furthest);
+    sendTimeoutNow(state, role, furthest);
   }
   becomeFollower(state, { term: state.term, leader: null });
 }

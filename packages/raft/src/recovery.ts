@@ -130,7 +130,7 @@ export function answerRecovery(state: RaftState, request: RecoveryRequest, isNew
       to: request.from,
       term,
       isBlank: state.persistence.isBlank,
-      isEpochUnderWay: log.commitIndex > 0 && log.epochAt(log.commitIndex) === state.epoch,
+      hasEpochCommit: log.commitIndex > 0 && log.epochAt(log.commitIndex) === state.epoch,
       isNewVoter,
       lastIndex: log.persistedIndex,
       lastTerm: log.termAt(log.persistedIndex) ?? createTerm(0),
@@ -184,7 +184,7 @@ export function endRecoveryIfCaughtUp(state: RaftState): void {
 function isClusterNew(state: RaftState, { configurationAt, answers }: Asking): boolean {
   const blank = new Map([...answers].map(([voter, { isBlank }]) => [voter, isBlank]));
   blank.set(state.id, state.persistence.isBlank);
-  const isEntryCommitted = [...answers.values()].some((answer) => answer.isEpochUnderWay);
+  const isEntryCommitted = [...answers.values()].some((answer) => answer.hasEpochCommit);
   return !isEntryCommitted && voteResultOf(configurationAt.configuration, blank) === "won";
 }
 

@@ -119,7 +119,7 @@ function sendHeartbeat(state: RaftState, follower: DatacenterId, progress: Follo
  * Only entries that the follower has durably need a notice: the appends in flight carry the commit index for the rest.
  */
 function isNoticeOwed(state: RaftState, progress: FollowerProgress): boolean {
-  return progress.toldCommitIndex < Math.min(state.log.commitIndex, progress.matchIndex);
+  return progress.sentCommitIndex < Math.min(state.log.commitIndex, progress.matchIndex);
 }
 
 function bytesOf(entries: readonly Entry[]): number {

@@ -24,7 +24,7 @@ export const APPLY_BACKLOG_BYTES = 8 * 1024 * 1024;
  */
 export const APPLY_BACKLOG_MS_MAX = 200;
 /** Response bytes per kind of read after which an iteration defers further reads: a few ms to read and encode. */
-export const TURN_ANSWERS_BYTES_MAX = 4 * 1024 * 1024;
+export const ITERATION_RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
 /** Approximate memory overhead of one response entry beyond its key and value, in bytes. */
 export const ANSWER_ENTRY_BYTES = 128;
 /** How often open operations are scanned for deadlines and retries, in ms. Timeouts are late by at most this. */
@@ -63,13 +63,13 @@ export const SWEEP_RETRY_MS = 200;
 /**
  * A leader's loop runs on every heartbeat, at least once a second. A gap this long, in ms, means that it was paused.
  */
-export const LEADER_ASLEEP_MS_MIN = 2_000;
+export const LEADER_PAUSE_MS_MIN = 2_000;
 
 /**
  * A leader that is shutting down waits this long, in ms, for another voter to lead: two election timeouts, one for a
  * dead target and one for the next. By then the others have elected a leader without it.
  */
-export const HAND_OVER_MS_MAX = 2_000;
+export const LEADERSHIP_TRANSFER_MS_MAX = 2_000;
 
 /** Bytes in flight to one learner: 142 Mb/s at 191 ms is 3.4 MB; twice that allows for a burst. */
 export const SHIP_WINDOW_BYTES = 8 * 1024 * 1024;
@@ -186,7 +186,7 @@ export const SNAPSHOT_CHUNK_BYTES = 256 * 1024;
 /** Chunks in flight to one receiver, 4 MiB: 142 Mb/s at 191 ms is 3.4 MB; more would only queue ahead of the log. */
 export const SNAPSHOT_WINDOW_CHUNKS = 16;
 /** Chunks that a source reads in one iteration: 1 MiB as in apply, so that it never delays heartbeats. */
-export const SNAPSHOT_TURN_CHUNKS_MAX = 4;
+export const SNAPSHOT_ITERATION_CHUNKS_MAX = 4;
 /** Pulls queued at a source; beyond this they are dropped, and the receivers retry. */
 export const SNAPSHOT_PULLS_QUEUED_MAX = 16 * SNAPSHOT_WINDOW_CHUNKS;
 /** Open snapshots per source: each pins its pages, preventing their reuse. */
@@ -255,20 +255,20 @@ export const REGION_LEASE_ACQUIRE_MS_MAX = 2_000;
 export const SILENT_ELECTION_TIMEOUTS = 2;
 /** How long a blank voter waits for the other datacenters when only a majority of blank voters has responded, in ms. */
 export const BLANK_START_GRACE_MS = 2_000;
-/** A new epoch is announced to learners this long after its voters, in ms (announcements.ts, tellVoters). */
+/** A new epoch is announced to learners this long after its voters, in ms (announcements.ts, announceToVoters). */
 export const ANNOUNCEMENT_DELAY_MS = 1_000;
 /** Outstanding requests whose responses are accepted: the source, a trial source, and the latest probes. */
-export const QUESTIONS_OPEN_MAX = 16;
+export const REQUESTS_PENDING_MAX = 16;
 
 /** A voter reports a full disk this often, in ms: with every heartbeat. */
 export const DISK_FULL_REPEAT_MS = 100;
 /** How long that report is valid, in ms: several may be lost or late, and writes resume soon after the last. */
-export const DISK_FULL_BELIEVED_MS = 1_000;
+export const DISK_FULL_REPORT_TTL_MS = 1_000;
 /**
  * Bytes of writes per term that a follower accepts into its disk reserve: one maximum-size value, or hundreds of small
  * ones.
  */
-export const APPEND_RATION_BYTES = 96 * 1024;
+export const APPEND_QUOTA_BYTES = 96 * 1024;
 /** Retry interval for a checkpoint that failed for lack of space, in ms: each attempt costs one free-space check. */
 export const CHECKPOINT_RETRY_MS = 1_000;
 

@@ -7,8 +7,8 @@ import { Activity } from "./cluster/activity.ts";
 import { Announcements } from "./cluster/announcements.ts";
 import { ClusterVersion, PROTOCOL_VERSION } from "./cluster/cluster-version.ts";
 import type { Membership } from "./cluster/membership.ts";
-import { OpenQuestions } from "./cluster/open-questions.ts";
 import { Participation } from "./cluster/participation.ts";
+import { PendingRequests } from "./cluster/pending-requests.ts";
 import { QuorumClock } from "./cluster/quorum-clock.ts";
 import { RpoLedger } from "./cluster/rpo-ledger.ts";
 import { EpochCoordinator } from "./failover/epoch-coordinator.ts";
@@ -25,7 +25,7 @@ import { PeerHeartbeats } from "./loop/peer-heartbeats.ts";
 import { RoleMessages } from "./loop/role-messages.ts";
 import { ControlHandler } from "./operator/control-handler.ts";
 import { type DiskCapacity, isOutOfSpace, UNLIMITED_CAPACITY } from "./ports/disk-capacity.ts";
-import { SourceLine } from "./pulling/source-line.ts";
+import { SourceRanking } from "./pulling/source-ranking.ts";
 import type { ReplicaOptions, ReplicaPorts } from "./replica-options.ts";
 import { ForwardedOperations } from "./requests/forwarded-operations.ts";
 import { ReadServer } from "./requests/read-server.ts";
@@ -79,8 +79,8 @@ interface DataParts {
 }
 
 interface EpochParts {
-  readonly questions: OpenQuestions;
-  readonly line: SourceLine;
+  readonly questions: PendingRequests;
+  readonly line: SourceRanking;
   readonly announcements: Announcements;
   readonly epochs: EpochCoordinator;
   readonly leaderless: LeaderlessProbe;
@@ -169,8 +169,8 @@ function createDataParts(wiring: Wiring): DataParts {
 
 function createEpochParts(wiring: Wiring, { writes }: DataParts): EpochParts {
   const { self, membership, placement, settings, log, transport, observer, now, want, requestTick, onFatal } = wiring;
-  const questions = new OpenQuestions(now);
-  const line = new SourceLine();
+  const questions = new PendingRequests(now);
+  const line = new SourceRanking();
   const announcements = new Announcements({ self, membership, log, transport, line, want });
   const epochs = new EpochCoordinator({
     self: placement,

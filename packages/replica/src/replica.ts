@@ -254,7 +254,7 @@ export class Replica implements Gateway {
       this.#role.takePersisted(now);
       this.#takeInbox(now);
       if (this.#parts.ending.isEnding) {
-        this.#parts.ending.handOver(this.#parts.participation.hasTime ? this.#role : null, now);
+        this.#parts.ending.handOver(this.#parts.participation.isTicking ? this.#role : null, now);
       }
       if (!this.#parts.roles.isRunning) {
         this.#step(now);
@@ -274,7 +274,7 @@ export class Replica implements Gateway {
   /** The data path: route operations, persist and send, apply, respond, ship. */
   #step(now: InstantMs): void {
     this.#parts.messages.takeHeld(now);
-    if (this.#parts.participation.hasTime) {
+    if (this.#parts.participation.isTicking) {
       this.#role.tick(now);
     }
     this.#takeSubmitted(now);
@@ -410,7 +410,7 @@ export class Replica implements Gateway {
       ageMs: freshnessAgeMs(this.#role, position.index, this.#parts.commitTimes, now),
       provenAgeMs: Number.isNaN(provenAsOfMs) ? null : now - provenAsOfMs,
       mayServe: this.#parts.epochs.mayServe(this.#role.isLeader, now),
-      canServe: this.#parts.alarm.divergence === null && this.#parts.visible.isPresentable,
+      canServe: this.#parts.alarm.divergence === null && this.#parts.visible.canServeReads,
       checkBookmark: (bookmark) => {
         const place = checkBookmark(this.#parts.membership.lineage, bookmark, this.#role.lastIndex);
         return place.kind === "lost" ? { ok: false, message: place.message } : { ok: true };
@@ -422,7 +422,7 @@ export class Replica implements Gateway {
     this.#parts.ending.endIfDrained();
     const needsPulse = this.#parts.controls.isBusy || this.#parts.roles.isChanging;
     const wakeAtMs = Math.min(
-      this.#parts.participation.hasTime ? this.#role.wakeAtMs : Number.POSITIVE_INFINITY,
+      this.#parts.participation.isTicking ? this.#role.wakeAtMs : Number.POSITIVE_INFINITY,
       // A role change that holds the state schedules an iteration when it ends; an earlier wake-up would busy-loop.
       this.#parts.router.wakeAtMs(!this.#parts.roles.isRunning) ?? Number.POSITIVE_INFINITY,
       this.#parts.epochs.wakeAtMs,
@@ -437,7 +437,7 @@ export class Replica implements Gateway {
       this.#parts.roles.isRunning ? Number.POSITIVE_INFINITY : this.#parts.shipping.wakeAtMs,
       needsPulse ? addMs(now, SHIP_HEARTBEAT_INTERVAL_MS) : Number.POSITIVE_INFINITY,
     );
-    this.#timer.ringBy(createInstantMs(Math.max(now, wakeAtMs)));
+    this.#timer.fireBy(createInstantMs(Math.max(now, wakeAtMs)));
   }
 
   #leaderView(now: InstantMs): LeaderView {

@@ -108,11 +108,11 @@ class Watch {
 
   /** Records a response, and returns whether anything changed. */
   #advance(answer: ReadOutcome): boolean {
-    const isNews = isWatchChange(answer, { seen: this.#seen });
+    const hasChanges = isWatchChange(answer, { seen: this.#seen });
     this.#seen = seenIn(answer);
     this.#bookmark = bookmarkOf(answer);
     this.#plan.session.bookmarks.saw(answer.provenance.versionstamp);
-    return isNews;
+    return hasChanges;
   }
 
   #entriesOf({ ranges, provenance }: ReadOutcome): Entries {

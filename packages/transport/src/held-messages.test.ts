@@ -23,8 +23,8 @@ function connect() {
   const held = new HeldMessages({
     clock,
     line: {
-      askProcess: (onAnswer) => void (link.computes || onAnswer()),
-      askMachine: (onAnswer) => void (link.isCut || onAnswer()),
+      pingProcess: (onAnswer) => void (link.computes || onAnswer()),
+      pingHost: (onAnswer) => void (link.isCut || onAnswer()),
     },
     gateway: {
       submit: (operation, context, onOutcome) => {

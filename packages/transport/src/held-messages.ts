@@ -17,14 +17,19 @@ import {
   QUEUE_LEASE_MS,
 } from "@kvorum/kv";
 import type { CancelTimer, Clock } from "@kvorum/replica";
-import { HELD_LOOK_INTERVAL_MS, HELD_WORD_TIMEOUT_MS, LISTENER_ANSWER_MS_MAX, LISTENER_LATE_MS } from "./limits.ts";
+import {
+  HELD_KEEP_ALIVE_TIMEOUT_MS,
+  HELD_POLL_INTERVAL_MS,
+  LISTENER_ANSWER_MS_MAX,
+  LISTENER_LATE_MS,
+} from "./limits.ts";
 
 /** The connection to a listener. */
 export interface ListenerLine {
   /** Calls back when the listener's process responds: promptly, unless its event loop is blocked. */
-  askProcess(onAnswer: () => void): void;
+  pingProcess(onAnswer: () => void): void;
   /** Calls back when the listener's host responds, whatever the process is doing; never while it is unreachable. */
-  askMachine(onAnswer: () => void): void;
+  pingHost(onAnswer: () => void): void;
 }
 
 export interface HeldMessagesOptions {
@@ -97,7 +102,7 @@ export class HeldMessages implements Gateway {
   #lookSoon(): void {
     if (this.#cancelLook === null && this.#held.size > 0) {
       const { clock } = this.#options;
-      this.#cancelLook = clock.callAt(addMs(clock.now(), HELD_LOOK_INTERVAL_MS), () => {
+      this.#cancelLook = clock.callAt(addMs(clock.now(), HELD_POLL_INTERVAL_MS), () => {
         this.#cancelLook = null;
         this.#look(clock.now());
         this.#lookSoon();
@@ -113,7 +118,7 @@ export class HeldMessages implements Gateway {
     if (this.#askedAtMs === null) {
       this.#askedAtMs = now;
       this.#resendAfterMs = QUEUE_LEASE_MS;
-      this.#options.line.askProcess(() => this.#answered());
+      this.#options.line.pingProcess(() => this.#answered());
     } else if (now - this.#askedAtMs >= LISTENER_ANSWER_MS_MAX) {
       this.#speakFor(late);
       this.#resendPingIfDue(now);
@@ -124,7 +129,7 @@ export class HeldMessages implements Gateway {
   #resendPingIfDue(now: InstantMs): void {
     if (this.#askedAtMs !== null && now - this.#askedAtMs >= this.#resendAfterMs) {
       this.#resendAfterMs *= 2;
-      this.#options.line.askProcess(() => this.#answered());
+      this.#options.line.pingProcess(() => this.#answered());
     }
   }
 
@@ -142,7 +147,7 @@ export class HeldMessages implements Gateway {
   /** If the keep-alive reaches no leader, the messages stay late and the next poll retries. */
   #speakFor(late: readonly Held[]): void {
     for (const [database, held] of Map.groupBy(late, (one) => one.database)) {
-      this.#options.line.askMachine(() => this.#keep(database, held.slice(0, QUEUE_DELIVERIES_MAX)));
+      this.#options.line.pingHost(() => this.#keep(database, held.slice(0, QUEUE_DELIVERIES_MAX)));
     }
   }
 
@@ -152,7 +157,7 @@ export class HeldMessages implements Gateway {
       return;
     }
     const step = { kind: "keep", deliveries: held.map(({ id }) => id) } as const;
-    const operation = { kind: "queue", step, timeoutMs: HELD_WORD_TIMEOUT_MS, database } as const;
+    const operation = { kind: "queue", step, timeoutMs: HELD_KEEP_ALIVE_TIMEOUT_MS, database } as const;
     this.submit(operation, first.context, () => undefined);
   }
 }

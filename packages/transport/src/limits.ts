@@ -40,7 +40,7 @@ export const SESSION_OPERATIONS_MAX = 8_192;
 export const SESSION_OUTGOING_BYTES_MAX = 8 * MEBIBYTE;
 
 /** Unread response bytes per client. Beyond this its pending reads are rejected. About the largest response. */
-export const UNTAKEN_BYTES_MAX = 64 * MEBIBYTE;
+export const UNREAD_BYTES_MAX = 64 * MEBIBYTE;
 
 /** Long-poll duration of a plain gRPC client's watch, in ms. Bounds how long a poll outlives its client. */
 export const WATCH_POLL_MS = 10_000;
@@ -80,16 +80,16 @@ export const TCP_KEEPALIVE_IDLE_MS = 5_000;
 export const RETRANSMISSIONS_MAX = 5;
 
 /** How often a node checks the messages that its listeners hold, in ms. */
-export const HELD_LOOK_INTERVAL_MS = 500;
+export const HELD_POLL_INTERVAL_MS = 500;
 /** Listeners send a keep-alive every 2 s. After this many ms without one, a listener is late and is pinged. */
 export const LISTENER_LATE_MS = 2_000;
 /** A listener that does not answer the ping within this many ms is blocked. Twice the longest round trip on earth. */
 export const LISTENER_ANSWER_MS_MAX = 1_000;
 /** Timeout of a keep-alive sent on a listener's behalf, in ms. */
-export const HELD_WORD_TIMEOUT_MS = 1_000;
+export const HELD_KEEP_ALIVE_TIMEOUT_MS = 1_000;
 
 assert(
-  LISTENER_LATE_MS + LISTENER_ANSWER_MS_MAX + 2 * HELD_LOOK_INTERVAL_MS < QUEUE_LEASE_MS,
+  LISTENER_LATE_MS + LISTENER_ANSWER_MS_MAX + 2 * HELD_POLL_INTERVAL_MS < QUEUE_LEASE_MS,
   "a node speaks for a listener before its lease is over",
 );
 assert(PEER_FRAME_BYTES <= LANE_QUEUE_BYTES_MAX, "a full frame may wait");
@@ -104,4 +104,4 @@ assert(REDIAL_MS_MIN <= REDIAL_MS_MAX, "the first pause is the shortest");
 /** Monotonic clocks whose origins are within this many ms count as one, since the wall clock has 1 ms resolution. */
 export const SAME_CLOCK_MS_MAX = 5;
 /** How often a node checks for a wall-clock step, in ms. Cross-host lag is off by the step until then. */
-export const CLOCK_LOOK_INTERVAL_MS = 10_000;
+export const CLOCK_POLL_INTERVAL_MS = 10_000;

@@ -12,10 +12,10 @@ const SHUTTING_DOWN: Outcome = {
 };
 
 /** Called for an operation that failed before reaching the gateway. */
-export type OnTurnedAway = (operation: Operation, outcome: Outcome) => void;
+export type OnRejected = (operation: Operation, outcome: Outcome) => void;
 
 export class OperationIntake {
-  readonly onTurnedAway: OnTurnedAway | undefined;
+  readonly onRejected: OnRejected | undefined;
   readonly #gateway: Gateway;
   /** One callback per pending watch or take, which fails it with SHUTTING_DOWN. */
   readonly #waiting = new Set<() => void>();
@@ -23,16 +23,16 @@ export class OperationIntake {
   #draining = false;
   #onIdle: (() => void) | null = null;
 
-  constructor(gateway: Gateway, onTurnedAway?: OnTurnedAway) {
+  constructor(gateway: Gateway, onRejected?: OnRejected) {
     this.#gateway = gateway;
-    this.onTurnedAway = onTurnedAway;
+    this.onRejected = onRejected;
   }
 
   /** Calls `onOutcome` exactly once. An operation rejected here fails synchronously and has no effect. */
   submit(operation: Operation, context: ClientContext, onOutcome: (outcome: Outcome) => void): void {
     const refusal = this.#refusalOf(operation);
     if (refusal !== null) {
-      this.onTurnedAway?.(operation, refusal);
+      this.onRejected?.(operation, refusal);
       onOutcome(refusal);
       return;
     }

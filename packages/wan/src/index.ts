@@ -17,7 +17,7 @@ export { PRESET_NAMES } from "./preset-files.ts";
 export { findPreset } from "./presets.ts";
 export { findRegionPlace, placeOf, type RegionPlace } from "./region-places.ts";
 export { schemaProblems } from "./schema-problems.ts";
-export { meantPlaceText } from "./suggest-place.ts";
+export { placeSuggestion } from "./suggest-place.ts";
 export {
   clientRegionsOf,
   datacentersOf,

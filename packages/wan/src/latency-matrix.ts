@@ -4,7 +4,7 @@
 // a datacenter and a region, then two regions, then the matrix.
 import { KvorumError } from "@kvorum/base";
 import { findMeasuredRttMs, pairKey } from "./region-rtt.ts";
-import { meantPlaceText } from "./suggest-place.ts";
+import { placeSuggestion } from "./suggest-place.ts";
 import { clientRegionsOf, type Topology } from "./topology.ts";
 
 export interface LinkSettings {
@@ -89,7 +89,7 @@ function regionOfPlace(topology: Topology, regions: ReadonlyMap<string, string>,
   if (region === undefined) {
     throw new KvorumError(
       "invalid_argument",
-      `topology ${topology.name} has no region or datacenter ${JSON.stringify(place)}; ${meantPlaceText(place, [...regions.keys()])}`,
+      `topology ${topology.name} has no region or datacenter ${JSON.stringify(place)}; ${placeSuggestion(place, [...regions.keys()])}`,
     );
   }
   return region;

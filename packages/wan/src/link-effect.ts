@@ -2,7 +2,7 @@
 import { KvorumError } from "@kvorum/base";
 import { type LinkChange, validateLinkChange } from "./link-change.ts";
 import type { LinkConditions } from "./link-model.ts";
-import { meantPlaceText } from "./suggest-place.ts";
+import { placeSuggestion } from "./suggest-place.ts";
 import { clientRegionsOf, datacentersOf, type Topology } from "./topology.ts";
 
 /** A directed link between two places: datacenters, or regions representing their clients. */
@@ -73,7 +73,7 @@ function placesNamed(topology: Topology, name: string): ReadonlySet<string> {
   if (!everyone.has(name)) {
     throw new KvorumError(
       "invalid_argument",
-      `topology ${topology.name} has no region or datacenter ${JSON.stringify(name)}; ${meantPlaceText(name, [...everyone])}`,
+      `topology ${topology.name} has no region or datacenter ${JSON.stringify(name)}; ${placeSuggestion(name, [...everyone])}`,
     );
   }
   return new Set([name]);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { meantPlaceText } from "./suggest-place.ts";
+import { placeSuggestion } from "./suggest-place.ts";
 
 const KNOWN = ["us-east4", "europe-west3", "asia-southeast1", "southamerica-east1", "asia-southeast1-a"];
 
@@ -11,6 +11,6 @@ test.each([
   ["us-east", "did you mean us-east4 (Virginia)?"],
   ["asia-southeast1-b", "did you mean asia-southeast1-a?"],
   ["moon", `there are ${KNOWN.join(", ")}`],
-])("meantPlaceText: %s", (written, text) => {
-  expect(meantPlaceText(written, KNOWN)).toBe(text);
+])("placeSuggestion: %s", (written, text) => {
+  expect(placeSuggestion(written, KNOWN)).toBe(text);
 });

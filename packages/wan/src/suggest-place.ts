@@ -3,7 +3,7 @@ import { nearestName } from "./nearest-name.ts";
 import { placeOf } from "./region-places.ts";
 
 /** The suffix of an error message: "did you mean asia-southeast1 (Singapore)?", or all names if none is close. */
-export function meantPlaceText(written: string, known: readonly string[]): string {
+export function placeSuggestion(written: string, known: readonly string[]): string {
   const meant = nearestName(written, known) ?? regionCalled(written, known);
   return meant === undefined ? `there are ${known.join(", ")}` : `did you mean ${withPlace(meant)}?`;
 }

@@ -6,7 +6,7 @@ import { createLatencyMatrix, type LinkSettings } from "./latency-matrix.ts";
 import type { LinkChange, WanChange } from "./link-change.ts";
 import { type LinkEnds, linksOf } from "./link-effect.ts";
 import { type LinkConditions, LinkModel } from "./link-model.ts";
-import { meantPlaceText } from "./suggest-place.ts";
+import { placeSuggestion } from "./suggest-place.ts";
 import { clientRegionsOf, datacentersOf, type Topology } from "./topology.ts";
 
 /** A link without delay, used while a cluster bootstraps. */
@@ -177,5 +177,5 @@ function noLinkText({ from, to }: LinkEnds, topology: Topology): string {
   const unknown = [from, to].find((place) => !places.includes(place));
   return unknown === undefined
     ? `topology ${topology.name} has no link from ${from} to ${to}: its datacenters are ${datacentersOf(topology).join(", ")}`
-    : `topology ${topology.name} has no region or datacenter ${JSON.stringify(unknown)}; ${meantPlaceText(unknown, places)}`;
+    : `topology ${topology.name} has no region or datacenter ${JSON.stringify(unknown)}; ${placeSuggestion(unknown, places)}`;
 }

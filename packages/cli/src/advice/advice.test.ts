@@ -6,7 +6,7 @@ import { findPreset, type LinkChange, votersOf } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { type Caller, clusterAdvice, obstacleError } from "./advice.ts";
 import { obstacleTo } from "./obstacle.ts";
-import { clusterWordsOf, type Situation } from "./situation.ts";
+import { clusterFlagOf, type Situation } from "./situation.ts";
 
 const TOPOLOGY = mustExist(findPreset("deploy"), "the preset");
 const [VIRGINIA, SINGAPORE] = [parseRegion("us-east4"), parseRegion("asia-southeast1")];
@@ -43,9 +43,9 @@ function situationOf({
     topology: TOPOLOGY,
     status: statusOf(datacenters, voters),
     changes: cut,
-    needsWordOfLoss: false,
+    needsPrimaryDown: false,
     startCommand,
-    clusterWords: clusterWordsOf(cluster),
+    clusterFlag: clusterFlagOf(cluster),
   };
 }
 

@@ -23,7 +23,7 @@ export function obstacleError(obstacle: Obstacle, asker: Caller, situation: Situ
 
 /** Cluster-wide problems and their fixes, one per line; empty if there are none. */
 export function clusterAdvice(situation: Situation): readonly string[] {
-  const { status, clusterWords } = situation;
+  const { status, clusterFlag } = situation;
   const refusals = status.datacenters.flatMap(({ datacenter, refusal }) =>
     refusal === undefined ? [] : [`${datacenter} is reachable but rejects the connection: ${refusal}`],
   );
@@ -36,13 +36,13 @@ export function clusterAdvice(situation: Situation): readonly string[] {
     return [describeObstacle(obstacle, region, situation), ...wayOut(obstacle, situation)];
   }
   const cutOff = regionsCutOff(situation).map((name) => `${name} is cut off (${commandFor(situation, "fault heal")})`);
-  return [...cutOff, ...downAdvice(status.datacenters, clusterWords)];
+  return [...cutOff, ...downAdvice(status.datacenters, clusterFlag)];
 }
 
 /** Advice for datacenters that healing the links does not bring back. */
 export function downAdvice(
   datacenters: readonly Pick<DatacenterStatus, "datacenter" | "process">[],
-  clusterWords: string,
+  clusterFlag: string,
 ): readonly string[] {
   const line = (process: DatacenterStatus["process"], word: string, fault: string): readonly string[] => {
     const names = datacenters.filter((candidate) => candidate.process === process).map(({ datacenter }) => datacenter);
@@ -50,7 +50,7 @@ export function downAdvice(
     const which = names.length === 1 ? first : "NAME";
     return first === undefined
       ? []
-      : [`still ${word}: ${names.join(", ")} (kvorum fault ${fault} ${which}${clusterWords})`];
+      : [`still ${word}: ${names.join(", ")} (kvorum fault ${fault} ${which}${clusterFlag})`];
   };
   return [...line("gone", "down", "restart"), ...line("paused", "paused", "resume")];
 }
@@ -104,7 +104,7 @@ function wayOut(obstacle: Obstacle, situation: Situation): readonly string[] {
     case "leader_alone":
       return [
         ...(situation.changes.length > 0 ? [heal, ...failoverAdvice(situation)] : []),
-        ...downAdvice(situation.status.datacenters, situation.clusterWords),
+        ...downAdvice(situation.status.datacenters, situation.clusterFlag),
       ];
   }
 }
@@ -120,7 +120,7 @@ function failoverAdvice(
   if (target === undefined || datacenters.every(({ region }) => region === primaryRegion)) {
     return [];
   }
-  const word = situation.needsWordOfLoss && isCertainlyDown ? " --primary-down" : "";
+  const word = situation.needsPrimaryDown && isCertainlyDown ? " --primary-down" : "";
   const when = situation.isOnHosts ? ", if it is down and not just unreachable from here" : "";
   return [`to write again${when}: ${commandFor(situation, `failover --to ${target} --force${word}`)}`];
 }
@@ -138,8 +138,8 @@ function restartAdvice(
   return `to write again: ${commandFor(situation, `fault ${fault} ${place}`)}`;
 }
 
-function commandFor({ clusterWords }: Situation, words: string): string {
-  return `kvorum ${words}${clusterWords}`;
+function commandFor({ clusterFlag }: Situation, words: string): string {
+  return `kvorum ${words}${clusterFlag}`;
 }
 
 function codeOf({ kind }: Obstacle): ErrorCode {

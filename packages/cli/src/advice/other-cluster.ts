@@ -2,7 +2,7 @@
 import { relative } from "node:path";
 import type { ClusterRecord } from "@kvorum/cluster";
 import { counted } from "../output/counted.ts";
-import { clusterWordsOf } from "./situation.ts";
+import { clusterFlagOf } from "./situation.ts";
 
 /** What `up` prints before it starts another cluster; ends with a newline. */
 export function otherClusterText(
@@ -10,7 +10,7 @@ export function otherClusterText(
   { startFolder, nowMs }: { readonly startFolder: string; readonly nowMs: number },
 ): string {
   const inside = relative(startFolder, folder);
-  const words = clusterWordsOf(inside.startsWith("..") ? folder : inside);
+  const words = clusterFlagOf(inside.startsWith("..") ? folder : inside);
   return (
     `a cluster is already running here: ${id}, started ${formatAgo(nowMs - startedAtMs)}; starting another, which commands will use by default\n` +
     `  the previous one: kvorum status${words}, kvorum down${words}\n`

@@ -14,13 +14,13 @@ export interface Situation {
   /** Active link faults. */
   readonly changes: readonly LinkChange[];
   /** Without three regions and region leases, the operator must assert that the primary region is down. */
-  readonly needsWordOfLoss: boolean;
+  readonly needsPrimaryDown: boolean;
   /** The command that starts the whole cluster; null if there is no single one. */
   readonly startCommand: string | null;
   /** The nodes are managed externally, so an unresponsive one may be running. */
   readonly isOnHosts?: boolean;
   /** Suffix that points a command at this cluster: "" or ` --cluster DIR`. */
-  readonly clusterWords: string;
+  readonly clusterFlag: string;
 }
 
 export const REGIONS_FOR_PROMISES = 3;
@@ -38,14 +38,14 @@ export async function readSituation(known: ClusterRecord, named: string | undefi
     status,
     isOnHosts,
     changes: (isOnHosts ? linksFromStatus(status) : readWanSettings(record)).active,
-    needsWordOfLoss: topology.regions.length < REGIONS_FOR_PROMISES || isLeaseOff,
+    needsPrimaryDown: topology.regions.length < REGIONS_FOR_PROMISES || isLeaseOff,
     startCommand: record.site.kind === "containers" ? "docker compose up -d --wait" : null,
-    clusterWords: clusterWordsOf(named),
+    clusterFlag: clusterFlagOf(named),
   };
 }
 
 /** The suffix that points a command at the same cluster. */
-export function clusterWordsOf(named: string | undefined): string {
+export function clusterFlagOf(named: string | undefined): string {
   if (named === undefined) {
     return "";
   }

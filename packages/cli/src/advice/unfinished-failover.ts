@@ -28,13 +28,13 @@ export function describeUnfinishedFailover({ epoch, frozen }: UnfinishedFailover
   return `a forced failover is unfinished: ${frozen.join(", ")} promised epoch ${epoch}, which has not begun, and left the current one`;
 }
 
-/** @param needsWordOfLoss there is no region lease, so the operator must make sure that the old primary region is down */
+/** @param needsPrimaryDown there is no region lease, so the operator must make sure that the old primary region is down */
 export function finishFailoverAdvice(
   { toRegion }: UnfinishedFailover,
-  { needsWordOfLoss, clusterWords }: { readonly needsWordOfLoss: boolean; readonly clusterWords: string },
+  { needsPrimaryDown, clusterFlag }: { readonly needsPrimaryDown: boolean; readonly clusterFlag: string },
 ): string {
   const command = `kvorum failover --to ${toRegion} --force`;
-  return needsWordOfLoss
-    ? `unless it is still running, stop the old primary region and finish it: ${command} --primary-down${clusterWords}`
-    : `unless it is still running, finish it: ${command}${clusterWords}`;
+  return needsPrimaryDown
+    ? `unless it is still running, stop the old primary region and finish it: ${command} --primary-down${clusterFlag}`
+    : `unless it is still running, finish it: ${command}${clusterFlag}`;
 }

@@ -9,14 +9,14 @@ import { keyDocument } from "./command-document.ts";
 type Lost = NonNullable<Failover["lost"]>;
 
 /** Ends with a newline. */
-export function formatFailover(failed: Failover, paint: Paint, clusterWords = ""): string {
+export function formatFailover(failed: Failover, paint: Paint, clusterFlag = ""): string {
   const { fromRegion, toRegion, forced, epoch, lost } = failed;
   const how = forced ? "by force" : "as planned";
   const lines = [
     `${paint.good(toRegion)} is now the primary region (was ${fromRegion}); moved ${how}, epoch ${epoch}`,
     formatPause(failed),
     ...(lost === null ? [paint.good("nothing was lost")] : formatLost(lost)),
-    ...formatNext(failed, clusterWords),
+    ...formatNext(failed, clusterFlag),
   ];
   return `${lines.join("\n")}\n`;
 }
@@ -38,14 +38,14 @@ function formatSeconds(durationMs: number): string {
 }
 
 /** Next steps for when the old region is back. */
-function formatNext({ lost, ended, fromRegion }: Failover, clusterWords: string): readonly string[] {
+function formatNext({ lost, ended, fromRegion }: Failover, clusterFlag: string): readonly string[] {
   const lines: string[] = [];
   if (lost !== null && lost.keys.length > 0) {
-    lines.push(`when ${fromRegion} is back, kvorum branch list${clusterWords} shows the lost writes that it retained`);
+    lines.push(`when ${fromRegion} is back, kvorum branch list${clusterFlag} shows the lost writes that it retained`);
   }
   if (lost?.exact === false && ended !== undefined) {
     lines.push(
-      `for the certificate once all old voters answer: kvorum branch certificate ${ended.voters.join(" ")} --epoch ${ended.epoch}${clusterWords}`,
+      `for the certificate once all old voters answer: kvorum branch certificate ${ended.voters.join(" ")} --epoch ${ended.epoch}${clusterFlag}`,
     );
   }
   return lines;

@@ -1,7 +1,7 @@
 // kvorum doctor: checks this machine and leftovers of earlier clusters, or diagnoses a running cluster.
 import { mustFindCluster } from "@kvorum/cluster";
 import { Command } from "commander";
-import { clusterWordsOf } from "../advice/situation.ts";
+import { clusterFlagOf } from "../advice/situation.ts";
 import { DOCTOR_CHECKS, type Finding } from "../doctor/checks.ts";
 import { clusterFindings } from "../doctor/cluster-findings.ts";
 import { examineCluster } from "../doctor/examine-cluster.ts";
@@ -43,7 +43,7 @@ async function checkMachine(context: CliContext): Promise<readonly Finding[]> {
 }
 
 async function checkCluster({ folder }: CliContext, named: string): Promise<readonly Finding[]> {
-  return clusterFindings(await examineCluster(mustFindCluster(folder, named)), clusterWordsOf(named));
+  return clusterFindings(await examineCluster(mustFindCluster(folder, named)), clusterFlagOf(named));
 }
 
 function formatFinding({ name, verdict, detail, remedy }: Finding, paint: Paint): string {

@@ -3,7 +3,7 @@
 import { KvorumError } from "@kvorum/base";
 import { type Failover, LiveCluster, mustFindCluster } from "@kvorum/cluster";
 import { Command } from "commander";
-import { clusterWordsOf } from "../advice/situation.ts";
+import { clusterFlagOf } from "../advice/situation.ts";
 import { certificateDocument } from "../branch/certificate-document.ts";
 import { formatFailover } from "../branch/failover-text.ts";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -68,6 +68,6 @@ async function failover(context: CliContext, options: FailoverOptions, signal: A
 function report({ paint }: CliContext, { lost, ...failed }: Failover, { cluster }: FailoverOptions): CommandReport {
   return {
     document: { ...failed, certificate: lost === null ? null : certificateDocument(lost) },
-    text: formatFailover({ lost, ...failed }, paint, clusterWordsOf(cluster)),
+    text: formatFailover({ lost, ...failed }, paint, clusterFlagOf(cluster)),
   };
 }

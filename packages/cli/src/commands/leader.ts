@@ -1,6 +1,12 @@
 // kvorum leader: shows the leader, or transfers leadership to another voter.
 import { KvorumError, parseDatacenterId } from "@kvorum/base";
-import { ClusterConnections, findLeader, handOverLead, mustFindCluster, mustFindDatacenter } from "@kvorum/cluster";
+import {
+  ClusterConnections,
+  findLeader,
+  mustFindCluster,
+  mustFindDatacenter,
+  transferLeadershipTo,
+} from "@kvorum/cluster";
 import { Command } from "commander";
 import { requireLeader } from "../advice/advise.ts";
 import type { CliContext } from "../frame/cli-context.ts";
@@ -35,7 +41,7 @@ async function leader(context: CliContext, options: LeaderOptions, signal: Abort
     const to = mustFindDatacenter(record, parseDatacenterId(options.to)).datacenter;
     await requireLeader(record, options.cluster);
     const progress = createProgressLine(context.stderr, context.errorPaint);
-    await handOverLead(connections, to, { signal, onProgress: (message) => progress.show(message, null) });
+    await transferLeadershipTo(connections, to, { signal, onProgress: (message) => progress.show(message, null) });
     progress.clear();
   }
   const now = findLeader(await connections.mustGetStatuses());

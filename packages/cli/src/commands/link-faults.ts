@@ -14,13 +14,13 @@ import {
   BANDWIDTH_BYTES_PER_SECOND_MIN,
   clientRegionsOf,
   datacentersOf,
-  meantPlaceText,
+  placeSuggestion,
   RTT_MS_MAX,
   type Topology,
 } from "@kvorum/wan";
 import { Command, Option } from "commander";
 import { downAdvice } from "../advice/advice.ts";
-import { clusterWordsOf } from "../advice/situation.ts";
+import { clusterFlagOf } from "../advice/situation.ts";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { durationMsBetween } from "../input/duration-argument.ts";
@@ -118,7 +118,7 @@ function betweenTwo(name: string, description: string): Command {
 async function stillAway(record: ClusterRecord, named: string | undefined): Promise<readonly string[]> {
   const located = await locateNodes(record);
   const processes = located.map(({ node: { datacenter }, state }) => ({ datacenter, process: state }));
-  return downAdvice(processes, clusterWordsOf(named));
+  return downAdvice(processes, clusterFlagOf(named));
 }
 
 /** Checked here so that a typing mistake is a usage error with the names to choose from. */
@@ -128,7 +128,7 @@ function requirePlaces(topology: Topology, { a, b }: LinkAction): void {
   if (unknown !== undefined) {
     throw new KvorumError(
       "invalid_argument",
-      `no region or datacenter ${JSON.stringify(unknown)}; ${meantPlaceText(unknown, places)}`,
+      `no region or datacenter ${JSON.stringify(unknown)}; ${placeSuggestion(unknown, places)}`,
     );
   }
 }

@@ -20,22 +20,22 @@ interface Answers extends Examination {
   /** At least one. */
   readonly statuses: readonly NodeStatus[];
   /** Suffix that points a command at this cluster. */
-  readonly clusterWords: string;
+  readonly clusterFlag: string;
 }
 
 const QUESTIONS = [members, versions, history, failover, leader, lag, peerLinks, clocks, leaderTime, disks, faults];
 
 /** In display order. If the cluster is inaccessible, only the reason. */
-export function clusterFindings(examination: Examination, clusterWords: string): readonly Finding[] {
+export function clusterFindings(examination: Examination, clusterFlag: string): readonly Finding[] {
   const statuses = examination.datacenters.flatMap(({ status }) => status ?? []);
   const questions = statuses.length === 0 ? [] : QUESTIONS;
   return [
     ...accessFindings(examination),
-    ...questions.flatMap((question) => question({ ...examination, statuses, clusterWords })),
+    ...questions.flatMap((question) => question({ ...examination, statuses, clusterFlag })),
   ];
 }
 
-function members({ id, datacenters, statuses, clusterWords }: Answers): readonly Finding[] {
+function members({ id, datacenters, statuses, clusterFlag }: Answers): readonly Finding[] {
   const problems: Problem[] = [];
   const configuration = findLeader(statuses)?.configuration;
   const taking = configuration && [...configuration.voters, ...configuration.outgoing, ...configuration.learners];
@@ -56,7 +56,7 @@ function members({ id, datacenters, statuses, clusterWords }: Answers): readonly
         remedy: 'make "id" and KVORUM_CLUSTER the same',
       });
     } else if (taking?.includes(where) === false) {
-      const remedy = `remove it from the cluster file, or: kvorum datacenter add NAME${clusterWords}`;
+      const remedy = `remove it from the cluster file, or: kvorum datacenter add NAME${clusterFlag}`;
       problems.push({ verdict: "warning", where, what: "neither votes nor learns", remedy });
     }
   }
@@ -106,22 +106,22 @@ function history({ statuses }: Answers): readonly Finding[] {
   return [{ name: "history", verdict: "bad", detail, remedy }];
 }
 
-function failover({ statuses, regions, clusterWords }: Answers): readonly Finding[] {
+function failover({ statuses, regions, clusterFlag }: Answers): readonly Finding[] {
   const unfinished = findUnfinishedFailover(statuses);
   if (unfinished === null) {
     return [];
   }
-  const needsWordOfLoss =
+  const needsPrimaryDown =
     regions < REGIONS_FOR_PROMISES || statuses.some(({ runtime }) => runtime?.regionLeaseMs === 0);
-  const remedy = finishFailoverAdvice(unfinished, { needsWordOfLoss, clusterWords });
+  const remedy = finishFailoverAdvice(unfinished, { needsPrimaryDown, clusterFlag });
   return [{ name: "failover", verdict: "bad", detail: describeUnfinishedFailover(unfinished), remedy }];
 }
 
-function leader({ statuses, clusterWords }: Answers): readonly Finding[] {
+function leader({ statuses, clusterFlag }: Answers): readonly Finding[] {
   const name = "leader";
   const leading = findLeader(statuses);
   if (leading === undefined) {
-    const remedy = `bring back a majority of the voters; if their region is lost: kvorum failover --to REGION --force${clusterWords}`;
+    const remedy = `bring back a majority of the voters; if their region is lost: kvorum failover --to REGION --force${clusterFlag}`;
     return [{ name, verdict: "bad", detail: "none of those that answer leads", remedy }];
   }
   const { datacenter, lease, term, epoch } = leading;
@@ -259,7 +259,7 @@ function disks({ statuses }: Answers): readonly Finding[] {
   return findingsOf("disks", problems, "none is full");
 }
 
-function faults({ statuses, clusterWords }: Answers): readonly Finding[] {
+function faults({ statuses, clusterFlag }: Answers): readonly Finding[] {
   const problems: Problem[] = [];
   for (const { datacenter: where, runtime, adversaryBoundMs } of statuses) {
     if (runtime !== undefined && (runtime.links.active.length > 0 || runtime.flushDelayMs > 0)) {
@@ -267,7 +267,7 @@ function faults({ statuses, clusterWords }: Answers): readonly Finding[] {
         verdict: "warning",
         where,
         what: "links or disk have injected faults",
-        remedy: `kvorum fault heal${clusterWords}`,
+        remedy: `kvorum fault heal${clusterFlag}`,
       });
     }
     if (adversaryBoundMs !== null) {
@@ -275,7 +275,7 @@ function faults({ statuses, clusterWords }: Answers): readonly Finding[] {
         verdict: "warning",
         where,
         what: "eventual reads are held back on purpose",
-        remedy: `kvorum adversary off${clusterWords}`,
+        remedy: `kvorum adversary off${clusterFlag}`,
       });
     }
   }

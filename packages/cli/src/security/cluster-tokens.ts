@@ -1,6 +1,6 @@
 // Changes a cluster's tokens at one datacenter, then waits for the change to reach all of them.
 import { setTimeout as delay } from "node:timers/promises";
-import { type Grant, type KeptToken, TOKEN_BELIEVED_MS } from "@kvorum/access";
+import { type Grant, type KeptToken, TOKEN_CACHE_MS } from "@kvorum/access";
 import { type DatacenterId, isTransient, KvorumError, mustExist } from "@kvorum/base";
 import { type ClusterRecord, grpcAddressOf } from "@kvorum/cluster";
 import { connectTokens, type TokenConnection } from "@kvorum/protocol";
@@ -41,7 +41,7 @@ export class ClusterTokens implements Disposable {
     }
     await connection.revoke(name);
     const behind = await this.#untilEverywhere(name, { isThere: false });
-    await delay(TOKEN_BELIEVED_MS);
+    await delay(TOKEN_CACHE_MS);
     return behind;
   }
 
@@ -69,7 +69,7 @@ export class ClusterTokens implements Disposable {
         if (performance.now() >= giveUpAtMs) {
           return false;
         }
-        await delay(TOKEN_BELIEVED_MS);
+        await delay(TOKEN_CACHE_MS);
       }
       return true;
     };

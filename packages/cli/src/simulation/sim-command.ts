@@ -140,7 +140,7 @@ async function shrinkInTime(context: CliContext, failed: RunResult): Promise<Shr
   const progress = createProgressLine(context.stderr, context.errorPaint);
   const startAtMs = performance.now();
   const shrunk = await shrinkRun(failed, {
-    mayGoOn: async ({ plan, runs }) => {
+    shouldContinue: async ({ plan, runs }) => {
       const timeShare = (performance.now() - startAtMs) / SHRINK_MS_MAX;
       const left = `${plan.faults.length} faults, ${plan.workloads.length} workloads left`;
       progress.show(context.stderr.isTty ? `${runs} runs: ${left}` : left, Math.min(timeShare, 1));

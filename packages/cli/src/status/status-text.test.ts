@@ -15,7 +15,7 @@ function datacenter(region: string, given: Partial<DatacenterStatus> = {}): Data
 
 function situationWith(given: Partial<ClusterStatus>, changes: readonly LinkChange[] = []): Situation {
   const topology = mustExist(findPreset("deploy"), "the preset");
-  return { topology, status: statusWith(given), changes, needsWordOfLoss: false, startCommand: null, clusterWords: "" };
+  return { topology, status: statusWith(given), changes, needsPrimaryDown: false, startCommand: null, clusterFlag: "" };
 }
 
 function statusWith(given: Partial<ClusterStatus>): ClusterStatus {

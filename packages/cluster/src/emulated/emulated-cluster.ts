@@ -4,9 +4,9 @@ import type { LostWrites } from "@kvorum/replica";
 import { Kv, type KvAudit, type KvConsistencyLevel } from "@kvorum/sdk";
 import { TIMEOUT_MS_DEFAULT } from "@kvorum/sdk/remote";
 import { type LinkChange, regionOf, type Topology, type WanChange } from "@kvorum/wan";
-import { handOverLead } from "../steps/hand-over-lead.ts";
+import { findLeader } from "../steps/find-leader.ts";
 import { DEFAULT_RUN } from "../steps/operator.ts";
-import { findLeader } from "../steps/who-leads.ts";
+import { transferLeadershipTo } from "../steps/transfer-leadership.ts";
 import { type DatacenterStatus, statusesOf } from "./datacenter-status.ts";
 import { type EmulatedDatacenter, slowDisksOf } from "./emulated-datacenter.ts";
 import type { SimCluster } from "./sim-cluster.ts";
@@ -264,7 +264,7 @@ export class EmulatedCluster {
    * @throws KvorumError no_leader — there is no leader; deadline_exceeded, unreachable — the transfer did not complete
    */
   async transferLeadership(to?: string): Promise<void> {
-    await handOverLead(this.#cluster.operator, to === undefined ? null : parseDatacenterId(to), DEFAULT_RUN);
+    await transferLeadershipTo(this.#cluster.operator, to === undefined ? null : parseDatacenterId(to), DEFAULT_RUN);
   }
 
   /**

@@ -38,7 +38,7 @@ export const TIMER_MS_MIN = 1;
 /** How far virtual time advances for a watch or a queue alone, in ms: longer than any link delay or shipping retry. */
 export const BACKGROUND_MS_MAX = 5_000;
 /** Virtual-time events to run before yielding to the event loop. */
-export const EVENTS_PER_TURN_MAX = 2_000;
+export const EVENTS_PER_YIELD_MAX = 2_000;
 /** Maximum virtual time between checks of an awaited condition, in ms. */
 export const STRETCH_MS_MAX = 60_000;
 /** Poll interval for an awaited condition, in ms. */

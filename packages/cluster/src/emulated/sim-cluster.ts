@@ -30,9 +30,9 @@ import {
 import type { FaultControls, FaultEffect } from "../faults/fault-controls.ts";
 import { type FaultAction, injectFault } from "../faults/faults.ts";
 import { describeCluster } from "../steps/describe-cluster.ts";
+import { findLeader, findNewest } from "../steps/find-leader.ts";
 import { moveRegion } from "../steps/move-region.ts";
 import { DEFAULT_RUN, type Operator } from "../steps/operator.ts";
-import { findLeader, findNewest } from "../steps/who-leads.ts";
 import type { ClusterListener } from "./cluster-listener.ts";
 import type { ClusterTime } from "./cluster-time.ts";
 import { type ClockSettings, DatacenterClock } from "./datacenter-clock.ts";

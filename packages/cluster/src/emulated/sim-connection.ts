@@ -173,8 +173,8 @@ export class SimConnection implements KvConnection {
       gateway: process.intake,
       clock: clockBehind(process.gate, this.#datacenter.clock),
       line: {
-        askProcess: (onAnswer) => this.#toStream(stream, {}, () => reply(onAnswer)),
-        askMachine: (onAnswer) =>
+        pingProcess: (onAnswer) => this.#toStream(stream, {}, () => reply(onAnswer)),
+        pingHost: (onAnswer) =>
           this.#context.network.sendClient(this.#inbound, {}, () => this.#ifOpen(stream, () => reply(onAnswer))),
       },
     });

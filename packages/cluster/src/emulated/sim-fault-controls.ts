@@ -2,9 +2,9 @@
 
 import type { Cluster } from "../cluster.ts";
 import type { FaultControls, VirtualControls } from "../faults/fault-controls.ts";
-import { handOverLead } from "../steps/hand-over-lead.ts";
 import { failedOver } from "../steps/lost-writes-summary.ts";
 import { DEFAULT_RUN, type Operator } from "../steps/operator.ts";
+import { transferLeadershipTo } from "../steps/transfer-leadership.ts";
 import type { EmulatedDatacenter } from "./emulated-datacenter.ts";
 import type { EmulatedNetwork } from "./emulated-network.ts";
 
@@ -38,7 +38,7 @@ export function faultControlsOf(cluster: SimParts): FaultControls {
     setWallOffset: (ids, offsetMs) => each(ids, (datacenter) => datacenter.clock.setWall(offsetMs)),
     fillDisks: (ids, freeBytes) => each(ids, (datacenter) => datacenter.setFreeBytes(freeBytes)),
     virtual: cluster,
-    transferLeadership: async (to) => void (await handOverLead(cluster.operator, to, DEFAULT_RUN)),
+    transferLeadership: async (to) => void (await transferLeadershipTo(cluster.operator, to, DEFAULT_RUN)),
     failOver: async (to, force) => failedOver(await cluster.failOver({ to, force })),
   };
 }

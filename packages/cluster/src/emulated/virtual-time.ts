@@ -11,12 +11,12 @@
 // A driver may also control time (`conduct`): it then advances exactly as far as requested, whatever is awaited. The
 // result is the same whether it advances in one step or in many.
 
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { setImmediate as nextIteration } from "node:timers/promises";
 import { addMs, assert, createWallMs } from "@kvorum/base";
 import { realTime } from "@kvorum/runtime";
 import { VirtualClock } from "@kvorum/transport";
 import type { ClusterTime, Demand } from "./cluster-time.ts";
-import { BACKGROUND_MS_MAX, EVENTS_PER_TURN_MAX, LOOK_INTERVAL_MS, STRETCH_MS_MAX } from "./limits.ts";
+import { BACKGROUND_MS_MAX, EVENTS_PER_YIELD_MAX, LOOK_INTERVAL_MS, STRETCH_MS_MAX } from "./limits.ts";
 import { Sleepers } from "./sleepers.ts";
 
 export class VirtualTime implements ClusterTime {
@@ -152,7 +152,7 @@ export class VirtualTime implements ClusterTime {
 
   async #driveOnce(): Promise<void> {
     // Yield to the event loop, so that the caller's code runs as far as it can.
-    await nextTurn();
+    await nextIteration();
     while (!this.#isStopped) {
       const untilMs = this.#mayRunUntilMs();
       if (untilMs <= this.clock.now()) {
@@ -189,11 +189,11 @@ export class VirtualTime implements ClusterTime {
       const works = this.#works;
       this.#works = [];
       await Promise.allSettled(works); // their callers get their errors
-      await nextTurn();
+      await nextIteration();
     }
-    if (this.#eventsInTurn > EVENTS_PER_TURN_MAX) {
+    if (this.#eventsInTurn > EVENTS_PER_YIELD_MAX) {
       this.#eventsInTurn = 0;
-      await nextTurn();
+      await nextIteration();
     } else {
       await reactions();
     }
@@ -205,7 +205,9 @@ export class VirtualTime implements ClusterTime {
     if (this.#worksWatched > 0) {
       this.promiseSettled();
     }
-    return this.#isCallersTurn || this.#isStopped || this.#works.length > 0 || this.#eventsInTurn > EVENTS_PER_TURN_MAX;
+    return (
+      this.#isCallersTurn || this.#isStopped || this.#works.length > 0 || this.#eventsInTurn > EVENTS_PER_YIELD_MAX
+    );
   }
 
   /**
@@ -225,5 +227,5 @@ export class VirtualTime implements ClusterTime {
 /** Resolves when no promise reactions remain, including those started by process ticks. */
 function reactions(): Promise<void> {
   const { nextTick } = realTime;
-  return nextTick === undefined ? nextTurn() : new Promise((resolve) => nextTick(resolve));
+  return nextTick === undefined ? nextIteration() : new Promise((resolve) => nextTick(resolve));
 }

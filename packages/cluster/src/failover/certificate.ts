@@ -7,7 +7,7 @@ import { estimateLostWrites, type LostWrites, lostWrites } from "@kvorum/replica
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { ClusterConnections } from "../live/cluster-connections.ts";
 import { type ClusterRecord, type DatacenterRecord, mustFindDatacenter } from "../live/cluster-record.ts";
-import { findLeader } from "../steps/who-leads.ts";
+import { findLeader } from "../steps/find-leader.ts";
 import { readKeysAtFork } from "./keys-at-fork.ts";
 import { submitAt } from "./submit-at.ts";
 import { openVoterLogs } from "./voter-logs.ts";

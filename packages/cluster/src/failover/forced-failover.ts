@@ -14,7 +14,7 @@ import {
 import { ClusterConnections } from "../live/cluster-connections.ts";
 import { type DatacenterRecord, mustFindDatacenter } from "../live/cluster-record.ts";
 import { claimCandidates } from "../steps/claim-candidates.ts";
-import { findNewest } from "../steps/who-leads.ts";
+import { findNewest } from "../steps/find-leader.ts";
 import { certify } from "./certificate.ts";
 import type { FailoverRun } from "./failover-run.ts";
 import { recordPrimaryRegion } from "./record-primary-region.ts";

@@ -2,8 +2,8 @@
 import { KvorumError } from "@kvorum/base";
 import type { Failover } from "../cluster.ts";
 import { ClusterConnections } from "../live/cluster-connections.ts";
+import { findLeader, findNewest } from "../steps/find-leader.ts";
 import { moveRegion } from "../steps/move-region.ts";
-import { findLeader, findNewest } from "../steps/who-leads.ts";
 import type { FailoverRun } from "./failover-run.ts";
 import { PauseProbe } from "./pause-probe.ts";
 import { recordPrimaryRegion } from "./record-primary-region.ts";

@@ -1,7 +1,7 @@
 // The record of a cluster of real datacenters: its members, their addresses, and where they run.
 import { type DatacenterId, KvorumError, type Region } from "@kvorum/base";
 import type { ClientAccess } from "@kvorum/protocol";
-import { meantPlaceText, type Topology } from "@kvorum/wan";
+import { placeSuggestion, type Topology } from "@kvorum/wan";
 import type { NodeSettings } from "./node-settings.ts";
 import type { Site } from "./site.ts";
 
@@ -88,7 +88,7 @@ export function mustFindDatacenter(record: ClusterRecord, name: string): Datacen
   if (found === undefined) {
     const inRegion = datacentersAt(record, name);
     const known = (inRegion.length === 0 ? record.datacenters : inRegion).map(({ datacenter }) => datacenter);
-    const hint = inRegion.length === 0 ? meantPlaceText(name, known) : `the region has ${known.join(", ")}`;
+    const hint = inRegion.length === 0 ? placeSuggestion(name, known) : `the region has ${known.join(", ")}`;
     throw new KvorumError("invalid_argument", `no datacenter ${JSON.stringify(name)}; ${hint}`);
   }
   return found;

@@ -1,8 +1,8 @@
 // Promotes a learner to a voter once it has caught up.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { ClusterNodeStatus } from "../cluster.ts";
+import { findLeader } from "../steps/find-leader.ts";
 import { type NextStep, reach } from "../steps/reach.ts";
-import { findLeader } from "../steps/who-leads.ts";
 import { type ChangeRun, changeConfiguration, without } from "./change-run.ts";
 import { ClusterConnections } from "./cluster-connections.ts";
 

@@ -4,7 +4,7 @@ import type { DatacenterId, Region } from "@kvorum/base";
 import { type Topology, votersOf } from "@kvorum/wan";
 import type { Cluster, ClusterNode, ClusterNodeStatus } from "../cluster.ts";
 import { POLL_TIMEOUT_MS } from "../limits.ts";
-import { findLeader, findNewest } from "./who-leads.ts";
+import { findLeader, findNewest } from "./find-leader.ts";
 
 /** The result of one poll. */
 export interface PolledStatus {

@@ -3,7 +3,7 @@ import { rpoExposureOf } from "@kvorum/measurements/rpo-exposure";
 import type { Configuration } from "@kvorum/raft";
 import type { Topology } from "@kvorum/wan";
 import type { ClusterStatus, DatacenterStatus } from "../cluster.ts";
-import { findLeader, findNewest, lagEntriesOf } from "./who-leads.ts";
+import { findLeader, findNewest, lagEntriesOf } from "./find-leader.ts";
 
 /** One datacenter's response, before comparison with the others. */
 export type DatacenterAnswer = Omit<DatacenterStatus, "learner" | "lagEntries">;

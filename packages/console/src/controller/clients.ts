@@ -1,7 +1,7 @@
 // The page's clients, each in one region at a time. A client that moves keeps its session, so its reads stay monotonic.
 import { KvorumError, type Region } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
-import { clientRegionsOf, meantPlaceText } from "@kvorum/wan";
+import { clientRegionsOf, placeSuggestion } from "@kvorum/wan";
 
 export interface WantedClient {
   readonly name: string;
@@ -83,7 +83,7 @@ export class Clients {
     const known = clientRegionsOf(this.#cluster.topology);
     const found = known.find((region) => region === wanted);
     if (found === undefined) {
-      throw new KvorumError("invalid_argument", `there is no region ${wanted}; ${meantPlaceText(wanted, known)}`);
+      throw new KvorumError("invalid_argument", `there is no region ${wanted}; ${placeSuggestion(wanted, known)}`);
     }
     return found;
   }

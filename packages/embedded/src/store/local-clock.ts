@@ -5,11 +5,11 @@ import { createInstantMs, createWallMs } from "@kvorum/base";
 import type { Clock } from "@kvorum/replica";
 import { realTime } from "@kvorum/runtime";
 import { createWallClock } from "@kvorum/transport";
-import { MICROTASK_TURNS_MS_MAX } from "../limits.ts";
+import { MICROTASK_RUN_MS_MAX } from "../limits.ts";
 
 /**
  * A loop of awaited reads would run entirely in microtasks and starve the program's timers and sockets, so a step
- * yields to the event loop every MICROTASK_TURNS_MS_MAX.
+ * yields to the event loop every MICROTASK_RUN_MS_MAX.
  */
 export function createLocalClock(): Clock {
   const wall = createWallClock({ keepsAlive: false, now: () => createInstantMs(realTime.nowMs()) });
@@ -19,7 +19,7 @@ export function createLocalClock(): Clock {
     // The global Date, so that a test can fake it to make keys expire.
     wallNow: () => createWallMs(Date.now()),
     callSoon(callback: () => void): void {
-      if (wall.now() - loopedAtMs < MICROTASK_TURNS_MS_MAX) {
+      if (wall.now() - loopedAtMs < MICROTASK_RUN_MS_MAX) {
         void Promise.resolve().then(callback); // Jest fakes queueMicrotask
         return;
       }

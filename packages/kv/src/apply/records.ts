@@ -2,7 +2,7 @@
 import type { WallMs } from "@kvorum/base";
 import type { EncodedValue } from "../operations/command.ts";
 import type { Database } from "../state/database-stage.ts";
-import { encodeRecord, recordFacts, recordKey } from "../state/record-codec.ts";
+import { encodeRecord, recordKey, recordMetadata } from "../state/record-codec.ts";
 import { putTimer, removeTimer } from "../state/timers.ts";
 import type { ApplyContext } from "./apply-context.ts";
 import { timerOwner } from "./database-lifetime.ts";
@@ -49,7 +49,7 @@ function endFormer(
   if (former === undefined) {
     return false;
   }
-  const { valueBytes, expireAtMs } = recordFacts(former);
+  const { valueBytes, expireAtMs } = recordMetadata(former);
   database.records -= 1;
   database.bytes -= key.length + valueBytes;
   if (expireAtMs !== null) {

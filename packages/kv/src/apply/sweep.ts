@@ -4,7 +4,7 @@
 import { SWEEP_ROWS_MAX } from "../limits.ts";
 import type { Database } from "../state/database-stage.ts";
 import { findStatusInRow } from "../state/queue-rows.ts";
-import { clientKeyOf, recordFacts, recordKey } from "../state/record-codec.ts";
+import { clientKeyOf, recordKey, recordMetadata } from "../state/record-codec.ts";
 import { dueTimers, isPending, putTimer, removeTimer, type Timer } from "../state/timers.ts";
 import type { ApplyContext } from "./apply-context.ts";
 import { dropDatabase, idleAtMs } from "./database-lifetime.ts";
@@ -76,7 +76,7 @@ function removeLeftovers(context: ApplyContext, timer: Timer, rowsMax: number): 
 function removeRecordsOf({ writer }: ApplyContext, timer: Timer, rowsMax: number): boolean {
   const rows = writer.range("records", { ...boundsOf(timer), limit: rowsMax, reverse: false });
   for (const [key, record] of rows) {
-    const { expireAtMs } = recordFacts(record);
+    const { expireAtMs } = recordMetadata(record);
     if (expireAtMs !== null) {
       removeTimer(writer, { ...timer, kind: "expiry", dueAtMs: expireAtMs, key: clientKeyOf(key) });
     }

@@ -4,7 +4,7 @@ import { UINT8_MAX, UINT16_MAX, UINT32_MAX } from "../limits.ts";
 import type { EncodedValue } from "../operations/command.ts";
 import { codeOfEncoding, findEncoding } from "./value-encoding-code.ts";
 
-export const MOMENT_BYTES = 8;
+export const TIMESTAMP_BYTES = 8;
 /** Encoding and length of a value. */
 export const VALUE_BYTES_MIN = 5;
 
@@ -43,11 +43,11 @@ export function readValue(reader: ByteReader): EncodedValue {
 }
 
 /** A timestamp as f64, so that byte order is chronological order. */
-export function writeMoment(writer: ByteWriter, atMs: WallMs): void {
+export function writeTimestamp(writer: ByteWriter, atMs: WallMs): void {
   writer.float64(atMs);
 }
 
-export function readMoment(reader: ByteReader): WallMs {
+export function readTimestamp(reader: ByteReader): WallMs {
   const atMs = reader.float64();
   return atMs >= 0 ? createWallMs(atMs) : reader.fail(`a moment of ${atMs} ms`);
 }

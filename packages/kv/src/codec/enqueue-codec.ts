@@ -8,10 +8,10 @@ import {
   assertFits,
   readKey,
   readLongBytes,
-  readMoment,
+  readTimestamp,
   writeKey,
   writeLongBytes,
-  writeMoment,
+  writeTimestamp,
 } from "./command-fields.ts";
 
 /** An empty payload without backoff intervals or keys. */
@@ -32,7 +32,7 @@ export function writeEnqueue(writer: ByteWriter, enqueue: Enqueue): void {
   assertFits("pauses of a message", enqueue.backoffMs.length, UINT8_MAX);
   assertFits("keys of a message", enqueue.keysIfUndelivered.length, UINT8_MAX);
   writeLongBytes(writer, enqueue.payload);
-  writeMoment(writer, enqueue.deliverAtMs);
+  writeTimestamp(writer, enqueue.deliverAtMs);
   writer.uint8(enqueue.backoffMs.length);
   for (const pauseMs of enqueue.backoffMs) {
     writer.uint32(pauseMs);
@@ -46,7 +46,7 @@ export function writeEnqueue(writer: ByteWriter, enqueue: Enqueue): void {
 /** Payload and keys are views into the reader's bytes. */
 export function readEnqueue(reader: ByteReader): Enqueue {
   const payload = readLongBytes(reader);
-  const deliverAtMs = readMoment(reader);
+  const deliverAtMs = readTimestamp(reader);
   const pauses = reader.uint8();
   assertAnnounced(reader, () => `${pauses} pauses`, pauses * PAUSE_BYTES);
   const backoffMs = times(pauses, () => reader.uint32());

@@ -4,15 +4,15 @@
 import type { ByteReader, ByteWriter } from "@kvorum/base";
 import type { Mutation, SumBounds } from "../operations/command.ts";
 import {
-  MOMENT_BYTES,
   readKey,
   readLongBytes,
-  readMoment,
+  readTimestamp,
   readValue,
+  TIMESTAMP_BYTES,
   VALUE_BYTES_MIN,
   writeKey,
   writeLongBytes,
-  writeMoment,
+  writeTimestamp,
   writeValue,
 } from "./command-fields.ts";
 
@@ -44,7 +44,7 @@ export function mutationSizeBytes(mutation: Mutation): number {
     case "set":
     case "set_versionstamped":
       return (
-        bytes + VALUE_BYTES_MIN + mutation.value.data.length + (mutation.expireAtMs === undefined ? 0 : MOMENT_BYTES)
+        bytes + VALUE_BYTES_MIN + mutation.value.data.length + (mutation.expireAtMs === undefined ? 0 : TIMESTAMP_BYTES)
       );
     case "sum":
       return bytes + VALUE_BYTES_MIN + mutation.operand.data.length + boundsSizeBytes(mutation.bounds);
@@ -64,7 +64,7 @@ export function writeMutation(writer: ByteWriter, mutation: Mutation): void {
     case "set_versionstamped":
       writeValue(writer, mutation.value);
       if (mutation.expireAtMs !== undefined) {
-        writeMoment(writer, mutation.expireAtMs);
+        writeTimestamp(writer, mutation.expireAtMs);
       }
       break;
     case "sum":
@@ -94,11 +94,11 @@ function readValueMutation(reader: ByteReader, code: number, key: Uint8Array): M
   const value = readValue(reader);
   switch (code) {
     case KIND_SET_EXPIRING:
-      return { kind: "set", key, value, expireAtMs: readMoment(reader) };
+      return { kind: "set", key, value, expireAtMs: readTimestamp(reader) };
     case KIND_SET_VERSIONSTAMPED:
       return { kind: "set_versionstamped", key, value };
     case KIND_SET_VERSIONSTAMPED_EXPIRING:
-      return { kind: "set_versionstamped", key, value, expireAtMs: readMoment(reader) };
+      return { kind: "set_versionstamped", key, value, expireAtMs: readTimestamp(reader) };
     case KIND_SUM:
       return { kind: "sum", key, operand: value };
     case KIND_SUM_BOUNDED:

@@ -51,7 +51,7 @@ export function seenAfter(seen: Bookmark | null, versionstamp: Versionstamp): Bo
 }
 
 /** @throws KvorumError invalid_argument — longer than a replica stores */
-export function validateAuditWords(words: AuditMetadata | undefined): void {
+export function validateAuditMetadata(words: AuditMetadata | undefined): void {
   if (words === undefined) {
     return;
   }

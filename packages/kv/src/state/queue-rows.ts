@@ -6,7 +6,7 @@
 //
 // A status is u8 version (1) · u32 deliveries · u16 failed attempts · u16 silent deliveries · u8 state · f64 time.
 import { ByteReader, ByteWriter, successorOf, type WallMs } from "@kvorum/base";
-import { readMoment, writeMoment } from "../codec/command-fields.ts";
+import { readTimestamp, writeTimestamp } from "../codec/command-fields.ts";
 import { ENQUEUE_BYTES_MIN, readEnqueue, writeEnqueue } from "../codec/enqueue-codec.ts";
 import type { Enqueue } from "../operations/command.ts";
 import { type MessageId, readMessageId, writeMessageId } from "./message-id.ts";
@@ -83,7 +83,7 @@ export function waitingMessages(
   return reader.range("queue", { ...bounds, limit, reverse: false }).map(([key]) => {
     const row = openRow(key);
     row.raw(bounds.start.length);
-    return { dueAtMs: readMoment(row), id: readMessageId(row) };
+    return { dueAtMs: readTimestamp(row), id: readMessageId(row) };
   });
 }
 
@@ -120,10 +120,10 @@ function encodeStatus({ deliveries, failures, silentDeliveries, state }: Message
   writer.uint16(silentDeliveries);
   if (state.kind === "waiting") {
     writer.uint8(STATE_WAITING);
-    writeMoment(writer, state.dueAtMs);
+    writeTimestamp(writer, state.dueAtMs);
   } else {
     writer.uint8(state.isConfirmed ? STATE_CONFIRMED : STATE_LEASED);
-    writeMoment(writer, state.untilMs);
+    writeTimestamp(writer, state.untilMs);
   }
   return writer.take();
 }
@@ -136,7 +136,7 @@ function decodeStatus(row: Uint8Array): MessageStatus {
   }
   const counts = { deliveries: reader.uint32(), failures: reader.uint16(), silentDeliveries: reader.uint16() };
   const code = reader.uint8();
-  const atMs = readMoment(reader);
+  const atMs = readTimestamp(reader);
   reader.end();
   if (code > STATE_CONFIRMED) {
     reader.fail(`a state of ${code}`);
@@ -158,7 +158,7 @@ function waitingKey(databaseNumber: number, dueAtMs: WallMs, id: MessageId): Uin
   const writer = new ByteWriter(KEY_BYTES_MAX);
   writer.uint32(databaseNumber);
   writer.uint8(PART_WAITING);
-  writeMoment(writer, dueAtMs);
+  writeTimestamp(writer, dueAtMs);
   writeMessageId(writer, id);
   return writer.take();
 }

@@ -5,9 +5,9 @@ import {
   clientKeyOf,
   decodeRecord,
   encodeRecord,
-  recordFacts,
   recordIsAt,
   recordKey,
+  recordMetadata,
   type StoredRecord,
 } from "./record-codec.ts";
 
@@ -27,7 +27,7 @@ test.each([null, createWallMs(1_700_000_000_000)])(
   "decodeRecord: returns the record without copying its value",
   (expireAtMs) => {
     const bytes = encodeRecord(RECORD, expireAtMs);
-    expect(recordFacts(bytes)).toEqual({ valueBytes: 3, expireAtMs });
+    expect(recordMetadata(bytes)).toEqual({ valueBytes: 3, expireAtMs });
     const decoded = decodeRecord(bytes);
     expect(decoded).toEqual(RECORD);
     expect(decoded.value.data.buffer).toBe(bytes.buffer);

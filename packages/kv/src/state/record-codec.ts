@@ -62,7 +62,7 @@ export function recordIsAt(bytes: Uint8Array, versionstamp: Versionstamp): boole
  * Returns a record's value size and expiry without decoding its value.
  * @throws KvorumError data_corrupt — too short, or an unknown version
  */
-export function recordFacts(bytes: Uint8Array): {
+export function recordMetadata(bytes: Uint8Array): {
   readonly valueBytes: number;
   readonly expireAtMs: WallMs | null;
 } {

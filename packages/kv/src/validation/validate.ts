@@ -2,7 +2,7 @@
 // match Deno's (ext/kv), where Deno has one.
 import { KEY_READ_BYTES_MAX, READ_ENTRIES_MAX, READ_RANGES_MAX, WATCH_KEYS_MAX } from "@kvorum/keyspace";
 import { STALENESS_MS_MAX } from "../limits.ts";
-import { validateAuditWords } from "../operations/audit-metadata.ts";
+import { validateAuditMetadata } from "../operations/audit-metadata.ts";
 import type { Consistency, Operation } from "../operations/operation.ts";
 import type { ReadRange } from "../operations/read.ts";
 import { refuse } from "../operations/refuse.ts";
@@ -26,12 +26,12 @@ export function validateOperation(operation: Operation): void {
       validateDatabaseName(operation.database);
       validateConsistency(operation.consistency);
       validateRanges(operation.ranges);
-      validateAuditWords(operation.audit);
+      validateAuditMetadata(operation.audit);
       break;
     case "watch":
       validateDatabaseName(operation.database);
       validateWatch(operation);
-      validateAuditWords(operation.audit);
+      validateAuditMetadata(operation.audit);
       break;
     case "queue":
       validateDatabaseName(operation.database);

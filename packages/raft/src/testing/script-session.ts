@@ -20,7 +20,7 @@ type DiskAtStart = { readonly hardState: HardState; readonly terms: readonly num
 type Handler = (command: ScriptCommand) => void;
 
 /** Each `settle` step delivers everything once; a script that needs more steps never quiesces. */
-const SETTLE_TURNS_MAX = 200;
+const SETTLE_STEPS_MAX = 200;
 
 const RUN_STEP_MS = 5;
 
@@ -297,7 +297,7 @@ export class ScriptSession {
     this.#isVerbose = command.words.includes("trace");
     for (let turn = 0; ids.map((id) => this.#settleVoter(id, ids)).some(Boolean); turn++) {
       this.#noteRoles();
-      if (turn > SETTLE_TURNS_MAX) {
+      if (turn > SETTLE_STEPS_MAX) {
         this.#output.push("does not settle");
         break;
       }

@@ -42,7 +42,7 @@ export class VisibleEntries {
   }
 
   /** Whether the state may serve reads: an emptied state would break monotonic reads. */
-  get isPresentable(): boolean {
+  get canServeReads(): boolean {
     return !this.#isFilling;
   }
 
@@ -105,14 +105,14 @@ export class VisibleEntries {
     observer.entryStep("applied", entry.index, now);
     alarm.applied(entry, now);
     const writes = { ...entry, commitAtMs };
-    const isUntold = Number.isNaN(commitAtMs) && role.kind === "voter" && role.awaitsCommitTime(entry.index);
-    if (isUntold) {
+    const isCommitTimePending = Number.isNaN(commitAtMs) && role.kind === "voter" && role.awaitsCommitTime(entry.index);
+    if (isCommitTimePending) {
       this.#untold.push(writes);
     } else {
       readObserver?.applied(writes);
     }
     if (entry.former !== null) {
-      adversary.applied(entry.former, writes, { appliedAtMs: now, isUntold });
+      adversary.applied(entry.former, writes, { appliedAtMs: now, isCommitTimePending });
     }
     router.entryVisible(entry);
     if (role.kind === "learner") {
@@ -133,9 +133,9 @@ export class VisibleEntries {
     if (length === 0) {
       return;
     }
-    const isUntold = ({ index }: EntryWrites): boolean =>
+    const isCommitTimePending = ({ index }: EntryWrites): boolean =>
       role.kind === "voter" && role.awaitsCommitTime(index) && Number.isNaN(commitTimes.at(index));
-    const firstUntold = this.#untold.findIndex(isUntold);
+    const firstUntold = this.#untold.findIndex(isCommitTimePending);
     for (const writes of this.#untold.splice(0, firstUntold === -1 ? length : firstUntold)) {
       const told = { ...writes, commitAtMs: commitTimes.at(writes.index) };
       readObserver?.applied(told);

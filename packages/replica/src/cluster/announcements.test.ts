@@ -3,7 +3,7 @@ import { createEpoch, createInstantMs, createLogIndex, parseDatacenterId } from 
 import { expect, test } from "vitest";
 import { ANNOUNCEMENT_DELAY_MS, ANNOUNCEMENT_REPEAT_MS_MIN } from "../limits.ts";
 import type { Lineage } from "../ports/peer-transport.ts";
-import { SourceLine } from "../pulling/source-line.ts";
+import { SourceRanking } from "../pulling/source-ranking.ts";
 import type { RoleChange } from "../roles/roles.ts";
 import { Announcements, type AnnouncementsOptions } from "./announcements.ts";
 
@@ -18,7 +18,7 @@ function lineageTo(epoch: number): Lineage {
 }
 
 function startInEpoch(epoch: number, { knowsItsEpoch = true } = {}) {
-  const line = new SourceLine();
+  const line = new SourceRanking();
   const told: string[] = [];
   const wanted: RoleChange[] = [];
   const lineage = lineageTo(epoch);
@@ -69,7 +69,7 @@ test("Announcements: any message from an earlier epoch triggers an announcement,
 
 test("Announcements: a new epoch is announced to its voters first, and in heartbeats later", () => {
   const { announcements, told } = startInEpoch(0);
-  announcements.tellVoters([A], at(0));
+  announcements.announceToVoters([A], at(0));
   expect(told).toEqual(["dc-a epoch_notice"]);
   expect(announcements.mayAnnounce(at(ANNOUNCEMENT_DELAY_MS - 1))).toBe(false);
   expect(announcements.mayAnnounce(at(ANNOUNCEMENT_DELAY_MS))).toBe(true);

@@ -100,7 +100,7 @@ export class Announcements {
    * announcement shortly after: learners of release 0.1 follow the new primary only if they query it before it
    * announces.
    */
-  tellVoters(voters: readonly DatacenterId[], now: InstantMs): void {
+  announceToVoters(voters: readonly DatacenterId[], now: InstantMs): void {
     this.#announceFromMs = addMs(now, ANNOUNCEMENT_DELAY_MS);
     for (const datacenter of voters) {
       if (datacenter !== this.#options.self) {

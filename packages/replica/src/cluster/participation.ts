@@ -61,7 +61,7 @@ export class Participation {
   }
 
   /** Whether the role is ticked: elections, heartbeats, pulls. A frozen voter waits to become a learner. */
-  get hasTime(): boolean {
+  get isTicking(): boolean {
     const { part } = this;
     const isLearner = this.#options.roles().role.kind === "learner";
     switch (part.kind) {
@@ -75,7 +75,7 @@ export class Participation {
   }
 
   /** Whether it takes part in consensus, or would if it were asked to. */
-  get takesVotersMail(): boolean {
+  get acceptsRaftMessages(): boolean {
     const { kind } = this.part;
     return kind === "active" || kind === "leaving" || kind === "fetching";
   }

@@ -248,7 +248,7 @@ export class EpochCoordinator {
     const running = this.#claim;
     if (running?.begun != null && this.#options.log.lineage.epoch === running.begun.epoch) {
       this.#claim = null;
-      this.#options.announcements.tellVoters(running.voters, now);
+      this.#options.announcements.announceToVoters(running.voters, now);
       running.settle(running.begun);
     }
   }
@@ -287,7 +287,7 @@ export class EpochCoordinator {
   #endBlankStart({ kind, record }: BlankStartOutcome, isLearner: boolean): void {
     const { writes, log, onPersisted, onFatal } = this.#options;
     if (record.promised !== null) {
-      this.#promises.shutOutBefore(record.promised.epoch);
+      this.#promises.fenceBefore(record.promised.epoch);
       this.#isPromising = true;
       const { promised } = record;
       writes
@@ -413,7 +413,7 @@ export class EpochCoordinator {
   #promise(epoch: Epoch, claimant: DatacenterId): void {
     const { log, writes, onPersisted, onFatal } = this.#options;
     this.#isPromising = true;
-    this.#promises.shutOutBefore(epoch);
+    this.#promises.fenceBefore(epoch);
     writes
       .append(() => ({
         hardState: undefined,

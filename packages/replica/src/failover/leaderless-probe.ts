@@ -13,7 +13,7 @@ import {
 import { decodeConfiguration, type Entry, isVoter } from "@kvorum/raft";
 import type { Announcements } from "../cluster/announcements.ts";
 import type { Membership } from "../cluster/membership.ts";
-import type { OpenQuestions } from "../cluster/open-questions.ts";
+import type { PendingRequests } from "../cluster/pending-requests.ts";
 import { LEADERLESS_PROBE_AFTER_MS, LEADERLESS_PROBE_INTERVAL_MS, SHIP_BATCH_BYTES_MAX } from "../limits.ts";
 import { epochAt } from "../log/lineage.ts";
 import type { PeerTransport, ShippedEntries } from "../ports/peer-transport.ts";
@@ -25,7 +25,7 @@ export interface LeaderlessProbeOptions {
   readonly membership: Membership;
   readonly transport: PeerTransport;
   readonly announcements: Pick<Announcements, "laterAt">;
-  readonly questions: OpenQuestions;
+  readonly questions: PendingRequests;
   readonly now: InstantMs;
 }
 

@@ -27,7 +27,7 @@ test("lease promises: after a restart, a full lease is assumed to have just been
 
 test("lease promises: grants are refused to epochs before the promised one, and allowed to the promised one", () => {
   const granter = promises();
-  granter.shutOutBefore(createEpoch(3));
+  granter.fenceBefore(createEpoch(3));
   expect(granter.answer(request(2), START)).toEqual({ kind: "refuse", reason: "earlier_epoch" });
   expect(granter.answer(request(3), START).kind).toBe("grant");
 });

@@ -59,7 +59,7 @@ export class LeasePromises {
    * Rejects further grants to epochs before one that is being promised or has begun. Call before the promise is on
    * disk.
    */
-  shutOutBefore(epoch: Epoch): void {
+  fenceBefore(epoch: Epoch): void {
     if (epoch > this.#epoch) {
       this.#epoch = epoch;
     }

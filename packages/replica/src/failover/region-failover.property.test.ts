@@ -182,7 +182,7 @@ class Datacenter {
   #promise(record: LineageRecord, epoch: Epoch): void {
     const incarnation = this.#incarnation;
     this.#isPromising = true;
-    this.#promises.shutOutBefore(epoch);
+    this.#promises.fenceBefore(epoch);
     this.#world.later(this.#world.random.integer(0, 20), () => {
       if (incarnation === this.#incarnation) {
         this.#isPromising = false;
@@ -195,7 +195,7 @@ class Datacenter {
     this.#recovery?.answered(from, answer);
     if (this.#recovery?.isDone) {
       this.record = this.#recovery.record;
-      this.#promises.shutOutBefore(highestEpochOf(this.record));
+      this.#promises.fenceBefore(highestEpochOf(this.record));
       this.#recovery = null;
     }
   }

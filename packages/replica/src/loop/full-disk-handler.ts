@@ -6,10 +6,10 @@
 // A voter reports a full disk in its heartbeats (peer-heartbeats.ts).
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import { votersOf } from "@kvorum/raft";
-import { DISK_FULL_BELIEVED_MS, HAND_OVER_MS_MAX } from "../limits.ts";
+import { DISK_FULL_REPORT_TTL_MS, LEADERSHIP_TRANSFER_MS_MAX } from "../limits.ts";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
 import type { Router } from "../requests/router.ts";
-import { type HandOverOptions, nextInLine } from "../roles/hand-over.ts";
+import { type HandOverOptions, transferTargets } from "../roles/hand-over.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
 
 export interface FullDiskHandlerOptions extends HandOverOptions {
@@ -39,7 +39,7 @@ export class FullDiskHandler {
   }
 
   heardFull(voter: DatacenterId, { acceptsDeletes }: { readonly acceptsDeletes: boolean }, now: InstantMs): void {
-    this.#reports.set(voter, { untilMs: addMs(now, DISK_FULL_BELIEVED_MS), acceptsDeletes });
+    this.#reports.set(voter, { untilMs: addMs(now, DISK_FULL_REPORT_TTL_MS), acceptsDeletes });
   }
 
   /** Whether the leader and a majority have space for commands that do not grow the data. */
@@ -61,7 +61,7 @@ export class FullDiskHandler {
    * Transfers leadership if that helps; writes then wait for the next leader.
    * @returns the datacenters whose full disks block writes, or null
    */
-  clearWay(leader: VoterRole, now: InstantMs): readonly DatacenterId[] | null {
+  transferIfDiskFull(leader: VoterRole, now: InstantMs): readonly DatacenterId[] | null {
     if (!this.isFull && this.#reports.size === 0) {
       return null;
     }
@@ -71,7 +71,7 @@ export class FullDiskHandler {
       return full.length === 0 || this.#hasMajorityWithSpace(leader) ? null : full;
     }
     if (now >= this.#handOverAtMs) {
-      this.#handOverAtMs = addMs(now, HAND_OVER_MS_MAX);
+      this.#handOverAtMs = addMs(now, LEADERSHIP_TRANSFER_MS_MAX);
       this.#handOver(leader, now);
     }
     return leader.status.transferTo === null ? full : null;
@@ -85,7 +85,7 @@ export class FullDiskHandler {
     const { status } = leader;
     const isStuck = status.persistedIndex < this.#committedBefore;
     this.#committedBefore = status.commitIndex;
-    const line = nextInLine(status, this.#options);
+    const line = transferTargets(status, this.#options);
     const withSpace = this.#hasMajorityWithSpace(leader) ? line.find((voter) => !this.#isFullAt(voter)) : undefined;
     const to = withSpace ?? (isStuck ? line[0] : undefined);
     if (to !== undefined && leader.transferLeadership(to, now).ok) {

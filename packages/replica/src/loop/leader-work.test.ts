@@ -14,7 +14,7 @@ function workWithDueTake() {
     quorumClock: { read: (ownMs: number) => ownMs, isConfirmed: true },
     state: { read: () => null },
     applier: { appliedIndex: createLogIndex(1), sweepDueAtMs: null },
-    disk: { clearWay: () => null },
+    disk: { transferIfDiskFull: () => null },
     router: {
       takeDue: () => looks.push("looked"),
       propose: () => undefined,

@@ -21,7 +21,7 @@ export interface LeaderWorkOptions {
   readonly state: Pick<StateStore, "read">;
   readonly applier: Pick<Applier, "appliedIndex" | "sweepDueAtMs">;
   readonly router: Pick<Router, "takesWakeAtMs" | "takeDue" | "propose" | "refuseGrowth" | "proposedBytes">;
-  readonly disk: Pick<FullDiskHandler, "clearWay" | "acceptsDeletes">;
+  readonly disk: Pick<FullDiskHandler, "transferIfDiskFull" | "acceptsDeletes">;
   readonly capacity: Pick<DiskCapacity, "expect">;
 }
 
@@ -102,7 +102,7 @@ export class LeaderWork {
   /** Rejects pending writes that do not fit on a full disk. @returns the disks that block even deletes, or null */
   #findBlockingDisks(role: VoterRole, now: InstantMs): readonly DatacenterId[] | null {
     const { disk, router } = this.#options;
-    const full = disk.clearWay(role, now);
+    const full = disk.transferIfDiskFull(role, now);
     if (full === null || !disk.acceptsDeletes(role)) {
       return full;
     }

@@ -4,8 +4,8 @@ import { addMs, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum
 import { isVoter, type RaftMessage } from "@kvorum/raft";
 import type { Announcements } from "../cluster/announcements.ts";
 import type { Membership } from "../cluster/membership.ts";
-import type { OpenQuestions, Purpose } from "../cluster/open-questions.ts";
 import type { Participation } from "../cluster/participation.ts";
+import type { PendingRequests, Purpose } from "../cluster/pending-requests.ts";
 import type { LeaderlessProbe } from "../failover/leaderless-probe.ts";
 import { VOTE_REQUEST_HELD_MS_MAX } from "../limits.ts";
 import { currentEpoch } from "../log/lineage.ts";
@@ -16,7 +16,7 @@ import type { VoterRole } from "../roles/voter-role.ts";
 import type { AgeProofs } from "../shipping/age-proofs.ts";
 import type { CatchUp } from "../shipping/catch-up.ts";
 import type { DivergenceAlarm } from "../shipping/divergence-alarm.ts";
-import { AppendRation } from "./append-ration.ts";
+import { AppendQuota } from "./append-quota.ts";
 
 export interface RoleMessagesOptions {
   readonly membership: Membership;
@@ -26,7 +26,7 @@ export interface RoleMessagesOptions {
   readonly catchUp: CatchUp;
   readonly leaderless: LeaderlessProbe;
   readonly announcements: Announcements;
-  readonly questions: OpenQuestions;
+  readonly questions: PendingRequests;
   readonly ages: AgeProofs;
   readonly alarm: DivergenceAlarm;
   readonly appliedIndex: () => LogIndex;
@@ -41,7 +41,7 @@ type SourceAnswer = Extract<
 
 export class RoleMessages {
   readonly #options: RoleMessagesOptions;
-  readonly #ration: AppendRation;
+  readonly #ration: AppendQuota;
   /**
    * The latest vote request that arrived before this replica could vote in its epoch. To Raft it looks like a delayed
    * message. Dropping it would cost an election timeout: in a new region with two voters both must vote, and one has
@@ -51,7 +51,7 @@ export class RoleMessages {
 
   constructor(options: RoleMessagesOptions) {
     this.#options = options;
-    this.#ration = new AppendRation(options.capacity);
+    this.#ration = new AppendQuota(options.capacity);
   }
 
   /** A partially received message counts as a sign of life, however slow the link. */
@@ -80,7 +80,7 @@ export class RoleMessages {
       return;
     }
     announcements.heard(from, message.epoch, now);
-    if (message.epoch > role.epoch || (message.epoch === role.epoch && !participation.takesVotersMail)) {
+    if (message.epoch > role.epoch || (message.epoch === role.epoch && !participation.acceptsRaftMessages)) {
       this.hold(from, message, now);
     } else if (message.epoch < role.epoch) {
       return;
@@ -109,7 +109,7 @@ export class RoleMessages {
     const held = this.#held;
     if (held !== null && now >= held.untilMs) {
       this.#held = null;
-    } else if (held !== null && held.message.epoch <= roles.role.epoch && participation.takesVotersMail) {
+    } else if (held !== null && held.message.epoch <= roles.role.epoch && participation.acceptsRaftMessages) {
       this.#held = null;
       this.fromVoter(held.from, held.message, now);
     }

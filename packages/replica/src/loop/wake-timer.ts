@@ -16,7 +16,7 @@ export class WakeTimer {
    * Fires by `atMs`. An earlier deadline is kept: a spurious iteration is harmless, and a new timer per iteration is
    * costly.
    */
-  ringBy(atMs: InstantMs): void {
+  fireBy(atMs: InstantMs): void {
     if (this.#armed !== undefined && this.#armed.atMs <= atMs) {
       return;
     }

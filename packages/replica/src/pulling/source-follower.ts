@@ -11,7 +11,7 @@ import {
   type InstantMs,
   type LogIndex,
 } from "@kvorum/base";
-import type { OpenQuestions } from "../cluster/open-questions.ts";
+import type { PendingRequests } from "../cluster/pending-requests.ts";
 import {
   IDLE_PROVEN_AGE_MS_MAX,
   SHIP_CREDIT_BYTES,
@@ -26,7 +26,7 @@ import {
 } from "../limits.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { PeerTransport, ShipLaneMessage, ShippedEntries } from "../ports/peer-transport.ts";
-import type { SourceLine } from "./source-line.ts";
+import type { SourceRanking } from "./source-ranking.ts";
 
 export interface SourceFollowerOptions {
   readonly transport: PeerTransport;
@@ -34,8 +34,8 @@ export interface SourceFollowerOptions {
   /** The sources, best first, given the leader known to the learner. */
   readonly sources: (leader: DatacenterId | null) => SourceList;
   /** Tracks failed sources; outlives this role. */
-  readonly line: SourceLine;
-  readonly questions: OpenQuestions;
+  readonly line: SourceRanking;
+  readonly questions: PendingRequests;
   readonly position: () => LogPosition;
   /** Called when a message with this local timestamp is sent. */
   readonly onAsked: (at: InstantMs) => void;

@@ -69,7 +69,7 @@ test("Forwarder: a silent leader gets an inquiry, and a resend only if it lacks 
   const forwarded = request(read);
   forwarder.send(forwarded, leader, startMs);
   for (const passedMs of [FORWARD_QUIET_MS_MAX - 1, FORWARD_QUIET_MS_MAX, FORWARD_QUIET_MS_MAX + 1]) {
-    expect(forwarder.takeMisled(leader, addMs(startMs, passedMs))).toEqual([]);
+    expect(forwarder.takeRetries(leader, addMs(startMs, passedMs))).toEqual([]);
   }
   expect(sent.slice(1)).toEqual([{ to: leader, message: { kind: "forward_inquiry", requestId: FIRST_ID } }]);
   expect(forwarder.missing(FIRST_ID)).toBe(forwarded);
@@ -80,17 +80,17 @@ test("Forwarder: an idempotent operation is retried when the leader changes or a
   const { forwarder, request } = forwarderWithSent();
   const forwarded = request(read);
   forwarder.send(forwarded, leader, startMs);
-  expect(forwarder.takeMisled(successor, startMs)).toEqual([forwarded]);
+  expect(forwarder.takeRetries(successor, startMs)).toEqual([forwarded]);
   forwarder.send(forwarded, successor, startMs);
-  expect(forwarder.takeMisled(null, addMs(startMs, FORWARD_QUIET_MS_MAX - 1))).toEqual([]);
-  expect(forwarder.takeMisled(null, addMs(startMs, FORWARD_QUIET_MS_MAX))).toEqual([forwarded]);
+  expect(forwarder.takeRetries(null, addMs(startMs, FORWARD_QUIET_MS_MAX - 1))).toEqual([]);
+  expect(forwarder.takeRetries(null, addMs(startMs, FORWARD_QUIET_MS_MAX))).toEqual([forwarded]);
 });
 
 test("Forwarder: a commit without an id is never sent twice; when its leader is gone its outcome is unknown", () => {
   const { forwarder, sent, outcomes, request } = forwarderWithSent();
   forwarder.send(request(anonymousCommit), leader, startMs);
-  expect(forwarder.takeMisled(leader, addMs(startMs, 2 * FORWARD_QUIET_MS_MAX))).toEqual([]);
-  expect(forwarder.takeMisled(successor, addMs(startMs, 2 * FORWARD_QUIET_MS_MAX))).toEqual([]);
+  expect(forwarder.takeRetries(leader, addMs(startMs, 2 * FORWARD_QUIET_MS_MAX))).toEqual([]);
+  expect(forwarder.takeRetries(successor, addMs(startMs, 2 * FORWARD_QUIET_MS_MAX))).toEqual([]);
   expect(outcomes).toMatchObject([{ kind: "failed", code: "outcome_unknown" }]);
   expect(sent).toHaveLength(1);
 });
@@ -115,7 +115,7 @@ test("Forwarder: a long poll is forwarded in slices, and returns for the next sl
   const take = request({ kind: "queue", step: { kind: "take", messagesMax: 1 }, timeoutMs });
   forwarder.send(take, leader, startMs);
   expect(sent).toMatchObject([{ message: { operation: { timeoutMs: LONG_POLL_FORWARD_MS } } }]);
-  expect(forwarder.takeMisled(leader, addMs(startMs, LONG_POLL_FORWARD_MS))).toEqual([]);
+  expect(forwarder.takeRetries(leader, addMs(startMs, LONG_POLL_FORWARD_MS))).toEqual([]);
   const nothing: Outcome = { kind: "queue", deliveries: [] };
   expect(forwarder.returned(FIRST_ID, nothing, addMs(startMs, 5000))).toEqual({ request: take, leader });
   expect(outcomes).toEqual([]);
@@ -133,7 +133,7 @@ test("Forwarder: after an unanswered commit is retried, a rejection leaves its o
   };
   const forwarded = request(commit);
   forwarder.send(forwarded, leader, startMs);
-  expect(forwarder.takeMisled(successor, startMs)).toEqual([forwarded]);
+  expect(forwarder.takeRetries(successor, startMs)).toEqual([forwarded]);
   forwarder.send(forwarded, successor, startMs);
   forwarder.returned(
     FIRST_ID + 1,

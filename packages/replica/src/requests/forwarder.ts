@@ -14,7 +14,7 @@ import type { Operation, Outcome } from "@kvorum/kv";
 import { FORWARD_QUIET_MS_MAX, LONG_POLL_FORWARD_MS } from "../limits.ts";
 import type { PeerTransport } from "../ports/peer-transport.ts";
 import { isChange, isLongPoll, nameOf, type Request } from "./request.ts";
-import { isNews } from "./watches.ts";
+import { hasChanges } from "./watches.ts";
 
 export class Forwarder {
   readonly #transport: PeerTransport;
@@ -75,7 +75,7 @@ export class Forwarder {
    * Drops answered requests, sends inquiries for overdue ones, and removes those to retry at another leader or the next
    * guess.
    */
-  takeMisled(leader: DatacenterId | null, now: InstantMs): readonly Request[] {
+  takeRetries(leader: DatacenterId | null, now: InstantMs): readonly Request[] {
     const misled: Request[] = [];
     for (const [requestId, request] of this.#pending) {
       const { stage } = request;
@@ -113,7 +113,7 @@ export function quietMsMax(operation: Operation): number {
 /** Whether a long poll returned only because it timed out. */
 function saysNothing(operation: Operation, outcome: Outcome): boolean {
   return operation.kind === "watch"
-    ? !isNews(operation, outcome)
+    ? !hasChanges(operation, outcome)
     : isLongPoll(operation) && outcome.kind === "queue" && outcome.deliveries.length === 0;
 }
 

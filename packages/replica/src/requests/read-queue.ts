@@ -40,7 +40,7 @@ export class ReadQueue {
   #isAnyPutOff = false;
 
   /** Whether another iteration can advance a read without further input. */
-  get wantsTurn(): boolean {
+  get needsIteration(): boolean {
     return this.#unconfirmed.length > 0 || this.#local.length > 0 || (this.#isAnyPutOff && this.#confirmed.length > 0);
   }
 
@@ -137,7 +137,7 @@ export class ReadQueue {
   }
 
   /** Removes session reads whose local wait has timed out. */
-  takeImpatientSessions(now: InstantMs): readonly Read[] {
+  takeTimedOutSessions(now: InstantMs): readonly Read[] {
     if (!this.#sessions.some(({ untilMs }) => untilMs <= now)) {
       return [];
     }

@@ -14,11 +14,11 @@ import { coveredRange } from "../log/covered-range.ts";
 import type { EntryWrites, ReadObserver } from "../observer.ts";
 import { isStateCorrupt, type StateStore } from "../ports/state-store.ts";
 import type { Adversary, HeldBackView } from "../staleness/adversary.ts";
-import { AnswerBudget } from "./answer-budget.ts";
 import { consistencyOf, type ReadContext, type ReadOperation } from "./read-context.ts";
 import type { ConfirmedAt, DueReads, Read } from "./read-queue.ts";
 import { outcomeFromError, type Request } from "./request.ts";
-import { isNews } from "./watches.ts";
+import { ResponseBudget } from "./response-budget.ts";
+import { hasChanges } from "./watches.ts";
 
 export interface ReadServerOptions {
   readonly region: Region;
@@ -29,7 +29,7 @@ export interface ReadServerOptions {
 }
 
 /** A response that is prepared but not yet sent. */
-export interface PreparedAnswer {
+export interface PreparedResponse {
   readonly read: Read | ConfirmedAt;
   readonly outcome: Outcome;
   /** Applied entries hidden from the response, in log order; empty unless the adversary holds reads back. */
@@ -58,7 +58,7 @@ export class ReadServer {
    * Reads from one snapshot up to the iteration's budget, and defers the rest. Precondition: the applied state may
    * serve them all.
    */
-  read(due: DueReads, context: ReadContext, putOff: (read: Read) => void): readonly PreparedAnswer[] {
+  read(due: DueReads, context: ReadContext, putOff: (read: Read) => void): readonly PreparedResponse[] {
     if (due.local.length === 0 && due.strong.length === 0) {
       return [];
     }
@@ -75,7 +75,7 @@ export class ReadServer {
     });
   }
 
-  answer({ read, outcome, missed }: PreparedAnswer, now: InstantMs): void {
+  answer({ read, outcome, missed }: PreparedResponse, now: InstantMs): void {
     const { operation, request } = read;
     if (operation.kind !== "list_databases" && outcome.kind === "read" && !request.answered) {
       this.#toBeChecked(request, operation, { outcome, missed, now });
@@ -92,7 +92,7 @@ export class ReadServer {
     const { readObserver } = this.#options;
     const { ranges, provenance } = answer.outcome;
     const { kind, database = "", consistency, audit = null } = operation;
-    if (readObserver === null || provenance.strong || (kind === "watch" && !isNews(operation, answer.outcome))) {
+    if (readObserver === null || provenance.strong || (kind === "watch" && !hasChanges(operation, answer.outcome))) {
       return;
     }
     const { epoch, index } = partsOfVersionstamp(provenance.versionstamp);
@@ -135,9 +135,9 @@ function prepare(
   reads: readonly Read[],
   sourceOf: (read: Read) => Source,
   putOff: (read: Read) => void,
-): readonly PreparedAnswer[] {
-  const budget = new AnswerBudget();
-  const answers: PreparedAnswer[] = [];
+): readonly PreparedResponse[] {
+  const budget = new ResponseBudget();
+  const answers: PreparedResponse[] = [];
   for (const read of reads) {
     if (budget.allows(read.operation)) {
       const source = sourceOf(read);

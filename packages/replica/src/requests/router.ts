@@ -23,9 +23,9 @@ import { Forwarder, quietMsMax } from "./forwarder.ts";
 import { type FindReadyAtMs, QueueWaiters } from "./queue-waiters.ts";
 import { type ReadContext, verifyConfirmedRead, verifyLocalRead } from "./read-context.ts";
 import { type Read, ReadQueue } from "./read-queue.ts";
-import type { PreparedAnswer, ReadServer } from "./read-server.ts";
+import type { PreparedResponse, ReadServer } from "./read-server.ts";
 import { isChange, isLongPoll, nameOf, type Request } from "./request.ts";
-import { isNews, type VisibleChanges, Watches } from "./watches.ts";
+import { hasChanges, type VisibleChanges, Watches } from "./watches.ts";
 
 /** The leader as known to this node. */
 export interface LeaderView {
@@ -96,8 +96,8 @@ export class Router {
     if (this.#open.size === 0) {
       return undefined;
     }
-    const wantsTurn = this.#reads.wantsTurn || this.#woken.length > 0;
-    return wantsTurn && servesReads ? this.#sweptAtMs : this.#sweepAtMs;
+    const needsIteration = this.#reads.needsIteration || this.#woken.length > 0;
+    return needsIteration && servesReads ? this.#sweptAtMs : this.#sweepAtMs;
   }
 
   /** When the next message with a local waiter is due; infinite if none is known. */
@@ -242,7 +242,12 @@ export class Router {
   /** Whether a watch's read found no change, so that it is parked again. */
   #waitsOn(request: Request, outcome: Outcome, now: InstantMs): boolean {
     const { operation } = request;
-    if (operation.kind !== "watch" || request.answered || now >= request.pollEndsAtMs || isNews(operation, outcome)) {
+    if (
+      operation.kind !== "watch" ||
+      request.answered ||
+      now >= request.pollEndsAtMs ||
+      hasChanges(operation, outcome)
+    ) {
       return false;
     }
     this.#watches.park(request, operation);
@@ -281,13 +286,13 @@ export class Router {
     this.#leaderBefore = view.leader;
     this.#endOverdue(view, now);
     this.#open = renewed(this.#open);
-    for (const { request } of this.#reads.takeImpatientSessions(now)) {
+    for (const { request } of this.#reads.takeTimedOutSessions(now)) {
       this.#routeToLeader(request, view, now);
     }
     const leaderless = this.#leaderless;
     this.#leaderless = [];
     this.#routeAll(leaderless, view, now);
-    this.#routeAll(this.#forwarder.takeMisled(view.leader, now), view, now);
+    this.#routeAll(this.#forwarder.takeRetries(view.leader, now), view, now);
     this.#sweepAtMs = this.#nextSweepAtMs(now);
   }
 
@@ -400,7 +405,7 @@ export class Router {
   }
 }
 
-function mayStillAnswer({ read }: PreparedAnswer, context: ReadContext): boolean {
+function mayStillAnswer({ read }: PreparedResponse, context: ReadContext): boolean {
   const verify = "index" in read ? verifyConfirmedRead : verifyLocalRead;
   return verify(read.operation, context).kind === "serve";
 }

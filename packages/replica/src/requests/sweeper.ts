@@ -9,7 +9,7 @@
 // renew.
 import { addMs, type InstantMs, type LogIndex, type Term, type WallMs } from "@kvorum/base";
 import { encodeCommand, encodePayload, QUEUE_LEASE_MS } from "@kvorum/kv";
-import { LEADER_ASLEEP_MS_MIN, SWEEP_RETRY_MS } from "../limits.ts";
+import { LEADER_PAUSE_MS_MIN, SWEEP_RETRY_MS } from "../limits.ts";
 import type { Propose } from "./command-queue.ts";
 
 /** The leader's current state. */
@@ -77,7 +77,7 @@ export class Sweeper {
   }
 
   #listen({ mayServe, wallNow, now }: SweeperView): void {
-    if (wallNow - this.#listenedAtMs >= LEADER_ASLEEP_MS_MIN) {
+    if (wallNow - this.#listenedAtMs >= LEADER_PAUSE_MS_MIN) {
       this.#mayEndLeasesAtMs = addMs(now, QUEUE_LEASE_MS);
     }
     this.#listenedAtMs = mayServe ? wallNow : Number.NEGATIVE_INFINITY;

@@ -4,7 +4,7 @@ import type { Consistency, Outcome, WatchOperation, WrittenKey } from "@kvorum/k
 import { expect, test } from "vitest";
 import { WATCHES_PARKED_MAX } from "../limits.ts";
 import { Request } from "./request.ts";
-import { isNews, Watches } from "./watches.ts";
+import { hasChanges, Watches } from "./watches.ts";
 
 const key = (text: string): Uint8Array => new TextEncoder().encode(text);
 const written = (text: string, database = ""): WrittenKey => ({ database, key: key(text) });
@@ -39,13 +39,13 @@ function readOf(...versions: readonly (Versionstamp | null)[]): Outcome {
   return { kind: "read", ranges, provenance: { region, datacenter, versionstamp, ageMs: 0, strong: false } };
 }
 
-test("isNews: true for a changed versionstamp, a created or deleted key, or a client that has seen nothing", () => {
+test("hasChanges: true for a changed versionstamp, a created or deleted key, or a client that has seen nothing", () => {
   const seen = watch(["a", "b"], { seen: [stamp(3), null] });
-  expect(isNews(seen, readOf(stamp(3), null))).toBe(false);
-  expect(isNews(seen, readOf(stamp(4), null))).toBe(true);
-  expect(isNews(seen, readOf(null, null))).toBe(true);
-  expect(isNews(seen, readOf(stamp(3), stamp(1)))).toBe(true);
-  expect(isNews(watch(["a"], { seen: null }), readOf(null))).toBe(true);
+  expect(hasChanges(seen, readOf(stamp(3), null))).toBe(false);
+  expect(hasChanges(seen, readOf(stamp(4), null))).toBe(true);
+  expect(hasChanges(seen, readOf(null, null))).toBe(true);
+  expect(hasChanges(seen, readOf(stamp(3), stamp(1)))).toBe(true);
+  expect(hasChanges(watch(["a"], { seen: null }), readOf(null))).toBe(true);
 });
 
 test("Watches: an entry wakes the watches of the keys that it wrote, each once", () => {

@@ -14,7 +14,7 @@ export interface VisibleChanges {
 }
 
 /** Whether a response has anything that the client has not seen. A failure always does. */
-export function isNews(operation: WatchOperation, outcome: Outcome): boolean {
+export function hasChanges(operation: WatchOperation, outcome: Outcome): boolean {
   return outcome.kind !== "read" || isWatchChange(outcome, operation);
 }
 

@@ -12,8 +12,8 @@ import {
 } from "@kvorum/base";
 import type { Progress, RaftStatus, Transfer } from "@kvorum/raft";
 import { expect, test } from "vitest";
-import { HAND_OVER_MS_MAX, VOTER_LAG_ENTRIES_MAX } from "../limits.ts";
-import { HandOver, nextInLine } from "./hand-over.ts";
+import { LEADERSHIP_TRANSFER_MS_MAX, VOTER_LAG_ENTRIES_MAX } from "../limits.ts";
+import { HandOver, transferTargets } from "./hand-over.ts";
 
 const SELF = parseDatacenterId("us-east4-a");
 const B = parseDatacenterId("us-east4-b");
@@ -39,7 +39,7 @@ function progressOf(followers: Followers): RaftStatus["progress"] {
 
 function order(followers: Followers, voters: readonly DatacenterId[] = [SELF, B, C, FAR]): readonly DatacenterId[] {
   const configuration = { voters, outgoing: [], learners: [] };
-  return nextInLine(
+  return transferTargets(
     { configuration, lastIndex: LAST_INDEX, progress: progressOf(followers) },
     { self: SELF, membership },
   );
@@ -99,7 +99,7 @@ class Leaving {
   }
 }
 
-test("nextInLine: the voter with the longest log comes first", () => {
+test("transferTargets: the voter with the longest log comes first", () => {
   expect(
     order([
       [B, { matchIndex: createLogIndex(9_990) }],
@@ -114,7 +114,7 @@ test("nextInLine: the voter with the longest log comes first", () => {
   ).toEqual([B, C]);
 });
 
-test("nextInLine: the local region comes before another, however long that one's log", () => {
+test("transferTargets: the local region comes before another, however long that one's log", () => {
   expect(
     order([
       [FAR, {}],
@@ -123,7 +123,7 @@ test("nextInLine: the local region comes before another, however long that one's
   ).toEqual([B, FAR]);
 });
 
-test("nextInLine: excludes unresponsive, leaving, lagging and unmatched followers, and non-voters", () => {
+test("transferTargets: excludes unresponsive, leaving, lagging and unmatched followers, and non-voters", () => {
   expect(
     order([
       [B, { recentlyActive: false }],
@@ -205,9 +205,9 @@ test("hand-over: waits during a configuration change, then retries", () => {
 test("hand-over: times out at the limit", () => {
   const role = new Leaving([[B, {}]]);
   expect(role.isOver()).toBe(false);
-  role.now = addMs(NOW, HAND_OVER_MS_MAX - 1);
+  role.now = addMs(NOW, LEADERSHIP_TRANSFER_MS_MAX - 1);
   expect(role.isOver()).toBe(false);
-  role.now = addMs(NOW, HAND_OVER_MS_MAX);
+  role.now = addMs(NOW, LEADERSHIP_TRANSFER_MS_MAX);
   expect(role.isOver()).toBe(true);
   expect(role.events.at(-1)).toBe('hand_over_failed {"why":"nobody took the lead in time"}');
 });

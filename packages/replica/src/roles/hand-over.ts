@@ -3,11 +3,11 @@
 //
 // Each voter is tried once, longest log first. A voter that is also shutting down has reported that, or does so when
 // asked, so a full cluster shutdown neither passes leadership around nor waits. An unresponsive voter costs one
-// transfer timeout. After HAND_OVER_MS_MAX the replica stops regardless.
+// transfer timeout. After LEADERSHIP_TRANSFER_MS_MAX the replica stops regardless.
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import type { RaftStatus } from "@kvorum/raft";
 import type { Membership } from "../cluster/membership.ts";
-import { HAND_OVER_MS_MAX, VOTER_LAG_ENTRIES_MAX } from "../limits.ts";
+import { LEADERSHIP_TRANSFER_MS_MAX, VOTER_LAG_ENTRIES_MAX } from "../limits.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { LearnerRole } from "./learner-role.ts";
 import type { VoterRole } from "./voter-role.ts";
@@ -32,7 +32,7 @@ export class HandOver {
 
   constructor(options: HandOverOptions, now: InstantMs) {
     this.#options = options;
-    this.giveUpAtMs = addMs(now, HAND_OVER_MS_MAX);
+    this.giveUpAtMs = addMs(now, LEADERSHIP_TRANSFER_MS_MAX);
   }
 
   /**
@@ -60,7 +60,7 @@ export class HandOver {
     if (status.transferTo !== null) {
       return false;
     }
-    const next = nextInLine(status, this.#options).find((voter) => !this.#asked.has(voter));
+    const next = transferTargets(status, this.#options).find((voter) => !this.#asked.has(voter));
     if (next === undefined) {
       return status.progress.size === 0 || this.#failed("nobody else can lead");
     }
@@ -90,7 +90,7 @@ export class HandOver {
  * Transfer targets: responsive, nearly caught-up voters that are not shutting down. This region comes first, since
  * another leads only during a planned failover; then the longest log.
  */
-export function nextInLine(
+export function transferTargets(
   { configuration, lastIndex, progress }: Pick<RaftStatus, "configuration" | "lastIndex" | "progress">,
   { self, membership }: Pick<HandOverOptions, "self" | "membership">,
 ): readonly DatacenterId[] {

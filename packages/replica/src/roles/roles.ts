@@ -13,7 +13,7 @@ import {
   type RaftTiming,
 } from "@kvorum/raft";
 import type { Membership } from "../cluster/membership.ts";
-import type { OpenQuestions } from "../cluster/open-questions.ts";
+import type { PendingRequests } from "../cluster/pending-requests.ts";
 import type { RpoLedger } from "../cluster/rpo-ledger.ts";
 import { APPLY_BATCH_BYTES_MAX } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
@@ -27,7 +27,7 @@ import type { LogStore } from "../ports/log-store.ts";
 import type { Lineage, PeerTransport } from "../ports/peer-transport.ts";
 import type { StateInstall, StateStore } from "../ports/state-store.ts";
 import type { SourceFollowerOptions } from "../pulling/source-follower.ts";
-import type { SourceLine } from "../pulling/source-line.ts";
+import type { SourceRanking } from "../pulling/source-ranking.ts";
 import { LearnerRole } from "./learner-role.ts";
 import { beginEpoch, type FormerPosition, prepareLearner, rejoin, startLogAfter } from "./role-change.ts";
 import { VoterRole } from "./voter-role.ts";
@@ -61,8 +61,8 @@ export interface RolesOptions {
   readonly rpo: RpoLedger;
   readonly observer: ReplicaObserver;
   readonly sources: SourceFollowerOptions["sources"];
-  readonly line: SourceLine;
-  readonly questions: OpenQuestions;
+  readonly line: SourceRanking;
+  readonly questions: PendingRequests;
   readonly provenAsOfMs: (now: InstantMs) => InstantMs;
   readonly mayTakeFrom: (source: DatacenterId) => boolean;
   readonly appliedIndex: () => number;

@@ -1,7 +1,7 @@
 // Snapshot catch-up for a state that lags behind every log: fetches an offered snapshot in chunks into a staging state,
 // and requests its install when complete. One at a time.
 import { createInstantMs, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
-import type { OpenQuestions } from "../cluster/open-questions.ts";
+import type { PendingRequests } from "../cluster/pending-requests.ts";
 import { SNAPSHOT_ASK_INTERVAL_MS } from "../limits.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
@@ -19,7 +19,7 @@ export interface CatchUpOptions {
   readonly want: (change: RoleChange) => boolean;
   readonly onPersisted: () => void;
   readonly onFatal: (error: unknown) => void;
-  readonly questions: OpenQuestions;
+  readonly questions: PendingRequests;
 }
 
 interface Opening {

@@ -10,7 +10,7 @@ import {
 import { expect, test } from "vitest";
 import {
   SNAPSHOT_IDLE_MS_MAX,
-  SNAPSHOT_TURN_CHUNKS_MAX,
+  SNAPSHOT_ITERATION_CHUNKS_MAX,
   SNAPSHOT_WINDOW_CHUNKS,
   SNAPSHOTS_OPEN_MAX,
 } from "../limits.ts";
@@ -127,7 +127,7 @@ test("SnapshotSource: chunks per iteration are limited, and duplicate pending pu
     source.receive(A, pull(snapshotId, chunk), NOW);
   }
   source.pump(NOW);
-  expect(sent.takeKind("snapshot_chunk")).toHaveLength(SNAPSHOT_TURN_CHUNKS_MAX);
+  expect(sent.takeKind("snapshot_chunk")).toHaveLength(SNAPSHOT_ITERATION_CHUNKS_MAX);
   expect(source.hasWork).toBe(true);
   source.pump(NOW);
   expect(sent.takeKind("snapshot_chunk").map(({ chunk }) => chunk)).toEqual([4]);

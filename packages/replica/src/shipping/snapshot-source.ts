@@ -4,8 +4,8 @@ import type { DatacenterId, InstantMs, LogIndex } from "@kvorum/base";
 import type { LogBase } from "@kvorum/raft";
 import {
   SNAPSHOT_IDLE_MS_MAX,
+  SNAPSHOT_ITERATION_CHUNKS_MAX,
   SNAPSHOT_PULLS_QUEUED_MAX,
-  SNAPSHOT_TURN_CHUNKS_MAX,
   SNAPSHOTS_OPEN_MAX,
 } from "../limits.ts";
 import { isOutOfSpace } from "../ports/disk-capacity.ts";
@@ -120,8 +120,8 @@ export class SnapshotSource {
       return 0;
     }
     this.#closeIdle(now);
-    const due = this.#pulls.slice(0, SNAPSHOT_TURN_CHUNKS_MAX);
-    this.#pulls = this.#pulls.slice(SNAPSHOT_TURN_CHUNKS_MAX);
+    const due = this.#pulls.slice(0, SNAPSHOT_ITERATION_CHUNKS_MAX);
+    this.#pulls = this.#pulls.slice(SNAPSHOT_ITERATION_CHUNKS_MAX);
     for (const { learner, snapshotId, chunk } of due) {
       const message = this.#open.get(snapshotId)?.served.chunk(chunk);
       if (message !== undefined) {

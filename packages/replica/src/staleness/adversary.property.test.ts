@@ -136,7 +136,7 @@ class HeldBackReplica {
       this.#adversary.applied(
         entry.former,
         { ...entry, commitAtMs: createInstantMs(commitAtMs) },
-        { appliedAtMs: createInstantMs(this.#nowMs), isUntold: false },
+        { appliedAtMs: createInstantMs(this.#nowMs), isCommitTimePending: false },
       );
     }
   }

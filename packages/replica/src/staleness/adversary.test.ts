@@ -29,7 +29,7 @@ function apply(
   const position = { epoch: createEpoch(0), index: createLogIndex(index - 1) };
   held.applied({ position, rows: [], sizeBytes }, writes(index, commitAtMs), {
     appliedAtMs: untoldAtMs ?? APPLIED_AT_MS,
-    isUntold: untoldAtMs !== undefined,
+    isCommitTimePending: untoldAtMs !== undefined,
   });
 }
 

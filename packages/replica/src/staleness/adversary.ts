@@ -34,7 +34,7 @@ interface HeldEntry {
   /** An upper bound on its commit time by the local clock, regardless of the leader's clock. */
   readonly appliedAtMs: InstantMs;
   /** Its commit time has not arrived yet. */
-  isUntold: boolean;
+  isCommitTimePending: boolean;
   /** Its effective commit time. Invariant: never decreases from entry to entry. */
   committedAtMs: number;
 }
@@ -67,12 +67,12 @@ export class Adversary {
 
   /**
    * Holds back an entry applied while the adversary is on, until `advance` makes it visible.
-   * @param options isUntold: its commit time is not known yet, and will be passed to `told`
+   * @param options isCommitTimePending: its commit time is not known yet, and will be passed to `told`
    */
   applied(
     former: FormerState,
     writes: EntryWrites,
-    options: { readonly appliedAtMs: InstantMs; readonly isUntold: boolean },
+    options: { readonly appliedAtMs: InstantMs; readonly isCommitTimePending: boolean },
   ): void {
     const entry = { former, writes, ...options, committedAtMs: Number.NEGATIVE_INFINITY };
     entry.committedAtMs = committedAtMs(entry, this.#held.at(-1));
@@ -89,7 +89,7 @@ export class Adversary {
       return;
     }
     told.writes = writes;
-    told.isUntold = false;
+    told.isCommitTimePending = false;
     for (const [i, entry] of this.#held.slice(position).entries()) {
       entry.committedAtMs = committedAtMs(entry, this.#held[position + i - 1]);
     }
@@ -152,8 +152,8 @@ export class Adversary {
 }
 
 /** Host clocks differ: a leader clock that runs ahead would otherwise hold an entry back longer by that offset. */
-function committedAtMs({ writes, appliedAtMs, isUntold }: HeldEntry, before: HeldEntry | undefined): number {
+function committedAtMs({ writes, appliedAtMs, isCommitTimePending }: HeldEntry, before: HeldEntry | undefined): number {
   const beforeMs = before?.committedAtMs ?? Number.NEGATIVE_INFINITY;
-  const atMs = isUntold ? appliedAtMs : Math.min(writes.commitAtMs, appliedAtMs);
+  const atMs = isCommitTimePending ? appliedAtMs : Math.min(writes.commitAtMs, appliedAtMs);
   return Number.isNaN(atMs) ? beforeMs : Math.max(beforeMs, atMs);
 }

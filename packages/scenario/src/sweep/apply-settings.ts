@@ -5,7 +5,7 @@ import {
   checkTopology,
   clientRegionsOf,
   datacentersOf,
-  meantPlaceText,
+  placeSuggestion,
   schemaProblems,
   type Topology,
   votersOf,
@@ -63,7 +63,7 @@ function withPrimaryRegion(
 ): Topology {
   const regions: readonly string[] = clientRegionsOf(topology);
   if (!regions.includes(name)) {
-    refuse([{ message: `topology ${topology.name} has no region "${name}"; ${meantPlaceText(name, regions)}` }]);
+    refuse([{ message: `topology ${topology.name} has no region "${name}"; ${placeSuggestion(name, regions)}` }]);
   }
   const region = parseRegion(name);
   const taken: readonly string[] = datacentersOf(topology);

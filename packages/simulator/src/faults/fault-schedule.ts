@@ -7,7 +7,6 @@ import {
   FaultRunner,
   faultKind,
   findLeader,
-  handOverLead,
   isHealthy,
   memberStatusFrom,
   moveRegion,
@@ -15,6 +14,7 @@ import {
   type PrimaryLoss,
   reach,
   requireControls,
+  transferLeadershipTo,
 } from "@kvorum/cluster";
 import { nextConfigurationMove } from "@kvorum/replica";
 import { RESTART_PAUSE_MS } from "../limits.ts";
@@ -106,7 +106,7 @@ export class FaultSchedule {
           .faultControls()
           .restart(ids, options)
           .catch(() => {}),
-      transferLeadership: (to) => handOverLead(operator, to, run),
+      transferLeadership: (to) => transferLeadershipTo(operator, to, run),
       failOver: (region) => moveRegion(operator, { region, members }, run).then(() => ({ kind: "done" })),
       simulator: {
         primaryLosses: this.primaryLosses,

@@ -15,12 +15,15 @@ export interface ShrunkRun {
 }
 
 /** @param failed a run whose outcome is not ok */
-export async function shrinkRun(failed: RunResult, { mayGoOn }: Pick<ShrinkOptions, "mayGoOn">): Promise<ShrunkRun> {
+export async function shrinkRun(
+  failed: RunResult,
+  { shouldContinue }: Pick<ShrinkOptions, "shouldContinue">,
+): Promise<ShrunkRun> {
   const judge = checkerOf(failed);
   let smallest = failed;
   const { plan, runs, isCutShort } = await shrink({
     plan: failed.plan,
-    mayGoOn,
+    shouldContinue,
     failsLikewise: async (candidate) => {
       const result = await run(candidate);
       const fails = checkerOf(result) === judge;

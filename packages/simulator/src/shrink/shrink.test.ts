@@ -10,7 +10,7 @@ import { drawRunPlan, type RunPlan } from "../run/run-plan.ts";
 import { shrink } from "./shrink.ts";
 
 const PLAN = drawRunPlan({ seed: 3, safetyMs: 600_000, topology: mustExist(findPreset("deploy"), "deploy") });
-const mayGoOn = async (): Promise<boolean> => true;
+const shouldContinue = async (): Promise<boolean> => true;
 
 test("minimal list: exactly what is needed stays, in its order", async () => {
   await fc.assert(
@@ -32,7 +32,7 @@ test("shrink: leaves the faults, workloads and datacenters that the failure need
     [first, second].every((needed) => plan.faults.some((fault) => sameFault(fault, needed))) &&
     plan.workloads.some(({ name }) => name === workload) &&
     datacentersOf(plan.topology).length >= 2;
-  const { plan, runs, isCutShort } = await shrink({ plan: PLAN, failsLikewise, mayGoOn });
+  const { plan, runs, isCutShort } = await shrink({ plan: PLAN, failsLikewise, shouldContinue });
   expect(plan.faults.map(({ kind, atMs }) => [kind, atMs])).toEqual(
     [first, second].map(({ kind, atMs }) => [kind, atMs]),
   );
@@ -49,7 +49,7 @@ test("shrink: no plan is run twice", async () => {
     plans.push(JSON.stringify(plan));
     return plan.faults.length >= 3;
   };
-  await shrink({ plan: PLAN, failsLikewise, mayGoOn });
+  await shrink({ plan: PLAN, failsLikewise, shouldContinue });
   expect(new Set([JSON.stringify(PLAN), ...plans]).size).toBe(plans.length + 1);
 });
 
@@ -59,7 +59,7 @@ test("shrink: stays within its run budget", async () => {
     runs += 1;
     return false;
   };
-  const shrunk = await shrink({ plan: PLAN, failsLikewise, mayGoOn, runsMax: 7 });
+  const shrunk = await shrink({ plan: PLAN, failsLikewise, shouldContinue, runsMax: 7 });
   expect([runs, shrunk.runs, shrunk.plan, shrunk.isCutShort]).toEqual([7, 7, PLAN, true]);
 });
 
@@ -71,7 +71,7 @@ test("shrink: when stopped, returns the smallest plan so far", async () => {
       failing.push(candidate);
       return true;
     },
-    mayGoOn: async (soFar) => soFar.runs < 3,
+    shouldContinue: async (soFar) => soFar.runs < 3,
   });
   expect([plan, runs, isCutShort]).toEqual([failing[2], 3, true]);
 });

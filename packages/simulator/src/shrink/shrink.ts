@@ -11,7 +11,7 @@ export interface ShrinkOptions {
   /** Whether a smaller plan fails in the same way. */
   readonly failsLikewise: (plan: RunPlan) => Promise<boolean>;
   /** Called before every run with the best plan so far; false stops the shrinking. */
-  readonly mayGoOn: (soFar: ShrunkPlan) => Promise<boolean>;
+  readonly shouldContinue: (soFar: ShrunkPlan) => Promise<boolean>;
   readonly runsMax?: number;
 }
 
@@ -83,7 +83,7 @@ class Shrinker {
 
   async #takeIfFailing(candidate: RunPlan): Promise<boolean> {
     const text = JSON.stringify(candidate);
-    if (this.#known.has(text) || !(await this.#mayGoOn())) {
+    if (this.#known.has(text) || !(await this.#shouldContinue())) {
       return false;
     }
     this.#known.add(text);
@@ -93,9 +93,9 @@ class Shrinker {
     return fails;
   }
 
-  async #mayGoOn(): Promise<boolean> {
-    const { runsMax = SHRINK_RUNS_MAX, mayGoOn } = this.#options;
-    this.isCutShort ||= this.runs >= runsMax || !(await mayGoOn(this));
+  async #shouldContinue(): Promise<boolean> {
+    const { runsMax = SHRINK_RUNS_MAX, shouldContinue } = this.#options;
+    this.isCutShort ||= this.runs >= runsMax || !(await shouldContinue(this));
     return !this.isCutShort;
   }
 }

@@ -28,7 +28,7 @@ for (const step of crashSteps(Number(seed))) {
   }
   applyCommitted(stores, step);
   if (mode !== "appends-only") {
-    housekeeping ??= keepHouse(stores).finally(() => {
+    housekeeping ??= compactLog(stores).finally(() => {
       housekeeping = undefined;
     });
   }
@@ -47,7 +47,7 @@ function applyCommitted({ state }: Stores, step: CrashStep): void {
 }
 
 /** Compacts the log up to a checkpoint. */
-async function keepHouse({ log, state }: Stores): Promise<void> {
+async function compactLog({ log, state }: Stores): Promise<void> {
   const applied = state.read(appliedIndexOf);
   await state.checkpoint();
   await log.compact(createLogIndex(Math.max(log.base.index, applied)));

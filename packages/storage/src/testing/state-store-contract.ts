@@ -171,9 +171,9 @@ function registerSnapshots(contract: Contract): void {
     state.transact((writer) => put(writer, { a: "changed", c: "3" }));
     const second = state.openSnapshot();
     const third = state.openSnapshot();
-    await nextTurn();
+    await nextIteration();
     state.transact((writer) => writer.remove("records", bytes("b")));
-    await nextTurn();
+    await nextIteration();
     expect(first.read(contents)).toEqual({ a: "1", b: "2" });
     expect(first.read((reader) => ["a", "b", "c"].map((key) => reader.get("records", bytes(key))))).toEqual([
       bytes("1"),
@@ -417,7 +417,7 @@ function rowsOf(snapshot: StateSnapshot, bytesMax: number): readonly StateRow[] 
   return rows;
 }
 
-function nextTurn(): Promise<void> {
+function nextIteration(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 

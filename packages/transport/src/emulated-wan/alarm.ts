@@ -27,7 +27,7 @@ export interface AlarmTimers {
   /** Calls back after whole milliseconds, or somewhat later. */
   afterMs(delayMs: number, callback: () => void): () => void;
   /** Calls back in the next event loop iteration. */
-  nextTurn(callback: () => void): () => void;
+  nextIteration(callback: () => void): () => void;
   /** Blocks the thread for `durationMs` or slightly longer. */
   nap(durationMs: number): void;
 }
@@ -56,7 +56,7 @@ export function createSystemTimers(): AlarmTimers {
       const timer = setTimeout(callback, delayMs);
       return () => clearTimeout(timer);
     },
-    nextTurn: (callback) => {
+    nextIteration: (callback) => {
       const immediate = setImmediate(callback);
       return () => clearImmediate(immediate);
     },
@@ -92,7 +92,7 @@ export function createAlarm({ timers, ring }: { readonly timers: AlarmTimers; re
       timers.nap(napMs);
     }
     const nextTurnBeginsAtMs = timers.now();
-    cancelWait = timers.nextTurn(() => check(nextTurnBeginsAtMs));
+    cancelWait = timers.nextIteration(() => check(nextTurnBeginsAtMs));
   };
 
   return {

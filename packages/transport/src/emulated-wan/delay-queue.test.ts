@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { createVirtualTimers } from "../testing/virtual-timers.ts";
 import { DelayQueue } from "./delay-queue.ts";
-import { DELIVERIES_PER_TURN_MAX, HELD_BYTES_MAX } from "./limits.ts";
+import { DELIVERIES_PER_ITERATION_MAX, HELD_BYTES_MAX } from "./limits.ts";
 
 const LOOP = { timerLateMs: 0.3, turnMs: 0.01 };
 
@@ -47,11 +47,11 @@ test("hold: a burst that is due at once does not block the event loop", () => {
   const queue = new DelayQueue(timers);
   const turnOf: number[] = [];
   const deliverAtMs = timers.now() + 1;
-  for (let i = 0; i < 3 * DELIVERIES_PER_TURN_MAX; i++) {
+  for (let i = 0; i < 3 * DELIVERIES_PER_ITERATION_MAX; i++) {
     queue.hold({ deliverAtMs, sizeBytes: 1, deliver: () => turnOf.push(timers.turns) });
   }
   timers.runUntil(deliverAtMs + 10);
-  expect(turnOf).toHaveLength(3 * DELIVERIES_PER_TURN_MAX);
+  expect(turnOf).toHaveLength(3 * DELIVERIES_PER_ITERATION_MAX);
   expect(new Set(turnOf).size).toBe(3);
 });
 

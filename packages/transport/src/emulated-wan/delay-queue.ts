@@ -1,6 +1,6 @@
 // A node's queue of delayed messages. All links share it and its single alarm.
 import { type AlarmTimers, createAlarm, EARLY_MS_MAX } from "./alarm.ts";
-import { DELIVERIES_PER_TURN_MAX, HELD_BYTES_MAX, HELD_MESSAGE_OVERHEAD_BYTES } from "./limits.ts";
+import { DELIVERIES_PER_ITERATION_MAX, HELD_BYTES_MAX, HELD_MESSAGE_OVERHEAD_BYTES } from "./limits.ts";
 
 export interface HeldMessage {
   readonly deliverAtMs: number;
@@ -54,7 +54,7 @@ export class DelayQueue {
   #deliverDue(): void {
     const firstEarly = this.#held.findIndex(({ deliverAtMs }) => !this.isDue(deliverAtMs));
     const dueCount = firstEarly === -1 ? this.#held.length : firstEarly;
-    const due = this.#held.splice(0, Math.min(dueCount, DELIVERIES_PER_TURN_MAX));
+    const due = this.#held.splice(0, Math.min(dueCount, DELIVERIES_PER_ITERATION_MAX));
     const [next] = this.#held;
     if (next !== undefined) {
       this.#alarm.set(next.deliverAtMs);

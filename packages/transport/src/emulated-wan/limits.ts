@@ -10,7 +10,7 @@ export const HELD_BYTES_MAX = 256 * 1024 * 1024;
 export const HELD_MESSAGE_OVERHEAD_BYTES = 512;
 
 /** Deliveries before yielding to the event loop: at about 10 us each, it is blocked for at most 1 ms. */
-export const DELIVERIES_PER_TURN_MAX = 100;
+export const DELIVERIES_PER_ITERATION_MAX = 100;
 
 /**
  * An older timestamp is from another machine's clock or from a paused process, so the frame counts as sent now.

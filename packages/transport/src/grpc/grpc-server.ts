@@ -11,7 +11,7 @@ import { HealthImplementation, service as healthService } from "grpc-health-chec
 import type { ConnectionLimit } from "../connection-limit.ts";
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 import { CLOSE_MS_MAX } from "../limits.ts";
-import { type OnTurnedAway, OperationIntake } from "../operation-intake.ts";
+import { type OnRejected, OperationIntake } from "../operation-intake.ts";
 import { createAdminService } from "./admin-service.ts";
 import { peerFrom } from "./caller.ts";
 import { ClientConnections } from "./client-connections.ts";
@@ -41,7 +41,7 @@ export interface GrpcServerOptions {
   readonly protection?: Protection;
   /** Absent: no limit. */
   readonly connectionLimit?: ConnectionLimit;
-  readonly onTurnedAway?: OnTurnedAway;
+  readonly onRejected?: OnRejected;
 }
 
 export interface GrpcServer {
@@ -72,7 +72,7 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
   const { protection, connectionLimit } = options;
   const gates = protection === undefined ? [] : [createGate(protection, connectionLimit)];
   const server = new Server({ ...SERVER_OPTIONS, interceptors: [...gates, handshakes.interceptor] });
-  const intake = new OperationIntake(options.services.gateway, options.onTurnedAway);
+  const intake = new OperationIntake(options.services.gateway, options.onRejected);
   const sessions = new Set<Session>();
   const connections = new ClientConnections();
   const health = addServices(server, options, { intake, sessions, connections });

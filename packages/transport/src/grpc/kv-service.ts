@@ -29,7 +29,7 @@ import { errorFromOutcome, exchange } from "./exchange.ts";
 import type { NodeIdentity, NodeServices } from "./node-services.ts";
 import { Session, type SessionCall } from "./session.ts";
 import { unary } from "./unary.ts";
-import { UntakenAnswers } from "./untaken-answers.ts";
+import { UnreadResponses } from "./unread-responses.ts";
 import { WatchStream } from "./watch-stream.ts";
 
 export interface KvServiceOptions {
@@ -48,7 +48,7 @@ export function createKvService(options: KvServiceOptions): KvServiceHandlers {
     callerFrom(metadata, { region: identity.region, emulatedWan: options.emulatedWan });
   const ask = ({ metadata }: { readonly metadata: Metadata }, parse: () => Operation): Promise<Outcome> =>
     exchange(intake, callerOf(metadata), parse);
-  const untaken = new UntakenAnswers();
+  const untaken = new UnreadResponses();
   return {
     SnapshotRead: unary(async (request, call) => {
       const outcome = await ask(call, () => operationFromSnapshotRead(request));
@@ -70,11 +70,11 @@ export function createKvService(options: KvServiceOptions): KvServiceHandlers {
     Session: (call) => openStream(call, callerOf, (caller) => openSession(options, call, caller)),
     Watch: (call) => openStream(call, callerOf, (caller) => void new WatchStream(call, caller, intake).run()),
     Discover: unary(async (_request, call) => {
-      await thereAndBack(callerOf(call.metadata));
+      await roundTripTo(callerOf(call.metadata));
       return clusterViewToMessage(services.discover());
     }),
     Ping: unary(async (_request, call) => {
-      await thereAndBack(callerOf(call.metadata));
+      await roundTripTo(callerOf(call.metadata));
       return { datacenter: identity.datacenter, ready: services.isReady(), leader: services.discover().leader ?? "" };
     }),
   };
@@ -99,7 +99,7 @@ function queueHandlers(
   };
 }
 
-async function thereAndBack({ link }: Caller): Promise<void> {
+async function roundTripTo({ link }: Caller): Promise<void> {
   await arrival(link, SMALL_MESSAGE_BYTES);
   await departure(link, SMALL_MESSAGE_BYTES);
 }
@@ -141,13 +141,13 @@ function openSession({ intake, sessions, connections }: KvServiceOptions, call: 
   const held = new HeldMessages({
     gateway: intake,
     line: {
-      askProcess: (onAnswer) => connections.ping(call.getPeer(), onAnswer),
+      pingProcess: (onAnswer) => connections.ping(call.getPeer(), onAnswer),
       // On a real network, a cut link closes the connection.
-      askMachine: (onAnswer) => void thereAndBack(caller).then(onAnswer),
+      pingHost: (onAnswer) => void roundTripTo(caller).then(onAnswer),
     },
     clock: createWallClock({ keepsAlive: false }),
   });
-  const session = new Session(call, caller, held, intake.onTurnedAway);
+  const session = new Session(call, caller, held, intake.onRejected);
   sessions.add(session);
   session.start(() => {
     sessions.delete(session);

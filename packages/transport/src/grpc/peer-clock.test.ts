@@ -1,14 +1,14 @@
 import { Metadata } from "@grpc/grpc-js";
 import { createInstantMs, createLogIndex } from "@kvorum/base";
 import { expect, test } from "vitest";
-import { byOwnClock, clockOriginMs, clockShiftMs, sayClock } from "./peer-clock.ts";
+import { byOwnClock, clockOriginMs, clockShiftMs, setClockOrigin } from "./peer-clock.ts";
 
 test("peer clock: no shift on one machine or without metadata, and an hour for a machine that booted an hour later", () => {
   const said = new Metadata();
   expect(clockShiftMs(said)).toBe(0);
-  sayClock(said);
+  setClockOrigin(said);
   expect(clockShiftMs(said)).toBe(0);
-  sayClock(said, clockOriginMs() + 3_600_000);
+  setClockOrigin(said, clockOriginMs() + 3_600_000);
   expect(clockShiftMs(said)).toBeCloseTo(3_600_000, -1);
 });
 

@@ -18,7 +18,7 @@ export function clockOriginMs(): number {
   return Math.max(...times(ORIGIN_READINGS, () => Date.now() - monotonicNowMs()));
 }
 
-export function sayClock(said: Metadata, originMs: number = clockOriginMs()): void {
+export function setClockOrigin(said: Metadata, originMs: number = clockOriginMs()): void {
   said.set(CLOCK_ORIGIN_KEY, originMs.toFixed(3));
 }
 

@@ -18,7 +18,7 @@ import type { PeerLane, PeerMessage } from "@kvorum/replica";
 import { DIAL_TIMEOUT_ALIVE_MS, DIAL_TIMEOUT_MS, REDIAL_MS_MAX, REDIAL_MS_MIN } from "../limits.ts";
 import type { LaneReceiver } from "./lane-receiver.ts";
 import { LaneSender } from "./lane-sender.ts";
-import { sayClock } from "./peer-clock.ts";
+import { setClockOrigin } from "./peer-clock.ts";
 import { advertiseHistory, type HistoryId } from "./peer-history.ts";
 import { advertiseVersion } from "./peer-version.ts";
 
@@ -181,7 +181,7 @@ export class PeerConnection {
     metadata.set(CLUSTER_KEY, this.#options.cluster);
     metadata.set(DATACENTER_KEY, this.#options.local);
     metadata.set(FRAME_PARTS_KEY, "yes");
-    sayClock(metadata);
+    setClockOrigin(metadata);
     advertiseVersion(metadata);
     advertiseHistory(metadata, this.#options.historyId());
     return metadata;

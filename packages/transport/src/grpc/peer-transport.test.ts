@@ -4,12 +4,12 @@ import { setImmediate } from "node:timers/promises";
 import { createInstantMs, type DatacenterId, mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { PeerMessage } from "@kvorum/replica";
 import { expect, test, vi } from "vitest";
-import { CLOCK_LOOK_INTERVAL_MS } from "../limits.ts";
+import { CLOCK_POLL_INTERVAL_MS } from "../limits.ts";
 import { monotonicNowMs } from "../monotonic-clock.ts";
 import { createFakeServices, NO_WAN } from "../testing/fake-services.ts";
 import { A, B, C, Inbox, type PeerWorld, testPeerTransport } from "../testing/peer-transport-contract.ts";
 import { type GrpcServer, startGrpcServer } from "./grpc-server.ts";
-import { clockOriginMs, clockShiftMs, sayClock } from "./peer-clock.ts";
+import { clockOriginMs, clockShiftMs, setClockOrigin } from "./peer-clock.ts";
 import { GrpcPeerTransport } from "./peer-transport.ts";
 
 const CLUSTER = "test";
@@ -168,7 +168,7 @@ test("gRPC peer transport: after a wall-clock step, lanes to other machines reop
   // To A, B is a machine that started an hour later.
   const acceptAtA = a.accept.bind(a);
   vi.spyOn(a, "accept").mockImplementation((caller, lane, call) => {
-    sayClock(call.metadata, clockOriginMs() + 3_600_000);
+    setClockOrigin(call.metadata, clockOriginMs() + 3_600_000);
     acceptAtA(caller, lane, call);
   });
   const acceptAtB = vi.spyOn(b, "accept");
@@ -180,7 +180,7 @@ test("gRPC peer transport: after a wall-clock step, lanes to other machines reop
   }
   vi.spyOn(Date, "now").mockImplementation(() => wallNowMs() + 60_000);
   expect(errorAtBMs()).toBeCloseTo(-60_000, -3);
-  vi.advanceTimersByTime(CLOCK_LOOK_INTERVAL_MS);
+  vi.advanceTimersByTime(CLOCK_POLL_INTERVAL_MS);
   const lanesBefore = acceptAtB.mock.calls.length;
   while (acceptAtB.mock.calls.length === lanesBefore) {
     a.send(B, { kind: "ping", pingId: 2 });

@@ -14,13 +14,13 @@ import {
   PROTOCOL_VERSION_MIN,
 } from "@kvorum/replica";
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
-import { CLOCK_LOOK_INTERVAL_MS, SAME_CLOCK_MS_MAX } from "../limits.ts";
+import { CLOCK_POLL_INTERVAL_MS, SAME_CLOCK_MS_MAX } from "../limits.ts";
 import { decodePeerFrame } from "../peer-codec/peer-frame.ts";
 import { rowOf } from "../peer-codec/peer-messages.ts";
 import { fromVersion1, toVersion1 } from "../peer-codec/version-1.ts";
 import { LaneReceiver } from "./lane-receiver.ts";
 import { LaneSender } from "./lane-sender.ts";
-import { byOwnClock, clockOriginMs, clockShiftMs, sayClock } from "./peer-clock.ts";
+import { byOwnClock, clockOriginMs, clockShiftMs, setClockOrigin } from "./peer-clock.ts";
 import { PeerConnection } from "./peer-connection.ts";
 import { assertSameHistory, type HistoryId } from "./peer-history.ts";
 import { advertiseVersion, negotiateVersion } from "./peer-version.ts";
@@ -148,7 +148,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     });
     const said = new Metadata();
     said.set(FRAME_PARTS_KEY, "yes");
-    sayClock(said);
+    setClockOrigin(said);
     advertiseVersion(said);
     call.sendMetadata(said);
     sender.attach(call, call.metadata);
@@ -235,7 +235,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
           peer.dialed.redial();
         }
       }
-    }, CLOCK_LOOK_INTERVAL_MS).unref();
+    }, CLOCK_POLL_INTERVAL_MS).unref();
   }
 
   #openReceiver(peer: Peer, lane: PeerLane, said: Metadata): LaneReceiver {

@@ -20,12 +20,12 @@ import {
   FRAME_OVERHEAD_BYTES,
   SESSION_OPERATIONS_MAX,
   SESSION_OUTGOING_BYTES_MAX,
-  UNTAKEN_BYTES_MAX,
+  UNREAD_BYTES_MAX,
 } from "../limits.ts";
 import { monotonicNowMs } from "../monotonic-clock.ts";
-import type { OnTurnedAway } from "../operation-intake.ts";
+import type { OnRejected } from "../operation-intake.ts";
 import type { Caller } from "./caller.ts";
-import { TOO_MUCH_UNTAKEN } from "./untaken-answers.ts";
+import { TOO_MUCH_UNTAKEN } from "./unread-responses.ts";
 
 export type SessionCall = ServerDuplexStream<SessionFrame, SessionFrameInput>;
 
@@ -33,7 +33,7 @@ export class Session {
   readonly #call: SessionCall;
   readonly #caller: Caller;
   readonly #gateway: Gateway;
-  readonly #onTurnedAway: OnTurnedAway | undefined;
+  readonly #onRejected: OnRejected | undefined;
   #outcomes: OutcomeItem[] = [];
   /** Arrival time of the batch's latest request: a frame is sent once all of its service times have elapsed. */
   #latestArrivalMs = 0;
@@ -42,11 +42,11 @@ export class Session {
   #outgoingBytes = 0;
   #status: "open" | "ending" | "gone" = "open";
 
-  constructor(call: SessionCall, caller: Caller, gateway: Gateway, onTurnedAway?: OnTurnedAway) {
+  constructor(call: SessionCall, caller: Caller, gateway: Gateway, onRejected?: OnRejected) {
     this.#call = call;
     this.#caller = caller;
     this.#gateway = gateway;
-    this.#onTurnedAway = onTurnedAway;
+    this.#onRejected = onRejected;
   }
 
   /** @param onGone called once, when the stream ends */
@@ -96,7 +96,7 @@ export class Session {
     if (this.#operationsInFlight >= SESSION_OPERATIONS_MAX) {
       const message = `at most ${SESSION_OPERATIONS_MAX} operations of a session may wait for their outcome`;
       const outcome: Outcome = { kind: "failed", code: "resource_exhausted", message, leader: null };
-      this.#onTurnedAway?.(operation, outcome);
+      this.#onRejected?.(operation, outcome);
       this.#complete({ requestId, outcome }, arrivedAtMs);
       return;
     }
@@ -104,7 +104,7 @@ export class Session {
     const { region, token } = this.#caller;
     this.#gateway.submit(operation, { clientRegion: region, source: "sdk", token }, (outcome: Outcome) => {
       this.#operationsInFlight -= 1;
-      const isTooMuch = operation.kind === "read" && this.#outgoingBytes > UNTAKEN_BYTES_MAX;
+      const isTooMuch = operation.kind === "read" && this.#outgoingBytes > UNREAD_BYTES_MAX;
       this.#complete({ requestId, outcome: isTooMuch ? TOO_MUCH_UNTAKEN : outcome }, arrivedAtMs);
     });
   }

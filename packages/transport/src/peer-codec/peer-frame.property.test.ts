@@ -83,7 +83,7 @@ const raftMessage: fc.Arbitrary<RaftMessage> = fc
       fc.record({
         kind: fc.constant("recovery_response" as const),
         isBlank: fc.boolean(),
-        isEpochUnderWay: fc.boolean(),
+        hasEpochCommit: fc.boolean(),
         isNewVoter: fc.boolean(),
         lastIndex: index,
         lastTerm: term,

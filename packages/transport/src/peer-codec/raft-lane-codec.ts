@@ -167,7 +167,7 @@ function writeAppendResponse(writer: ByteWriter, message: MessageOf<"append_resp
 
 function writeRecoveryResponse(writer: ByteWriter, message: MessageOf<"recovery_response">): void {
   writeBoolean(writer, message.isBlank);
-  writeBoolean(writer, message.isEpochUnderWay);
+  writeBoolean(writer, message.hasEpochCommit);
   writeBoolean(writer, message.isNewVoter);
   writer.varint(message.lastIndex);
   writer.varint(message.lastTerm);
@@ -222,7 +222,7 @@ function readConsensusMessage(reader: ByteReader, kind: number, head: Head): Raf
 
 function readRecoveryResponse(reader: ByteReader, head: Head): MessageOf<"recovery_response"> {
   const isBlank = readBoolean(reader);
-  const isEpochUnderWay = readBoolean(reader);
+  const hasEpochCommit = readBoolean(reader);
   const isNewVoter = readBoolean(reader);
   const lastIndex = readIndex(reader);
   const lastTerm = readTerm(reader);
@@ -234,7 +234,7 @@ function readRecoveryResponse(reader: ByteReader, head: Head): MessageOf<"recove
   const logEnd = { lastIndex, lastTerm };
   const answer = {
     isBlank,
-    isEpochUnderWay,
+    hasEpochCommit,
     isNewVoter,
     ...logEnd,
     role,

@@ -45,7 +45,7 @@ export function createVirtualTimers(options: {
     now: () => createInstantMs(nowMs),
     afterMs: (delayMs, callback) =>
       schedule(timers, { atMs: nowMs + Math.floor(delayMs) + options.timerLateMs, callback }),
-    nextTurn: (callback) => schedule(turns, { atMs: nowMs + options.turnMs, callback }),
+    nextIteration: (callback) => schedule(turns, { atMs: nowMs + options.turnMs, callback }),
     nap: (durationMs) => {
       nowMs += durationMs;
       nappedMs += durationMs;

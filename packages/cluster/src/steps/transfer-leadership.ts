@@ -1,9 +1,9 @@
 // Transfers leadership to another voter without data loss, retrying until it succeeds.
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
+import { findLeader, findNewest } from "./find-leader.ts";
 import type { Operator } from "./operator.ts";
 import { type NextStep, reach } from "./reach.ts";
-import { findLeader, findNewest } from "./who-leads.ts";
 
 /**
  * Returns when the voter is the leader.
@@ -12,9 +12,9 @@ import { findLeader, findNewest } from "./who-leads.ts";
  * @throws KvorumError no_leader, unreachable — with `to` null: there is no leader, or no other voter responds
  * @throws KvorumError unreachable, deadline_exceeded — as reach does
  */
-export async function handOverLead(operator: Operator, to: DatacenterId | null, run: Run): Promise<void> {
+export async function transferLeadershipTo(operator: Operator, to: DatacenterId | null, run: Run): Promise<void> {
   const statuses = await operator.statuses();
-  const target = to ?? nextInLine(statuses);
+  const target = to ?? transferTargets(statuses);
   requireVoter(statuses, target);
   await reach(operator, (found) => nextTransfer(found, target), run);
 }
@@ -32,7 +32,7 @@ export function nextTransfer(statuses: readonly ClusterNodeStatus[], target: Dat
 }
 
 /** The responding voter with the longest log, other than the leader. */
-export function nextInLine(statuses: readonly ClusterNodeStatus[]): DatacenterId {
+export function transferTargets(statuses: readonly ClusterNodeStatus[]): DatacenterId {
   const leader = findLeader(statuses);
   if (leader === undefined) {
     throw new KvorumError("no_leader", "no reachable voter is the leader: leadership cannot be transferred");

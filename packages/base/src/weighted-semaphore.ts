@@ -7,7 +7,7 @@ interface Waiting {
   readonly begin: () => void;
 }
 
-export class WaitingLine {
+export class WeightedSemaphore {
   readonly #room: number;
   readonly #waiting = new Fifo<Waiting>();
   #taken = 0;

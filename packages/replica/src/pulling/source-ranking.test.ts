@@ -1,14 +1,14 @@
 import { createInstantMs, parseDatacenterId } from "@kvorum/base";
 import { expect, test } from "vitest";
 import { SHIP_SUSPECT_MS } from "../limits.ts";
-import { SourceLine } from "./source-line.ts";
+import { SourceRanking } from "./source-ranking.ts";
 
 const [A, B, C] = [parseDatacenterId("dc-a"), parseDatacenterId("dc-b"), parseDatacenterId("dc-c")];
 const SOURCES = [A, B, C];
 const at = createInstantMs;
 
-test("SourceLine: failed sources come last, ordered by oldest failure", () => {
-  const line = new SourceLine();
+test("SourceRanking: failed sources come last, ordered by oldest failure", () => {
+  const line = new SourceRanking();
   expect(line.first(SOURCES)).toBe(A);
   line.failed(A, at(1));
   line.failed(B, at(2));
@@ -19,15 +19,15 @@ test("SourceLine: failed sources come last, ordered by oldest failure", () => {
   expect(line.first(SOURCES)).toBe(B);
 });
 
-test("SourceLine: a response restores a source's priority", () => {
-  const line = new SourceLine();
+test("SourceRanking: a response restores a source's priority", () => {
+  const line = new SourceRanking();
   line.failed(A, at(1));
   line.answered(A);
   expect(line.first(SOURCES)).toBe(A);
 });
 
-test("SourceLine: a better source is tried alongside the current one, but not right after it has failed", () => {
-  const line = new SourceLine();
+test("SourceRanking: a better source is tried alongside the current one, but not right after it has failed", () => {
+  const line = new SourceRanking();
   line.failed(A, at(0));
   expect(line.better(SOURCES, C, at(1))).toBe(B);
   expect(line.better(SOURCES, B, at(1))).toBeUndefined();
@@ -35,8 +35,8 @@ test("SourceLine: a better source is tried alongside the current one, but not ri
   expect(line.better(SOURCES, A, at(SHIP_SUSPECT_MS))).toBeUndefined();
 });
 
-test("SourceLine: a source that is no longer eligible yields to any other", () => {
-  const line = new SourceLine();
+test("SourceRanking: a source that is no longer eligible yields to any other", () => {
+  const line = new SourceRanking();
   line.failed(A, at(0));
   expect(line.better([A], B, at(1))).toBe(A);
 });

@@ -1,7 +1,7 @@
 // This replica's outstanding requests to peers, in its current role. A response that matches none is dropped, whatever
 // its kind: it is meant for an earlier role.
 import type { DatacenterId, InstantMs } from "@kvorum/base";
-import { QUESTIONS_OPEN_MAX } from "../limits.ts";
+import { REQUESTS_PENDING_MAX } from "../limits.ts";
 
 /**
  * `entries`: a learner follows a source. `announcement`: a leaderless voter probes for what it missed. `snapshot`: a
@@ -9,8 +9,8 @@ import { QUESTIONS_OPEN_MAX } from "../limits.ts";
  */
 export type Purpose = "entries" | "announcement" | "snapshot";
 
-export class OpenQuestions {
-  /** By request id, in sending order. Bounded by QUESTIONS_OPEN_MAX. */
+export class PendingRequests {
+  /** By request id, in sending order. Bounded by REQUESTS_PENDING_MAX. */
   readonly #open = new Map<number, { readonly to: DatacenterId; readonly purpose: Purpose }>();
   #next: number;
 
@@ -24,7 +24,7 @@ export class OpenQuestions {
     const number = this.#next++;
     this.#open.set(number, { to, purpose });
     const [oldest] = this.#open.keys();
-    if (this.#open.size > QUESTIONS_OPEN_MAX && oldest !== undefined) {
+    if (this.#open.size > REQUESTS_PENDING_MAX && oldest !== undefined) {
       this.#open.delete(oldest);
     }
     return number;

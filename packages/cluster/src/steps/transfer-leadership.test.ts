@@ -2,8 +2,8 @@ import { KvorumError, parseDatacenterId } from "@kvorum/base";
 import type { NodeStatus } from "@kvorum/protocol";
 import { expect, test } from "vitest";
 import { nodeStatus } from "../testing/node-status.ts";
-import { nextInLine, nextTransfer } from "./hand-over-lead.ts";
 import type { NextStep } from "./reach.ts";
+import { nextTransfer, transferTargets } from "./transfer-leadership.ts";
 
 const [A, B, C, D] = [
   parseDatacenterId("dc-a"),
@@ -21,19 +21,19 @@ test("nextTransfer: retries the transfer until the target leads, and waits while
   expect(nextTransfer([nodeStatus({ role: "leader", datacenter: B })], B)).toEqual({ kind: "done" });
 });
 
-test("nextInLine: picks the responding voter with the longest log, other than the leader", () => {
+test("transferTargets: picks the responding voter with the longest log, other than the leader", () => {
   const others = [
     nodeStatus({ datacenter: B, lastIndex: 8 }),
     nodeStatus({ datacenter: C, lastIndex: 9 }),
     nodeStatus({ datacenter: D, lastIndex: 10, role: "learner" }),
   ];
-  expect(nextInLine([LEADER, ...others])).toBe(C);
+  expect(transferTargets([LEADER, ...others])).toBe(C);
 });
 
-test("nextInLine: fails without a leader, or without another voter", () => {
+test("transferTargets: fails without a leader, or without another voter", () => {
   const codeOf = (statuses: readonly NodeStatus[]): string => {
     try {
-      return nextInLine(statuses);
+      return transferTargets(statuses);
     } catch (thrown) {
       return KvorumError.from(thrown).code;
     }

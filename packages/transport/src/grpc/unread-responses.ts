@@ -1,13 +1,13 @@
 // Tracks unread responses to unary reads per connection, and rejects further reads from a client that is not consuming
 // them.
 import type { Outcome } from "@kvorum/kv";
-import { UNTAKEN_BYTES_MAX } from "../limits.ts";
+import { UNREAD_BYTES_MAX } from "../limits.ts";
 
 /** Sent instead of the response. */
 export const TOO_MUCH_UNTAKEN: Outcome = {
   kind: "failed",
   code: "resource_exhausted",
-  message: `read refused: this client has yet to take more than ${UNTAKEN_BYTES_MAX} bytes of answers`,
+  message: `read refused: this client has yet to take more than ${UNREAD_BYTES_MAX} bytes of answers`,
   leader: null,
 };
 
@@ -18,7 +18,7 @@ interface Call {
   once(event: "cancelled", listener: () => void): unknown;
 }
 
-export class UntakenAnswers {
+export class UnreadResponses {
   readonly #bytes = new Map<string, number>();
 
   /** Returns the outcome, which counts toward the limit until its call ends, or a rejection. */
@@ -27,7 +27,7 @@ export class UntakenAnswers {
       return outcome;
     }
     const peer = call.getPeer();
-    if ((this.#bytes.get(peer) ?? 0) > UNTAKEN_BYTES_MAX) {
+    if ((this.#bytes.get(peer) ?? 0) > UNREAD_BYTES_MAX) {
       return TOO_MUCH_UNTAKEN;
     }
     const bytes = outcome.ranges.flat().reduce((sum, { key, value }) => sum + key.length + value.data.length, 0);

@@ -1,9 +1,13 @@
 import { expect, test } from "vitest";
-import { WaitingLine } from "./waiting-line.ts";
+import { WeightedSemaphore } from "./weighted-semaphore.ts";
 
 /** A queue of capacity 10, and the names of the started items, in order. */
-function openLine(): { readonly line: WaitingLine; readonly begun: string[]; enter(name: string, size: number): void } {
-  const line = new WaitingLine(10);
+function openLine(): {
+  readonly line: WeightedSemaphore;
+  readonly begun: string[];
+  enter(name: string, size: number): void;
+} {
+  const line = new WeightedSemaphore(10);
   const begun: string[] = [];
   return { line, begun, enter: (name, size) => line.enter(size, () => begun.push(name)) };
 }
@@ -30,7 +34,7 @@ test("waiting line: an item larger than the capacity waits until it can run alon
 });
 
 test("waiting line: a hundred thousand items that finish synchronously run in order", () => {
-  const line = new WaitingLine(10);
+  const line = new WeightedSemaphore(10);
   const begun: number[] = [];
   line.enter(10, () => {});
   for (let i = 0; i < 100_000; i++) {

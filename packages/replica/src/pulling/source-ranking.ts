@@ -3,7 +3,7 @@
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import { SHIP_SUSPECT_MS } from "../limits.ts";
 
-export class SourceLine {
+export class SourceRanking {
   /** In order of failure. */
   readonly #failedAtMs = new Map<DatacenterId, InstantMs>();
 

@@ -4,10 +4,10 @@
 // It accepts what a new leader must commit before it can serve strong reads, and the few writes that were in flight.
 import type { Term } from "@kvorum/base";
 import type { Append } from "@kvorum/raft";
-import { APPEND_RATION_BYTES } from "../limits.ts";
+import { APPEND_QUOTA_BYTES } from "../limits.ts";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
 
-export class AppendRation {
+export class AppendQuota {
   readonly #capacity: DiskCapacity;
   #term: Term | null = null;
   /**
@@ -27,7 +27,7 @@ export class AppendRation {
     }
     if (term !== this.#term) {
       this.#term = term;
-      this.#leftBytes = APPEND_RATION_BYTES;
+      this.#leftBytes = APPEND_QUOTA_BYTES;
     }
     for (const entry of entries) {
       const isNeeded = entry.index > commitIndex && (entry.term < term || entry.kind !== "commands");
