@@ -39,7 +39,7 @@ export function createProtection(parts: ProtectionParts): Protection & { readonl
   const { config, certificates, replica, state, transport, logger, countRefusal } = parts;
   const { rootToken, wantsClientCertificates, isExposed, isExposedByUpgrade } = config.protection;
   if (isExposed) {
-    logger.warn({ host: config.host }, "unprotected: whoever reaches this datacenter may read and write");
+    logger.warn({ host: config.host }, "unprotected: any client that reaches this datacenter may read and write");
   }
   if (isExposedByUpgrade) {
     logger.warn(
@@ -116,6 +116,6 @@ function createRefusalLog(logger: Logger): (refusal: Refusal) => void {
 function refuseTokens(): never {
   throw new KvorumError(
     "invalid_argument",
-    "this cluster asks nobody for a token: its datacenters were started without KVORUM_ROOT_TOKEN_FILE",
+    "this cluster does not use tokens: its datacenters were started without KVORUM_ROOT_TOKEN_FILE",
   );
 }

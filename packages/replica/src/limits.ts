@@ -134,7 +134,7 @@ export const LINK_PROBE_SAMPLES_MAX = 1000;
 /** Minimum interval between pings on one link, in ms: above most scheduling delays on a busy machine. */
 export const LINK_PROBE_SPACING_MS = 20;
 
-assert(WATCHES_PARKED_MAX < OPERATIONS_OPEN_MAX, "watches leave room for other operations");
+assert(WATCHES_PARKED_MAX < OPERATIONS_OPEN_MAX, "watches leave capacity for other operations");
 assert(2 * LONG_POLL_RESERVE_MS < LONG_POLL_FORWARD_MS, "a forwarded long poll mostly waits");
 assert(SHIP_HEARTBEAT_INTERVAL_MS * 3 <= SHIP_SILENCE_MS_MAX, "a silent source must have missed several heartbeats");
 assert(SHIP_SILENCE_MS_MAX < SHIP_FIRST_ANSWER_MS_MAX, "a first answer takes a round trip, a heartbeat half of one");

@@ -46,7 +46,7 @@ export class KvListIterator<T> implements AsyncIterableIterator<KvEntry<T>> {
       return "";
     }
     if (this.#position.at === "entry") {
-      return encodeCursor(mustExist(this.#range ?? undefined, "the range of a list under way"), this.#position.key);
+      return encodeCursor(mustExist(this.#range ?? undefined, "the range of a list in flight"), this.#position.key);
     }
     if (!this.#plan.cursor) {
       throw new Error("Cannot get cursor before first iteration");

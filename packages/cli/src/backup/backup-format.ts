@@ -65,7 +65,7 @@ export function encodeHeader(facts: BackupFacts): Uint8Array {
   const block = Buffer.alloc(BACKUP_HEADER_BYTES, " ");
   const text = Buffer.from(`${JSON.stringify({ kvorum: "backup", version: BACKUP_VERSION, ...facts })}\n`);
   if (text.length > BACKUP_HEADER_BYTES - CHECKSUM_BYTES) {
-    throw new KvorumError("internal", `a backup's header has ${text.length} bytes, more than there is room for`);
+    throw new KvorumError("internal", `a backup's header has ${text.length} bytes, more than its reserved size`);
   }
   block.set(text);
   const checked = block.subarray(0, -CHECKSUM_BYTES);

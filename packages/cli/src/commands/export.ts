@@ -166,7 +166,7 @@ function report(
   const count = records === 1 ? "1 record" : `${records} records`;
   const text = isWhole
     ? `${count} exported\n`
-    : `interrupted after ${count}${isResumable ? `; go on with: kvorum export ${file} --resume` : ""}\n`;
+    : `interrupted after ${count}${isResumable ? `; continue with: kvorum export ${file} --resume` : ""}\n`;
   if (path === STDOUT_PATH) {
     context.stderr.write(context.errorPaint.faint(text));
   }

@@ -76,7 +76,7 @@ async function importFrom(
       return await run(context, pipeInput(place.name, place.open(), signal), write);
     }
     const onForgotten = (positionFile: string): void => {
-      const text = `${positionFile} cannot be written: the import goes on, and --resume will not`;
+      const text = `${positionFile} cannot be written: the import continues, but cannot be resumed`;
       context.stderr.write(`${context.errorPaint.warning(`kvorum: ${text}`)}\n`);
     };
     const fileImport = { file: place.file, target, resume, onForgotten };
@@ -158,7 +158,7 @@ function report(
 ): CommandReport {
   const count = written === 1 ? "1 record" : `${written} records`;
   const cut = !isInterrupted && isCut();
-  const resumable = memory?.writer.isKept === true ? "; go on with --resume" : "";
+  const resumable = memory?.writer.isKept === true ? "; continue with --resume" : "";
   const text = isInterrupted
     ? `interrupted after ${count}${resumable}\n`
     : `${count} imported${cut ? `, and ${name} ends in the middle: its export was interrupted` : ""}\n`;

@@ -55,7 +55,7 @@ export class LocalSubmitter implements Submitter {
     return new Promise((resolve) => {
       const open: Open = { operation, answer: resolve };
       this.#begin(open);
-      const abort = (): void => this.#answer(open, failed({ code: "closed", message: "nobody waits for it any more" }));
+      const abort = (): void => this.#answer(open, failed({ code: "closed", message: "the caller has cancelled it" }));
       signal?.addEventListener("abort", abort);
       const context = { clientRegion: LOCAL_REGION, isThere: () => this.#open.has(open) };
       this.#options.gateway.submit(operation, context, (outcome) => {
@@ -103,7 +103,7 @@ export class LocalSubmitter implements Submitter {
     this.#end ??= end;
     for (const open of [...this.#open]) {
       const isUnknown = open.operation.kind === "commit" || open.operation.kind === "drop_database";
-      const what = `${open.operation.kind} under way: ${end.message}`;
+      const what = `${open.operation.kind} in flight: ${end.message}`;
       this.#answer(open, failed({ code: isUnknown ? "outcome_unknown" : end.code, message: what }));
     }
   }

@@ -47,10 +47,10 @@ function registerStatus(registry: Registry, status: MetricsSource["status"]): vo
   gauge("kvorum_has_leader", "1 if this datacenter knows who leads.", ({ leader }) => Number(leader !== null));
   gauge("kvorum_is_fenced", "1 if it leads without the region lease.", ({ lease }) => Number(lease?.held === false));
   gauge("kvorum_is_diverged", "1 if its state differs from the others'.", ({ diverged }) => Number(diverged !== null));
-  gauge("kvorum_is_disk_full", "1 while its disk has no room.", ({ isDiskFull }) => Number(isDiskFull));
+  gauge("kvorum_is_disk_full", "1 while its disk is full.", ({ isDiskFull }) => Number(isDiskFull));
   gauge("kvorum_epoch", "Epoch: a forced failover raises it.", ({ epoch }) => epoch);
   gauge("kvorum_log_size_bytes", "What the log holds.", ({ logBytes }) => logBytes);
-  gauge("kvorum_leader_silence_seconds", "Age of the latest news from the leader; NaN: none yet.", ({ silenceMs }) => {
+  gauge("kvorum_leader_silence_seconds", "Age of the latest message from the leader; NaN: none.", ({ silenceMs }) => {
     return (silenceMs ?? Number.NaN) / MS_PER_SECOND;
   });
   gauge("kvorum_term", "Raft term.", ({ term }) => term);
@@ -82,7 +82,7 @@ function registerTotals(registry: Registry, { totals, reads }: MetricsSource): v
   };
   counter(
     "kvorum_entries_without_commit_time_total",
-    "Entries applied by this learner whose lag nobody knows; those of known lag are kvorum_replication_lag_seconds.",
+    "Entries applied by this learner whose lag is unknown; those of known lag are kvorum_replication_lag_seconds.",
     () => totals.entriesWithoutCommitTime,
   );
   counter("kvorum_commits_acknowledged_total", "Commits acknowledged.", () => totals.commitsAcknowledged);

@@ -129,7 +129,7 @@ export class ControlHandler {
         ? this.#notLeader(proposal.leader)
         : new KvorumError(
             proposal.reason === "overloaded" ? "resource_exhausted" : "change_in_flight",
-            "the configuration cannot change now: another change or a transfer is under way, or this leader is too new",
+            "the configuration cannot change now: another change or a transfer is in flight, or this leader is too new",
           );
     }
     return (later) => this.#isConfigured(voters, later);
@@ -164,7 +164,7 @@ export class ControlHandler {
         case "not_voter":
           return new KvorumError("invalid_argument", `${to} is no voter: it cannot lead`);
         case "change_in_flight":
-          return new KvorumError("change_in_flight", `leadership cannot go to ${to} while another change is under way`);
+          return new KvorumError("change_in_flight", `leadership cannot go to ${to} while another change is in flight`);
       }
     }
     return (later) => {
@@ -186,7 +186,7 @@ export class ControlHandler {
     if (role.kind === "voter" && !isLeaderless) {
       return new KvorumError(
         "invalid_argument",
-        `${self} votes in the present epoch, which ${role.leader ?? "somebody whom it has just heard"} leads: it cannot begin another`,
+        `${self} votes in the present epoch, which ${role.leader ?? "a voter that it has just heard from"} leads: it cannot begin another`,
       );
     }
     if (!request.voters.includes(self)) {

@@ -96,7 +96,7 @@ export class Forwarder {
         this.#pending.delete(requestId);
         request.fail(
           "outcome_unknown",
-          `${nameOf(request.operation)} sent to ${stage.to}, which no longer leads: applied or not, nobody can say`,
+          `${nameOf(request.operation)} sent to ${stage.to}, which no longer leads: it may or may not be applied`,
           leader,
         );
       }

@@ -101,7 +101,7 @@ export class QueueWaiters {
 function takeFirst({ waiting, proposed }: Queue): readonly Request[] {
   for (const request of [...waiting].filter(({ isThere }) => !isThere())) {
     waiting.delete(request);
-    request.fail("closed", "whoever asked for messages has gone");
+    request.fail("closed", "the listener has disconnected");
   }
   const taken = [...waiting].slice(0, Math.max(0, TAKES_PROPOSED_MAX - proposed.size));
   for (const request of taken) {

@@ -190,7 +190,7 @@ test("hand-over: a voter that declines is not retried, the next one is tried, an
   role.transferTo = null;
   expect(role.isOver()).toBe(true);
   expect(role.asked).toEqual([B, C]);
-  expect(role.events.at(-1)).toBe('hand_over_failed {"why":"nobody else can lead"}');
+  expect(role.events.at(-1)).toBe('hand_over_failed {"why":"no other voter can lead"}');
 });
 
 test("hand-over: waits during a configuration change, then retries", () => {
@@ -209,5 +209,5 @@ test("hand-over: times out at the limit", () => {
   expect(role.isOver()).toBe(false);
   role.now = addMs(NOW, LEADERSHIP_TRANSFER_MS_MAX);
   expect(role.isOver()).toBe(true);
-  expect(role.events.at(-1)).toBe('hand_over_failed {"why":"nobody took the lead in time"}');
+  expect(role.events.at(-1)).toBe('hand_over_failed {"why":"no voter became the leader in time"}');
 });

@@ -48,7 +48,7 @@ export class HandOver {
       role.leave(now);
     }
     if (now >= this.giveUpAtMs) {
-      return this.#failed("nobody took the lead in time");
+      return this.#failed("no voter became the leader in time");
     }
     if (role.raftRole === "candidate") {
       return false; // the election's result will be known soon
@@ -62,7 +62,7 @@ export class HandOver {
     }
     const next = transferTargets(status, this.#options).find((voter) => !this.#asked.has(voter));
     if (next === undefined) {
-      return status.progress.size === 0 || this.#failed("nobody else can lead");
+      return status.progress.size === 0 || this.#failed("no other voter can lead");
     }
     // Rejected during a configuration change, and retried after it.
     if (role.transferLeadership(next, now).ok) {

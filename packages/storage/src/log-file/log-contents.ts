@@ -99,7 +99,7 @@ export class LogContents {
    */
   #beginAtGap(index: number): void {
     if (this.terms.lastIndex > this.base.index && this.base === this.#recordedBase) {
-      throw new KvorumError("data_corrupt", `the log goes on with entry ${index} after ${this.terms.lastIndex}`);
+      throw new KvorumError("data_corrupt", `the log continues with entry ${index} after ${this.terms.lastIndex}`);
     }
     const isRecorded = this.#recordedBase.index === index - 1;
     this.#beginAfter(isRecorded ? this.#recordedBase : { ...INITIAL_LOG_BASE, index: createLogIndex(index - 1) });

@@ -97,6 +97,6 @@ function verifyCertificate(shown: PeerCertificate | undefined, name: string | nu
     : {
         ok: false,
         code: "permission_denied",
-        message: `a peer calls as ${name}, its certificate names ${shown.subjectaltname ?? "nobody"}`,
+        message: `a peer calls as ${name}, its certificate names ${shown.subjectaltname ?? "no datacenter"}`,
       };
 }
