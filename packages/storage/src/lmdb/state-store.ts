@@ -63,6 +63,7 @@ export class LmdbStateStore implements StateStore {
   #folderJobs = 0;
   #install: LmdbStateInstall | undefined;
   #isCheckpointing = false;
+  #isVerifying = false;
   /** Runs while transactions wait for their commit (joined-commits.ts). */
   #commitTimer: NodeJS.Timeout | undefined;
   /** Serializes changes to state.json: a checkpoint of the old state must not follow the install of a new one. */
@@ -83,10 +84,7 @@ export class LmdbStateStore implements StateStore {
     this.#status = status;
     this.#usage = environment.usage;
     this.#checkpoints = new Checkpoints(folders, capacity);
-    // A running job has already allocated its space.
-    capacity.reserve(() =>
-      this.#folderJobs > 0 ? 0 : Math.max(0, this.#usage.sizeBytes - this.#checkpoints.sizeBytes),
-    );
+    capacity.reserve(() => this.#reservedBytes());
     this.#maintenance = new StateMaintenance({
       capacity,
       readRows: this.#readRows,
@@ -223,6 +221,15 @@ export class LmdbStateStore implements StateStore {
 
   readonly #readRows: ReadRows = (after) => this.read((reader) => snapshotRows(reader, after, SCAN_STEP_BYTES));
 
+  /** What the next checkpoint needs beyond the space of the last one. */
+  #reservedBytes(): number {
+    if (this.#folderJobs === 0 || this.#isVerifying) {
+      return Math.max(0, this.#usage.sizeBytes - this.#checkpoints.sizeBytes);
+    }
+    // A copy that is running has its space. It may have freed some for a moment, which must not end a full disk.
+    return this.capacity.isFull ? Number.POSITIVE_INFINITY : 0;
+  }
+
   #measure(): StateUsage {
     this.#unmeasuredBytes = 0;
     this.#usage = this.#environment.usage;
@@ -239,7 +246,10 @@ export class LmdbStateStore implements StateStore {
     const environment = this.#environment;
     this.#assertFits(environment.usedBytes - this.#checkpoints.sizeBytes, "checkpoint");
     // A corrupt state must not replace the checkpoint from which it can be repaired.
-    await forAllRows(this.#readRows);
+    this.#isVerifying = true;
+    await forAllRows(this.#readRows).finally(() => {
+      this.#isVerifying = false;
+    });
     this.#commit();
     const { usedBytes } = environment;
     const { sizeBytes } = this.#checkpoints;
