@@ -14,8 +14,8 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/replica/src/shipping/shipping.ts",
-        find: "this.#snapshots.pump(now);",
-        replace: "if (!ending.isEnding) this.#snapshots.pump(now);",
+        find: "this.#sendChunks();",
+        replace: "if (!ending.isEnding) this.#sendChunks();",
       },
     ],
     killedBy: { test: "test/faults/snapshot-source-stops.test.ts" },
