@@ -10,12 +10,18 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "chunk-request-spins",
-    pitfall: "a replica that shuts down queues requests for snapshot chunks and never serves them",
+    pitfall: "a replica that shuts down queues requests for snapshot chunks and iterates without serving them",
     edits: [
       {
         file: "packages/replica/src/shipping/shipping.ts",
         find: "this.#sendChunks();",
         replace: "if (!ending.isEnding) this.#sendChunks();",
+      },
+      {
+        file: "packages/replica/src/replica.ts",
+        find: "this.#parts.ending.endIfDrained();",
+        replace:
+          "this.#parts.ending.endIfDrained(); if (this.#parts.shipping.wakeAtMs <= now) this.#requestIteration();",
       },
     ],
     killedBy: { test: "test/faults/snapshot-source-stops.test.ts" },
