@@ -1,7 +1,15 @@
-export { type Configuration, isJoint, isVoter, type Membership, votersOf } from "./configuration.ts";
+export {
+  type Configuration,
+  findConfigurationProblem,
+  isJoint,
+  isVoter,
+  type Membership,
+  votersOf,
+} from "./configuration.ts";
 export { decodeConfiguration, encodeConfiguration } from "./configuration-codec.ts";
 export { createEntry, decodeEntry, ENTRY_HEADER_BYTES, type Entry, type EntryKind, peekEntry } from "./entry.ts";
 export { EntryTail } from "./entry-tail.ts";
+export { VOTERS_MAX } from "./limits.ts";
 export type {
   Append,
   AppendResponse,

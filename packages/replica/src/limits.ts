@@ -162,8 +162,6 @@ export const EPOCH_CLAIM_RETRY_MS = 200;
 export const EPOCH_ANSWER_WAIT_MS = 2000;
 /** A learner may become a voter when it lags the leader by at most this many entries: a second or two at peak load. */
 export const VOTER_LAG_ENTRIES_MAX = 5000;
-/** Old and new voters combined during a move: the maximum for one configuration. */
-export const VOTERS_JOINED_MAX = 9;
 
 assert(REGION_LEASE_RENEWAL_SHARE * 3 <= 1, "a lease survives two lost renewals");
 assert(CLOCK_DRIFT_SHARE_MAX < 0.1, "a lease must not be eaten up by its margin");

@@ -9,10 +9,10 @@ import {
   type Region,
   type WallMs,
 } from "@kvorum/base";
-import { isJoint, isVoter } from "@kvorum/raft";
+import { findConfigurationProblem, isJoint, isVoter, VOTERS_MAX } from "@kvorum/raft";
 import type { Membership } from "../cluster/membership.ts";
 import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
-import { CONTROL_MS_MAX, LEADER_MISSED_MS_MAX, VOTERS_JOINED_MAX } from "../limits.ts";
+import { CONTROL_MS_MAX, LEADER_MISSED_MS_MAX } from "../limits.ts";
 import type { LearnerRole } from "../roles/learner-role.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
 import type { ControlRequest, ControlResult } from "./control.ts";
@@ -120,9 +120,11 @@ export class ControlHandler {
     if (unknown.length > 0) {
       return new KvorumError("invalid_argument", `no datacenter is known here as ${unknown.join(", ")}`);
     }
-    if (voters.length > VOTERS_JOINED_MAX) {
-      const message = `change the configuration: at most ${VOTERS_JOINED_MAX} voters are allowed, found ${voters.length}`;
-      return new KvorumError("invalid_argument", message, { remedy: "demote a voter first" });
+    const problem = findConfigurationProblem({ voters, outgoing: [], learners });
+    if (problem !== undefined) {
+      return new KvorumError("invalid_argument", `change the voters: a configuration ${problem}`, {
+        remedy: `name 1 to ${VOTERS_MAX} voters, and each datacenter once`,
+      });
     }
     if (role.kind === "learner") {
       return this.#notLeader(role.leader);

@@ -5,9 +5,9 @@
 // The sequence keeps the pause short and a majority of voters caught up at all times: new voters join the old ones once
 // nearly caught up; a remaining voter takes leadership, which is the only pause; then the old voters become learners.
 import type { DatacenterId, Epoch, LogIndex, Region, Term } from "@kvorum/base";
-import type { Configuration } from "@kvorum/raft";
+import { type Configuration, VOTERS_MAX } from "@kvorum/raft";
 import type { Member } from "../cluster/placement.ts";
-import { VOTER_LAG_ENTRIES_MAX, VOTERS_JOINED_MAX } from "../limits.ts";
+import { VOTER_LAG_ENTRIES_MAX } from "../limits.ts";
 import type { ControlRequest } from "./control.ts";
 import type { ReplicaStatus } from "./status.ts";
 
@@ -93,7 +93,7 @@ function towards(desired: DesiredConfiguration, leader: MemberStatus, statuses: 
     return change(leader, desired);
   }
   const union = [...new Set([...present, ...desired.voters])];
-  if (union.length > present.length && union.length <= VOTERS_JOINED_MAX) {
+  if (union.length > present.length && union.length <= VOTERS_MAX) {
     const learners = desired.learners.filter((learner) => !union.includes(learner));
     return change(leader, { voters: union, learners });
   }
