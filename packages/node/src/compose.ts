@@ -80,7 +80,7 @@ export async function startNode(
   config: NodeConfig,
   logger: Logger,
   onFatal: (error: unknown) => void,
-  stateRepairs = 0,
+  stateRepairs: number,
 ): Promise<RunningNode> {
   await using opened = new AsyncDisposableStack();
   const { cluster, datacenter, dataDirectory } = config;

@@ -4,6 +4,7 @@ import type { PeerTraffic, Totals } from "@kvorum/measurements";
 import type { RegionExposure, ReplicaStatus } from "@kvorum/replica";
 import { Counter, Gauge, type Registry } from "prom-client";
 import { MS_PER_SECOND } from "./duration-buckets.ts";
+import { registerCounter, registerGauge } from "./scraped.ts";
 
 export interface MetricsSource {
   readonly status: () => ReplicaStatus;
@@ -32,16 +33,8 @@ export function registerMetrics(registry: Registry, source: MetricsSource): void
 }
 
 function registerStatus(registry: Registry, status: MetricsSource["status"]): void {
-  const gauge = (name: string, help: string, read: (status: ReplicaStatus) => number): void => {
-    new Gauge({
-      name,
-      help,
-      registers: [registry],
-      collect() {
-        this.set(read(status()));
-      },
-    });
-  };
+  const gauge = (name: string, help: string, read: (status: ReplicaStatus) => number): void =>
+    registerGauge(registry, name, help, () => read(status()));
   gauge("kvorum_is_leader", "1 if this datacenter leads.", ({ role }) => (role === "leader" ? 1 : 0));
   gauge("kvorum_is_voter", "1 if this datacenter votes.", ({ role }) => Number(role !== "learner"));
   gauge("kvorum_has_leader", "1 if this datacenter knows who leads.", ({ leader }) => Number(leader !== null));
@@ -69,24 +62,24 @@ function registerStatus(registry: Registry, status: MetricsSource["status"]): vo
 }
 
 function registerTotals(registry: Registry, { totals, reads }: MetricsSource): void {
-  const counter = (name: string, help: string, read: () => number): void => {
-    new Counter({
-      name,
-      help,
-      registers: [registry],
-      collect() {
-        this.reset();
-        this.inc(read());
-      },
-    });
-  };
-  counter(
+  registerCounter(
+    registry,
     "kvorum_entries_without_commit_time_total",
     "Entries applied by this learner whose lag is unknown; those of known lag are kvorum_replication_lag_seconds.",
     () => totals.entriesWithoutCommitTime,
   );
-  counter("kvorum_commits_acknowledged_total", "Commits acknowledged.", () => totals.commitsAcknowledged);
-  counter("kvorum_reads_unjudged_total", "Eventual reads dropped without a verdict.", () => reads.unjudged);
+  registerCounter(
+    registry,
+    "kvorum_commits_acknowledged_total",
+    "Commits acknowledged.",
+    () => totals.commitsAcknowledged,
+  );
+  registerCounter(
+    registry,
+    "kvorum_reads_unjudged_total",
+    "Eventual reads dropped without a verdict.",
+    () => reads.unjudged,
+  );
 }
 
 function registerTraffic(registry: Registry, traffic: MetricsSource["traffic"]): void {
