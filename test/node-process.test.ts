@@ -1,3 +1,4 @@
+import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { credentials, loadPackageDefinition, type ServiceError, status } from "@grpc/grpc-js";
@@ -7,6 +8,7 @@ import { connectAdmin } from "@kvorum/protocol";
 import { openKv } from "@kvorum/sdk";
 import { expect, test } from "vitest";
 import { NodeProcess } from "./support/node-process.ts";
+import { waitUntil } from "./support/wait-until.ts";
 
 /** A graceful shutdown waits for a flush this slow, up to its timeout. */
 const SLOW_FLUSH_MS = 4_000;
@@ -80,6 +82,35 @@ test("node: killed at any moment, it has every commit that it acknowledged", asy
       expect((await reader.get(["round", round, i])).value).toBe(i);
     }
   }
+});
+
+test("node: a flipped bit in its state is repaired without a restart, and counted", async () => {
+  await using node = await NodeProcess.create();
+  node.start();
+  await node.untilServing();
+  using kv = await openKv(node.address);
+  await kv.set(["account"], "balance=1000");
+  node.signal("SIGTERM");
+  await node.exit();
+  const data = String(node.settings.dataDirectory);
+  const file = join(data, JSON.parse(readFileSync(join(data, "state.json"), "utf8")).state, "data.mdb");
+  writeFileSync(file, readFileSync(file, "latin1").replaceAll("balance=1000", "balance=9000"), "latin1");
+
+  node.start();
+  const metrics = () =>
+    fetch(`http://127.0.0.1:${node.settings.httpPort}/metrics`).then(
+      (page) => page.text(),
+      () => "",
+    );
+  await waitUntil({
+    what: "the node counts a repair",
+    timeoutMs: 25_000,
+    look: async () => /^kvorum_state_repairs\S* 1$/m.exec(await metrics()) ?? undefined,
+  });
+  using again = await openKv(node.address);
+  expect((await again.get(["account"])).value).toBe("balance=1000");
+  expect(await metrics()).toMatch(/^kvorum_state_size_bytes\S* [1-9]/m);
+  expect(readFileSync(String(node.settings.logFile), "utf8")).toContain("state_corrupt");
 });
 
 test("node: a port in use is reported, and nothing is started", async () => {

@@ -44,6 +44,7 @@ test.each([
   flipBit(directory, "state", text);
   const damaged = await open(directory);
   await expect(use(damaged)).rejects.toEqual(CORRUPT);
+  await expect(damaged.close()).rejects.toHaveProperty("remedy", expect.stringContaining("keep the directory"));
   await expect(damaged.close()).rejects.toEqual(CORRUPT);
   await using repaired = await open(directory);
   expect([repaired.stateOrigin, Buffer.from(read(repaired) ?? [])]).toEqual(["restored", VALUE]);

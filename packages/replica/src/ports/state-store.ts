@@ -43,7 +43,10 @@ export interface StateUsage {
 
 /** The error for a state that fails a checksum. Its store has failed, and repairs itself when it is reopened. */
 export function stateCorrupt(message: string): KvorumError {
-  return new KvorumError("data_corrupt", message, { details: { isRepairable: true } });
+  return new KvorumError("data_corrupt", message, {
+    details: { isRepairable: true },
+    remedy: "keep the directory and open it again, which restores the state from its checkpoint; then check the disk",
+  });
 }
 
 /** Whether the error was created by `stateCorrupt`. */
