@@ -73,8 +73,9 @@ async function install(what) {
   const { things, attempts, flag } = installs[what];
   const startedAtMs = Date.now();
   process.stderr.write(`Setting up kvorum, once: npm installs ${things}, into node_modules.\n`);
-  const progress = setInterval(() => tellProgress(startedAtMs), progressIntervalMs);
   let isInstalled = false;
+  const step = () => (isInstalled ? "fetching Node" : `${countPackages()} packages`);
+  const progress = setInterval(() => tellProgress(step(), startedAtMs), progressIntervalMs);
   for (const attempt of attempts) {
     isInstalled ||= await npm([attempt, flag, "--ignore-scripts"]);
   }
@@ -106,10 +107,10 @@ function useSystemNode() {
   }
 }
 
-function tellProgress(startedAtMs) {
+function tellProgress(step, startedAtMs) {
   const seconds = Math.round((Date.now() - startedAtMs) / 1000);
   clearLine();
-  process.stderr.write(`  ${countPackages()} packages after ${seconds} s${process.stderr.isTTY ? "" : "\n"}`);
+  process.stderr.write(`  ${step} after ${seconds} s${process.stderr.isTTY ? "" : "\n"}`);
 }
 
 function clearLine() {
