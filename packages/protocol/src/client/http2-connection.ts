@@ -1,5 +1,6 @@
-// gRPC calls on one HTTP/2 connection, as the gRPC project specifies them (doc/PROTOCOL-HTTP2.md in
-// github.com/grpc/grpc). It keeps the process alive only while a call is in flight.
+// gRPC calls on one HTTP/2 connection. A call is one stream: a POST to /service/method, length-prefixed messages in both
+// directions, and trailers with `grpc-status` and a percent-encoded `grpc-message`. A call that fails at once may have
+// those in its headers instead. The connection keeps the process alive only while a call is in flight.
 import {
   type ClientHttp2Session,
   type ClientHttp2Stream,
