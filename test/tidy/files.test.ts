@@ -59,10 +59,12 @@ test("files: nothing is exported as default", () => {
 });
 
 test("files: a TODO names the condition that ends it", () => {
-  const wishes = findings(sources, ({ path, text }) =>
-    path === "test/tidy/files.test.ts" ? [] : [...text.matchAll(/\bTODO\b(?! when )[^\n]*/g)].map(([wish]) => wish),
+  const unconditional = findings(sources, ({ path, text }) =>
+    path === "test/tidy/files.test.ts"
+      ? []
+      : [...text.matchAll(/\bTODO\b(?! when )[^\n]*/g)].map(([comment]) => comment),
   );
-  expect(wishes).toEqual([]);
+  expect(unconditional).toEqual([]);
 });
 
 const TEST_TITLE = /(?:^|[^.\w])(?:test|it)(?:\.[\w.]+)?\(\s*(["'`])((?:(?!\1)[^\\]|\\.)*)\1/g;

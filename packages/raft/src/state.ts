@@ -102,8 +102,8 @@ export class RaftState {
 
   /** A new random election deadline (Raft §5.2). Shorter before the first term, when there can be no leader. */
   drawElectionAtMs(): InstantMs {
-    const patience = this.term === 0 ? FIRST_ELECTION_TIMEOUT_SHARE : 1;
-    return addMs(this.now, this.timing.electionTimeoutMs * patience * (1 + this.#random.float()));
+    const share = this.term === 0 ? FIRST_ELECTION_TIMEOUT_SHARE : 1;
+    return addMs(this.now, this.timing.electionTimeoutMs * share * (1 + this.#random.float()));
   }
 
   /** Appends entries to the log; a configuration among them takes effect immediately (Raft §6). */

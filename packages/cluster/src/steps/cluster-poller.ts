@@ -35,8 +35,8 @@ export class ClusterPoller {
   async poll(): Promise<PolledStatus> {
     const { nodes, clock, topology } = this.#cluster;
     const answered = new AbortController();
-    const patience = clock.sleepUntil(clock.nowMs() + POLL_TIMEOUT_MS, answered.signal).then(() => null);
-    const answers = await Promise.all(nodes.map((node) => Promise.race([this.#ask(node), patience])));
+    const timeout = clock.sleepUntil(clock.nowMs() + POLL_TIMEOUT_MS, answered.signal).then(() => null);
+    const answers = await Promise.all(nodes.map((node) => Promise.race([this.#ask(node), timeout])));
     answered.abort();
     return summarizeStatus(
       answers.filter((status) => status !== null),

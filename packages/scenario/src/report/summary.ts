@@ -16,9 +16,9 @@ export function verdictOf({ checks }: Report): string {
   if (first === undefined) {
     return failed === 0 ? `All ${total} passed.` : `${failed} of ${total} failed.`;
   }
-  const judged =
+  const conclusive =
     failed === 0 ? `${checks.length - notJudged.length} of ${total} passed` : `${failed} of ${total} failed`;
-  return `${judged}, ${notJudged.length} inconclusive: ${first.notJudged}.`;
+  return `${conclusive}, ${notJudged.length} inconclusive: ${first.notJudged}.`;
 }
 
 /** Precedes all results: without a steady state, lag depends on the length of the run. Empty if there is one. */
