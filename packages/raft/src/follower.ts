@@ -2,7 +2,7 @@
 import { assert, createLogIndex, type DatacenterId, type LogIndex, type Term } from "@kvorum/base";
 import type { Entry } from "./entry.ts";
 import { type Append, COMMIT_NOTICE_ROUND, type Heartbeat } from "./message.ts";
-import { endRecoveryIfCaughtUp } from "./recovery.ts";
+import { beginRecovery, endRecoveryIfCaughtUp } from "./recovery.ts";
 import type { FollowerRole } from "./role.ts";
 import type { RaftState } from "./state.ts";
 
@@ -60,10 +60,14 @@ export function handleAppend(state: RaftState, message: Append): void {
 
 /** Learns the commit index, which the leader caps at what this log is known to hold, and echoes the round. */
 export function handleHeartbeat(state: RaftState, message: Heartbeat): void {
-  // The leader may not know yet that this voter lost entries that it had acknowledged.
-  if (state.recovery === undefined || message.commitIndex <= state.log.lastIndex) {
+  if (message.commitIndex <= state.log.lastIndex) {
     state.log.commitTo(message.commitIndex);
     endRecoveryIfCaughtUp(state);
+  } else if (state.recovery === undefined) {
+    // The leader counts entries that this log no longer has, for example because it was a learner's in the meantime.
+    becomeFollower(state, { term: state.term, leader: null });
+    beginRecovery(state);
+    return;
   }
   if (message.round !== COMMIT_NOTICE_ROUND) {
     answerHeartbeat(state, message.from, message.round);

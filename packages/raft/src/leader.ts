@@ -105,7 +105,10 @@ export function forgetAcknowledged(state: RaftState, role: LeaderRole, follower:
     progress !== undefined &&
     progress.matchIndex === 0;
   role.askers.add(follower);
-  if (progress !== undefined) {
+  if (role.departing.delete(follower)) {
+    // A removed voter never ends its recovery, and would answer every heartbeat with another request.
+    role.progress.delete(follower);
+  } else if (progress !== undefined) {
     const countsFromRound = state.rounds.round + 1;
     const nextIndex = createLogIndex(state.log.lastIndex + 1);
     role.progress.set(follower, new FollowerProgress(nextIndex, state.now, { countsFromRound }));

@@ -28,7 +28,7 @@
 //
 // Crashes. Nothing is written while asking, so it starts over. While catching up, the hard state has a commit index
 // past the end of any log (persistence.ts), and a voter whose log ends before its commit index asks again. A log
-// truncated by its disk is recovered in the same way.
+// truncated by its disk is recovered in the same way, and so is one that ends before the commit index of a heartbeat.
 //
 // A replica with an empty log that is not a voter in its own configuration may be one in a later configuration. It asks
 // as soon as it hears a leader or candidate, and uses the configuration in the response.
@@ -85,14 +85,14 @@ export function beginRecoveryIfLost(state: RaftState, hardState: HardState): voi
   // If this voter knows of no other voter, its configuration may be long obsolete, unless its disk is as new as its
   // cluster.
   if (isLost && (hasOthers || isCutShort)) {
-    state.recovery = {
-      phase: "asking",
-      configurationAt: state.configurationAt,
-      answers: new Map(),
-      askAtMs: state.now,
-    };
-    tickRecovery(state, state.recovery);
+    beginRecovery(state);
   }
+}
+
+/** Precondition: this voter is a follower. */
+export function beginRecovery(state: RaftState): void {
+  state.recovery = { phase: "asking", configurationAt: state.configurationAt, answers: new Map(), askAtMs: state.now };
+  tickRecovery(state, state.recovery);
 }
 
 /** Sends or resends the request to the voters that have not responded. */

@@ -75,10 +75,11 @@ test("follower: a snapshot notice at an entry of another term requests a snapsho
   expect(raft.takeReady().messages).toMatchObject([{ kind: "append_response", to: b, ok: true, matchIndex: 5 }]);
 });
 
-test("follower: a heartbeat past the end of the log reveals that acknowledged entries were lost", () => {
+test("follower: a heartbeat past the end of the log starts recovery, since acknowledged entries were lost", () => {
   const raft = createRaft(createTestOptions([1]));
   const heartbeat = { kind: "heartbeat", from: b, to: a, term: createTerm(2), round: 0 } as const;
-  expect(() => raft.step({ ...heartbeat, commitIndex: createLogIndex(2) }, now)).toThrow(/entries were lost/);
+  raft.step({ ...heartbeat, commitIndex: createLogIndex(2) }, now);
+  expect(raft.status).toMatchObject({ isRecovering: true, commitIndex: 0 });
 });
 
 test("step: follows a leader that is not a voter here, but may be in a later configuration", () => {

@@ -146,6 +146,15 @@ export class RaftEnvironment {
     voter.isWiped = true;
   }
 
+  /** The voter becomes a learner, which keeps only the entries that it knows are committed. */
+  demote(id: DatacenterId): void {
+    const { term, commitIndex } = this.raft(id).status;
+    const entries = entriesOf(this.raft(id), 1, commitIndex);
+    this.crash(id, false);
+    const voter = this.voter(id);
+    voter.disk = new MemoryDisk({ term, vote: voter.disk.hardState.vote, commitIndex }, entries);
+  }
+
   /** The state machine applies entries up to `index`, which are committed and persisted. */
   apply(id: DatacenterId, index: LogIndex): void {
     const voter = this.voter(id);

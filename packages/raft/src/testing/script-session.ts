@@ -53,6 +53,7 @@ export class ScriptSession {
     crash: (command) => this.#env.crash(this.#id(command, 0), false),
     restart: (command) => this.#env.restart(this.#id(command, 0)),
     wipe: (command) => this.#wipe(command),
+    demote: (command) => this.#env.demote(this.#id(command, 0)),
     apply: (command) => this.#env.apply(this.#id(command, 0), createLogIndex(Number(command.words[1]))),
     compact: (command) => this.#env.compact(this.#id(command, 0), createLogIndex(Number(command.words[1]))),
     install: (command) => this.#install(command),

@@ -98,7 +98,9 @@ export class LeaderlessProbe {
     const newest = message.entries.findLast((entry) => entry.kind === "configuration");
     // Where the logs diverge, this one has uncommitted entries, such as the configuration that made it a voter.
     const parted = message.entries.find((entry) => isOtherIn(role, entry));
-    if (newest !== undefined && !isVoter(decodeConfiguration(newest.payload), self)) {
+    // A delayed response may report a removal that this voter has already committed, and after which it was added again.
+    const isNew = newest !== undefined && newest.index > role.commitIndex;
+    if (isNew && !isVoter(decodeConfiguration(newest.payload), self)) {
       this.#removal = { toldBy: from, index: newest.index };
     } else if (newest === undefined && parted !== undefined && !isVoter(membership.configuration, self)) {
       this.#removal = { toldBy: from, index: parted.index };
