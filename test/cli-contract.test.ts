@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { mustFindLeader } from "./support/failover.ts";
 import { isAlive, isListening, type UpDocument, Workplace } from "./support/kvorum.ts";
 import { STATUS_WAIT_MS_MAX } from "./support/live-status.ts";
-import { ask, runHere } from "./support/run-here.ts";
+import { ask, runInProcess } from "./support/run-in-process.ts";
 import { waitUntil } from "./support/wait-until.ts";
 
 interface GetDocument {
@@ -249,7 +249,7 @@ test("usage: an invalid command prints the error and exits with 2", async () => 
   ];
   const results = [await workplace.run("no-such-command", "--json")];
   for (const words of wrong) {
-    results.push(await runHere(workplace, ...words, "--json"));
+    results.push(await runInProcess(workplace, ...words, "--json"));
   }
   expect(results.map(({ exitCode }) => exitCode)).toEqual(results.map(() => 2));
   for (const { stdout } of results) {

@@ -5,7 +5,7 @@ import { checkHistory, decodeHistory } from "@kvorum/checker";
 import type { Report } from "@kvorum/scenario";
 import { expect, test } from "vitest";
 import { Workplace } from "./support/kvorum.ts";
-import { runHere } from "./support/run-here.ts";
+import { runInProcess } from "./support/run-in-process.ts";
 
 const SCENARIO = `
 name: recorded
@@ -46,6 +46,12 @@ test("run --history: every operation is in it, and the checkers find nothing wro
 test("run --history: an unwritable file is reported", async () => {
   await using workplace = new Workplace();
   writeFileSync(join(workplace.folder, "recorded.yaml"), SCENARIO);
-  const { exitCode, stderr } = await runHere(workplace, "run", "recorded.yaml", "--history", "absent/history.ndjson");
+  const { exitCode, stderr } = await runInProcess(
+    workplace,
+    "run",
+    "recorded.yaml",
+    "--history",
+    "absent/history.ndjson",
+  );
   expect([exitCode, stderr]).toEqual([2, expect.stringContaining("history.ndjson")]);
 });

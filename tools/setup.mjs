@@ -75,7 +75,7 @@ async function install(what) {
   process.stderr.write(`Setting up kvorum, once: npm installs ${things}, into node_modules.\n`);
   let isInstalled = false;
   const step = () => (isInstalled ? "fetching Node" : `${countPackages()} packages`);
-  const progress = setInterval(() => tellProgress(step(), startedAtMs), progressIntervalMs);
+  const progress = setInterval(() => printProgress(step(), startedAtMs), progressIntervalMs);
   for (const attempt of attempts) {
     isInstalled ||= await npm([attempt, flag, "--ignore-scripts"]);
   }
@@ -107,7 +107,7 @@ function useSystemNode() {
   }
 }
 
-function tellProgress(step, startedAtMs) {
+function printProgress(step, startedAtMs) {
   const seconds = Math.round((Date.now() - startedAtMs) / 1000);
   clearLine();
   process.stderr.write(`  ${step} after ${seconds} s${process.stderr.isTTY ? "" : "\n"}`);

@@ -3,7 +3,7 @@ import { type Kv, KvU64, openKv } from "@kvorum/sdk";
 import type { Locator } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Workplace } from "../support/kvorum.ts";
-import { ask } from "../support/run-here.ts";
+import { ask } from "../support/run-in-process.ts";
 import { type SmallCluster, startSmallCluster } from "../support/small-cluster.ts";
 import { expectToFitWindow, expectUsableLayout, type LaptopPage, MARKUP, openLaptopPage } from "./laptop-page.ts";
 

@@ -1,7 +1,7 @@
 // A page on a 1366×768 screen that records every browser error, and the layout checks that each view must pass.
 import { chromium, type Locator, type Page } from "playwright-core";
 import { expect } from "vitest";
-import { barriers, contentWidth, PHONE_WIDTH } from "./shown-page.ts";
+import { barriers, contentWidth, PHONE_WIDTH } from "./rendered-page.ts";
 
 const LAPTOP = { width: 1_366, height: 768 };
 

@@ -80,14 +80,14 @@ test("timeline: after a rewind, the run can continue differently", async () => {
   await write(page, "what was");
   await page.getByRole("button", { name: /what was .*saved in [\d.]+ ms$/ }).waitFor();
   await page.getByRole("button", { name: "Pause" }).click();
-  const stoodAt = await moment.textContent();
+  const existedAtFork = await moment.textContent();
   const { x, y, height } = (await slider.boundingBox()) ?? { x: 0, y: 0, height: 0 };
   await slider.hover();
   await page.mouse.down();
   await page.mouse.move(x + 1, y + height / 2, { steps: 5 });
   await page.mouse.up();
   await page.getByText("No write yet.").waitFor();
-  expect(await moment.textContent()).not.toBe(stoodAt);
+  expect(await moment.textContent()).not.toBe(existedAtFork);
   await page.getByRole("button", { name: "Play" }).click();
   await write(page, "what is");
   await page.getByRole("button", { name: /what is .*saved in [\d.]+ ms$/ }).waitFor();

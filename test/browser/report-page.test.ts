@@ -15,7 +15,7 @@ import {
   type ShownMetric,
   shownMetrics,
   showPage,
-} from "./shown-page.ts";
+} from "./rendered-page.ts";
 
 /** Set by tools/test-browser.mjs. */
 const CHROMIUM = process.env.KVORUM_BROWSER ?? "/usr/bin/chromium";

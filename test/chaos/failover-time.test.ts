@@ -48,11 +48,14 @@ test("the leader's datacenter killed under load ten times in a row: RPO 0, and w
     await cluster.inflict({ kind: "restart", datacenters: [leader.datacenter], stopFirst: false });
   }
   await load.stop();
-  expect(await missingFrom(await leaderOfHealthy(cluster), load), `RPO after outages of ${sayMs(outagesMs)}`).toEqual(
-    [],
+  expect(
+    await missingFrom(await leaderOfHealthy(cluster), load),
+    `RPO after outages of ${formatDuration(outagesMs)}`,
+  ).toEqual([]);
+  expect(Math.max(...outagesMs), `RTO: outages of ${formatDuration(outagesMs)}`).toBeLessThan(RTO_MS_MAX);
+  process.stderr.write(
+    `failover time: outages of ${formatDuration(outagesMs)} over ${load.acknowledged.length} writes\n`,
   );
-  expect(Math.max(...outagesMs), `RTO: outages of ${sayMs(outagesMs)}`).toBeLessThan(RTO_MS_MAX);
-  process.stderr.write(`failover time: outages of ${sayMs(outagesMs)} over ${load.acknowledged.length} writes\n`);
 });
 
 /** Waits until every node has applied what was committed at the call. */
@@ -140,6 +143,6 @@ class Load {
   }
 }
 
-function sayMs(durationsMs: readonly number[]): string {
+function formatDuration(durationsMs: readonly number[]): string {
   return `${durationsMs.map((durationMs) => Math.round(durationMs)).join(", ")} ms`;
 }

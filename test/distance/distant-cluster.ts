@@ -87,7 +87,7 @@ export class DistantCluster implements AsyncDisposable {
         const isAllThere = answers.length === this.#places.length && states.size === 1;
         return isAllThere && answers[0]?.appliedIndex === lastIndex ? lastIndex : undefined;
       },
-      sayState: () =>
+      describeState: () =>
         statuses.map((status) => `${status?.datacenter} ${status?.appliedIndex} ${status?.stateDigest}`).join(", "),
     });
   }
@@ -131,7 +131,7 @@ export class DistantCluster implements AsyncDisposable {
     if (from === datacenter) {
       return `127.0.0.1:${grpcPort}`;
     }
-    const { rttMs, bandwidthBytesPerSecond } = createLatencyMatrix(this.#topology).figures(from, datacenter);
+    const { rttMs, bandwidthBytesPerSecond } = createLatencyMatrix(this.#topology).settings(from, datacenter);
     const cable = { oneWayMs: rttMs / 2, bytesPerSecond: bandwidthBytesPerSecond };
     const relay = new Relay({ host: "127.0.0.1", port: grpcPort }, this.#queue);
     relay.cable = this.#distance === "relayed" ? cable : NO_CABLE;

@@ -6,9 +6,9 @@ import type { Answer, Database } from "./answer.ts";
 import { damage } from "./damage.ts";
 import { happens, pick } from "./draw.ts";
 import { type Both, decodeAnswer, expiriesOf, SIDES, type Side } from "./messages.ts";
-import { rewire } from "./odd-wire.ts";
 import { drawRequest, type Request } from "./random-requests.ts";
 import { SideStates } from "./side-states.ts";
+import { rewire } from "./unusual-encodings.ts";
 
 export interface Finding {
   readonly step: number;

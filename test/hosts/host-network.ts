@@ -111,7 +111,7 @@ export class HostNetwork implements AsyncDisposable {
       if (from === null) {
         continue;
       }
-      const { rttMs, bandwidthBytesPerSecond } = matrix.figures(from, to);
+      const { rttMs, bandwidthBytesPerSecond } = matrix.settings(from, to);
       relay.cable =
         this.#distance === "relayed" ? { oneWayMs: rttMs / 2, bytesPerSecond: bandwidthBytesPerSecond } : NO_CABLE;
       const isCut = this.#cutOff.includes(from) !== this.#cutOff.includes(to);

@@ -191,7 +191,7 @@ function untilEqual(): Promise<readonly NodeStatus[]> {
       const voters = statuses.filter(({ role, leader }) => role !== "learner" && leader !== null);
       return new Set(states).size === 1 && voters.length === 3 ? statuses : undefined;
     },
-    sayState: () => states.join(", "),
+    describeState: () => states.join(", "),
   });
 }
 

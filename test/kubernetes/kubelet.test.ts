@@ -5,8 +5,8 @@ import { IMAGE, saveImages } from "./support/save-images.ts";
 import { DATACENTERS, REGIONS, SETTINGS_FOLDER } from "./support/settings.ts";
 import { startCounter } from "./support/start-counter.ts";
 import { findObstacle, TestCluster } from "./support/test-cluster.ts";
-import { timeless } from "./support/timeless.ts";
 import { run } from "./support/tools.ts";
+import { withoutTimings } from "./support/without-timings.ts";
 
 const KVORUM = [process.execPath, "packages/cli/bin/kvorum.mjs"];
 const obstacle =
@@ -60,7 +60,7 @@ test("job: its merged logs equal one run of the same seeds", async () => {
   await cluster.wait("-n kvorum-simulation job/simulation --for=jsonpath={.status.conditions[0].status}=True");
   const input = await cluster.kubectl("-n kvorum-simulation logs -l job-name=simulation --tail=-1 --ignore-errors");
   const merged = await run([...KVORUM, "sim", "--merge", "--json"], { input });
-  expect(timeless(merged)).toEqual(timeless(await run([...KVORUM, "sim", "--seeds=1..10", "--json"])));
+  expect(withoutTimings(merged)).toEqual(withoutTimings(await run([...KVORUM, "sim", "--seeds=1..10", "--json"])));
 });
 
 test("job: a shard with a failed seed is not retried, and the others continue", async () => {

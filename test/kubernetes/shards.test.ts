@@ -3,27 +3,27 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { Workplace } from "../support/kvorum.ts";
-import { runHere } from "../support/run-here.ts";
+import { runInProcess } from "../support/run-in-process.ts";
 import { ROOT } from "../support/run-tool.ts";
-import { timeless } from "./support/timeless.ts";
+import { withoutTimings } from "./support/without-timings.ts";
 
 const workplace = new Workplace();
 afterAll(() => workplace[Symbol.asyncDispose]());
 
 test("shards: merged from files or from piped logs, in any order, they equal one run", async () => {
   const words = ["sim", "--seeds", "1..5", "--minutes", "0.05", "--json"];
-  const expected = timeless((await runHere(workplace, ...words)).stdout);
+  const expected = withoutTimings((await runInProcess(workplace, ...words)).stdout);
   let logs = "";
   for (const index of [2, 0, 1]) {
-    const { stdout, stderr } = await runHere(workplace, ...words, "--shard", `${index}/3`);
+    const { stdout, stderr } = await runInProcess(workplace, ...words, "--shard", `${index}/3`);
     writeFileSync(join(workplace.folder, `${index}.json`), stdout);
     logs += `${stderr}${stdout}`.replaceAll(/^(?=.)/gm, `[pod/simulation-${index}/shard] `);
   }
-  const merged = await runHere(workplace, "sim", "--json", "--merge", "1.json", "2.json", "0.json", "1.json");
+  const merged = await runInProcess(workplace, "sim", "--json", "--merge", "1.json", "2.json", "0.json", "1.json");
   expect(expected).toMatchObject({ ok: true, runs: 5 });
-  expect(timeless(merged.stdout)).toEqual(expected);
+  expect(withoutTimings(merged.stdout)).toEqual(expected);
   expect(merged.stderr).toContain("counted once: shard 1 (1.json:1)");
-  expect(timeless((await workplace.pipe(logs, "sim", "--merge", "--json")).stdout)).toEqual(expected);
+  expect(withoutTimings((await workplace.pipe(logs, "sim", "--merge", "--json")).stdout)).toEqual(expected);
 });
 
 test("shards: a bug is reported by the merge as by one run, with its exit code", async () => {
@@ -35,9 +35,9 @@ test("shards: a bug is reported by the merge as by one run, with its exit code",
       encoding: "utf8",
     }).stdout;
   writeFileSync(join(workplace.folder, "log"), runWithBug("--shard", "1/2") + runWithBug("--shard", "0/2"));
-  const merged = await runHere(workplace, "sim", "--merge", "log", "--json");
-  expect([merged.exitCode, timeless(merged.stdout)]).toEqual([129, timeless(runWithBug())]);
-  expect((await runHere(workplace, "sim", "--merge", "log")).stdout).toMatch(
+  const merged = await runInProcess(workplace, "sim", "--merge", "log", "--json");
+  expect([merged.exitCode, withoutTimings(merged.stdout)]).toEqual([129, withoutTimings(runWithBug())]);
+  expect((await runInProcess(workplace, "sim", "--merge", "log")).stdout).toMatch(
     /the last events:.*replay: npx kvorum sim/s,
   );
 });
@@ -52,7 +52,7 @@ test.each([
   ["--merge /dev/null", "found no shard results"],
   ["--merge a --seeds 1..2", "cannot be used with"],
 ])("shards: kvorum sim %s is refused", async (words, reason) => {
-  expect(await runHere(workplace, "sim", ...words.split(" "))).toMatchObject({
+  expect(await runInProcess(workplace, "sim", ...words.split(" "))).toMatchObject({
     exitCode: 2,
     stderr: expect.stringContaining(reason),
   });

@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { mustFindLeader, upThreeRegions } from "../support/failover.ts";
 import { type UpDocument, Workplace } from "../support/kvorum.ts";
-import { ask } from "../support/run-here.ts";
+import { ask } from "../support/run-in-process.ts";
 import { ClientProcess, type Runtime } from "./client-process.ts";
 
 const workplace = new Workplace();

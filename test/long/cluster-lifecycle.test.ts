@@ -19,11 +19,11 @@ test("up: stays until it is interrupted, then leaves nothing and exits with 0", 
 test("up: reports a datacenter's exit immediately, and exits when the cluster is taken down elsewhere", async () => {
   await using workplace = new Workplace();
   const up = workplace.start("up", "--topology", "local", "--json");
-  let said = "";
+  let printed = "";
   const heard = new Promise<void>((resolve) => {
     up.stderr?.on("data", (text: Buffer) => {
-      said += text;
-      if (said.includes("local-b has ended")) {
+      printed += text;
+      if (printed.includes("local-b has ended")) {
         resolve();
       }
     });

@@ -2,7 +2,7 @@
 import { openKv } from "@kvorum/sdk";
 import { expect, test } from "vitest";
 import { Workplace } from "../support/kvorum.ts";
-import { ask, runHere } from "../support/run-here.ts";
+import { ask, runInProcess } from "../support/run-in-process.ts";
 import { startSmallCluster } from "../support/small-cluster.ts";
 
 test("queue: the command and the metric follow the messages, and a replica answers when the leader is down", async () => {
@@ -25,7 +25,7 @@ test("queue: the command and the metric follow the messages, and a replica answe
       { state: "delayed", attemptsLeft: 2, message: "later" },
     ],
   });
-  const { stdout } = await runHere(workplace, "queue", "--database", "shop", "--limit", "1");
+  const { stdout } = await runInProcess(workplace, "queue", "--database", "shop", "--limit", "1");
   expect(stdout).toMatch(
     /^2 messages: 1 ready, 1 delayed, 0 in flight\n.*\nready .*\n1 not listed; read at virginia\n$/,
   );

@@ -58,7 +58,7 @@ async function json<T>(line: string, file?: string): Promise<T> {
   return documentOf<T>([line], await run(`${line} --json`, file));
 }
 
-async function said(line: string, file?: string): Promise<string> {
+async function printed(line: string, file?: string): Promise<string> {
   const { exitCode, stdout, stderr } = await run(line, file);
   return `exit ${exitCode}\n${stdout}${stderr}`;
 }
@@ -96,10 +96,10 @@ async function settled(): Promise<ClusterStatus> {
 }
 
 test("remote: status and doctor see all, name a wrong clock, and print no secret", async () => {
-  const status = await said("status --json");
+  const status = await printed("status --json");
   expect(status).toContain("https://127.0.0.1");
   expect(status).not.toContain(cluster.access.accessToken);
-  expect(await said("doctor")).toMatch(
+  expect(await printed("doctor")).toMatch(
     /^exit 0.*✓ TLS.*✓ token.*✓ leader.*✓ peer links: 20.*! clocks: north-a: (29|30)\.\d s ahead/s,
   );
 });
@@ -109,12 +109,12 @@ test("remote: a rejected token or certificate is not reported as an unreachable 
   const wrong = rewrite("ours.json", { tokenFile: "wrong" }, "wrong.json");
   const untrusting = rewrite("ours.json", { tls: {} }, "untrusting.json");
   for (const line of ["status", "get [1]", "audit start", "fault heal"]) {
-    const answers = await Promise.all([said(line, wrong), said(line, untrusting)]);
+    const answers = await Promise.all([printed(line, wrong), printed(line, untrusting)]);
     expect(answers, line).toEqual([expect.stringContaining("unauthenticated"), expect.stringContaining("not trusted")]);
   }
-  expect(await said("status", rewrite("ours.json", { tls: undefined }, "plain.json"))).toContain("TLS");
-  expect(await said("doctor", wrong)).toMatch(/^exit 1.*✓ TLS.*✗ token/s);
-  expect(await said("doctor", untrusting)).toMatch(/^exit 1.*✓ reachability.*✗ TLS.*not trusted/s);
+  expect(await printed("status", rewrite("ours.json", { tls: undefined }, "plain.json"))).toContain("TLS");
+  expect(await printed("doctor", wrong)).toMatch(/^exit 1.*✓ TLS.*✗ token/s);
+  expect(await printed("doctor", untrusting)).toMatch(/^exit 1.*✓ reachability.*✗ TLS.*not trusted/s);
 });
 
 test("remote: a token for one database allows data access and nothing else", async () => {
@@ -123,8 +123,8 @@ test("remote: a token for one database allows data access and nothing else", asy
     await json(`${line} --database shop`, shop);
   }
   expect(await json("get [1] --database shop", shop)).toMatchObject({ value: 7 });
-  expect(await said("status", shop)).toContain("permission_denied");
-  expect(await said("token list", shop)).toContain("not operate");
+  expect(await printed("status", shop)).toContain("permission_denied");
+  expect(await printed("token list", shop)).toContain("not operate");
 });
 
 test("remote: a client can be opened after an earlier one failed to connect", async () => {
@@ -164,7 +164,7 @@ test("remote: a node slows its links and disk and pauses itself; other faults ar
   await live.inflict({ kind: "resume", datacenters: [west.datacenter] });
   expect(performance.now() - pausedAtMs).toBeGreaterThan(1_000);
   await expect(withAdmin(west, (admin) => admin.pause(1e9))).rejects.toMatchObject({ code: "invalid_argument" });
-  expect(await said("fault kill west-a")).toMatch(/^exit 2.*other hosts.*isolate/s);
+  expect(await printed("fault kill west-a")).toMatch(/^exit 2.*other hosts.*isolate/s);
 });
 
 test("remote: a scenario runs with its faults on the real links, and the console starts", async () => {
@@ -177,21 +177,21 @@ test("remote: a scenario runs with its faults on the real links, and the console
     timeline: [{ at: "0s", fault: { kind: "pause", target: "west-a" }, for: "300ms" }],
   };
   writeFileSync(cluster.path("brief.yaml"), JSON.stringify(scenario));
-  expect(await said("run brief.yaml")).toMatch(/^exit 0.*✓ links: the emulated WAN is off/s);
+  expect(await printed("run brief.yaml")).toMatch(/^exit 0.*✓ links: the emulated WAN is off/s);
   const shown = cluster.workplace.start("console", "--cluster", "ours.json");
   expect(await firstLine(shown)).toContain("http://127.0.0.1");
   shown.kill();
 });
 
 test("remote: a datacenter that was started on its host joins, votes and leaves", async () => {
-  expect(await said("datacenter add east-d --region east")).toContain("start it on its host");
+  expect(await printed("datacenter add east-d --region east")).toContain("start it on its host");
   const [grpcPort = 0, httpPort = 0] = await findFreePorts([0, 0], "127.0.0.1");
   cluster.datacenters.push({ datacenter: "east-d", region: "east", host: "127.0.0.1", grpcPort, httpPort });
   rewrite("topology.yaml", { regions: TOPOLOGY.regions.with(0, { region: "east", datacenters: [...EAST, "east-d"] }) });
   rewrite("ours.json", { datacenters: cluster.datacenters });
   await cluster.makeSecrets();
   await cluster.startNode("east-d");
-  const refusal = await said("datacenter add east-d --voter");
+  const refusal = await printed("datacenter add east-d --voter");
   joinerSettings = JSON.parse(`{${mustExist(/"configuration": .*/.exec(refusal)?.[0], refusal)}}`);
   await cluster.stopNode("east-d");
   rmSync(cluster.path("data", "east-d"), { recursive: true });
@@ -221,10 +221,10 @@ test("remote: a forced failover reports what is known, and produces the certific
   await Promise.all(EAST.map((datacenter) => cluster.stopNode(datacenter)));
   await json("fault heal");
   const later = `branch certificate ${EAST.join(" ")} --epoch 0`;
-  expect(await said("failover --to west --force --primary-down")).toMatch(
+  expect(await printed("failover --to west --force --primary-down")).toMatch(
     new RegExp(`^exit 0.*unknown number.*${later}`, "s"),
   );
-  expect(await said("doctor")).toMatch(/^exit 1.*east-a.*nothing listens.*✓ leader: west-a/s);
+  expect(await printed("doctor")).toMatch(/^exit 1.*east-a.*nothing listens.*✓ leader: west-a/s);
 
   await Promise.all(EAST.map((datacenter) => cluster.startNode(datacenter)));
   await settled();
@@ -237,8 +237,8 @@ test("remote: a forced failover reports what is known, and produces the certific
     },
   });
   const { branches } = await json<{ branches: { id: string }[] }>("branch list");
-  expect(await said(`branch show ${branches[0]?.id}`)).toContain("@tokens");
-  expect(await said(`branch apply ${branches[0]?.id}`)).toMatch(/applied 2 .* refused 1 .*token/);
+  expect(await printed(`branch show ${branches[0]?.id}`)).toContain("@tokens");
+  expect(await printed(`branch apply ${branches[0]?.id}`)).toMatch(/applied 2 .* refused 1 .*token/);
   expect(await json("token list")).toEqual({ tokens: [] });
 });
 

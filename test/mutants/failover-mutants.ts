@@ -77,7 +77,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: "if (proposed === undefined) {\n      return { acknowledged: 0",
       },
     ],
-    killedBy: { test: "test/faults/answered-with-anothers-commit.test.ts" },
+    killedBy: { test: "test/faults/response-for-another-commit.test.ts" },
   },
   {
     name: "digests-across-epochs",
@@ -89,7 +89,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
         replace: "ages.reset();",
       },
     ],
-    killedBy: { test: "test/faults/healthy-replica-called-diverged.test.ts" },
+    killedBy: { test: "test/faults/false-divergence-alarm.test.ts" },
   },
   {
     name: "branch-under-new-epoch",

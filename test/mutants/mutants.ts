@@ -134,12 +134,12 @@ export const MUTANTS: readonly Mutant[] = [
     pitfall: "a replica takes the arrival of a heartbeat for the age of what it says",
     edits: [
       {
-        file: "packages/replica/src/shipping/complete-age.ts",
+        file: "packages/replica/src/shipping/state-age.ts",
         find: "createInstantMs(echoMs - completeAgeMs * (1 + this.#options.clockDriftShareMax))",
         replace: "createInstantMs(this.#askedLastAtMs)",
       },
     ],
-    killedBy: { test: "packages/replica/src/shipping/complete-age.test.ts" },
+    killedBy: { test: "packages/replica/src/shipping/state-age.test.ts" },
   },
   {
     name: "retry-applied-twice",
@@ -324,9 +324,9 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/kv/src/apply/records.ts",
-        find: "endFormer(context, database, { storedKey, key });",
+        find: "removePreviousRecord(context, database, { storedKey, key });",
         replace:
-          'const was = writer.get("records", storedKey); expireAtMs ??= was === undefined ? null : recordMetadata(was).expireAtMs; endFormer(context, database, { storedKey, key });',
+          'const was = writer.get("records", storedKey); expireAtMs ??= was === undefined ? null : recordMetadata(was).expireAtMs; removePreviousRecord(context, database, { storedKey, key });',
       },
     ],
     killedBy: { checker: "expiry" },

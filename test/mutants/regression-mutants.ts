@@ -136,7 +136,7 @@ export const REGRESSION_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/replica/src/requests/request.ts",
-        find: "this.isDoubtful && outcome",
+        find: "this.mayHaveApplied && outcome",
         replace: "false && outcome",
       },
     ],

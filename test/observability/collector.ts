@@ -24,7 +24,7 @@ interface ResourceSpans {
 }
 
 /** `said`: the attributes of the span and of its process. */
-export type CollectedSpan = SentSpan & { readonly said: Readonly<Record<string, unknown>> };
+export type CollectedSpan = SentSpan & { readonly printed: Readonly<Record<string, unknown>> };
 
 export class Collector implements AsyncDisposable {
   /** The spans received as JSON. */
@@ -68,11 +68,11 @@ export class Collector implements AsyncDisposable {
     const sent: readonly ResourceSpans[] = type === "application/json" ? JSON.parse(body).resourceSpans : [];
     for (const { resource, scopeSpans } of sent) {
       for (const span of scopeSpans.flatMap(({ spans }) => spans)) {
-        const said = [...resource.attributes, ...span.attributes].map(({ key, value }) => [
+        const printed = [...resource.attributes, ...span.attributes].map(({ key, value }) => [
           key,
           ...Object.values(value),
         ]);
-        this.spans.push({ ...span, said: Object.fromEntries(said) });
+        this.spans.push({ ...span, printed: Object.fromEntries(printed) });
       }
     }
     this.#server.emit("spans");
@@ -81,8 +81,8 @@ export class Collector implements AsyncDisposable {
 
 /** One line per span, indented below its parent: name, place, events. */
 export function outline(spans: readonly CollectedSpan[], parent?: string): readonly string[] {
-  const lineOf = ({ name, said, events = [] }: CollectedSpan): string =>
-    [name, `@${said["service.instance.id"] ?? "client"}`, ...events.map((event) => event.name)].join(" ");
+  const lineOf = ({ name, printed, events = [] }: CollectedSpan): string =>
+    [name, `@${printed["service.instance.id"] ?? "client"}`, ...events.map((event) => event.name)].join(" ");
   return spans
     .filter(({ parentSpanId }) => parentSpanId === parent)
     .sort((one, other) => lineOf(one).localeCompare(lineOf(other)))

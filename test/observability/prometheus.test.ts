@@ -47,9 +47,9 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-function promtool(words: readonly string[], input = ""): { status: number | null; said: string } {
+function promtool(words: readonly string[], input = ""): { status: number | null; printed: string } {
   const { status, stdout, stderr } = spawnSync("promtool", words, { cwd: FOLDER, input, encoding: "utf8" });
-  return { status, said: `${stdout}${stderr}`.trim() };
+  return { status, printed: `${stdout}${stderr}`.trim() };
 }
 
 test("metrics: they report activity and node health, and name no database, key or token", () => {
@@ -85,7 +85,7 @@ test("alerts: each has a unit test", () => {
 
 test("promtool: it objects to the old names only", ({ skip }) => {
   skip(lacksPromtool, NO_PROMTOOL);
-  const objections = promtool(["check", "metrics"], scrape).said.split("\n");
+  const objections = promtool(["check", "metrics"], scrape).printed.split("\n");
   expect(objections.filter((line) => !OLD_NAMES.test(line))).toEqual([]);
 });
 
@@ -93,12 +93,12 @@ test("promtool: the rules are valid, and every expression of the dashboard parse
   skip(lacksPromtool, NO_PROMTOOL);
   const rules = expressions.map((expr, number) => ({ record: `expression:${number}`, expr }));
   writeFileSync(cluster.path("all.yaml"), JSON.stringify({ groups: [{ name: "all", rules }] }));
-  const { status, said } = promtool(["check", "rules", "alerts.yaml", cluster.path("all.yaml")]);
-  expect(status, said).toBe(0);
+  const { status, printed } = promtool(["check", "rules", "alerts.yaml", cluster.path("all.yaml")]);
+  expect(status, printed).toBe(0);
 });
 
 test("promtool: the alerts fire when they should", ({ skip }) => {
   skip(lacksPromtool, NO_PROMTOOL);
-  const { status, said } = promtool(["test", "rules", "alerts.test.yaml"]);
-  expect(status, said).toBe(0);
+  const { status, printed } = promtool(["test", "rules", "alerts.test.yaml"]);
+  expect(status, printed).toBe(0);
 });

@@ -138,7 +138,7 @@ test("traces: KV Connect takes a traceparent, and a commit that is forwarded has
   ]);
   expect(spans.find(({ parentSpanId }) => parentSpanId === CALLER)).toMatchObject({
     spanId: JSON.parse(await logged).span_id,
-    said: { "service.name": "kvorum", team: "storage", "kvorum.client.source": "kv-connect" },
+    printed: { "service.name": "kvorum", team: "storage", "kvorum.client.source": "kv-connect" },
   });
 });
 
@@ -169,7 +169,7 @@ test("traces: a failure is in the spans, and in a log line with their id", async
   const traceId = traceThisProgram();
   const logged = cluster.untilLogged(leader(), /operation_failed/);
   await expect(kv.set(["a"], 1)).rejects.toMatchObject({ code: "permission_denied" });
-  const failed = { status: { code: 2 }, said: { "error.type": "permission_denied" } };
+  const failed = { status: { code: 2 }, printed: { "error.type": "permission_denied" } };
   expect(await collector.trace(traceId, 2)).toMatchObject([failed, failed]);
   expect(JSON.parse(await logged)).toMatchObject({ trace_id: traceId, outcome: "permission_denied" });
 });

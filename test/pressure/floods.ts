@@ -100,8 +100,8 @@ function dial(address: string, open: DisposableStack): ClientHttp2Session {
 function post(session: ClientHttp2Session, headers: OutgoingHttpHeaders, body: Uint8Array): Promise<string> {
   const stream = session.request({ ":method": "POST", ...headers });
   let status = "cut off";
-  const hear = (said: OutgoingHttpHeaders): void => {
-    status = "grpc-status" in said ? `gRPC ${said["grpc-status"]}` : `HTTP ${said[":status"]}`;
+  const hear = (printed: OutgoingHttpHeaders): void => {
+    status = "grpc-status" in printed ? `gRPC ${printed["grpc-status"]}` : `HTTP ${printed[":status"]}`;
   };
   stream
     .on("response", hear)

@@ -40,8 +40,8 @@ function open(tls: ClientTls, target = cluster.addressOf("virginia")): Promise<K
 async function refusalOfPeer(options: DialOptions): Promise<unknown> {
   const client = dial(loadServices().Replication, cluster.addressOf("virginia"), options);
   onTestFinished(() => client.close());
-  const said = Metadata.fromHttp2Headers({ [CLUSTER_KEY]: "ours", [DATACENTER_KEY]: "frankfurt" });
-  return (await once(client.forward(said), "error"))[0];
+  const printed = Metadata.fromHttp2Headers({ [CLUSTER_KEY]: "ours", [DATACENTER_KEY]: "frankfurt" });
+  return (await once(client.forward(printed), "error"))[0];
 }
 
 async function replace(change: () => void, names = NAMES): Promise<void> {

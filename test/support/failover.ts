@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { openKv } from "@kvorum/sdk";
 import type { UpDocument, Workplace } from "./kvorum.ts";
 import { STATUS_WAIT_MS_MAX } from "./live-status.ts";
-import { ask } from "./run-here.ts";
+import { ask } from "./run-in-process.ts";
 import { waitUntil } from "./wait-until.ts";
 
 export interface StatusDocument {
@@ -95,7 +95,7 @@ export async function statusWhen(
       last = await ask<StatusDocument>(workplace, "status");
       return isWanted(last) ? last : undefined;
     },
-    sayState: () => JSON.stringify(last),
+    describeState: () => JSON.stringify(last),
   });
 }
 

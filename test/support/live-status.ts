@@ -17,7 +17,7 @@ export function statusWhen(
       last = await readClusterStatus(record);
       return isWanted(last) ? last : undefined;
     },
-    sayState: () => JSON.stringify(last),
+    describeState: () => JSON.stringify(last),
   });
 }
 

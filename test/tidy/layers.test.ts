@@ -116,7 +116,7 @@ function moduleOf(path: string): string {
   return path.split("/").slice(3, -1)[0] ?? "";
 }
 
-test.each(Object.entries(MODULES))("layers: the modules of %s import only lower modules", (name, rooms) => {
+test.each(Object.entries(MODULES))("layers: the modules of %s import only lower modules", (name, directories) => {
   const files = production.filter(({ path }) => packageOf(path) === name && moduleOf(path) !== "testing");
   const targetsOf = ({ path, text }: SourceFile): readonly string[] =>
     importsOf(text)
@@ -125,13 +125,13 @@ test.each(Object.entries(MODULES))("layers: the modules of %s import only lower 
   /** A file's level from the top: that of its module or, outside modules, just above the highest one it imports. */
   const heightOf = (path: string): number => {
     if (moduleOf(path) !== "") {
-      return rooms.indexOf(moduleOf(path));
+      return directories.indexOf(moduleOf(path));
     }
     const needed = files.filter((file) => file.path === path).flatMap(targetsOf);
-    return Math.min(...needed.map(heightOf), rooms.length) - 0.5;
+    return Math.min(...needed.map(heightOf), directories.length) - 0.5;
   };
-  const found = new Set(files.map(({ path }) => moduleOf(path)).filter((room) => room !== ""));
-  expect([...found].sort()).toEqual([...rooms].sort());
+  const found = new Set(files.map(({ path }) => moduleOf(path)).filter((directory) => directory !== ""));
+  expect([...found].sort()).toEqual([...directories].sort());
   const wrong = findings(
     files.filter(({ path }) => moduleOf(path) !== ""),
     (file) =>

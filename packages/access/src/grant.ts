@@ -19,7 +19,7 @@ export interface Grant {
   readonly expiresAtMs: number | null;
 }
 
-export interface Need {
+export interface RequiredAccess {
   readonly rights: readonly Right[];
   /** Absent: no specific database. */
   readonly database?: string;
@@ -64,7 +64,7 @@ export function validateTokenName(name: string): void {
   }
 }
 
-export function needOf(operation: Operation): Need {
+export function needOf(operation: Operation): RequiredAccess {
   switch (operation.kind) {
     case "read":
     case "watch":
@@ -81,7 +81,7 @@ export function needOf(operation: Operation): Need {
 }
 
 /** Describes the missing permission without revealing whether a database exists; null if none is missing. */
-export function findMissingPermission(grant: Grant, { rights, database }: Need): string | null {
+export function findMissingPermission(grant: Grant, { rights, database }: RequiredAccess): string | null {
   if (database !== undefined && !opens(grant, database)) {
     const named = database === "" ? "the default database" : `the database ${JSON.stringify(database)}`;
     return `the token ${grant.name} is not for ${named}`;

@@ -1,6 +1,6 @@
 // Verifies a caller's token. Errors never contain a token or reveal whether a name exists.
 import type { TokenId } from "@kvorum/kv";
-import { findMissingPermission, type Grant, type Need, ROOT_GRANT } from "./grant.ts";
+import { findMissingPermission, type Grant, type RequiredAccess, ROOT_GRANT } from "./grant.ts";
 import { TOKEN_CACHE_MS } from "./limits.ts";
 import { findTokenName, hashOfToken, isTokenOf } from "./token.ts";
 import type { TokenTable } from "./token-table.ts";
@@ -20,7 +20,7 @@ interface Identified {
 export type Verdict = ({ readonly ok: true } & Identified) | Refusal;
 
 export interface Guard {
-  authorize(token: string | undefined, need: Need): Verdict;
+  authorize(token: string | undefined, need: RequiredAccess): Verdict;
 }
 
 const ALLOWED_ALL: Verdict = { ok: true, grant: ROOT_GRANT };
@@ -52,7 +52,7 @@ export class TokenGuard implements Guard {
     this.#rootHash = hashOfToken(options.rootToken);
   }
 
-  authorize(token: string | undefined, need: Need): Verdict {
+  authorize(token: string | undefined, need: RequiredAccess): Verdict {
     if (token === undefined) {
       return this.#refuse("unauthenticated", "this cluster requires a token, and none was presented");
     }

@@ -6,7 +6,15 @@ export {
   type ServerTls,
   type TlsParts,
 } from "./certificates.ts";
-export { EVERY_DATABASE, type Grant, type Need, parseGrant, RIGHTS, type Right, validateTokenName } from "./grant.ts";
+export {
+  EVERY_DATABASE,
+  type Grant,
+  parseGrant,
+  type RequiredAccess,
+  RIGHTS,
+  type Right,
+  validateTokenName,
+} from "./grant.ts";
 export { type Guard, NO_GUARD, type Refusal, TokenGuard, type Verdict } from "./guard.ts";
 export { guardedGateway } from "./guarded-gateway.ts";
 export { ROOT_TOKEN_LENGTH_MIN, TOKEN_CACHE_MS } from "./limits.ts";

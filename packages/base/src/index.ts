@@ -43,7 +43,7 @@ export {
 } from "./errors.ts";
 export { Fifo } from "./fifo.ts";
 export { createPrng, type Prng } from "./prng.ts";
-export { renewed } from "./renewed.ts";
+export { recreated } from "./recreated.ts";
 export { RunningHash } from "./running-hash.ts";
 export { sharedBytes, sharedCopy } from "./shared-bytes.ts";
 export { addMs, createInstantMs, createWallMs, type InstantMs, type WallMs } from "./time.ts";

@@ -8,14 +8,14 @@ interface Waiting {
 }
 
 export class WeightedSemaphore {
-  readonly #room: number;
+  readonly #capacity: number;
   readonly #waiting = new Fifo<Waiting>();
   #taken = 0;
   #isAdmitting = false;
 
   /** @param room the capacity, in the same unit as the sizes: bytes, records */
-  constructor(room: number) {
-    this.#room = room;
+  constructor(capacity: number) {
+    this.#capacity = capacity;
   }
 
   /** The number of waiters. */
@@ -54,6 +54,6 @@ export class WeightedSemaphore {
   }
 
   #fits({ size }: Waiting): boolean {
-    return this.#taken === 0 || this.#taken + size <= this.#room;
+    return this.#taken === 0 || this.#taken + size <= this.#capacity;
   }
 }

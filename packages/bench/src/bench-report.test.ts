@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { floorsReport } from "./bench-report.ts";
+import { baselinesReport } from "./bench-report.ts";
 import type { Rate } from "./closed-loop.ts";
 import { IN_FLIGHT_LEVELS } from "./limits.ts";
 import type { SideRounds } from "./side-by-side/measure-side-by-side.ts";
@@ -14,7 +14,7 @@ const roundsOf = (...perSecond: readonly number[]): Pick<SideRounds, "levels" | 
   peer: null,
 });
 
-const report = floorsReport(
+const report = baselinesReport(
   [
     { operation: "set", name: "writes", ...roundsOf(1_000, 20_000, 30_000) },
     { operation: "get", name: "strong reads", ...roundsOf(2_000, 40_000, 50_000) },
@@ -34,7 +34,7 @@ const report = floorsReport(
   },
 );
 
-test("floorsReport: every result is compared with the baseline at the same concurrency", () => {
+test("baselinesReport: every result is compared with the baseline at the same concurrency", () => {
   expect(report.rows.find(({ name }) => name === "writes, 64 in flight")).toEqual({
     name: "writes, 64 in flight",
     unit: "per s",
@@ -54,7 +54,7 @@ test("floorsReport: every result is compared with the baseline at the same concu
   });
 });
 
-test("floorsReport: names are unique, and baselines are separate rows without a ratio", () => {
+test("baselinesReport: names are unique, and baselines are separate rows without a ratio", () => {
   const names = report.rows.map(({ name }) => name);
   expect(new Set(names).size).toBe(names.length);
   expect(names).toHaveLength(27 + 1 + 12);

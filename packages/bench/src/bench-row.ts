@@ -46,7 +46,7 @@ export function rateRow(name: string, rate: Rate, floor: Rate | null): BenchRow 
 
 /** Rates are whole numbers; the ratio has three decimals. */
 export function rowOf({ name, unit, value, floor }: Omit<BenchRow, "ratio">): BenchRow {
-  const rounded = (figure: number): number => (unit === "per s" ? Math.round(figure) : figure);
+  const rounded = (value: number): number => (unit === "per s" ? Math.round(value) : value);
   const ratio = floor === null || floor === 0 ? null : Math.round((1_000 * value) / floor) / 1_000;
   return { name, unit, value: rounded(value), floor: floor === null ? null : rounded(floor), ratio };
 }

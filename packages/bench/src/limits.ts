@@ -23,14 +23,14 @@ export const KEYS = 10_000;
 export const PAGE_BYTES = 4_096;
 
 /** Durations of the baseline measurements, in ms. */
-export interface FloorPlan {
+export interface BaselinePlan {
   /** Before the first window of a baseline. */
   readonly warmupMs: number;
   readonly windowMs: number;
 }
 
-export const FLOOR_FULL_PLAN: FloorPlan = { warmupMs: 2_000, windowMs: 1_500 };
-export const FLOOR_QUICK_PLAN: FloorPlan = { warmupMs: 500, windowMs: 500 };
+export const FLOOR_FULL_PLAN: BaselinePlan = { warmupMs: 2_000, windowMs: 1_500 };
+export const FLOOR_QUICK_PLAN: BaselinePlan = { warmupMs: 500, windowMs: 500 };
 
 /** Concurrency levels for a Deno program: 1, and the 16 of the performance target. */
 export const KV_CONNECT_LEVELS = [1, 16] as const;

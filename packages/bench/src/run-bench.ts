@@ -1,7 +1,7 @@
 // One run of `kvorum bench`: one client of a real cluster, interleaved with an etcd client if etcd is installed, and
 // otherwise compared with this machine's baselines.
 
-import { type Floors, floorsReport } from "./bench-report.ts";
+import { type Baselines, baselinesReport } from "./bench-report.ts";
 import type { BenchReport } from "./bench-row.ts";
 import { buildGoClient } from "./etcd/build-go-client.ts";
 import { findEtcd, startEtcd } from "./etcd/start-etcd.ts";
@@ -39,7 +39,7 @@ export async function runBench(options: ClusterBenchOptions): Promise<BenchRepor
     const etcdVersion = findEtcd();
     if (etcdVersion === null) {
       const floors = await measureFloors(folder, options);
-      return floorsReport(await measureCluster({ peer: null }, options), { floors, skipped: [NO_ETCD] });
+      return baselinesReport(await measureCluster({ peer: null }, options), { floors, skipped: [NO_ETCD] });
     }
     const go = options.goClient ? await buildGoClient(folder, options) : null;
     options.onProgress("starting three nodes of etcd");
@@ -55,7 +55,7 @@ export async function runBench(options: ClusterBenchOptions): Promise<BenchRepor
   });
 }
 
-async function measureFloors(folder: string, { quick, interruption, onProgress }: BenchOptions): Promise<Floors> {
+async function measureFloors(folder: string, { quick, interruption, onProgress }: BenchOptions): Promise<Baselines> {
   const { signal } = interruption;
   const windows = { levels: IN_FLIGHT_LEVELS, ...(quick ? FLOOR_QUICK_PLAN : FLOOR_FULL_PLAN) };
   onProgress("floor: append + fdatasync");

@@ -77,7 +77,7 @@ function checkAcknowledged(
 
 function checkRefused(commit: LogicalCommit, traces: LogTraces, builder: VerdictBuilder): void {
   const { operation } = commit;
-  if (!traces.canTell(commit)) {
+  if (!traces.canDetermine(commit)) {
     builder.countInconclusive();
     return;
   }
@@ -107,7 +107,7 @@ class LogTraces {
     }
   }
 
-  canTell(commit: LogicalCommit): boolean {
+  canDetermine(commit: LogicalCommit): boolean {
     return (commit.operation.commitId !== null && this.#byId.size > 0) || this.#isUnmistakable(commit);
   }
 

@@ -24,9 +24,9 @@ export function checkExactlyOnce(history: CommittedHistory): Verdict {
 /** All attempts with a known outcome have the same one. */
 function checkAnswers({ attempts, operation }: LogicalCommit, log: ReplicatedLog, builder: VerdictBuilder): void {
   for (const attempt of attempts) {
-    const isTold = attempt.outcome === "ok" || attempt.outcome === "check_failed";
+    const isReported = attempt.outcome === "ok" || attempt.outcome === "check_failed";
     const isSame = attempt.outcome === operation.outcome && attempt.versionstamp === operation.versionstamp;
-    if (isTold && !isSame && !isLost(log, operation.versionstamp) && !isLost(log, attempt.versionstamp)) {
+    if (isReported && !isSame && !isLost(log, operation.versionstamp) && !isLost(log, attempt.versionstamp)) {
       builder.violate(
         `one commit returned two outcomes: ${describeOperation(operation)} ${describePlace(operation.versionstamp)}, ${describeOperation(attempt)} ${describePlace(attempt.versionstamp)}`,
         attempt,

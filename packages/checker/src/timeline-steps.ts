@@ -66,13 +66,13 @@ function milestonesOf(log: ReplicatedLog): readonly Milestone[] {
   return [...milestones.values()].sort((a, b) => (a.bound < b.bound ? -1 : 1));
 }
 
-interface Turn {
+interface Transition {
   readonly from: LogBranch | null;
   readonly to: LogBranch | null;
   readonly bound: string;
 }
 
-function turn(log: ReplicatedLog, { from, to, bound }: Turn): TimelineStep {
+function turn(log: ReplicatedLog, { from, to, bound }: Transition): TimelineStep {
   const forks = [from?.after, to?.after].filter((after) => after !== undefined).sort();
   const fork = forks[0] ?? bound;
   const disputed = [...(from?.commits ?? log.commits), ...(to?.commits ?? log.commits)]

@@ -31,7 +31,7 @@ export interface Cluster extends AsyncDisposable {
   /** The primitives that this cluster offers to faults. */
   faultControls(run?: Partial<FaultRun>): FaultControls;
   /** Makes another region the primary one. @throws KvorumError no_leader, expectation_failed, epoch_refused, … — it cannot be done now */
-  failOver(wanted: WantedFailover, run?: Partial<Run>): Promise<Failover>;
+  failOver(wanted: FailoverRequest, run?: Partial<Run>): Promise<Failover>;
   /** Serves every eventual read from the oldest allowed state, up to `boundMs` old; null disables it. */
   setAdversary(boundMs: number | null): Promise<void>;
   /** Closes the connections and, if it runs in this process, the cluster. */
@@ -111,7 +111,7 @@ export interface LinksInForce {
   readonly active: readonly LinkChange[];
 }
 
-export interface WantedFailover {
+export interface FailoverRequest {
   readonly to: Region;
   /** The primary region is lost: begin a new epoch without it. Otherwise nothing is lost. */
   readonly force?: boolean | undefined;

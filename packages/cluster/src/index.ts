@@ -9,10 +9,10 @@ export {
   type ClusterStatus,
   type DatacenterStatus,
   type Failover,
+  type FailoverRequest,
   type LinksInForce,
   type Run,
   type SlowDisks,
-  type WantedFailover,
 } from "./cluster.ts";
 export { COMPOSE_CLUSTER, readComposeCluster } from "./containers/compose-cluster.ts";
 export { findComposeLeftover } from "./containers/compose-leftover.ts";
@@ -55,8 +55,8 @@ export { admitDatacenter } from "./hosts/admit-datacenter.ts";
 export { HOST_SITE } from "./hosts/host-site.ts";
 export { FLUSH_MS_MAX, HOST_PAUSE_MS_DEFAULT, REGION_LEASE_MS_DEFAULT, VOTERS_TO_LOSE_ONE_MIN } from "./limits.ts";
 export { linksFromStatus } from "./live/active-faults.ts";
-export { runningNodes, withAdmin } from "./live/ask-nodes.ts";
 export { awaitReady } from "./live/await-ready.ts";
+export { runningNodes, withAdmin } from "./live/call-nodes.ts";
 export { catchUpNode } from "./live/catch-up-node.ts";
 export type { ChangeRun } from "./live/change-run.ts";
 export { type ClockOffset, measureClockOffset } from "./live/clock-offset.ts";
@@ -74,13 +74,13 @@ export {
 } from "./live/cluster-record.ts";
 export { readClusterStatus } from "./live/cluster-status.ts";
 export { readSlowDisks } from "./live/disk-settings.ts";
-export { dismissDatacenter } from "./live/dismiss-datacenter.ts";
 export { inspectQueue } from "./live/inspect-queue.ts";
 export { type KvConnectUrls, kvConnectUrlsOf } from "./live/kv-connect-urls.ts";
 export { liveClock } from "./live/live-clock.ts";
 export { type LocatedNode, locateNodes } from "./live/locate-nodes.ts";
 export type { NodeSettings } from "./live/node-settings.ts";
 export { promoteDatacenter } from "./live/promote-datacenter.ts";
+export { removeFromCluster } from "./live/remove-from-cluster.ts";
 export { isServing } from "./live/serving.ts";
 export type { FoundNode, Site } from "./live/site.ts";
 export { configureWan, readWanSettings } from "./live/wan-settings.ts";
@@ -88,7 +88,7 @@ export { LiveCluster } from "./live-cluster.ts";
 export { addDatacenter } from "./processes/add-datacenter.ts";
 export { createRecord, planCluster } from "./processes/cluster-plan.ts";
 export { findProcess } from "./processes/cluster-processes.ts";
-export { type ClustersToStop, findClustersToStop, type SparedCluster } from "./processes/clusters-to-stop.ts";
+export { type ClustersToStop, findClustersToStop, type SkippedCluster } from "./processes/clusters-to-stop.ts";
 export { pathsOf } from "./processes/datacenter-paths.ts";
 export { findFreePorts } from "./processes/free-ports.ts";
 export { type LaunchedCluster, launchCluster } from "./processes/launch-cluster.ts";
@@ -98,7 +98,7 @@ export { PROCESS_SITE } from "./processes/process-site.ts";
 export { writeClusterRecord } from "./processes/record-file.ts";
 export { removeDatacenter } from "./processes/remove-datacenter.ts";
 export { removePointers } from "./processes/started-clusters.ts";
-export { killNow, livingDatacenters, removeCluster, type StoppedCluster } from "./processes/stop-cluster.ts";
+export { killNow, removeCluster, runningDatacenters, type StoppedCluster } from "./processes/stop-cluster.ts";
 export { TemporaryCluster, type TemporaryClusterOptions } from "./processes/temporary-cluster.ts";
 export { temporaryStartFolder } from "./processes/temporary-folder.ts";
 export { watchCluster } from "./processes/watch-cluster.ts";
@@ -107,5 +107,5 @@ export { findLeader } from "./steps/find-leader.ts";
 export { memberStatusFrom } from "./steps/member-status.ts";
 export { moveRegion } from "./steps/move-region.ts";
 export type { Operator } from "./steps/operator.ts";
-export { reach } from "./steps/reach.ts";
+export { reconcile } from "./steps/reconcile.ts";
 export { transferLeadershipTo } from "./steps/transfer-leadership.ts";

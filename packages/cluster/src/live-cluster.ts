@@ -16,11 +16,11 @@ import {
   type ClusterNode,
   type ClusterStatus,
   type Failover,
+  type FailoverRequest,
   type FaultRun,
   type LinksInForce,
   type Run,
   type SlowDisks,
-  type WantedFailover,
 } from "./cluster.ts";
 import { forceFailover } from "./failover/forced-failover.ts";
 import { failOverAsPlanned } from "./failover/planned-failover.ts";
@@ -51,7 +51,7 @@ export class LiveCluster implements Cluster {
   readonly #initial: ClusterRecord;
   readonly #connections: ClusterConnections;
   /** Resolves when all settings requested so far have been sent. Never rejects. */
-  #told: Promise<unknown> = Promise.resolve();
+  #notified: Promise<unknown> = Promise.resolve();
   /** A remote node is paused until then. Settings are not saved for it, so cluster-wide changes wait. */
   #deafUntilMs = 0;
   /** Cached: a scenario opens many clients. */
@@ -99,7 +99,7 @@ export class LiveCluster implements Cluster {
     return injectFault(action, this.faultControls(run), run);
   }
 
-  failOver({ to, force = false, isPrimaryDown = false }: WantedFailover, run: Partial<Run> = {}): Promise<Failover> {
+  failOver({ to, force = false, isPrimaryDown = false }: FailoverRequest, run: Partial<Run> = {}): Promise<Failover> {
     const whole = { record: this.record, toRegion: to, ...DEFAULT_RUN, ...run };
     return force ? forceFailover(whole, { isPrimaryDown }) : failOverAsPlanned(whole);
   }
@@ -229,8 +229,8 @@ export class LiveCluster implements Cluster {
   }
 
   #inOrder<T>(tell: () => Promise<T>): Promise<T> {
-    const done = this.#told.then(() => this.clock.sleepUntil(this.#deafUntilMs, DEFAULT_RUN.signal)).then(tell);
-    this.#told = done.catch(() => {}); // the caller receives the error
+    const done = this.#notified.then(() => this.clock.sleepUntil(this.#deafUntilMs, DEFAULT_RUN.signal)).then(tell);
+    this.#notified = done.catch(() => {}); // the caller receives the error
     return done;
   }
 }

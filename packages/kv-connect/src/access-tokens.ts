@@ -1,13 +1,13 @@
 // Authentication. A client presents the cluster's access token in the metadata exchange and receives a data-path token
 // for one database. That token is a keyed hash, so every node can verify it without shared state, including a later
-// primary. Its suffix identifies the client (client-marks.ts) and grants no access. Nor does a name appended to the
+// primary. Its suffix identifies the client (client-tags.ts) and grants no access. Nor does a name appended to the
 // access token, TOKEN~NAME.
 //
 // In a cluster with its own tokens, the client gets back the token it presented, and every call is authorized against
 // its current grant.
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { findBearer } from "@kvorum/access";
-import { withoutMark } from "./client-marks.ts";
+import { withoutMark } from "./client-tags.ts";
 
 export interface AccessTokens {
   /** Whether this header authorizes the metadata exchange. */

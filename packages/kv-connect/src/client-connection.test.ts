@@ -20,12 +20,12 @@ test("client connection: commits over the in-flight byte limit wait in order, an
   const begin = async (name: string, { writer }: typeof first): Promise<void> => {
     begun.push(`${name} ${await connection.admitCommit(COMMITS_IN_FLIGHT_BYTES_MAX, writer)}`);
   };
-  const turns = [begin("first", first), begin("second", second), begin("third", third)];
-  await turns[0];
+  const iterations = [begin("first", first), begin("second", second), begin("third", third)];
+  await iterations[0];
   await second.hangUp();
   expect(begun).toEqual(["first true"]);
   await first.hangUp();
-  await Promise.all(turns);
+  await Promise.all(iterations);
   expect(begun).toEqual(["first true", "second false", "third true"]);
 });
 

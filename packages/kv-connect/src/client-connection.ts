@@ -37,14 +37,14 @@ export class ClientConnection {
     }
   }
 
-  /** Waits for admission of a commit; see takeTurn. */
+  /** Waits for admission of a commit; see acquireCapacity. */
   admitCommit(sizeBytes: number, writer: ResponseWriter): Promise<boolean> {
-    return takeTurn(this.#commits, Math.max(sizeBytes, COMMIT_BYTES_MIN), writer);
+    return acquireCapacity(this.#commits, Math.max(sizeBytes, COMMIT_BYTES_MIN), writer);
   }
 
-  /** Waits for admission of a read; see takeTurn. @param entries the maximum that the read may return */
+  /** Waits for admission of a read; see acquireCapacity. @param entries the maximum that the read may return */
   admitRead(entries: number, writer: ResponseWriter): Promise<boolean> {
-    return takeTurn(this.#reads, entries, writer);
+    return acquireCapacity(this.#reads, entries, writer);
   }
 }
 
@@ -52,7 +52,7 @@ export class ClientConnection {
  * Resolves when the request is admitted; it holds its slot until the client has received the response. False: the
  * client disconnected and will retry on another connection, so the request must not run here.
  */
-function takeTurn(line: WeightedSemaphore, size: number, writer: ResponseWriter): Promise<boolean> {
+function acquireCapacity(line: WeightedSemaphore, size: number, writer: ResponseWriter): Promise<boolean> {
   return new Promise((resolve) => {
     line.enter(size, () => {
       resolve(!writer.gone);

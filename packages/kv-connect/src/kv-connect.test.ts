@@ -6,7 +6,7 @@ import type { AuditMetadata, Outcome } from "@kvorum/kv";
 import { expect, test, vi } from "vitest";
 import type { ClientAudit } from "./client-audit.ts";
 import { BESIDE, type ClientLink } from "./client-link.ts";
-import type { MarkedClient } from "./client-marks.ts";
+import type { TaggedClient } from "./client-tags.ts";
 import { KvConnect, type KvConnectOptions } from "./kv-connect.ts";
 import { BODY_BYTES_MAX } from "./limits.ts";
 import { decodeMessage, encodeMessage } from "./testing/datapath-client.ts";
@@ -107,7 +107,7 @@ class NotedAudit implements ClientAudit {
   isRunning = true;
   readonly notes: string[] = [];
 
-  wordsOf({ name, clientName }: MarkedClient): AuditMetadata {
+  wordsOf({ name, clientName }: TaggedClient): AuditMetadata {
     const remembered = { name, askedAtMs: createInstantMs(this.notes.length) };
     return { clientId: null, clientName, callSite: "", acknowledged: [], seen: null, remembered };
   }

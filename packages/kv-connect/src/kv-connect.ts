@@ -17,11 +17,11 @@ import { type AccessTokens, createAccessTokens, GUARDED_TOKENS, tokenIn } from "
 import type { ClientAudit } from "./client-audit.ts";
 import { type ClientConnection, ClientConnections } from "./client-connection.ts";
 import { arrival, BESIDE, type ClientLink, departure } from "./client-link.ts";
-import { ClientMarks, clientIn, type MarkedClient } from "./client-marks.ts";
+import { ClientTags, clientIn, type TaggedClient } from "./client-tags.ts";
+import { endpointsReply, requestsEndpoints } from "./cluster-endpoints.ts";
 import { createDatabaseIds } from "./database-id.ts";
-import { encodeCheckFailed, encodeCommitted, encodeSnapshotRead } from "./datapath-answers.ts";
 import { rangesFromRequest, watchedKeysFromRequest, writeFromRequest } from "./datapath-requests.ts";
-import { asksForDirections, directionsReply } from "./directions.ts";
+import { encodeCheckFailed, encodeCommitted, encodeSnapshotRead } from "./datapath-responses.ts";
 import { EphemeralDatabases } from "./ephemeral-databases.ts";
 import {
   authorizationOf,
@@ -68,7 +68,7 @@ export interface KvConnectOptions {
 }
 
 /** A client's request and its context. */
-interface Visit {
+interface ClientRequest {
   readonly request: HttpRequest;
   readonly writer: ResponseWriter;
   readonly connection: ClientConnection;
@@ -77,7 +77,7 @@ interface Visit {
   readonly link: ClientLink;
   readonly body: Uint8Array;
   /** null: no audit is running, or the client cannot be identified. */
-  readonly client: MarkedClient | null;
+  readonly client: TaggedClient | null;
   /** Captured on arrival. null if `client` is null or the request has no audited read. */
   readonly audit: AuditMetadata | null;
 }
@@ -88,7 +88,7 @@ export class KvConnect {
   readonly #databaseIdOf: (database: string) => string;
   readonly #operationHandler: OperationHandler;
   readonly #ephemeral = new EphemeralDatabases();
-  readonly #marks = new ClientMarks();
+  readonly #marks = new ClientTags();
   readonly #connections = new ClientConnections();
   readonly #bodies = new RequestBodies(BODIES_BYTES_MAX);
 
@@ -168,11 +168,11 @@ export class KvConnect {
   }
 
   /** Returns a Reply if the request is not admitted, before its body is buffered. */
-  #admit(request: HttpRequest, { region, database }: Target): Pick<Visit, "asker" | "link"> | Reply {
+  #admit(request: HttpRequest, { region, database }: Target): Pick<ClientRequest, "asker" | "link"> | Reply {
     const { guard } = this.#options;
     const token = guard === undefined ? undefined : tokenIn(authorizationOf(request));
     // kvorum's own client may name its database later.
-    const verdict = guard?.authorize(token, asksForDirections(request) ? { rights: [] } : { rights: [], database });
+    const verdict = guard?.authorize(token, requestsEndpoints(request) ? { rights: [] } : { rights: [], database });
     if (verdict?.ok === false) {
       request.resume();
       return errorReply(new KvorumError(verdict.code, verdict.message));
@@ -200,11 +200,11 @@ export class KvConnect {
   }
 
   /** null: the client has disconnected, or the watch has written its own response. */
-  async #replyTo(visit: Visit): Promise<Reply | null> {
+  async #replyTo(visit: ClientRequest): Promise<Reply | null> {
     return visit.target.call === null ? this.#exchangeMetadata(visit) : await this.#serveData(visit, visit.target.call);
   }
 
-  #exchangeMetadata({ request, target, asker, body }: Visit): Reply {
+  #exchangeMetadata({ request, target, asker, body }: ClientRequest): Reply {
     const verdict = this.#tokens.verifyAccess(authorizationOf(request));
     if (!verdict.ok) {
       return textReply(401, verdict.text);
@@ -216,8 +216,8 @@ export class KvConnect {
     const database =
       target.database === EPHEMERAL_DATABASE_PREFIX ? this.#ephemeral.nameFor(sessionOf(request)) : target.database;
     this.#touchIfEphemeral(database, asker);
-    if (asksForDirections(request)) {
-      return directionsReply({ ...target, database }, this.#options.grpcAddresses(), request);
+    if (requestsEndpoints(request)) {
+      return endpointsReply({ ...target, database }, this.#options.grpcAddresses(), request);
     }
     const databaseId = this.#databaseIdOf(database);
     const nameShown = this.#tokens.nameShown(authorizationOf(request));
@@ -237,7 +237,7 @@ export class KvConnect {
     );
   }
 
-  async #serveData(visit: Visit, call: DataCall): Promise<Reply | null> {
+  async #serveData(visit: ClientRequest, call: DataCall): Promise<Reply | null> {
     const { target, asker, body } = visit;
     const refusal = this.#refuseVisit(visit);
     if (refusal !== null) {
@@ -269,7 +269,7 @@ export class KvConnect {
   }
 
   /** Checks the protocol version, token and database id that every data-path call must carry. */
-  #refuseVisit({ request, target }: Visit): Reply | null {
+  #refuseVisit({ request, target }: ClientRequest): Reply | null {
     const version = headerOf(request, "x-denokv-version");
     // Version 1 uses a different header for the id, and has no version header.
     const databaseId = headerOf(request, version === undefined ? "x-transaction-domain-id" : "x-denokv-database-id");
@@ -285,7 +285,7 @@ export class KvConnect {
     return databaseId?.toLowerCase() === expectedId ? null : textReply(400, "Invalid database id.");
   }
 
-  async #read({ target, asker, body, client, audit, connection, writer }: Visit): Promise<Reply | null> {
+  async #read({ target, asker, body, client, audit, connection, writer }: ClientRequest): Promise<Reply | null> {
     const ranges = rangesFromRequest(body);
     const entries = ranges.reduce((sum, { limit }) => sum + limit, 0);
     if (!(await connection.admitRead(entries, writer))) {
@@ -311,7 +311,7 @@ export class KvConnect {
   }
 
   /** The callback that records a delivered response for the audit. */
-  #telling(client: MarkedClient | null, outcome: Outcome): Pick<Reply, "onArrived"> {
+  #telling(client: TaggedClient | null, outcome: Outcome): Pick<Reply, "onArrived"> {
     if (client === null || (outcome.kind !== "committed" && outcome.kind !== "read")) {
       return {};
     }
@@ -343,14 +343,14 @@ const PATHS =
   "A database's URL ends in [/REGION][/eventual], then nothing for the default database, /db/NAME for another (1 to 64 " +
   "letters, digits, dots, underscores, colons and hyphens), or /:memory: for one that is private to the client.";
 
-interface ReplyWay {
+interface ReplyRoute {
   readonly link: ClientLink;
   readonly writer: ResponseWriter;
   /** When the request arrived over the emulated link. */
   readonly arrivedAtMs: number;
 }
 
-async function sendReply(reply: Reply | null, { link, writer, arrivedAtMs }: ReplyWay): Promise<void> {
+async function sendReply(reply: Reply | null, { link, writer, arrivedAtMs }: ReplyRoute): Promise<void> {
   if (reply === null) {
     return;
   }

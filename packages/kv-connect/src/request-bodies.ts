@@ -8,13 +8,13 @@ export type ReadBody =
   | { readonly kind: "no_room" };
 
 export class RequestBodies {
-  readonly #roomBytes: number;
+  readonly #freeBytes: number;
   #heldBytes = 0;
   /** Requests waiting for capacity. */
   #waiting: (() => void)[] = [];
 
-  constructor(roomBytes: number) {
-    this.#roomBytes = roomBytes;
+  constructor(freeBytes: number) {
+    this.#freeBytes = freeBytes;
   }
 
   /**
@@ -40,7 +40,7 @@ export class RequestBodies {
         }
         if (sizeBytes + chunk.length > sizeBytesMax) {
           refuse("too_large");
-        } else if (this.#heldBytes + chunk.length > this.#roomBytes) {
+        } else if (this.#heldBytes + chunk.length > this.#freeBytes) {
           refuse("no_room");
         } else {
           chunks.push(chunk);
@@ -63,7 +63,7 @@ export class RequestBodies {
 
   release(sizeBytes: number): void {
     this.#heldBytes -= sizeBytes;
-    if (this.#heldBytes <= this.#roomBytes / 2) {
+    if (this.#heldBytes <= this.#freeBytes / 2) {
       for (const tell of this.#waiting.splice(0)) {
         tell();
       }
@@ -72,7 +72,7 @@ export class RequestBodies {
 
   /** Resolves when half of the capacity is free. */
   async untilSpace(): Promise<void> {
-    if (this.#heldBytes > this.#roomBytes / 2) {
+    if (this.#heldBytes > this.#freeBytes / 2) {
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
     }
   }

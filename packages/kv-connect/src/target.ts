@@ -10,21 +10,21 @@ import { DATABASE_NAME_PATTERN, EPHEMERAL_DATABASE_PREFIX } from "@kvorum/kv";
  * `strong`: the protocol's guarantees. `eventual`: reads are served locally and marked as eventual. Native Deno
  * programs choose by URL, because they never use an endpoint advertised as eventual.
  */
-export type Door = "strong" | "eventual";
+export type EndpointKind = "strong" | "eventual";
 
 export type DataCall = "snapshot_read" | "atomic_write" | "watch";
 
 export interface Target {
   /** The client's claimed region, not validated. null: local to the node. */
   readonly region: string | null;
-  readonly door: Door;
+  readonly door: EndpointKind;
   /** "": the default database. A bare ":memory:": an ephemeral database that has no name yet. */
   readonly database: string;
   /** null: the metadata exchange. */
   readonly call: DataCall | null;
 }
 
-const DOORS: readonly string[] = ["strong", "eventual"] satisfies readonly Door[];
+const DOORS: readonly string[] = ["strong", "eventual"] satisfies readonly EndpointKind[];
 const CALLS: readonly string[] = ["snapshot_read", "atomic_write", "watch"] satisfies readonly DataCall[];
 const DATABASE = "db";
 
@@ -35,7 +35,7 @@ export function parseTarget(url: string): Target | null {
     return null;
   }
   const region = isRegion(parts[0]) ? (parts.shift() ?? null) : null;
-  const door = DOORS.includes(parts[0] ?? "") ? (parts.shift() as Door) : "strong";
+  const door = DOORS.includes(parts[0] ?? "") ? (parts.shift() as EndpointKind) : "strong";
   const database = takeDatabase(parts);
   const call = CALLS.includes(parts[0] ?? "") ? (parts.shift() as DataCall) : null;
   return database === null || parts.length > 0 ? null : { region, door, database, call };

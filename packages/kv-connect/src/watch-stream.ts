@@ -4,8 +4,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import { bookmarkOf, type Consistency, isWatchChange, type Outcome, seenIn, type WatchOperation } from "@kvorum/kv";
 import type { ClientAudit } from "./client-audit.ts";
 import { type ClientLink, departure } from "./client-link.ts";
-import type { MarkedClient } from "./client-marks.ts";
-import { encodeWatchFrame, PING_FRAME } from "./datapath-answers.ts";
+import type { TaggedClient } from "./client-tags.ts";
+import { encodeWatchFrame, PING_FRAME } from "./datapath-responses.ts";
 import type { ResponseWriter } from "./http-messages.ts";
 import {
   HEADERS_BYTES,
@@ -15,12 +15,12 @@ import {
   WATCH_POLL_MS,
 } from "./limits.ts";
 import type { Caller, OperationHandler } from "./operation-handler.ts";
-import type { Door } from "./target.ts";
+import type { EndpointKind } from "./target.ts";
 
 export interface WatchOptions {
   readonly keys: readonly Uint8Array[];
   readonly database: string;
-  readonly door: Door;
+  readonly door: EndpointKind;
   readonly asker: Caller;
   readonly link: ClientLink;
   readonly writer: ResponseWriter;
@@ -28,7 +28,7 @@ export interface WatchOptions {
   /** Called before every poll, to mark the database as in use. */
   readonly onPoll: () => void;
   /** null: the client cannot be identified. */
-  readonly client: MarkedClient | null;
+  readonly client: TaggedClient | null;
   readonly audit: ClientAudit;
 }
 
@@ -100,7 +100,7 @@ function isEnd(outcome: Outcome): boolean {
 class FrameStream {
   readonly #link: ClientLink;
   readonly #writer: ResponseWriter;
-  readonly #client: MarkedClient | null;
+  readonly #client: TaggedClient | null;
   readonly #audit: ClientAudit;
   readonly #inFlight = new Set<Promise<void>>();
   #sentAtMs = performance.now();

@@ -46,7 +46,7 @@ export type {
   SumBounds,
   ValueEncoding,
 } from "./operations/command.ts";
-export { DIRECTIONS_TYPE } from "./operations/directions-type.ts";
+export { DISCOVERY_MEDIA_TYPE } from "./operations/discovery-media-type.ts";
 export type { AppliedCommand, AppliedEntry, CommittedEntry, WrittenKey, WrittenVersion } from "./operations/entry.ts";
 export { isForLeader } from "./operations/is-for-leader.ts";
 export type {

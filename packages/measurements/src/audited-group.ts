@@ -1,12 +1,12 @@
 // The eventual reads of one audit group: counts, and one example per kind of finding.
 import { createWallMs, type InstantMs } from "@kvorum/base";
-import type { AuditExample, AuditGroup, AuditGroupFigures, AuditMissedVersion, AuditStaleRead } from "@kvorum/protocol";
+import type { AuditExample, AuditGroup, AuditGroupTotals, AuditMissedVersion, AuditStaleRead } from "@kvorum/protocol";
 import type { Clock } from "@kvorum/replica";
 import { keyText } from "./audit-key-text.ts";
 import { DurationHistogram } from "./duration-histogram.ts";
 import type { MissedVersion, ReadVerdict } from "./read-verdict.ts";
 
-export type BrokenPromises = Pick<ReadVerdict, "readYourWrites" | "monotonicReads">;
+export type GuaranteeViolations = Pick<ReadVerdict, "readYourWrites" | "monotonicReads">;
 type Kind = AuditExample["kind"];
 
 export class AuditedGroup {
@@ -27,7 +27,7 @@ export class AuditedGroup {
   }
 
   /** @param promises the session guarantees that the read violated */
-  add(verdict: ReadVerdict, { readYourWrites, monotonicReads }: BrokenPromises): void {
+  add(verdict: ReadVerdict, { readYourWrites, monotonicReads }: GuaranteeViolations): void {
     this.#reads += 1;
     const { missed } = verdict;
     if (missed === null) {
@@ -50,7 +50,7 @@ export class AuditedGroup {
     }
   }
 
-  get figures(): AuditGroupFigures {
+  get totals(): AuditGroupTotals {
     return {
       group: this.#group,
       reads: this.#reads,

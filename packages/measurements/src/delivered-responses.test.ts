@@ -1,9 +1,9 @@
 import { createEpoch, createInstantMs, createLogIndex } from "@kvorum/base";
 import { createVersionstamp, type Versionstamp } from "@kvorum/keyspace";
-import type { AuditTold } from "@kvorum/protocol";
+import type { AuditResponse } from "@kvorum/protocol";
 import { expect, test } from "vitest";
-import { DeliveredResponses, promisesBroken } from "./delivered-responses.ts";
-import { AUDIT_TOLD_MAX } from "./limits.ts";
+import { DeliveredResponses, findViolations } from "./delivered-responses.ts";
+import { AUDIT_RESPONSES_MAX } from "./limits.ts";
 
 const at = createInstantMs;
 
@@ -11,7 +11,7 @@ function stamp(index: number, epoch = 0): Versionstamp {
   return createVersionstamp({ epoch: createEpoch(epoch), index: createLogIndex(index), position: 0 });
 }
 
-function told(kind: AuditTold["kind"], versionstamp: Versionstamp, atMs: number, client = "shop"): AuditTold {
+function told(kind: AuditResponse["kind"], versionstamp: Versionstamp, atMs: number, client = "shop"): AuditResponse {
   return { client, kind, versionstamp, atMs: at(atMs) };
 }
 
@@ -47,21 +47,26 @@ test("DeliveredResponses: a seen state covers its versions from then on, within 
 
 test("DeliveredResponses: the oldest responses are evicted first, and cause no violation", () => {
   const node = new DeliveredResponses();
-  for (let index = 1; index <= 2 * AUDIT_TOLD_MAX; index++) {
+  for (let index = 1; index <= 2 * AUDIT_RESPONSES_MAX; index++) {
     node.add(told("acknowledged", stamp(index), index));
   }
-  const had = (index: number) => node.hadAcknowledged("shop", { versionstamp: stamp(index) }, at(3 * AUDIT_TOLD_MAX));
-  expect([had(AUDIT_TOLD_MAX), had(AUDIT_TOLD_MAX + 1), node.told.length]).toEqual([false, true, AUDIT_TOLD_MAX]);
+  const had = (index: number) =>
+    node.hadAcknowledged("shop", { versionstamp: stamp(index) }, at(3 * AUDIT_RESPONSES_MAX));
+  expect([had(AUDIT_RESPONSES_MAX), had(AUDIT_RESPONSES_MAX + 1), node.told.length]).toEqual([
+    false,
+    true,
+    AUDIT_RESPONSES_MAX,
+  ]);
 });
 
-test("promisesBroken: any node's responses count, and the first version is reported per guarantee", () => {
+test("findViolations: any node's responses count, and the first version is reported per guarantee", () => {
   const nodes = [
     new DeliveredResponses([told("acknowledged", stamp(7), 10)]),
     new DeliveredResponses([told("saw", stamp(6), 20)]),
   ];
   const missed = [5, 6, 7].map((index) => ({ versionstamp: stamp(index) }));
   const broken = (knownUntilMs: number) =>
-    promisesBroken({ client: "shop", knownUntilMs: at(knownUntilMs), missed }, nodes);
+    findViolations({ client: "shop", knownUntilMs: at(knownUntilMs), missed }, nodes);
   expect(broken(20)).toEqual({ readYourWrites: missed[2], monotonicReads: missed[0] });
   expect(broken(19)).toEqual({ readYourWrites: missed[2], monotonicReads: null });
   expect(broken(9)).toEqual({ readYourWrites: null, monotonicReads: null });

@@ -6,8 +6,8 @@
 import type { InstantMs } from "@kvorum/base";
 import { partsOfVersionstamp, type Versionstamp, versionstampToHex } from "@kvorum/keyspace";
 import type { Bookmark } from "@kvorum/kv";
-import type { AuditTold } from "@kvorum/protocol";
-import { AUDIT_TOLD_MAX } from "./limits.ts";
+import type { AuditResponse } from "@kvorum/protocol";
+import { AUDIT_RESPONSES_MAX } from "./limits.ts";
 
 interface Delivered {
   /** The acknowledgement time of each commit, by versionstamp. */
@@ -18,24 +18,24 @@ interface Delivered {
 
 /** The responses that one node delivered. */
 export class DeliveredResponses {
-  #told: AuditTold[] = [];
+  #told: AuditResponse[] = [];
   readonly #clients = new Map<string, Delivered>();
 
-  constructor(told: readonly AuditTold[] = []) {
+  constructor(told: readonly AuditResponse[] = []) {
     for (const each of told) {
       this.#learn(each);
     }
   }
 
   /** In chronological order; the oldest are evicted. */
-  get told(): readonly AuditTold[] {
-    return this.#told.slice(-AUDIT_TOLD_MAX);
+  get told(): readonly AuditResponse[] {
+    return this.#told.slice(-AUDIT_RESPONSES_MAX);
   }
 
   /** Precondition: `atMs` never decreases. */
-  add(told: AuditTold): void {
+  add(told: AuditResponse): void {
     this.#learn(told);
-    if (this.#told.length >= 2 * AUDIT_TOLD_MAX) {
+    if (this.#told.length >= 2 * AUDIT_RESPONSES_MAX) {
       const kept = this.told;
       this.#told = [];
       this.#clients.clear();
@@ -58,7 +58,7 @@ export class DeliveredResponses {
     return newest !== undefined && newest.epoch === epoch && newest.index >= index;
   }
 
-  #learn(told: AuditTold): void {
+  #learn(told: AuditResponse): void {
     const { client, kind, versionstamp, atMs } = told;
     const known: Delivered = this.#clients.get(client) ?? { commits: new Map(), states: [] };
     this.#clients.set(client, known);
@@ -88,7 +88,7 @@ interface RememberedRead<Version extends Missed> {
 }
 
 /** For each guarantee, the first missed version that violates it, given these nodes' responses; null if none does. */
-export function promisesBroken<Version extends Missed>(
+export function findViolations<Version extends Missed>(
   { client, knownUntilMs, missed }: RememberedRead<Version>,
   nodes: readonly DeliveredResponses[],
 ): { readonly readYourWrites: Version | null; readonly monotonicReads: Version | null } {

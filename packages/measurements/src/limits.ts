@@ -10,7 +10,7 @@ export const AUDIT_GROUPS_MAX = 500;
  * Recent responses that a node records during an audit, about 200 bytes each. At 1,000 per second this exceeds a
  * region's lag.
  */
-export const AUDIT_TOLD_MAX = 20_000;
+export const AUDIT_RESPONSES_MAX = 20_000;
 /**
  * Versions missed by such clients' stale reads, kept for comparison with other nodes' responses. About 200 bytes each,
  * in memory and on the wire.

@@ -3,14 +3,14 @@ import { KEY_PREFIX_OTHER } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
 import { DurationHistogram } from "./duration-histogram.ts";
 import { ENTRY_TRACES_KEPT, EVENTS_KEPT_MAX, KEY_PREFIXES_MAX } from "./limits.ts";
-import { Figures } from "./measurements.ts";
+import { Measurements } from "./measurements.ts";
 import type { ReadVerdict } from "./read-verdict.ts";
 import { verdictOf } from "./testing/verdict.ts";
 
 /** Measurements with a manual clock. */
-function createFigures(): { readonly figures: Figures; readonly clock: { nowMs: number } } {
+function createMeasurements(): { readonly measurements: Measurements; readonly clock: { nowMs: number } } {
   const clock = { nowMs: 100 };
-  return { figures: new Figures({ now: () => createInstantMs(clock.nowMs) }), clock };
+  return { measurements: new Measurements({ now: () => createInstantMs(clock.nowMs) }), clock };
 }
 
 function verdict(region: string, keyPrefix: string, stalenessMs: number): ReadVerdict {
@@ -29,13 +29,13 @@ function maxMs(encoded: string): number {
 }
 
 test("Figures: take returns what was recorded, and a reset starts a new window", () => {
-  const { figures, clock } = createFigures();
-  figures.quorum(3);
-  figures.replicationLag(120);
-  figures.lagUnknown();
-  figures.acknowledged(3);
-  figures.acknowledged(2);
-  const taken = figures.take({ reset: true });
+  const { measurements, clock } = createMeasurements();
+  measurements.quorum(3);
+  measurements.replicationLag(120);
+  measurements.lagUnknown();
+  measurements.acknowledged(3);
+  measurements.acknowledged(2);
+  const taken = measurements.take({ reset: true });
   expect(maxMs(taken.quorum)).toBeCloseTo(3, 1);
   expect(maxMs(taken.replicationLag)).toBeCloseTo(120, 0);
   expect(taken).toMatchObject({
@@ -46,17 +46,17 @@ test("Figures: take returns what was recorded, and a reset starts a new window",
     windowStartedAtMs: 100,
   });
   clock.nowMs = 170;
-  expect(figures.take({ reset: false })).toMatchObject({ quorum: "", entriesApplied: 0, windowStartedAtMs: 100 });
-  expect(figures.totals).toEqual({ entriesWithoutCommitTime: 1, commitsAcknowledged: 2 });
+  expect(measurements.take({ reset: false })).toMatchObject({ quorum: "", entriesApplied: 0, windowStartedAtMs: 100 });
+  expect(measurements.totals).toEqual({ entriesWithoutCommitTime: 1, commitsAcknowledged: 2 });
 });
 
 test("Figures: stale reads are grouped by client region and key prefix", () => {
-  const { figures } = createFigures();
-  figures.readChecked(verdict("us-east4", '"cart"', 0));
-  figures.readChecked(verdict("us-east4", '"cart"', 40));
-  figures.readChecked(verdict("us-east4", '"user"', 0));
-  figures.readChecked(verdict("asia-east2", '"cart"', 90));
-  const { staleReads } = figures.take({ reset: false });
+  const { measurements } = createMeasurements();
+  measurements.readChecked(verdict("us-east4", '"cart"', 0));
+  measurements.readChecked(verdict("us-east4", '"cart"', 40));
+  measurements.readChecked(verdict("us-east4", '"user"', 0));
+  measurements.readChecked(verdict("asia-east2", '"cart"', 90));
+  const { staleReads } = measurements.take({ reset: false });
   expect(staleReads.map(({ staleness: _, ...counts }) => counts)).toEqual([
     { clientRegion: "us-east4", keyPrefix: '"cart"', reads: 2, stale: 1, versionsMissedMax: 2 },
     { clientRegion: "us-east4", keyPrefix: '"user"', reads: 1, stale: 0, versionsMissedMax: 0 },
@@ -66,52 +66,52 @@ test("Figures: stale reads are grouped by client region and key prefix", () => {
 });
 
 test("Figures: watches and reads at other levels do not count as eventual reads, however stale", () => {
-  const { figures } = createFigures();
-  figures.readChecked(verdictOf({ level: "session", stalenessMs: 40, versionsMissed: 1 }));
-  figures.readChecked(verdictOf({ level: "bounded", stalenessMs: 40, versionsMissed: 1 }));
-  figures.readChecked(verdictOf({ kind: "watch", stalenessMs: 40, versionsMissed: 1 }));
-  expect(figures.take({ reset: false }).staleReads).toEqual([]);
+  const { measurements } = createMeasurements();
+  measurements.readChecked(verdictOf({ level: "session", stalenessMs: 40, versionsMissed: 1 }));
+  measurements.readChecked(verdictOf({ level: "bounded", stalenessMs: 40, versionsMissed: 1 }));
+  measurements.readChecked(verdictOf({ kind: "watch", stalenessMs: 40, versionsMissed: 1 }));
+  expect(measurements.take({ reset: false }).staleReads).toEqual([]);
 });
 
 test("Figures: prefixes over the limit share one group", () => {
-  const { figures } = createFigures();
+  const { measurements } = createMeasurements();
   for (let i = 0; i < KEY_PREFIXES_MAX + 10; i++) {
-    figures.readChecked(verdict("us-east4", `${i}`, 0));
+    measurements.readChecked(verdict("us-east4", `${i}`, 0));
   }
-  const { staleReads } = figures.take({ reset: false });
+  const { staleReads } = measurements.take({ reset: false });
   expect(staleReads).toHaveLength(KEY_PREFIXES_MAX + 1);
   expect(staleReads.find(({ keyPrefix }) => keyPrefix === KEY_PREFIX_OTHER)?.reads).toBe(10);
 });
 
 test("Figures: an event is timestamped when it is reported", () => {
-  const { figures, clock } = createFigures();
-  figures.event("leadership_lost", { term: 3 });
+  const { measurements, clock } = createMeasurements();
+  measurements.event("leadership_lost", { term: 3 });
   clock.nowMs = 250.5;
-  figures.event("leader_seen", { leader: "us-east4-b", term: 4 });
-  expect(figures.take({ reset: true }).events).toEqual([
+  measurements.event("leader_seen", { leader: "us-east4-b", term: 4 });
+  expect(measurements.take({ reset: true }).events).toEqual([
     { atMs: 100, name: "leadership_lost", details: { term: 3 } },
     { atMs: 250.5, name: "leader_seen", details: { leader: "us-east4-b", term: 4 } },
   ]);
-  expect(figures.take({ reset: false })).toMatchObject({ events: [], windowStartedAtMs: 250.5 });
+  expect(measurements.take({ reset: false })).toMatchObject({ events: [], windowStartedAtMs: 250.5 });
 });
 
 test("Figures: events over the limit evict the oldest, which are counted", () => {
-  const { figures } = createFigures();
+  const { measurements } = createMeasurements();
   for (let term = 1; term <= 3 * EVENTS_KEPT_MAX + 1; term++) {
-    figures.event("leadership_won", { term });
+    measurements.event("leadership_won", { term });
   }
-  const { events, eventsDropped } = figures.take({ reset: false });
+  const { events, eventsDropped } = measurements.take({ reset: false });
   expect(events).toHaveLength(EVENTS_KEPT_MAX);
   expect(events.at(-1)?.details).toEqual({ term: 3 * EVENTS_KEPT_MAX + 1 });
   expect(eventsDropped).toBe(2 * EVENTS_KEPT_MAX + 1);
 });
 
 test("Figures: an entry's steps are kept until its slot is reused", () => {
-  const { figures } = createFigures();
+  const { measurements } = createMeasurements();
   const index = createLogIndex(7);
-  figures.entryStep("received", index, at(10));
-  figures.entryStep("flushed", index, at(12));
-  figures.entryStep("applied", index, at(13));
+  measurements.entryStep("received", index, at(10));
+  measurements.entryStep("flushed", index, at(12));
+  measurements.entryStep("applied", index, at(13));
   const trace = {
     index: 7,
     appendedAtMs: null,
@@ -120,16 +120,16 @@ test("Figures: an entry's steps are kept until its slot is reused", () => {
     committedAtMs: null,
     appliedAtMs: 13,
   };
-  expect(figures.trace([7])).toEqual([trace]);
-  figures.entryStep("received", createLogIndex(7 + ENTRY_TRACES_KEPT), at(99));
-  expect(figures.trace([7])[0]).toMatchObject({ receivedAtMs: null, flushedAtMs: null });
+  expect(measurements.trace([7])).toEqual([trace]);
+  measurements.entryStep("received", createLogIndex(7 + ENTRY_TRACES_KEPT), at(99));
+  expect(measurements.trace([7])[0]).toMatchObject({ receivedAtMs: null, flushedAtMs: null });
 });
 
 test("Figures: an entry that replaces another at its index resets the trace", () => {
-  const { figures } = createFigures();
+  const { measurements } = createMeasurements();
   const index = createLogIndex(7);
-  figures.entryStep("appended", index, at(10));
-  figures.entryStep("committed", index, at(11));
-  figures.entryStep("received", index, at(20));
-  expect(figures.trace([7])[0]).toMatchObject({ appendedAtMs: null, receivedAtMs: 20, committedAtMs: null });
+  measurements.entryStep("appended", index, at(10));
+  measurements.entryStep("committed", index, at(11));
+  measurements.entryStep("received", index, at(20));
+  expect(measurements.trace([7])[0]).toMatchObject({ appendedAtMs: null, receivedAtMs: 20, committedAtMs: null });
 });

@@ -1,7 +1,7 @@
 // A replica's measurements (docs/reference/measurements.md): distributions, verdicts and events since the last reset,
 // running totals, and the step times of recent entries. Used by nodes, embedded clusters and simulated clusters.
 import type { InstantMs, LogIndex } from "@kvorum/base";
-import type { EntryTrace, NodeFigures } from "@kvorum/protocol";
+import type { EntryTrace, NodeMeasurements } from "@kvorum/protocol";
 import type { EntryStep, ReplicaEventName } from "@kvorum/replica";
 import { DurationHistogram } from "./duration-histogram.ts";
 import { EntryTraces } from "./entry-traces.ts";
@@ -16,18 +16,18 @@ export interface Totals {
   commitsAcknowledged: number;
 }
 
-export interface FiguresOptions {
+export interface MeasurementsOptions {
   /** The replica's own clock. */
   readonly now: () => InstantMs;
 }
 
-export class Figures implements VerdictObserver {
+export class Measurements implements VerdictObserver {
   readonly totals: Totals = { entriesWithoutCommitTime: 0, commitsAcknowledged: 0 };
   readonly #now: () => InstantMs;
   readonly #traces = new EntryTraces();
   #window: Window;
 
-  constructor({ now }: FiguresOptions) {
+  constructor({ now }: MeasurementsOptions) {
     this.#now = now;
     this.#window = createWindow(now());
   }
@@ -78,7 +78,7 @@ export class Figures implements VerdictObserver {
   }
 
   /** Returns the measurements since the last reset. `reset` starts a new window. */
-  take({ reset }: { readonly reset: boolean }): Omit<NodeFigures, "datacenter" | "region" | "inboundLinks"> {
+  take({ reset }: { readonly reset: boolean }): Omit<NodeMeasurements, "datacenter" | "region" | "inboundLinks"> {
     const window = this.#window;
     if (reset) {
       this.#window = createWindow(this.#now());
@@ -92,7 +92,7 @@ export class Figures implements VerdictObserver {
       entriesWithoutCommitTime: window.entriesWithoutCommitTime,
       datacentersDurableAtAckMin: window.datacentersDurableAtAckMin,
       commitsAcknowledged: window.commitsAcknowledged,
-      staleReads: window.staleReads.figures(),
+      staleReads: window.staleReads.counts(),
       events: window.events.events,
       eventsDropped: window.events.dropped,
       windowStartedAtMs: window.startedAtMs,

@@ -5,13 +5,13 @@ import { versionstampToHex } from "@kvorum/keyspace";
 import type {
   AuditExample,
   AuditGroup,
-  AuditGroupFigures,
+  AuditGroupTotals,
   AuditMissedVersion,
   AuditOpenRead,
   NodeAudit,
 } from "@kvorum/protocol";
 import { byWeight } from "./audit-order.ts";
-import { DeliveredResponses, promisesBroken } from "./delivered-responses.ts";
+import { DeliveredResponses, findViolations } from "./delivered-responses.ts";
 import { DurationHistogram } from "./duration-histogram.ts";
 
 export interface AuditTotals {
@@ -52,11 +52,11 @@ export interface AuditFindings {
 export function mergeAudits(audits: readonly NodeAudit[]): AuditFindings {
   const merged = new Map<string, MutableReads>();
   for (const { datacenter, groups } of audits) {
-    for (const figures of groups) {
-      const name = JSON.stringify(figures.group);
-      const reads = merged.get(name) ?? new MutableReads(figures.group);
+    for (const totals of groups) {
+      const name = JSON.stringify(totals.group);
+      const reads = merged.get(name) ?? new MutableReads(totals.group);
       merged.set(name, reads);
-      reads.add(datacenter, figures);
+      reads.add(datacenter, totals);
     }
   }
   const foundHere = violationsAcross(audits);
@@ -86,7 +86,7 @@ function violationsAcross(audits: readonly NodeAudit[]): readonly PlacedExample[
   const nodes = audits.map(({ told }) => new DeliveredResponses(told));
   return audits.flatMap(({ datacenter, openReads }) =>
     openReads.flatMap((read) => {
-      const broken = promisesBroken(read, nodes);
+      const broken = findViolations(read, nodes);
       const found = (kind: AuditExample["kind"], missed: AuditMissedVersion): PlacedExample => {
         const { group, readAtMs, position, stalenessMs, versionsMissed }: AuditOpenRead = read;
         return { kind, group, clientId: null, readAtMs, position, stalenessMs, versionsMissed, missed, datacenter };
@@ -149,14 +149,14 @@ class MutableReads implements AuditedReads {
     this.group = group;
   }
 
-  add(datacenter: DatacenterId, figures: AuditGroupFigures): void {
+  add(datacenter: DatacenterId, totals: AuditGroupTotals): void {
     this.datacenters = [...new Set([...this.datacenters, datacenter])].sort();
-    this.staleness.addEncoded(figures.staleness);
-    this.reads += figures.reads;
-    this.stale += figures.stale;
-    this.versionsMissedMax = Math.max(this.versionsMissedMax, figures.versionsMissedMax);
-    this.readYourWrites += figures.readYourWrites;
-    this.monotonicReads += figures.monotonicReads;
+    this.staleness.addEncoded(totals.staleness);
+    this.reads += totals.reads;
+    this.stale += totals.stale;
+    this.versionsMissedMax = Math.max(this.versionsMissedMax, totals.versionsMissedMax);
+    this.readYourWrites += totals.readYourWrites;
+    this.monotonicReads += totals.monotonicReads;
   }
 
   addViolation(kind: AuditExample["kind"]): void {

@@ -15,7 +15,7 @@ import {
 } from "@kvorum/base";
 import type { Versionstamp } from "@kvorum/keyspace";
 import type { AuditMetadata } from "@kvorum/kv";
-import type { AuditGroup, AuditPlan, AuditTold, NodeAudit } from "@kvorum/protocol";
+import type { AuditGroup, AuditPlan, AuditResponse, NodeAudit } from "@kvorum/protocol";
 import type { Clock } from "@kvorum/replica";
 import { prefixText } from "./audit-key-text.ts";
 import { byWeight } from "./audit-order.ts";
@@ -92,7 +92,7 @@ export class ReadAudit {
   }
 
   /** Records a response delivered to a tracked client. Does nothing outside an audit. */
-  told(client: string, kind: AuditTold["kind"], versionstamp: Versionstamp): void {
+  told(client: string, kind: AuditResponse["kind"], versionstamp: Versionstamp): void {
     if (this.isRunning) {
       this.#audit?.clients.told({ client, kind, versionstamp, atMs: this.#options.clock.now() });
     }
@@ -134,7 +134,7 @@ export class ReadAudit {
       openForMs: this.#openForMs(audit, reads),
       readsUngrouped: audit.readsUngrouped,
       readsUnjudged: reads.unjudged - audit.uncheckedBefore,
-      groups: groups.map(({ figures }) => figures),
+      groups: groups.map(({ totals }) => totals),
       examples: groups
         .flatMap(({ examples }) => examples)
         .sort(byWeight)

@@ -1,9 +1,9 @@
 // Per-node audit state for clients that send no context (KV Connect): this node's responses, and stale reads that other
 // nodes' responses may prove to be violations.
 import type { RememberedClient } from "@kvorum/kv";
-import type { AuditOpenRead, AuditTold, NodeAudit } from "@kvorum/protocol";
-import type { AuditedGroup, BrokenPromises } from "./audited-group.ts";
-import { DeliveredResponses, promisesBroken } from "./delivered-responses.ts";
+import type { AuditOpenRead, AuditResponse, NodeAudit } from "@kvorum/protocol";
+import type { AuditedGroup, GuaranteeViolations } from "./audited-group.ts";
+import { DeliveredResponses, findViolations } from "./delivered-responses.ts";
 import { AUDIT_OPEN_VERSIONS_MAX } from "./limits.ts";
 import type { ReadVerdict } from "./read-verdict.ts";
 
@@ -15,7 +15,7 @@ export class RememberedClients {
   #readsUncompared = 0;
 
   /** Records a delivered response. Precondition: `told.atMs` never decreases. */
-  told(told: AuditTold): void {
+  told(told: AuditResponse): void {
     this.#told.add(told);
   }
 
@@ -23,10 +23,10 @@ export class RememberedClients {
    * The guarantees that a stale read violated, as far as this node knows. The read stays open if other nodes may know
    * more.
    */
-  verify(verdict: ReadVerdict, { name, askedAtMs }: RememberedClient, group: AuditedGroup): BrokenPromises {
+  verify(verdict: ReadVerdict, { name, askedAtMs }: RememberedClient, group: AuditedGroup): GuaranteeViolations {
     // A watch update has no request, so it is checked against what the client knew at delivery.
     const knownUntilMs = verdict.kind === "watch" ? verdict.readAtMs : askedAtMs;
-    const found = promisesBroken({ client: name, knownUntilMs, missed: verdict.missedVersions }, [this.#told]);
+    const found = findViolations({ client: name, knownUntilMs, missed: verdict.missedVersions }, [this.#told]);
     if (found.readYourWrites === null || found.monotonicReads === null) {
       this.#keepOpen({
         ...group.staleRead(verdict),

@@ -2,7 +2,7 @@
 // how stale.
 import type { Region } from "@kvorum/base";
 import { KEY_PREFIX_OTHER } from "@kvorum/keyspace";
-import type { StaleReadFigures } from "@kvorum/protocol";
+import type { StaleReadCounts } from "@kvorum/protocol";
 import { DurationHistogram } from "./duration-histogram.ts";
 import { KEY_PREFIXES_MAX } from "./limits.ts";
 import type { ReadVerdict } from "./read-verdict.ts";
@@ -31,7 +31,7 @@ export class StaleReads {
     }
   }
 
-  figures(): readonly StaleReadFigures[] {
+  counts(): readonly StaleReadCounts[] {
     return [...this.#byRegion].flatMap(([clientRegion, groups]) =>
       [...groups].map(([keyPrefix, { staleness, ...counts }]) => ({
         clientRegion,

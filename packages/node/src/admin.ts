@@ -2,9 +2,9 @@
 
 import type { Certificates } from "@kvorum/access";
 import { createLogIndex, type DatacenterId, KvorumError } from "@kvorum/base";
-import { type Figures, medianOf, type PeerTraffic, type ReadAudit } from "@kvorum/measurements";
+import { type Measurements, medianOf, type PeerTraffic, type ReadAudit } from "@kvorum/measurements";
 import type { StaleReadLedger } from "@kvorum/measurements/stale-read-ledger";
-import type { LinkMeasurement, LogPosition, MemberAddress, NodeFigures, NodeStatus } from "@kvorum/protocol";
+import type { LinkMeasurement, LogPosition, MemberAddress, NodeMeasurements, NodeStatus } from "@kvorum/protocol";
 import { epochsOf, historyIdOf, type Replica, type StateStore } from "@kvorum/replica";
 import type { SlowLogStore } from "@kvorum/storage";
 import { type AdminHandlers, type EmulatedWan, type GrpcPeerTransport, monotonicNowMs } from "@kvorum/transport";
@@ -24,7 +24,7 @@ export interface AdminOptions {
   readonly replica: Replica;
   readonly stateRepairs: number;
   readonly state: Pick<StateStore, "openSnapshot" | "rowsEstimated">;
-  readonly figures: Figures;
+  readonly measurements: Measurements;
   readonly audit: ReadAudit;
   readonly reads: StaleReadLedger;
   readonly traffic: Pick<PeerTraffic, "totals">;
@@ -40,7 +40,7 @@ export interface AdminOptions {
 }
 
 export function createAdmin(options: AdminOptions): AdminHandlers {
-  const { replica, figures, audit, reads, emulatedWan } = options;
+  const { replica, measurements, audit, reads, emulatedWan } = options;
   const { branches } = replica;
   const queues = new QueueInspector({ ...options, wallNowMs: () => Date.now() + options.config.wallOffsetMs });
   return {
@@ -60,13 +60,13 @@ export function createAdmin(options: AdminOptions): AdminHandlers {
     },
     pause: createLoopPause(),
     measureLinks: (request) => measureLinks(options, request),
-    takeFigures: (request): NodeFigures => {
+    takeFigures: (request): NodeMeasurements => {
       const { datacenter, region } = replica.status;
-      return { datacenter, region, ...figures.take(request), inboundLinks: emulatedWan.inboundCounters() };
+      return { datacenter, region, ...measurements.take(request), inboundLinks: emulatedWan.inboundCounters() };
     },
     traceEntries: (indexes) => {
       const { datacenter, region } = replica.status;
-      return { datacenter, region, traces: figures.trace(indexes) };
+      return { datacenter, region, traces: measurements.trace(indexes) };
     },
     startAudit: (plan) => audit.start(plan, reads),
     stopAudit: () => audit.stop(),

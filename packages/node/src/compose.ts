@@ -5,7 +5,7 @@ import { type Certificates, guardedGateway } from "@kvorum/access";
 import { createPrng, parseDatacenterId } from "@kvorum/base";
 import type { Gateway } from "@kvorum/kv";
 import { KvConnect } from "@kvorum/kv-connect";
-import { Figures, PeerTraffic, ReadAudit } from "@kvorum/measurements";
+import { Measurements, PeerTraffic, ReadAudit } from "@kvorum/measurements";
 import { StaleReadLedger } from "@kvorum/measurements/stale-read-ledger";
 import {
   CHECKPOINT_INTERVAL_MS_MIN,
@@ -99,12 +99,12 @@ export async function startNode(
   const registry = new Registry();
   registerIdentity(registry, identity);
   registerCertificate(registry, certificates);
-  const figures = new Figures({ now: monotonicNowMs });
+  const measurements = new Measurements({ now: monotonicNowMs });
   const audit = openAudit(config);
   const lagMetrics = new LagMetrics(registry);
-  const observer = createObserver({ figures, lagMetrics, tracing, logger });
+  const observer = createObserver({ measurements, lagMetrics, tracing, logger });
   const reads = new StaleReadLedger((verdict) => {
-    for (const listener of [figures, audit, lagMetrics]) {
+    for (const listener of [measurements, audit, lagMetrics]) {
       listener.readChecked(verdict);
     }
   });
@@ -130,7 +130,7 @@ export async function startNode(
     log,
     state: stores.state,
     stateRepairs,
-    figures,
+    measurements,
     audit,
     reads,
     traffic,
@@ -145,7 +145,7 @@ export async function startNode(
   const grpc = await openGrpc({ ...observed, ...access, gateway, operations, emulatedWan, transport, logger });
   opened.defer(() => grpc.stop(DRAIN_MS_MAX));
   const kvConnect = openKvConnect({ config, directory, gateway, protection, audit, emulatedWan, logger });
-  registerMetrics(registry, { status: () => replica.status, totals: figures.totals, reads, traffic });
+  registerMetrics(registry, { status: () => replica.status, totals: measurements.totals, reads, traffic });
   registerStorage(registry, () => replica.storage, stateRepairs);
   registerQueueLength(registry, stores.state);
   const http = await openHttp({ config, replica, registry, kvConnect, ...access });
@@ -245,38 +245,38 @@ function openAudit({ topology, datacenter, wallOffsetMs }: NodeConfig): ReadAudi
 }
 
 interface ObserverParts {
-  readonly figures: Figures;
+  readonly measurements: Measurements;
   readonly lagMetrics: LagMetrics;
   readonly tracing: Tracing;
   readonly logger: Logger;
 }
 
-function createObserver({ figures, lagMetrics, tracing, logger }: ObserverParts): ReplicaObserver {
+function createObserver({ measurements, lagMetrics, tracing, logger }: ObserverParts): ReplicaObserver {
   return {
     quorum: (durationMs) => {
-      figures.quorum(durationMs);
+      measurements.quorum(durationMs);
       lagMetrics.quorum(durationMs);
     },
     shipLag: (lagMs) => {
-      figures.shipLag(lagMs);
+      measurements.shipLag(lagMs);
       lagMetrics.shipLag(lagMs);
     },
     durableLag: (lagMs) => {
-      figures.durableLag(lagMs);
+      measurements.durableLag(lagMs);
       lagMetrics.durableLag(lagMs);
     },
     replicationLag: (lagMs) => {
-      figures.replicationLag(lagMs);
+      measurements.replicationLag(lagMs);
       lagMetrics.replicationLag(lagMs);
     },
-    lagUnknown: () => figures.lagUnknown(),
-    acknowledged: (datacentersDurable) => figures.acknowledged(datacentersDurable),
+    lagUnknown: () => measurements.lagUnknown(),
+    acknowledged: (datacentersDurable) => measurements.acknowledged(datacentersDurable),
     entryStep: (step, index, atMs) => {
-      figures.entryStep(step, index, atMs);
+      measurements.entryStep(step, index, atMs);
       tracing.entryStep(step, index, atMs);
     },
     event: (name, details) => {
-      figures.event(name, details);
+      measurements.event(name, details);
       tracing.event(name, details);
       logger.info(details, name);
     },
@@ -324,7 +324,7 @@ interface GrpcParts {
   readonly replica: Replica;
   readonly log: SlowLogStore;
   readonly state: Stores["state"];
-  readonly figures: Figures;
+  readonly measurements: Measurements;
   readonly audit: ReadAudit;
   readonly reads: StaleReadLedger;
   readonly traffic: PeerTraffic;

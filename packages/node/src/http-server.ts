@@ -130,7 +130,7 @@ class Connections {
     this.#http1.timeout = HTTP_SILENCE_MS_MAX;
     this.#http2 = createHttp2Server(HTTP2_OPTIONS, (request, response) => {
       if (!request.stream.endAfterHeaders) {
-        setImmediate(hurryBody, request, response);
+        setImmediate(limitBodyTime, request, response);
       }
       onRequest(request, response);
     });
@@ -187,7 +187,7 @@ class Connections {
  * delays that ACK by 40 ms unless data is sent back, so send some. A stalled body then times out. A body that arrived
  * with its headers needs neither.
  */
-function hurryBody({ stream }: Http2ServerRequest, response: Http2ServerResponse): void {
+function limitBodyTime({ stream }: Http2ServerRequest, response: Http2ServerResponse): void {
   if (stream.readableEnded || stream.destroyed || stream.closed || stream.headersSent) {
     return;
   }

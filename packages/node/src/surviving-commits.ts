@@ -14,7 +14,7 @@ export interface SurvivingLog {
   commitRecords(from: LogIndex, to: LogIndex): Iterable<readonly CommitRecord[]>;
 }
 
-export type CommitFate =
+export type CommitDisposition =
   /** The client retried it, or it was applied from the branch, so it has an outcome. */
   | "settled"
   /** Never retried, and the client declared it finished. It would be rejected under its own id. */
@@ -55,7 +55,7 @@ export class SurvivingCommits {
     this.#next = createLogIndex(Math.max(this.#next, appliedIndex + 1));
   }
 
-  fateOf({ clientId, sequence }: CommitId): CommitFate {
+  fateOf({ clientId, sequence }: CommitId): CommitDisposition {
     const client = this.#clients.get(clientId);
     if (client?.settled.has(sequence)) {
       return "settled";

@@ -2,9 +2,9 @@
 
 import {
   commitRecordFromMessage,
-  figuresFromMessage,
   linkChangeFromMessage,
   linkMeasurementFromMessage,
+  measurementsFromMessage,
   wanChangeToMessage,
 } from "./admin-messages.ts";
 import { auditFromMessage } from "./audit-messages.ts";
@@ -128,7 +128,7 @@ function observerCalls({ client, attempt }: CallFrame): Omit<AdminConnection, "a
       return links.map(linkMeasurementFromMessage);
     },
     takeFigures: async ({ reset }) =>
-      figuresFromMessage(
+      measurementsFromMessage(
         await callUnary(attempt("take figures"), (options, callback) =>
           client.takeFigures({ reset }, options, callback),
         ),

@@ -2,13 +2,13 @@
 import { bytesToHex, hexToBytes, parseClientId, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { versionstampFromBytes } from "@kvorum/keyspace";
 import type { LinkChange, WanChange } from "@kvorum/wan";
-import type { CommitRecord, LinkMeasurement, NodeEvent, NodeFigures, StaleReadFigures } from "./connections.ts";
+import type { CommitRecord, LinkMeasurement, NodeEvent, NodeMeasurements, StaleReadCounts } from "./connections.ts";
 import type { CommitRecord__Output, CommitRecord as CommitRecordInput } from "./gen/kvorum/v1/CommitRecord.ts";
 import type {
   ConfigureWanRequest__Output,
   ConfigureWanRequest as ConfigureWanRequestInput,
 } from "./gen/kvorum/v1/ConfigureWanRequest.ts";
-import type { Figures__Output, Figures as FiguresInput } from "./gen/kvorum/v1/Figures.ts";
+import type { Figures__Output, Figures as MeasurementsInput } from "./gen/kvorum/v1/Figures.ts";
 import type { Histogram__Output } from "./gen/kvorum/v1/Histogram.ts";
 import type { LinkChange__Output, LinkChange as LinkChangeInput } from "./gen/kvorum/v1/LinkChange.ts";
 import type {
@@ -17,8 +17,8 @@ import type {
 } from "./gen/kvorum/v1/LinkMeasurement.ts";
 import type { NodeEvent__Output, NodeEvent as NodeEventInput } from "./gen/kvorum/v1/NodeEvent.ts";
 import type {
+  StaleReadFigures as StaleReadCountsInput,
   StaleReadFigures__Output,
-  StaleReadFigures as StaleReadFiguresInput,
 } from "./gen/kvorum/v1/StaleReadFigures.ts";
 import { plainBytes } from "./key-message.ts";
 
@@ -71,7 +71,7 @@ export function linkMeasurementFromMessage(message: LinkMeasurement__Output): Li
   };
 }
 
-export function figuresToMessage(figures: NodeFigures): FiguresInput {
+export function measurementsToMessage(figures: NodeMeasurements): MeasurementsInput {
   return {
     ...figures,
     replicationLag: { hdr: figures.replicationLag },
@@ -85,7 +85,7 @@ export function figuresToMessage(figures: NodeFigures): FiguresInput {
 }
 
 /** @throws KvorumError invalid_argument — an invalid name */
-export function figuresFromMessage(message: Figures__Output): NodeFigures {
+export function measurementsFromMessage(message: Figures__Output): NodeMeasurements {
   return {
     ...message,
     datacenter: parseDatacenterId(message.datacenter),
@@ -119,11 +119,11 @@ export function commitRecordFromMessage(message: CommitRecord__Output): CommitRe
   };
 }
 
-function staleReadsToMessage(figures: StaleReadFigures): StaleReadFiguresInput {
+function staleReadsToMessage(figures: StaleReadCounts): StaleReadCountsInput {
   return { ...figures, staleness: { hdr: figures.staleness } };
 }
 
-function staleReadsFromMessage(message: StaleReadFigures__Output): StaleReadFigures {
+function staleReadsFromMessage(message: StaleReadFigures__Output): StaleReadCounts {
   return {
     ...message,
     clientRegion: parseRegion(message.clientRegion),

@@ -18,12 +18,12 @@ import type { ClientSource } from "@kvorum/kv";
 import type {
   AuditExample,
   AuditGroup,
-  AuditGroupFigures,
+  AuditGroupTotals,
   AuditMissedVersion,
   AuditOpenRead,
   AuditPlan,
+  AuditResponse,
   AuditStaleRead,
-  AuditTold,
   NodeAudit,
 } from "./audit-types.ts";
 import type { Audit__Output, Audit as AuditInput } from "./gen/kvorum/v1/Audit.ts";
@@ -31,7 +31,7 @@ import type { AuditExample__Output, AuditExample as AuditExampleInput } from "./
 import type { AuditGroup__Output } from "./gen/kvorum/v1/AuditGroup.ts";
 import type {
   AuditGroupFigures__Output,
-  AuditGroupFigures as AuditGroupFiguresInput,
+  AuditGroupFigures as AuditGroupTotalsInput,
 } from "./gen/kvorum/v1/AuditGroupFigures.ts";
 import type {
   AuditMissedVersion__Output,
@@ -46,7 +46,7 @@ import { AUDIT_EXAMPLES_MAX, AUDIT_PREFIX_PARTS_MAX } from "./limits.ts";
 const STATUSES = ["none", "running", "stopped"] as const satisfies readonly NodeAudit["status"][];
 const SOURCES = ["sdk", "grpc", "kv-connect", "peer"] as const satisfies readonly ClientSource[];
 const READ_KINDS = ["read", "watch"] as const satisfies readonly AuditGroup["readKind"][];
-const TOLD_KINDS = ["acknowledged", "saw"] as const satisfies readonly AuditTold["kind"][];
+const RESPONSE_KINDS = ["acknowledged", "saw"] as const satisfies readonly AuditResponse["kind"][];
 const EXAMPLE_KINDS = [
   "stale",
   "read_your_writes",
@@ -67,7 +67,7 @@ export function auditToMessage({ openForMs, groups, examples, told, openReads, .
   return {
     ...same,
     ...(openForMs === null ? {} : { openForMs }),
-    groups: groups.map(figuresToMessage),
+    groups: groups.map(measurementsToMessage),
     examples: examples.map(exampleToMessage),
     told: [...told],
     openReads: openReads.map((read) => openReadToMessage(read, mustExist(places.get(read.group), "its group"))),
@@ -77,7 +77,7 @@ export function auditToMessage({ openForMs, groups, examples, told, openReads, .
 /** @throws KvorumError invalid_argument — an unknown name or enum value: the node runs another version */
 export function auditFromMessage(message: Audit__Output): NodeAudit {
   const { startedAtMs, readsUngrouped, readsUnjudged, readsUncompared } = message;
-  const groups = message.groups.map(figuresFromMessage);
+  const groups = message.groups.map(measurementsFromMessage);
   return {
     datacenter: parseDatacenterId(message.datacenter),
     region: parseRegion(message.region),
@@ -89,17 +89,17 @@ export function auditFromMessage(message: Audit__Output): NodeAudit {
     readsUnjudged,
     groups,
     examples: message.examples.map(exampleFromMessage),
-    told: message.told.map(toldFromMessage),
+    told: message.told.map(responseFromMessage),
     openReads: message.openReads.map((read) => openReadFromMessage(read, groups)),
     readsUncompared,
   };
 }
 
-function figuresToMessage({ staleness, ...same }: AuditGroupFigures): AuditGroupFiguresInput {
+function measurementsToMessage({ staleness, ...same }: AuditGroupTotals): AuditGroupTotalsInput {
   return { ...same, staleness: { hdr: staleness } };
 }
 
-function figuresFromMessage({ group, staleness, ...same }: AuditGroupFigures__Output): AuditGroupFigures {
+function measurementsFromMessage({ group, staleness, ...same }: AuditGroupFigures__Output): AuditGroupTotals {
   return { ...same, group: groupFromMessage(group), staleness: staleness?.hdr ?? "" };
 }
 
@@ -122,9 +122,9 @@ function exampleFromMessage(message: AuditExample__Output): AuditExample {
   };
 }
 
-function toldFromMessage({ client, kind, versionstamp, atMs }: AuditTold__Output): AuditTold {
+function responseFromMessage({ client, kind, versionstamp, atMs }: AuditTold__Output): AuditResponse {
   const stamp = versionstampFromBytes(plainBytes(versionstamp));
-  return { client, kind: oneOf(TOLD_KINDS, kind), versionstamp: stamp, atMs: createInstantMs(atMs) };
+  return { client, kind: oneOf(RESPONSE_KINDS, kind), versionstamp: stamp, atMs: createInstantMs(atMs) };
 }
 
 function openReadToMessage({ position, missed, ...same }: AuditOpenRead, place: number): AuditOpenReadInput {
@@ -137,7 +137,7 @@ function openReadToMessage({ position, missed, ...same }: AuditOpenRead, place: 
   };
 }
 
-function openReadFromMessage(message: AuditOpenRead__Output, groups: readonly AuditGroupFigures[]): AuditOpenRead {
+function openReadFromMessage(message: AuditOpenRead__Output, groups: readonly AuditGroupTotals[]): AuditOpenRead {
   const { client, knownUntilMs, missed, readYourWrites, monotonicReads } = message;
   const figures = groups[message.group];
   if (figures === undefined) {

@@ -29,7 +29,7 @@ export interface AuditGroup {
   readonly callSite: string;
 }
 
-export interface AuditGroupFigures {
+export interface AuditGroupTotals {
   readonly group: AuditGroup;
   /** Reads that were checked. */
   readonly reads: number;
@@ -71,7 +71,7 @@ export interface AuditExample extends AuditStaleRead {
 }
 
 /** A response delivered to a client that sends no context (RememberedClient of kv). */
-export interface AuditTold {
+export interface AuditResponse {
   readonly client: string;
   /** `acknowledged`: the client's commit; `saw`: the state that served one of its reads. */
   readonly kind: "acknowledged" | "saw";
@@ -83,7 +83,7 @@ export interface AuditTold {
 /** A stale read by such a client. Other nodes' responses may show that it violated a session guarantee. */
 export interface AuditOpenRead extends AuditStaleRead {
   readonly client: string;
-  /** Responses delivered up to this time count, by the clock of AuditTold. */
+  /** Responses delivered up to this time count, by the clock of AuditResponse. */
   readonly knownUntilMs: InstantMs;
   /** The first versions that the read missed. */
   readonly missed: readonly AuditMissedVersion[];
@@ -105,11 +105,11 @@ export interface NodeAudit {
   readonly readsUngrouped: number;
   /** Dropped without a verdict, because too many were pending. */
   readonly readsUnjudged: number;
-  readonly groups: readonly AuditGroupFigures[];
+  readonly groups: readonly AuditGroupTotals[];
   /** Violations first, then the stalest. */
   readonly examples: readonly AuditExample[];
   /** In chronological order. */
-  readonly told: readonly AuditTold[];
+  readonly told: readonly AuditResponse[];
   readonly openReads: readonly AuditOpenRead[];
   /** Reads not kept for cross-node comparison, because the limit was reached. */
   readonly readsUncompared: number;

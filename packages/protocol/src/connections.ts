@@ -192,7 +192,7 @@ export interface LinkMeasurement {
 /** HdrHistogram V2 compressed, base64, of microseconds; empty string: nothing recorded. */
 export type EncodedHistogram = string;
 
-export interface StaleReadFigures {
+export interface StaleReadCounts {
   readonly clientRegion: Region;
   /** The prefix of the keys read (keyPrefixOf in keyspace), or KEY_PREFIX_OTHER. */
   readonly keyPrefix: string;
@@ -202,7 +202,7 @@ export interface StaleReadFigures {
   readonly versionsMissedMax: number;
 }
 
-export interface NodeFigures {
+export interface NodeMeasurements {
   readonly datacenter: DatacenterId;
   readonly region: Region;
   readonly replicationLag: EncodedHistogram;
@@ -211,7 +211,7 @@ export interface NodeFigures {
   readonly quorum: EncodedHistogram;
   readonly entriesApplied: number;
   readonly entriesWithoutCommitTime: number;
-  readonly staleReads: readonly StaleReadFigures[];
+  readonly staleReads: readonly StaleReadCounts[];
   readonly datacentersDurableAtAckMin: number;
   readonly commitsAcknowledged: number;
   /** In chronological order. */
@@ -276,7 +276,7 @@ export interface AdminConnection extends AuditCalls {
     readonly samples?: number;
     readonly timeoutMs?: number;
   }): Promise<readonly LinkMeasurement[]>;
-  takeFigures(options: { readonly reset: boolean }): Promise<NodeFigures>;
+  takeFigures(options: { readonly reset: boolean }): Promise<NodeMeasurements>;
   /** Only recent entries have traces. @throws KvorumError invalid_argument — more than TRACED_INDEXES_MAX */
   traceEntries(indexes: readonly number[]): Promise<NodeTraces>;
   readCommits(range: { readonly fromIndex: number; readonly toIndex?: number }): AsyncIterable<{

@@ -1,9 +1,9 @@
 export { connectAdmin } from "./admin-connection.ts";
 export {
   commitRecordToMessage,
-  figuresToMessage,
   linkChangeToMessage,
   linkMeasurementToMessage,
+  measurementsToMessage,
   wanChangeFromMessage,
 } from "./admin-messages.ts";
 export { auditPlanFromMessage, auditToMessage } from "./audit-messages.ts";
@@ -11,12 +11,12 @@ export type {
   AuditCalls,
   AuditExample,
   AuditGroup,
-  AuditGroupFigures,
+  AuditGroupTotals,
   AuditMissedVersion,
   AuditOpenRead,
   AuditPlan,
+  AuditResponse,
   AuditStaleRead,
-  AuditTold,
   NodeAudit,
 } from "./audit-types.ts";
 export { branchApplyProgressToMessage, branchCommandToMessage, branchToMessage } from "./branch-messages.ts";
@@ -36,7 +36,7 @@ export type {
   KvConnectionOptions,
   LinkMeasurement,
   NodeEvent,
-  NodeFigures,
+  NodeMeasurements,
   NodeRuntime,
   NodeStatus,
   NodeTraces,
@@ -45,7 +45,7 @@ export type {
   SentMessages,
   SessionEvents,
   SessionStream,
-  StaleReadFigures,
+  StaleReadCounts,
 } from "./connections.ts";
 export { databasesToMessage, operationFromDropDatabase, operationFromListDatabases } from "./database-messages.ts";
 export { type DialOptions, dial } from "./dial.ts";

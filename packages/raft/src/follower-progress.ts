@@ -88,7 +88,7 @@ export class FollowerProgress {
   }
 
   /** A message in flight carries `commitIndex` to a log that will end at `lastIndex`. */
-  told(commitIndex: LogIndex, lastIndex: LogIndex): void {
+  recordSentCommit(commitIndex: LogIndex, lastIndex: LogIndex): void {
     this.#sentCommitIndex = createLogIndex(Math.max(this.#sentCommitIndex, Math.min(commitIndex, lastIndex)));
   }
 

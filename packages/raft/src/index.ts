@@ -32,7 +32,7 @@ export type {
   LogReader,
   PersistRequest,
   Ready,
-  SnapshotWanted,
+  SnapshotRequired,
 } from "./ready.ts";
 export type { Progress, RaftStatus } from "./status.ts";
 export { createRaft } from "./voter.ts";

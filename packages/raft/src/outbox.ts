@@ -1,13 +1,13 @@
 // The effects that accumulate between two takeReady calls.
 import type { RaftMessage } from "./message.ts";
-import type { ConfirmedRead, PersistRequest, Ready, SnapshotWanted } from "./ready.ts";
+import type { ConfirmedRead, PersistRequest, Ready, SnapshotRequired } from "./ready.ts";
 
 /** Mutable; owned by RaftState. */
 export class Outbox {
   #messages: RaftMessage[] = [];
   #confirmedReads: ConfirmedRead[] = [];
   #abandonedReads: number[] = [];
-  #snapshotWanted: SnapshotWanted | undefined;
+  #snapshotWanted: SnapshotRequired | undefined;
 
   get isEmpty(): boolean {
     return (
@@ -30,7 +30,7 @@ export class Outbox {
     this.#abandonedReads.push(readSequence);
   }
 
-  wantSnapshot(wanted: SnapshotWanted): void {
+  wantSnapshot(wanted: SnapshotRequired): void {
     this.#snapshotWanted = wanted;
   }
 

@@ -53,7 +53,7 @@ export interface ConfirmedRead {
 }
 
 /** The leader has compacted the entries that this log needs next, so a snapshot at `index` or later is required. */
-export interface SnapshotWanted {
+export interface SnapshotRequired {
   readonly from: DatacenterId;
   readonly index: LogIndex;
 }
@@ -68,5 +68,5 @@ export interface Ready {
   /** Reads that can no longer be confirmed, since leadership was lost. */
   readonly abandonedReads: readonly number[];
   /** Repeated for as long as the snapshot is needed. */
-  readonly snapshotWanted: SnapshotWanted | undefined;
+  readonly snapshotWanted: SnapshotRequired | undefined;
 }

@@ -160,7 +160,7 @@ export function handleRecoveryResponse(state: RaftState, message: RecoveryRespon
   if (message.isNewVoter) {
     followFromNowOn(state, message);
   } else if (isClusterNew(state, recovery)) {
-    spendVotes(state, recovery);
+    forfeitVotes(state, recovery);
     endRecovery(state);
   } else if (othersToAsk(state, recovery).every((voter) => recovery.answers.has(voter))) {
     catchUp(state, recovery);
@@ -189,7 +189,7 @@ function isClusterNew(state: RaftState, { configurationAt, answers }: Asking): b
 }
 
 /** Any lost vote was in a term up to the highest reported, so this voter casts no further vote in those terms. */
-function spendVotes({ id, persistence }: RaftState, { answers }: Asking): void {
+function forfeitVotes({ id, persistence }: RaftState, { answers }: Asking): void {
   const known = [...answers.values()].filter(({ isBlank }) => !isBlank);
   if (known.length === 0) {
     return;
@@ -219,7 +219,7 @@ function followFromNowOn(state: RaftState, { from: leader, term }: RecoveryRespo
 }
 
 function catchUp(state: RaftState, asking: Asking): void {
-  spendVotes(state, asking);
+  forfeitVotes(state, asking);
   const { log, term, persistence } = state;
   const answers = [...asking.answers.values()];
   // A voter that responded as a follower may have led this term earlier, and messages from then may still be in flight.

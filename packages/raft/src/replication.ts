@@ -81,7 +81,7 @@ function sendEntries(state: RaftState, follower: DatacenterId, progress: Followe
     const entries = log.entries(progress.nextIndex, log.lastIndex, bytesMax);
     const lastIndex = createLogIndex(prevIndex + entries.length);
     sendAppend(state, follower, { prevIndex, prevTerm, entries });
-    progress.told(log.commitIndex, lastIndex);
+    progress.recordSentCommit(log.commitIndex, lastIndex);
     progress.sent(lastIndex, bytesOf(entries), stallAtMs(state));
   }
 }
@@ -104,7 +104,7 @@ function sendSnapshotNotice(state: RaftState, follower: DatacenterId, progress: 
 
 function sendHeartbeat(state: RaftState, follower: DatacenterId, progress: FollowerProgress, round: number): void {
   const commitIndex = createLogIndex(Math.min(state.log.commitIndex, progress.matchIndex));
-  progress.told(commitIndex, commitIndex);
+  progress.recordSentCommit(commitIndex, commitIndex);
   state.send({
     kind: "heartbeat",
     from: state.id,

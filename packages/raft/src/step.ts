@@ -33,7 +33,7 @@ export function handleMessage(state: RaftState, message: RaftMessage): void {
 }
 
 function handleTermMessage(state: RaftState, message: TermMessage): void {
-  if (isFromStranger(state, message) || !admitTerm(state, message)) {
+  if (isFromUntrackedNode(state, message) || !admitTerm(state, message)) {
     return;
   }
   switch (message.kind) {
@@ -87,7 +87,7 @@ function isFromLeader(message: TermMessage): boolean {
 }
 
 /** Whether the sender is a node that this leader does not track: a removed voter, in any term. */
-function isFromStranger({ role }: RaftState, message: TermMessage): boolean {
+function isFromUntrackedNode({ role }: RaftState, message: TermMessage): boolean {
   const isAnswer = message.kind === "append_response" || message.kind === "heartbeat_response";
   return isAnswer && role.role === "leader" && !role.progress.has(message.from);
 }

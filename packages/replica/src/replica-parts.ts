@@ -19,7 +19,7 @@ import { FullDiskHandler } from "./loop/full-disk-handler.ts";
 import { GracefulShutdown } from "./loop/graceful-shutdown.ts";
 import { Housekeeping } from "./loop/housekeeping.ts";
 import { LeaderWork } from "./loop/leader-work.ts";
-import { LeadershipWatch } from "./loop/leadership-watch.ts";
+import { LeadershipEvents } from "./loop/leadership-events.ts";
 import { LinkProbe } from "./loop/link-probe.ts";
 import { PeerHeartbeats } from "./loop/peer-heartbeats.ts";
 import { RoleMessages } from "./loop/role-messages.ts";
@@ -86,7 +86,7 @@ interface EpochParts {
   readonly leaderless: LeaderlessProbe;
   readonly controls: ControlHandler;
   readonly sources: SourcePlan;
-  readonly leadership: LeadershipWatch;
+  readonly leadership: LeadershipEvents;
 }
 
 interface ReplicationParts {
@@ -195,7 +195,7 @@ function createEpochParts(wiring: Wiring, { writes }: DataParts): EpochParts {
     leaderless,
     controls: new ControlHandler({ self, membership, epochs }),
     sources: new SourcePlan({ self, membership, epochs, leaderless, announcements }),
-    leadership: new LeadershipWatch({ self, observer, epochs }),
+    leadership: new LeadershipEvents({ self, observer, epochs }),
   };
 }
 

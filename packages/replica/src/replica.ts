@@ -185,7 +185,7 @@ export class Replica implements Gateway {
   }
 
   /**
-   * Transfers leadership if it leads (hand-over.ts), then rejects new operations and ends long polls. Resolves when
+   * Transfers leadership if it leads (shutdown-transfer.ts), then rejects new operations and ends long polls. Resolves when
    * in-flight operations are answered, by their deadlines at the latest.
    */
   drain(): Promise<void> {
@@ -420,7 +420,7 @@ export class Replica implements Gateway {
 
   #finishIteration(now: InstantMs): void {
     this.#parts.ending.endIfDrained();
-    const needsPulse = this.#parts.controls.isBusy || this.#parts.roles.isChanging;
+    const needsPolling = this.#parts.controls.isBusy || this.#parts.roles.isChanging;
     const wakeAtMs = Math.min(
       this.#parts.participation.isTicking ? this.#role.wakeAtMs : Number.POSITIVE_INFINITY,
       // A role change that holds the state schedules an iteration when it ends; an earlier wake-up would busy-loop.
@@ -435,7 +435,7 @@ export class Replica implements Gateway {
         ? Number.POSITIVE_INFINITY
         : this.#parts.work.wakeAtMs(now),
       this.#parts.roles.isRunning ? Number.POSITIVE_INFINITY : this.#parts.shipping.wakeAtMs,
-      needsPulse ? addMs(now, SHIP_HEARTBEAT_INTERVAL_MS) : Number.POSITIVE_INFINITY,
+      needsPolling ? addMs(now, SHIP_HEARTBEAT_INTERVAL_MS) : Number.POSITIVE_INFINITY,
     );
     this.#timer.fireBy(createInstantMs(Math.max(now, wakeAtMs)));
   }

@@ -8,9 +8,9 @@ export type {
 export { formatExpectation } from "./expectation/verify-expectation.ts";
 export { type Fidelity, type FidelityRow, verifyFidelity } from "./fidelity/verify-fidelity.ts";
 export { type Acknowledgement, indexOf } from "./recording/acknowledged-writes.ts";
+export { BORDERLESS } from "./report/borderless.ts";
 export { type Comparison, compareReports } from "./report/compare.ts";
 export { isLinkAsConfigured, measureLinks } from "./report/links.ts";
-export { NO_FRAME } from "./report/no-frame.ts";
 export type { RegionRow } from "./report/region-schema.ts";
 export { type Check, isReportOk, type LinkRow, outcomeOf, type Report, reportSchema } from "./report/report.ts";
 export { formatReportTable, formatVerdict, type ReportTableOptions } from "./report/report-table.ts";

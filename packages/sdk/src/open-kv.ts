@@ -9,7 +9,7 @@ import { TIMEOUT_MS_DEFAULT } from "./limits.ts";
 import { type AuditOptions, auditFrom } from "./observers/audit-options.ts";
 import { openCluster } from "./open-submitter.ts";
 import { assertConsistency, assertDatabase, assertTimeout, clientRegionFrom } from "./options.ts";
-import { fetchDirections } from "./remote/directions.ts";
+import { fetchClusterEndpoints } from "./remote/cluster-endpoints.ts";
 import { findStoreRedirect } from "./store-redirect.ts";
 import type { Submitter } from "./submitter.ts";
 import { type KvTarget, parseTarget, type StoreTarget } from "./target.ts";
@@ -105,7 +105,7 @@ async function openByUrl(
   const { accessToken = environment.DENO_KV_ACCESS_TOKEN || undefined, tls = isHttps ? {} : undefined } = options;
   const access = completeAccess({ accessToken, tls }, environment);
   const startedAtMs = realTime.nowMs();
-  const said = await fetchDirections({ url, ...access, timeoutMs });
+  const said = await fetchClusterEndpoints({ url, ...access, timeoutMs });
   const { database = said.database, consistency = said.consistency, region = said.region ?? undefined } = options;
   if (said.database !== "" && database !== said.database) {
     const [named, wanted] = [said.database, database].map((name) => JSON.stringify(name));

@@ -158,9 +158,9 @@ test("listenQueue: a message that was handled while the disk was full is not red
   const { kv, submitter } = openMemoryKv();
   await kv.enqueue("once");
   const submit = submitter.submit.bind(submitter);
-  const roomAtMs = Date.now() + 2_000;
+  const freeAtMs = Date.now() + 2_000;
   vi.spyOn(submitter, "submit").mockImplementation(async (operation, signal) =>
-    operation.kind === "queue" && operation.step.kind === "finish" && Date.now() < roomAtMs
+    operation.kind === "queue" && operation.step.kind === "finish" && Date.now() < freeAtMs
       ? { kind: "failed", code: "disk_full", message: "no room", leader: null }
       : await submit(operation, signal),
   );

@@ -3,7 +3,7 @@ import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseDatacenterId } from "@kvorum/base";
 import { expect, onTestFinished, test } from "vitest";
-import { ownProcessMark } from "./disk/process-mark.ts";
+import { ownProcessIdentity } from "./disk/process-identity.ts";
 import type { LmdbStateStore } from "./lmdb/state-store.ts";
 import { type LmdbStores, openLmdbStores } from "./open-stores.ts";
 import { createTemporaryFolder } from "./testing/temporary-folder.ts";
@@ -66,7 +66,7 @@ test("corrupt state: with a corrupt checkpoint both are set aside until another 
 
 test("unflushed state: after a kill it is trusted in place, and not in a copy of the volume", async () => {
   const directory = await checkpointedDirectory();
-  writeFileSync(join(directory, "lock"), JSON.stringify({ ...ownProcessMark(), pid: 0 }));
+  writeFileSync(join(directory, "lock"), JSON.stringify({ ...ownProcessIdentity(), pid: 0 }));
   cpSync(directory, `${directory}-copy`, { recursive: true });
   await using inPlace = await open(directory);
   await using copy = await open(`${directory}-copy`);

@@ -3,7 +3,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createLogIndex, parseDatacenterId } from "@kvorum/base";
 import { expect, test } from "vitest";
-import { ownProcessMark } from "./disk/process-mark.ts";
+import { ownProcessIdentity } from "./disk/process-identity.ts";
 import { openLogOffline } from "./offline-log.ts";
 import { openLmdbStores } from "./open-stores.ts";
 import { createTestEntries, createTestHardState, createTestLineage } from "./testing/entries.ts";
@@ -23,7 +23,7 @@ async function writeLog(directory: string): Promise<void> {
 test("offline log: reads a stopped node's log, and changes nothing", async () => {
   await using folder = await createTemporaryFolder();
   await writeLog(folder.path);
-  await writeFile(join(folder.path, "lock"), JSON.stringify({ ...ownProcessMark(), pid: 0 })); // left by a kill
+  await writeFile(join(folder.path, "lock"), JSON.stringify({ ...ownProcessIdentity(), pid: 0 })); // left by a kill
   const file = join(folder.path, "log", "files", "000000000000001.log");
   const before = await readFile(file);
   await using log = await openLogOffline(folder.path);
@@ -46,7 +46,7 @@ test("offline log: a directory that is in use or has no log is rejected", async 
   await using folder = await createTemporaryFolder();
   await expect(openLogOffline(folder.path)).rejects.toMatchObject({ code: "invalid_argument" });
   await writeLog(folder.path);
-  await writeFile(join(folder.path, "lock"), JSON.stringify(ownProcessMark()));
+  await writeFile(join(folder.path, "lock"), JSON.stringify(ownProcessIdentity()));
   const refused = { code: "data_locked", details: { pid: process.pid } };
   await expect(openLogOffline(folder.path)).rejects.toMatchObject(refused);
 });

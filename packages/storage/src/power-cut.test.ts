@@ -4,7 +4,7 @@ import { readdir, readFile, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createLogIndex, parseDatacenterId } from "@kvorum/base";
 import { expect, test } from "vitest";
-import { ownProcessMark } from "./disk/process-mark.ts";
+import { ownProcessIdentity } from "./disk/process-identity.ts";
 import { type LmdbStores, openLmdbStores } from "./open-stores.ts";
 import { createTestEntries, createTestLineage } from "./testing/entries.ts";
 import { createTemporaryFolder } from "./testing/temporary-folder.ts";
@@ -46,7 +46,7 @@ function ignoreGone(error: NodeJS.ErrnoException): void {
 }
 
 function leaveLock(directory: string, bootId: string | null): Promise<void> {
-  return writeFile(join(directory, "lock"), JSON.stringify({ ...ownProcessMark(), pid: 0, bootId }));
+  return writeFile(join(directory, "lock"), JSON.stringify({ ...ownProcessIdentity(), pid: 0, bootId }));
 }
 
 test("power cut: the state rolls back to its last checkpoint every time, and the log is kept", async () => {
@@ -77,7 +77,7 @@ test("power cut: if a process is killed before it restores the state, the next o
   await first.state.checkpoint();
   write(first, 2);
   await cutPower(folder.path, first);
-  await leaveLock(folder.path, ownProcessMark().bootId); // left by a process of this boot that only took the lock
+  await leaveLock(folder.path, ownProcessIdentity().bootId); // left by a process of this boot that only took the lock
   await using second = await openIn(folder.path);
   expect([second.stateOrigin, valueIn(second)]).toEqual(["restored", 1]);
 });

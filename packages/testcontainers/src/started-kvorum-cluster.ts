@@ -66,7 +66,7 @@ export class StartedKvorumCluster implements AsyncDisposable {
   kvConnect(region: string): { readonly url: string; readonly eventualUrl: string } {
     this.#requirePlace(region, clientRegionsOf(this.#topology));
     const matrix = createLatencyMatrix(this.#topology);
-    const rttMsTo = ({ datacenter }: StartedDatacenter): number => matrix.figures(region, datacenter).rttMs;
+    const rttMsTo = ({ datacenter }: StartedDatacenter): number => matrix.settings(region, datacenter).rttMs;
     const nearest = this.datacenters.reduce((best, other) => (rttMsTo(other) < rttMsTo(best) ? other : best));
     const url = `${nearest.httpUrl}/${region}`;
     return { url, eventualUrl: `${url}/eventual` };

@@ -25,7 +25,7 @@ import {
 } from "./limits.ts";
 
 /** The connection to a listener. */
-export interface ListenerLine {
+export interface ListenerConnection {
   /** Calls back when the listener's process responds: promptly, unless its event loop is blocked. */
   pingProcess(onAnswer: () => void): void;
   /** Calls back when the listener's host responds, whatever the process is doing; never while it is unreachable. */
@@ -34,7 +34,7 @@ export interface ListenerLine {
 
 export interface HeldMessagesOptions {
   readonly gateway: Gateway;
-  readonly line: ListenerLine;
+  readonly line: ListenerConnection;
   readonly clock: Pick<Clock, "now" | "callAt">;
 }
 
@@ -45,7 +45,7 @@ interface Held {
   readonly database: string;
   readonly context: ClientContext;
   /** The time of the delivery or of the last logged keep-alive. */
-  readonly saidAtMs: InstantMs;
+  readonly reportedAtMs: InstantMs;
 }
 
 /** The gateway for the operations of one connection. */
@@ -89,12 +89,12 @@ export class HeldMessages implements Gateway {
       }
       return;
     }
-    const saidAtMs = this.#options.clock.now();
+    const reportedAtMs = this.#options.clock.now();
     const { database = "" } = operation;
     for (const { versionstamp, position, delivery } of step.kind === "take" ? taken : step.deliveries) {
       // Copy it: a view would retain the whole message, including its payloads.
       const id = { versionstamp: versionstampFromBytes(versionstamp.slice()), position, delivery };
-      this.#held.set(nameOf(id), { id, database, context, saidAtMs });
+      this.#held.set(nameOf(id), { id, database, context, reportedAtMs });
     }
     this.#lookSoon();
   }
@@ -111,7 +111,7 @@ export class HeldMessages implements Gateway {
   }
 
   #look(now: InstantMs): void {
-    const late = [...this.#held.values()].filter(({ saidAtMs }) => now - saidAtMs >= LISTENER_LATE_MS);
+    const late = [...this.#held.values()].filter(({ reportedAtMs }) => now - reportedAtMs >= LISTENER_LATE_MS);
     if (late.length === 0) {
       return;
     }
@@ -137,8 +137,8 @@ export class HeldMessages implements Gateway {
   #answered(): void {
     this.#askedAtMs = null;
     const now = this.#options.clock.now();
-    for (const [name, { saidAtMs }] of this.#held) {
-      if (now - saidAtMs >= QUEUE_LEASE_MS) {
+    for (const [name, { reportedAtMs }] of this.#held) {
+      if (now - reportedAtMs >= QUEUE_LEASE_MS) {
         this.#held.delete(name);
       }
     }

@@ -28,8 +28,8 @@ function decode(document: Json): unknown {
 
 /** JSON has no infinity: the literal overflowed a double. */
 function refuseInfinite(): never {
-  const wayOut = '{"$number":"Infinity"} is what it would have become';
-  throw new KvorumError("invalid_argument", `a number is larger than any that can be stored: ${wayOut}`);
+  const remedyFor = '{"$number":"Infinity"} is what it would have become';
+  throw new KvorumError("invalid_argument", `a number is larger than any that can be stored: ${remedyFor}`);
 }
 
 function decodeForm({ name, content }: Form): unknown {

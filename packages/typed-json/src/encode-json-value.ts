@@ -9,7 +9,7 @@ export function encodeJsonValue(value: unknown): Json {
   try {
     return encode(value, [], { members: MEMBERS_MAX });
   } catch (error) {
-    if (error instanceof BeyondJson) {
+    if (error instanceof NotRepresentableError) {
       return throughV8(value);
     }
     throw error;
@@ -24,11 +24,11 @@ interface Budget {
 }
 
 /** A value that contains itself, or is too deep or too large as JSON. */
-class BeyondJson extends Error {}
+class NotRepresentableError extends Error {}
 
 function encode(value: unknown, ancestors: readonly object[], budget: Budget): Json {
   if (--budget.members < 0) {
-    throw new BeyondJson();
+    throw new NotRepresentableError();
   }
   switch (typeof value) {
     case "string":
@@ -51,7 +51,7 @@ function encode(value: unknown, ancestors: readonly object[], budget: Budget): J
 
 function encodeObject(value: object, ancestors: readonly object[], budget: Budget): Json {
   if (ancestors.length === VALUE_DEPTH_MAX || ancestors.includes(value)) {
-    throw new BeyondJson();
+    throw new NotRepresentableError();
   }
   const path = [...ancestors, value];
   const inside = (member: unknown): Json => encode(member, path, budget);

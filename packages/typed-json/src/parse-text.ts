@@ -33,8 +33,11 @@ export function parseValueText(text: string): unknown {
 
 function parseText(text: string, what: string, example: string): Json {
   if (text.includes(UNREADABLE_LETTER)) {
-    const wayOut = "set the terminal to UTF-8, or write \\ufffd if that letter is meant";
-    throw new KvorumError("invalid_argument", `a ${what} has a letter that is not UTF-8: ${excerpt(text)}; ${wayOut}`);
+    const remedyFor = "set the terminal to UTF-8, or write \\ufffd if that letter is meant";
+    throw new KvorumError(
+      "invalid_argument",
+      `a ${what} has a letter that is not UTF-8: ${excerpt(text)}; ${remedyFor}`,
+    );
   }
   const withForms = text.replace(STRING_OR_BIGINT, (match) =>
     match.startsWith('"') ? match : `{"$bigint":"${match.slice(0, -1)}"}`,

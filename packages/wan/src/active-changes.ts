@@ -56,7 +56,7 @@ export class ActiveChanges {
       if (effect.kind === "heal") {
         conditions = base;
       } else if (effect.kind === "set") {
-        conditions = { ...conditions, ...effect.figures };
+        conditions = { ...conditions, ...effect.settings };
       }
     }
     return conditions;
@@ -76,8 +76,8 @@ function withoutEffectless(changes: readonly ResolvedChange[], links: readonly L
       if (effect.kind === "heal") {
         lastWriters.clear();
       } else if (effect.kind === "set") {
-        for (const figure of Object.keys(effect.figures)) {
-          lastWriters.set(figure, index);
+        for (const setting of Object.keys(effect.settings)) {
+          lastWriters.set(setting, index);
         }
       }
     }

@@ -35,21 +35,21 @@ test("link settings: every link of every preset has them", () => {
     const topology = findPreset(name);
     expect(topology).toBeDefined();
     for (const { from, to } of topology === undefined ? [] : linksOf(topology)) {
-      expect(createLatencyMatrix(topology as Topology).figures(from, to).rttMs).toBeGreaterThan(0);
+      expect(createLatencyMatrix(topology as Topology).settings(from, to).rttMs).toBeGreaterThan(0);
     }
   }
 });
 
 test("link settings: the RTT is intraRegionRttMs within a region, and the measured value between regions", () => {
-  const { figures } = createLatencyMatrix(topologyWith({}));
-  expect(figures("us-east4-a", "us-east4-b")).toMatchObject({ rttMs: 1, withinRegion: true });
-  expect(figures("us-east4", "us-east4-a")).toMatchObject({ rttMs: 1, withinRegion: true });
-  expect(figures("us-east4-a", "europe-west3-a")).toMatchObject({ rttMs: 87.8, withinRegion: false, lossPercent: 0 });
-  expect(figures("europe-west4", "europe-west3-a").rttMs).toBe(9.7);
+  const { settings } = createLatencyMatrix(topologyWith({}));
+  expect(settings("us-east4-a", "us-east4-b")).toMatchObject({ rttMs: 1, withinRegion: true });
+  expect(settings("us-east4", "us-east4-a")).toMatchObject({ rttMs: 1, withinRegion: true });
+  expect(settings("us-east4-a", "europe-west3-a")).toMatchObject({ rttMs: 87.8, withinRegion: false, lossPercent: 0 });
+  expect(settings("europe-west4", "europe-west3-a").rttMs).toBe(9.7);
 });
 
 test("link settings: the most specific override of a setting wins, and the others fill in", () => {
-  const { figures } = createLatencyMatrix(
+  const { settings } = createLatencyMatrix(
     topologyWith({
       links: [
         { a: "europe-west3", b: "us-east4", rttMs: 90, lossPercent: 1 },
@@ -59,21 +59,21 @@ test("link settings: the most specific override of a setting wins, and the other
       ],
     }),
   );
-  expect(figures("us-east4-b", "europe-west3-a")).toMatchObject({ rttMs: 90, lossPercent: 1 });
-  expect(figures("europe-west3-a", "us-east4-a")).toMatchObject({
+  expect(settings("us-east4-b", "europe-west3-a")).toMatchObject({ rttMs: 90, lossPercent: 1 });
+  expect(settings("europe-west3-a", "us-east4-a")).toMatchObject({
     rttMs: 91,
     lossPercent: 1,
     bandwidthBytesPerSecond: 10_000,
   });
-  expect(figures("us-east4-a", "us-east4-b").rttMs).toBe(2);
+  expect(settings("us-east4-a", "us-east4-b").rttMs).toBe(2);
 });
 
 test("link settings: bandwidth is one stream window per round trip", () => {
-  const { figures } = createLatencyMatrix(topologyWith({ profile: { streamWindowBytes: 1_000_000 } }));
-  expect(figures("us-east4-a", "europe-west3-a").bandwidthBytesPerSecond).toBeCloseTo(1_000_000 / 0.0878, 3);
+  const { settings } = createLatencyMatrix(topologyWith({ profile: { streamWindowBytes: 1_000_000 } }));
+  expect(settings("us-east4-a", "europe-west3-a").bandwidthBytesPerSecond).toBeCloseTo(1_000_000 / 0.0878, 3);
 });
 
 test("link settings: an unknown place is rejected by name", () => {
-  const { figures } = createLatencyMatrix(topologyWith({}));
-  expect(() => figures("us-east4-a", "atlantis")).toThrow(/no region or datacenter "atlantis"/);
+  const { settings } = createLatencyMatrix(topologyWith({}));
+  expect(() => settings("us-east4-a", "atlantis")).toThrow(/no region or datacenter "atlantis"/);
 });

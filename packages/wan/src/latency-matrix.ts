@@ -25,7 +25,7 @@ export interface LatencyMatrix {
    * All settings of the link between two places, the same in both directions.
    * @throws KvorumError invalid_argument — an unknown place, or no known round-trip time between them
    */
-  figures(a: string, b: string): LinkSettings;
+  settings(a: string, b: string): LinkSettings;
 }
 
 /** The settings that a topology can override per pair. */
@@ -36,17 +36,17 @@ export function createLatencyMatrix(topology: Topology): LatencyMatrix {
   const overrides = new Map(topology.links.map((link) => [pairKey(link.a, link.b), link]));
   const isWithinRegion = (a: string, b: string): boolean => mustFindRegion(a) === mustFindRegion(b);
   const mustFindRegion = (place: string): string => regionOfPlace(topology, regions, place);
-  const findGiven = (figure: GivenSetting, a: string, b: string): number | undefined => {
+  const findGiven = (setting: GivenSetting, a: string, b: string): number | undefined => {
     const [regionA, regionB] = [mustFindRegion(a), mustFindRegion(b)];
     const specificFirst = [pairKey(a, b), pairKey(regionA, b), pairKey(a, regionB), pairKey(regionA, regionB)];
-    return specificFirst.map((pair) => overrides.get(pair)?.[figure]).find((value) => value !== undefined);
+    return specificFirst.map((pair) => overrides.get(pair)?.[setting]).find((value) => value !== undefined);
   };
   const findRttMs = (a: string, b: string): number | undefined =>
     findGiven("rttMs", a, b) ??
     (isWithinRegion(a, b) ? topology.intraRegionRttMs : findMeasuredRttMs(mustFindRegion(a), mustFindRegion(b)));
   return {
     findRttMs,
-    figures: (a, b) => {
+    settings: (a, b) => {
       const rttMs = mustHaveRtt(topology, { a, b, rttMs: findRttMs(a, b) });
       return {
         rttMs,

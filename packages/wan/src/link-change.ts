@@ -47,8 +47,8 @@ export function validateLinkChange(change: LinkChange): void {
     BANDWIDTH_BYTES_PER_SECOND_MIN,
     Number.MAX_VALUE,
   );
-  const figures = [change.partitioned, change.rttMs, change.lossPercent, change.bandwidthBytesPerSecond];
-  const changesSettings = figures.some((figure) => figure !== undefined);
+  const settings = [change.partitioned, change.rttMs, change.lossPercent, change.bandwidthBytesPerSecond];
+  const changesSettings = settings.some((value) => value !== undefined);
   if (changesSettings === (change.heal === true)) {
     const found = changesSettings ? "both" : "neither";
     throw new KvorumError("invalid_argument", `a link change either sets link properties or heals; found ${found}`);

@@ -21,7 +21,7 @@ export interface ResolvedChange {
 export type LinkEffect =
   | { readonly kind: "none" }
   | { readonly kind: "heal" }
-  | { readonly kind: "set"; readonly figures: Partial<LinkConditions> };
+  | { readonly kind: "set"; readonly settings: Partial<LinkConditions> };
 
 /** @throws KvorumError invalid_argument — an unknown name or an out-of-range setting */
 export function resolveChange(topology: Topology, change: LinkChange): ResolvedChange {
@@ -40,14 +40,14 @@ export function effectOn(resolved: ResolvedChange, link: LinkEnds): LinkEffect {
   if (change.heal === true) {
     return { kind: concerned ? "heal" : "none" };
   }
-  const figures: Partial<LinkConditions> = {
+  const settings: Partial<LinkConditions> = {
     ...(concerned && change.partitioned !== undefined && { partitioned: change.partitioned }),
     ...((forwards || backwards) && change.rttMs !== undefined && { oneWayMs: change.rttMs / 2 }),
     ...(concerned && change.lossPercent !== undefined && { lossPercent: change.lossPercent }),
     ...(concerned &&
       change.bandwidthBytesPerSecond !== undefined && { bandwidthBytesPerSecond: change.bandwidthBytesPerSecond }),
   };
-  return Object.keys(figures).length === 0 ? { kind: "none" } : { kind: "set", figures };
+  return Object.keys(settings).length === 0 ? { kind: "none" } : { kind: "set", settings };
 }
 
 /** Every directed link of a topology: between datacenters, and between clients and datacenters. */

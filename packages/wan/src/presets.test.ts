@@ -48,9 +48,9 @@ const SERVICE_MS = 6;
 test.each(PUBLISHED_MS)(
   "deploy: latencies from %s to the nearest and the primary region match the published ones",
   (region, eventual, strong) => {
-    const { figures } = createLatencyMatrix(deploy);
-    const nearestMs = Math.min(...datacentersOf(deploy).map((datacenter) => figures(region, datacenter).rttMs));
-    const primaryMs = Math.min(...votersOf(deploy).map((datacenter) => figures(region, datacenter).rttMs));
+    const { settings } = createLatencyMatrix(deploy);
+    const nearestMs = Math.min(...datacentersOf(deploy).map((datacenter) => settings(region, datacenter).rttMs));
+    const primaryMs = Math.min(...votersOf(deploy).map((datacenter) => settings(region, datacenter).rttMs));
     expect(Math.abs(nearestMs + SERVICE_MS - eventual)).toBeLessThan(4);
     expect(Math.abs(primaryMs + SERVICE_MS - strong)).toBeLessThan(15);
   },

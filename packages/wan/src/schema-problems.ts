@@ -30,7 +30,7 @@ function problemsOf(issues: readonly Issue[], base: ConfigPath, value: unknown):
   const missingNames = new Set(missing.map(({ path }) => pathText(path)));
   const typos = new Map<string, string>();
   for (const unknown of placed.flatMap(({ issue, path }) => unknownFieldsOf(issue, path))) {
-    const meant = meantBy(
+    const meant = suggestField(
       unknown,
       missing.map(({ path }) => path),
     );
@@ -81,12 +81,12 @@ function misfitMessage(issue: Issue, found: unknown): string {
   if (!ZOD_WORDS.test(issue.message)) {
     return issue.message;
   }
-  const wanted = wantedBy(issue) ?? issue.message.replace(ZOD_WORDS, "").replace(/, received .*/, "");
+  const wanted = expectedBy(issue) ?? issue.message.replace(ZOD_WORDS, "").replace(/, received .*/, "");
   const text = JSON.stringify(found) ?? String(found);
   return `${wanted}, found ${text.length <= FOUND_CHARACTERS_MAX ? text : `${text.slice(0, FOUND_CHARACTERS_MAX)}…`}`;
 }
 
-function wantedBy(issue: Issue): string | undefined {
+function expectedBy(issue: Issue): string | undefined {
   switch (issue.code) {
     case "invalid_type":
       return `expected ${TYPE_WORDS.get(issue.expected) ?? issue.expected}`;
@@ -112,7 +112,7 @@ function unknownFieldsOf(issue: Issue, path: ConfigPath): readonly ConfigPath[] 
 }
 
 /** An unknown field may be a typo for a missing sibling field. */
-function meantBy(unknown: ConfigPath, missing: readonly ConfigPath[]): string | undefined {
+function suggestField(unknown: ConfigPath, missing: readonly ConfigPath[]): string | undefined {
   const place = pathText(unknown.slice(0, -1));
   const beside = missing.filter((path) => path.length === unknown.length && pathText(path.slice(0, -1)) === place);
   return nearestName(
@@ -140,7 +140,7 @@ function problemsOfUnion(issue: UnionIssue, path: ConfigPath, value: unknown): r
 }
 
 /** How far a value is from one variant of a union. */
-interface Misfit {
+interface Mismatch {
   /** The value has the wrong basic type, such as not an object or not a string. */
   readonly isOfOtherType: boolean;
   /** The number of unknown and missing fields. */
@@ -151,7 +151,7 @@ interface Misfit {
 function misfitOf(
   issues: readonly Issue[],
   { path, value }: { readonly path: ConfigPath; readonly value: unknown },
-): Misfit {
+): Mismatch {
   const own = path.length + 1;
   const problems = problemsOf(issues, path, value);
   const isOwnField = (problem: ConfigProblem): boolean =>
@@ -163,7 +163,7 @@ function misfitOf(
   };
 }
 
-function compareMisfits(a: Misfit, b: Misfit): number {
+function compareMisfits(a: Mismatch, b: Mismatch): number {
   return Number(a.isOfOtherType) - Number(b.isOfOtherType) || a.fields - b.fields || a.problems - b.problems;
 }
 

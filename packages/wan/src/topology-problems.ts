@@ -70,7 +70,7 @@ function findWrongPrimary({ primaryRegion, regions }: TopologyFile): readonly Co
 function findWrongLinks({ links, regions }: TopologyFile, names: ReadonlySet<string>): readonly ConfigProblem[] {
   const regionNames = new Set(regions.map(({ region }) => region));
   const pairs = new Set<string>();
-  return links.flatMap(({ a, b, ...figures }, i) => {
+  return links.flatMap(({ a, b, ...settings }, i) => {
     const pair = pairKey(a, b);
     const isRepeated = pairs.has(pair);
     pairs.add(pair);
@@ -82,7 +82,7 @@ function findWrongLinks({ links, regions }: TopologyFile, names: ReadonlySet<str
         ? [problem(["links", i, "b"], `a link needs two ends, found ${a} twice`)]
         : []),
       ...(isRepeated ? [problem(["links", i], `the link between ${a} and ${b} is given twice`)] : []),
-      ...(Object.keys(figures).length === 0 ? [problem(["links", i], "a link sets at least one property")] : []),
+      ...(Object.keys(settings).length === 0 ? [problem(["links", i], "a link sets at least one property")] : []),
     ];
   });
 }

@@ -22,7 +22,7 @@ const topology = createTopology(
 const LINKS = linksOf(topology);
 
 const place = fc.constantFrom("us-east4", "europe-west3", "us-west2", "a", "b", "c");
-const figures = fc
+const settings = fc
   .record(
     {
       partitioned: fc.boolean(),
@@ -34,7 +34,7 @@ const figures = fc
   )
   .filter((given) => Object.keys(given).length > 0);
 const changeArbitrary: fc.Arbitrary<LinkChange> = fc
-  .tuple(place, fc.option(place), fc.boolean(), fc.oneof(figures, fc.constant({ heal: true as const })))
+  .tuple(place, fc.option(place), fc.boolean(), fc.oneof(settings, fc.constant({ heal: true as const })))
   .filter(([from, to]) => from !== to)
   .map(([from, to, bothWays, what]) => ({ from, to, bothWays, ...what }));
 const changesArbitrary = fc.array(changeArbitrary, { maxLength: 12 });

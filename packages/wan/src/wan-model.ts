@@ -141,8 +141,8 @@ export class WanModel {
     const matrix = createLatencyMatrix(topology);
     const clientRegions = new Set<string>(clientRegionsOf(topology));
     const linkBetween = (ends: LinkEnds): ModelledLink => {
-      const figures = matrix.figures(ends.from, ends.to);
-      const undisturbed = undisturbedConditions(topology, { figures, isAnswer: clientRegions.has(ends.to) });
+      const settings = matrix.settings(ends.from, ends.to);
+      const undisturbed = undisturbedConditions(topology, { settings, isAnswer: clientRegions.has(ends.to) });
       const conditions = this.#enabled ? undisturbed : UNDELAYED;
       const known = this.#links.get(ends.from)?.get(ends.to)?.model;
       return { ends, undisturbed, model: known ?? new LinkModel({ conditions, prng: streamOf(this.#prng, ends) }) };
@@ -155,15 +155,15 @@ export class WanModel {
 /** `isAnswer`: the link leads from a datacenter to clients, so it includes the service time. */
 function undisturbedConditions(
   { profile }: Topology,
-  { figures, isAnswer }: { readonly figures: LinkSettings; readonly isAnswer: boolean },
+  { settings, isAnswer }: { readonly settings: LinkSettings; readonly isAnswer: boolean },
 ): LinkConditions {
   return {
-    oneWayMs: figures.rttMs / 2,
+    oneWayMs: settings.rttMs / 2,
     jitterMs: profile.jitterMs,
     serviceTimeMs: isAnswer ? profile.serviceTimeMs : 0,
-    spikeProbability: figures.withinRegion ? 0 : profile.spikeProbability,
-    lossPercent: figures.lossPercent,
-    bandwidthBytesPerSecond: figures.bandwidthBytesPerSecond,
+    spikeProbability: settings.withinRegion ? 0 : profile.spikeProbability,
+    lossPercent: settings.lossPercent,
+    bandwidthBytesPerSecond: settings.bandwidthBytesPerSecond,
     partitioned: false,
   };
 }

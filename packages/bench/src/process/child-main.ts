@@ -1,10 +1,10 @@
 // Entry point of a benchmark process: receives one task over IPC, responds, and exits when its parent disconnects.
 import { KvorumError } from "@kvorum/base";
+import { measureEcho } from "../baselines/echo-client.ts";
+import { startEchoServer } from "../baselines/echo-service.ts";
+import { measureFdatasync } from "../baselines/fdatasync.ts";
+import { measureLmdbPuts } from "../baselines/lmdb-put.ts";
 import { measureOpening } from "../embedded/measure-opening.ts";
-import { measureEcho } from "../floors/echo-client.ts";
-import { startEchoServer } from "../floors/echo-service.ts";
-import { measureFdatasync } from "../floors/fdatasync.ts";
-import { measureLmdbPuts } from "../floors/lmdb-put.ts";
 import { startReferenceServer } from "../kv-connect/reference-server.ts";
 import type { Task, TaskAnswer, TaskResults } from "./task.ts";
 

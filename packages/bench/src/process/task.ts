@@ -1,6 +1,7 @@
 // What a child process may be asked to measure, and what it answers.
+
+import type { EchoRates } from "../baselines/echo-client.ts";
 import type { Rate } from "../closed-loop.ts";
-import type { EchoRates } from "../floors/echo-client.ts";
 
 interface Windows {
   readonly levels: readonly number[];

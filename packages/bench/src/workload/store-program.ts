@@ -1,6 +1,6 @@
 // A program that measures a Kv which it has open. It runs in Deno and in Node, and knows the part of the API that both have.
 import { measureClosedLoop, type Rate } from "../closed-loop.ts";
-import { answerTasks } from "./answer-tasks.ts";
+import { serveProgramTasks } from "./serve-program-tasks.ts";
 import { spreadOver } from "./spread-keys.ts";
 import { FILL_KEYS, type StoreTask } from "./store-task.ts";
 
@@ -33,7 +33,7 @@ const LIST_PAGE_ROWS = 100;
 
 export async function runStoreProgram(kv: StoreKv): Promise<void> {
   const ownKeys: OwnKey[] = [];
-  await answerTasks((task) => perform(kv, task, ownKeys));
+  await serveProgramTasks((task) => perform(kv, task, ownKeys));
 }
 
 async function perform(kv: StoreKv, task: StoreTask, ownKeys: OwnKey[]): Promise<Rate> {

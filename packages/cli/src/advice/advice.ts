@@ -17,7 +17,7 @@ export function obstacleError(obstacle: Obstacle, asker: Caller, situation: Situ
   const copy = asker.wants === "read" ? copyAdvice(asker.region, situation) : [];
   return new KvorumError(codeOf(obstacle), describeObstacle(obstacle, asker.region, situation), {
     details: detailsOf(obstacle, asker.region),
-    remedy: [...copy, ...wayOut(obstacle, situation)].join("\n"),
+    remedy: [...copy, ...remedyFor(obstacle, situation)].join("\n"),
   });
 }
 
@@ -33,7 +33,7 @@ export function clusterAdvice(situation: Situation): readonly string[] {
   const region = status.primaryRegion;
   const obstacle = obstacleTo({ region, isForecast: false }, situation);
   if (obstacle !== null) {
-    return [describeObstacle(obstacle, region, situation), ...wayOut(obstacle, situation)];
+    return [describeObstacle(obstacle, region, situation), ...remedyFor(obstacle, situation)];
   }
   const cutOff = regionsCutOff(situation).map((name) => `${name} is cut off (${commandFor(situation, "fault heal")})`);
   return [...cutOff, ...downAdvice(status.datacenters, clusterFlag)];
@@ -86,7 +86,7 @@ function copyAdvice(region: Region, situation: Situation): readonly string[] {
     : [`eventual reads work: --region ${nearest} --consistency eventual`];
 }
 
-function wayOut(obstacle: Obstacle, situation: Situation): readonly string[] {
+function remedyFor(obstacle: Obstacle, situation: Situation): readonly string[] {
   const heal = `to heal the links: ${commandFor(situation, "fault heal")}`;
   switch (obstacle.kind) {
     case "unfinished_failover":

@@ -36,7 +36,7 @@ function isKnownAtOnce({ record }: Question): boolean {
 export async function withAdvice<T>(question: Question, work: () => Promise<T>): Promise<T> {
   // A longer timeout than the default means that the user wants to wait for recovery.
   if (question.isForLeader && isKnownAtOnce(question) && question.timeoutMs <= OPERATION_TIMEOUT_MS) {
-    await foresee(question);
+    await precheck(question);
   }
   try {
     return await work();
@@ -47,10 +47,10 @@ export async function withAdvice<T>(question: Question, work: () => Promise<T>):
 
 /** For admin requests. @throws KvorumError no_leader, region_fenced — there is no leader, and none will be elected */
 export async function requireLeader(record: ClusterRecord, named: string | undefined): Promise<void> {
-  await foresee({ record, named, region: record.topology.primaryRegion, wants: "write" });
+  await precheck({ record, named, region: record.topology.primaryRegion, wants: "write" });
 }
 
-async function foresee(question: Omit<Question, "isForLeader" | "timeoutMs">): Promise<void> {
+async function precheck(question: Omit<Question, "isForLeader" | "timeoutMs">): Promise<void> {
   const { record, named, region } = question;
   const found = await record.site.find(record);
   const isQuiet = found.every(({ state }) => state === "running") && readWanSettings(record).active.length === 0;

@@ -18,14 +18,14 @@ export type Obstacle =
   /** The leader reaches no majority of the regions, and its lease has run out. */
   | { readonly kind: "leader_alone"; readonly leader: DatacenterId };
 
-export interface Asked {
+export interface AdviceRequest {
   /** Where the client is. */
   readonly region: Region;
   /** No request has failed yet, so an unresponsive datacenter may still answer. */
   readonly isForecast: boolean;
 }
 
-export function obstacleTo({ region, isForecast }: Asked, situation: Situation): Obstacle | null {
+export function obstacleTo({ region, isForecast }: AdviceRequest, situation: Situation): Obstacle | null {
   const { leader, datacenters, configuration, primaryRegion } = situation.status;
   // A forecast must not fail a command for a failover that is about to end.
   const unfinished = isForecast ? null : findUnfinishedFailover(datacenters.flatMap(({ node }) => node ?? []));

@@ -50,7 +50,7 @@ const headerSchema = z.object({
 });
 
 export type BackupHeader = Readonly<z.output<typeof headerSchema>>;
-export type BackupFacts = Omit<BackupHeader, "kvorum" | "version">;
+export type BackupMetadata = Omit<BackupHeader, "kvorum" | "version">;
 
 export interface BackupChunk {
   readonly rows: readonly StateRow[];
@@ -61,7 +61,7 @@ export interface BackupChunk {
 /** Bytes before the rows of a chunk. */
 export const CHUNK_HEAD_BYTES = 8;
 
-export function encodeHeader(facts: BackupFacts): Uint8Array {
+export function encodeHeader(facts: BackupMetadata): Uint8Array {
   const block = Buffer.alloc(BACKUP_HEADER_BYTES, " ");
   const text = Buffer.from(`${JSON.stringify({ kvorum: "backup", version: BACKUP_VERSION, ...facts })}\n`);
   if (text.length > BACKUP_HEADER_BYTES - CHECKSUM_BYTES) {

@@ -8,7 +8,7 @@ import type { StateChunk, StatePosition } from "@kvorum/protocol";
 import { CHAIN_START, chainChecksum, checksumOfRows } from "@kvorum/replica";
 import { BACKUP_HEADER_BYTES } from "../limits.ts";
 import { type OutputFile, openOutputFile, writeChunk } from "../output/output-file.ts";
-import { type BackupFacts, encodeChunk, encodeHeader } from "./backup-format.ts";
+import { type BackupMetadata, encodeChunk, encodeHeader } from "./backup-format.ts";
 import { openSpool, type Spool } from "./spool.ts";
 
 export interface BackupWriting {
@@ -22,7 +22,7 @@ export interface BackupWriting {
 
 export interface WrittenBackup {
   readonly file: string;
-  readonly facts: BackupFacts;
+  readonly facts: BackupMetadata;
 }
 
 /**
@@ -126,7 +126,7 @@ class Draft {
     }
   }
 
-  #facts(): BackupFacts {
+  #facts(): BackupMetadata {
     const { cluster, datacenter, epoch, index, term, leaderTimeMs } = this.#position;
     return {
       cluster,

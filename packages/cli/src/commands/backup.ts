@@ -93,13 +93,13 @@ async function chooseNode(record: ClusterRecord, named: string | undefined): Pro
   return mustFindDatacenter(record, chosen);
 }
 
-interface Taking {
+interface BackupJob {
   readonly path: string;
   readonly chunks: AsyncIterable<StateChunk>;
   readonly signal: AbortSignal;
 }
 
-async function takeBackup(context: CliContext, { path, chunks, signal }: Taking): Promise<WrittenBackup> {
+async function takeBackup(context: CliContext, { path, chunks, signal }: BackupJob): Promise<WrittenBackup> {
   const progress = createTransferProgress(context, "saved");
   try {
     return await writeBackup({

@@ -11,8 +11,8 @@ test("completion: a command that runs scenarios completes local files and librar
   writeFileSync(join(folder, "lead-time.yaml"), "");
   const program = new Command("kvorum").addCommand(new Command("run").argument("<scenario...>"));
   addCompletionCommand(program, folder);
-  const said = vi.spyOn(console, "log").mockImplementation(() => {});
-  onTestFinished(() => said.mockRestore());
+  const printed = vi.spyOn(console, "log").mockImplementation(() => {});
+  onTestFinished(() => printed.mockRestore());
   await program.parseAsync(["complete", "--", "run", "lead"], { from: "user" });
-  expect(said.mock.calls.map(([line]) => String(line).trim())).toEqual(["lead-time.yaml", "leader-crash", ":4"]);
+  expect(printed.mock.calls.map(([line]) => String(line).trim())).toEqual(["lead-time.yaml", "leader-crash", ":4"]);
 });

@@ -55,7 +55,7 @@ async function runConsole(context: CliContext, options: ConsoleOptions): Promise
   await runCommand(context, { ...options, interruption }, async () => {
     const record = mustFindCluster(context.folder, options.cluster);
     await using shown = await showCluster(context, record, options.port ?? null);
-    await stayWith(context, { ...options, url: shown.url, signal: interruption.signal });
+    await serveUntilInterrupted(context, { ...options, url: shown.url, signal: interruption.signal });
     return null;
   });
 }
@@ -65,13 +65,13 @@ async function runPlayground(context: CliContext, options: PageOptions): Promise
   await runCommand(context, { ...options, interruption }, async () => {
     const { servePlayground } = await import("@kvorum/console/server");
     await using shown = await servePlayground({ port: options.port ?? null, onMessage: pageMessages(context) });
-    await stayWith(context, { ...options, url: shown.url, signal: interruption.signal });
+    await serveUntilInterrupted(context, { ...options, url: shown.url, signal: interruption.signal });
     return null;
   });
 }
 
 /** Prints the page's URL and serves it until the command is interrupted. */
-async function stayWith(
+async function serveUntilInterrupted(
   context: CliContext,
   options: PageOptions & { readonly url: string; readonly signal: AbortSignal },
 ): Promise<void> {

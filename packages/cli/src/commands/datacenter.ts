@@ -5,7 +5,6 @@ import {
   admitDatacenter,
   type ChangeRun,
   type ClusterRecord,
-  dismissDatacenter,
   findProcess,
   grpcAddressOf,
   httpUrlOf,
@@ -13,6 +12,7 @@ import {
   mustFindDatacenter,
   promoteDatacenter,
   removeDatacenter,
+  removeFromCluster,
 } from "@kvorum/cluster";
 import { Command } from "commander";
 import { requireLeader } from "../advice/advise.ts";
@@ -117,7 +117,7 @@ function createRemoveCommand(context: CliContext): Command {
       change(context, options, async (run) => {
         const { datacenter, region } = mustFindDatacenter(run.record, name);
         const isOnHosts = run.record.site.kind === "hosts";
-        await (isOnHosts ? dismissDatacenter : removeDatacenter)(run, datacenter, { force: options.force ?? false });
+        await (isOnHosts ? removeFromCluster : removeDatacenter)(run, datacenter, { force: options.force ?? false });
         const next = isOnHosts
           ? "now stop it, and remove it from the cluster file and from every host's topology and peers\n"
           : "";

@@ -13,7 +13,7 @@ import {
   regionOption,
   timeoutOption,
 } from "../input/options.ts";
-import { formatTook, timed } from "../output/took.ts";
+import { formatLatency, timed } from "../output/latency.ts";
 
 type DeleteOptions = ClientOptions & OutputOptions;
 
@@ -41,6 +41,6 @@ async function deleteKey(context: CliContext, keyText: string, options: DeleteOp
   const versionstamp = result.ok ? result.versionstamp : null;
   return {
     document: { ok: result.ok, versionstamp, bookmark, tookMs },
-    text: `deleted at versionstamp ${versionstamp} in ${formatTook(tookMs)}\n`,
+    text: `deleted at versionstamp ${versionstamp} in ${formatLatency(tookMs)}\n`,
   };
 }

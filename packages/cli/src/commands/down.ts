@@ -7,11 +7,11 @@ import {
   findClustersToStop,
   findComposeLeftover,
   findRunningClusters,
-  livingDatacenters,
   mustFindCluster,
   removeCluster,
   removePointers,
-  type SparedCluster,
+  runningDatacenters,
+  type SkippedCluster,
   type StoppedCluster,
   temporaryStartFolder,
 } from "@kvorum/cluster";
@@ -52,11 +52,11 @@ export function createDownCommand(context: CliContext): Command {
 
 async function down(context: CliContext, options: DownOptions): Promise<CommandReport> {
   const { dryRun = false, keep = false } = options;
-  const { ended, spared } = clustersMeant(context, options);
+  const { ended, spared } = selectClusters(context, options);
   const notes = options.all ? await findComposeLeftover() : null;
   const clusters: EndedCluster[] = [];
   for (const record of ended) {
-    const outcome = dryRun ? { stopped: livingDatacenters(record), killed: [] } : await end(context, record, keep);
+    const outcome = dryRun ? { stopped: runningDatacenters(record), killed: [] } : await end(context, record, keep);
     clusters.push({ cluster: record.folder, ...outcome, dataKept: keep || record.keepsData });
   }
   if (notes !== null && !dryRun) {
@@ -80,7 +80,7 @@ async function down(context: CliContext, options: DownOptions): Promise<CommandR
   };
 }
 
-function clustersMeant(context: CliContext, { all, cluster }: DownOptions): ClustersToStop {
+function selectClusters(context: CliContext, { all, cluster }: DownOptions): ClustersToStop {
   if (all) {
     return findClustersToStop(context.folder, temporaryStartFolder());
   }
@@ -117,7 +117,7 @@ function formatLeft({ id, folder }: ClusterRecord): string {
   return `still running here: ${id}; to stop it: kvorum down --cluster ${folder}\n`;
 }
 
-function formatSpared({ cluster, launcherPid }: SparedCluster): string {
+function formatSpared({ cluster, launcherPid }: SkippedCluster): string {
   const why = launcherPid === null ? "was started in a parent directory" : `is in use by process ${launcherPid}`;
   return `skipped: ${cluster} ${why}; to stop it anyway: kvorum down --cluster ${cluster}\n`;
 }

@@ -15,7 +15,7 @@ import {
   timeoutOption,
 } from "../input/options.ts";
 import { formatValue } from "../output/format-value.ts";
-import { timed } from "../output/took.ts";
+import { timed } from "../output/latency.ts";
 
 type GetOptions = ClientOptions & OutputOptions & ConsistencyOptions;
 

@@ -46,7 +46,7 @@ export function createLinkFaultCommands(context: CliContext): readonly Command[]
       }
       const { enabled, active } = await cluster.links();
       const document = { ok: true, fault: name, wanEnabled: enabled, active };
-      const away = action.kind === "heal" ? await stillAway(record, options.cluster) : [];
+      const away = action.kind === "heal" ? await findStoppedNodes(record, options.cluster) : [];
       return { document, text: [describeFault(action), ...away, ""].join("\n") };
     });
   const commands = [
@@ -115,7 +115,7 @@ function betweenTwo(name: string, description: string): Command {
 }
 
 /** Nodes that are still down or paused: healing links does not start them. */
-async function stillAway(record: ClusterRecord, named: string | undefined): Promise<readonly string[]> {
+async function findStoppedNodes(record: ClusterRecord, named: string | undefined): Promise<readonly string[]> {
   const located = await locateNodes(record);
   const processes = located.map(({ node: { datacenter }, state }) => ({ datacenter, process: state }));
   return downAdvice(processes, clusterFlagOf(named));

@@ -76,7 +76,7 @@ export function createProcessFaultCommands(context: CliContext): readonly Comman
       .action(async (name: string, options: ProcessFaultOptions) => {
         using interruption = new Interruption();
         await runCommand(context, options, () =>
-          inflict(context, fault, { name, options, signal: interruption.signal }),
+          inject(context, fault, { name, options, signal: interruption.signal }),
         );
       }),
   );
@@ -99,7 +99,7 @@ interface Wanted {
   readonly signal: AbortSignal;
 }
 
-async function inflict(
+async function inject(
   context: CliContext,
   { kind, needsProcess }: ProcessFault,
   { name, options, signal }: Wanted,

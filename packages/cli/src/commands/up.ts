@@ -144,7 +144,7 @@ async function runUp(context: CliContext, options: UpOptions): Promise<void> {
         await delay(READER_PAUSE_MS);
         context.stdout.write("\n");
       }
-      await stay(context, launched.record, interruption);
+      await superviseUntilStopped(context, launched.record, interruption);
     }
     return null;
   });
@@ -210,7 +210,11 @@ async function showConsole(
 }
 
 /** Waits until the cluster should stop, then tears it down. */
-async function stay(context: CliContext, record: ClusterRecord, interruption: Interruption): Promise<void> {
+async function superviseUntilStopped(
+  context: CliContext,
+  record: ClusterRecord,
+  interruption: Interruption,
+): Promise<void> {
   const { faint, warning, bad } = context.errorPaint;
   context.stderr.write(faint("Ctrl-C stops the cluster.\n"));
   const end = await watchCluster(record, interruption.signal, {

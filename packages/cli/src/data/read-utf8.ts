@@ -15,7 +15,7 @@ const BYTE_ORDER_MARK = Buffer.from("\uFEFF");
  */
 export async function* readUtf8(source: AsyncIterable<Uint8Array>, name: string): Chunks {
   const rest = chunksOf(source);
-  const beginning = await takeBeginning(rest);
+  const beginning = await readPrefix(rest);
   assertText(beginning, name);
   const encoding = detectEncoding(beginning);
   if (isGzip(beginning)) {
@@ -54,7 +54,7 @@ async function* joined(beginning: Uint8Array, rest: Chunks): Chunks {
 const NEWLINE = 0x0a;
 
 /** Reads enough to detect the format. One line suffices: the writer may wait for a response before sending more. */
-async function takeBeginning(chunks: Chunks): Promise<Buffer> {
+async function readPrefix(chunks: Chunks): Promise<Buffer> {
   let taken = Buffer.alloc(0);
   while (taken.length < FILE_BEGINNING_BYTES && !taken.includes(NEWLINE)) {
     const next = await chunks.next();

@@ -21,11 +21,11 @@ import { EXIT_INTERRUPTED, type Interruption } from "../frame/interruption.ts";
 import { type OutputOptions, writeReport } from "../frame/run-command.ts";
 import { mustBeRegion } from "../input/region-argument.ts";
 import { writeOutputFile } from "../output/output-file.ts";
+import type { Copy } from "./application-copy.ts";
 import { choosePorts } from "./choose-ports.ts";
-import type { Copy } from "./copy.ts";
 import { withoutDenoServe } from "./deno-serve.ts";
 import { FIRST_PORT_DEFAULT } from "./limits.ts";
-import { startOwnCluster } from "./own-cluster.ts";
+import { startManagedCluster } from "./managed-cluster.ts";
 import { formatSummary, roundTripViolations } from "./profile-text.ts";
 import { Supervisor } from "./supervisor.ts";
 import { Terminal } from "./terminal.ts";
@@ -82,7 +82,9 @@ export async function runDev(run: DevRun): Promise<number> {
   const startCluster = async (): Promise<ClusterRecord> => {
     const { signal } = interruption;
     const onKillable = (kill: () => void): unknown => killers.push(kill);
-    const own = opened.use(await startOwnCluster(context, { topology, dataFolder: options.data, signal, onKillable }));
+    const own = opened.use(
+      await startManagedCluster(context, { topology, dataFolder: options.data, signal, onKillable }),
+    );
     if (own.isNew) {
       terminal.note(
         `the cluster in ${options.data} starts empty. To copy existing data: kvorum import --from-deno FILE`,

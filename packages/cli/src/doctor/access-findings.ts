@@ -4,7 +4,7 @@ import { CERTIFICATE_DAYS_MIN, DAY_MS } from "../limits.ts";
 import { counted } from "../output/counted.ts";
 import type { Finding } from "./checks.ts";
 import type { Examination, Examined } from "./examine-cluster.ts";
-import type { Knock } from "./probe-port.ts";
+import type { PortProbe } from "./probe-port.ts";
 import { findingsOf, type Problem } from "./problems.ts";
 
 type Causes = readonly (readonly [code: RegExp, what: string, remedy: string])[];
@@ -109,7 +109,7 @@ function connectionProblems({ datacenter: where, status }: Examined): readonly P
 }
 
 function tlsProblems(
-  knock: Knock,
+  knock: PortProbe,
   { datacenter: where, status }: Examined,
   { id, atMs }: Examination,
 ): readonly Problem[] {

@@ -14,9 +14,9 @@ const TRUSTED = {
   expiresAtMs: 1e10,
 } as const;
 
-function complaints(said: Partial<NodeStatus>, found: Partial<Examined> = {}): string {
+function complaints(printed: Partial<NodeStatus>, found: Partial<Examined> = {}): string {
   const configuration = { voters: [datacenter], outgoing: [], learners: [] };
-  const status = nodeStatus({ role: "leader", version: VERSION, freshnessAgeMs: 0, configuration, ...said });
+  const status = nodeStatus({ role: "leader", version: VERSION, freshnessAgeMs: 0, configuration, ...printed });
   return clusterFindings(
     { id: "ours", regions: 3, atMs: 0, datacenters: [{ datacenter, knocks: [TRUSTED], status, ...found }] },
     "",

@@ -9,7 +9,7 @@ import {
 } from "@kvorum/cluster";
 import type { LinkMeasurement, NodeStatus } from "@kvorum/protocol";
 import { DOCTOR_LINK_SAMPLES, DOCTOR_TIMEOUT_MS } from "../limits.ts";
-import { type Knock, knock } from "./probe-port.ts";
+import { type PortProbe, probeHandshake } from "./probe-port.ts";
 
 export interface Examination {
   readonly id: string;
@@ -23,7 +23,7 @@ export interface Examination {
 /** The steps in their order; those after a failure are absent. */
 export interface Examined {
   readonly datacenter: DatacenterId;
-  readonly knocks: readonly Knock[];
+  readonly knocks: readonly PortProbe[];
   readonly status?: NodeStatus;
   readonly clock?: ClockOffset;
   readonly links?: readonly LinkMeasurement[];
@@ -41,7 +41,7 @@ export async function examineCluster({ id, topology, datacenters }: ClusterRecor
 }
 
 async function examine(node: DatacenterRecord): Promise<Examined> {
-  const [grpc, http] = await Promise.all([knock(node, node.grpcPort), knock(node, node.httpPort)]);
+  const [grpc, http] = await Promise.all([probeHandshake(node, node.grpcPort), probeHandshake(node, node.httpPort)]);
   let found: Examined = { datacenter: node.datacenter, knocks: [grpc, http] };
   if (grpc.kind === "closed" || grpc.kind === "untrusted") {
     return found;

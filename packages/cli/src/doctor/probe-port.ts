@@ -8,7 +8,7 @@ import { socketLookup } from "@kvorum/protocol";
 import { DOCTOR_TIMEOUT_MS } from "../limits.ts";
 
 /** `code` is Node's or OpenSSL's. */
-export type Knock = { readonly address: string } & (
+export type PortProbe = { readonly address: string } & (
   | { readonly kind: "closed" | "untrusted"; readonly code: string }
   | { readonly kind: "plain" }
   /** `expiresAtMs` is the earliest expiry in the chain. */
@@ -16,7 +16,7 @@ export type Knock = { readonly address: string } & (
 );
 
 /** Sends nothing but the handshake. Never rejects. */
-export async function knock(node: DatacenterRecord, port: number): Promise<Knock> {
+export async function probeHandshake(node: DatacenterRecord, port: number): Promise<PortProbe> {
   const address = `${node.host}:${port}`;
   const host = node.host.replace(/^\[|\]$/g, "");
   const tls = node.access?.().tls;

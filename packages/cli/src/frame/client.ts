@@ -7,7 +7,7 @@ import { clientRegionsOf } from "@kvorum/wan";
 import { type Question, withAdvice } from "../advice/advise.ts";
 import type { ConsistencyOptions } from "../input/consistency-options.ts";
 import { mustBeRegion } from "../input/region-argument.ts";
-import { formatTook } from "../output/took.ts";
+import { formatLatency } from "../output/latency.ts";
 import type { CliContext } from "./cli-context.ts";
 
 export interface ClientOptions {
@@ -152,6 +152,6 @@ async function addressesOf(record: ClusterRecord): Promise<readonly string[]> {
  */
 export function formatProvenance({ datacenter, ageMs, strong }: KvProvenance, tookMs?: number): string {
   const age = ageMs === null ? "of unknown age" : `${ageMs.toFixed(1)} ms old`;
-  const took = tookMs === undefined ? "" : ` in ${formatTook(tookMs)}`;
+  const took = tookMs === undefined ? "" : ` in ${formatLatency(tookMs)}`;
   return strong ? `strong read served by ${datacenter}${took}` : `read at ${datacenter}${took}, ${age}`;
 }

@@ -1,7 +1,7 @@
 // Reports the result of a commit.
 import type { Kv, KvCommitError, KvCommitResult } from "@kvorum/sdk";
 import { counted } from "../output/counted.ts";
-import { formatTook, timed } from "../output/took.ts";
+import { formatLatency, timed } from "../output/latency.ts";
 import type { CommandReport } from "./run-command.ts";
 
 /** Commits and prints the result. A failed check gives exit code 1. */
@@ -14,7 +14,7 @@ export async function reportCommit(
   if (!result.ok) {
     return {
       document: { ok: false, versionstamp: null, bookmark, tookMs },
-      text: `not committed: a check failed (${formatTook(tookMs)})\n`,
+      text: `not committed: a check failed (${formatLatency(tookMs)})\n`,
       exitCode: 1,
     };
   }
@@ -22,6 +22,6 @@ export async function reportCommit(
   const durable = `durable in ${counted(datacentersDurable, "datacenter")}`;
   return {
     document: { ok, versionstamp, datacentersDurable, bookmark, tookMs },
-    text: `committed at versionstamp ${versionstamp} in ${formatTook(tookMs)}, ${durable}\n`,
+    text: `committed at versionstamp ${versionstamp} in ${formatLatency(tookMs)}, ${durable}\n`,
   };
 }

@@ -68,13 +68,13 @@ export function gatherSteps(atomic: AtomicOperation, words: readonly string[], e
   return atomic;
 }
 
-interface StepWords {
+interface StepArguments {
   readonly first: string;
   readonly second: string;
   readonly expireIn: number | undefined;
 }
 
-function gatherStep(atomic: AtomicOperation, name: StepName, { first, second, expireIn }: StepWords): void {
+function gatherStep(atomic: AtomicOperation, name: StepName, { first, second, expireIn }: StepArguments): void {
   switch (name) {
     case "check":
       atomic.check({ key: parseKeyText(first), versionstamp: second === "null" ? null : second });

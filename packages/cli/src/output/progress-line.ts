@@ -20,8 +20,8 @@ function createRedrawnLine(sink: TextSink, paint: Paint): ProgressLine {
   return {
     show: (message, fraction) => {
       const bar = fraction === null ? "" : `${formatBar(fraction, paint)} `;
-      const room = sink.columns - (fraction === null ? 0 : BAR_COLUMNS + 1) - 1;
-      sink.write(`${CLEAR_LINE}${bar}${message.slice(0, room)}`);
+      const width = sink.columns - (fraction === null ? 0 : BAR_COLUMNS + 1) - 1;
+      sink.write(`${CLEAR_LINE}${bar}${message.slice(0, width)}`);
     },
     clear: () => sink.write(CLEAR_LINE),
   };

@@ -1,5 +1,5 @@
 // Text tables: aligned columns, no borders, the same style in every command.
-import { NO_FRAME } from "@kvorum/scenario/no-frame";
+import { BORDERLESS } from "@kvorum/scenario/no-frame";
 import Table from "cli-table3";
 import type { Paint } from "./paint.ts";
 
@@ -13,7 +13,7 @@ export function formatTable(columns: readonly Column[], rows: readonly (readonly
   const table = new Table({
     head: columns.map(({ title }) => paint.faint(title)),
     colAligns: columns.map(({ align }) => align),
-    chars: { ...NO_FRAME, middle: "  " },
+    chars: { ...BORDERLESS, middle: "  " },
     style: { head: [], border: [], "padding-left": 0, "padding-right": 0 },
   });
   table.push(...rows.map((row) => [...row]));

@@ -7,13 +7,13 @@ export interface Opener {
   readonly arguments: readonly string[];
 }
 
-export interface OpenerSituation {
+export interface OpenerEnvironment {
   readonly platform: NodeJS.Platform;
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
 /** Null if there is no display. */
-export function openerFor(file: string, { platform, environment }: OpenerSituation): Opener | null {
+export function openerFor(file: string, { platform, environment }: OpenerEnvironment): Opener | null {
   switch (platform) {
     case "darwin":
       return { program: "open", arguments: [file] };

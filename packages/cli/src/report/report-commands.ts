@@ -5,14 +5,14 @@ import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { mustFindPage } from "./find-page.ts";
 import { formatComparison } from "./format-comparison.ts";
-import { type OpenerSituation, openerFor, startOpener } from "./open-page.ts";
+import { type OpenerEnvironment, openerFor, startOpener } from "./open-page.ts";
 import { mustReadReport } from "./read-report.ts";
 
 /** Opens the page, or prints its path if there is no display. */
 export async function runReportOpen(
   context: CliContext,
   directory: string | undefined,
-  options: OutputOptions & { readonly situation: OpenerSituation },
+  options: OutputOptions & { readonly situation: OpenerEnvironment },
 ): Promise<void> {
   await runCommand(context, options, async () => {
     const page = await mustFindPage(context.folder, directory);

@@ -25,13 +25,13 @@ export async function describeScenario({ folder, paint }: CliContext, name: stri
 export function headerOf(text: string): string {
   const lines = text.replace(/^---\n/, "").split("\n");
   const end = lines.findIndex((line) => !/^(#|\/\/)/.test(line));
-  const story = lines
+  const summary = lines
     .slice(0, end < 0 ? lines.length : end)
     .filter((line) => !line.includes("yaml-language-server:"))
     .map((line) => line.replace(/^(#|\/\/) ?/, ""))
     .join("\n")
     .trim();
-  return story === "" ? "" : `${story}\n`;
+  return summary === "" ? "" : `${summary}\n`;
 }
 
 function titleText({ scenario, play }: LoadedScenario, file: string, paint: Paint): string {

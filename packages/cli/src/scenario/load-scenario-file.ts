@@ -137,12 +137,12 @@ function requireFile(file: string): void {
   if (found === undefined || found.isDirectory()) {
     const what =
       found === undefined ? `there is no scenario file ${shownPath(file)}` : `${shownPath(file)} is not a file`;
-    throw new KvorumError("invalid_argument", `${what}; ${whatIsThere(basename(file, extname(file)))}`);
+    throw new KvorumError("invalid_argument", `${what}; ${suggestScenarios(basename(file, extname(file)))}`);
   }
 }
 
 /** Suggests a matching scenario, or lists them all. */
-function whatIsThere(name: string): string {
+function suggestScenarios(name: string): string {
   const names = libraryNames();
   const nearest = nearestName(name, names);
   return nearest === undefined

@@ -70,9 +70,9 @@ export function formatBlock(progress: Progress, options: BlockOptions): readonly
   const { columns, paint } = options;
   const hasSpaceForBar = columns > BAR_COLUMNS + NUMBER_COLUMNS;
   const bar = hasSpaceForBar ? `${formatBar(progress.fraction, paint)}${GAP}` : "";
-  const room = columns - 1 - (hasSpaceForBar ? BAR_COLUMNS + GAP.length : 0);
+  const available = columns - 1 - (hasSpaceForBar ? BAR_COLUMNS + GAP.length : 0);
   return [
-    `${bar}${cut(formatStep(progress), room)}`,
+    `${bar}${cut(formatStep(progress), available)}`,
     ...regionLines(progress.regions, options),
     ...faultLines(progress.faults, options),
   ];
@@ -108,8 +108,8 @@ function regionLines(all: readonly LiveRegion[], { columns, paint }: BlockOption
 }
 
 /** The columns that fit next to the region's name, and the width of their sparklines; 0: none. */
-function layOut(room: number): { readonly set: readonly Column[]; readonly sparkColumns: number } {
-  const sparkIn = (set: readonly Column[]): number => Math.floor(room / set.length) - NUMBER_COLUMNS - GAP.length;
+function layOut(available: number): { readonly set: readonly Column[]; readonly sparkColumns: number } {
+  const sparkIn = (set: readonly Column[]): number => Math.floor(available / set.length) - NUMBER_COLUMNS - GAP.length;
   const withSparks = COLUMN_SETS.find((set) => sparkIn(set) >= SPARK_COLUMNS_MIN);
   if (withSparks !== undefined) {
     return { set: withSparks, sparkColumns: Math.min(SPARK_COLUMNS_MAX, sparkIn(withSparks)) };

@@ -75,15 +75,15 @@ const NOTHING_PRINTED: Printed = { place: "", faults: [] };
 function createPlainView(sink: TextSink, nowMs: Clock): RunView {
   let told = NOTHING_PRINTED;
   let message = "";
-  let toldAtMs = Number.NEGATIVE_INFINITY;
+  let reportedAtMs = Number.NEGATIVE_INFINITY;
   return {
     show: (progress) => {
       const now: Printed = { place: `${progress.step} ${progress.phase}`, faults: progress.faults };
-      const news = describeChanges(told, now);
-      if (news !== null && nowMs() - toldAtMs >= PLAIN_LINE_INTERVAL_MS) {
+      const update = describeChanges(told, now);
+      if (update !== null && nowMs() - reportedAtMs >= PLAIN_LINE_INTERVAL_MS) {
         told = now;
-        toldAtMs = nowMs();
-        sink.write(`${formatStep(progress)}${news}\n`);
+        reportedAtMs = nowMs();
+        sink.write(`${formatStep(progress)}${update}\n`);
       }
     },
     message: (text) => {
@@ -104,6 +104,6 @@ function describeChanges(before: Printed, now: Printed): string | null {
   if (before.place === now.place && begun.length + ended.length === 0) {
     return null;
   }
-  const news = [...begun.map((fault) => `begins: ${fault}`), ...ended.map((fault) => `ends: ${fault}`)];
-  return news.map((one) => ` · ${one}`).join("");
+  const update = [...begun.map((fault) => `begins: ${fault}`), ...ended.map((fault) => `ends: ${fault}`)];
+  return update.map((one) => ` · ${one}`).join("");
 }

@@ -143,14 +143,14 @@ const COLUMNS: readonly Column[] = [
   { title: "of seed", align: "right" },
 ];
 
-interface AllFound {
+interface SeedResults {
   readonly found: readonly SeedsFound[];
   readonly wallMs: number;
   readonly runs: number;
   readonly runsPlanned: number;
 }
 
-function describe(context: CliContext, { found, wallMs, runs, runsPlanned }: AllFound): CommandReport {
+function describe(context: CliContext, { found, wallMs, runs, runsPlanned }: SeedResults): CommandReport {
   const complete = runs === runsPlanned;
   const ok = found.length > 0 && found.every(({ summary }) => summary.ok);
   const [only, ...others] = found;

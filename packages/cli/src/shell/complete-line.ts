@@ -1,7 +1,7 @@
 // Tab completion of command names and their arguments.
 import type { Key, KeyPart } from "@kvorum/keyspace";
 import { encodeJsonValue, parseKeyText } from "@kvorum/typed-json";
-import { CONSISTENCY_LEVELS } from "./shell-place.ts";
+import { CONSISTENCY_LEVELS } from "./shell-defaults.ts";
 
 export interface CompletionSources {
   readonly commands: readonly string[];

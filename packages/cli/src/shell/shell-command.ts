@@ -8,7 +8,7 @@ import { type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { runInteractive, runPiped } from "./run-shell.ts";
 import { Shell, type ShellOptions as ShellParts } from "./shell.ts";
 import { ShellClient } from "./shell-client.ts";
-import { FIRST_PLACE } from "./shell-place.ts";
+import { INITIAL_DEFAULTS } from "./shell-defaults.ts";
 
 export type ShellOptions = ClientOptions & OutputOptions & { readonly embedded?: string };
 
@@ -23,7 +23,7 @@ export async function runShellCommand(
     using client = openShellClient(context, options);
     const { region, database = "", json = false } = options;
     await client.submitterIn(region);
-    const shell = new Shell({ context, client, createCommands, json }, { ...FIRST_PLACE, region, database });
+    const shell = new Shell({ context, client, createCommands, json }, { ...INITIAL_DEFAULTS, region, database });
     if (process.stdin.isTTY && context.stdout.isTty) {
       await runInteractive(shell);
     } else {

@@ -9,7 +9,7 @@ import { runProgram } from "../frame/run-program.ts";
 import { COMPLETION_KEYS_MAX, COMPLETION_TIMEOUT_MS } from "../limits.ts";
 import { type Completion, completeLine } from "./complete-line.ts";
 import type { ShellClient } from "./shell-client.ts";
-import { FIRST_PLACE, formatPlace, type ShellPlace, withConsistency, wordsAt } from "./shell-place.ts";
+import { argumentsAt, formatPlace, INITIAL_DEFAULTS, type ShellDefaults, withConsistency } from "./shell-defaults.ts";
 import { splitWords } from "./split-words.ts";
 
 const HELP = `  .region [NAME]                 set the client's region (default: the primary region)
@@ -34,9 +34,9 @@ export type LineEnd = "ok" | "failed" | "exit";
 
 export class Shell {
   readonly #options: ShellOptions;
-  #place: ShellPlace;
+  #place: ShellDefaults;
 
-  constructor(options: ShellOptions, place: ShellPlace = FIRST_PLACE) {
+  constructor(options: ShellOptions, place: ShellDefaults = INITIAL_DEFAULTS) {
     this.#options = options;
     this.#place = place;
   }
@@ -91,7 +91,7 @@ export class Shell {
   async #runCommand(context: CliContext, words: readonly string[]): Promise<void> {
     const program = this.#createProgram(context);
     const extra = this.#options.json && words[0] !== "help" ? ["--json"] : [];
-    await runProgram(context, program, wordsAt(this.#place, { program, words, extra }));
+    await runProgram(context, program, argumentsAt(this.#place, { program, words, extra }));
   }
 
   async #runDot(context: CliContext, [name, ...words]: readonly string[]): Promise<void> {

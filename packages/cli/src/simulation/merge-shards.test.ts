@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { EMPTY_CORPUS, probesMissedBy } from "./corpus.ts";
 import { mergeShards } from "./merge-shards.ts";
 import { countSeeds, seedsOfShard } from "./shard.ts";
-import { createShardResult, type FoundShard, findShardResult, type Whole } from "./shard-result.ts";
+import { type CorpusSummary, createShardResult, type FoundShard, findShardResult } from "./shard-result.ts";
 
-const WHOLE: Whole = {
+const WHOLE: CorpusSummary = {
   seeds: { first: 1, last: 120 },
   shards: 3,
   minutes: 1,
@@ -45,7 +45,7 @@ test("merge: a duplicate shard counts once, and is rejected if its result differ
   expect(() => mergeShards([...all, other])).toThrow("duplicated with a different result: shard 1 (again:1)");
 });
 
-test.each<Partial<Whole>>([
+test.each<Partial<CorpusSummary>>([
   { seeds: { first: 2, last: 121 } },
   { shards: 4 },
   { minutes: 2 },

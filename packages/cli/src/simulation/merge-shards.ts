@@ -2,13 +2,13 @@
 // never accepted.
 import { KvorumError } from "@kvorum/base";
 import { addCorpus, type Corpus, EMPTY_CORPUS } from "./corpus.ts";
-import type { FoundShard, Whole } from "./shard-result.ts";
+import type { CorpusSummary, FoundShard } from "./shard-result.ts";
 
 /** Shards of each kind that a message names, so that it fits a screen. Its details name all. */
 const SHARDS_NAMED_MAX = 20;
 
 export interface MergedShards {
-  readonly whole: Whole;
+  readonly whole: CorpusSummary;
   readonly corpus: Corpus;
   /** Duplicate results, which are not counted: Kubernetes may start two pods for one index. */
   readonly doubled: readonly FoundShard[];
@@ -30,7 +30,7 @@ export function mergeShards(found: readonly FoundShard[]): MergedShards {
   const firstByIndex = new Map(own.toReversed().map((shard) => [shard.index, shard]));
   const indexes = Array.from({ length: whole.shards }, (_, index) => index);
   const doubled = own.filter((shard) => firstByIndex.get(shard.index) !== shard);
-  refuseMisfits(whole, {
+  rejectMismatches(whole, {
     missing: indexes.filter((index) => !firstByIndex.has(index)),
     doubled: doubled.filter(({ index, corpus }) => verdictOf(corpus) !== verdictOf(firstByIndex.get(index)?.corpus)),
     foreign: others.flat(),
@@ -44,13 +44,13 @@ export function describeShard({ index, place }: FoundShard): string {
   return `shard ${index} (${place})`;
 }
 
-interface Misfits {
+interface ShardMismatches {
   readonly missing: readonly number[];
   readonly doubled: readonly FoundShard[];
   readonly foreign: readonly FoundShard[];
 }
 
-function refuseMisfits(whole: Whole, { missing, doubled, foreign }: Misfits): void {
+function rejectMismatches(whole: CorpusSummary, { missing, doubled, foreign }: ShardMismatches): void {
   const lines = [
     ...(missing.length === 0 ? [] : [`missing: shard ${shorten(missing.map(String)).join(", ")}`]),
     ...shorten(doubled.map((shard) => `duplicated with a different result: ${describeShard(shard)}`)),
@@ -78,7 +78,7 @@ function verdictOf(corpus: Corpus | undefined): string {
   return JSON.stringify(corpus, (name, value: unknown) => (name === "wallMs" ? undefined : value));
 }
 
-function describeWhole({ seeds, shards, minutes, topology, commit, firstTraceHash }: Whole): string {
+function describeWhole({ seeds, shards, minutes, topology, commit, firstTraceHash }: CorpusSummary): string {
   const how = `${minutes} min, topology ${topology ?? "drawn"}, commit ${commit}, first trace ${firstTraceHash}`;
   return `seeds ${seeds.first}..${seeds.last} in ${shards} shards (${how})`;
 }

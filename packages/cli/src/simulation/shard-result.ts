@@ -10,7 +10,7 @@ const FORMAT_VERSION = 1;
 const BEGINNING = '{"kvorumShard":';
 
 /** What all shards of one range have in common. */
-const wholeSchema = z.object({
+const corpusSummarySchema = z.object({
   seeds: z.object({ first: z.int().min(0), last: z.int().min(0) }),
   shards: z.int().min(1).max(SEEDS_MAX),
   minutes: z.number(),
@@ -19,12 +19,12 @@ const wholeSchema = z.object({
   /** Of the range's first seed, which every shard runs. Distinguishes code and topologies that share a name. */
   firstTraceHash: traceHashSchema,
 });
-export type Whole = Readonly<z.output<typeof wholeSchema>>;
+export type CorpusSummary = Readonly<z.output<typeof corpusSummarySchema>>;
 
 const shardResultSchema = z.object({
   kvorumShard: z.literal(FORMAT_VERSION),
   index: z.int().min(0),
-  whole: wholeSchema,
+  whole: corpusSummarySchema,
   corpus: corpusSchema,
 });
 export type ShardResult = Readonly<z.output<typeof shardResultSchema>>;

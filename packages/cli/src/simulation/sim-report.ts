@@ -38,20 +38,20 @@ export function reportCorpus(corpus: Corpus, probesMissed: readonly string[], op
   const failed = failures.map(({ document }) => ({ ...document, probes: undefined }));
   const ok = failures.length === 0 && probesMissed.length === 0;
   const missed = probesMissed.length === 0 ? "" : `never reached: ${probesMissed.join(", ")}\n`;
-  const figures = `${runs} seeds, ${failures.length} failed, ${operations} operations; ${speedText(virtualMs, wallMs)}`;
+  const totals = `${runs} seeds, ${failures.length} failed, ${operations} operations; ${speedText(virtualMs, wallMs)}`;
   const worst = failures.map(({ exitCode }) => exitCode).toSorted((a, b) => b - a)[0];
   return {
     document: { ok, runs, failed, probesMissed, virtualMs, wallMs, probes, operations, traceHash },
-    text: `${failures.map(({ text }) => text).join("\n")}${missed}${figures}; trace ${traceHash}\n`,
+    text: `${failures.map(({ text }) => text).join("\n")}${missed}${totals}; trace ${traceHash}\n`,
     exitCode: worst ?? (ok ? 0 : 1),
   };
 }
 
 function textOf(seed: SeedSummary, { paint, commit }: ReportOptions): string {
   const { topology, failure, traceHash, operations, faults, virtualMs, wallMs, replay } = seed;
-  const figures = `${operations} operations, ${faults} faults; ${speedText(virtualMs, wallMs)}`;
+  const totals = `${operations} operations, ${faults} faults; ${speedText(virtualMs, wallMs)}`;
   if (failure === null) {
-    return `${paint.good("✓")} seed ${seed.seed} (${topology}): ${figures}; trace ${traceHash}\n`;
+    return `${paint.good("✓")} seed ${seed.seed} (${topology}): ${totals}; trace ${traceHash}\n`;
   }
   const rows = seed.lastEvents.map(({ atMs, who, what, detail }) => [atMs.toFixed(3), who, what, detail]);
   const columns = [
@@ -62,7 +62,7 @@ function textOf(seed: SeedSummary, { paint, commit }: ReportOptions): string {
   ] as const;
   return [
     `${paint.bad("✗")} ${failure}\n`,
-    `  ${topology}; ${figures}; trace ${traceHash}; commit ${commit}\n`,
+    `  ${topology}; ${totals}; trace ${traceHash}; commit ${commit}\n`,
     `  the last events:\n${formatTable(columns, rows, paint)}`,
     `  replay: ${replay}\n`,
   ].join("");

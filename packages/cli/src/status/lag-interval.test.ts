@@ -1,16 +1,16 @@
 import { createInstantMs, parseDatacenterId, parseRegion } from "@kvorum/base";
-import { Figures } from "@kvorum/measurements";
-import type { NodeFigures } from "@kvorum/protocol";
+import { Measurements } from "@kvorum/measurements";
+import type { NodeMeasurements } from "@kvorum/protocol";
 import { expect, test } from "vitest";
 import { LagInterval } from "./lag-interval.ts";
 
 class Node {
   nowMs = 0;
-  readonly figures = new Figures({ now: () => createInstantMs(this.nowMs) });
+  readonly measurements = new Measurements({ now: () => createInstantMs(this.nowMs) });
 
-  take(reset = false): NodeFigures {
+  take(reset = false): NodeMeasurements {
     const place = { datacenter: parseDatacenterId("asia-southeast1-a"), region: parseRegion("asia-southeast1") };
-    return { ...place, ...this.figures.take({ reset }), inboundLinks: [] };
+    return { ...place, ...this.measurements.take({ reset }), inboundLinks: [] };
   }
 }
 
@@ -21,11 +21,11 @@ test("LagInterval: the first poll yields nothing", () => {
 test("LagInterval: counts only samples between polls", () => {
   const node = new Node();
   const interval = new LagInterval();
-  node.figures.replicationLag(900);
+  node.measurements.replicationLag(900);
   interval.next(node.take());
-  node.figures.replicationLag(100);
-  node.figures.replicationLag(110);
-  node.figures.shipLag(95);
+  node.measurements.replicationLag(100);
+  node.measurements.replicationLag(110);
+  node.measurements.shipLag(95);
   const lags = interval.next(node.take());
   expect(lags?.replicationLag.count).toBe(2);
   expect(lags?.replicationLag.max).toBeCloseTo(110, 0);
@@ -37,11 +37,11 @@ test("LagInterval: counts only samples between polls", () => {
 test("LagInterval: a window that was reset between polls counts in full", () => {
   const node = new Node();
   const interval = new LagInterval();
-  node.figures.replicationLag(900);
+  node.measurements.replicationLag(900);
   interval.next(node.take());
   node.nowMs = 500;
   node.take(true);
-  node.figures.replicationLag(100);
-  node.figures.replicationLag(900);
+  node.measurements.replicationLag(100);
+  node.measurements.replicationLag(900);
   expect(interval.next(node.take())?.replicationLag.count).toBe(2);
 });

@@ -2,7 +2,7 @@
 // scenario may be measuring at the same time.
 import type { DatacenterId } from "@kvorum/base";
 import { type Distribution, DurationHistogram } from "@kvorum/measurements";
-import type { NodeFigures } from "@kvorum/protocol";
+import type { NodeMeasurements } from "@kvorum/protocol";
 
 type Lag = "shipLag" | "durableLag" | "replicationLag";
 
@@ -10,20 +10,20 @@ type Lag = "shipLag" | "durableLag" | "replicationLag";
 export type IntervalLags = Readonly<Record<Lag, Distribution>>;
 
 export class LagInterval {
-  readonly #before = new Map<DatacenterId, NodeFigures>();
+  readonly #before = new Map<DatacenterId, NodeMeasurements>();
 
   /** Since the previous poll of this node; null on the first. */
-  next(figures: NodeFigures): IntervalLags | null {
-    const before = this.#before.get(figures.datacenter);
-    this.#before.set(figures.datacenter, figures);
+  next(measurements: NodeMeasurements): IntervalLags | null {
+    const before = this.#before.get(measurements.datacenter);
+    this.#before.set(measurements.datacenter, measurements);
     if (before === undefined) {
       return null;
     }
     // If the window was reset or the node restarted, all its samples are newer than the previous poll.
-    const isSameWindow = before.windowStartedAtMs === figures.windowStartedAtMs;
+    const isSameWindow = before.windowStartedAtMs === measurements.windowStartedAtMs;
     const lagOf = (lag: Lag): Distribution => {
       const histogram = new DurationHistogram();
-      histogram.addEncoded(figures[lag]);
+      histogram.addEncoded(measurements[lag]);
       if (isSameWindow) {
         histogram.subtractEncoded(before[lag]);
       }

@@ -48,9 +48,9 @@ async function readLags(
       return withAdmin(node, (admin) => admin.takeFigures({ reset: false })).catch(() => null);
     }),
   );
-  const lags = taken.flatMap((figures) => {
-    const since = figures === null ? null : interval.next(figures);
-    return figures === null || since === null ? [] : [[figures.datacenter, since] as const];
+  const lags = taken.flatMap((measurements) => {
+    const since = measurements === null ? null : interval.next(measurements);
+    return measurements === null || since === null ? [] : [[measurements.datacenter, since] as const];
   });
   return new Map(lags);
 }

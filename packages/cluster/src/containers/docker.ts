@@ -15,8 +15,8 @@ export async function runDocker(...words: readonly string[]): Promise<string> {
     const { stdout } = await execute("docker", words);
     return stdout;
   } catch (error) {
-    const said = error instanceof Error && "stderr" in error ? String(error.stderr).trim() : "";
-    const why = said === "" ? `the docker command cannot be run: ${KvorumError.from(error).message}` : said;
+    const reported = error instanceof Error && "stderr" in error ? String(error.stderr).trim() : "";
+    const why = reported === "" ? `the docker command cannot be run: ${KvorumError.from(error).message}` : reported;
     throw new KvorumError("unreachable", `docker ${words.join(" ")}: ${why}`, { cause: error });
   }
 }

@@ -12,7 +12,7 @@ const KEYS = ["a", "b", "c"];
 const REGIONS = ["us-east4", "europe-west3", "asia-southeast1"];
 
 /** Records what every replica reports, in time order. */
-class Witness {
+class ReadLog {
   readonly commitAtMs = new Map<LogIndex, number>();
   readonly verdicts: ReadVerdict[] = [];
   readonly observer: VerdictObserver = {
@@ -30,7 +30,7 @@ test.each([1, 2, 3, 4])(
   "adversary: seed %i: every verdict matches a global observer's, and no read is older than the bound",
   async (seed) => {
     const random = createPrng(seed, "adversary-verdicts");
-    const readObserver = new Witness();
+    const readObserver = new ReadLog();
     await using cluster = await createCluster("deploy", { seed, observerOf: () => readObserver.observer });
     const clients = REGIONS.map((region) => cluster.client(region));
     const writer = mustExist(clients[0], "a client at the leader");

@@ -120,7 +120,7 @@ test("adversary: a pending watch fires once the change may be visible, and not b
   const { versionstamp } = await home.set(["a"], 1);
   cluster.adversary(2_000);
   const leader = cluster.datacenters.find(({ id }) => id === cluster.leader) as EmulatedDatacenter | undefined;
-  const toldAtMs: number[] = [];
+  const reportedAtMs: number[] = [];
   const watch = {
     kind: "watch",
     keys: [encodeKey(["a"])],
@@ -128,13 +128,13 @@ test("adversary: a pending watch fires once the change may be visible, and not b
     consistency: { level: "eventual" },
     timeoutMs: 60_000,
   } as const;
-  leader?.replica?.submit(watch, { clientRegion: parseRegion("us-east4") }, () => toldAtMs.push(cluster.nowMs));
+  leader?.replica?.submit(watch, { clientRegion: parseRegion("us-east4") }, () => reportedAtMs.push(cluster.nowMs));
   await home.set(["a"], 2);
   const committedAtMs = cluster.nowMs;
   await cluster.advance(10_000);
-  expect(toldAtMs).toHaveLength(1);
-  expect((toldAtMs[0] ?? 0) - committedAtMs).toBeGreaterThan(1_990);
-  expect((toldAtMs[0] ?? 0) - committedAtMs).toBeLessThanOrEqual(2_000);
+  expect(reportedAtMs).toHaveLength(1);
+  expect((reportedAtMs[0] ?? 0) - committedAtMs).toBeGreaterThan(1_990);
+  expect((reportedAtMs[0] ?? 0) - committedAtMs).toBeLessThanOrEqual(2_000);
 });
 
 test("adversary: stays enabled on a restarted datacenter", async () => {

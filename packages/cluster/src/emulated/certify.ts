@@ -41,7 +41,7 @@ export async function certify(
   const keyAtFork = ({ database, key }: WrittenKey): KeyAtFork => {
     const range = { ...singleKeyRange(key), limit: 1, reverse: false };
     const [found] = state.read((reader) => readRanges(reader, [range], database)).flat();
-    if (found === undefined || !stoodAt(partsOfVersionstamp(found.versionstamp), { epoch, forkIndex })) {
+    if (found === undefined || !existedAtFork(partsOfVersionstamp(found.versionstamp), { epoch, forkIndex })) {
       return undefined;
     }
     return { versionstamp: found.versionstamp, isU64: found.value.encoding === "le64" };
@@ -49,7 +49,7 @@ export async function certify(
   return lostWrites({ epoch, forkIndex, voters, logs, endedAtMs, keyAtFork });
 }
 
-function stoodAt(
+function existedAtFork(
   written: { readonly epoch: number; readonly index: number },
   fork: { readonly epoch: number; readonly forkIndex: number },
 ): boolean {

@@ -23,7 +23,7 @@ export interface ClusterTime {
   /** The current clock callback settled a promise: its reactions run before the next callback. */
   promiseSettled(): void;
   /** Suspends the cluster until `work`, a real disk operation, settles. */
-  standStill(work: Promise<unknown>): void;
+  suspendDuring(work: Promise<unknown>): void;
   /** Stops time and cancels all timers. */
   stop(): void;
 }

@@ -11,7 +11,7 @@ import {
   type Region,
 } from "@kvorum/base";
 import type { VerdictObserver } from "@kvorum/measurements";
-import type { NodeFigures, SentMessages } from "@kvorum/protocol";
+import type { NodeMeasurements, SentMessages } from "@kvorum/protocol";
 import type {
   Branch,
   CommitRecord,
@@ -152,7 +152,7 @@ export class EmulatedDatacenter {
     return this.#process?.stores.branches.list() ?? [];
   }
 
-  get inboundLinks(): NodeFigures["inboundLinks"] {
+  get inboundLinks(): NodeMeasurements["inboundLinks"] {
     return this.#options.network.inboundCounters(this.id);
   }
 

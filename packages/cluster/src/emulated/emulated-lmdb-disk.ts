@@ -12,19 +12,19 @@ export function createEmulatedLmdbDisk(folder: string, { cluster, datacenter, ti
   let flushDelayMs = 0;
   let closed = Promise.resolve();
   const untimed = <T>(work: Promise<T>): Promise<T> => {
-    time.standStill(work);
+    time.suspendDuring(work);
     return work;
   };
   return {
     open: async (clock) => {
       const stores = await untimed(closed.then(() => openLmdbStores({ directory, identity: { cluster, datacenter } })));
       const { state, branches } = stores;
-      log = new SlowLogStore(standingStill(stores.log, time), clock);
+      log = new SlowLogStore(suspendingTime(stores.log, time), clock);
       log.setFlushDelayMs(flushDelayMs);
       return {
         log,
-        state: standingStill(state, time),
-        branches: standingStill(branches, time),
+        state: suspendingTime(state, time),
+        branches: suspendingTime(branches, time),
         close: () => stores.close(),
         [Symbol.asyncDispose]: () => stores.close(),
       };
@@ -42,7 +42,7 @@ export function createEmulatedLmdbDisk(folder: string, { cluster, datacenter, ti
 }
 
 /** Wraps a store so that virtual time is suspended while it writes. */
-function standingStill<T extends object>(store: T, time: ClusterTime): T {
+function suspendingTime<T extends object>(store: T, time: ClusterTime): T {
   return new Proxy(store, {
     get: (target, name) => {
       const member: unknown = Reflect.get(target, name, target);
@@ -52,7 +52,7 @@ function standingStill<T extends object>(store: T, time: ClusterTime): T {
       return (...words: readonly unknown[]): unknown => {
         const result: unknown = Reflect.apply(member, target, words);
         if (result instanceof Promise) {
-          time.standStill(result);
+          time.suspendDuring(result);
         }
         return result;
       };

@@ -38,7 +38,7 @@ export class RealTime implements ClusterTime {
 
   promiseSettled(): void {}
 
-  standStill(): void {}
+  suspendDuring(): void {}
 
   stop(): void {}
 }

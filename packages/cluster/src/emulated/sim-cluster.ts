@@ -23,9 +23,9 @@ import {
   type ClusterNode,
   type ClusterStatus,
   type Failover,
+  type FailoverRequest,
   type LinksInForce,
   type SlowDisks,
-  type WantedFailover,
 } from "../cluster.ts";
 import type { FaultControls, FaultEffect } from "../faults/fault-controls.ts";
 import { type FaultAction, injectFault } from "../faults/faults.ts";
@@ -257,7 +257,7 @@ export class SimCluster implements Cluster {
 
   readonly faultControls = (): FaultControls => faultControlsOf(this);
 
-  readonly failOver = async ({ to, force = false, isPrimaryDown = false }: WantedFailover): Promise<Failover> => {
+  readonly failOver = async ({ to, force = false, isPrimaryDown = false }: FailoverRequest): Promise<Failover> => {
     const region = this.regionNamed(to);
     const { primaryRegion } = await this.status();
     let lost: LostWrites | null = null;

@@ -1,37 +1,37 @@
 // A simulated datacenter as an operator sees it. It measures with a real node's code, so metrics mean the same on every clock.
 import { KvorumError } from "@kvorum/base";
-import { Figures, medianOf, ReadAudit, type VerdictObserver } from "@kvorum/measurements";
+import { Measurements, medianOf, ReadAudit, type VerdictObserver } from "@kvorum/measurements";
 import type { LinkMeasurement } from "@kvorum/protocol";
 import type { ClusterNode, ClusterNodeStatus } from "../cluster.ts";
 import type { EmulatedDatacenter } from "./emulated-datacenter.ts";
 
 /** They outlive the processes of a datacenter. */
 export interface NodeMetrics {
-  readonly figures: Figures;
+  readonly measurements: Measurements;
   readonly audit: ReadAudit;
   readonly observer: VerdictObserver;
 }
 
 export function createNodeMetrics(options: ConstructorParameters<typeof ReadAudit>[0]): NodeMetrics {
-  const figures = new Figures(options.clock);
+  const measurements = new Measurements(options.clock);
   const audit = new ReadAudit(options);
-  return { figures, audit, observer: observing(figures, audit) };
+  return { measurements, audit, observer: observing(measurements, audit) };
 }
 
-function observing(figures: Figures, audit: ReadAudit): VerdictObserver {
+function observing(measurements: Measurements, audit: ReadAudit): VerdictObserver {
   return {
-    quorum: (durationMs) => figures.quorum(durationMs),
-    shipLag: (lagMs) => figures.shipLag(lagMs),
-    durableLag: (lagMs) => figures.durableLag(lagMs),
-    replicationLag: (lagMs) => figures.replicationLag(lagMs),
-    lagUnknown: () => figures.lagUnknown(),
-    acknowledged: (datacentersDurable) => figures.acknowledged(datacentersDurable),
+    quorum: (durationMs) => measurements.quorum(durationMs),
+    shipLag: (lagMs) => measurements.shipLag(lagMs),
+    durableLag: (lagMs) => measurements.durableLag(lagMs),
+    replicationLag: (lagMs) => measurements.replicationLag(lagMs),
+    lagUnknown: () => measurements.lagUnknown(),
+    acknowledged: (datacentersDurable) => measurements.acknowledged(datacentersDurable),
     readChecked: (verdict) => {
-      figures.readChecked(verdict);
+      measurements.readChecked(verdict);
       audit.readChecked(verdict);
     },
-    entryStep: (step, index, atMs) => figures.entryStep(step, index, atMs),
-    event: (name, details) => figures.event(name, details),
+    entryStep: (step, index, atMs) => measurements.entryStep(step, index, atMs),
+    event: (name, details) => measurements.event(name, details),
   };
 }
 
@@ -57,11 +57,11 @@ export function createNode(
     status: async () => ({ ...mustAnswer(), uptimeMs: observed.uptimeMs }),
     takeFigures: async (options) => {
       mustAnswer();
-      return { datacenter, region, ...metrics().figures.take(options), inboundLinks: observed.inboundLinks };
+      return { datacenter, region, ...metrics().measurements.take(options), inboundLinks: observed.inboundLinks };
     },
     traceEntries: async (indexes) => {
       mustAnswer();
-      return { datacenter, region, traces: metrics().figures.trace(indexes) };
+      return { datacenter, region, traces: metrics().measurements.trace(indexes) };
     },
     startAudit: async (plan) => metrics().audit.start(plan, { unjudged: unjudged() }),
     takeAudit: async () => metrics().audit.take({ awaitingSinceMs: null, unjudged: unjudged() }),

@@ -17,29 +17,29 @@ export class Sleepers {
       onWake();
       return;
     }
-    const told = signal === undefined ? undefined : this.#toldBy(signal);
+    const notified = signal === undefined ? undefined : this.#reportedBy(signal);
     const wake = (): void => {
       cancel();
-      told?.delete(wake);
+      notified?.delete(wake);
       onWake();
     };
     const cancel = this.#clock.callAt(createInstantMs(Math.max(atMs, this.#clock.now())), wake);
-    told?.add(wake);
+    notified?.add(wake);
   }
 
-  #toldBy(signal: AbortSignal): Set<() => void> {
+  #reportedBy(signal: AbortSignal): Set<() => void> {
     const known = this.#bySignal.get(signal);
     if (known !== undefined) {
       return known;
     }
-    const told = new Set<() => void>();
-    this.#bySignal.set(signal, told);
+    const notified = new Set<() => void>();
+    this.#bySignal.set(signal, notified);
     const wakeAll = (): void => {
-      for (const wake of [...told]) {
+      for (const wake of [...notified]) {
         wake();
       }
     };
     signal.addEventListener("abort", wakeAll, { once: true });
-    return told;
+    return notified;
   }
 }

@@ -26,16 +26,16 @@ export class VirtualTime implements ClusterTime {
   readonly #background = new Set<Exclude<Demand, "foreground">>();
   #isManual: boolean;
   /** The caller has something to react to: its code runs before the next event. */
-  #isCallersTurn = false;
+  #mustYieldToCaller = false;
   #backgroundUntilMs = 0;
   /** Number of awaited promises: any event may settle them. */
   #worksWatched = 0;
   #works: Promise<unknown>[] = [];
   #driving: Promise<void> | null = null;
   /** Null unless driven by `conduct`. */
-  #conductedUntilMs: number | null = null;
+  #drivenUntilMs: number | null = null;
   /** Events since the last yield to the event loop. */
-  #eventsInTurn = 0;
+  #eventsSinceYield = 0;
   #isStopped = false;
 
   /** @param isManual waiting does not advance time: only `runUntil` and `conduct` do */
@@ -59,7 +59,7 @@ export class VirtualTime implements ClusterTime {
       } else {
         this.#background.delete(demand);
       }
-      this.#isCallersTurn = true;
+      this.#mustYieldToCaller = true;
     };
   }
 
@@ -78,14 +78,14 @@ export class VirtualTime implements ClusterTime {
   /** Advances time to an instant, including events due at it. After the first call, nothing else advances time. */
   async conduct(untilMs: number): Promise<void> {
     this.#isManual = true;
-    this.#conductedUntilMs = untilMs;
+    this.#drivenUntilMs = untilMs;
     await this.#drive();
   }
 
   /** While driven by `conduct`: stops at this instant, which must not be in the past. */
   halt(atMs: number): void {
-    assert(this.#conductedUntilMs !== null, "time that nobody conducts cannot be halted");
-    this.#conductedUntilMs = Math.min(this.#conductedUntilMs, atMs);
+    assert(this.#drivenUntilMs !== null, "time that nobody conducts cannot be halted");
+    this.#drivenUntilMs = Math.min(this.#drivenUntilMs, atMs);
   }
 
   async advance(durationMs: number): Promise<void> {
@@ -127,7 +127,7 @@ export class VirtualTime implements ClusterTime {
     this.clock.timeline.promiseSettled();
   }
 
-  standStill(work: Promise<unknown>): void {
+  suspendDuring(work: Promise<unknown>): void {
     this.#works.push(work);
   }
 
@@ -164,8 +164,8 @@ export class VirtualTime implements ClusterTime {
   }
 
   #mayRunUntilMs(): number {
-    if (this.#conductedUntilMs !== null) {
-      return this.#conductedUntilMs;
+    if (this.#drivenUntilMs !== null) {
+      return this.#drivenUntilMs;
     }
     const nowMs = this.clock.now();
     if (this.#foreground > 0) {
@@ -177,13 +177,13 @@ export class VirtualTime implements ClusterTime {
   }
 
   async #run(untilMs: number, isDone?: () => boolean): Promise<void> {
-    this.#isCallersTurn = false;
+    this.#mustYieldToCaller = false;
     this.promiseSettled();
     const { timeline } = this.clock;
     const eventsBefore = timeline.eventsRun;
     await timeline.runUntil(
       untilMs,
-      () => this.#mustPause() || isDone?.() || this.#isConductorsTurn(untilMs, timeline.eventsRun > eventsBefore),
+      () => this.#mustPause() || isDone?.() || this.#mustYieldToDriver(untilMs, timeline.eventsRun > eventsBefore),
     );
     while (this.#works.length > 0) {
       const works = this.#works;
@@ -191,8 +191,8 @@ export class VirtualTime implements ClusterTime {
       await Promise.allSettled(works); // their callers get their errors
       await nextIteration();
     }
-    if (this.#eventsInTurn > EVENTS_PER_YIELD_MAX) {
-      this.#eventsInTurn = 0;
+    if (this.#eventsSinceYield > EVENTS_PER_YIELD_MAX) {
+      this.#eventsSinceYield = 0;
       await nextIteration();
     } else {
       await reactions();
@@ -201,12 +201,15 @@ export class VirtualTime implements ClusterTime {
 
   /** Asked before every event. */
   #mustPause(): boolean {
-    this.#eventsInTurn += 1;
+    this.#eventsSinceYield += 1;
     if (this.#worksWatched > 0) {
       this.promiseSettled();
     }
     return (
-      this.#isCallersTurn || this.#isStopped || this.#works.length > 0 || this.#eventsInTurn > EVENTS_PER_YIELD_MAX
+      this.#mustYieldToCaller ||
+      this.#isStopped ||
+      this.#works.length > 0 ||
+      this.#eventsSinceYield > EVENTS_PER_YIELD_MAX
     );
   }
 
@@ -215,12 +218,12 @@ export class VirtualTime implements ClusterTime {
    * where it does not stop: a replica's are no deeper than Timeline drains, but those of awaited work may be of any
    * depth.
    */
-  #isConductorsTurn(untilMs: number, hasEventRun: boolean): boolean {
-    if (this.#conductedUntilMs === null) {
+  #mustYieldToDriver(untilMs: number, hasEventRun: boolean): boolean {
+    if (this.#drivenUntilMs === null) {
       return false;
     }
     this.promiseSettled();
-    return this.#conductedUntilMs < untilMs || (this.#worksWatched > 0 && hasEventRun);
+    return this.#drivenUntilMs < untilMs || (this.#worksWatched > 0 && hasEventRun);
   }
 }
 

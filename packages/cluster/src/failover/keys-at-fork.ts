@@ -22,7 +22,7 @@ export async function readKeysAtFork(
   for (const [database, wanted] of Map.groupBy(byName.values(), (written) => written.database)) {
     for (let i = 0; i < wanted.length; i += KEYS_PER_READ) {
       for (const { key, value, versionstamp } of await read(submitter, database, wanted.slice(i, i + KEYS_PER_READ))) {
-        if (stoodAt(versionstamp, fork)) {
+        if (existedAtFork(versionstamp, fork)) {
           found.set(nameOf({ database, key }), { versionstamp, isU64: value.encoding === "le64" });
         }
       }
@@ -47,7 +47,7 @@ async function read(
   return outcome.kind === "read" ? outcome.ranges.flat() : [];
 }
 
-function stoodAt(versionstamp: Versionstamp, fork: Fork): boolean {
+function existedAtFork(versionstamp: Versionstamp, fork: Fork): boolean {
   const { epoch, index } = partsOfVersionstamp(versionstamp);
   return epoch <= fork.epoch && index <= fork.forkIndex;
 }

@@ -3,7 +3,7 @@
 import { KvorumError } from "@kvorum/base";
 import { type Kv, openKv } from "@kvorum/sdk";
 import { PROBE_INTERVAL_MS, PROBE_TIMEOUT_MS } from "../limits.ts";
-import { runningNodes } from "../live/ask-nodes.ts";
+import { runningNodes } from "../live/call-nodes.ts";
 import { addressesOf, type ClusterRecord } from "../live/cluster-record.ts";
 
 /** What tests replace. */

@@ -4,7 +4,7 @@ import { type DatacenterId, KvorumError, mustExist } from "@kvorum/base";
 import { connectKv, type MemberAddress, type NodeStatus } from "@kvorum/protocol";
 import type { Configuration } from "@kvorum/raft";
 import { HOST_DIAL_TIMEOUT_MS } from "../limits.ts";
-import { callNode } from "../live/ask-nodes.ts";
+import { callNode } from "../live/call-nodes.ts";
 import { type ChangeRun, changeConfiguration, configurationFrom } from "../live/change-run.ts";
 import { ClusterConnections } from "../live/cluster-connections.ts";
 import { type DatacenterRecord, grpcAddressOf, mustFindDatacenter } from "../live/cluster-record.ts";

@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { KvorumError } from "@kvorum/base";
 import { PAUSE_LEAD_MS, PAUSE_MS_MAX } from "@kvorum/protocol";
 import { HOST_DIAL_TIMEOUT_MS, HOST_PAUSE_MS_DEFAULT } from "../limits.ts";
-import { withAdmin } from "../live/ask-nodes.ts";
+import { withAdmin } from "../live/call-nodes.ts";
 import type { ClusterRecord, DatacenterRecord } from "../live/cluster-record.ts";
 import { type Site, TAKEN_FOR_RUNNING } from "../live/site.ts";
 

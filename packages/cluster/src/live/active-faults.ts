@@ -4,9 +4,9 @@ import type { ClusterStatus, LinksInForce, SlowDisks } from "../cluster.ts";
 
 /** Uses the node that reports the most changes: a restarted one reports none. */
 export function linksFromStatus({ datacenters }: ClusterStatus): LinksInForce {
-  const said = datacenters.flatMap(({ node }) => node?.runtime?.links ?? []);
-  const [most] = said.toSorted((a, b) => b.active.length - a.active.length);
-  return { enabled: said.some(({ enabled }) => enabled), active: most?.active ?? [] };
+  const reported = datacenters.flatMap(({ node }) => node?.runtime?.links ?? []);
+  const [most] = reported.toSorted((a, b) => b.active.length - a.active.length);
+  return { enabled: reported.some(({ enabled }) => enabled), active: most?.active ?? [] };
 }
 
 export function slowDisksFromStatus({ datacenters }: ClusterStatus): SlowDisks {

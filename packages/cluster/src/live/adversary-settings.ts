@@ -5,7 +5,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { z } from "zod";
-import { callNode, runningNodes, withAdmin } from "./ask-nodes.ts";
+import { callNode, runningNodes, withAdmin } from "./call-nodes.ts";
 import { type ClusterRecord, nameOfCluster } from "./cluster-record.ts";
 import { saveSettings } from "./save-settings.ts";
 
@@ -17,10 +17,10 @@ const settingsSchema = z.object({ boundMs: z.number().nullable() });
  */
 export async function configureAdversary(record: ClusterRecord, boundMs: number | null): Promise<void> {
   const nodes = await runningNodes(record);
-  const told = await Promise.all(
+  const notified = await Promise.all(
     nodes.map((node) => callNode(record, node, (admin) => admin.configureAdversary({ boundMs }))),
   );
-  if (told.every((answer) => answer === null)) {
+  if (notified.every((answer) => answer === null)) {
     throw new KvorumError("unreachable", `no node of ${nameOfCluster(record)} is running`);
   }
   await saveSettings(record, settingsFile(record), { boundMs });

@@ -5,7 +5,7 @@ import { type DesiredConfiguration, nextConfigurationMove } from "@kvorum/replic
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
 import { findNewest } from "../steps/find-leader.ts";
 import { memberStatusFrom } from "../steps/member-status.ts";
-import { type NextStep, reach } from "../steps/reach.ts";
+import { type NextStep, reconcile } from "../steps/reconcile.ts";
 import { ClusterConnections } from "./cluster-connections.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
 import { withConfiguration } from "./membership.ts";
@@ -26,7 +26,7 @@ export async function changeConfiguration(
   const wanted = want(configurationFrom(await connections.mustGetStatuses()));
   const next = (statuses: readonly ClusterNodeStatus[]): NextStep =>
     nextConfigurationMove(wanted, statuses.map(memberStatusFrom));
-  await reach(connections, next, run);
+  await reconcile(connections, next, run);
   const changed = withConfiguration(run.record, { ...wanted, outgoing: [] });
   await changed.site.saveMembership(changed);
   return changed;

@@ -1,7 +1,7 @@
 // A connection to a remote node that converts the timestamps of events, traces and audits to this machine's clocks, so
 // that they can be compared with each other and with clients' observations.
 import { createInstantMs, createWallMs } from "@kvorum/base";
-import type { NodeAudit, NodeFigures, NodeTraces, OperatorConnection } from "@kvorum/protocol";
+import type { NodeAudit, NodeMeasurements, NodeTraces, OperatorConnection } from "@kvorum/protocol";
 import { CLOCK_OFFSET_AGE_MS_MAX } from "../limits.ts";
 import { type ClockOffset, measureClockOffset } from "./clock-offset.ts";
 import { liveClock } from "./live-clock.ts";
@@ -18,17 +18,17 @@ export function convertTimestamps(admin: OperatorConnection): OperatorConnection
   };
   return {
     ...admin,
-    takeFigures: (options) => shifted(admin.takeFigures(options), shiftFigures),
+    takeFigures: (options) => shifted(admin.takeFigures(options), shiftMeasurements),
     traceEntries: (indexes) => shifted(admin.traceEntries(indexes), shiftTraces),
     takeAudit: () => shifted(admin.takeAudit(), shiftAudit),
   };
 }
 
-function shiftFigures(figures: NodeFigures, { monotonicMs }: ClockOffset): NodeFigures {
+function shiftMeasurements(measurements: NodeMeasurements, { monotonicMs }: ClockOffset): NodeMeasurements {
   return {
-    ...figures,
-    events: figures.events.map((event) => ({ ...event, atMs: event.atMs - monotonicMs })),
-    windowStartedAtMs: figures.windowStartedAtMs - monotonicMs,
+    ...measurements,
+    events: measurements.events.map((event) => ({ ...event, atMs: event.atMs - monotonicMs })),
+    windowStartedAtMs: measurements.windowStartedAtMs - monotonicMs,
   };
 }
 
@@ -52,7 +52,7 @@ function shiftAudit(audit: NodeAudit, { monotonicMs, wallMs, errorMs }: ClockOff
   if (audit.plan === null) {
     return audit;
   }
-  const doubtMs = monotonicMs === 0 ? 0 : errorMs;
+  const uncertaintyMs = monotonicMs === 0 ? 0 : errorMs;
   const shiftMissed = (missed: Missed): Missed => ({
     ...missed,
     committedAtMs: createWallMs(missed.committedAtMs - wallMs),
@@ -65,11 +65,11 @@ function shiftAudit(audit: NodeAudit, { monotonicMs, wallMs, errorMs }: ClockOff
       readAtMs: createWallMs(read.readAtMs - wallMs),
       missed: shiftMissed(read.missed),
     })),
-    told: audit.told.map((told) => ({ ...told, atMs: createInstantMs(told.atMs - monotonicMs + doubtMs) })),
+    told: audit.told.map((told) => ({ ...told, atMs: createInstantMs(told.atMs - monotonicMs + uncertaintyMs) })),
     openReads: audit.openReads.map((read) => ({
       ...read,
       readAtMs: createWallMs(read.readAtMs - wallMs),
-      knownUntilMs: createInstantMs(read.knownUntilMs - monotonicMs - doubtMs),
+      knownUntilMs: createInstantMs(read.knownUntilMs - monotonicMs - uncertaintyMs),
       missed: read.missed.map(shiftMissed),
     })),
   };

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import { z } from "zod";
 import type { SlowDisks } from "../cluster.ts";
-import { callNode, runningNodes, withAdmin } from "./ask-nodes.ts";
+import { callNode, runningNodes, withAdmin } from "./call-nodes.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
 import { saveSettings } from "./save-settings.ts";
 
@@ -21,13 +21,13 @@ export async function configureDisks(
   flushDelayMs: number,
 ): Promise<void> {
   const named = (await runningNodes(record)).filter(({ datacenter }) => datacenters.includes(datacenter));
-  const told = await Promise.all(
+  const notified = await Promise.all(
     named.map((node) => callNode(record, node, (admin) => admin.configureDisk({ flushDelayMs }))),
   );
-  if (record.site.kind === "hosts" && flushDelayMs > 0 && told.includes(null)) {
+  if (record.site.kind === "hosts" && flushDelayMs > 0 && notified.includes(null)) {
     throw new KvorumError(
       "unreachable",
-      `${named[told.indexOf(null)]?.datacenter} is not running: its disk cannot be slowed`,
+      `${named[notified.indexOf(null)]?.datacenter} is not running: its disk cannot be slowed`,
     );
   }
   const changed = { ...readSlowDisks(record), ...Object.fromEntries(datacenters.map((id) => [id, flushDelayMs])) };

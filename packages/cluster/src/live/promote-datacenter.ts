@@ -2,7 +2,7 @@
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { ClusterNodeStatus } from "../cluster.ts";
 import { findLeader } from "../steps/find-leader.ts";
-import { type NextStep, reach } from "../steps/reach.ts";
+import { type NextStep, reconcile } from "../steps/reconcile.ts";
 import { type ChangeRun, changeConfiguration, without } from "./change-run.ts";
 import { ClusterConnections } from "./cluster-connections.ts";
 
@@ -24,7 +24,7 @@ export async function awaitCaughtUp(run: ChangeRun, datacenter: DatacenterId): P
   }
   const next = (statuses: readonly ClusterNodeStatus[]): NextStep =>
     nextUntilApplied(statuses, datacenter, leading.commitIndex);
-  await reach(connections, next, run);
+  await reconcile(connections, next, run);
 }
 
 export function nextUntilApplied(

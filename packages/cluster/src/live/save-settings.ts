@@ -3,8 +3,8 @@ import { writeJsonAtomic } from "../files/atomic-file.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
 
 /** Skipped for remote hosts, whose restarts are not observed here. */
-export async function saveSettings({ site }: ClusterRecord, file: string, told: unknown): Promise<void> {
+export async function saveSettings({ site }: ClusterRecord, file: string, notified: unknown): Promise<void> {
   if (site.kind !== "hosts") {
-    await writeJsonAtomic(file, told);
+    await writeJsonAtomic(file, notified);
   }
 }

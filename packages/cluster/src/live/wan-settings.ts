@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { LinkChange, WanChange } from "@kvorum/wan";
 import { z } from "zod";
-import { callNode, runningNodes, withAdmin } from "./ask-nodes.ts";
+import { callNode, runningNodes, withAdmin } from "./call-nodes.ts";
 import { type ClusterRecord, nameOfCluster } from "./cluster-record.ts";
 import { saveSettings } from "./save-settings.ts";
 
@@ -48,8 +48,8 @@ export async function catchUpWan(record: ClusterRecord, datacenter: DatacenterId
 /** The settings last sent to the nodes. */
 export function readWanSettings(record: ClusterRecord): WanSettings {
   const file = settingsFile(record);
-  const untold: WanSettings = { enabled: record.site.startsWithWan, active: [] };
-  return existsSync(file) ? settingsSchema.parse(JSON.parse(readFileSync(file, "utf8"))) : untold;
+  const unreported: WanSettings = { enabled: record.site.startsWithWan, active: [] };
+  return existsSync(file) ? settingsSchema.parse(JSON.parse(readFileSync(file, "utf8"))) : unreported;
 }
 
 function settingsFile(record: ClusterRecord): string {

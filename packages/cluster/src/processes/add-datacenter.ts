@@ -2,7 +2,7 @@
 // learner.
 import { mkdir, rm } from "node:fs/promises";
 import type { DatacenterId, Region } from "@kvorum/base";
-import { runningNodes, withAdmin } from "../live/ask-nodes.ts";
+import { runningNodes, withAdmin } from "../live/call-nodes.ts";
 import { catchUpNode } from "../live/catch-up-node.ts";
 import { type ChangeRun, changeConfiguration, configurationFrom, without } from "../live/change-run.ts";
 import { ClusterConnections } from "../live/cluster-connections.ts";

@@ -9,11 +9,11 @@ import { clustersIn, findClusters } from "./started-clusters.ts";
 
 export interface ClustersToStop {
   readonly ended: readonly ClusterRecord[];
-  readonly spared: readonly SparedCluster[];
+  readonly spared: readonly SkippedCluster[];
 }
 
 /** A cluster of this user that is not ended unless it is named. */
-export interface SparedCluster {
+export interface SkippedCluster {
   readonly cluster: string;
   /** Its live launcher; null if it was detached in a parent directory. */
   readonly launcherPid: number | null;
@@ -30,10 +30,10 @@ export function findClustersToStop(startFolder: string, temporaryFolder: string)
     (record) => !ended.some(({ folder }) => folder === record.folder),
   );
   const spared = others.filter((record) => isLauncherAlive(record) || isClusterAlive(record));
-  return { ended, spared: spared.map(sparedFrom) };
+  return { ended, spared: spared.map(skippedClusterOf) };
 }
 
-function sparedFrom(record: ClusterRecord): SparedCluster {
+function skippedClusterOf(record: ClusterRecord): SkippedCluster {
   return { cluster: record.folder, launcherPid: isLauncherAlive(record) ? record.launcherPid : null };
 }
 

@@ -3,11 +3,11 @@ import { rm } from "node:fs/promises";
 import type { DatacenterId } from "@kvorum/base";
 import type { ChangeRun } from "../live/change-run.ts";
 import { mustFindDatacenter } from "../live/cluster-record.ts";
-import { dismissDatacenter } from "../live/dismiss-datacenter.ts";
+import { removeFromCluster } from "../live/remove-from-cluster.ts";
 import { pathsOf } from "./datacenter-paths.ts";
 import { stopNode } from "./stop-cluster.ts";
 
-/** Returns once nothing is left of it. @throws KvorumError — as dismissDatacenter does */
+/** Returns once nothing is left of it. @throws KvorumError — as removeFromCluster does */
 export async function removeDatacenter(
   run: ChangeRun,
   datacenter: DatacenterId,
@@ -17,6 +17,6 @@ export async function removeDatacenter(
     run.onProgress(`stopping ${datacenter}`);
     return stopNode(run.record, mustFindDatacenter(run.record, datacenter));
   };
-  await dismissDatacenter(run, datacenter, { force, stop });
+  await removeFromCluster(run, datacenter, { force, stop });
   await rm(pathsOf(run.record, datacenter).folder, { recursive: true, force: true });
 }

@@ -25,7 +25,7 @@ export interface StoppedCluster {
  * @throws KvorumError internal — a process outlives SIGKILL (it hangs in the kernel)
  */
 export async function stopCluster(record: ClusterRecord): Promise<StoppedCluster> {
-  const stopped = livingDatacenters(record);
+  const stopped = runningDatacenters(record);
   if (stopped.length > 0) {
     await markStopping(record);
   }
@@ -43,13 +43,13 @@ async function stopProcesses(record: ClusterRecord, gracePeriodMs: number): Prom
     signalAll(record, "SIGCONT");
     await waitUntilGone(record, gracePeriodMs);
   }
-  const killed = livingDatacenters(record);
+  const killed = runningDatacenters(record);
   killNow(record);
   await waitUntilGone(record, NODE_KILL_TIMEOUT_MS);
   if (isClusterAlive(record)) {
     throw new KvorumError(
       "internal",
-      `${livingDatacenters(record).join(", ")} of ${record.folder} did not exit after SIGKILL`,
+      `${runningDatacenters(record).join(", ")} of ${record.folder} did not exit after SIGKILL`,
     );
   }
   return killed;
@@ -81,7 +81,7 @@ export function killNow(record: ClusterRecord): void {
 }
 
 /** The datacenters with a process, paused ones included. */
-export function livingDatacenters(record: ClusterRecord): readonly DatacenterId[] {
+export function runningDatacenters(record: ClusterRecord): readonly DatacenterId[] {
   return record.datacenters
     .map(({ datacenter }) => datacenter)
     .filter((datacenter) => findProcess(record, datacenter).state !== "gone");

@@ -5,7 +5,7 @@ import { nextRegionMove } from "@kvorum/replica";
 import type { Run } from "../cluster.ts";
 import { memberStatusFrom } from "./member-status.ts";
 import type { Operator } from "./operator.ts";
-import { reach } from "./reach.ts";
+import { reconcile } from "./reconcile.ts";
 
 export interface RegionMove {
   readonly region: Region;
@@ -15,5 +15,5 @@ export interface RegionMove {
 
 /** Returns when a datacenter of the region leads and the old voters are learners. @throws KvorumError as reach does */
 export function moveRegion(operator: Operator, { region, members }: RegionMove, run: Run): Promise<void> {
-  return reach(operator, (statuses) => nextRegionMove(region, members, statuses.map(memberStatusFrom)), run);
+  return reconcile(operator, (statuses) => nextRegionMove(region, members, statuses.map(memberStatusFrom)), run);
 }

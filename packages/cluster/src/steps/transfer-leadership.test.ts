@@ -2,7 +2,7 @@ import { KvorumError, parseDatacenterId } from "@kvorum/base";
 import type { NodeStatus } from "@kvorum/protocol";
 import { expect, test } from "vitest";
 import { nodeStatus } from "../testing/node-status.ts";
-import type { NextStep } from "./reach.ts";
+import type { NextStep } from "./reconcile.ts";
 import { nextTransfer, transferTargets } from "./transfer-leadership.ts";
 
 const [A, B, C, D] = [

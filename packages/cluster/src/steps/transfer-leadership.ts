@@ -3,7 +3,7 @@ import { type DatacenterId, KvorumError } from "@kvorum/base";
 import type { ClusterNodeStatus, Run } from "../cluster.ts";
 import { findLeader, findNewest } from "./find-leader.ts";
 import type { Operator } from "./operator.ts";
-import { type NextStep, reach } from "./reach.ts";
+import { type NextStep, reconcile } from "./reconcile.ts";
 
 /**
  * Returns when the voter is the leader.
@@ -16,7 +16,7 @@ export async function transferLeadershipTo(operator: Operator, to: DatacenterId 
   const statuses = await operator.statuses();
   const target = to ?? transferTargets(statuses);
   requireVoter(statuses, target);
-  await reach(operator, (found) => nextTransfer(found, target), run);
+  await reconcile(operator, (found) => nextTransfer(found, target), run);
 }
 
 /** Retries the transfer until the target leads. */

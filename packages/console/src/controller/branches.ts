@@ -2,13 +2,13 @@
 import type { Cluster } from "@kvorum/cluster";
 import type { Scene } from "../protocol/scene.ts";
 import type { Event } from "../protocol/update.ts";
-import { answersWithin } from "./answers-within.ts";
 import { TRACE_MS_MAX } from "./limits.ts";
+import { responsesWithin } from "./responses-within.ts";
 
 export class Branches {
   readonly #cluster: Cluster;
   readonly #onEvent: (event: Event) => void;
-  readonly #told = new Set<string>();
+  readonly #published = new Set<string>();
 
   constructor(cluster: Cluster, onEvent: (event: Event) => void) {
     this.#cluster = cluster;
@@ -22,11 +22,11 @@ export class Branches {
     }
     const { nodes, clock } = this.#cluster;
     const asked = nodes.map(async (node) => ({ datacenter: node.datacenter, branches: await node.listBranches() }));
-    for (const { datacenter, branches } of await answersWithin(asked, { clock, waitMs: TRACE_MS_MAX })) {
+    for (const { datacenter, branches } of await responsesWithin(asked, { clock, waitMs: TRACE_MS_MAX })) {
       for (const { id: branch, firstIndex, lastIndex } of branches) {
         const copy = `${datacenter} ${branch}`;
-        if (!this.#told.has(copy)) {
-          this.#told.add(copy);
+        if (!this.#published.has(copy)) {
+          this.#published.add(copy);
           this.#onEvent({ kind: "branch_kept", atMs, datacenter, branch, entries: lastIndex - firstIndex + 1 });
         }
       }

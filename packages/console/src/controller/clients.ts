@@ -3,7 +3,7 @@ import { KvorumError, type Region } from "@kvorum/base";
 import type { Cluster, ClusterKv } from "@kvorum/cluster";
 import { clientRegionsOf, placeSuggestion } from "@kvorum/wan";
 
-export interface WantedClient {
+export interface ClientRequest {
   readonly name: string;
   readonly region: string;
   /** Timeout of each operation. */
@@ -29,7 +29,7 @@ export class Clients {
    * @throws KvorumError invalid_argument — no such region; unreachable, deadline_exceeded — it cannot connect
    * @throws any error of `work`
    */
-  async use<T>(wanted: WantedClient, work: (kv: ClusterKv) => Promise<T>): Promise<T> {
+  async use<T>(wanted: ClientRequest, work: (kv: ClusterKv) => Promise<T>): Promise<T> {
     const { name } = wanted;
     const client = await this.#moved(wanted);
     client.operations += 1;
@@ -52,7 +52,7 @@ export class Clients {
     await Promise.all(clients.map(closeOne));
   }
 
-  async #moved({ name, region: wanted, timeoutMs }: WantedClient): Promise<Client> {
+  async #moved({ name, region: wanted, timeoutMs }: ClientRequest): Promise<Client> {
     const region = this.#regionNamed(wanted);
     const before = this.#byName.get(name);
     if (before?.region === region) {

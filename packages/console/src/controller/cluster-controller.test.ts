@@ -21,8 +21,8 @@ async function onStage() {
   const waiting = new Set<() => void>();
   const controller = new ClusterController({
     cluster,
-    onUpdates: (told) => {
-      updates.push(...told);
+    onUpdates: (published) => {
+      updates.push(...published);
       for (const look of waiting) {
         look();
       }
@@ -123,7 +123,10 @@ test("partition: is reported however it was injected, the region lags, and heali
   const { cluster, until, events, scene, inflict } = await onStage();
   await cluster.inflict({ kind: "partition", a: SINGAPORE, b: null, oneWay: false });
   const broken = await until(() => events().find((event) => event.kind === "broken"));
-  expect(broken).toMatchObject({ places: [SINGAPORE], says: expect.stringContaining("do not reach each other") });
+  expect(broken).toMatchObject({
+    places: [SINGAPORE],
+    description: expect.stringContaining("do not reach each other"),
+  });
   const ageMs = () => scene()?.regions.find(({ region }) => region === SINGAPORE)?.ageMs ?? 0;
   await until(() => (ageMs() > 1_000 ? true : undefined));
   await inflict({ kind: "heal", a: null, b: null });

@@ -94,10 +94,10 @@ export class ClusterController {
   repeat(done: TimedAction): void {
     this.#lastId = Math.max(this.#lastId, done.id);
     this.#tell({ kind: "acted", ...done });
-    void this.#carryOut(done);
+    void this.#executeSteps(done);
   }
 
-  async #carryOut({ id, act }: TimedAction): Promise<void> {
+  async #executeSteps({ id, act }: TimedAction): Promise<void> {
     const ended = await this.#perform(id, act).catch((error): EndedAction => {
       const { code, message } = KvorumError.from(error);
       return { atMs: this.nowMs, outcome: { kind: "failed", code, message } };

@@ -14,7 +14,7 @@ export class ScenarioManager {
   /** Aborts the run that the page started; null if none is running. */
   #running: AbortController | null = null;
   /** Points of the run's series already published, by region. */
-  readonly #pointsTold = new Map<string, number>();
+  readonly #pointsSent = new Map<string, number>();
 
   constructor(cluster: Cluster, latencies: Latencies) {
     this.#cluster = cluster;
@@ -58,7 +58,7 @@ export class ScenarioManager {
   }
 
   begin(title: string): void {
-    this.#pointsTold.clear();
+    this.#pointsSent.clear();
     this.run = { title, step: "links", phase: "", fraction: 0, checks: [], failure: null };
   }
 
@@ -68,8 +68,8 @@ export class ScenarioManager {
     }
     for (const { region, points } of regions) {
       // The last interval is incomplete.
-      const over = points.slice(this.#pointsTold.get(region) ?? 0, -1);
-      this.#pointsTold.set(region, Math.max(0, points.length - 1));
+      const over = points.slice(this.#pointsSent.get(region) ?? 0, -1);
+      this.#pointsSent.set(region, Math.max(0, points.length - 1));
       for (const { writeMsP50, strongReadMsP50, eventualReadMsP50 } of over) {
         this.#note(region, "write", writeMsP50);
         this.#note(region, "strong_read", strongReadMsP50);

@@ -77,8 +77,8 @@ function regionAmong(datacenters: readonly SceneDatacenter[], region: string): S
   };
 }
 
-function leastOf(figures: readonly (number | null)[]): number | null {
-  return figures.reduce(
+function leastOf(values: readonly (number | null)[]): number | null {
+  return values.reduce(
     (least, figure) => (figure === null ? least : Math.min(figure, least ?? Number.POSITIVE_INFINITY)),
     null,
   );

@@ -2,13 +2,13 @@
 import type { Cluster } from "@kvorum/cluster";
 import type { KvEntryMaybe } from "@kvorum/sdk";
 import type { RegionValue, Scene } from "../protocol/scene.ts";
-import { answersWithin } from "./answers-within.ts";
 import type { Clients } from "./clients.ts";
 import { VALUE_MS_MAX, VALUES_WAIT_MS } from "./limits.ts";
+import { responsesWithin } from "./responses-within.ts";
 import { keyFromText, textOfValue } from "./typed-text.ts";
 
 /** A region's last response, and the read in flight. */
-interface Eye {
+interface RegionReader {
   readonly region: string;
   value: RegionValue;
   underWay: Promise<void> | null;
@@ -17,7 +17,7 @@ interface Eye {
 export class WatchedKey {
   readonly #cluster: Pick<Cluster, "clock">;
   readonly #clients: Clients;
-  readonly #eyes: readonly Eye[];
+  readonly #eyes: readonly RegionReader[];
   #key: string | null = null;
 
   constructor(cluster: Pick<Cluster, "clock" | "topology">, clients: Clients) {
@@ -46,7 +46,7 @@ export class WatchedKey {
       });
       return eye.underWay;
     });
-    await answersWithin(asked, { clock: this.#cluster.clock, waitMs: VALUES_WAIT_MS });
+    await responsesWithin(asked, { clock: this.#cluster.clock, waitMs: VALUES_WAIT_MS });
     return this.latest;
   }
 
@@ -56,7 +56,7 @@ export class WatchedKey {
   }
 
   /** Never rejects: a failure marks the region as silent. */
-  async #ask(eye: Eye, key: string): Promise<void> {
+  async #ask(eye: RegionReader, key: string): Promise<void> {
     const wanted = { name: `eye in ${eye.region}`, region: eye.region, timeoutMs: VALUE_MS_MAX };
     const found = await this.#clients
       .use(wanted, (kv) => kv.get(keyFromText(key), { consistency: "eventual" }))

@@ -2,8 +2,8 @@
 import type { Cluster } from "@kvorum/cluster";
 import { type Acknowledgement, indexOf, type PlaceTrace, tracesOf } from "@kvorum/scenario";
 import type { Leg } from "../protocol/update.ts";
-import { answersWithin } from "./answers-within.ts";
 import { TRACE_MS_MAX } from "./limits.ts";
+import { responsesWithin } from "./responses-within.ts";
 
 /** Collects the write's traces from the datacenters that respond. Never rejects. */
 export async function traceWrite(
@@ -12,7 +12,7 @@ export async function traceWrite(
 ): Promise<readonly PlaceTrace[]> {
   const index = indexOf(versionstamp);
   const asked = nodes.map((node) => node.traceEntries([index]));
-  return tracesOf(await answersWithin(asked, { clock, waitMs: TRACE_MS_MAX }), index);
+  return tracesOf(await responsesWithin(asked, { clock, waitMs: TRACE_MS_MAX }), index);
 }
 
 /** Times are relative to `originMs`. Empty if the leader no longer has the write's trace. */

@@ -8,7 +8,7 @@ import { traceWrite } from "./write-path.ts";
 interface Followed {
   readonly id: number;
   readonly write: Acknowledgement;
-  isTold: boolean;
+  isReported: boolean;
 }
 
 export interface WriteTracerOptions {
@@ -28,7 +28,7 @@ export class WriteTracer {
 
   /** @param id the id of the write action */
   follow(id: number, write: Acknowledgement): void {
-    this.#followed = [...this.#followed, { id, write, isTold: false }].slice(-TRACED_WRITES_MAX);
+    this.#followed = [...this.#followed, { id, write, isReported: false }].slice(-TRACED_WRITES_MAX);
   }
 
   /** Publishes the traces that the nodes' status shows to be complete. */
@@ -36,11 +36,11 @@ export class WriteTracer {
     const nowMs = this.#options.cluster.clock.nowMs();
     const arrived = this.#followed.filter(({ write }) => isEverywhere(write, status));
     const late = this.#followed.filter(
-      (one) => !one.isTold && !arrived.includes(one) && nowMs - one.write.ackedAtMs > PARTIAL_TRACE_AFTER_MS,
+      (one) => !one.isReported && !arrived.includes(one) && nowMs - one.write.ackedAtMs > PARTIAL_TRACE_AFTER_MS,
     );
     this.#followed = this.#followed.filter((one) => !arrived.includes(one));
     for (const one of [...arrived, ...late]) {
-      one.isTold = true;
+      one.isReported = true;
       void this.#tell(one, status);
     }
   }

@@ -19,7 +19,7 @@ export const JUMP_MS_MAX = 20_000;
 /** Interval between cached scenes, in ms of cluster time. 15 minutes take a few MB. */
 export const REMEMBERED_EVERY_MS = 250;
 /** Interval of progress updates during a long seek, in ms of real time. */
-export const ON_THE_WAY_MS = 250;
+export const IN_TRANSIT_MS = 250;
 /** Length of a URL fragment that browsers and chat applications still accept. */
 export const FRAGMENT_CHARACTERS_MAX = 32_000;
 /** Decompressed size of a fragment, in bytes: a few hundred actions and a scenario. */

@@ -43,8 +43,8 @@ test.each([
   ["no base64", async () => "moment=%%%", /may have been truncated/],
   ["too long", async () => `moment=${"A".repeat(FRAGMENT_CHARACTERS_MAX)}`, /the link is too long/],
   ["small, and without end when unfolded", () => deflated("0".repeat(20_000_000)), /decompresses to more than/],
-])("link: one that is %s is refused in words", async (_what, fragment, says) => {
-  await expect(fragment().then(valueOfFragment)).rejects.toThrow(says);
+])("link: one that is %s is refused in words", async (_what, fragment, description) => {
+  await expect(fragment().then(valueOfFragment)).rejects.toThrow(description);
 });
 
 const [act] = MOMENT.acts;
@@ -54,8 +54,8 @@ test.each([
   ["acts without number", { ...MOMENT, acts: Array(ACTIONS_MAX + 1).fill(act) }, /acts/],
   ["an act that there is not", { ...MOMENT, acts: [{ id: 1, atMs: 0, act: { kind: "explode" } }] }, /acts\[0\]/],
   ["a name that is none", { ...MOMENT, acts: [killing("<b>")] }, /<b>/],
-])("link: one that holds %s is refused, and says why", (_what, value, says) => {
-  expect(() => parseMoment(value)).toThrow(says);
+])("link: one that holds %s is refused, and says why", (_what, value, description) => {
+  expect(() => parseMoment(value)).toThrow(description);
 });
 
 function killing(datacenter: string): unknown {

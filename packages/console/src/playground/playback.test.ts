@@ -4,7 +4,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import type { Command, Moment } from "../protocol/channel.ts";
 import type { TimeState, Update } from "../protocol/update.ts";
 import type { UserAction } from "../protocol/user-action.ts";
-import { ON_THE_WAY_MS } from "./limits.ts";
+import { IN_TRANSIT_MS } from "./limits.ts";
 import { Playback } from "./playback.ts";
 
 const VIRGINIA = "us-east4";
@@ -57,11 +57,11 @@ const END_MS = 30_000;
 const STEPS = 1_000;
 
 async function createMachine(moment: Partial<Moment> = {}) {
-  const told: Update[] = [];
+  const published: Update[] = [];
   let onTime = (_time: TimeState): void => {};
   const machine = new Playback({
     onUpdates: (updates) => {
-      told.push(...updates);
+      published.push(...updates);
       for (const one of updates) {
         if (one.kind === "time") {
           onTime(one.time);
@@ -91,11 +91,11 @@ async function createMachine(moment: Partial<Moment> = {}) {
     return await time;
   };
   await send({ kind: "open", moment: { topology: "deploy", seed: 7, acts: [], atMs: 0, ...moment } });
-  return { machine, told, until, send };
+  return { machine, published, until, send };
 }
 
 test("playback: a recording yields identical messages when played by frames, in one seek, or by steps", async () => {
-  const { send, until, machine, told } = await createMachine();
+  const { send, until, machine, published } = await createMachine();
   machine.send({ kind: "speed", speed: 1 });
   for (const [atMs, act] of RECORDING) {
     await until((time) => time.atMs >= atMs);
@@ -103,15 +103,15 @@ test("playback: a recording yields identical messages when played by frames, in 
   }
   await until(({ atMs }) => atMs >= END_MS);
   const lived = await send({ kind: "speed", speed: 0 });
-  const eventsLived = eventsOf(told);
-  expect(failuresIn(told)).toEqual([]);
+  const eventsLived = eventsOf(published);
+  expect(failuresIn(published)).toEqual([]);
   expect(eventsLived.filter(({ kind }) => kind === "ended")).toHaveLength(RECORDING.length - 1); // the listen action never ends
 
   await send({ kind: "go", atMs: 0 });
-  told.length = 0;
+  published.length = 0;
   await send({ kind: "go", atMs: 0 });
   expect(await send({ kind: "go", atMs: lived.atMs })).toEqual(lived);
-  expect(eventsOf(toldAnew(told))).toEqual(eventsLived);
+  expect(eventsOf(resent(published))).toEqual(eventsLived);
 
   await send({ kind: "go", atMs: 0 });
   for (let steps = 0; steps < STEPS; steps++) {
@@ -121,37 +121,37 @@ test("playback: a recording yields identical messages when played by frames, in 
 }, 120_000);
 
 test("playback: a visited moment is shown immediately, and the cluster catches up", async () => {
-  const { machine, until, send, told } = await createMachine();
+  const { machine, until, send, published } = await createMachine();
   await send({ kind: "act", act: set("cart", "one") });
   const { endMs } = await send({ kind: "go", atMs: 20_000 });
-  const eventsThere = eventsOf(told.splice(0)).filter(({ atMs }) => atMs <= 4_000);
+  const eventsThere = eventsOf(published.splice(0)).filter(({ atMs }) => atMs <= 4_000);
   const seen = until(() => true);
   const there = seen.then(() => until(({ way }) => way === undefined));
   machine.send({ kind: "go", atMs: 4_000 });
   expect(await seen).toMatchObject({ atMs: 4_000, endMs, way: { atMs: 0, toMs: 4_000 } });
-  expect(eventsOf(told.splice(0))).toEqual(eventsThere);
+  expect(eventsOf(published.splice(0))).toEqual(eventsThere);
   expect(await there).toMatchObject({ atMs: 4_000, traceHash: expect.any(String) });
-  expect(eventsOf(told)).toEqual(eventsThere);
+  expect(eventsOf(published)).toEqual(eventsThere);
 });
 
 test("playback: a long seek reports its progress", async () => {
   const { machine, until } = await createMachine();
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   onTestFinished(() => void vi.useRealTimers());
-  const onTheWay = until(({ way }) => way !== undefined);
-  const there = onTheWay.then(() => until(({ way }) => way === undefined));
+  const inTransit = until(({ way }) => way !== undefined);
+  const there = inTransit.then(() => until(({ way }) => way === undefined));
   machine.send({ kind: "go", atMs: 60_000 });
   await new Promise((resolve) => setImmediate(resolve));
-  vi.advanceTimersByTime(ON_THE_WAY_MS);
-  expect((await onTheWay).atMs).toBeLessThan(60_000);
+  vi.advanceTimersByTime(IN_TRANSIT_MS);
+  expect((await inTransit).atMs).toBeLessThan(60_000);
   expect((await there).atMs).toBe(60_000);
 });
 
 test("playback: a step ends when the next message arrives, and shows it", async () => {
-  const { send, told } = await createMachine();
+  const { send, published } = await createMachine();
   const hashes = new Set<string | null>();
   for (let steps = 0; steps < 20; steps++) {
-    told.length = 0;
+    published.length = 0;
     const { atMs, traceHash } = await send({ kind: "step" });
     expect(atMs).toBeGreaterThan(0);
     hashes.add(traceHash);
@@ -160,7 +160,7 @@ test("playback: a step ends when the next message arrives, and shows it", async 
 });
 
 test("playback: a new action after a rewind starts a new timeline", async () => {
-  const { send, told } = await createMachine();
+  const { send, published } = await createMachine();
   await send({ kind: "go", atMs: 1_000 });
   await send({ kind: "act", act: set("cart", "one") });
   await send({ kind: "go", atMs: 2_000 });
@@ -170,26 +170,26 @@ test("playback: a new action after a rewind starts a new timeline", async () => 
   expect(await send({ kind: "go", atMs: 1_500 })).toMatchObject({ atMs: 1_500, endMs: 5_000 });
   expect(await send({ kind: "go", atMs: 5_000 })).toEqual(first);
   await send({ kind: "go", atMs: 1_500 });
-  told.length = 0;
+  published.length = 0;
   expect(await send({ kind: "act", act: set("cart", "another") })).toMatchObject({ endMs: 1_500 });
   const second = await send({ kind: "go", atMs: 5_000 });
   expect(second.traceHash).not.toBe(first.traceHash);
-  const values = eventsOf(told).flatMap((event) =>
+  const values = eventsOf(published).flatMap((event) =>
     event.kind === "acted" && event.act.kind === "set" ? [event.act.value] : [],
   );
   expect(values).toEqual(["another"]);
 });
 
 test("playback: a rewind starts with a new world update, and includes in-flight messages", async () => {
-  const { send, told } = await createMachine();
+  const { send, published } = await createMachine();
   await send({ kind: "go", atMs: 3_000 });
-  told.length = 0;
+  published.length = 0;
   await send({ kind: "go", atMs: 2_000 });
-  const kinds = toldAnew(told).map(({ kind }) => kind);
+  const kinds = resent(published).map(({ kind }) => kind);
   expect(kinds[0]).toBe("world");
   expect(kinds.filter((kind) => kind === "scene")).toHaveLength(1);
   expect(kinds.at(-1)).toBe("time");
-  const flows = told.flatMap((updates) => (updates.kind === "flows" ? updates.flows : []));
+  const flows = published.flatMap((updates) => (updates.kind === "flows" ? updates.flows : []));
   expect(flows.length).toBeGreaterThan(0);
   expect(flows.every(({ arrivesAtMs }) => arrivesAtMs !== null && arrivesAtMs > 2_000)).toBe(true);
 });
@@ -203,30 +203,30 @@ test("playback: of several queued seeks only the last is executed", async () => 
 });
 
 test("playback: an action between two seeks runs at the first one's target", async () => {
-  const { machine, until, told } = await createMachine();
+  const { machine, until, published } = await createMachine();
   machine.send({ kind: "go", atMs: 4_000 });
   machine.send({ kind: "act", act: set("cart", "one") });
   machine.send({ kind: "go", atMs: 5_000 });
   await until(({ atMs }) => atMs === 5_000);
-  expect(eventsOf(told)).toContainEqual(expect.objectContaining({ kind: "acted", atMs: 4_000 }));
+  expect(eventsOf(published)).toContainEqual(expect.objectContaining({ kind: "acted", atMs: 4_000 }));
 });
 
 test("playback: an invalid moment is rejected with a message, and the current run continues", async () => {
-  const { machine, send, told } = await createMachine();
+  const { machine, send, published } = await createMachine();
   const atOnce = await send({ kind: "go", atMs: 400 });
   machine.send({ kind: "open", moment: { topology: "moon", seed: 1, acts: [], atMs: 0 } });
   expect(await send({ kind: "speed", speed: 0 })).toEqual(atOnce);
-  expect(told).toContainEqual({ kind: "notice", message: expect.stringContaining("there is no topology moon") });
+  expect(published).toContainEqual({ kind: "notice", message: expect.stringContaining("there is no topology moon") });
 });
 
 test("flows: messages of clients and datacenters, and null for those that are lost", async () => {
-  const { send, told } = await createMachine();
+  const { send, published } = await createMachine();
   await send({ kind: "act", act: inflict({ kind: "partition", a: SINGAPORE, b: null, oneWay: false }) });
   await send({ kind: "act", act: set("cart", "one") });
   for (let steps = 0; steps < 200; steps++) {
     await send({ kind: "step" });
   }
-  const flows = told.flatMap((updates) => (updates.kind === "flows" ? updates.flows : []));
+  const flows = published.flatMap((updates) => (updates.kind === "flows" ? updates.flows : []));
   expect(flows).toContainEqual(expect.objectContaining({ kind: "request", from: VIRGINIA }));
   expect(flows).toContainEqual(expect.objectContaining({ kind: "answer", to: VIRGINIA }));
   expect(flows).toContainEqual(expect.objectContaining({ kind: "append" }));
@@ -237,27 +237,27 @@ test("flows: messages of clients and datacenters, and null for those that are lo
 });
 
 /** The updates of the replay, without the cached ones that precede them. */
-function toldAnew(told: readonly Update[]): readonly Update[] {
-  return told.slice(told.findLastIndex(({ kind }) => kind === "world"));
+function resent(published: readonly Update[]): readonly Update[] {
+  return published.slice(published.findLastIndex(({ kind }) => kind === "world"));
 }
 
-function eventsOf(told: readonly Update[]) {
-  return told.flatMap((updates) => (updates.kind === "event" ? [updates.event] : []));
+function eventsOf(published: readonly Update[]) {
+  return published.flatMap((updates) => (updates.kind === "event" ? [updates.event] : []));
 }
 
-function failuresIn(told: readonly Update[]) {
-  return eventsOf(told).filter((event) => event.kind === "ended" && event.outcome.kind === "failed");
+function failuresIn(published: readonly Update[]) {
+  return eventsOf(published).filter((event) => event.kind === "ended" && event.outcome.kind === "failed");
 }
 
 test("playback: a scenario starts the cluster that it specifies", async () => {
-  const { send, told } = await createMachine();
+  const { send, published } = await createMachine();
   const workload =
     "{ name: readers, clientRegion: local, keys: { count: 5 }, ratePerSecond: 5, mix: { eventualRead: 100 } }";
   const scenario = `name: small\ntopology: local\noperationsOpenMax: 9\nduration: 1s\nworkloads:\n  - ${workload}\n`;
   await send({ kind: "act", act: { kind: "run", scenario } });
-  const worlds = told.flatMap((one) => (one.kind === "world" ? [one.world] : []));
+  const worlds = published.flatMap((one) => (one.kind === "world" ? [one.world] : []));
   expect(worlds.at(-1)).toMatchObject({ preset: "local", settings: { operationsOpenMax: 9, regionLeaseMs: null } });
   await send({ kind: "go", atMs: 60_000 });
-  expect(failuresIn(told)).toEqual([]);
-  expect(eventsOf(told)).toContainEqual(expect.objectContaining({ kind: "ended", outcome: { kind: "done" } }));
+  expect(failuresIn(published)).toEqual([]);
+  expect(eventsOf(published)).toContainEqual(expect.objectContaining({ kind: "ended", outcome: { kind: "done" } }));
 });

@@ -5,7 +5,7 @@ import { topologyFrom } from "@kvorum/cluster/emulated";
 import type { Command, Moment } from "../protocol/channel.ts";
 import type { TimeState, Update } from "../protocol/update.ts";
 import type { UserAction } from "../protocol/user-action.ts";
-import { FRAME_MS_MAX, JUMP_MS_MAX, ON_THE_WAY_MS, RECORDING_MS_MAX, SPEED_MAX, SPEED_MIN } from "./limits.ts";
+import { FRAME_MS_MAX, IN_TRANSIT_MS, JUMP_MS_MAX, RECORDING_MS_MAX, SPEED_MAX, SPEED_MIN } from "./limits.ts";
 import { momentAt } from "./moments.ts";
 import { type Recording, Replay } from "./replay.ts";
 import { clusterOf } from "./scenario-cluster.ts";
@@ -178,22 +178,22 @@ export class Playback {
   async #jumpTo(toMs: number, { isRemembered }: { readonly isRemembered: boolean }): Promise<void> {
     const { world, updates } = this.#here;
     let waitedMs = 0;
-    const showWay = setInterval(() => {
+    const showTransit = setInterval(() => {
       world.takeFlows();
       this.#explainTime(isRemembered ? [] : updates.take(), {
         atMs: isRemembered ? toMs : world.atMs,
         way: { atMs: world.atMs, toMs },
       });
-      waitedMs += ON_THE_WAY_MS;
+      waitedMs += IN_TRANSIT_MS;
       if (waitedMs === JUMP_MS_MAX && !isRemembered) {
         world.halt();
         updates.add([{ kind: "notice", message: "the replay timed out before its target, and stopped here" }]);
       }
-    }, ON_THE_WAY_MS);
+    }, IN_TRANSIT_MS);
     if (!this.#isJumpNext) {
       await this.#here.passTo(toMs);
     }
-    clearInterval(showWay);
+    clearInterval(showTransit);
     const flows = world.takeFlows().filter(({ arrivesAtMs }) => arrivesAtMs !== null && arrivesAtMs > world.atMs);
     updates.add([{ kind: "flows", flows }]);
   }

@@ -29,9 +29,9 @@ export class Replay {
     const { topology, seed, settings } = recording.world;
     const [updates, cache] = [new UpdateBatch(), new UpdateCache()];
     updates.add([{ kind: "world", world: recording.world }]);
-    const onUpdates = (told: readonly Update[]): void => {
-      updates.add(told);
-      cache.add(told);
+    const onUpdates = (published: readonly Update[]): void => {
+      updates.add(published);
+      cache.add(published);
     };
     return new Replay(await SimWorld.begin({ topology, seed, settings, onUpdates }), updates, cache, recording);
   }

@@ -64,10 +64,10 @@ function send(body: string, headers: Readonly<Record<string, string>> = {}) {
 /** Opens a page until the test ends, and collects its updates. */
 function openPage(url = shown.url) {
   const channel = new LiveChannel(new URL(url));
-  const told: Update[] = [];
+  const published: Update[] = [];
   const waiting = new Set<() => void>();
   const close = channel.listen((updates) => {
-    told.push(...updates);
+    published.push(...updates);
     for (const look of waiting) {
       look();
     }
@@ -79,7 +79,7 @@ function openPage(url = shown.url) {
   ): Promise<Extract<Update, { kind: Kind }>> =>
     new Promise((resolve) => {
       const look = (): void => {
-        const found = told.find((updates): updates is Extract<Update, { kind: Kind }> => {
+        const found = published.find((updates): updates is Extract<Update, { kind: Kind }> => {
           return updates.kind === kind && isMeant(updates as Extract<Update, { kind: Kind }>);
         });
         if (found !== undefined) {
@@ -90,7 +90,7 @@ function openPage(url = shown.url) {
       waiting.add(look);
       look();
     });
-  return { channel, told, until };
+  return { channel, published, until };
 }
 
 test("console: the cluster is not polled while no page is open", () => {
@@ -104,7 +104,7 @@ test("console: a page sees another page's earlier actions", async () => {
   const later = openPage();
   const { world } = await later.until("world");
   expect(world.topology.name).toBe("deploy");
-  expect(later.told.indexOf(await later.until("event", ({ event }) => event.kind === "acted"))).toBeGreaterThan(0);
+  expect(later.published.indexOf(await later.until("event", ({ event }) => event.kind === "acted"))).toBeGreaterThan(0);
   const { scene } = await later.until("scene", (updates) => updates.scene.links.some((link) => link.partitioned));
   expect(scene.links).toMatchObject([{ from: SINGAPORE, to: null, bothWays: true }]);
 });

@@ -19,7 +19,7 @@ export function putRecord(
 ): void {
   const { writer, versionstamp, changes } = context;
   const storedKey = recordKey(database.number, key);
-  endFormer(context, database, { storedKey, key });
+  removePreviousRecord(context, database, { storedKey, key });
   writer.put("records", storedKey, encodeRecord({ versionstamp, value }, expireAtMs));
   if (expireAtMs !== null) {
     putTimer(writer, { kind: "expiry", dueAtMs: expireAtMs, key, ...timerOwner(database) });
@@ -32,7 +32,7 @@ export function putRecord(
 /** Removes a record and its expiry; a no-op if it is absent. */
 export function removeRecord(context: ApplyContext, database: Database, key: Uint8Array): void {
   const storedKey = recordKey(database.number, key);
-  if (endFormer(context, database, { storedKey, key })) {
+  if (removePreviousRecord(context, database, { storedKey, key })) {
     const { writer, versionstamp, changes } = context;
     writer.remove("records", storedKey);
     changes.writtenKeys.push({ database: database.name, key, versionstamp });
@@ -40,7 +40,7 @@ export function removeRecord(context: ApplyContext, database: Database, key: Uin
 }
 
 /** Removes a key's current record from the sizes and the timers; false if there is none. */
-function endFormer(
+function removePreviousRecord(
   { writer }: ApplyContext,
   database: Database,
   { storedKey, key }: { readonly storedKey: Uint8Array; readonly key: Uint8Array },

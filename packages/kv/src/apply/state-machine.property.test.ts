@@ -124,8 +124,9 @@ test("stage: every changed key is reported, or its database is reported as dropp
         const after = viewOfStore(store).records;
         const told = new Set(applied.writtenKeys.map(({ database, key }) => `${database} ${bytesToHex(key)}`));
         for (const name of [...before.keys(), ...after.keys()]) {
-          const isTold = told.has(name) || applied.droppedDatabases.includes(mustExist(name.split(" ")[0], "a name"));
-          expect(isTold || before.get(name) === after.get(name), name).toBe(true);
+          const isReported =
+            told.has(name) || applied.droppedDatabases.includes(mustExist(name.split(" ")[0], "a name"));
+          expect(isReported || before.get(name) === after.get(name), name).toBe(true);
         }
       }
     }),

@@ -9,8 +9,8 @@ import { EntryTraces } from "@kvorum/measurements";
 import type { EntryStep } from "@kvorum/replica";
 import { ROOT_CONTEXT, SpanKind, type Tracer, trace } from "@opentelemetry/api";
 import { TRACES_PER_ENTRY_MAX } from "./limits.ts";
+import { PendingItems } from "./pending-items.ts";
 import type { SpanClock } from "./span-clock.ts";
-import { Waiting } from "./waiting.ts";
 
 const STEPS: readonly EntryStep[] = ["appended", "received", "flushed", "committed", "applied"];
 
@@ -18,7 +18,7 @@ export class EntrySpans {
   readonly #tracer: Tracer;
   readonly #clock: SpanClock;
   readonly #steps = new EntryTraces();
-  readonly #unapplied = new Waiting<number, readonly TraceContext[]>();
+  readonly #unapplied = new PendingItems<number, readonly TraceContext[]>();
   #latest = { index: 0, traces: 0 };
 
   constructor(tracer: Tracer, clock: SpanClock) {

@@ -25,9 +25,9 @@ import type { TracerProvider } from "@opentelemetry/sdk-trace";
 import { VERSION } from "../version.ts";
 import { EntrySpans } from "./entry-spans.ts";
 import { FLUSH_MS_MAX } from "./limits.ts";
+import { PendingItems } from "./pending-items.ts";
 import { SpanClock } from "./span-clock.ts";
 import type { Tracing, TracingParts } from "./tracing.ts";
-import { Waiting } from "./waiting.ts";
 
 interface OpenSpan {
   readonly span: Span;
@@ -43,8 +43,8 @@ export class NodeTracing implements Tracing {
   readonly #tracer: Tracer;
   readonly #parts: TracingParts;
   readonly #clock = new SpanClock();
-  readonly #announced = new Waiting<RequestKey, TraceContext>();
-  readonly #unanswered = new Waiting<RequestKey, OpenSpan>();
+  readonly #announced = new PendingItems<RequestKey, TraceContext>();
+  readonly #unanswered = new PendingItems<RequestKey, OpenSpan>();
   #entries: EntrySpans;
 
   constructor(provider: TracerProvider, parts: TracingParts) {

@@ -7,7 +7,7 @@ import { readTracingConfig } from "./tracing-config.ts";
 export async function openTracing(parts: TracingParts): Promise<Tracing> {
   const config = readTracingConfig(process.env);
   if (config.status !== "on") {
-    return config.status === "off" ? noTracing(parts.transport) : goWithout(parts, config.reason);
+    return config.status === "off" ? noTracing(parts.transport) : disableTracing(parts, config.reason);
   }
   try {
     const { openProvider } = await import("./provider.ts");
@@ -17,11 +17,11 @@ export async function openTracing(parts: TracingParts): Promise<Tracing> {
     parts.logger.info({ protocol, sampler }, "tracing_on");
     return tracing;
   } catch (error) {
-    return goWithout(parts, KvorumError.from(error).message);
+    return disableTracing(parts, KvorumError.from(error).message);
   }
 }
 
-function goWithout({ logger, transport }: TracingParts, reason: string): Tracing {
+function disableTracing({ logger, transport }: TracingParts, reason: string): Tracing {
   logger.warn({ reason }, "tracing_off");
   return noTracing(transport);
 }

@@ -14,7 +14,7 @@ import {
 } from "@kvorum/base";
 import { halvesOf, isVoter, votersOf } from "../configuration.ts";
 import { majorityOf } from "../quorum.ts";
-import type { SnapshotWanted } from "../ready.ts";
+import type { SnapshotRequired } from "../ready.ts";
 import { RaftEnvironment, type TestVoter } from "./raft-environment.ts";
 import { SafetyChecker } from "./safety-checker.ts";
 
@@ -105,7 +105,7 @@ class Schedule {
     wipe: (voter) => this.#wipe(voter),
   };
   /** The voters that need a snapshot, and their sources. */
-  readonly #wanted = new Map<DatacenterId, SnapshotWanted>();
+  readonly #wanted = new Map<DatacenterId, SnapshotRequired>();
   /** Voters that are shutting down: they decline leadership until they crash. */
   readonly #leaving = new Set<TestVoter>();
   #transfersBegun = 0;

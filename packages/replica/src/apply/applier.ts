@@ -12,13 +12,13 @@ import { APPLY_BATCH_BYTES_MAX } from "../limits.ts";
 import type { CommittedLog } from "../log/committed-log.ts";
 import type { DigestStatement } from "../ports/peer-transport.ts";
 import type { StateStore } from "../ports/state-store.ts";
-import { FormerRowsWriter, type FormerState } from "../staleness/former-rows.ts";
+import { type UndoRecord, UndoRowsWriter } from "../staleness/undo-rows.ts";
 
 /** An entry that has just become visible to readers. */
 export interface VisibleEntry extends AppliedEntry {
   readonly term: Term;
   /** Null unless requested with `keepsFormer`. */
-  readonly former: FormerState | null;
+  readonly former: UndoRecord | null;
 }
 
 export class Applier {
@@ -93,7 +93,7 @@ export class Applier {
   #applyKeeping(entry: Entry): VisibleEntry {
     const { position } = this;
     const { staged, rows } = this.#store.transact((writer) => {
-      const keeping = new FormerRowsWriter(writer);
+      const keeping = new UndoRowsWriter(writer);
       return { staged: this.#machine.stage(keeping, [entry]), rows: keeping.rows };
     });
     staged.commit();

@@ -92,7 +92,7 @@ export class Compactor {
             this.#isCheckpointFailing = false;
             return log.compact(step.through);
           },
-          (error: unknown) => this.#putOff(error, now),
+          (error: unknown) => this.#defer(error, now),
         ),
       );
     }
@@ -104,7 +104,7 @@ export class Compactor {
     this.#checkpointAtMs = now;
   }
 
-  #putOff(error: unknown, now: InstantMs): void {
+  #defer(error: unknown, now: InstantMs): void {
     if (!isOutOfSpace(error)) {
       throw error;
     }

@@ -34,7 +34,7 @@ export class VisibleEntries {
   /** The state was empty, at startup or after being discarded, and has not caught up with the commit index. */
   #isFilling: boolean;
   /** Applied entries whose commit times the leader has yet to report, in log order. */
-  #untold: EntryWrites[] = [];
+  #unreported: EntryWrites[] = [];
 
   constructor(options: VisibleEntriesOptions) {
     this.#options = options;
@@ -48,7 +48,7 @@ export class VisibleEntries {
 
   /** Called when the state was discarded and starts over. */
   stateReplaced(): void {
-    this.#untold = [];
+    this.#unreported = [];
     this.#options.router.stateReplaced(this.#options.applier.appliedIndex);
     this.#isFilling = this.#isFilling || this.#options.applier.appliedIndex === 0;
   }
@@ -56,7 +56,7 @@ export class VisibleEntries {
   /** This replica is about to join a later epoch, where remembered indexes refer to other entries. */
   epochEnded(): void {
     const { commitTimes, router } = this.#options;
-    this.#untold = [];
+    this.#unreported = [];
     this.#acknowledgements.drop();
     commitTimes.forget();
     router.epochEnded();
@@ -107,7 +107,7 @@ export class VisibleEntries {
     const writes = { ...entry, commitAtMs };
     const isCommitTimePending = Number.isNaN(commitAtMs) && role.kind === "voter" && role.awaitsCommitTime(entry.index);
     if (isCommitTimePending) {
-      this.#untold.push(writes);
+      this.#unreported.push(writes);
     } else {
       readObserver?.applied(writes);
     }
@@ -129,14 +129,14 @@ export class VisibleEntries {
   /** Checks entries applied before their commit time was known; with an unknown time if none will be reported. */
   #learnCommitTimes(role: VoterRole | LearnerRole): void {
     const { commitTimes, readObserver, adversary } = this.#options;
-    const { length } = this.#untold;
+    const { length } = this.#unreported;
     if (length === 0) {
       return;
     }
     const isCommitTimePending = ({ index }: EntryWrites): boolean =>
       role.kind === "voter" && role.awaitsCommitTime(index) && Number.isNaN(commitTimes.at(index));
-    const firstUntold = this.#untold.findIndex(isCommitTimePending);
-    for (const writes of this.#untold.splice(0, firstUntold === -1 ? length : firstUntold)) {
+    const firstUnreported = this.#unreported.findIndex(isCommitTimePending);
+    for (const writes of this.#unreported.splice(0, firstUnreported === -1 ? length : firstUnreported)) {
       const told = { ...writes, commitAtMs: commitTimes.at(writes.index) };
       readObserver?.applied(told);
       adversary.told(told);

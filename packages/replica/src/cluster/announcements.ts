@@ -25,7 +25,7 @@ export interface AnnouncementsOptions {
 }
 
 /** The sender, epoch and voters of the latest announcement. */
-interface Told {
+interface LastAnnouncement {
   readonly by: DatacenterId;
   readonly epoch: Epoch;
   readonly voters: readonly DatacenterId[];
@@ -33,9 +33,9 @@ interface Told {
 
 export class Announcements {
   readonly #options: AnnouncementsOptions;
-  readonly #toldAtMs = new Map<DatacenterId, InstantMs>();
+  readonly #reportedAtMs = new Map<DatacenterId, InstantMs>();
   #announceFromMs = createInstantMs(Number.NEGATIVE_INFINITY);
-  #told: Told | null = null;
+  #told: LastAnnouncement | null = null;
   #later: { readonly datacenter: DatacenterId; readonly epoch: Epoch } | null = null;
 
   constructor(options: AnnouncementsOptions) {
@@ -43,7 +43,7 @@ export class Announcements {
   }
 
   /** The sender of the latest announcement of this replica's epoch, and the voters it named; null if none arrived. */
-  get told(): Told | null {
+  get told(): LastAnnouncement | null {
     return this.#told?.epoch === this.#options.log.lineage.epoch ? this.#told : null;
   }
 
@@ -81,12 +81,12 @@ export class Announcements {
   /** Sends a rate-limited announcement to one datacenter, if this replica knows where its own epoch began. */
   tell(to: DatacenterId, now: InstantMs): void {
     const { membership, transport } = this.#options;
-    const toldAtMs = this.#toldAtMs.get(to);
-    const isRecent = toldAtMs !== undefined && now < addMs(toldAtMs, ANNOUNCEMENT_REPEAT_MS_MIN);
+    const reportedAtMs = this.#reportedAtMs.get(to);
+    const isRecent = reportedAtMs !== undefined && now < addMs(reportedAtMs, ANNOUNCEMENT_REPEAT_MS_MIN);
     if (isRecent || !membership.knowsItsEpoch) {
       return;
     }
-    this.#toldAtMs.set(to, now);
+    this.#reportedAtMs.set(to, now);
     transport.send(to, { kind: "epoch_notice", lineage: membership.lineage, voters: membership.configuration.voters });
   }
 

@@ -38,7 +38,7 @@ export class LeaderlessProbe {
   /** The last committed entry scanned in probe responses. */
   #scanned: { readonly index: LogIndex; readonly epoch: Epoch } | null = null;
   /** The peer that reported this voter's removal, and its index; null once the local log has the removal. */
-  #removal: { readonly toldBy: DatacenterId; readonly index: LogIndex } | null = null;
+  #removal: { readonly reportedBy: DatacenterId; readonly index: LogIndex } | null = null;
 
   constructor(options: LeaderlessProbeOptions) {
     this.#options = options;
@@ -46,8 +46,8 @@ export class LeaderlessProbe {
   }
 
   /** The peer that reported a removal missing from the local log; that peer is a source for the entry. */
-  get removalToldBy(): DatacenterId | null {
-    return this.#removal?.toldBy ?? null;
+  get removalSource(): DatacenterId | null {
+    return this.#removal?.reportedBy ?? null;
   }
 
   /**
@@ -101,9 +101,9 @@ export class LeaderlessProbe {
     // A delayed response may report a removal that this voter has already committed, and after which it was added again.
     const isNew = newest !== undefined && newest.index > role.commitIndex;
     if (isNew && !isVoter(decodeConfiguration(newest.payload), self)) {
-      this.#removal = { toldBy: from, index: newest.index };
+      this.#removal = { reportedBy: from, index: newest.index };
     } else if (newest === undefined && parted !== undefined && !isVoter(membership.configuration, self)) {
-      this.#removal = { toldBy: from, index: parted.index };
+      this.#removal = { reportedBy: from, index: parted.index };
     }
   }
 

@@ -22,15 +22,15 @@ export class SerialLog {
    * @param append called when it reaches the head of the queue, so it may depend on earlier writes
    */
   append(append: () => LogAppend): Promise<void> {
-    return this.#inTurn(() => this.#log.append(append()));
+    return this.#serialize(() => this.#log.append(append()));
   }
 
   reset(base: LogBase, change: Parameters<LogStore["reset"]>[1]): Promise<void> {
-    return this.#inTurn(() => this.#log.reset(base, change));
+    return this.#serialize(() => this.#log.reset(base, change));
   }
 
   /** Starts at once if nothing is in flight, so a write to an idle log costs no loop iteration. */
-  #inTurn(write: () => Promise<void>): Promise<void> {
+  #serialize(write: () => Promise<void>): Promise<void> {
     const started = this.#pending === 0 ? write() : this.#last.then(write);
     this.#pending += 1;
     const done = (): void => {

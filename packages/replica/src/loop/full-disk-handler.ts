@@ -9,10 +9,10 @@ import { votersOf } from "@kvorum/raft";
 import { DISK_FULL_REPORT_TTL_MS, LEADERSHIP_TRANSFER_MS_MAX } from "../limits.ts";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
 import type { Router } from "../requests/router.ts";
-import { type HandOverOptions, transferTargets } from "../roles/hand-over.ts";
+import { type ShutdownTransferOptions, transferTargets } from "../roles/shutdown-transfer.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
 
-export interface FullDiskHandlerOptions extends HandOverOptions {
+export interface FullDiskHandlerOptions extends ShutdownTransferOptions {
   readonly capacity: DiskCapacity;
   readonly router: Pick<Router, "proposedBytes">;
   readonly requestIteration: () => void;

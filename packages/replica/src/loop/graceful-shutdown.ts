@@ -3,15 +3,15 @@
 import type { DatacenterId, InstantMs } from "@kvorum/base";
 import type { Request } from "../requests/request.ts";
 import type { Router } from "../requests/router.ts";
-import { HandOver, type HandOverOptions, type LeavingRole } from "../roles/hand-over.ts";
+import { type LeavingRole, ShutdownTransfer, type ShutdownTransferOptions } from "../roles/shutdown-transfer.ts";
 
-export interface GracefulShutdownOptions extends HandOverOptions {
+export interface GracefulShutdownOptions extends ShutdownTransferOptions {
   readonly router: Router;
 }
 
 type Phase =
   | { readonly kind: "running" }
-  | { readonly kind: "handing_over"; readonly handOver: HandOver }
+  | { readonly kind: "handing_over"; readonly handOver: ShutdownTransfer }
   | { readonly kind: "draining" }
   | { readonly kind: "stopped" };
 
@@ -42,7 +42,7 @@ export class GracefulShutdown {
   /** Resolves when every operation is answered. Idempotent. */
   begin(now: InstantMs): Promise<void> {
     if (this.#phase.kind === "running") {
-      this.#phase = { kind: "handing_over", handOver: new HandOver(this.#options, now) };
+      this.#phase = { kind: "handing_over", handOver: new ShutdownTransfer(this.#options, now) };
     }
     return this.#drained.promise;
   }

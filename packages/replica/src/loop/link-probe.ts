@@ -4,7 +4,7 @@ import { LINK_PROBE_SAMPLES_MAX, LINK_PROBE_SPACING_MS } from "../limits.ts";
 import type { Clock } from "../ports/clock.ts";
 import type { PeerTransport } from "../ports/peer-transport.ts";
 
-interface Flight {
+interface PendingPing {
   readonly to: DatacenterId;
   readonly sentAtMs: InstantMs;
   readonly onReturn: (rttMs: number | null) => void;
@@ -13,7 +13,7 @@ interface Flight {
 export class LinkProbe {
   readonly #clock: Clock;
   readonly #transport: PeerTransport;
-  readonly #flights = new Map<number, Flight>();
+  readonly #flights = new Map<number, PendingPing>();
   #nextPingId = 1;
 
   constructor(clock: Clock, transport: PeerTransport) {

@@ -41,7 +41,7 @@ type SourceAnswer = Extract<
 
 export class RoleMessages {
   readonly #options: RoleMessagesOptions;
-  readonly #ration: AppendQuota;
+  readonly #quota: AppendQuota;
   /**
    * The latest vote request that arrived before this replica could vote in its epoch. To Raft it looks like a delayed
    * message. Dropping it would cost an election timeout: in a new region with two voters both must vote, and one has
@@ -51,7 +51,7 @@ export class RoleMessages {
 
   constructor(options: RoleMessagesOptions) {
     this.#options = options;
-    this.#ration = new AppendQuota(options.capacity);
+    this.#quota = new AppendQuota(options.capacity);
   }
 
   /** A partially received message counts as a sign of life, however slow the link. */
@@ -94,7 +94,7 @@ export class RoleMessages {
 
   #stepVoter(role: VoterRole, { message, commits }: Raft, now: InstantMs): void {
     const leaderBefore = role.leader;
-    if (message.kind !== "append" || this.#ration.takes(message)) {
+    if (message.kind !== "append" || this.#quota.takes(message)) {
       role.step(message, now);
     }
     // The message itself may begin or end its sender's leadership here.

@@ -85,7 +85,7 @@ export class ControlHandler {
       return null;
     }
     if (pending.isDone === null) {
-      if (mayTurnOutLeaderless(pending, view)) {
+      if (mayBeLeaderless(pending, view)) {
         return null;
       }
       const begun = this.#begin(pending.request, view);
@@ -234,7 +234,7 @@ export class ControlHandler {
  * A region may fail during a planned failover, when the target's datacenters are already voters. They take a while to
  * detect that they have no leader, and a takeover request waits for that.
  */
-function mayTurnOutLeaderless({ request, submittedAtMs }: Pending, { role, isLeaderless, now }: ControlView): boolean {
+function mayBeLeaderless({ request, submittedAtMs }: Pending, { role, isLeaderless, now }: ControlView): boolean {
   const isVoter = request.kind === "begin_epoch" && role.kind === "voter" && !isLeaderless;
   return isVoter && now < addMs(submittedAtMs, LEADER_MISSED_MS_MAX);
 }

@@ -61,7 +61,7 @@ export interface LostWrites {
 }
 
 /** Bounds on the commit index. Invariant: certainIndex ≤ possibleIndex. */
-interface CommittedReach {
+interface CommitBounds {
   /** Every entry up to here was certainly committed. */
   readonly certainIndex: LogIndex;
   /** No entry after this one was committed. */
@@ -89,7 +89,7 @@ export function lostWrites(given: LostWritesInput): LostWrites {
     }
     from += entries.length;
   }
-  const doubts = doubtsOf(input, { newest, reach, openCommits: lost.openCommits });
+  const uncertainties = uncertaintiesOf(input, { newest, reach, openCommits: lost.openCommits });
   return {
     entries: lost.entries,
     commits: lost.versionstamps.length,
@@ -98,8 +98,8 @@ export function lostWrites(given: LostWritesInput): LostWrites {
     versionstamps: lost.versionstamps,
     keys: lost.keys,
     databasesDropped: lost.databasesDropped,
-    exact: doubts.length === 0,
-    reason: `${describeDisks(input)}${doubts.map((doubt) => `; ${doubt}`).join("")}`,
+    exact: uncertainties.length === 0,
+    reason: `${describeDisks(input)}${uncertainties.map((doubt) => `; ${doubt}`).join("")}`,
   };
 }
 
@@ -136,7 +136,7 @@ function newestOf(logs: readonly VoterLog[]): VoterLog | undefined {
 }
 
 /** Both bounds only move backwards along the log: a voter that holds an entry holds all earlier ones. */
-function reachOf(input: LostWritesInput, newest: VoterLog): CommittedReach {
+function reachOf(input: LostWritesInput, newest: VoterLog): CommitBounds {
   const { voters, logs, forkIndex } = input;
   const majority = Math.floor(voters.length / 2) + 1;
   const unread = voters.length - logs.length;
@@ -164,24 +164,26 @@ function holdersOf({ logs }: LostWritesInput, newest: VoterLog, index: LogIndex)
   return logs.filter(({ log }) => index < log.firstIndex || log.termAt(index) === term).length;
 }
 
-function doubtsOf(
+function uncertaintiesOf(
   input: LostWritesInput,
-  found: { readonly newest: VoterLog; readonly reach: CommittedReach; readonly openCommits: number },
+  found: { readonly newest: VoterLog; readonly reach: CommitBounds; readonly openCommits: number },
 ): readonly string[] {
   const { newest, reach, openCommits } = found;
-  const doubts: string[] = [];
+  const uncertainties: string[] = [];
   if (reach.possibleIndex > reach.certainIndex) {
-    doubts.push(`entries after ${reach.certainIndex} may not have been committed`);
+    uncertainties.push(`entries after ${reach.certainIndex} may not have been committed`);
   }
   if (newest.log.firstIndex > input.forkIndex + 1) {
-    doubts.push(
+    uncertainties.push(
       `entries ${input.forkIndex + 1} to ${newest.log.firstIndex - 1} were compacted away and are not listed`,
     );
   }
   if (openCommits > 0) {
-    doubts.push(`the checks or sums of ${openCommits} commits cannot be repeated; those commits may have been refused`);
+    uncertainties.push(
+      `the checks or sums of ${openCommits} commits cannot be repeated; those commits may have been refused`,
+    );
   }
-  return doubts;
+  return uncertainties;
 }
 
 /** No log extends past the fork. The result is exact if a majority of the disks was read. */

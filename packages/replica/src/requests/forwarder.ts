@@ -53,7 +53,7 @@ export class Forwarder {
     if (outcome.kind === "failed" && outcome.code === "not_leader") {
       return { request, leader: outcome.leader };
     }
-    if (now < request.pollEndsAtMs && saysNothing(request.operation, outcome)) {
+    if (now < request.pollEndsAtMs && isEmptyPoll(request.operation, outcome)) {
       return { request, leader: request.stage.kind === "forwarded" ? request.stage.to : null };
     }
     request.answer(outcome);
@@ -67,7 +67,7 @@ export class Forwarder {
     if (request === undefined || request.answered) {
       return undefined;
     }
-    request.isDoubtful ||= isChange(request.operation);
+    request.mayHaveApplied ||= isChange(request.operation);
     return request;
   }
 
@@ -86,7 +86,7 @@ export class Forwarder {
       const leaderMoved = leader !== null && leader !== stage.to;
       const isQuiet = now - stage.askedAtMs >= quietMsMax(request.operation);
       if (request.repeatable && (leaderMoved || (isQuiet && leader === null))) {
-        request.isDoubtful ||= isChange(request.operation);
+        request.mayHaveApplied ||= isChange(request.operation);
         misled.push(request);
         this.#pending.delete(requestId);
       } else if (request.repeatable && isQuiet) {
@@ -111,7 +111,7 @@ export function quietMsMax(operation: Operation): number {
 }
 
 /** Whether a long poll returned only because it timed out. */
-function saysNothing(operation: Operation, outcome: Outcome): boolean {
+function isEmptyPoll(operation: Operation, outcome: Outcome): boolean {
   return operation.kind === "watch"
     ? !hasChanges(operation, outcome)
     : isLongPoll(operation) && outcome.kind === "queue" && outcome.deliveries.length === 0;

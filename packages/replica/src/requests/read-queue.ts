@@ -131,7 +131,7 @@ export class ReadQueue {
   }
 
   /** Defers a due read to the next iteration. */
-  putOff(read: Read | ConfirmedAt): void {
+  defer(read: Read | ConfirmedAt): void {
     this.#isAnyPutOff = true;
     this.putBack(read);
   }
@@ -141,9 +141,9 @@ export class ReadQueue {
     if (!this.#sessions.some(({ untilMs }) => untilMs <= now)) {
       return [];
     }
-    const impatient = this.#sessions.filter(({ untilMs }) => untilMs <= now);
+    const timedOut = this.#sessions.filter(({ untilMs }) => untilMs <= now);
     this.#sessions = this.#sessions.filter(({ untilMs }) => untilMs > now);
-    return impatient;
+    return timedOut;
   }
 
   #sortLocal(
@@ -151,8 +151,8 @@ export class ReadQueue {
     context: ReadContext,
     to: { readonly serve: (read: Read) => void; readonly askLeader: (read: Read) => void },
   ): void {
-    const judgement = verifyLocalRead(read.operation, context);
-    switch (judgement.kind) {
+    const decision = verifyLocalRead(read.operation, context);
+    switch (decision.kind) {
       case "serve":
         to.serve(read);
         break;
@@ -160,7 +160,7 @@ export class ReadQueue {
         to.askLeader(read);
         break;
       case "refuse":
-        read.request.fail(judgement.code, judgement.message);
+        read.request.fail(decision.code, decision.message);
         break;
       case "wait":
         this.#sessions.push({ ...read, untilMs: waitUntil(read.request, context.now) });
@@ -186,12 +186,12 @@ export class ReadQueue {
     const due: ConfirmedAt[] = [];
     const rest: ConfirmedAt[] = [];
     for (const read of this.#confirmed) {
-      const judgement =
+      const decision =
         read.index <= context.position.index ? verifyConfirmedRead(read.operation, context) : { kind: "wait" as const };
-      if (judgement.kind === "serve") {
+      if (decision.kind === "serve") {
         due.push(read);
-      } else if (judgement.kind === "refuse") {
-        read.request.fail(judgement.code, judgement.message);
+      } else if (decision.kind === "refuse") {
+        read.request.fail(decision.code, decision.message);
       } else if (!read.request.answered) {
         rest.push(read);
       }

@@ -58,7 +58,7 @@ export class ReadServer {
    * Reads from one snapshot up to the iteration's budget, and defers the rest. Precondition: the applied state may
    * serve them all.
    */
-  read(due: DueReads, context: ReadContext, putOff: (read: Read) => void): readonly PreparedResponse[] {
+  read(due: DueReads, context: ReadContext, defer: (read: Read) => void): readonly PreparedResponse[] {
     if (due.local.length === 0 && due.strong.length === 0) {
       return [];
     }
@@ -69,8 +69,8 @@ export class ReadServer {
       const view = due.local.some(isEventual) ? this.#options.adversary.view : null;
       const eventual = view === null ? local : this.#heldBack(reader, context, view);
       return [
-        ...prepare(due.local, (read) => (isEventual(read) ? eventual : local), putOff),
-        ...prepare(due.strong, () => strong, putOff),
+        ...prepare(due.local, (read) => (isEventual(read) ? eventual : local), defer),
+        ...prepare(due.strong, () => strong, defer),
       ];
     });
   }
@@ -134,7 +134,7 @@ function isEventual({ operation }: Read): boolean {
 function prepare(
   reads: readonly Read[],
   sourceOf: (read: Read) => Source,
-  putOff: (read: Read) => void,
+  defer: (read: Read) => void,
 ): readonly PreparedResponse[] {
   const budget = new ResponseBudget();
   const answers: PreparedResponse[] = [];
@@ -145,7 +145,7 @@ function prepare(
       budget.spend(read.operation, outcome);
       answers.push({ read, outcome, missed: source.missed });
     } else if (!read.request.answered) {
-      putOff(read);
+      defer(read);
     }
   }
   return answers;

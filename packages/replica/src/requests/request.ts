@@ -34,7 +34,7 @@ export class Request {
   /** A write was proposed or forwarded at least once: on timeout its outcome is unknown, not rejected. */
   exposed = false;
   /** It was retried after an unanswered attempt that may have taken effect, so a rejection is not definitive. */
-  isDoubtful = false;
+  mayHaveApplied = false;
   /** A session read waits locally for its bookmark until this time, and is then forwarded to the leader. */
   waitsHereUntilMs: InstantMs | undefined;
   /** Called when it is answered; set by the owner of the open-request count. */
@@ -75,7 +75,7 @@ export class Request {
     this.#onOutcome = undefined;
     if (onOutcome !== undefined) {
       this.onAnswered?.(this);
-      onOutcome(this.isDoubtful && outcome.kind === "failed" ? doubtful(outcome) : outcome);
+      onOutcome(this.mayHaveApplied && outcome.kind === "failed" ? doubtful(outcome) : outcome);
     }
   }
 

@@ -10,7 +10,7 @@ import {
   type ErrorCode,
   type InstantMs,
   type LogIndex,
-  renewed,
+  recreated,
   type WallMs,
 } from "@kvorum/base";
 import type { AppliedEntry, Outcome } from "@kvorum/kv";
@@ -225,7 +225,7 @@ export class Router {
     }
     const context = look();
     const due = this.#reads.takeDue(context, (read) => this.#routeToLeader(read.request, view, context.now));
-    const answers = server.read(due, context, (read) => this.#reads.putOff(read));
+    const answers = server.read(due, context, (read) => this.#reads.defer(read));
     if (answers.length === 0) {
       return;
     }
@@ -285,7 +285,7 @@ export class Router {
     }
     this.#leaderBefore = view.leader;
     this.#endOverdue(view, now);
-    this.#open = renewed(this.#open);
+    this.#open = recreated(this.#open);
     for (const { request } of this.#reads.takeTimedOutSessions(now)) {
       this.#routeToLeader(request, view, now);
     }

@@ -146,7 +146,7 @@ export class Roles {
         this.#role = this.#createVoter(hardStateOfVoter(this.#options.log));
         return;
       case "learn":
-        this.#tellQuarantined(await prepareLearner(this.#options, this.#formerPosition));
+        this.#reportQuarantined(await prepareLearner(this.#options, this.#formerPosition));
         this.#role = this.#createLearner();
         return;
       case "rejoin":
@@ -166,7 +166,7 @@ export class Roles {
     onEpochEnding();
     onStateLeaving();
     const { branch, stateGivenUp } = await rejoin(this.#options, lineage, this.#formerPosition);
-    this.#tellQuarantined(branch);
+    this.#reportQuarantined(branch);
     if (stateGivenUp) {
       onStateReplaced();
     }
@@ -182,7 +182,7 @@ export class Roles {
     };
   }
 
-  #tellQuarantined(branch: Branch | null): void {
+  #reportQuarantined(branch: Branch | null): void {
     if (branch !== null) {
       this.#options.observer.event("branch_quarantined", { ...branch });
     }
@@ -202,8 +202,8 @@ export class Roles {
 
   async #install({ base, install }: Extract<RoleChange, { kind: "install" }>): Promise<void> {
     const role = this.#role;
-    const isWelcome = role.kind === "voter" ? role.acceptsSnapshot(base) : base.index > role.lastIndex;
-    if (!isWelcome) {
+    const isAccepted = role.kind === "voter" ? role.acceptsSnapshot(base) : base.index > role.lastIndex;
+    if (!isAccepted) {
       await install.abort();
       this.#role = role.kind === "voter" ? role : this.#createLearner();
       return;

@@ -1,11 +1,11 @@
 // The age of this replica's state, proven by its own clock: from confirmed heartbeats at a leader, and from source
-// responses at a learner (complete-age.ts). A follower needs no proof: its leader is nearby.
+// responses at a learner (state-age.ts). A follower needs no proof: its leader is nearby.
 import { createInstantMs, type InstantMs } from "@kvorum/base";
 import type { Applier } from "../apply/applier.ts";
 import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
 import { CLOCK_DRIFT_SHARE_MAX } from "../limits.ts";
 import type { Roles } from "../roles/roles.ts";
-import { type AgeAnswer, CompleteAge } from "./complete-age.ts";
+import { type AgeAnswer, StateAge } from "./state-age.ts";
 
 const UNKNOWN = createInstantMs(Number.NaN);
 
@@ -17,7 +17,7 @@ export interface AgeProofsOptions {
 
 export class AgeProofs {
   readonly #options: AgeProofsOptions;
-  readonly #learned = new CompleteAge({ clockDriftShareMax: CLOCK_DRIFT_SHARE_MAX });
+  readonly #learned = new StateAge({ clockDriftShareMax: CLOCK_DRIFT_SHARE_MAX });
 
   constructor(options: AgeProofsOptions) {
     this.#options = options;

@@ -5,7 +5,7 @@ import type { Membership } from "../cluster/membership.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { Divergence } from "../operator/status.ts";
 import type { DigestStatement } from "../ports/peer-transport.ts";
-import { DigestWatch } from "./digest-watch.ts";
+import { DigestComparison } from "./digest-comparison.ts";
 
 export interface DivergenceAlarmOptions {
   readonly self: DatacenterId;
@@ -17,12 +17,12 @@ export interface DivergenceAlarmOptions {
 
 export class DivergenceAlarm {
   readonly #options: DivergenceAlarmOptions;
-  readonly #watch: DigestWatch;
+  readonly #watch: DigestComparison;
   #divergence: Divergence | null = null;
 
   constructor(options: DivergenceAlarmOptions) {
     this.#options = options;
-    this.#watch = new DigestWatch(options);
+    this.#watch = new DigestComparison(options);
   }
 
   /** Set once divergence is detected; the state can no longer be trusted. */

@@ -17,7 +17,7 @@ import type {
   ShipLaneMessage,
   ShippedEntries,
 } from "../ports/peer-transport.ts";
-import { AskedEcho } from "./complete-age.ts";
+import { AskedEcho } from "./state-age.ts";
 
 interface Subscription {
   readonly id: number;

@@ -42,7 +42,7 @@ export class SourcePlan {
       members: membership.members.map((member) => member.datacenter),
     });
     const isEpochNew = told !== null && currentEpoch(membership.lineage) < told.epoch;
-    const hint = laterAt ?? leaderless.removalToldBy ?? (isEpochNew ? told.by : null);
+    const hint = laterAt ?? leaderless.removalSource ?? (isEpochNew ? told.by : null);
     return hint === null || hint === self
       ? { byPreference, voters }
       : { byPreference: [...new Set([hint, ...byPreference])], voters: [...voters, hint] };

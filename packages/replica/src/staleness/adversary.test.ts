@@ -24,12 +24,12 @@ function apply(
   held: Adversary,
   index: number,
   commitAtMs: InstantMs,
-  { untoldAtMs, sizeBytes = 1 }: { readonly untoldAtMs?: InstantMs; readonly sizeBytes?: number } = {},
+  { unreportedAtMs, sizeBytes = 1 }: { readonly unreportedAtMs?: InstantMs; readonly sizeBytes?: number } = {},
 ): void {
   const position = { epoch: createEpoch(0), index: createLogIndex(index - 1) };
   held.applied({ position, rows: [], sizeBytes }, writes(index, commitAtMs), {
-    appliedAtMs: untoldAtMs ?? APPLIED_AT_MS,
-    isCommitTimePending: untoldAtMs !== undefined,
+    appliedAtMs: unreportedAtMs ?? APPLIED_AT_MS,
+    isCommitTimePending: unreportedAtMs !== undefined,
   });
 }
 
@@ -46,8 +46,8 @@ test("Adversary: an entry is due at the wake-up time, regardless of rounding", (
 
 test("Adversary: an entry with a pending commit time is held from its apply time, then from its commit time", () => {
   const held = adversary();
-  apply(held, 1, UNKNOWN, { untoldAtMs: at(50) });
-  apply(held, 2, UNKNOWN, { untoldAtMs: at(51) });
+  apply(held, 1, UNKNOWN, { unreportedAtMs: at(50) });
+  apply(held, 2, UNKNOWN, { unreportedAtMs: at(51) });
   expect(held.wakeAtMs).toBe(150);
   held.told(writes(1, at(20)));
   expect([held.wakeAtMs, held.view?.missed[0]?.commitAtMs]).toEqual([120, 20]);

@@ -13,8 +13,8 @@ import { type InstantMs, KvorumError } from "@kvorum/base";
 import type { AppliedPosition, StateReader } from "@kvorum/kv";
 import { ADVERSARY_BOUND_MS_MAX, HELD_BACK_BYTES_MAX, HELD_BACK_ENTRIES_MAX } from "../limits.ts";
 import type { EntryWrites } from "../observer.ts";
-import type { FormerState } from "./former-rows.ts";
 import { HeldBackRows } from "./held-back-rows.ts";
+import type { UndoRecord } from "./undo-rows.ts";
 
 /** The view that eventual reads see while entries are held back. */
 export interface HeldBackView {
@@ -29,7 +29,7 @@ export interface HeldBackView {
 }
 
 interface HeldEntry {
-  readonly former: FormerState;
+  readonly former: UndoRecord;
   writes: EntryWrites;
   /** An upper bound on its commit time by the local clock, regardless of the leader's clock. */
   readonly appliedAtMs: InstantMs;
@@ -70,7 +70,7 @@ export class Adversary {
    * @param options isCommitTimePending: its commit time is not known yet, and will be passed to `told`
    */
   applied(
-    former: FormerState,
+    former: UndoRecord,
     writes: EntryWrites,
     options: { readonly appliedAtMs: InstantMs; readonly isCommitTimePending: boolean },
   ): void {

@@ -2,19 +2,19 @@
 // snapshot.
 import { compareBytes } from "@kvorum/base";
 import type { StateReader } from "@kvorum/kv";
-import { type FormerRow, type HeldTable, isHeldTable, rowText } from "./former-rows.ts";
+import { type HeldTable, isHeldTable, rowText, type UndoRow } from "./undo-rows.ts";
 
 type Bounds = Parameters<StateReader["range"]>[1];
 
 export class HeldBackRows {
   /** By key, the former rows of the entries that changed it, in log order. Invariant: none is empty. */
-  readonly #tables: Readonly<Record<HeldTable, Map<string, FormerRow[]>>> = {
+  readonly #tables: Readonly<Record<HeldTable, Map<string, UndoRow[]>>> = {
     records: new Map(),
     databases: new Map(),
   };
 
   /** Adds the former rows of the next entry. */
-  add(rows: readonly FormerRow[]): void {
+  add(rows: readonly UndoRow[]): void {
     for (const row of rows) {
       const versions = this.#tables[row.table];
       const name = rowText(row.key);
@@ -28,7 +28,7 @@ export class HeldBackRows {
   }
 
   /** Removes the former rows of the oldest entry, which makes it visible. */
-  removeOldest(rows: readonly FormerRow[]): void {
+  removeOldest(rows: readonly UndoRow[]): void {
     for (const { table, key } of rows) {
       const versions = this.#tables[table];
       const name = rowText(key);
@@ -66,9 +66,9 @@ export class HeldBackRows {
     return merged.slice(0, bounds.limit);
   }
 
-  #rowsWithin(table: HeldTable, { start, end }: Bounds): ReadonlyMap<string, FormerRow> {
+  #rowsWithin(table: HeldTable, { start, end }: Bounds): ReadonlyMap<string, UndoRow> {
     const [from, until] = [rowText(start), rowText(end)];
-    const within = new Map<string, FormerRow>();
+    const within = new Map<string, UndoRow>();
     for (const [name, [oldest]] of this.#tables[table]) {
       if (oldest !== undefined && from <= name && name < until) {
         within.set(name, oldest);

@@ -2,7 +2,7 @@
 import { compareBytes } from "@kvorum/base";
 import type { StateTable, StateWriter } from "@kvorum/kv";
 import type { StateStore } from "../ports/state-store.ts";
-import { rowText } from "../staleness/former-rows.ts";
+import { rowText } from "../staleness/undo-rows.ts";
 
 type Row = readonly [key: Uint8Array, value: Uint8Array];
 

@@ -24,11 +24,11 @@ export function formatExpectation(expectation: Expectation): string {
  * One check per expectation. It fails if the metric was not measured, and is inconclusive if a busy machine may explain
  * the failure.
  */
-export function verifyExpectation(expectation: Expectation, figures: CheckedMetrics): Check {
-  const unit = unitOf(expectation, figures);
+export function verifyExpectation(expectation: Expectation, metrics: CheckedMetrics): Check {
+  const unit = unitOf(expectation, metrics);
   const bounds = boundsOf(expectation, unit.factor);
   const name = formatExpectation(expectation);
-  const found = findMetric(expectation, figures.report);
+  const found = findMetric(expectation, metrics.report);
   if (found === null) {
     return { name, ok: false, detail: "nothing was measured" };
   }
@@ -41,7 +41,7 @@ export function verifyExpectation(expectation: Expectation, figures: CheckedMetr
   }
   const offBy = unit.format(Math.abs(found - missed.limit(found)));
   const check = { name, ok: false, detail: `found ${unit.format(found)}, which misses ${missed.text} by ${offBy}` };
-  return figures.busy !== null && followsDelays(expectation) ? leaveUnchecked(check, figures.busy) : check;
+  return metrics.busy !== null && followsDelays(expectation) ? leaveUnchecked(check, metrics.busy) : check;
 }
 
 /** Counts that change when everything is slower. */
@@ -110,14 +110,14 @@ function nearBound({ near }: Expectation, factor: number): readonly Bound[] {
   ];
 }
 
-function unitOf(expectation: Expectation, figures: CheckedMetrics): Unit {
+function unitOf(expectation: Expectation, metrics: CheckedMetrics): Unit {
   if (!isDuration(expectation)) {
     return { factor: 1, format: (found) => String(Number(found.toFixed(3))) };
   }
   if (!("timesRttTo" in expectation) || expectation.timesRttTo === undefined) {
     return { factor: 1, format: formatMs };
   }
-  const rttMs = figures.rttMs(expectation.region, expectation.timesRttTo);
+  const rttMs = metrics.rttMs(expectation.region, expectation.timesRttTo);
   return {
     factor: rttMs,
     format: (found) => `${formatMs(found)} = ${(found / rttMs).toFixed(3)}×`,

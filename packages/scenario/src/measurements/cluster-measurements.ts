@@ -1,7 +1,7 @@
 // Aggregates the nodes' measurements over some windows: entry lag per region, and stale-read results per client region.
 import type { Region } from "@kvorum/base";
 import { type Distribution, DurationHistogram } from "@kvorum/measurements";
-import type { EncodedHistogram, NodeFigures } from "@kvorum/protocol";
+import type { EncodedHistogram, NodeMeasurements } from "@kvorum/protocol";
 import { PROBE_KEY_PREFIX } from "../limits.ts";
 
 export interface StaleReads {
@@ -15,19 +15,23 @@ export interface StaleReads {
 export type LagKind = "shipLag" | "durableLag" | "replicationLag";
 
 /** Lag of every entry at every datacenter of a region; null when none of them recorded any, as in the primary region. */
-export function lagOf(figures: readonly NodeFigures[], kind: LagKind, region: Region): DurationHistogram | null {
-  const lag = sumOf(figures.filter((node) => node.region === region).map((node) => node[kind]));
+export function lagOf(
+  measurements: readonly NodeMeasurements[],
+  kind: LagKind,
+  region: Region,
+): DurationHistogram | null {
+  const lag = sumOf(measurements.filter((node) => node.region === region).map((node) => node[kind]));
   return lag.count === 0 ? null : lag;
 }
 
 /** Time from append until durable in two datacenters, over all leaders. */
-export function quorumOf(figures: readonly NodeFigures[]): DurationHistogram {
-  return sumOf(figures.map(({ quorum }) => quorum));
+export function quorumOf(measurements: readonly NodeMeasurements[]): DurationHistogram {
+  return sumOf(measurements.map(({ quorum }) => quorum));
 }
 
 /** Stale-read results for the eventual reads of a region's clients, at any datacenter; excludes probes. */
-export function staleReadsOf(figures: readonly NodeFigures[], clientRegion: Region): StaleReads {
-  const judged = figures
+export function staleReadsOf(measurements: readonly NodeMeasurements[], clientRegion: Region): StaleReads {
+  const judged = measurements
     .flatMap((node) => node.staleReads)
     .filter((reads) => reads.clientRegion === clientRegion && reads.keyPrefix !== PROBE_KEY_PREFIX);
   return {
@@ -39,8 +43,8 @@ export function staleReadsOf(figures: readonly NodeFigures[], clientRegion: Regi
 }
 
 /** The fewest datacenters that held a commit when it was acknowledged, as the leaders saw it; null: none acknowledged any. */
-export function datacentersDurableMinOf(figures: readonly NodeFigures[]): number | null {
-  const seen = figures.map((node) => node.datacentersDurableAtAckMin).filter((count) => count > 0);
+export function datacentersDurableMinOf(measurements: readonly NodeMeasurements[]): number | null {
+  const seen = measurements.map((node) => node.datacentersDurableAtAckMin).filter((count) => count > 0);
   return seen.length === 0 ? null : Math.min(...seen);
 }
 

@@ -77,7 +77,7 @@ function createNearest(topology: Topology): (region: Region) => DatacenterId {
   const matrix = createLatencyMatrix(topology);
   return (region) => {
     const byDistance = datacentersOf(topology).toSorted(
-      (a, b) => matrix.figures(region, a).rttMs - matrix.figures(region, b).rttMs,
+      (a, b) => matrix.settings(region, a).rttMs - matrix.settings(region, b).rttMs,
     );
     return mustExist(byDistance[0], "a topology has datacenters");
   };

@@ -1,6 +1,6 @@
 // Builds a report's client region rows from the recorders' and nodes' measurements.
 import { DurationHistogram } from "@kvorum/measurements";
-import type { NodeFigures } from "@kvorum/protocol";
+import type { NodeMeasurements } from "@kvorum/protocol";
 import { CDF_POINTS } from "../limits.ts";
 import type { RegionRecorder } from "../recording/region-recorder.ts";
 import type { Cdf } from "../report/distribution-schema.ts";
@@ -16,12 +16,12 @@ export interface SessionViolations {
 export interface RegionFindings {
   readonly recorder: RegionRecorder;
   /** From the selected windows. */
-  readonly figures: readonly NodeFigures[];
+  readonly measurements: readonly NodeMeasurements[];
 }
 
 /** The metrics of one time interval. */
 export function regionMetrics(findings: RegionFindings): RegionMetrics {
-  const { recorder, figures } = findings;
+  const { recorder, measurements } = findings;
   const { region, latency, timeToVisible } = recorder;
   return {
     region,
@@ -34,11 +34,11 @@ export function regionMetrics(findings: RegionFindings): RegionMetrics {
     transactionMs: latency.transaction.distribution(),
     queueDeliveryMs: latency.queueDelivery.distribution(),
     watchMs: latency.watch.distribution(),
-    replicationLagMs: lagOf(figures, "replicationLag", region)?.distribution() ?? null,
-    shipLagMs: lagOf(figures, "shipLag", region)?.distribution() ?? null,
-    durableLagMs: lagOf(figures, "durableLag", region)?.distribution() ?? null,
+    replicationLagMs: lagOf(measurements, "replicationLag", region)?.distribution() ?? null,
+    shipLagMs: lagOf(measurements, "shipLag", region)?.distribution() ?? null,
+    durableLagMs: lagOf(measurements, "durableLag", region)?.distribution() ?? null,
     timeToVisibleMs: timeToVisible.count > 0 ? timeToVisible.distribution() : null,
-    staleReads: staleReadsOf(figures, region),
+    staleReads: staleReadsOf(measurements, region),
     operations: { succeeded: recorder.succeeded, failed: recorder.failed, errors: recorder.errors },
     probesUnseen: recorder.probesUnseen,
   };
@@ -49,11 +49,16 @@ export function regionRow(
   findings: RegionFindings,
   { breaches, visibility }: { readonly breaches: SessionViolations; readonly visibility: Visibility },
 ): RegionRow {
-  const figures = regionMetrics(findings);
-  return { ...figures, staleReads: { ...figures.staleReads, ...breaches }, cdf: cdfsOf(findings), visibility };
+  const measurements = regionMetrics(findings);
+  return {
+    ...measurements,
+    staleReads: { ...measurements.staleReads, ...breaches },
+    cdf: cdfsOf(findings),
+    visibility,
+  };
 }
 
-function cdfsOf({ recorder, figures }: RegionFindings): Readonly<Record<string, Cdf>> {
+function cdfsOf({ recorder, measurements }: RegionFindings): Readonly<Record<string, Cdf>> {
   const { region, latency, timeToVisible } = recorder;
   const none = new DurationHistogram();
   const histograms: Readonly<Record<string, DurationHistogram>> = {
@@ -66,9 +71,9 @@ function cdfsOf({ recorder, figures }: RegionFindings): Readonly<Record<string, 
     transactionMs: latency.transaction,
     queueDeliveryMs: latency.queueDelivery,
     watchMs: latency.watch,
-    replicationLagMs: lagOf(figures, "replicationLag", region) ?? none,
-    shipLagMs: lagOf(figures, "shipLag", region) ?? none,
-    durableLagMs: lagOf(figures, "durableLag", region) ?? none,
+    replicationLagMs: lagOf(measurements, "replicationLag", region) ?? none,
+    shipLagMs: lagOf(measurements, "shipLag", region) ?? none,
+    durableLagMs: lagOf(measurements, "durableLag", region) ?? none,
     timeToVisibleMs: timeToVisible,
   };
   return Object.fromEntries(

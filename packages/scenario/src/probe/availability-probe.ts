@@ -50,7 +50,7 @@ export class AvailabilityProbe {
     this.#statusPoller = new ClusterPoller(cluster);
     const matrix = createLatencyMatrix(cluster.topology);
     this.#timeoutMsTo = (primaryRegion) => {
-      const rttMs = relayOrder(cluster.topology, primaryRegion).map((id) => matrix.figures(this.#region, id).rttMs);
+      const rttMs = relayOrder(cluster.topology, primaryRegion).map((id) => matrix.settings(this.#region, id).rttMs);
       const neededMs = AVAILABILITY_ROUND_TRIPS * Math.max(...rttMs) + AVAILABILITY_MARGIN_MS;
       return options.timeoutMs ?? Math.ceil(Math.max(AVAILABILITY_TIMEOUT_MS_MIN, neededMs));
     };

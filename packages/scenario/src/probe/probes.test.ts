@@ -97,8 +97,8 @@ test(
     timeline.begin(load.originAtMs);
     await Promise.all([probe.run(load), timeline.run(NEVER)]);
     await timeline.healAll();
-    const figures = await Promise.all(cluster.nodes.map((node) => node.takeFigures({ reset: false })));
-    const events = eventsOf(figures, load.originAtMs);
+    const measurements = await Promise.all(cluster.nodes.map((node) => node.takeFigures({ reset: false })));
+    const events = eventsOf(measurements, load.originAtMs);
     const outages = outagesFrom(probe.samples, { region: "us-east4", events, faults: timeline.faults });
     expect(outages).toHaveLength(1);
     const { rtoMs, detectMs, electMs, firstCommitMs, fault } = mustExist(outages[0], "the outage");

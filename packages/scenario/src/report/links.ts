@@ -181,7 +181,7 @@ function transmissionMsOf({ from, to }: LinkMeasurement, topology: Topology): nu
   if (![from, to].every((end) => datacentersOf(topology).includes(end))) {
     return 0;
   }
-  const { bandwidthBytesPerSecond } = createLatencyMatrix(topology).figures(from, to);
+  const { bandwidthBytesPerSecond } = createLatencyMatrix(topology).settings(from, to);
   return roundToMicroseconds((1_000 * LINK_ROUND_TRIP_BYTES) / bandwidthBytesPerSecond);
 }
 

@@ -1,9 +1,9 @@
 // The report on a terminal: what clients saw per region, what happened in a few lines, the checks. Fits 100 columns.
 import { styleText } from "node:util";
 import Table from "cli-table3";
+import { BORDERLESS } from "./borderless.ts";
 import { percentilesCell, staleCell } from "./cells.ts";
 import { columnsFor, distributionOf, REGION_METRICS, type RegionMetric } from "./metrics.ts";
-import { NO_FRAME } from "./no-frame.ts";
 import type { RegionMetrics } from "./region-schema.ts";
 import { outcomeOf, type Report } from "./report.ts";
 import {
@@ -77,10 +77,10 @@ function paintFor({ color }: Pick<ReportTableOptions, "color">): Paint {
 }
 
 function metricsTables(rows: readonly RegionMetrics[], paint: Paint): readonly string[] {
-  const figures = columnsFor(rows);
-  const tables = Array.from({ length: Math.max(1, Math.ceil(figures.length / TABLE_METRICS_MAX)) }, (_, i) => {
-    const shown = figures.slice(i * TABLE_METRICS_MAX, (i + 1) * TABLE_METRICS_MAX);
-    const isLast = (i + 1) * TABLE_METRICS_MAX >= figures.length;
+  const metrics = columnsFor(rows);
+  const tables = Array.from({ length: Math.max(1, Math.ceil(metrics.length / TABLE_METRICS_MAX)) }, (_, i) => {
+    const shown = metrics.slice(i * TABLE_METRICS_MAX, (i + 1) * TABLE_METRICS_MAX);
+    const isLast = (i + 1) * TABLE_METRICS_MAX >= metrics.length;
     return [
       ["client region", ...shown.map(({ heading }) => heading), ...(isLast ? ["stale reads"] : [])],
       ...rows.map((row) => [row.region, ...metricCells(row, shown), ...(isLast ? [paintedStaleCell(row, paint)] : [])]),
@@ -124,7 +124,7 @@ function formatTable(
     head: head.map((heading) => paint("bold", heading.replace(" ", "\n"))),
     colAligns: head.map((_, i) => (i < names ? "left" : "right")),
     style: { head: [], border: [], "padding-left": 0, "padding-right": 2 },
-    chars: NO_FRAME,
+    chars: BORDERLESS,
   });
   table.push(...rows.map((row) => [...row]));
   return table

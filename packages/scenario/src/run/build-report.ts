@@ -1,7 +1,7 @@
 // Builds the report from a run's results. Pure: the same results always give the same report.
 import { versions } from "node:process";
 import { formatCount } from "@kvorum/drawing";
-import type { NodeFigures } from "@kvorum/protocol";
+import type { NodeMeasurements } from "@kvorum/protocol";
 import { createLatencyMatrix, type Topology } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { type CheckedMetrics, verifyExpectation } from "../expectation/verify-expectation.ts";
@@ -30,9 +30,9 @@ export interface ReportSubject {
 
 export function buildReport(subject: ReportSubject, findings: Findings): Report {
   const { scenario, cluster } = subject;
-  const figured = figuresOf(subject, findings);
+  const figured = metricsOf(subject, findings);
   const matrix = createLatencyMatrix(cluster.topology);
-  const rttMs = (a: string, b: string): number => matrix.figures(a, b).rttMs;
+  const rttMs = (a: string, b: string): number => matrix.settings(a, b).rttMs;
   return {
     schemaVersion: 1,
     scenario: scenario.name,
@@ -74,10 +74,10 @@ type Measured = Pick<
   | "spaceTimes"
 >;
 
-function figuresOf({ scenario, cluster }: ReportSubject, findings: Findings): Measured {
-  const { recorder, samples, stories } = findings;
+function metricsOf({ scenario, cluster }: ReportSubject, findings: Findings): Measured {
+  const { recorder, samples, spaceTimeTraces } = findings;
   const all = windowsOf(findings, () => true);
-  const nodes = findings.windows.flatMap(({ figures }) => figures);
+  const nodes = findings.windows.flatMap(({ measurements }) => measurements);
   const events = eventsOf(nodes, recorder.originAtMs);
   const predict = createPrediction({
     topology: cluster.topology,
@@ -87,7 +87,7 @@ function figuresOf({ scenario, cluster }: ReportSubject, findings: Findings): Me
   });
   const regions = recorder.regions.map((region) => {
     const breaches = violationsIn(findings, region.region);
-    return regionRow({ recorder: region, figures: all }, { breaches, visibility: visibilityOf(region, predict) });
+    return regionRow({ recorder: region, measurements: all }, { breaches, visibility: visibilityOf(region, predict) });
   });
   return {
     topology: topologyOf(cluster.topology, findings),
@@ -115,15 +115,17 @@ function figuresOf({ scenario, cluster }: ReportSubject, findings: Findings): Me
       replicas: samples.replicas,
       exposure: samples.exposure,
     },
-    staleGroups: stories.staleGroups,
-    spaceTimes: stories.spaceTimes,
+    staleGroups: spaceTimeTraces.staleGroups,
+    spaceTimes: spaceTimeTraces.spaceTimes,
   };
 }
 
 /** The nodes' measurements in the selected recorded phases. */
-function windowsOf({ windows, plan }: Findings, isMeant: (phase: string) => boolean): readonly NodeFigures[] {
+function windowsOf({ windows, plan }: Findings, isMeant: (phase: string) => boolean): readonly NodeMeasurements[] {
   const recorded = new Set(plan.phases.filter((phase) => phase.recorded).map(({ name }) => name));
-  return windows.filter(({ phase }) => recorded.has(phase) && isMeant(phase)).flatMap(({ figures }) => figures);
+  return windows
+    .filter(({ phase }) => recorded.has(phase) && isMeant(phase))
+    .flatMap(({ measurements }) => measurements);
 }
 
 function linkRows({ links, linkIntervals, plan }: Findings): Report["links"] {
@@ -132,8 +134,8 @@ function linkRows({ links, linkIntervals, plan }: Findings): Report["links"] {
   return links.map((link) => ({ ...link, ...traffic.find(({ from, to }) => from === link.from && to === link.to) }));
 }
 
-function violationsIn({ stories }: Findings, region: string): SessionViolations {
-  const found = stories.breaches.find((breaches) => breaches.region === region);
+function violationsIn({ spaceTimeTraces }: Findings, region: string): SessionViolations {
+  const found = spaceTimeTraces.breaches.find((breaches) => breaches.region === region);
   return { readYourWrites: found?.readYourWrites ?? 0, monotonicReads: found?.monotonicReads ?? 0 };
 }
 
@@ -147,16 +149,19 @@ function phaseRows(findings: Findings): readonly PhaseRow[] {
     regions: recorded
       ? recorder
           .ofPhase(name)
-          .map((region) => regionMetrics({ recorder: region, figures: windowsOf(findings, (phase) => phase === name) }))
+          .map((region) =>
+            regionMetrics({ recorder: region, measurements: windowsOf(findings, (phase) => phase === name) }),
+          )
       : [],
     links: recorded ? trafficOf(findings.linkIntervals.filter(({ phase }) => phase === name)) : [],
   }));
 }
 
 function durabilityOf({ writes, windows, lost, failovers }: Findings): Report["durability"] {
-  const seen = [writes.datacentersDurableMin, ...windows.map(({ figures }) => datacentersDurableMinOf(figures))].filter(
-    (count) => count !== null,
-  );
+  const seen = [
+    writes.datacentersDurableMin,
+    ...windows.map(({ measurements }) => datacentersDurableMinOf(measurements)),
+  ].filter((count) => count !== null);
   const certified = new Set(failovers.flatMap(({ certificate }) => certificate?.versionstamps ?? []));
   return {
     acknowledged: writes.count,
@@ -187,8 +192,8 @@ function topologyOf(topology: Topology, { statuses }: Findings): ReportTopology 
   };
 }
 
-function expected(expectations: readonly Expectation[], figures: CheckedMetrics): readonly Check[] {
-  return expectations.map((expectation) => verifyExpectation(expectation, figures));
+function expected(expectations: readonly Expectation[], measurements: CheckedMetrics): readonly Check[] {
+  return expectations.map((expectation) => verifyExpectation(expectation, measurements));
 }
 
 /** What every run must satisfy, whatever its scenario expects. */

@@ -39,6 +39,6 @@ export interface Findings {
   readonly faults: readonly FaultRow[];
   readonly failovers: readonly FailoverRow[];
   readonly samples: Pick<ClusterSampler, "replicas" | "exposure" | "commits">;
-  readonly stories: Traces;
+  readonly spaceTimeTraces: Traces;
   readonly notes: StageNotes;
 }

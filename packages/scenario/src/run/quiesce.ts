@@ -22,7 +22,7 @@ export async function quiesce(options: QuiesceOptions): Promise<QuiesceResult> {
   const startedAtMs = clock.nowMs();
   const never = new AbortController().signal;
   for (;;) {
-    const reason = await unrestReason(options);
+    const reason = await findUnsettledReason(options);
     const tookMs = clock.nowMs() - startedAtMs;
     if (reason === null) {
       return { ok: true, tookMs };
@@ -34,7 +34,7 @@ export async function quiesce(options: QuiesceOptions): Promise<QuiesceResult> {
   }
 }
 
-async function unrestReason({ nodes, throughIndex }: QuiesceOptions): Promise<string | null> {
+async function findUnsettledReason({ nodes, throughIndex }: QuiesceOptions): Promise<string | null> {
   try {
     const statuses = await Promise.all(nodes.map(statusOf));
     // Progress on a branch abandoned by a forced failover does not count.

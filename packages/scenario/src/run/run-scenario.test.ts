@@ -4,7 +4,7 @@ import { createSimCluster } from "@kvorum/cluster/emulated";
 import { findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { isReportOk, type Report, reportSchema } from "../report/report.ts";
-import { createFaultyCluster, type Lies } from "../testing/faulty-cluster.ts";
+import { createFaultyCluster, type InjectedBugs } from "../testing/faulty-cluster.ts";
 import { loadScenario } from "./load-scenario.ts";
 import type { Progress } from "./progress.ts";
 import { type RunOptions, runScenario } from "./run-scenario.ts";
@@ -48,7 +48,7 @@ workloads:
 `);
 
 interface Setup extends Partial<RunOptions> {
-  readonly lies?: Lies;
+  readonly lies?: InjectedBugs;
 }
 
 async function runSim({ lies = {}, ...options }: Setup = {}): Promise<{ report: Report; openClients: number }> {

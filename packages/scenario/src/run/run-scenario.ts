@@ -172,7 +172,7 @@ class Run {
       faults: this.#timeline.faults,
       failovers: this.#timeline.failovers,
       samples: this.#sampler,
-      stories: await collectTraces(this.#cluster, {
+      spaceTimeTraces: await collectTraces(this.#cluster, {
         writes,
         plan: this.#plan,
         originAtMs: this.#recorder.originAtMs,

@@ -8,7 +8,7 @@ import type { KvObserver, SendOperation } from "@kvorum/sdk";
 /** Changes a request or its response, between the history recorder and the cluster. */
 export type Tamper = (operation: Operation, send: SendOperation) => Promise<Outcome>;
 
-export interface Lies {
+export interface InjectedBugs {
   readonly tamper?: Tamper;
   /** No log shows the commits of this entry. */
   readonly hiddenIndex?: number;
@@ -30,7 +30,7 @@ export interface FaultyCluster extends Cluster {
   readonly openClients: number;
 }
 
-export function createFaultyCluster(cluster: Cluster, lies: Lies): FaultyCluster {
+export function createFaultyCluster(cluster: Cluster, lies: InjectedBugs): FaultyCluster {
   let open = 0;
   let calls = 0;
   const mayFail = (): void => {
@@ -56,7 +56,7 @@ export function createFaultyCluster(cluster: Cluster, lies: Lies): FaultyCluster
   };
 }
 
-function tampered(observer: KvObserver | undefined, { tamper }: Lies): KvObserver | undefined {
+function tampered(observer: KvObserver | undefined, { tamper }: InjectedBugs): KvObserver | undefined {
   return observer === undefined || tamper === undefined
     ? observer
     : {
@@ -65,7 +65,7 @@ function tampered(observer: KvObserver | undefined, { tamper }: Lies): KvObserve
       };
 }
 
-function faultyNode(node: ClusterNode, lies: Lies): ClusterNode {
+function faultyNode(node: ClusterNode, lies: InjectedBugs): ClusterNode {
   let measured = 0;
   let asked = 0;
   const { linkErrorMs = 0, linkErrorTimes = Number.POSITIVE_INFINITY, stuckDatacenter, hiddenIndex } = lies;

@@ -59,7 +59,7 @@ export async function startSim({ workload, durationMs = 3_000, seed = 1, disturb
   const play = async (meanwhile?: () => Promise<void>): Promise<void> => {
     await driver.prepare();
     recorder.begin(cluster.nowMs);
-    await Promise.all([carryOut(driver, phases, context), meanwhile?.()]);
+    await Promise.all([executeSteps(driver, phases, context), meanwhile?.()]);
     await cluster.caughtUp();
     await driver.finish(() => false);
   };
@@ -89,7 +89,7 @@ export function withMethods(client: ClusterKv, methods: Partial<ClusterKv>): Clu
   });
 }
 
-async function carryOut(
+async function executeSteps(
   driver: WorkloadDriver,
   phases: readonly PlacedPhase[],
   { clock, signal, recorder }: WorkloadContext,

@@ -54,11 +54,11 @@ export function createCondition(options: ConditionOptions): (polled: PolledStatu
       return (polled) => {
         commits.push({ atMs: polled.atMs, index: polled.leader?.commitIndex ?? Number.POSITIVE_INFINITY });
         const due = commits.findLast(({ atMs }) => atMs <= polled.atMs - CAUGHT_UP_WITHIN_MS) ?? commits[0];
-        return meantBy(condition, topology, polled).every((id) => appliedAt(polled, id) >= (due?.index ?? 0));
+        return resolveMeaning(condition, topology, polled).every((id) => appliedAt(polled, id) >= (due?.index ?? 0));
       };
     case "behind":
       return (polled) => {
-        const applied = meantBy(condition, topology, polled).map((id) => appliedAt(polled, id));
+        const applied = resolveMeaning(condition, topology, polled).map((id) => appliedAt(polled, id));
         const reached = condition.region === undefined ? Math.min(...applied) : Math.max(...applied);
         return polled.leader !== null && polled.leader.commitIndex - reached >= condition.entries;
       };
@@ -77,7 +77,7 @@ function isLaterLeader(leader: Leadership, than: Leadership | null): boolean {
   return than === null || leader.epoch > than.epoch || (leader.epoch === than.epoch && leader.term > than.term);
 }
 
-function meantBy(
+function resolveMeaning(
   { region }: { readonly region?: string | undefined },
   topology: Topology,
   { voters }: PolledStatus,

@@ -3,7 +3,7 @@
 // An outage begins when the first failed write was issued. It ends at the acknowledgement of the first later write that
 // succeeded and was followed by no failure for OUTAGE_CALM_MS, so that isolated successes do not split it. Its duration
 // is rtoMs, and the three parts add up to it.
-import type { NodeFigures } from "@kvorum/protocol";
+import type { NodeMeasurements } from "@kvorum/protocol";
 import { OUTAGE_CALM_MS, OUTAGE_CAUSE_MS_MAX } from "../limits.ts";
 import type { AvailabilitySample } from "../probe/availability-probe.ts";
 import type { FaultRow, Outage } from "../report/trace-schema.ts";
@@ -48,8 +48,8 @@ export function outagesFrom(
 }
 
 /** The events in the nodes' measurements, with times since the start of the load. */
-export function eventsOf(figures: readonly NodeFigures[], originAtMs: number): readonly TimedEvent[] {
-  return figures
+export function eventsOf(measurements: readonly NodeMeasurements[], originAtMs: number): readonly TimedEvent[] {
+  return measurements
     .flatMap((node) => node.events)
     .map(({ atMs, name }) => ({ atMs: atMs - originAtMs, name }))
     .sort((a, b) => a.atMs - b.atMs);
@@ -104,12 +104,12 @@ function causeOf(
   { firstFailed, lastSoundAtMs }: { readonly firstFailed: AvailabilitySample; readonly lastSoundAtMs: number },
   faults: readonly FaultRow[],
 ): string | null {
-  const struck = faults
+  const injected = faults
     .filter(({ failure, atMs }) => failure === null && atMs <= firstFailed.endedAtMs)
     .toSorted((a, b) => a.atMs - b.atMs);
   const cause =
-    struck.find(({ atMs }) => atMs >= lastSoundAtMs) ??
-    struck.findLast(
+    injected.find(({ atMs }) => atMs >= lastSoundAtMs) ??
+    injected.findLast(
       ({ endedAtMs }) => (endedAtMs ?? firstFailed.endedAtMs) >= firstFailed.issuedAtMs - OUTAGE_CAUSE_MS_MAX,
     );
   return cause === undefined ? null : (cause.name ?? `${cause.kind} ${cause.target}`);

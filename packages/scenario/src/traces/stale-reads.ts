@@ -2,7 +2,7 @@
 import type { ClientId } from "@kvorum/base";
 import { createVersionstamp, versionstampToHex } from "@kvorum/keyspace";
 import { DurationHistogram } from "@kvorum/measurements";
-import type { AuditExample, AuditGroupFigures, NodeAudit } from "@kvorum/protocol";
+import type { AuditExample, AuditGroupTotals, NodeAudit } from "@kvorum/protocol";
 import { PROBE_KEY_PART, STALE_EXAMPLES_MAX } from "../limits.ts";
 import type { SessionViolations } from "../measurements/region-rows.ts";
 import type { StaleExample, StaleGroup } from "../report/trace-schema.ts";
@@ -40,7 +40,7 @@ export function violationsFrom(audits: readonly NodeAudit[]): readonly RegionVio
   }));
 }
 
-function groupsOf(audits: readonly NodeAudit[]): readonly AuditGroupFigures[] {
+function groupsOf(audits: readonly NodeAudit[]): readonly AuditGroupTotals[] {
   return audits.flatMap(({ groups }) => groups).filter(({ group }) => !isProbe(group));
 }
 
@@ -49,11 +49,11 @@ function isProbe({ keyPrefix }: { readonly keyPrefix: string }): boolean {
   return keyPrefix === JSON.stringify([PROBE_KEY_PART]);
 }
 
-function nameOf({ keyPrefix, clientRegion }: AuditGroupFigures["group"]): string {
+function nameOf({ keyPrefix, clientRegion }: AuditGroupTotals["group"]): string {
   return `${clientRegion} ${keyPrefix}`;
 }
 
-function staleGroup(parts: readonly AuditGroupFigures[], options: StaleReadsOptions): StaleGroup {
+function staleGroup(parts: readonly AuditGroupTotals[], options: StaleReadsOptions): StaleGroup {
   const { keyPrefix = "", clientRegion = "" } = parts[0]?.group ?? {};
   const staleness = new DurationHistogram();
   for (const part of parts) {

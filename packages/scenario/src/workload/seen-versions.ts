@@ -4,7 +4,7 @@
 // Versions are compared by versionstamp, which follows commit order. A read must reflect what was known when it began.
 
 /** By key; null: nothing. 20 hex digits. */
-interface Debt {
+interface RequiredVersions {
   readonly written: string | null;
   readonly seen: string | null;
 }
@@ -23,12 +23,12 @@ export class SeenVersions {
   }
 
   /** Call before a read begins. */
-  owedTo(key: number): Debt {
+  owedTo(key: number): RequiredVersions {
     return { written: this.#written.get(key) ?? null, seen: this.#seen.get(key) ?? null };
   }
 
   /** @returns which guarantees the read met */
-  read(key: number, versionstamp: string | null, owed: Debt): Verdict {
+  read(key: number, versionstamp: string | null, owed: RequiredVersions): Verdict {
     if (versionstamp !== null) {
       raise(this.#seen, key, versionstamp);
     }

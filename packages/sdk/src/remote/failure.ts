@@ -37,7 +37,7 @@ export function failedOutcome(code: ErrorCode, message: string): Outcome {
  * `outcome_unknown`. An operation that no datacenter accepted is `unreachable` rather than timed out, and one that was
  * rejected for overload until the end is `resource_exhausted`.
  */
-export function givenUpOutcome(
+export function abandonedOutcome(
   pending: PendingOperation,
   why: { readonly code: "deadline_exceeded" | "closed"; readonly text: string; readonly down: string },
 ): Outcome {

@@ -6,7 +6,7 @@
 //
 // Long polls do not use the in-flight slots of ordinary operations.
 
-import { assert, type ClientId, type DatacenterId, KvorumError, renewed } from "@kvorum/base";
+import { assert, type ClientId, type DatacenterId, KvorumError, recreated } from "@kvorum/base";
 import { COMMIT_WINDOW_MAX, isForLeader, type Operation, type Outcome, type SequenceRange } from "@kvorum/kv";
 import { realTime } from "@kvorum/runtime";
 import {
@@ -27,7 +27,13 @@ import { Attempts } from "./attempts.ts";
 import type { CancelTimer, ClientClock } from "./client-clock.ts";
 import { CommitSequence } from "./commit-sequence.ts";
 import { CommitWindow } from "./commit-window.ts";
-import { failedOutcome, givenUpOutcome, isRetryable, isWorthTryingElsewhere, leavesOutcomeUnknown } from "./failure.ts";
+import {
+  abandonedOutcome,
+  failedOutcome,
+  isRetryable,
+  isWorthTryingElsewhere,
+  leavesOutcomeUnknown,
+} from "./failure.ts";
 import { OperationQueue } from "./operation-queue.ts";
 import { changesData, isPoll, nameOfOperation, PendingOperation } from "./pending-operation.ts";
 import type { RemoteDatacenter } from "./remote-datacenter.ts";
@@ -301,7 +307,7 @@ export class RemoteSubmitter implements Submitter {
       return;
     }
     this.#scheduleSweep();
-    this.#pending = renewed(this.#pending);
+    this.#pending = recreated(this.#pending);
     const nowMs = this.#clock.now();
     for (const pending of this.#pending) {
       if (pending.status === "in_flight" && nowMs >= pending.deadlineAtMs) {
@@ -328,7 +334,7 @@ export class RemoteSubmitter implements Submitter {
   }
 
   #giveUp(pending: PendingOperation, code: "deadline_exceeded" | "closed", text: string): void {
-    const outcome = givenUpOutcome(pending, { code, text, down: this.#router.describeDown() });
+    const outcome = abandonedOutcome(pending, { code, text, down: this.#router.describeDown() });
     pending.session?.forget(pending, { overdue: code === "deadline_exceeded" });
     this.#settle(pending, outcome);
   }

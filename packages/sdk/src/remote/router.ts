@@ -52,7 +52,7 @@ export class Router {
   #leaderUsed = false;
   #queryingLeader = false;
   /** Set after a failure, or when a response names an unknown datacenter. */
-  #viewDoubtful = false;
+  #isViewSuspect = false;
   #refreshing = false;
   #remeasureAtMs: number;
   #cancelRecheck: CancelTimer | null = null;
@@ -114,7 +114,7 @@ export class Router {
   /** Makes a datacenter that could not reach the leader, and so does not lead, the last choice for a while. */
   reportLeaderless(datacenter: RemoteDatacenter): void {
     datacenter.leaderlessUntilMs = this.#options.clock.nowMs() + LEADERLESS_MS;
-    this.#viewDoubtful = true;
+    this.#isViewSuspect = true;
     if (this.#leader === datacenter.datacenter) {
       this.#leader = null;
       this.#rank();
@@ -127,7 +127,7 @@ export class Router {
       this.#leader = leader;
       const known = this.#datacenters.find(({ datacenter }) => datacenter === leader);
       this.#primaryRegion = known?.region ?? this.#primaryRegion;
-      this.#viewDoubtful ||= known === undefined;
+      this.#isViewSuspect ||= known === undefined;
       this.#rank();
     }
   }
@@ -164,7 +164,7 @@ export class Router {
         void this.#measure(sibling);
       }
     }
-    this.#viewDoubtful = true;
+    this.#isViewSuspect = true;
     this.#rank();
     // A diverged node answers pings, so an early recheck would only send operations back to it.
     this.#scheduleRecheck(error.code === "replica_diverged" ? RECHECK_MS : RECHECK_SOON_MS);
@@ -289,7 +289,7 @@ export class Router {
         void this.#queryLeader(asked, (leader) => this.reportLeader(leader));
       }
     }
-    if (remeasure || this.#viewDoubtful) {
+    if (remeasure || this.#isViewSuspect) {
       void this.#refreshView();
     }
     this.#scheduleRecheck();
@@ -323,7 +323,7 @@ export class Router {
       return;
     }
     this.#refreshing = true;
-    this.#viewDoubtful = false;
+    this.#isViewSuspect = false;
     const view = await viewOf(asked);
     this.#refreshing = false;
     if (this.#closed || view === null) {

@@ -3,7 +3,7 @@
 //
 // Batching adapts without a timer: a single operation is sent immediately, and a busier process has longer iterations
 // and larger frames.
-import { type DatacenterId, KvorumError, renewed } from "@kvorum/base";
+import { type DatacenterId, KvorumError, recreated } from "@kvorum/base";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { KvConnection, SessionStream } from "@kvorum/protocol";
 import { LIVENESS_TIMEOUT_MS, SESSION_SILENT_MS, SESSION_STUCK_MS } from "../limits.ts";
@@ -92,7 +92,7 @@ export class Session {
    * fails, or if the node is alive but the stream has owed a response for too long.
    */
   checkLiveness(): void {
-    this.#unanswered = renewed(this.#unanswered);
+    this.#unanswered = recreated(this.#unanswered);
     if (this.#ended || this.#unanswered.size === 0 || this.#liveness.status === "asked") {
       return;
     }

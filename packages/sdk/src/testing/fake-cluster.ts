@@ -223,7 +223,7 @@ class FakeSession implements SessionStream {
     target.operationsReceived.push(...items.map(({ operation }) => operation));
     const isAnswerLost = target.answersToLose > 0;
     for (const { requestId, operation } of items) {
-      this.#carryOut(operation, (outcome) => {
+      this.#executeSteps(operation, (outcome) => {
         if (!isAnswerLost) {
           this.#answer([{ requestId, outcome }]);
         }
@@ -243,7 +243,7 @@ class FakeSession implements SessionStream {
     });
   }
 
-  #carryOut(operation: Operation, onOutcome: (outcome: Outcome) => void): void {
+  #executeSteps(operation: Operation, onOutcome: (outcome: Outcome) => void): void {
     const { refuses, datacenter } = this.target;
     if (refuses !== null) {
       onOutcome({ kind: "failed", code: refuses, message: `${datacenter} refuses`, leader: null });

@@ -29,7 +29,7 @@ export function checkQueueLog(entries: readonly ReplayedEntry[], probes: Probes)
       if (command.kind === "queue" && result?.kind === "queue") {
         takeStep(messages, command.step, entry.leaderTimeMs);
         for (const delivery of result.deliveries) {
-          wrong.push(...handOut(messages, delivery, entry.leaderTimeMs, probes));
+          wrong.push(...deliverMessage(messages, delivery, entry.leaderTimeMs, probes));
         }
       }
     }
@@ -37,7 +37,12 @@ export function checkQueueLog(entries: readonly ReplayedEntry[], probes: Probes)
   return wrong;
 }
 
-function handOut(messages: Map<string, Message>, id: DeliveryId, nowMs: number, probes: Probes): readonly string[] {
+function deliverMessage(
+  messages: Map<string, Message>,
+  id: DeliveryId,
+  nowMs: number,
+  probes: Probes,
+): readonly string[] {
   const name = nameOf(id);
   const before = messages.get(name);
   messages.set(name, { delivery: id.delivery, heldSinceMs: nowMs, isFinished: false, hasFailed: false });

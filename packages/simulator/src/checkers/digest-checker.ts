@@ -3,14 +3,14 @@
 import type { DatacenterId } from "@kvorum/base";
 import type { OnViolation } from "../trace/violation.ts";
 
-interface Stated {
+interface ReportedDigest {
   readonly digest: string;
   readonly by: DatacenterId;
 }
 
 export class DigestChecker {
   readonly #onViolation: OnViolation;
-  readonly #statedAt = new Map<string, Stated>();
+  readonly #statedAt = new Map<string, ReportedDigest>();
 
   constructor(onViolation: OnViolation) {
     this.#onViolation = onViolation;

@@ -12,7 +12,7 @@ import {
   moveRegion,
   type Operator,
   type PrimaryLoss,
-  reach,
+  reconcile,
   requireControls,
   transferLeadershipTo,
 } from "@kvorum/cluster";
@@ -137,7 +137,7 @@ export class FaultSchedule {
             throw new KvorumError("no_leader", "cannot change the voters without a leader");
           }
           const desired = change(leader.configuration);
-          await reach(operator, (statuses) => nextConfigurationMove(desired, statuses.map(memberStatusFrom)), run);
+          await reconcile(operator, (statuses) => nextConfigurationMove(desired, statuses.map(memberStatusFrom)), run);
         },
       },
     };

@@ -88,7 +88,7 @@ class Run {
     try {
       return this.#result(await this.#phases());
     } catch (error) {
-      this.#crashes.push({ judge: "crash", message: sayError(error) });
+      this.#crashes.push({ judge: "crash", message: describeError(error) });
       return this.#result("crashed");
     } finally {
       this.#workloads.clients.close();
@@ -141,7 +141,7 @@ class Run {
       () => {
         isDone = true;
       },
-      (error: unknown) => this.#crashes.push({ judge: "crash", message: sayError(error) }),
+      (error: unknown) => this.#crashes.push({ judge: "crash", message: describeError(error) }),
     );
     return () => isDone;
   }
@@ -261,7 +261,7 @@ class Run {
         this.#world.timeline.scheduleIn(RESTART_PAUSE_MS, () => void datacenter.start());
       }
     } else {
-      this.#crashes.push({ judge: "crash", message: `${id}: ${sayError(error)}` });
+      this.#crashes.push({ judge: "crash", message: `${id}: ${describeError(error)}` });
     }
   }
 
@@ -284,6 +284,6 @@ class Run {
   }
 }
 
-function sayError(error: unknown): string {
+function describeError(error: unknown): string {
   return error instanceof Error ? `${error.message}\n${error.stack ?? ""}` : String(error);
 }

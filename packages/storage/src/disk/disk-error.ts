@@ -31,8 +31,8 @@ export function diskErrorFrom(
   if (CORRUPT_CODES.has(code)) {
     return new KvorumError("data_corrupt", message, { cause: thrown });
   }
-  const saysLittle = code === constants.errno.EIO || code === undefined;
-  const full = FULL_CODES.has(code) || FULL_TEXT.test(reason) || (saysLittle && isFull(context.directory));
+  const isGeneric = code === constants.errno.EIO || code === undefined;
+  const full = FULL_CODES.has(code) || FULL_TEXT.test(reason) || (isGeneric && isFull(context.directory));
   return new KvorumError(full ? "disk_full" : "disk_failed", message, { cause: thrown });
 }
 

@@ -115,7 +115,7 @@ export class FolderCapacity implements DiskCapacity {
   }
 
   /** The disk counts as full until `retry` returns true. It is called at every poll and must not throw. */
-  putOff(retry: () => boolean): void {
+  defer(retry: () => boolean): void {
     this.#waiting.add(retry);
     this.#become("exhausted");
   }
@@ -161,7 +161,7 @@ export class FolderCapacity implements DiskCapacity {
       return true;
     };
     if (!retry()) {
-      this.putOff(retry);
+      this.defer(retry);
     }
     return promise;
   }

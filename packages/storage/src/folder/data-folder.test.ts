@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
 import { mustExist, parseDatacenterId } from "@kvorum/base";
 import { expect, test } from "vitest";
-import { ownProcessMark, type ProcessMark } from "../disk/process-mark.ts";
+import { ownProcessIdentity, type ProcessIdentity } from "../disk/process-identity.ts";
 import { openLmdbStores } from "../open-stores.ts";
 import { createTestEntries } from "../testing/entries.ts";
 import { createTemporaryFolder } from "../testing/temporary-folder.ts";
@@ -24,7 +24,7 @@ async function writeSomething(directory: string): Promise<void> {
 }
 
 /** Leaves the lock file of a process that died with the directory open. */
-function leaveLock(directory: string, mark: ProcessMark | string): Promise<void> {
+function leaveLock(directory: string, mark: ProcessIdentity | string): Promise<void> {
   return writeFile(join(directory, "lock"), typeof mark === "string" ? mark : JSON.stringify(mark));
 }
 
@@ -71,7 +71,7 @@ test("data folder: a live process's lock is respected, and a dead one's is taken
   await writeSomething(folder.path);
   const other = spawn(process.execPath, ["-e", "process.stdin.resume()"], { stdio: ["pipe", "ignore", "inherit"] });
   const pid = mustExist(other.pid, "pid");
-  await leaveLock(folder.path, { ...ownProcessMark(), pid, startTicks: null });
+  await leaveLock(folder.path, { ...ownProcessIdentity(), pid, startTicks: null });
   const refused = openLmdbStores({ directory: folder.path, identity: IDENTITY });
   await expect(refused).rejects.toMatchObject({ code: "data_locked", details: { pid } });
   other.kill("SIGKILL");
@@ -87,7 +87,7 @@ test("data folder: a live process that is invisible from here also holds the loc
   const other = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
   await once(other.stdout, "data");
   // As seen from another container, where no process has that pid.
-  const unseen = { ...ownProcessMark(), startTicks: "1" };
+  const unseen = { ...ownProcessIdentity(), startTicks: "1" };
   await leaveLock(folder.path, unseen);
   const identity = { ...IDENTITY, cluster: "crash-test" };
   for (const attempt of [1, 2]) {
@@ -121,7 +121,7 @@ test("data folder: unrelated files are allowed", async () => {
 
 test("data folder: without a start time, a live pid in the mark does not hold the lock; the kernel decides", async () => {
   await using folder = await createTemporaryFolder();
-  const mark: ProcessMark = { ...ownProcessMark(), startTicks: null, hasKernelLock: true };
+  const mark: ProcessIdentity = { ...ownProcessIdentity(), startTicks: null, hasKernelLock: true };
   await leaveLock(folder.path, mark);
   await using _stores = await openLmdbStores({ directory: folder.path, identity: IDENTITY });
   await leaveLock(folder.path, mark);
@@ -136,12 +136,12 @@ test("data folder: without a start time, a live pid in the mark does not hold th
 
 test("data folder: a reused pid does not hold a lock", async () => {
   await using folder = await createTemporaryFolder();
-  await leaveLock(folder.path, { ...ownProcessMark(), startTicks: "1" });
+  await leaveLock(folder.path, { ...ownProcessIdentity(), startTicks: "1" });
   await writeSomething(folder.path);
 });
 
 test.each([
-  ["an earlier boot", { ...ownProcessMark(), bootId: "11111111-2222-3333-4444-555555555555" }],
+  ["an earlier boot", { ...ownProcessIdentity(), bootId: "11111111-2222-3333-4444-555555555555" }],
   ["an unknown boot", { pid: 0, startTicks: null, bootId: null }],
   ["a torn lock file", '{"pid":12'],
 ])("data folder: a lock of %s means an unflushed state, which is emptied; the log stays", async (_, mark) => {

@@ -5,12 +5,12 @@ import { rmSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { isError, KvorumError } from "@kvorum/base";
-import { isRunning, NO_PROCESS, ownProcessMark, type ProcessMark } from "../disk/process-mark.ts";
+import { isRunning, NO_PROCESS, ownProcessIdentity, type ProcessIdentity } from "../disk/process-identity.ts";
 import { findLockHolder, tryKernelLock } from "./kernel-lock.ts";
 
 export interface FolderLock {
   /** The previous holder, if it shut down uncleanly. */
-  readonly abandonedBy: ProcessMark | undefined;
+  readonly abandonedBy: ProcessIdentity | undefined;
   /** Records a clean shutdown. Precondition: the state is flushed and will not change. */
   markClean(): void;
   /** Restores the original record, so that an unclean shutdown is still detected. */
@@ -33,10 +33,10 @@ export async function acquireFolderLock(directory: string): Promise<FolderLock> 
   if (release === null) {
     throw lockedBy(path, abandonedBy);
   }
-  const write = (mark: ProcessMark): Promise<void> => writeFile(path, JSON.stringify(mark));
+  const write = (mark: ProcessIdentity): Promise<void> => writeFile(path, JSON.stringify(mark));
   const markClean = (): void => rmSync(path, { force: true });
   try {
-    await write({ ...ownProcessMark(), hasKernelLock: true });
+    await write({ ...ownProcessIdentity(), hasKernelLock: true });
   } catch (error) {
     await release();
     throw error;
@@ -60,11 +60,11 @@ export async function assertNotLocked(directory: string): Promise<void> {
 }
 
 /** Without a start time the pid may have been reused, and the kernel lock decides. A process of 32358b2 holds none. */
-function isCertainlyHeld(mark: ProcessMark): boolean {
+function isCertainlyHeld(mark: ProcessIdentity): boolean {
   return isRunning(mark) && (mark.startTicks !== null || mark.hasKernelLock !== true);
 }
 
-async function readMark(path: string): Promise<ProcessMark | undefined> {
+async function readMark(path: string): Promise<ProcessIdentity | undefined> {
   try {
     return parseMark(await readFile(path, "utf8"));
   } catch (error) {
@@ -76,8 +76,8 @@ async function readMark(path: string): Promise<ProcessMark | undefined> {
 }
 
 /** A malformed mark was torn by a crash, and counts as a dead process. */
-function parseMark(text: string): ProcessMark {
-  const gone: ProcessMark = { pid: NO_PROCESS, startTicks: null, bootId: null };
+function parseMark(text: string): ProcessIdentity {
+  const gone: ProcessIdentity = { pid: NO_PROCESS, startTicks: null, bootId: null };
   try {
     const fields: unknown = JSON.parse(text);
     return isMark(fields) ? fields : gone;
@@ -86,7 +86,7 @@ function parseMark(text: string): ProcessMark {
   }
 }
 
-function isMark(fields: unknown): fields is ProcessMark {
+function isMark(fields: unknown): fields is ProcessIdentity {
   return (
     typeof fields === "object" &&
     fields !== null &&
@@ -99,7 +99,7 @@ function isMark(fields: unknown): fields is ProcessMark {
   );
 }
 
-function lockedBy(path: string, mark: ProcessMark | undefined): KvorumError {
+function lockedBy(path: string, mark: ProcessIdentity | undefined): KvorumError {
   return mark !== undefined && isRunning(mark)
     ? new KvorumError("data_locked", `${path} is held by the running process ${mark.pid}`, {
         details: { pid: mark.pid },

@@ -14,11 +14,11 @@ import type { FolderCapacity } from "../disk/folder-capacity.ts";
 import { syncFile } from "../disk/synced-file.ts";
 import { PAGE_SIZE_BYTES } from "../limits.ts";
 import { TABLES } from "../snapshot-rows.ts";
+import { BatchedCommits } from "./batched-commits.ts";
 import { COPIED_ENCODING } from "./copied-encoding.ts";
 import { type BinaryDatabase, closeEnvironment, openEnvironment } from "./environment.ts";
-import { JoinedCommits } from "./joined-commits.ts";
+import { PreallocatedPages } from "./preallocated-pages.ts";
 import { verifiedValue, withRowChecksum } from "./row-checksum.ts";
-import { SparePages } from "./spare-pages.ts";
 import { DATA_FILE, markCorrupt } from "./state-folders.ts";
 
 type Tables = Readonly<Record<StateTable, Database<Uint8Array, Uint8Array>>>;
@@ -46,8 +46,8 @@ export class StateEnvironment {
   readonly #onCorrupt: StateEnvironmentOptions["onCorrupt"];
   readonly #environment: BinaryDatabase;
   readonly #tables: Tables;
-  readonly #spare: SparePages;
-  readonly #commits: JoinedCommits;
+  readonly #spare: PreallocatedPages;
+  readonly #commits: BatchedCommits;
   readonly #snapshots = new Set<SnapshotHandle>();
   /** Called when the last snapshot of a retired environment is closed. */
   #onUnused: (() => void) | undefined;
@@ -59,8 +59,8 @@ export class StateEnvironment {
     this.#environment = environment;
     this.hasChecksums = !hasTable(environment, "meta");
     this.#tables = openTables(environment, this.hasChecksums ? CHECKSUMMED_SUFFIX : "");
-    this.#spare = new SparePages(environment, directory, capacity);
-    this.#commits = new JoinedCommits(environment, this.#spare);
+    this.#spare = new PreallocatedPages(environment, directory, capacity);
+    this.#commits = new BatchedCommits(environment, this.#spare);
   }
 
   /**
@@ -80,7 +80,7 @@ export class StateEnvironment {
     }
   }
 
-  /** The last commit failed for lack of space (joined-commits.ts). */
+  /** The last commit failed for lack of space (batched-commits.ts). */
   get isHeld(): boolean {
     return this.#commits.isHeld;
   }
@@ -120,7 +120,7 @@ export class StateEnvironment {
     this.#commits.commit();
   }
 
-  /** See JoinedCommits. */
+  /** See BatchedCommits. */
   freeze(): boolean {
     return this.#commits.freeze();
   }

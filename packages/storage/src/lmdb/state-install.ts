@@ -8,7 +8,7 @@ import type { StateEnvironment } from "./state-environment.ts";
 export interface InstallActions {
   readonly open: () => Promise<StateEnvironment>;
   /** Replaces the store's environment with this one, which the store then owns. */
-  readonly takeIn: (environment: StateEnvironment) => Promise<void>;
+  readonly ingest: (environment: StateEnvironment) => Promise<void>;
   readonly discard: (environment: StateEnvironment) => Promise<void>;
   /** @throws KvorumError disk_full — the environment has no space to grow */
   readonly checkSpace: (environment: StateEnvironment) => void;
@@ -52,7 +52,7 @@ export class LmdbStateInstall implements StateInstall {
   async finish(): Promise<void> {
     const environment = this.#mustBeOpen();
     this.#environment = undefined;
-    await this.#guarded("take in a received state", () => this.#actions.takeIn(environment)).finally(
+    await this.#guarded("take in a received state", () => this.#actions.ingest(environment)).finally(
       this.#actions.onEnd,
     );
   }

@@ -64,7 +64,7 @@ export class LmdbStateStore implements StateStore {
   #install: LmdbStateInstall | undefined;
   #isCheckpointing = false;
   #isVerifying = false;
-  /** Runs while transactions wait for their commit (joined-commits.ts). */
+  /** Runs while transactions wait for their commit (batched-commits.ts). */
   #commitTimer: NodeJS.Timeout | undefined;
   /** Serializes changes to state.json: a checkpoint of the old state must not follow the install of a new one. */
   #folderWork: Promise<void> = Promise.resolve();
@@ -186,7 +186,7 @@ export class LmdbStateStore implements StateStore {
         return await this.#createEnvironment();
       },
       checkSpace: (environment) => this.#checkSpaceToReceive(environment),
-      takeIn: (environment) => this.#enqueue(() => this.#takeIn(environment)),
+      ingest: (environment) => this.#enqueue(() => this.#ingest(environment)),
       discard: (environment) => this.#discard(environment),
       fail: (error, attempt) => this.#fail(error, attempt),
       onEnd: () => {
@@ -313,7 +313,7 @@ export class LmdbStateStore implements StateStore {
   }
 
   /** A received state gets its own checkpoint: the old state's must not be restored after a power failure. */
-  async #takeIn(environment: StateEnvironment): Promise<void> {
+  async #ingest(environment: StateEnvironment): Promise<void> {
     try {
       environment.commit();
       await this.#checkpoints.writeBeside(environment);
@@ -368,7 +368,7 @@ export class LmdbStateStore implements StateStore {
       throw this.#fail(error, "commit to the state");
     }
     if (this.#needsSpace) {
-      this.capacity.putOff(this.#commitUnasked);
+      this.capacity.defer(this.#commitUnasked);
     }
   }
 

@@ -7,7 +7,7 @@ import { INITIAL_HARD_STATE } from "../hard-state-codec.ts";
 import { INITIAL_LINEAGE } from "../lineage-codec.ts";
 import { INITIAL_LOG_BASE } from "../log-base.ts";
 import { TermRuns } from "../term-runs.ts";
-import { EntryPlaces } from "./entry-places.ts";
+import { EntryOffsets } from "./entry-offsets.ts";
 import type { FramePlace, LogChange } from "./log-change.ts";
 import type { Segment } from "./segment.ts";
 
@@ -23,7 +23,7 @@ export class LogContents {
   lineage: LineageRecord = INITIAL_LINEAGE;
   /** Invariant: has exactly the entries of `places`. */
   readonly terms: TermRuns = new TermRuns(INITIAL_LOG_BASE);
-  places: EntryPlaces = new EntryPlaces(INITIAL_LOG_BASE.index);
+  places: EntryOffsets = new EntryOffsets(INITIAL_LOG_BASE.index);
   /** The base in the latest group. While a log's first files are missing, the entries found begin elsewhere. */
   #recordedBase: LogBase = INITIAL_LOG_BASE;
 
@@ -107,7 +107,7 @@ export class LogContents {
 
   #beginAfter(base: LogBase): void {
     this.terms.reset(base);
-    this.places = new EntryPlaces(base.index);
+    this.places = new EntryOffsets(base.index);
     this.lastSegment.firstIndex = base.index + 1;
   }
 }

@@ -3,14 +3,14 @@ import { KvorumError } from "@kvorum/base";
 import { decodeEntry, type Entry } from "@kvorum/raft";
 import type { LogContents } from "./log-contents.ts";
 
-interface WantedEntries {
+interface EntryRange {
   readonly from: number;
   readonly to: number;
   readonly bytesMax: number;
 }
 
 /** Like LogReader.slice: returns at least one entry if `from` is in the log. */
-export function sliceEntries(contents: LogContents, { from, to, bytesMax }: WantedEntries): readonly Entry[] {
+export function sliceEntries(contents: LogContents, { from, to, bytesMax }: EntryRange): readonly Entry[] {
   const { terms, places } = contents;
   if (!terms.holds(from) || to < from) {
     return [];

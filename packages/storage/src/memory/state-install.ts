@@ -8,7 +8,7 @@ import { EMPTY_IMAGE, type StateImage } from "./state-file.ts";
 
 /** The store's callbacks for an install. */
 export interface InstallActions {
-  readonly takeIn: (image: StateImage) => Promise<void>;
+  readonly ingest: (image: StateImage) => Promise<void>;
   readonly onEnd: () => void;
 }
 
@@ -33,7 +33,7 @@ export class MemoryStateInstall implements StateInstall {
     const tables = this.#mustBeOpen();
     this.#tables = undefined;
     try {
-      await this.#actions.takeIn(tables);
+      await this.#actions.ingest(tables);
     } finally {
       this.#actions.onEnd();
     }

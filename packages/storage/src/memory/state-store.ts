@@ -98,7 +98,7 @@ export class MemoryStateStore implements StateStore {
     this.#assertUsable();
     assert(this.#install === undefined, "one state is received at a time");
     this.#install = new MemoryStateInstall({
-      takeIn: (image) => this.#takeIn(image),
+      ingest: (image) => this.#ingest(image),
       onEnd: () => {
         this.#install = undefined;
       },
@@ -111,7 +111,7 @@ export class MemoryStateStore implements StateStore {
     return this.#closing;
   }
 
-  async #takeIn(image: StateImage): Promise<void> {
+  async #ingest(image: StateImage): Promise<void> {
     this.#assertUsable();
     if (this.capacity?.fits(sizeBytesOf(image)) === false) {
       this.capacity.demand(sizeBytesOf(image));

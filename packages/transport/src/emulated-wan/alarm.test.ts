@@ -3,13 +3,13 @@ import { monotonicNowMs } from "../monotonic-clock.ts";
 import { createVirtualTimers } from "../testing/virtual-timers.ts";
 import { createAlarm, createSystemTimers, EARLY_MS_MAX } from "./alarm.ts";
 
-const IDLE = { timerLateMs: 0.06, turnMs: 0.01 };
+const IDLE = { timerLateMs: 0.06, iterationMs: 0.01 };
 
 /** Sets an alarm on a virtual loop and runs it. Returns when the alarm fired, and the loop's activity until then. */
 function ringAfter(
   delayMs: number,
   loop = IDLE,
-): { readonly errorMs: number; readonly turns: number; nappedMs: number } {
+): { readonly errorMs: number; readonly iterations: number; nappedMs: number } {
   const timers = createVirtualTimers(loop);
   const rangAtMs: number[] = [];
   const alarm = createAlarm({ timers, ring: () => rangAtMs.push(timers.now()) });
@@ -17,7 +17,7 @@ function ringAfter(
   alarm.set(atMs);
   timers.runUntil(atMs + 10);
   expect(rangAtMs).toHaveLength(1);
-  return { errorMs: (rangAtMs[0] ?? Number.NaN) - atMs, turns: timers.turns, nappedMs: timers.nappedMs };
+  return { errorMs: (rangAtMs[0] ?? Number.NaN) - atMs, iterations: timers.iterations, nappedMs: timers.nappedMs };
 }
 
 test.each([0.01, 0.3, 0.5, 1, 1.15, 2.5, 44.9, 110.3])(
@@ -31,14 +31,14 @@ test.each([0.01, 0.3, 0.5, 1, 1.15, 2.5, 44.9, 110.3])(
 
 test("set: waiting takes a few loop iterations, mostly asleep", () => {
   for (const delayMs of [0.9, 44.9]) {
-    const { turns, nappedMs } = ringAfter(delayMs);
-    expect(turns).toBeLessThanOrEqual(12);
+    const { iterations, nappedMs } = ringAfter(delayMs);
+    expect(iterations).toBeLessThanOrEqual(12);
     expect(nappedMs).toBeGreaterThan(0.4);
   }
 });
 
 test("set: a busy loop never sleeps", () => {
-  expect(ringAfter(0.9, { ...IDLE, turnMs: 0.2 }).nappedMs).toBe(0);
+  expect(ringAfter(0.9, { ...IDLE, iterationMs: 0.2 }).nappedMs).toBe(0);
 });
 
 test("set: a timer that fires 1 ms late delays the alarm by no more than that", () => {
@@ -54,7 +54,7 @@ test("set: the last deadline wins, and a past one fires asynchronously in the ne
   alarm.set(startMs - 5);
   expect(rangAtMs).toEqual([]);
   timers.runUntil(startMs + 100);
-  expect(rangAtMs).toEqual([startMs + IDLE.turnMs]);
+  expect(rangAtMs).toEqual([startMs + IDLE.iterationMs]);
 });
 
 test.each([0.3, 10, 44.9, 110.3])(

@@ -45,7 +45,7 @@ const NAP_MS_MAX = 0.15;
 /** The kernel's timer slack (50 us), plus the time to return to the event loop. */
 const NAP_LATE_MS = 0.06;
 /** A loop iteration longer than this was not idle. */
-const IDLE_TURN_MS_MAX = 0.05;
+const IDLE_ITERATION_MS_MAX = 0.05;
 
 export function createSystemTimers(): AlarmTimers {
   const neverNotified = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
@@ -71,28 +71,28 @@ export function createAlarm({ timers, ring }: { readonly timers: AlarmTimers; re
   const { coarseTickMs = null } = timers;
   let cancelWait = (): void => {};
 
-  const check = (turnBeganAtMs: number | null): void => {
+  const check = (iterationBeganAtMs: number | null): void => {
     if (atMs - timers.now() <= EARLY_MS_MAX) {
       atMs = Number.POSITIVE_INFINITY;
       ring();
     } else {
-      wait(turnBeganAtMs);
+      wait(iterationBeganAtMs);
     }
   };
-  const wait = (turnBeganAtMs: number | null): void => {
+  const wait = (iterationBeganAtMs: number | null): void => {
     const nowMs = timers.now();
     const timerMs = Math.floor(atMs - nowMs - TIMER_LEAD_MS - (coarseTickMs ?? 0));
     if (timerMs >= 1) {
       cancelWait = timers.afterMs(timerMs, () => check(null));
       return;
     }
-    const isLoopIdle = turnBeganAtMs !== null && nowMs - turnBeganAtMs <= IDLE_TURN_MS_MAX;
+    const isLoopIdle = iterationBeganAtMs !== null && nowMs - iterationBeganAtMs <= IDLE_ITERATION_MS_MAX;
     const napMs = Math.min(NAP_MS_MAX, atMs - nowMs - NAP_LATE_MS);
     if (isLoopIdle && napMs > 0 && coarseTickMs === null) {
       timers.nap(napMs);
     }
-    const nextTurnBeginsAtMs = timers.now();
-    cancelWait = timers.nextIteration(() => check(nextTurnBeginsAtMs));
+    const nextIterationAtMs = timers.now();
+    cancelWait = timers.nextIteration(() => check(nextIterationAtMs));
   };
 
   return {

@@ -4,7 +4,7 @@ import { createVirtualTimers } from "../testing/virtual-timers.ts";
 import { DelayQueue } from "./delay-queue.ts";
 import { DELIVERIES_PER_ITERATION_MAX, HELD_BYTES_MAX } from "./limits.ts";
 
-const LOOP = { timerLateMs: 0.3, turnMs: 0.01 };
+const LOOP = { timerLateMs: 0.3, iterationMs: 0.01 };
 
 test("hold: messages are delivered by due time, and in insertion order on a tie", () => {
   fc.assert(
@@ -45,14 +45,14 @@ test("hold: messages queued during a delivery are also delivered", () => {
 test("hold: a burst that is due at once does not block the event loop", () => {
   const timers = createVirtualTimers(LOOP);
   const queue = new DelayQueue(timers);
-  const turnOf: number[] = [];
+  const iterationOf: number[] = [];
   const deliverAtMs = timers.now() + 1;
   for (let i = 0; i < 3 * DELIVERIES_PER_ITERATION_MAX; i++) {
-    queue.hold({ deliverAtMs, sizeBytes: 1, deliver: () => turnOf.push(timers.turns) });
+    queue.hold({ deliverAtMs, sizeBytes: 1, deliver: () => iterationOf.push(timers.iterations) });
   }
   timers.runUntil(deliverAtMs + 10);
-  expect(turnOf).toHaveLength(3 * DELIVERIES_PER_ITERATION_MAX);
-  expect(new Set(turnOf).size).toBe(3);
+  expect(iterationOf).toHaveLength(3 * DELIVERIES_PER_ITERATION_MAX);
+  expect(new Set(iterationOf).size).toBe(3);
 });
 
 test("hold: a full queue rejects messages, and accepts them again once drained", () => {

@@ -35,7 +35,7 @@ interface Arrival {
 
 /** Frankfurt's WAN, enabled and on virtual time. Records each arrival and its time since the start. */
 class Frankfurt {
-  readonly timers: VirtualTimers = createVirtualTimers({ timerLateMs: 0.06, turnMs: 0.01 });
+  readonly timers: VirtualTimers = createVirtualTimers({ timerLateMs: 0.06, iterationMs: 0.01 });
   readonly wan: EmulatedWan;
   readonly startMs = this.timers.now();
   readonly arrivals: Arrival[] = [];

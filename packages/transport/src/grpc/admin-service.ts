@@ -18,11 +18,11 @@ import {
   branchCommandToMessage,
   branchToMessage,
   commitRecordToMessage,
-  figuresToMessage,
   linkChangeToMessage,
   linkMeasurementToMessage,
   MEASURE_SAMPLES_DEFAULT,
   MEASURE_TIMEOUT_MS_DEFAULT,
+  measurementsToMessage,
   nodeStatusToMessage,
   queueInspectionToMessage,
   stateChunkToMessage,
@@ -84,7 +84,7 @@ function observerMethods(admin: AdminHandlers): ObserverMethods {
       });
       return { links: links.map(linkMeasurementToMessage) };
     }),
-    TakeFigures: unary(({ reset }) => figuresToMessage(admin.takeFigures({ reset }))),
+    TakeFigures: unary(({ reset }) => measurementsToMessage(admin.takeFigures({ reset }))),
     TraceEntries: unary((request) => tracesToMessage(admin.traceEntries(tracedIndexesFromMessage(request)))),
     ReadCommits: serverStream(
       ({ fromIndex, toIndex }) => admin.readCommits({ fromIndex, toIndex: toIndex === 0 ? null : toIndex }),

@@ -35,9 +35,9 @@ const CALLERS: readonly (readonly [path: string, who: "anybody" | "peer" | reado
   ["/kvorum.v1.Admin/InspectQueue", ["read"]],
 ];
 
-interface Knock {
+interface IncomingCall {
   readonly path: string;
-  readonly said: Metadata;
+  readonly reported: Metadata;
   /** Undefined unless it is valid and signed by a trusted CA. */
   readonly certificate: () => PeerCertificate | undefined;
 }
@@ -47,9 +47,9 @@ export function createGate(options: GateOptions, connectionLimit?: ConnectionLim
     new ServerInterceptingCall(call, {
       start: (next) =>
         next({
-          onReceiveMetadata: (said, accept) => {
+          onReceiveMetadata: (reported, accept) => {
             const refusal = refusalOf(
-              { path, said, certificate: () => call.getAuthContext().sslPeerCertificate },
+              { path, reported, certificate: () => call.getAuthContext().sslPeerCertificate },
               options,
             );
             if (refusal === null) {
@@ -57,7 +57,7 @@ export function createGate(options: GateOptions, connectionLimit?: ConnectionLim
               if (who !== "anybody") {
                 connectionLimit?.keep(call.getPeer(), who === "peer" ? "peer" : "client");
               }
-              accept(said);
+              accept(reported);
             } else {
               call.sendStatus(errorToStatus(new KvorumError(refusal.code, refusal.message)));
             }
@@ -70,19 +70,22 @@ function callerOf(path: string): (typeof CALLERS)[number][1] {
   return CALLERS.find(([start]) => path.startsWith(start))?.[1] ?? ["operate"];
 }
 
-function refusalOf({ path, said, certificate }: Knock, { guard, tls, onRefused }: GateOptions): Refusal | null {
+function refusalOf(
+  { path, reported, certificate }: IncomingCall,
+  { guard, tls, onRefused }: GateOptions,
+): Refusal | null {
   const who = callerOf(path);
   if (who === "anybody") {
     return null;
   }
   if (tls !== null && (who === "peer" || tls.wantsClientCertificates)) {
-    const refusal = verifyCertificate(certificate(), who === "peer" ? peerName(peerFrom(said)) : null);
+    const refusal = verifyCertificate(certificate(), who === "peer" ? peerName(peerFrom(reported)) : null);
     if (refusal !== null) {
       onRefused(refusal);
       return refusal;
     }
   }
-  const verdict = who === "peer" ? null : guard.authorize(tokenFrom(said), { rights: who });
+  const verdict = who === "peer" ? null : guard.authorize(tokenFrom(reported), { rights: who });
   return verdict?.ok === false ? verdict : null;
 }
 

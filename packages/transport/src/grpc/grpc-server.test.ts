@@ -116,9 +116,9 @@ function openSession(connection: KvConnection): {
 
 /** Waits until a value is stable for many iterations of the event loop that client and server share. */
 async function untilQuiet(figure: () => number): Promise<void> {
-  const turns = 2_000;
+  const iterations = 2_000;
   let before = figure();
-  for (let quiet = 0; quiet < turns; quiet++) {
+  for (let quiet = 0; quiet < iterations; quiet++) {
     await setImmediate();
     quiet = before !== 0 && figure() === before ? quiet : 0;
     before = figure();

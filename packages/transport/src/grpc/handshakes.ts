@@ -35,9 +35,9 @@ export class Handshakes {
   }
 
   /** The remaining handshake delay for a call that arrives now, in ms, excluding its own one-way delay. */
-  leftMs(said: Metadata, { caller, nowMs }: { readonly caller: string; readonly nowMs: number }): number {
-    const [datacenter] = said.get(DATACENTER_KEY);
-    const from = datacenter ?? said.get(CLIENT_REGION_KEY)[0];
+  leftMs(reported: Metadata, { caller, nowMs }: { readonly caller: string; readonly nowMs: number }): number {
+    const [datacenter] = reported.get(DATACENTER_KEY);
+    const from = datacenter ?? reported.get(CLIENT_REGION_KEY)[0];
     const rttMs = from === undefined ? 0 : this.#emulatedWan.networkRttMs(from.toString());
     const roundTrips = datacenter === undefined ? CLIENT_ROUND_TRIPS : PEER_ROUND_TRIPS;
     const connectedAtMs = (this.#beganAtMs.get(caller) ?? nowMs) + roundTrips * rttMs;
@@ -50,12 +50,12 @@ export class Handshakes {
     new ServerInterceptingCall(call, {
       start: (next) =>
         next({
-          onReceiveMetadata: (said, accept) => {
-            const leftMs = this.leftMs(said, { caller: call.getPeer(), nowMs: monotonicNowMs() });
+          onReceiveMetadata: (reported, accept) => {
+            const leftMs = this.leftMs(reported, { caller: call.getPeer(), nowMs: monotonicNowMs() });
             if (leftMs > 0) {
-              setTimeout(accept, leftMs, said);
+              setTimeout(accept, leftMs, reported);
             } else {
-              accept(said);
+              accept(reported);
             }
           },
         }),

@@ -63,9 +63,9 @@ export class LaneSender {
    * Sends frames to `stream` from now on, starting with the queued ones.
    * @param said the metadata with which the receiver opened or accepted the stream
    */
-  attach(stream: FrameStream, said: Metadata): void {
+  attach(stream: FrameStream, reported: Metadata): void {
     this.#stream = stream;
-    this.#takesParts = said.get(FRAME_PARTS_KEY).length > 0;
+    this.#takesParts = reported.get(FRAME_PARTS_KEY).length > 0;
     this.#socketBytes = 0;
     this.#flush();
   }

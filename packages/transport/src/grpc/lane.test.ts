@@ -21,14 +21,14 @@ function forwarded(requestId: number, valueBytes: number): PeerMessage {
 }
 
 /** The frames that the sender writes to a stream whose receiver sent this metadata. */
-async function framesOf(messages: readonly PeerMessage[], said: Metadata): Promise<readonly PeerFrame[]> {
+async function framesOf(messages: readonly PeerMessage[], reported: Metadata): Promise<readonly PeerFrame[]> {
   const frames: PeerFrame[] = [];
   const sender = new LaneSender({ nowMs: () => createInstantMs(0), onDrop: () => expect.unreachable() });
   const write = ({ packed, unfinished = false }: { packed?: unknown; unfinished?: boolean }, onTaken: () => void) => {
     frames.push({ packed: packed as Buffer, sentAtMs: 0, unfinished });
     onTaken();
   };
-  sender.attach({ write }, said);
+  sender.attach({ write }, reported);
   for (const message of messages) {
     sender.offer(message);
     await Promise.resolve(); // messages sent in one iteration would share frames

@@ -14,7 +14,7 @@ import type {
   LogPosition,
   MemberAddress,
   NodeAudit,
-  NodeFigures,
+  NodeMeasurements,
   NodeStatus,
   NodeTraces,
   QueueInspection,
@@ -40,7 +40,7 @@ export interface AdminHandlers {
   /** Returns immediately. The pause begins after the response is sent. */
   pause(durationMs: number): void;
   measureLinks(options: { readonly samples: number; readonly timeoutMs: number }): Promise<readonly LinkMeasurement[]>;
-  takeFigures(options: { readonly reset: boolean }): NodeFigures;
+  takeFigures(options: { readonly reset: boolean }): NodeMeasurements;
   /** This node's step times for these log entries, in the given order. */
   traceEntries(indexes: readonly number[]): NodeTraces;
   startAudit(plan: AuditPlan): void;

@@ -4,12 +4,12 @@ import { expect, test } from "vitest";
 import { byOwnClock, clockOriginMs, clockShiftMs, setClockOrigin } from "./peer-clock.ts";
 
 test("peer clock: no shift on one machine or without metadata, and an hour for a machine that booted an hour later", () => {
-  const said = new Metadata();
-  expect(clockShiftMs(said)).toBe(0);
-  setClockOrigin(said);
-  expect(clockShiftMs(said)).toBe(0);
-  setClockOrigin(said, clockOriginMs() + 3_600_000);
-  expect(clockShiftMs(said)).toBeCloseTo(3_600_000, -1);
+  const reported = new Metadata();
+  expect(clockShiftMs(reported)).toBe(0);
+  setClockOrigin(reported);
+  expect(clockShiftMs(reported)).toBe(0);
+  setClockOrigin(reported, clockOriginMs() + 3_600_000);
+  expect(clockShiftMs(reported)).toBeCloseTo(3_600_000, -1);
 });
 
 test("peer clock: unknown timestamps stay unknown, and none is in the future", () => {

@@ -18,16 +18,16 @@ export function clockOriginMs(): number {
   return Math.max(...times(ORIGIN_READINGS, () => Date.now() - monotonicNowMs()));
 }
 
-export function setClockOrigin(said: Metadata, originMs: number = clockOriginMs()): void {
-  said.set(CLOCK_ORIGIN_KEY, originMs.toFixed(3));
+export function setClockOrigin(reported: Metadata, originMs: number = clockOriginMs()): void {
+  reported.set(CLOCK_ORIGIN_KEY, originMs.toFixed(3));
 }
 
 /**
  * The offset to add to this peer's timestamps. Zero on the same machine, and for earlier releases, which send no
  * origin.
  */
-export function clockShiftMs(said: Metadata): number {
-  const shiftMs = Number(said.get(CLOCK_ORIGIN_KEY)[0]) - clockOriginMs();
+export function clockShiftMs(reported: Metadata): number {
+  const shiftMs = Number(reported.get(CLOCK_ORIGIN_KEY)[0]) - clockOriginMs();
   return Math.abs(shiftMs) > SAME_CLOCK_MS_MAX ? shiftMs : 0;
 }
 

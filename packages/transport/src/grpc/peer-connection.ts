@@ -39,7 +39,7 @@ export interface PeerConnectionOptions {
   /** Called for each message dropped because the queue is full. */
   readonly onDrop: () => void;
   /** Creates the receiver of responses for a stream of this lane. */
-  readonly openReceiver: (lane: PeerLane, said: Metadata) => Pick<LaneReceiver, "receive">;
+  readonly openReceiver: (lane: PeerLane, reported: Metadata) => Pick<LaneReceiver, "receive">;
 }
 
 /** A dialed channel and its streams. `answered`: the peer has accepted a stream on it. */
@@ -62,7 +62,7 @@ export class PeerConnection {
   readonly #senders = new Map<PeerLane, LaneSender>();
   #state: State = { status: "idle" };
   #redialMs = REDIAL_MS_MIN;
-  #toldReason = "";
+  #reportedReason = "";
 
   constructor(options: PeerConnectionOptions) {
     this.#options = options;
@@ -145,14 +145,14 @@ export class PeerConnection {
     const call = startCall(link.client, lane, this.#callerMetadata());
     link.calls.set(lane, call);
     // The peer sends headers when it accepts the stream, which is the first proof that it is listening.
-    call.on("metadata", (said: Metadata) => {
+    call.on("metadata", (reported: Metadata) => {
       if (this.#isCurrent(link)) {
         link.answered = true;
-        this.#toldReason = "";
+        this.#reportedReason = "";
         this.#redialMs = REDIAL_MS_MIN;
         clearTimeout(link.dialTimer);
-        this.#senderOf(lane).attach(call, said);
-        const receiver = this.#options.openReceiver(lane, said);
+        this.#senderOf(lane).attach(call, reported);
+        const receiver = this.#options.openReceiver(lane, reported);
         call.on("data", (frame: PeerFrame) => {
           if (this.#isCurrent(link)) {
             receiver.receive(frame);
@@ -170,8 +170,8 @@ export class PeerConnection {
   }
 
   #tell(reason: string): void {
-    if (reason !== this.#toldReason) {
-      this.#toldReason = reason;
+    if (reason !== this.#reportedReason) {
+      this.#reportedReason = reason;
       this.#options.onUnreached(reason);
     }
   }

@@ -146,11 +146,11 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
       forget();
       call.end();
     });
-    const said = new Metadata();
-    said.set(FRAME_PARTS_KEY, "yes");
-    setClockOrigin(said);
-    advertiseVersion(said);
-    call.sendMetadata(said);
+    const reported = new Metadata();
+    reported.set(FRAME_PARTS_KEY, "yes");
+    setClockOrigin(reported);
+    advertiseVersion(reported);
+    call.sendMetadata(reported);
     sender.attach(call, call.metadata);
     peer.dialed.hurry();
   }
@@ -203,7 +203,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
   #createPeer({ datacenter, address }: PeerAddress): Peer {
     const { cluster, local, nowMs, certificates, onUnreached } = this.#options;
     assert(datacenter !== local, `${local} is not its own peer`);
-    const openReceiver = (lane: PeerLane, said: Metadata): LaneReceiver => this.#openReceiver(peer, lane, said);
+    const openReceiver = (lane: PeerLane, reported: Metadata): LaneReceiver => this.#openReceiver(peer, lane, reported);
     const peer: Peer = {
       id: datacenter,
       address,
@@ -238,9 +238,9 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     }, CLOCK_POLL_INTERVAL_MS).unref();
   }
 
-  #openReceiver(peer: Peer, lane: PeerLane, said: Metadata): LaneReceiver {
-    peer.version = negotiateVersion(said);
-    const shiftMs = clockShiftMs(said);
+  #openReceiver(peer: Peer, lane: PeerLane, reported: Metadata): LaneReceiver {
+    peer.version = negotiateVersion(reported);
+    const shiftMs = clockShiftMs(reported);
     if (shiftMs !== 0) {
       this.#clockTimer ??= this.#watchClock();
     }

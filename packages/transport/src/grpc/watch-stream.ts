@@ -51,7 +51,7 @@ export class WatchStream {
       const outcome = await this.#poll(operation);
       if (isWatchChange(outcome, operation)) {
         this.#send(outcome);
-        await this.#room();
+        await this.#capacity();
       }
       operation = watchAfter(outcome, operation);
     }
@@ -80,7 +80,7 @@ export class WatchStream {
     this.#caller.link.send({ sizeBytes, deliver });
   }
 
-  async #room(): Promise<void> {
+  async #capacity(): Promise<void> {
     while (this.#outgoingBytes > WATCH_OUTGOING_BYTES_MAX && !this.#call.cancelled) {
       await new Promise<void>((resolve) => {
         this.#onSpace = resolve;

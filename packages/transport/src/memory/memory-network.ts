@@ -32,7 +32,7 @@ export interface MemoryNetworkOptions {
 }
 
 /** Whether a fault affects the connection from `dialer` to `acceptor`. */
-export type Concerns = (dialer: DatacenterId, acceptor: DatacenterId) => boolean;
+export type ConnectionFilter = (dialer: DatacenterId, acceptor: DatacenterId) => boolean;
 
 /** A running process. Messages in flight to it are lost when it stops, even if another process replaces it. */
 interface Attachment {
@@ -71,7 +71,7 @@ export class MemoryNetwork {
    * The latest connection of each pair, by dialer, then acceptor. Nested, to avoid building a key for every message.
    */
   readonly #connections = new Map<DatacenterId, Map<DatacenterId, Connection>>();
-  #standstills: readonly Concerns[] = [];
+  #standstills: readonly ConnectionFilter[] = [];
   /** Streams with held messages, including those of replaced connections. */
   readonly #holding = new Set<Stream>();
 
@@ -101,7 +101,7 @@ export class MemoryNetwork {
   }
 
   /** Breaks connections, and drops their in-flight messages. */
-  disconnect(concerns: Concerns): void {
+  disconnect(concerns: ConnectionFilter): void {
     for (const dialed of this.#connections.values()) {
       for (const connection of dialed.values()) {
         connection.isBroken ||= concerns(connection.dialer.id, connection.acceptor.id);
@@ -113,7 +113,7 @@ export class MemoryNetwork {
    * Stalls connections: nothing is delivered, and nothing is lost.
    * @returns a function that resumes them and delivers the held messages at once, in order
    */
-  standStill(concerns: Concerns): () => void {
+  standStill(concerns: ConnectionFilter): () => void {
     this.#standstills = [...this.#standstills, concerns];
     return () => {
       this.#standstills = this.#standstills.filter((other) => other !== concerns);
@@ -146,12 +146,12 @@ export class MemoryNetwork {
     for (let sentBytes = 0; sentBytes < sizeBytes; sentBytes += PEER_FRAME_BYTES) {
       const partBytes = Math.min(PEER_FRAME_BYTES, sizeBytes - sentBytes);
       const isLast = sentBytes + partBytes === sizeBytes;
-      const isOnItsWay = this.#transmit(
+      const isInFlight = this.#transmit(
         stream,
         { flow, sizeBytes: partBytes, continues: sentBytes > 0 },
         isLast ? message : { kind: "part", lane },
       );
-      if (!isOnItsWay) {
+      if (!isInFlight) {
         return;
       }
     }

@@ -9,7 +9,7 @@ export interface VirtualTimers extends AlarmTimers {
   /** The total time that the thread has slept. */
   readonly nappedMs: number;
   /** Loop iterations so far. */
-  readonly turns: number;
+  readonly iterations: number;
 }
 
 interface Task {
@@ -21,22 +21,22 @@ export function createVirtualTimers(options: {
   /** How late a timer fires after its whole ms; 0..1 for a real one. */
   readonly timerLateMs: number;
   /** The duration of a loop iteration. */
-  readonly turnMs: number;
+  readonly iterationMs: number;
 }): VirtualTimers {
   const timers = new Set<Task>();
-  const turns = new Set<Task>();
+  const iterations = new Set<Task>();
   let nowMs = 1_000;
   let nappedMs = 0;
-  let turnCount = 0;
+  let iterationCount = 0;
   const schedule = (tasks: Set<Task>, task: Task): (() => void) => {
     tasks.add(task);
     return () => tasks.delete(task);
   };
   /** The earliest task. A loop iteration precedes a timer that is not yet due. */
   const takeNext = (untilMs: number): Task | undefined => {
-    const [next] = [...turns, ...timers].filter(({ atMs }) => atMs <= untilMs).sort((a, b) => a.atMs - b.atMs);
+    const [next] = [...iterations, ...timers].filter(({ atMs }) => atMs <= untilMs).sort((a, b) => a.atMs - b.atMs);
     if (next !== undefined) {
-      turnCount += turns.delete(next) ? 1 : 0;
+      iterationCount += iterations.delete(next) ? 1 : 0;
       timers.delete(next);
     }
     return next;
@@ -45,7 +45,7 @@ export function createVirtualTimers(options: {
     now: () => createInstantMs(nowMs),
     afterMs: (delayMs, callback) =>
       schedule(timers, { atMs: nowMs + Math.floor(delayMs) + options.timerLateMs, callback }),
-    nextIteration: (callback) => schedule(turns, { atMs: nowMs + options.turnMs, callback }),
+    nextIteration: (callback) => schedule(iterations, { atMs: nowMs + options.iterationMs, callback }),
     nap: (durationMs) => {
       nowMs += durationMs;
       nappedMs += durationMs;
@@ -60,8 +60,8 @@ export function createVirtualTimers(options: {
     get nappedMs() {
       return nappedMs;
     },
-    get turns() {
-      return turnCount;
+    get iterations() {
+      return iterationCount;
     },
   };
 }

@@ -15,13 +15,13 @@ test("activeFaults: empty for a healthy cluster", () => {
 
 test("activeFaults: a partitioned region is described, and healed at the same place", () => {
   const [broken] = activeFaults({ ...SCENE, links: [CUT_OFF] });
-  expect(broken?.says).toBe("Singapore is cut off");
+  expect(broken?.description).toBe("Singapore is cut off");
   expect(broken?.remedy?.action).toEqual({ kind: "heal", a: "asia-southeast1", b: null });
 });
 
 test("activeFaults: a slow and lossy link is one fault with both settings", () => {
   const links = [{ from: "us-east4", to: "europe-west3", bothWays: true, rttMs: 1_000, lossPercent: 20 }];
-  expect(activeFaults({ ...SCENE, links }).map(({ says }) => says)).toEqual([
+  expect(activeFaults({ ...SCENE, links }).map(({ description }) => description)).toEqual([
     "Virginia – Frankfurt: 1 s round trip, 20 % of packets lost",
   ]);
 });

@@ -8,7 +8,7 @@ import { durationText } from "../labels/place-labels.ts";
 export interface ActiveFault {
   /** Stable while the fault is unchanged. */
   readonly id: string;
-  readonly says: string;
+  readonly description: string;
   /** Null: the fix deletes data, so only the datacenter's own menu offers it. */
   readonly remedy: { readonly label: string; readonly action: FaultAction } | null;
 }
@@ -29,13 +29,15 @@ export function healAll(broken: readonly ActiveFault[]): readonly FaultAction[] 
 }
 
 function brokenLink(change: LinkChange): readonly ActiveFault[] {
-  const says = linkWords(change);
+  const description = describeLinkChange(change);
   const { from, to, bothWays } = change;
   const action: FaultAction = { kind: "heal", a: from, b: to };
-  return says === "" ? [] : [{ id: `${from} ${to} ${bothWays} ${says}`, says, remedy: { label: "Heal", action } }];
+  return description === ""
+    ? []
+    : [{ id: `${from} ${to} ${bothWays} ${description}`, description, remedy: { label: "Heal", action } }];
 }
 
-function linkWords(change: LinkChange): string {
+function describeLinkChange(change: LinkChange): string {
   const { from, to, bothWays, partitioned, rttMs, lossPercent, bandwidthBytesPerSecond } = change;
   const [source, target] = [placeOf(from), to === null ? "all others" : placeOf(to)];
   const ends = `${source} ${bothWays ? "–" : "→"} ${target}`;
@@ -53,9 +55,9 @@ function linkWords(change: LinkChange): string {
 
 function brokenDatacenter({ datacenter, state, flushMs }: SceneDatacenter): readonly ActiveFault[] {
   const datacenters = [parseDatacenterId(datacenter)];
-  const broken = (says: string, remedy: ActiveFault["remedy"]): ActiveFault => ({
-    id: `${datacenter} ${says}`,
-    says: `${datacenter} ${says}`,
+  const broken = (description: string, remedy: ActiveFault["remedy"]): ActiveFault => ({
+    id: `${datacenter} ${description}`,
+    description: `${datacenter} ${description}`,
     remedy,
   });
   const start: FaultAction = { kind: "restart", datacenters, stopFirst: false };

@@ -114,8 +114,8 @@ function placeBeside(card: HTMLElement | null, opener: HTMLElement): void {
   const { innerWidth, innerHeight } = window;
   const near = opener.getBoundingClientRect();
   const { width, height } = card.getBoundingClientRect();
-  const within = (wanted: number, length: number, room: number): number =>
-    Math.max(GAP_PX, Math.min(room - length - GAP_PX, wanted));
+  const within = (wanted: number, length: number, available: number): number =>
+    Math.max(GAP_PX, Math.min(available - length - GAP_PX, wanted));
   const [right, left] = [near.right + GAP_PX, near.left - GAP_PX - width];
   const isBeside = right + width <= innerWidth || left >= 0;
   const below = near.bottom + GAP_PX;

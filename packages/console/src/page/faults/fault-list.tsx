@@ -55,11 +55,15 @@ interface RemediesProps {
 function Remedies({ broken, inflictAll }: RemediesProps) {
   return (
     <ul class="faults-remedies">
-      {broken.map(({ id, says, remedy }) => (
+      {broken.map(({ id, description, remedy }) => (
         <li key={id}>
-          <span>{says}</span>
+          <span>{description}</span>
           {remedy === null ? null : (
-            <button type="button" aria-label={`${remedy.label}: ${says}`} onClick={() => inflictAll([remedy.action])}>
+            <button
+              type="button"
+              aria-label={`${remedy.label}: ${description}`}
+              onClick={() => inflictAll([remedy.action])}
+            >
               {remedy.label}
             </button>
           )}
@@ -73,11 +77,11 @@ interface NoticeProps extends FaultNotice {
   readonly onRead: () => void;
 }
 
-function Notice({ mood, says, lostWrites, branches, onRead }: NoticeProps) {
+function Notice({ mood, description, lostWrites, branches, onRead }: NoticeProps) {
   return (
     <div class={`faults-notice faults-${mood}`}>
       <p>
-        {says}{" "}
+        {description}{" "}
         {mood === "waiting" ? null : (
           <button type="button" onClick={onRead}>
             Dismiss

@@ -49,7 +49,7 @@ export function targetName(target: Target): string {
 /** Describes the target's current state. */
 export function aboutTarget(target: Target, scene: Scene): string {
   if (target.kind !== "datacenter") {
-    return target.kind === "region" ? behindOf(scene, target.region).says : "";
+    return target.kind === "region" ? behindOf(scene, target.region).description : "";
   }
   const found = scene.datacenters.find(({ datacenter }) => datacenter === target.datacenter);
   return found === undefined ? "" : `${ROLE_LABELS[found.part]}: ${ROLE_HINTS[found.part]}`;

@@ -20,7 +20,7 @@ test("faultNotice: counts the writes that a forced failover lost, and names thei
   expect(faultNotice([write, record], [kept])).toEqual({
     id: record.id,
     mood: "bad",
-    says: "Frankfurt took over by force. 2 acknowledged writes were lost.",
+    description: "Frankfurt took over by force. 2 acknowledged writes were lost.",
     lostWrites: [
       { versionstamp: "0001", wrote: "cart = one" },
       { versionstamp: "0002", wrote: null },
@@ -33,12 +33,12 @@ test("faultNotice: lost writes are still shown after the links are healed", () =
   const lost = { commits: 1, versionstamps: ["0001"] };
   const failover = faultRecord(FORCED, { kind: "failed_over", epoch: 2, lost });
   const healed = faultRecord({ kind: "heal", a: null, b: null }, { kind: "done" });
-  expect(faultNotice([failover, healed], [])?.says).toContain("1 acknowledged write was lost");
+  expect(faultNotice([failover, healed], [])?.description).toContain("1 acknowledged write was lost");
 });
 
 test("faultNotice: a planned failover loses nothing", () => {
   const record = faultRecord({ ...FORCED, force: false }, { kind: "failed_over", epoch: 1, lost: null });
-  expect(faultNotice([record], [])?.says).toBe("Frankfurt takes the writes. Nothing was lost.");
+  expect(faultNotice([record], [])?.description).toBe("Frankfurt takes the writes. Nothing was lost.");
 });
 
 test("faultNotice: a failed fault shows its error", () => {
@@ -47,7 +47,7 @@ test("faultNotice: a failed fault shows its error", () => {
     code: "unavailable",
     message: "no majority of regions promised",
   });
-  expect(faultNotice([record], [])).toMatchObject({ mood: "bad", says: "no majority of regions promised" });
+  expect(faultNotice([record], [])).toMatchObject({ mood: "bad", description: "no majority of regions promised" });
 });
 
 test("faultNotice: a fault that is visible on the map has no notice", () => {

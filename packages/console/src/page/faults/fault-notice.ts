@@ -13,7 +13,7 @@ export interface FaultNotice {
   /** The id of the action. */
   readonly id: number;
   readonly mood: "waiting" | "good" | "bad";
-  readonly says: string;
+  readonly description: string;
   /** What a forced failover lost. */
   readonly lostWrites: readonly LostWrite[];
   /** The quarantined branches that hold the lost writes. */
@@ -80,7 +80,7 @@ function failoverNotice(
   return {
     id,
     mood: "bad",
-    says: `${region} took over by force. ${cost}`,
+    description: `${region} took over by force. ${cost}`,
     lostWrites: versionstamps.map((versionstamp) => ({ versionstamp, wrote: wroteAt(versionstamp, records) })),
     branches,
   };
@@ -111,6 +111,6 @@ function branchesSince(events: readonly Event[], sinceMs: number): readonly stri
   });
 }
 
-function plain(id: number, mood: FaultNotice["mood"], says: string): FaultNotice {
-  return { id, mood, says, lostWrites: [], branches: [] };
+function plain(id: number, mood: FaultNotice["mood"], description: string): FaultNotice {
+  return { id, mood, description, lostWrites: [], branches: [] };
 }

@@ -25,7 +25,7 @@ test("headlineOf: without a leader, writes are unavailable", () => {
 });
 
 test("behindOf: the lag of an unreachable region is unknown", () => {
-  expect(behindOf(singaporeAged(null), "asia-southeast1")).toEqual({ says: "lag unknown", isMuch: true });
+  expect(behindOf(singaporeAged(null), "asia-southeast1")).toEqual({ description: "lag unknown", isMuch: true });
 });
 
 test.each([

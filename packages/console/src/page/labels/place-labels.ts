@@ -30,7 +30,7 @@ export const STATE_LABELS: Readonly<Record<SceneDatacenter["state"], string>> = 
 const BEHIND_MS_MUCH = 2_000;
 
 export interface Behind {
-  readonly says: string;
+  readonly description: string;
   readonly isMuch: boolean;
 }
 
@@ -38,20 +38,22 @@ export function behindOf(scene: Scene, region: string): Behind {
   const found = scene.regions.find((one) => one.region === region);
   const own = scene.datacenters.filter((one) => one.region === region);
   if (own.length === 0) {
-    return { says: "clients only", isMuch: false };
+    return { description: "clients only", isMuch: false };
   }
   if (own.every(({ state }) => state === "gone")) {
-    return { says: "down", isMuch: true };
+    return { description: "down", isMuch: true };
   }
   if (region === scene.primaryRegion) {
-    return scene.leader === null ? { says: "no leader", isMuch: true } : { says: "takes the writes", isMuch: false };
+    return scene.leader === null
+      ? { description: "no leader", isMuch: true }
+      : { description: "takes the writes", isMuch: false };
   }
   if (found === undefined || found.ageMs === null) {
-    return { says: "lag unknown", isMuch: true };
+    return { description: "lag unknown", isMuch: true };
   }
   return found.ageMs < 1
-    ? { says: "up to date", isMuch: false }
-    : { says: `${durationText(found.ageMs)} behind`, isMuch: found.ageMs >= BEHIND_MS_MUCH };
+    ? { description: "up to date", isMuch: false }
+    : { description: `${durationText(found.ageMs)} behind`, isMuch: found.ageMs >= BEHIND_MS_MUCH };
 }
 
 /** Short, and steady enough to be read while it changes. */

@@ -1,7 +1,7 @@
 // Lesson: what a partitioned region can still serve.
 import { formatDuration } from "../clients/format.ts";
 import type { Lesson, Step } from "./lesson.ts";
-import { inflict, read, until, untilEverywhere, write } from "./moves.ts";
+import { inject, read, until, untilEverywhere, write } from "./moves.ts";
 import type { Observations } from "./observations.ts";
 
 const KEY = "lesson-price";
@@ -20,7 +20,7 @@ export const CUT_CABLE: Lesson = {
 
 function cut({ cast: { home, far } }: Observations): Step {
   return {
-    says: [
+    description: [
       `A price is *10* in every region. Then the cables to *${far.name}* are cut: no traffic gets in or out.`,
       `In ${home.name} a client changes the price to *20*.`,
     ],
@@ -41,17 +41,17 @@ function cut({ cast: { home, far } }: Observations): Step {
     moves: [
       write("before", "10", { client: "a", at: home, key: KEY }),
       untilEverywhere("10"),
-      inflict("cut", `The cables to ${far.name} are cut`, { kind: "partition", a: far.region, b: null, oneWay: false }),
+      inject("cut", `The cables to ${far.name} are cut`, { kind: "partition", a: far.region, b: null, oneWay: false }),
       write("after", "20", { client: "a", at: home, key: KEY }),
     ],
-    tells: (seen) => {
+    narration: (seen) => {
       const [beforeMs, afterMs] = [seen.tookMs("before"), seen.tookMs("after")];
       const isWritten = seen.outcome("after", "written") !== null;
       // The latency of local writes varies by a few ms anyway.
       const isAsQuick = afterMs < 3 * beforeMs + 10;
       return {
         isTrue: isWritten ? (isAsQuick ? 2 : 1) : 0,
-        says: [
+        description: [
           `${isWritten ? "Saved" : "Failed"} after *${formatDuration(afterMs)}*. Before the cut it had taken ${formatDuration(beforeMs)}.`,
         ],
       };
@@ -61,7 +61,7 @@ function cut({ cast: { home, far } }: Observations): Step {
 
 function ask({ cast: { far } }: Observations): Step {
   return {
-    says: [`Meanwhile a client in ${far.name} reads the price from the local replica.`],
+    description: [`Meanwhile a client in ${far.name} reads the price from the local replica.`],
     asks: {
       text: "What do they get?",
       choices: [
@@ -71,11 +71,11 @@ function ask({ cast: { far } }: Observations): Step {
       ],
     },
     moves: [read("old", "eventual", { client: "b", at: far, key: KEY })],
-    tells: (seen) => {
+    narration: (seen) => {
       const answer = seen.outcome("old", "read");
       return {
         isTrue: answer === null ? 0 : answer.value === "10" ? 1 : answer.value === "20" ? 2 : null,
-        says: [
+        description: [
           answer === null
             ? `There was no answer within ${formatDuration(seen.tookMs("old"))}.`
             : `*${answer.value ?? "nothing"}*, in ${formatDuration(seen.tookMs("old"))}, as if nothing had happened.`,
@@ -88,7 +88,7 @@ function ask({ cast: { far } }: Observations): Step {
 
 function insist({ cast: { far } }: Observations): Step {
   return {
-    says: [`A checkout needs the current price, so the client in ${far.name} makes a *strong* read.`],
+    description: [`A checkout needs the current price, so the client in ${far.name} makes a *strong* read.`],
     asks: {
       text: "And now?",
       choices: [
@@ -101,11 +101,11 @@ function insist({ cast: { far } }: Observations): Step {
     },
     speed: 5,
     moves: [read("strong", "strong", { client: "b", at: far, key: KEY })],
-    tells: (seen) => {
+    narration: (seen) => {
       const answer = seen.outcome("strong", "read");
       return {
         isTrue: answer === null ? 1 : answer.value === "10" ? 0 : null,
-        says: [
+        description: [
           answer === null
             ? `It tried for *${formatDuration(seen.tookMs("strong"))}* and failed rather than return a stale value.`
             : `*${answer.value ?? "nothing"}*, after ${formatDuration(seen.tookMs("strong"))}, from ${answer.datacenter}.`,
@@ -117,7 +117,7 @@ function insist({ cast: { far } }: Observations): Step {
 
 function healed({ cast: { far } }: Observations): Step {
   return {
-    says: ["A repair ship reconnects the cable."],
+    description: ["A repair ship reconnects the cable."],
     asks: {
       text: `When does ${far.name} know the price of 20?`,
       choices: [
@@ -129,16 +129,16 @@ function healed({ cast: { far } }: Observations): Step {
       ],
     },
     moves: [
-      inflict("heal", "The cable is repaired", { kind: "heal", a: null, b: null }),
+      inject("heal", "The cable is repaired", { kind: "heal", a: null, b: null }),
       until("caught up", `${far.name} asks for what it missed`, (seen) => seen.valueIn(seen.cast.far) === "20", 20_000),
     ],
-    tells: (seen) => {
+    narration: (seen) => {
       const waitedMs = seen.reachedAfterMs("caught up", "heal");
       return waitedMs === null
-        ? { isTrue: null, says: [`Not within ${formatDuration(20_000)}. Another fault blocks replication.`] }
+        ? { isTrue: null, description: [`Not within ${formatDuration(20_000)}. Another fault blocks replication.`] }
         : {
             isTrue: 0,
-            says: [`After *${formatDuration(waitedMs)}*. It fetched everything that it had missed, in order.`],
+            description: [`After *${formatDuration(waitedMs)}*. It fetched everything that it had missed, in order.`],
           };
     },
   };

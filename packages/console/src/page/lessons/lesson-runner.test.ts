@@ -92,9 +92,9 @@ test("lesson: after a rewind it reports the rewind instead of explaining undone 
   const play = new LessonRunner(STALE_READ, new Model(channel));
   const question = await readersTurn(play, null);
   play.answer(null);
-  const told = await readersTurn(play, question);
+  const published = await readersTurn(play, question);
   play.answer(null);
-  const next = await readersTurn(play, told);
+  const next = await readersTurn(play, published);
   play.answer(0);
   await found(() => (play.stage.value.kind === "acting" ? true : null), AbortSignal.timeout(TIMEOUT_MS));
   channel.forget();

@@ -6,7 +6,7 @@ import type { Model } from "../model.ts";
 import { healCluster, isHealthy, restorePrimary } from "./heal-cluster.ts";
 import type { Explanation, Lesson, Move, Step } from "./lesson.ts";
 import { lessonRegionsOf } from "./lesson-regions.ts";
-import { Observations, StuckError, TIME_TURNED } from "./observations.ts";
+import { Observations, StuckError, TIME_REWOUND } from "./observations.ts";
 
 /** A cluster recovers from any faults within seconds. */
 const HEALING_MS_MAX = 30_000;
@@ -17,14 +17,14 @@ export type Stage =
   /** The cluster is being healed. */
   | { readonly kind: "preparing" }
   | { readonly kind: "asking"; readonly step: Step }
-  | { readonly kind: "acting"; readonly step: Step; readonly chosen: number | null; readonly says: string }
+  | { readonly kind: "acting"; readonly step: Step; readonly chosen: number | null; readonly description: string }
   | {
       readonly kind: "explanation";
       readonly step: Step;
       readonly chosen: number | null;
       readonly explanation: Explanation;
     }
-  | { readonly kind: "over"; readonly says: readonly string[] }
+  | { readonly kind: "over"; readonly description: readonly string[] }
   | { readonly kind: "stuck"; readonly why: string };
 
 export class LessonRunner {
@@ -43,7 +43,7 @@ export class LessonRunner {
   /** The primary region when the lesson began; null before that. */
   #home: string | null = null;
   /** The cluster time at the end of the last step. */
-  #toldAtMs = 0;
+  #reportedAtMs = 0;
 
   /** @param inOrder the lesson begins when it resolves */
   constructor(lesson: Lesson, model: Model, inOrder: Promise<void> = Promise.resolve()) {
@@ -80,11 +80,11 @@ export class LessonRunner {
         this.#position.value = position;
         const { chosen } = await this.#show({ kind: "asking", step });
         await this.#act(step, chosen, seen);
-        await this.#show({ kind: "explanation", step, chosen, explanation: step.tells(seen) });
+        await this.#show({ kind: "explanation", step, chosen, explanation: step.narration(seen) });
       }
       this.#runTime();
       healCluster(this.#model);
-      this.#stage.value = { kind: "over", says: this.lesson.closing(seen) };
+      this.#stage.value = { kind: "over", description: this.lesson.closing(seen) };
     } catch (error) {
       if (error instanceof StuckError) {
         this.#stage.value = { kind: "stuck", why: error.message };
@@ -126,14 +126,14 @@ export class LessonRunner {
     const endHaste = this.#endSlowMotionInTime();
     try {
       for (const move of moves) {
-        this.#stage.value = { kind: "acting", step, chosen, says: move.says };
+        this.#stage.value = { kind: "acting", step, chosen, description: move.description };
         await this.#move(move, seen);
       }
     } finally {
       endHaste();
     }
     this.#runTime(isStopped ? 0 : this.#speed);
-    this.#toldAtMs = seen.nowMs;
+    this.#reportedAtMs = seen.nowMs;
   }
 
   /** Ends slow motion if the step is only waiting. */
@@ -153,13 +153,13 @@ export class LessonRunner {
   /** The user may have rewound in the meantime. */
   async #returnToRecording(seen: Observations): Promise<void> {
     const { time } = this.#model;
-    const atMs = this.#toldAtMs;
+    const atMs = this.#reportedAtMs;
     if (seen.isTimeOurs && seen.nowMs < atMs && atMs <= (time.peek()?.endMs ?? 0)) {
       this.#model.send({ kind: "go", atMs });
       await found(() => ((time.value?.atMs ?? 0) < atMs ? null : true), this.#left.signal);
     }
     if (!seen.isRemembered) {
-      throw new StuckError(TIME_TURNED);
+      throw new StuckError(TIME_REWOUND);
     }
   }
 
@@ -177,7 +177,7 @@ export class LessonRunner {
         return record === null ? "forgotten" : record.ended;
       }, signal);
       if (end === "forgotten") {
-        throw new StuckError(TIME_TURNED);
+        throw new StuckError(TIME_REWOUND);
       }
     }
   }

@@ -74,16 +74,16 @@ function StageView({ play, stage }: { readonly play: LessonRunner; readonly stag
         </p>
       );
     case "over":
-      return <Words says={stage.says} isTurn />;
+      return <Words description={stage.description} isTurn />;
     case "asking":
     case "acting":
     case "explanation":
       return (
         <>
-          <Words says={stage.step.says} isTurn={stage.kind === "asking"} />
+          <Words description={stage.step.description} isTurn={stage.kind === "asking"} />
           <Choices step={stage.step} chosen={stage.kind === "asking" ? undefined : stage.chosen} play={play} />
           <div role="status">
-            {stage.kind === "acting" ? <p class="lessons-acting">{stage.says}…</p> : null}
+            {stage.kind === "acting" ? <p class="lessons-acting">{stage.description}…</p> : null}
             {stage.kind === "explanation" ? <Feedback {...stage} /> : null}
           </div>
           {stage.kind === "explanation" ? (
@@ -133,7 +133,7 @@ interface FeedbackProps {
   readonly explanation: Explanation;
 }
 
-function Feedback({ step: { asks }, chosen, explanation: { isTrue, says } }: FeedbackProps) {
+function Feedback({ step: { asks }, chosen, explanation: { isTrue, description } }: FeedbackProps) {
   const choice = typeof asks === "string" || chosen === null ? null : (asks.choices[chosen] ?? null);
   const isRight = chosen === isTrue;
   return (
@@ -149,7 +149,7 @@ function Feedback({ step: { asks }, chosen, explanation: { isTrue, says } }: Fee
           </strong>
         </p>
       )}
-      <Words says={says} />
+      <Words description={description} />
       {choice === null || isRight ? null : (
         <p class="lessons-otherwise">
           {isTrue === null
@@ -162,15 +162,15 @@ function Feedback({ step: { asks }, chosen, explanation: { isTrue, says } }: Fee
 }
 
 interface WordsProps {
-  readonly says: readonly string[];
+  readonly description: readonly string[];
   /** Whether the user should read these next. */
   readonly isTurn?: boolean;
 }
 
-function Words({ says, isTurn = false }: WordsProps) {
+function Words({ description, isTurn = false }: WordsProps) {
   return (
     <div class={isTurn ? "lessons-words lessons-turn" : "lessons-words"} tabIndex={-1}>
-      {says.map((sentence) => (
+      {description.map((sentence) => (
         <p key={sentence}>{emphasized(sentence)}</p>
       ))}
     </div>

@@ -16,7 +16,7 @@ export interface Lesson {
 }
 
 export interface Step {
-  readonly says: readonly string[];
+  readonly description: readonly string[];
   /** Text of a button where there is nothing to predict. */
   readonly asks: Question | string;
   /** Run in order, once the user has answered. */
@@ -25,7 +25,7 @@ export interface Step {
   readonly speed?: number;
   /** Pauses the playground after the step, so that the user can inspect that state. */
   readonly isStopped?: boolean;
-  readonly tells: (seen: Observations) => Explanation;
+  readonly narration: (seen: Observations) => Explanation;
 }
 
 export interface Question {
@@ -43,7 +43,7 @@ export interface Choice {
 export interface Explanation {
   /** The correct choice; null if none was, or there was no question. */
   readonly isTrue: number | null;
-  readonly says: readonly string[];
+  readonly description: readonly string[];
 }
 
 export type Move =
@@ -51,7 +51,7 @@ export type Move =
   | {
       readonly kind: "act";
       readonly name: string;
-      readonly says: string;
+      readonly description: string;
       readonly act: UserAction;
       readonly isAwaited?: boolean;
     }
@@ -59,7 +59,7 @@ export type Move =
   | {
       readonly kind: "until";
       readonly name: string;
-      readonly says: string;
+      readonly description: string;
       readonly isSo: (seen: Observations) => boolean;
       readonly withinMs: number;
     };

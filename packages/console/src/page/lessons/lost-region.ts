@@ -2,7 +2,7 @@
 import { formatCount } from "@kvorum/drawing";
 import { formatDuration } from "../clients/format.ts";
 import type { Lesson, Step } from "./lesson.ts";
-import { failOver, inflict, read, switchOff, switchOn, until, untilEverywhere, write } from "./moves.ts";
+import { failOver, inject, read, switchOff, switchOn, until, untilEverywhere, write } from "./moves.ts";
 import type { Observations } from "./observations.ts";
 
 const KEY = "lesson-order";
@@ -14,7 +14,7 @@ export const LOST_REGION: Lesson = {
   title: "A lost region, and what it cost",
   about: "The primary region burns down. Which writes are lost, and can you find out?",
   risk: "It stops the whole primary region and forces a failover. Other clients' writes may be lost permanently.",
-  steps: [lastOrder, decide, comeBack],
+  steps: [lastOrder, decide, recoveryStep],
   closing: ({ cast: { home } }) => [
     `A write is safe from the loss of a datacenter when it is saved, and from the loss of ${home.name} a moment later, once it is replicated.`,
     "That window is the price of fast writes. It can be measured, and the lost-write certificate lists the writes in it.",
@@ -23,7 +23,7 @@ export const LOST_REGION: Lesson = {
 
 function lastOrder({ cast: { home } }: Observations): Step {
   return {
-    says: [
+    description: [
       `A shop writes its orders in *${home.name}*. Order 1 is saved, and has reached the other regions.`,
       `Then a fire begins. The cables go first. For a moment ${home.name} still runs, alone, and a customer there sends *order 2*.`,
     ],
@@ -40,14 +40,14 @@ function lastOrder({ cast: { home } }: Observations): Step {
     moves: [
       write("first", "order 1", { client: "a", at: home, key: KEY }),
       untilEverywhere("order 1"),
-      inflict("cut", `The cables of ${home.name} burn`, { kind: "partition", a: home.region, b: null, oneWay: false }),
+      inject("cut", `The cables of ${home.name} burn`, { kind: "partition", a: home.region, b: null, oneWay: false }),
       write("second", "order 2", { client: "a", at: home, key: KEY }),
     ],
-    tells: (seen) => {
+    narration: (seen) => {
       const isWritten = seen.outcome("second", "written") !== null;
       return {
         isTrue: isWritten ? 0 : 1,
-        says: [
+        description: [
           isWritten
             ? `Saved in *${formatDuration(seen.tookMs("second"))}*, on disks in ${home.name}, and nowhere else. The customer reads “thank you”.`
             : `Failed after ${formatDuration(seen.tookMs("second"))}.`,
@@ -60,7 +60,7 @@ function lastOrder({ cast: { home } }: Observations): Step {
 function decide({ cast: { home, near }, datacenters }: Observations): Step {
   const burning = datacenters.filter(({ region }) => region === home.region).map(({ datacenter }) => datacenter);
   return {
-    says: [
+    description: [
       `Now the power goes, too. All of ${home.name} is down, and writes fail in every region.`,
       `An operator must decide: wait for ${home.name}, or force a failover to *${near.name}*. We fail over.`,
       `${near.name} first waits for the region lease to expire, in case ${home.name} is still running.`,
@@ -88,17 +88,17 @@ function decide({ cast: { home, near }, datacenters }: Observations): Step {
       }),
       read("look", "strong", { client: "b", at: near, key: KEY }),
     ],
-    tells: (seen) => {
+    narration: (seen) => {
       const failover = seen.outcome("failover", "failed_over");
       const answer = seen.outcome("look", "read");
       if (failover === null) {
-        return { isTrue: null, says: [`${near.name} could not take over: ${failureOf(seen, "failover")}`] };
+        return { isTrue: null, description: [`${near.name} could not take over: ${failureOf(seen, "failover")}`] };
       }
       const { lost } = failover;
       const isThere = answer?.value === "order 2";
       return {
         isTrue: isThere ? 0 : lost === null || lost.commits === null ? 1 : lost.commits > 0 ? 2 : null,
-        says: [
+        description: [
           `${near.name} took over in *${formatDuration(seen.tookMs("failover"))}*. Its newest order is *${answer?.value ?? "unknown"}*.`,
           lost === null || lost.commits === null
             ? "The old disks could not be read, so the lost writes are unknown."
@@ -109,10 +109,10 @@ function decide({ cast: { home, near }, datacenters }: Observations): Step {
   };
 }
 
-function comeBack({ cast: { home, near }, datacenters }: Observations): Step {
+function recoveryStep({ cast: { home, near }, datacenters }: Observations): Step {
   const dark = datacenters.filter(({ state }) => state === "gone").map(({ datacenter }) => datacenter);
   return {
-    says: [
+    description: [
       `The fire is out, and ${home.name} starts again, with order 2 on its disks. ${near.name} has continued without it.`,
     ],
     asks: {
@@ -134,19 +134,19 @@ function comeBack({ cast: { home, near }, datacenters }: Observations): Step {
     },
     speed: 2,
     moves: [
-      inflict("heal", "The cables are repaired", { kind: "heal", a: null, b: null }),
+      inject("heal", "The cables are repaired", { kind: "heal", a: null, b: null }),
       switchOn("power", `${home.name} starts`, dark),
       until("back", `${home.name} learns what happened`, isBack, RETURN_MS_MAX),
       read("now", "eventual", { client: "a", at: home, key: KEY }),
       failOver("home", `Leadership goes back to ${home.name}, as planned and without loss`, { to: home, force: false }),
     ],
-    tells: (seen) => {
+    narration: (seen) => {
       const value = seen.outcome("now", "read")?.value ?? null;
       const branch = seen.events.find((event) => event.kind === "branch_kept");
       const isHome = seen.outcome("home", "failed_over") !== null;
       return {
         isTrue: value === "order 1" ? 1 : value === "order 2" ? 0 : null,
-        says: [
+        description: [
           `${home.name} says *${value ?? "nothing yet"}*, like every other region.`,
           ...(branch === undefined
             ? []

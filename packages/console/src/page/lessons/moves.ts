@@ -16,36 +16,45 @@ interface At {
 
 export function write(name: string, value: string, { client, at, key }: At): Move {
   const act = { kind: "set", client, region: at.region, key, value } as const;
-  return { kind: "act", name, says: `A client in ${at.name} writes ${value}`, act };
+  return { kind: "act", name, description: `A client in ${at.name} writes ${value}`, act };
 }
 
 export function read(name: string, consistency: ReadLevel, { client, at, key }: At): Move {
   const act = { kind: "get", client, region: at.region, key, consistency } as const;
-  return { kind: "act", name, says: `A client in ${at.name} reads`, act };
+  return { kind: "act", name, description: `A client in ${at.name} reads`, act };
 }
 
-export function inflict(name: string, says: string, action: FaultAction): ActMove {
-  return { kind: "act", name, says, act: { kind: "fault", action } };
+export function inject(name: string, description: string, action: FaultAction): ActMove {
+  return { kind: "act", name, description, act: { kind: "fault", action } };
 }
 
-export function switchOff(name: string, says: string, datacenters: readonly string[]): Move {
-  return inflict(name, says, { kind: "kill", datacenters: datacenters.map(parseDatacenterId) });
+export function switchOff(name: string, description: string, datacenters: readonly string[]): Move {
+  return inject(name, description, { kind: "kill", datacenters: datacenters.map(parseDatacenterId) });
 }
 
-export function switchOn(name: string, says: string, datacenters: readonly string[]): Move {
-  return inflict(name, says, { kind: "restart", datacenters: datacenters.map(parseDatacenterId), stopFirst: false });
+export function switchOn(name: string, description: string, datacenters: readonly string[]): Move {
+  return inject(name, description, {
+    kind: "restart",
+    datacenters: datacenters.map(parseDatacenterId),
+    stopFirst: false,
+  });
 }
 
 export function failOver(
   name: string,
-  says: string,
+  description: string,
   { to, force }: { readonly to: LessonRegion; readonly force: boolean },
 ): ActMove {
-  return inflict(name, says, { kind: "failover", to: parseRegion(to.region), force });
+  return inject(name, description, { kind: "failover", to: parseRegion(to.region), force });
 }
 
-export function until(name: string, says: string, isSo: (seen: Observations) => boolean, withinMs = 10_000): Move {
-  return { kind: "until", name, says, isSo, withinMs };
+export function until(
+  name: string,
+  description: string,
+  isSo: (seen: Observations) => boolean,
+  withinMs = 10_000,
+): Move {
+  return { kind: "until", name, description, isSo, withinMs };
 }
 
 export function untilEverywhere(value: string): Move {

@@ -13,7 +13,7 @@ export class StuckError extends Error {
   override readonly name = "StuckError";
 }
 
-export const TIME_TURNED =
+export const TIME_REWOUND =
   "The simulation was rewound past this lesson's actions, on which its answers depend. Restart the lesson.";
 
 export class Observations {
@@ -80,7 +80,7 @@ export class Observations {
   record(name: string): EndedRecord {
     const record = this.#model.records.value.find(({ id }) => id === this.#records.get(name));
     if (record === undefined || record.ended === null) {
-      throw new StuckError(TIME_TURNED);
+      throw new StuckError(TIME_REWOUND);
     }
     return { ...record, ended: record.ended };
   }

@@ -2,7 +2,7 @@
 import { placeOf } from "@kvorum/wan";
 import { formatDuration } from "../clients/format.ts";
 import type { Lesson, Step } from "./lesson.ts";
-import { inflict, read, untilEverywhere, write } from "./moves.ts";
+import { inject, read, untilEverywhere, write } from "./moves.ts";
 import type { Observations } from "./observations.ts";
 
 const KEY = "lesson-profile";
@@ -24,7 +24,7 @@ export const OWN_WRITES: Lesson = {
 function slowCable({ cast: { home, near }, datacenters }: Observations): Step {
   const relay = datacenters.find(({ region, part }) => region === near.region && part === "relay");
   return {
-    says: [
+    description: [
       `You live in ${near.name} and edit your profile. Your page does two things: it saves, then it shows what is there.`,
       `Today replication from ${home.name} to ${near.name} is slow. Your own connection is fine.`,
     ],
@@ -32,16 +32,16 @@ function slowCable({ cast: { home, near }, datacenters }: Observations): Step {
     moves: [
       write("first", "draft 1", { client: "a", at: near, key: KEY }),
       untilEverywhere("draft 1"),
-      inflict("slow", `The link from ${home.name} to ${near.name} becomes slow`, {
+      inject("slow", `The link from ${home.name} to ${near.name} becomes slow`, {
         kind: "slow-link",
         a: relay?.datacenter ?? near.region,
         b: home.region,
         rttMs: SLOW_RTT_MS,
       }),
     ],
-    tells: (seen) => ({
+    narration: (seen) => ({
       isTrue: null,
-      says: [
+      description: [
         `“draft 1” was saved in *${formatDuration(seen.tookMs("first"))}*, one round trip to ${home.name}. It has now reached every region.`,
         `From here on, a write takes about ${formatDuration(SLOW_RTT_MS / 2)} to get to ${near.name}.`,
       ],
@@ -51,7 +51,7 @@ function slowCable({ cast: { home, near }, datacenters }: Observations): Step {
 
 function saveAndLook({ cast: { near } }: Observations): Step {
   return {
-    says: [
+    description: [
       "You change it to *draft 2*. The page says “saved”, and at once shows your profile, from the local replica.",
     ],
     asks: {
@@ -70,12 +70,12 @@ function saveAndLook({ cast: { near } }: Observations): Step {
       write("second", "draft 2", { client: "a", at: near, key: KEY }),
       read("look", "eventual", { client: "a", at: near, key: KEY }),
     ],
-    tells: (seen) => {
+    narration: (seen) => {
       const answer = seen.outcome("look", "read");
       const isOld = answer?.value === "draft 1";
       return {
         isTrue: answer?.value === "draft 2" ? 0 : isOld ? 1 : null,
-        says: [
+        description: [
           `Your page showed *${answer?.value ?? "nothing"}*${answer?.missed == null ? "" : `, ${formatDuration(answer.missed.committedBeforeMs)} after “${answer.missed.value ?? "nothing"}” had been committed`}.`,
           ...(isOld
             ? ["You would save again, or write to support. Nothing was lost, and still something is wrong."]
@@ -88,7 +88,7 @@ function saveAndLook({ cast: { near } }: Observations): Step {
 
 function session({ cast: { near } }: Observations): Step {
   return {
-    says: [
+    description: [
       "A *session* is a bookmark that your browser carries: “I have seen this much”. The replica that answers must have applied at least that.",
       "You save *draft 3*, and look again, with the session this time.",
     ],
@@ -115,12 +115,12 @@ function session({ cast: { near } }: Observations): Step {
       write("third", "draft 3", { client: "a", at: near, key: KEY }),
       read("session", "session", { client: "a", at: near, key: KEY }),
     ],
-    tells: (seen) => {
+    narration: (seen) => {
       const answer = seen.outcome("session", "read");
       const [sessionMs, lookMs] = [seen.tookMs("session"), seen.tookMs("look")];
       return {
         isTrue: answer === null ? null : answer.value !== "draft 3" ? 0 : sessionMs > 2 * lookMs ? 1 : 2,
-        says: [
+        description: [
           answer === null
             ? `This time there was no answer within ${formatDuration(sessionMs)}.`
             : `*${answer.value ?? "nothing"}*, after *${formatDuration(sessionMs)}*, from ${placeOf(answer.region)}. Without the session it had been ${formatDuration(lookMs)}.`,

@@ -22,7 +22,7 @@ export const QUEUE_FAILOVER: Lesson = {
 
 function send(name: string, value: string, at: LessonRegion): ActMove {
   const act = { kind: "enqueue", client: "a", region: at.region, value } as const;
-  return { kind: "act", name, says: `A client in ${at.name} sends ${value}`, act };
+  return { kind: "act", name, description: `A client in ${at.name} sends ${value}`, act };
 }
 
 function untilDelivered(value: string): Move {
@@ -34,7 +34,7 @@ function deliveriesOf(seen: Observations, value: string): readonly { readonly at
 }
 
 /** Describes the number of deliveries, and the latency since the enqueue. */
-function sayDelivery(seen: Observations, name: string, value: string): string {
+function describeDelivery(seen: Observations, name: string, value: string): string {
   const deliveries = deliveriesOf(seen, value);
   const [first] = deliveries;
   return first === undefined
@@ -44,7 +44,7 @@ function sayDelivery(seen: Observations, name: string, value: string): string {
 
 function listen({ cast: { home, near } }: Observations): Step {
   return {
-    says: [
+    description: [
       `A shop in ${home.name} sends its orders through a *queue*: a list in the store, from which others take work.`,
       `In ${near.name} a warehouse listens and packs what comes.`,
     ],
@@ -53,20 +53,20 @@ function listen({ cast: { home, near } }: Observations): Step {
       {
         kind: "act",
         name: "listen",
-        says: `The warehouse in ${near.name} begins to listen`,
+        description: `The warehouse in ${near.name} begins to listen`,
         act: { kind: "listen", client: "b", region: near.region },
         isAwaited: false,
       },
       send("first", "order 1", home),
       untilDelivered("order 1"),
     ],
-    tells: (seen) => ({ isTrue: null, says: [sayDelivery(seen, "first", "order 1")] }),
+    narration: (seen) => ({ isTrue: null, description: [describeDelivery(seen, "first", "order 1")] }),
   };
 }
 
 function move({ cast: { home, near } }: Observations): Step {
   return {
-    says: [
+    description: [
       `${home.name} takes all writes, those of the queue among them. For maintenance, that task moves to *${near.name}*.`,
       "In the very middle of the move the shop sends *order 2*.",
     ],
@@ -91,12 +91,12 @@ function move({ cast: { home, near } }: Observations): Step {
       until("moved", `${near.name} becomes the primary`, (seen) => seen.isEnded("move"), DELIVERY_MS_MAX),
       failOver("home", `Maintenance is over: leadership goes back to ${home.name}`, { to: home, force: false }),
     ],
-    tells: (seen) => {
+    narration: (seen) => {
       const isSent = seen.outcome("second", "failed") === null;
       return {
         isTrue: deliveriesOf(seen, "order 2").length > 0 ? 2 : isSent ? 0 : 1,
-        says: [
-          sayDelivery(seen, "second", "order 2"),
+        description: [
+          describeDelivery(seen, "second", "order 2"),
           seen.outcome("move", "failed_over") === null
             ? "The move itself did not succeed this time."
             : `The move took *${formatDuration(seen.tookMs("move"))}*, and the way back *${formatDuration(seen.tookMs("home"))}*.`,
@@ -109,7 +109,7 @@ function move({ cast: { home, near } }: Observations): Step {
 function crash({ cast: { home }, leader }: Observations): Step {
   const leading = leader === null ? [] : [leader];
   return {
-    says: [
+    description: [
       `This time nothing is planned. *${leader ?? "The leader"}*, which leads, loses its power, and in that moment the shop sends *order 3*.`,
     ],
     asks: {
@@ -130,16 +130,16 @@ function crash({ cast: { home }, leader }: Observations): Step {
       untilDelivered("order 3"),
       switchOn("power", "Power on", leading),
     ],
-    tells: (seen) => {
+    narration: (seen) => {
       const isSent = seen.outcome("third", "written") !== null;
       const deliveries = deliveriesOf(seen, "order 3").length;
       return {
         isTrue: isSent || deliveries > 0 ? Math.min(2, deliveries) : null,
-        says: [
+        description: [
           isSent
             ? `The shop was told “sent” after *${formatDuration(seen.tookMs("third"))}*: a new leader had to be elected first.`
             : `The enqueue failed after ${formatDuration(seen.tookMs("third"))}.`,
-          sayDelivery(seen, "third", "order 3"),
+          describeDelivery(seen, "third", "order 3"),
         ],
       };
     },

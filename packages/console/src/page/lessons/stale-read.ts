@@ -20,7 +20,7 @@ export const STALE_READ: Lesson = {
 
 function copies({ cast: { home, far } }: Observations): Step {
   return {
-    says: [
+    description: [
       `This store keeps a copy of everything in each of its regions, so that readers in ${far.name} need not ask ${home.name}.`,
       `Writes all go to *${home.name}*. They are replicated to the other regions asynchronously.`,
     ],
@@ -31,11 +31,11 @@ function copies({ cast: { home, far } }: Observations): Step {
       // Warm-up: the first read includes connection setup, which would distort the next step.
       read("acquainted", "eventual", { client: "b", at: far, key: KEY }),
     ],
-    tells: (seen) => {
+    narration: (seen) => {
       const crossedMs = seen.reachedAfterMs("blue everywhere", "blue");
       return {
         isTrue: null,
-        says: [
+        description: [
           `Saved in *${formatDuration(seen.tookMs("blue"))}*, on disks in ${home.name}.`,
           crossedMs === null
             ? "It has not yet reached every region: a fault blocks replication."
@@ -48,7 +48,9 @@ function copies({ cast: { home, far } }: Observations): Step {
 
 function race({ cast: { home, far } }: Observations): Step {
   return {
-    says: [`A client in ${home.name} writes *green*. The very moment it is saved, a client in ${far.name} reads.`],
+    description: [
+      `A client in ${home.name} writes *green*. The very moment it is saved, a client in ${far.name} reads.`,
+    ],
     asks: {
       text: `What does the reader in ${far.name} see?`,
       choices: [
@@ -71,7 +73,7 @@ function race({ cast: { home, far } }: Observations): Step {
       // Regions are polled, so pause once the poll shows green at home, before it has crossed the WAN.
       until("green at home", "green is being replicated", (seen) => seen.valueIn(home) === "green", 60),
     ],
-    tells: explainRace,
+    narration: explainRace,
   };
 }
 
@@ -81,19 +83,19 @@ function explainRace(seen: Observations): Explanation {
   if (answer === null) {
     return {
       isTrue: null,
-      says: [`This time there was no answer in ${far.name}.`],
+      description: [`This time there was no answer in ${far.name}.`],
     };
   }
   const took = `${far.name} answered *${answer.value ?? "nothing"}* in *${formatDuration(seen.tookMs("race"))}*`;
   if (answer.missed === null) {
     return {
       isTrue: answer.value === "green" ? 0 : answer.value === "blue" ? 1 : null,
-      says: [`${took}, and nothing newer had been committed that it did not show.`],
+      description: [`${took}, and nothing newer had been committed that it did not show.`],
     };
   }
   return {
     isTrue: answer.value === "blue" ? 1 : null,
-    says: [
+    description: [
       `${took}, from its own replica. *${answer.missed.value ?? "The deletion"}* had been committed ${formatDuration(answer.missed.committedBeforeMs)} before, in ${home.name}.`,
       "That is a *stale read*: an answer that was true a moment ago. Nothing is broken. Replication takes time, and this reader was faster.",
       ...(seen.isTimeOurs ? ["The simulation is paused: on the map, green is on its way."] : []),
@@ -103,7 +105,7 @@ function explainRace(seen: Observations): Explanation {
 
 function price({ cast: { home, far } }: Observations): Step {
   return {
-    says: [`The reader in ${far.name} can request the latest value with a *strong* read.`],
+    description: [`The reader in ${far.name} can request the latest value with a *strong* read.`],
     asks: {
       text: "What does it cost?",
       choices: [
@@ -112,18 +114,18 @@ function price({ cast: { home, far } }: Observations): Step {
       ],
     },
     moves: [read("strong", "strong", { client: "b", at: far, key: KEY })],
-    tells: (seen) => {
+    narration: (seen) => {
       const answer = seen.outcome("strong", "read");
       const [strongMs, nearMs] = [seen.tookMs("strong"), seen.tookMs("race")];
       if (answer === null) {
         return {
           isTrue: null,
-          says: [`This time the leader did not answer, and the read failed after ${formatDuration(strongMs)}.`],
+          description: [`This time the leader did not answer, and the read failed after ${formatDuration(strongMs)}.`],
         };
       }
       return {
         isTrue: strongMs > 2 * nearMs ? 1 : 0,
-        says: [
+        description: [
           `*${answer.value ?? "nothing"}*, after *${formatDuration(strongMs)}*. The local replica had taken ${formatDuration(nearMs)}.`,
           `The request went to ${home.name}, where all writes go, and the answer came back.`,
         ],

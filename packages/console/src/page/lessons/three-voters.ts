@@ -11,7 +11,7 @@ export const THREE_VOTERS: Lesson = {
   title: "Why three voters",
   about: "One machine fails and writes continue. Two fail and writes stop. Why?",
   risk: "It stops datacenters of the primary region. Writes fail for a while.",
-  steps: [loseOne, loseTwo, comeBack],
+  steps: [loseOne, loseTwo, recoveryStep],
   closing: ({ datacenters }) => [
     "A commit needs a majority. Any two majorities share a voter, so they cannot decide differently.",
     `So three can lose one, and five can lose two. This cluster has ${votersIn(datacenters)} voters.`,
@@ -27,7 +27,7 @@ function votersIn(datacenters: Datacenters): number {
 function loseOne({ cast: { home }, datacenters, leader }: Observations): Step {
   const voters = votersIn(datacenters);
   return {
-    says: [
+    description: [
       `${home.name} has ${voters} datacenters that vote. A write commits once a majority has it on disk.`,
       `One of them, *${leader ?? "none at the moment"}*, is the leader: it accepts writes and replicates them. We switch it off.`,
     ],
@@ -45,12 +45,12 @@ function loseOne({ cast: { home }, datacenters, leader }: Observations): Step {
       switchOff("first", "Power off", leader === null ? [] : [leader]),
       write("without one", "still here", { client: "a", at: home, key: KEY }),
     ],
-    tells: (seen) => {
+    narration: (seen) => {
       const isWritten = seen.outcome("without one", "written") !== null;
       const elected = seen.events.findLast((event) => event.kind === "elected");
       return {
         isTrue: isWritten ? 1 : 0,
-        says: [
+        description: [
           `${isWritten ? "Saved" : "Failed"} after *${formatDuration(seen.tookMs("without one"))}*.`,
           ...(elected === undefined
             ? []
@@ -71,7 +71,9 @@ function loseTwo({ cast: { home }, datacenters, leader }: Observations): Step {
   // Just enough further voters to lose the quorum.
   const victims = alive.filter((one) => one !== leader).slice(0, Math.ceil(voters / 2) - 1);
   return {
-    says: [`${victims.join(" and ")} is switched off too. *${leader ?? "One"}* is left, healthy, with all the data.`],
+    description: [
+      `${victims.join(" and ")} is switched off too. *${leader ?? "One"}* is left, healthy, with all the data.`,
+    ],
     asks: {
       text: "Can a client write now?",
       choices: [
@@ -89,12 +91,12 @@ function loseTwo({ cast: { home }, datacenters, leader }: Observations): Step {
       write("alone", "anybody?", { client: "a", at: home, key: KEY }),
       read("read alone", "eventual", { client: "b", at: home, key: KEY }),
     ],
-    tells: (seen) => {
+    narration: (seen) => {
       const isWritten = seen.outcome("alone", "written") !== null;
       const answer = seen.outcome("read alone", "read");
       return {
         isTrue: isWritten ? 0 : 1,
-        says: [
+        description: [
           isWritten
             ? `Saved after ${formatDuration(seen.tookMs("alone"))}.`
             : `After *${formatDuration(seen.tookMs("alone"))}* the client timed out. Without a majority, no write is acknowledged.`,
@@ -107,10 +109,10 @@ function loseTwo({ cast: { home }, datacenters, leader }: Observations): Step {
   };
 }
 
-function comeBack({ cast: { home }, datacenters }: Observations): Step {
+function recoveryStep({ cast: { home }, datacenters }: Observations): Step {
   const gone = datacenters.filter(({ state }) => state === "gone").map(({ datacenter }) => datacenter);
   return {
-    says: ["Recovery is automatic once the nodes restart."],
+    description: ["Recovery is automatic once the nodes restart."],
     asks: "Switch them on again",
     moves: [
       switchOn("power", "Power on", gone),
@@ -121,9 +123,9 @@ function comeBack({ cast: { home }, datacenters }: Observations): Step {
       ),
       write("together", "all here", { client: "a", at: home, key: KEY }),
     ],
-    tells: (seen) => ({
+    narration: (seen) => ({
       isTrue: null,
-      says: [
+      description: [
         seen.outcome("together", "written") === null
           ? "Not yet: this time it takes longer."
           : `They elected a leader, caught up with each other, and saved the next write in *${formatDuration(seen.tookMs("together"))}*.`,

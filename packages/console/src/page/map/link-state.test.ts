@@ -1,10 +1,10 @@
 import type { LinkChange } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { TOPOLOGY } from "../testing/staged-updates.ts";
-import { linkStateOf, linkStateWords } from "./link-state.ts";
+import { describeLinkState, linkStateOf } from "./link-state.ts";
 
 const wordsFor = (...changes: readonly LinkChange[]): string =>
-  linkStateWords(linkStateOf(changes, TOPOLOGY, { a: "us-east4", b: "asia-southeast1" }), {
+  describeLinkState(linkStateOf(changes, TOPOLOGY, { a: "us-east4", b: "asia-southeast1" }), {
     a: { name: "Virginia" },
     b: { name: "Singapore" },
   });

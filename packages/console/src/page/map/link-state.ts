@@ -51,7 +51,7 @@ interface Named {
 }
 
 /** Empty for a healthy link. @param ends as for `linkStateOf` */
-export function linkStateWords(
+export function describeLinkState(
   { cut, rttMs, lossPercent, bytesPerSecond, isPartly }: LinkState,
   { a, b }: { readonly a: Named; readonly b: Named },
 ): string {

@@ -7,9 +7,9 @@ import type { OpenMenu } from "../faults/open-menu.ts";
 import { behindOf, durationText, ROLE_LABELS, STATE_LABELS } from "../labels/place-labels.ts";
 import type { ClientRegion } from "./client-regions.ts";
 import { DatacenterMark } from "./datacenter-mark.tsx";
-import { linkStateOf, linkStateWords } from "./link-state.ts";
+import { describeLinkState, linkStateOf } from "./link-state.ts";
 import type { MapLayout, PlacedDatacenter, PlacedLink, PlacedRegion } from "./map-layout.ts";
-import { conditionWords, linkFaultAt } from "./place-faults.ts";
+import { describeConditions, linkFaultAt } from "./place-faults.ts";
 
 interface MapPlacesProps {
   readonly layout: MapLayout;
@@ -54,7 +54,7 @@ function DatacenterButton({ placed, scene, openMenu }: DatacenterButtonProps) {
   const found = scene.datacenters.find((one) => one.datacenter === datacenter);
   const [part, state] = [found?.part ?? "learner", found?.state ?? "silent"];
   const target: Target = { kind: "datacenter", datacenter };
-  const condition = found === undefined ? STATE_LABELS.silent : conditionWords(found, scene);
+  const condition = found === undefined ? STATE_LABELS.silent : describeConditions(found, scene);
   const name = `${datacenter}, ${ROLE_LABELS[part]}, ${condition}`;
   return (
     <button
@@ -85,7 +85,7 @@ interface RegionButtonProps {
 
 function RegionButton({ placed, scene, openMenu }: RegionButtonProps) {
   const { region, name, x, y, radius } = placed;
-  const { says, isMuch } = behindOf(scene, region);
+  const { description, isMuch } = behindOf(scene, region);
   return (
     <button
       type="button"
@@ -94,7 +94,7 @@ function RegionButton({ placed, scene, openMenu }: RegionButtonProps) {
       aria-haspopup="dialog"
       onClick={({ currentTarget }) => openMenu({ kind: "region", region }, currentTarget)}
     >
-      <strong>{name}</strong> <span class={isMuch ? "map-behind map-much" : "map-behind"}>{says}</span>
+      <strong>{name}</strong> <span class={isMuch ? "map-behind map-much" : "map-behind"}>{description}</span>
     </button>
   );
 }
@@ -137,8 +137,8 @@ interface LinkButtonProps {
 }
 
 function LinkButton({ link: { a, b, label }, rttMs, topology, scene, openMenu }: LinkButtonProps) {
-  const words = linkStateWords(linkStateOf(scene.links, topology, { a: a.region, b: b.region }), { a, b });
-  const says = words === "" ? (rttMs === null ? "link" : durationText(rttMs)) : words;
+  const words = describeLinkState(linkStateOf(scene.links, topology, { a: a.region, b: b.region }), { a, b });
+  const description = words === "" ? (rttMs === null ? "link" : durationText(rttMs)) : words;
   const look =
     words !== ""
       ? " map-changed"
@@ -150,11 +150,11 @@ function LinkButton({ link: { a, b, label }, rttMs, topology, scene, openMenu }:
       type="button"
       class={`map-middle${look}`}
       style={{ left: `${label.x}px`, top: `${label.y}px` }}
-      aria-label={`Link ${a.name} – ${b.name}: ${words === "" ? `round trip ${says}` : says}`}
+      aria-label={`Link ${a.name} – ${b.name}: ${words === "" ? `round trip ${description}` : description}`}
       aria-haspopup="dialog"
       onClick={({ currentTarget }) => openMenu({ kind: "link", a: a.region, b: b.region }, currentTarget)}
     >
-      <span>{says}</span>
+      <span>{description}</span>
     </button>
   );
 }

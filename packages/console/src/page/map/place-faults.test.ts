@@ -1,7 +1,7 @@
 import type { LinkChange } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { SCENE } from "../testing/staged-updates.ts";
-import { conditionWords, linkFaultAt } from "./place-faults.ts";
+import { describeConditions, linkFaultAt } from "./place-faults.ts";
 
 const ALONE: LinkChange = { from: "us-east4-b", to: null, bothWays: true };
 
@@ -15,8 +15,8 @@ test("linkFaultAt: slow or lossy links are weak", () => {
   expect(linkFaultAt({ links: [{ ...ALONE, lossPercent: 20 }] }, "us-east4-b")).toBe("weak");
 });
 
-test("conditionWords: a slow disk and degraded links are listed after the state", () => {
+test("describeConditions: a slow disk and degraded links are listed after the state", () => {
   const [, voter] = SCENE.datacenters;
   const scene = { links: [{ ...ALONE, rttMs: 300 }] };
-  expect(voter && conditionWords({ ...voter, flushMs: 200 }, scene)).toBe("up, degraded links, slow disk");
+  expect(voter && describeConditions({ ...voter, flushMs: 200 }, scene)).toBe("up, degraded links, slow disk");
 });

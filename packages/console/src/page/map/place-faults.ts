@@ -17,7 +17,10 @@ export function linkFaultAt({ links }: Pick<Scene, "links">, place: string): Lin
 const FAULT_LABELS = { cut: "cut off", weak: "degraded links" } as const;
 
 /** A datacenter's current conditions, such as "up, slow disk". */
-export function conditionWords({ datacenter, state, flushMs }: SceneDatacenter, scene: Pick<Scene, "links">): string {
+export function describeConditions(
+  { datacenter, state, flushMs }: SceneDatacenter,
+  scene: Pick<Scene, "links">,
+): string {
   const fault = linkFaultAt(scene, datacenter);
   return [
     STATE_LABELS[state],

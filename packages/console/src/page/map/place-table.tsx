@@ -3,9 +3,9 @@ import { placeOf, type Topology } from "@kvorum/wan";
 import type { Scene } from "../../protocol/scene.ts";
 import type { OpenMenu } from "../faults/open-menu.ts";
 import { durationText, ROLE_LABELS } from "../labels/place-labels.ts";
-import { linkStateOf, linkStateWords } from "./link-state.ts";
+import { describeLinkState, linkStateOf } from "./link-state.ts";
 import type { MapLayout } from "./map-layout.ts";
-import { conditionWords } from "./place-faults.ts";
+import { describeConditions } from "./place-faults.ts";
 
 interface PlaceTableProps {
   readonly layout: MapLayout;
@@ -47,7 +47,7 @@ export function PlaceTable({ layout, topology, scene, isSeen, openMenu }: PlaceT
                     </Name>
                   </td>
                   <td>{found === undefined ? "unknown" : ROLE_LABELS[found.part]}</td>
-                  <td>{found === undefined ? "unknown" : conditionWords(found, scene)}</td>
+                  <td>{found === undefined ? "unknown" : describeConditions(found, scene)}</td>
                   <td>{behindText(found?.ageMs ?? null, found?.lagEntries ?? null)}</td>
                 </tr>
               );
@@ -72,7 +72,8 @@ export function PlaceTable({ layout, topology, scene, isSeen, openMenu }: PlaceT
                 </Name>
               </th>
               <td>
-                {linkStateWords(linkStateOf(scene.links, topology, { a: a.region, b: b.region }), { a, b }) || "whole"}
+                {describeLinkState(linkStateOf(scene.links, topology, { a: a.region, b: b.region }), { a, b }) ||
+                  "whole"}
               </td>
             </tr>
           ))}

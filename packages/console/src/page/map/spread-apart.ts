@@ -9,7 +9,7 @@ export interface Extent {
   readonly below: number;
 }
 
-export interface Thing extends Point {
+export interface Marker extends Point {
   readonly extent: Extent;
 }
 
@@ -18,7 +18,7 @@ const ROUNDS_MAX = 200;
 
 /** Returns the positions in input order. */
 export function spreadApart(
-  things: readonly Thing[],
+  things: readonly Marker[],
   frame: { readonly width: number; readonly height: number },
 ): readonly Point[] {
   const spots = things.map((thing) => inside(thing, thing.extent, frame));

@@ -5,11 +5,11 @@ import type { Update } from "../../protocol/update.ts";
 export class StagedChannel implements Channel {
   /** The commands that the page sent, in order. */
   readonly commands: Command[] = [];
-  readonly #told: Update[] = [];
+  readonly #published: Update[] = [];
   readonly #listeners = new Set<(updates: readonly Update[]) => void>();
 
   tell(...updates: readonly Update[]): void {
-    this.#told.push(...updates);
+    this.#published.push(...updates);
     for (const onUpdates of this.#listeners) {
       onUpdates(updates);
     }
@@ -21,7 +21,7 @@ export class StagedChannel implements Channel {
 
   listen(onUpdates: (updates: readonly Update[]) => void): () => void {
     this.#listeners.add(onUpdates);
-    onUpdates(this.#told);
+    onUpdates(this.#published);
     return () => void this.#listeners.delete(onUpdates);
   }
 }

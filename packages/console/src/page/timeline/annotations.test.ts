@@ -2,7 +2,13 @@ import { expect, test } from "vitest";
 import type { Event } from "../../protocol/update.ts";
 import { bandsOf, marksOf } from "./annotations.ts";
 
-const broken = (id: string, atMs: number): Event => ({ kind: "broken", id, atMs, says: `${id} is broken`, places: [] });
+const broken = (id: string, atMs: number): Event => ({
+  kind: "broken",
+  id,
+  atMs,
+  description: `${id} is broken`,
+  places: [],
+});
 const healed = (id: string, atMs: number): Event => ({ kind: "healed", id, atMs });
 
 test("bands: concurrent faults get separate lanes, and a free lane is reused", () => {
@@ -36,7 +42,7 @@ test("marks: elections and new primary regions, in words", () => {
     { kind: "elected", atMs: 5, leader: "us-east4-b", term: 2 },
     { kind: "new_primary", atMs: 9, region: "europe-west3", epoch: 2 },
   ]);
-  expect(marks.map(({ says }) => says)).toEqual([
+  expect(marks.map(({ description }) => description)).toEqual([
     "us-east4-b was elected leader",
     "Frankfurt became the primary region",
   ]);

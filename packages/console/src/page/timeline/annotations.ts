@@ -5,7 +5,7 @@ import type { TimeRange } from "./time-range.ts";
 
 export interface Band {
   readonly id: string;
-  readonly says: string;
+  readonly description: string;
   readonly fromMs: number;
   /** Null: still active. */
   readonly toMs: number | null;
@@ -19,7 +19,7 @@ export const LABEL_SHARE = 0.3;
 export interface Mark {
   readonly atMs: number;
   readonly kind: "elected" | "new_primary";
-  readonly says: string;
+  readonly description: string;
 }
 
 export function bandsOf(events: readonly Event[], axis: TimeRange): readonly Band[] {
@@ -36,7 +36,7 @@ export function bandsOf(events: readonly Event[], axis: TimeRange): readonly Ban
     const free = freeFromMs.findIndex((atMs) => atMs <= labelFromMs);
     const lane = free === -1 ? freeFromMs.length : free;
     freeFromMs[lane] = Math.max(toMs ?? Number.POSITIVE_INFINITY, labelFromMs + labelMs);
-    return [{ id: `${event.id} ${event.atMs}`, says: event.says, fromMs: event.atMs, toMs, lane }];
+    return [{ id: `${event.id} ${event.atMs}`, description: event.description, fromMs: event.atMs, toMs, lane }];
   });
 }
 
@@ -44,9 +44,11 @@ export function marksOf(events: readonly Event[]): readonly Mark[] {
   return events.flatMap((event): readonly Mark[] => {
     switch (event.kind) {
       case "elected":
-        return [{ atMs: event.atMs, kind: event.kind, says: `${event.leader} was elected leader` }];
+        return [{ atMs: event.atMs, kind: event.kind, description: `${event.leader} was elected leader` }];
       case "new_primary":
-        return [{ atMs: event.atMs, kind: event.kind, says: `${placeOf(event.region)} became the primary region` }];
+        return [
+          { atMs: event.atMs, kind: event.kind, description: `${placeOf(event.region)} became the primary region` },
+        ];
       default:
         return [];
     }

@@ -52,11 +52,11 @@ export function Annotations({ model, timeRange }: AnnotationsProps) {
           .map((band) => (
             <li
               key={band.id}
-              title={formatPlaces(band.says, { regions })}
+              title={formatPlaces(band.description, { regions })}
               style={{ ...extent(band), top: `${band.lane * LANE_HEIGHT_REM}rem` }}
             >
               <span class={shareOf(band.fromMs, timeRange) > 1 - LABEL_SHARE ? "timeline-at-end" : ""}>
-                {formatPlaces(band.says, { regions })}
+                {formatPlaces(band.description, { regions })}
               </span>
               <span class="timeline-unseen">
                 , from {formatTime(band.fromMs)} {band.toMs === null ? "on" : `to ${formatTime(band.toMs)}`}
@@ -65,9 +65,9 @@ export function Annotations({ model, timeRange }: AnnotationsProps) {
           ))}
       </ul>
       <ul class="timeline-marks" aria-label="Elections and new primary regions" hidden={marks.length === 0}>
-        {marks.slice(-3).map(({ atMs, kind, says }) => (
+        {marks.slice(-3).map(({ atMs, kind, description }) => (
           <li key={`${kind} ${atMs}`}>
-            <span class={`timeline-key timeline-${kind}`} aria-hidden="true" /> {formatTime(atMs)} {says}
+            <span class={`timeline-key timeline-${kind}`} aria-hidden="true" /> {formatTime(atMs)} {description}
           </li>
         ))}
       </ul>

@@ -4,14 +4,14 @@ import { useSignal } from "@preact/signals";
 import { fragmentOf, momentOf } from "../../playground/link.ts";
 import type { Model } from "../model.ts";
 
-type Said =
+type CopyStatus =
   | { readonly kind: "copied" }
   /** The browser refused, or has no clipboard API without HTTPS, so the user copies it manually. */
   | { readonly kind: "to_copy"; readonly link: string }
   | { readonly kind: "failed"; readonly why: string };
 
 export function CopyLink({ model }: { readonly model: Model }) {
-  const said = useSignal<Said | null>(null);
+  const said = useSignal<CopyStatus | null>(null);
   const copy = async (): Promise<void> => {
     const [world, time] = [model.world.peek(), model.time.peek()];
     if (world !== null && time !== null) {
@@ -42,7 +42,7 @@ export function CopyLink({ model }: { readonly model: Model }) {
   );
 }
 
-async function copied(link: string): Promise<Said> {
+async function copied(link: string): Promise<CopyStatus> {
   try {
     await navigator.clipboard.writeText(link);
     return { kind: "copied" };

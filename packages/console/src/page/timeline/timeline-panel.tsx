@@ -100,7 +100,7 @@ function CurvesTable({ title, curves: { atMs, curves } }: { readonly title: stri
             <tr key={moment}>
               <th scope="row">{formatTime(moment)}</th>
               {curves.map(({ id, valuesMs }) => (
-                <td key={id}>{sayMaybe(valuesMs[i])}</td>
+                <td key={id}>{formatOptional(valuesMs[i])}</td>
               ))}
             </tr>
           ))}
@@ -110,6 +110,6 @@ function CurvesTable({ title, curves: { atMs, curves } }: { readonly title: stri
   );
 }
 
-function sayMaybe(valueMs: number | null | undefined): string {
+function formatOptional(valueMs: number | null | undefined): string {
   return valueMs === null || valueMs === undefined ? "–" : formatDuration(valueMs);
 }

@@ -8,12 +8,12 @@ const SET = { kind: "set", client: "a", region: "us-east4", key: "order", value:
 const WRITTEN: Outcome = { kind: "written", versionstamp: VERSIONSTAMP, datacentersDurable: 2, legs: [] };
 const WRITE: ActionRecord = { id: 1, atMs: 10, act: SET, ended: { atMs: 12, outcome: WRITTEN } };
 
-function told(atMs: number, title: string): Event {
+function published(atMs: number, title: string): Event {
   return { kind: "story", id: 1, atMs, spaceTime: { title, sentence: "", places: [], steps: [], arrows: [] } };
 }
 
 test("traces: of two traces of a write, the later one is used", () => {
-  const [trace] = tracesOf([WRITE], [told(100, "as far as it got"), told(200, "everywhere")]);
+  const [trace] = tracesOf([WRITE], [published(100, "as far as it got"), published(200, "everywhere")]);
   expect(trace).toMatchObject({ spaceTime: { title: "everywhere" }, isLost: false });
 });
 
@@ -25,6 +25,6 @@ test("traces: a write lost in a forced failover does not get the trace of its re
     act: { kind: "fault", action: { kind: "heal", a: null, b: null } },
     ended: { atMs: 160, outcome: { kind: "failed_over", epoch: 1, lost } },
   };
-  const [trace] = tracesOf([WRITE, failover], [told(100, "as far as it got"), told(200, "another write")]);
+  const [trace] = tracesOf([WRITE, failover], [published(100, "as far as it got"), published(200, "another write")]);
   expect(trace).toMatchObject({ spaceTime: { title: "as far as it got" }, isLost: true });
 });

@@ -25,11 +25,15 @@ export function tracesOf(records: readonly ActionRecord[], events: readonly Even
       const outcome = record.ended?.outcome;
       const untilMs = outcome?.kind === "written" ? lostAtMs.get(outcome.versionstamp) : undefined;
       // Another write has replaced a lost one in the log, so later traces belong to the replacement.
-      const told = events.findLast(
+      const published = events.findLast(
         (event) =>
           event.kind === "story" && event.id === record.id && event.atMs < (untilMs ?? Number.POSITIVE_INFINITY),
       );
-      return { record, spaceTime: told?.kind === "story" ? told.spaceTime : null, isLost: untilMs !== undefined };
+      return {
+        record,
+        spaceTime: published?.kind === "story" ? published.spaceTime : null,
+        isLost: untilMs !== undefined,
+      };
     });
 }
 

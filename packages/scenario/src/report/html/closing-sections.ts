@@ -2,7 +2,7 @@
 import { formatMs, type Markup, markup } from "@kvorum/drawing";
 import type { Report } from "../report.ts";
 import type { WorkloadRow } from "../trace-schema.ts";
-import { count, figure, member } from "./metric.ts";
+import { count, member, metricValue } from "./metric.ts";
 
 /** The durability guarantee, and whether it was met. */
 export function durabilitySection({ durability }: Report): Markup {
@@ -26,7 +26,7 @@ export function workloadsSection({ workloads }: Report): Markup | null {
 function workloadItem({ name, kind, region, counts }: WorkloadRow, path: string): Markup {
   const numbers = Object.entries(counts).map(
     ([what, value]) =>
-      markup`<div><dt>${what}</dt><dd>${figure({ path: member(`${path}.counts`, what), value, text: value.toLocaleString("en-US") })}</dd></div>`,
+      markup`<div><dt>${what}</dt><dd>${metricValue({ path: member(`${path}.counts`, what), value, text: value.toLocaleString("en-US") })}</dd></div>`,
   );
   return markup`<li><strong>${name}</strong> <small>${kind}, in ${region}</small><dl class="counts">${numbers}</dl></li>`;
 }
@@ -34,10 +34,10 @@ function workloadItem({ name, kind, region, counts }: WorkloadRow, path: string)
 /** How to reproduce the run. */
 export function reproductionSection(report: Report): Markup {
   return markup`<pre>${report.command}</pre>
-<p class="note">Seed ${figure({ path: "seed", value: report.seed, text: String(report.seed) })} fixes the schedule, the keys and the emulated links; ${report.mode === "live" ? "real processes add their own timing" : "virtual time repeats exactly"}.</p>`;
+<p class="note">Seed ${metricValue({ path: "seed", value: report.seed, text: String(report.seed) })} fixes the schedule, the keys and the emulated links; ${report.mode === "live" ? "real processes add their own timing" : "virtual time repeats exactly"}.</p>`;
 }
 
 /** What it was made of. */
 export function footer(report: Report): Markup {
-  return markup`<footer>${report.scenario} · topology ${report.topology.name} · started ${report.startedAt} · ${figure({ path: "durationMs", value: report.durationMs, text: formatMs(report.durationMs) })} recorded · kvorum ${report.versions.kvorum} · Node ${report.versions.node}</footer>`;
+  return markup`<footer>${report.scenario} · topology ${report.topology.name} · started ${report.startedAt} · ${metricValue({ path: "durationMs", value: report.durationMs, text: formatMs(report.durationMs) })} recorded · kvorum ${report.versions.kvorum} · Node ${report.versions.node}</footer>`;
 }

@@ -8,16 +8,16 @@ import { distributionOf, isMeasured, REGION_METRICS, type RegionMetric } from ".
 import type { RegionRow, Visibility } from "../region-schema.ts";
 import type { Report } from "../report.ts";
 import { coloredRegions } from "./colored-regions.ts";
-import { duration, figure, member } from "./metric.ts";
+import { duration, member, metricValue } from "./metric.ts";
 
 /** Null when nothing was measured. */
 export function distributionsSection(report: Report): Markup | null {
-  const figures = REGION_METRICS.filter(({ name }) => report.regions.some(({ cdf }) => (cdf[name]?.length ?? 0) > 0));
-  if (figures.length === 0) {
+  const metrics = REGION_METRICS.filter(({ name }) => report.regions.some(({ cdf }) => (cdf[name]?.length ?? 0) > 0));
+  if (metrics.length === 0) {
     return null;
   }
   return markup`<p class="note">Cumulative distributions: the fraction of samples (vertical) at or below a duration in milliseconds (horizontal; logarithmic for wide ranges).${floorNote(report)}</p>
-<div class="charts">${figures.map((words) => distributionFigure(report, words))}</div>`;
+<div class="charts">${metrics.map((words) => distributionFigure(report, words))}</div>`;
 }
 
 function floorNote({ failovers, regions, topology }: Report): string {
@@ -115,7 +115,7 @@ function visibilityRows(
 }
 
 function share(path: string, value: number): Markup {
-  return figure({ path, value, text: value.toFixed(3) });
+  return metricValue({ path, value, text: value.toFixed(3) });
 }
 
 /** Half the configured round trip between the primary region and another; null for the primary region itself, and where it moved. */

@@ -2,7 +2,7 @@
 import { formatBytes, formatPercent, type Markup, markup, ScrollArea } from "@kvorum/drawing";
 import { isLinkAsConfigured } from "../links.ts";
 import type { LinkRow, Report } from "../report.ts";
-import { figure } from "./metric.ts";
+import { metricValue } from "./metric.ts";
 
 /** Datacenters whose matrix fits on a sheet of paper. */
 const PLACES_ON_PAPER_MAX = 8;
@@ -38,9 +38,9 @@ function trafficTable(links: readonly LinkRow[]): Markup | null {
     .slice(0, BUSIEST_LINKS_MAX)
     .map(
       ({ from, to, bytes, bytesPerSecond, utilizationPercent, path }) => markup`<tr><th scope="row">${from} → ${to}</th>
-<td>${figure({ path: `${path}.utilizationPercent`, value: utilizationPercent, text: formatPercent(utilizationPercent, 100) })}</td>
-<td>${figure({ path: `${path}.bytesPerSecond`, value: bytesPerSecond, text: `${formatBytes(bytesPerSecond)}/s` })}</td>
-<td>${figure({ path: `${path}.bytes`, value: bytes, text: formatBytes(bytes) })}</td></tr>`,
+<td>${metricValue({ path: `${path}.utilizationPercent`, value: utilizationPercent, text: formatPercent(utilizationPercent, 100) })}</td>
+<td>${metricValue({ path: `${path}.bytesPerSecond`, value: bytesPerSecond, text: `${formatBytes(bytesPerSecond)}/s` })}</td>
+<td>${metricValue({ path: `${path}.bytes`, value: bytes, text: formatBytes(bytes) })}</td></tr>`,
     );
   return rows.length === 0
     ? null
@@ -60,6 +60,6 @@ function linkCell(links: readonly LinkRow[], from: string, to: string): Markup {
   const measured =
     measuredRttMs === null
       ? "nothing"
-      : figure({ path: `links[${i}].measuredRttMs`, value: measuredRttMs, text: measuredRttMs.toFixed(1) });
-  return markup`<td class="${isLinkAsConfigured(link) ? "" : "off"}">${measured}<br/><small>${figure({ path: `links[${i}].configuredRttMs`, value: configuredRttMs, text: configuredRttMs.toFixed(1) })}</small></td>`;
+      : metricValue({ path: `links[${i}].measuredRttMs`, value: measuredRttMs, text: measuredRttMs.toFixed(1) });
+  return markup`<td class="${isLinkAsConfigured(link) ? "" : "off"}">${measured}<br/><small>${metricValue({ path: `links[${i}].configuredRttMs`, value: configuredRttMs, text: configuredRttMs.toFixed(1) })}</small></td>`;
 }

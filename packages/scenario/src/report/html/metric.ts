@@ -11,22 +11,22 @@ export interface MetricOptions {
   readonly text?: string;
 }
 
-export function figure({ path, value, text = formatNumber(value) }: MetricOptions): Markup {
+export function metricValue({ path, value, text = formatNumber(value) }: MetricOptions): Markup {
   return markup`<span class="figure" data-path="${path}" data-value="${value}">${text}</span>`;
 }
 
 /** A duration in ms, with its unit. */
 export function duration(path: string, valueMs: number): Markup {
-  return figure({ path, value: valueMs, text: formatMs(valueMs) });
+  return metricValue({ path, value: valueMs, text: formatMs(valueMs) });
 }
 
 /** A time since the start of the load. */
 export function moment(path: string, atMs: number): Markup {
-  return figure({ path, value: atMs, text: formatMoment(atMs) });
+  return metricValue({ path, value: atMs, text: formatMoment(atMs) });
 }
 
 export function count(path: string, value: number): Markup {
-  return figure({ path, value, text: value.toLocaleString("en-US") });
+  return metricValue({ path, value, text: value.toLocaleString("en-US") });
 }
 
 /** p50 and p99 as two table cells, with labels for narrow screens; dashes if nothing was measured. */
@@ -38,7 +38,7 @@ export function percentileCells(
     return markup`<td class="p50 none">–</td><td class="p99 none"></td>`;
   }
   const { p50, p99 } = distribution;
-  return markup`<td class="p50" data-label="${heading}">${figure({ path: `${path}.p50`, value: p50 })}</td><td class="p99">${figure({ path: `${path}.p99`, value: p99 })}</td>`;
+  return markup`<td class="p50" data-label="${heading}">${metricValue({ path: `${path}.p50`, value: p50 })}</td><td class="p99">${metricValue({ path: `${path}.p99`, value: p99 })}</td>`;
 }
 
 /** Appends a property with an arbitrary name to a path. */

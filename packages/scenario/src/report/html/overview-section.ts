@@ -99,12 +99,12 @@ function farthestSentence({ row, path }: PlacedRegion, leaderMetric: LeaderMetri
   return markup`From ${placeOf(row.region)}${toLeader}${nextDoor}${staleness}.`;
 }
 
-function picture(report: Report, regions: readonly PlacedRegion[], figures: readonly OverviewMetric[]): Markup {
-  const longestMs = Math.max(...regions.flatMap(({ row }) => figures.map(({ name }) => row[name]?.p50 ?? 0)));
+function picture(report: Report, regions: readonly PlacedRegion[], metrics: readonly OverviewMetric[]): Markup {
+  const longestMs = Math.max(...regions.flatMap(({ row }) => metrics.map(({ name }) => row[name]?.p50 ?? 0)));
   return markup`<ul class="answer">${regions.map(
     ({ row, path }) => markup`<li class="${regionClass(coloredRegions(report), row.region)}">
 <h3>${placeOf(row.region)} <small>${row.region}</small></h3>
-<dl>${figures.flatMap((figure) => bar({ row, path }, figure, longestMs))}</dl>
+<dl>${metrics.flatMap((metricValue) => bar({ row, path }, metricValue, longestMs))}</dl>
 ${staleShare(row)}
 </li>`,
   )}</ul>

@@ -6,14 +6,14 @@ import type { RegionMetrics, RegionRow } from "../region-schema.ts";
 import type { Report } from "../report.ts";
 import { troublesOf } from "../summary.ts";
 import { coloredRegions } from "./colored-regions.ts";
-import { count, figure, percentileCells } from "./metric.ts";
+import { count, metricValue, percentileCells } from "./metric.ts";
 
 const PERCENTILES = ["min", "p50", "p90", "p99", "p999", "max"] as const satisfies readonly (keyof Distribution)[];
 
 export function regionsSection(report: Report): Markup {
   return markup`<p class="note">Milliseconds: p50 and, grey, p99. Load is open-loop: latency counts from an operation's scheduled start. Each metric is defined next to its <a href="#distributions">distribution</a>.</p>
 ${metricsTable(report, { name: "Metrics of the run", rows: report.regions, path: "regions" })}
-${report.regions.flatMap(troubleNotes)}
+${report.regions.flatMap(problemNotes)}
 <details><summary>Every percentile</summary>
 ${percentilesTable(report)}
 </details>`;
@@ -61,7 +61,7 @@ function operationsCell({ operations: { succeeded, failed } }: RegionMetrics, pa
   return markup`<td data-label="operations failed" class="${failed > 0 ? "off" : ""}"><span class="cell">${count(`${path}.failed`, failed)} of ${(succeeded + failed).toLocaleString("en-US")}</span></td>`;
 }
 
-function troubleNotes(row: RegionRow): readonly Markup[] {
+function problemNotes(row: RegionRow): readonly Markup[] {
   return troublesOf(row).map((trouble) => markup`<p class="note">${row.region}: ${trouble}.</p>`);
 }
 
@@ -89,6 +89,6 @@ ${ScrollArea({
 
 function percentilesRow(title: string, path: string, distribution: Distribution): Markup {
   return markup`<tr><th scope="row">${title}</th><td>${count(`${path}.count`, distribution.count)}</td>${PERCENTILES.map(
-    (name) => markup`<td>${figure({ path: `${path}.${name}`, value: distribution[name] })}</td>`,
+    (name) => markup`<td>${metricValue({ path: `${path}.${name}`, value: distribution[name] })}</td>`,
   )}</tr>`;
 }

@@ -7,7 +7,7 @@ import { renderReportPage } from "./report-page.ts";
 const PAGE = renderReportPage(SAMPLE_REPORT);
 
 /** Every number on the page that carries a path. */
-function figuresOf(page: string): readonly (readonly [path: string, value: number])[] {
+function metricsOf(page: string): readonly (readonly [path: string, value: number])[] {
   return [...page.matchAll(/data-path="([^"]*)" data-value="([^"]*)"/g)].map((match) => [
     (match[1] ?? "").replaceAll("&quot;", '"'),
     Number(match[2]),
@@ -25,13 +25,13 @@ function valueAt(path: string): unknown {
 }
 
 test("renderReportPage: every number on it is that of report.json", () => {
-  const figures = figuresOf(PAGE);
+  const figures = metricsOf(PAGE);
   expect(figures.length).toBeGreaterThan(300);
   expect(figures.filter(([path, value]) => valueAt(path) !== value)).toEqual([]);
 });
 
 test("renderReportPage: shows every percentile of every region", () => {
-  const paths = new Set(figuresOf(PAGE).map(([path]) => path));
+  const paths = new Set(metricsOf(PAGE).map(([path]) => path));
   const missing = SAMPLE_REPORT.regions.flatMap((row, i) =>
     REGION_METRICS.filter(({ name }) => isMeasured(distributionOf(row, name)))
       .flatMap(({ name }) => ["count", "min", "p50", "p90", "p99", "p999", "max"].map((field) => `${name}.${field}`))

@@ -2,7 +2,7 @@
 import { formatMs, type Markup, markup } from "@kvorum/drawing";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "../report.ts";
 import { saturationWarning, verdictOf } from "../summary.ts";
-import { figure } from "./metric.ts";
+import { metricValue } from "./metric.ts";
 
 /** The visible and screen-reader labels of each outcome, in display order. */
 const OUTCOMES: Readonly<
@@ -24,7 +24,7 @@ ${warning === "" ? null : markup`<p class="warning">${warning}</p>`}
 <p class="verdict ${ok ? "good" : "bad"}"><span aria-hidden="true">${ok ? "✓" : "✗"}</span> ${verdictOf(report)}</p>
 ${report.aborted ? markup`<p class="note">The run was stopped early; its results are partial.</p>` : null}
 <p class="lede">${report.description}</p>
-<p class="facts">${report.mode === "live" ? "On processes" : "On virtual time"} · seed ${figure({ path: "seed", value: report.seed, text: String(report.seed) })} · ${figure({ path: "durationMs", value: report.durationMs, text: formatMs(report.durationMs) })} recorded · topology ${report.topology.name} · kvorum ${report.versions.kvorum}</p>
+<p class="facts">${report.mode === "live" ? "On processes" : "On virtual time"} · seed ${metricValue({ path: "seed", value: report.seed, text: String(report.seed) })} · ${metricValue({ path: "durationMs", value: report.durationMs, text: formatMs(report.durationMs) })} recorded · topology ${report.topology.name} · kvorum ${report.versions.kvorum}</p>
 </header>`;
 }
 

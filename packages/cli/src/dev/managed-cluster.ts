@@ -1,0 +1,52 @@
+// The cluster that `kvorum dev` starts when none is named. Its data stays for the next run.
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { KvorumError } from "@kvorum/base";
+import { type ClusterRecord, killNow, launchCluster, removeCluster, removePointers } from "@kvorum/cluster";
+import type { Topology } from "@kvorum/wan";
+import type { CliContext } from "../frame/cli-context.ts";
+import { createProgressLine } from "../output/progress-line.ts";
+
+export interface ManagedClusterOptions {
+  readonly topology: Topology;
+  readonly dataFolder: string;
+  readonly signal: AbortSignal;
+  /** Receives a function that kills the nodes, as soon as there are any. */
+  readonly onKillable: (kill: () => void) => void;
+}
+
+export interface ManagedCluster extends AsyncDisposable {
+  readonly record: ClusterRecord;
+  readonly isNew: boolean;
+}
+
+/** @throws KvorumError data_locked, data_mismatch — and what launchCluster throws */
+export async function startManagedCluster(
+  context: CliContext,
+  options: ManagedClusterOptions,
+): Promise<ManagedCluster> {
+  const { topology, dataFolder, signal, onKillable } = options;
+  const isNew = !existsSync(resolve(context.folder, dataFolder));
+  const progress = createProgressLine(context.stderr, context.errorPaint);
+  try {
+    const { record } = await launchCluster({
+      ...{ startFolder: context.folder, topology, dataFolder, signal },
+      ...{ seed: 1, wan: true, adversaryBoundMs: null, settings: {}, detached: false },
+      onProgress: (message) => progress.show(message, null),
+      onRecord: (started) => onKillable(() => killNow(started)),
+    });
+    const stop = async (): Promise<void> => {
+      await removeCluster(record, { keep: true });
+      await removePointers(context.folder, record.id);
+    };
+    return { record, isNew, [Symbol.asyncDispose]: stop };
+  } catch (cause) {
+    if (KvorumError.from(cause).code !== "data_locked") {
+      throw cause;
+    }
+    const remedy = `to share it: --cluster ${dataFolder}\nto start a separate one: --data DIR\nto stop it: kvorum down`;
+    throw new KvorumError("data_locked", `the cluster in ${dataFolder} is already running`, { cause, remedy });
+  } finally {
+    progress.clear();
+  }
+}

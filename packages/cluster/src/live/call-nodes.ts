@@ -1,0 +1,54 @@
+// Admin calls to individual nodes, each over its own connection.
+import { KvorumError } from "@kvorum/base";
+import { connectAdmin, type OperatorConnection } from "@kvorum/protocol";
+import { type ClusterRecord, type DatacenterRecord, grpcAddressOf } from "./cluster-record.ts";
+import { locateNodes } from "./locate-nodes.ts";
+import { findRefusal, isGone } from "./refusal.ts";
+import { isServing } from "./serving.ts";
+
+/** Runs one exchange with a node and closes the connection whatever happens. */
+export async function withAdmin<T>(
+  node: DatacenterRecord,
+  exchange: (admin: OperatorConnection) => Promise<T>,
+): Promise<T> {
+  const admin = connectAdmin(grpcAddressOf(node), node.access?.());
+  try {
+    return await exchange(admin);
+  } finally {
+    admin.close();
+  }
+}
+
+/**
+ * Like withAdmin, but returns null for a node that is starting or has exited; it gets the setting once it serves again.
+ * A remote node restarts without its settings.
+ */
+export async function callNode<T>(
+  record: ClusterRecord,
+  node: DatacenterRecord,
+  exchange: (admin: OperatorConnection) => Promise<T>,
+): Promise<T | null> {
+  try {
+    return await withAdmin(node, exchange);
+  } catch (error) {
+    if (record.site.kind === "hosts" ? !isGone(error) : await isServing(node)) {
+      throw findRefusal(error, node) ?? nodeCallError(KvorumError.from(error), node);
+    }
+    return null;
+  }
+}
+
+/** The datacenters whose process is running and not paused. */
+export async function runningNodes(record: ClusterRecord): Promise<readonly DatacenterRecord[]> {
+  const located = await locateNodes(record);
+  return located.filter(({ state }) => state === "running").map(({ node }) => node);
+}
+
+function nodeCallError(error: KvorumError, { datacenter }: DatacenterRecord): KvorumError {
+  return error.code === "unreachable" || error.code === "deadline_exceeded"
+    ? new KvorumError(error.code, `${datacenter} was not updated: ${error.message}`, {
+        remedy: "the reachable nodes were updated; run the command again when it is reachable",
+        cause: error,
+      })
+    : error;
+}

@@ -1,0 +1,72 @@
+// Reconciles a running cluster with the operator's goal: polls every node, takes the next step, and repeats. Steps may
+// be retried and the leader may change in between; stopping midway leaves a working cluster.
+import { type DatacenterId, KvorumError } from "@kvorum/base";
+import type { ControlRequest, Move } from "@kvorum/replica";
+import type { ClusterNodeStatus, Run } from "../cluster.ts";
+import { MOVE_POLL_INTERVAL_MS, MOVE_TIMEOUT_MS } from "../limits.ts";
+import type { Operator } from "./operator.ts";
+
+/** The next step; includes the moves of @kvorum/replica. */
+export type NextStep = Exclude<Move, { readonly kind: "done" }> | { readonly kind: "done" };
+
+/** Transient errors: another step is still in flight, or the leader has changed. */
+const PASSING = ["not_leader", "no_leader", "change_in_flight", "unreachable", "deadline_exceeded", "region_fenced"];
+
+/**
+ * Returns when there is nothing left to do.
+ * @param next derives the next step from the statuses of the reachable nodes
+ * @throws KvorumError unreachable — the goal cannot be reached; the message says why
+ * @throws KvorumError deadline_exceeded — not within two minutes; the message says what it was waiting for
+ */
+export async function reconcile(
+  operator: Operator,
+  next: (statuses: readonly ClusterNodeStatus[]) => NextStep,
+  { signal, onProgress }: Run,
+): Promise<void> {
+  const { clock } = operator;
+  const giveUpAtMs = clock.nowMs() + MOVE_TIMEOUT_MS;
+  let last = "nothing was started";
+  while (clock.nowMs() < giveUpAtMs) {
+    signal.throwIfAborted();
+    const move = next(await operator.statuses());
+    switch (move.kind) {
+      case "done":
+        return;
+      case "impossible":
+        throw new KvorumError("unreachable", move.why);
+      case "wait":
+        last = move.why;
+        onProgress(last);
+        break;
+      case "ask":
+        last = describe(move.request, move.datacenter);
+        onProgress(last);
+        await askWithRetries(operator, move.datacenter, move.request);
+    }
+    await clock.sleepUntil(clock.nowMs() + MOVE_POLL_INTERVAL_MS, signal);
+  }
+  throw new KvorumError("deadline_exceeded", `not done within ${MOVE_TIMEOUT_MS} ms; the last step was: ${last}`);
+}
+
+async function askWithRetries(operator: Operator, datacenter: DatacenterId, request: ControlRequest): Promise<void> {
+  try {
+    await operator.ask(datacenter, request);
+  } catch (error) {
+    if (!PASSING.includes(KvorumError.from(error).code)) {
+      throw error;
+    }
+  }
+}
+
+function describe(request: ControlRequest, datacenter: DatacenterId): string {
+  switch (request.kind) {
+    case "change_configuration":
+      return `voters become ${request.voters.join(", ")}`;
+    case "transfer_leadership":
+      return `${datacenter} transfers leadership to ${request.to}`;
+    case "begin_epoch":
+      return `${datacenter} begins an epoch`;
+    case "add_member":
+      return `${datacenter} adds the member ${request.datacenter}`;
+  }
+}

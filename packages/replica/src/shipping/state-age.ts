@@ -1,0 +1,120 @@
+// Proves the age of a learner's state without comparing clocks.
+//
+// The learner timestamps its messages with its own clock. The source echoes the latest timestamp, with the age of its
+// own knowledge on receipt. Everything acknowledged that long before the timestamp is at or below the response's commit
+// index: once the learner has applied that index, its state is complete as of that instant, on its own clock. The
+// round-trip time only makes the proof older, never wrong.
+//
+// Assumes that clocks run at about the same rate: a duration measured by another clock is scaled by 1 + drift. Clock
+// offsets and the wall clock do not matter.
+import { createInstantMs, type InstantMs, type LogIndex } from "@kvorum/base";
+import { AGE_PROOFS_PENDING_MAX } from "../limits.ts";
+import type { ShippedEntries } from "../ports/peer-transport.ts";
+
+const UNKNOWN = createInstantMs(Number.NaN);
+
+/** The age fields that a source sends in every ship_entries. */
+export type AgeAnswer = Pick<ShippedEntries, "echoMs" | "completeAgeMs" | "commitIndex">;
+
+/** Every commit that was acknowledged before `asOfMs` is at or below `index`. */
+interface Proof {
+  readonly index: LogIndex;
+  readonly asOfMs: InstantMs;
+}
+
+export interface StateAgeOptions {
+  /** The maximum relative drift between two clocks: 0.01 means that 100 ms on one are 99 to 101 ms on the other. */
+  readonly clockDriftShareMax: number;
+}
+
+/** The learner's side. All instants are on the local clock. */
+export class StateAge {
+  readonly #options: StateAgeOptions;
+  #askedFirstAtMs = UNKNOWN;
+  #askedLastAtMs = UNKNOWN;
+  /** Ascending in both fields. Bounded by AGE_PROOFS_PENDING_MAX. */
+  #pending: Proof[] = [];
+  /** The latest proof whose index is applied, and the latest overall. */
+  #appliedAsOfMs = UNKNOWN;
+  #newestAsOfMs = UNKNOWN;
+
+  constructor(options: StateAgeOptions) {
+    this.#options = options;
+  }
+
+  /** Records a message timestamped `now`. Only echoes of such timestamps are valid, not those from before a restart. */
+  asked(now: InstantMs): void {
+    this.#askedFirstAtMs = Number.isNaN(this.#askedFirstAtMs) ? now : this.#askedFirstAtMs;
+    this.#askedLastAtMs = now;
+  }
+
+  /** Records a source's response. Sources may change at any time: a proof is valid regardless of its source. */
+  answered({ echoMs, completeAgeMs, commitIndex }: AgeAnswer): void {
+    const isOwn = echoMs >= this.#askedFirstAtMs && echoMs <= this.#askedLastAtMs;
+    if (!isOwn || !(completeAgeMs >= 0)) {
+      return;
+    }
+    const asOfMs = createInstantMs(echoMs - completeAgeMs * (1 + this.#options.clockDriftShareMax));
+    if (asOfMs <= this.#newestAsOfMs) {
+      return;
+    }
+    this.#newestAsOfMs = asOfMs;
+    // A later proof at a lower index supersedes earlier ones at higher indexes.
+    while ((this.#pending.at(-1)?.index ?? 0) >= commitIndex && this.#pending.length > 0) {
+      this.#pending.pop();
+    }
+    if (this.#pending.length < AGE_PROOFS_PENDING_MAX) {
+      this.#pending.push({ index: commitIndex, asOfMs });
+    }
+  }
+
+  /**
+   * The state at `appliedIndex` contains every commit acknowledged before this instant; NaN if nothing is proven yet.
+   * Never decreases.
+   */
+  provenAsOfMs(appliedIndex: LogIndex): InstantMs {
+    while (this.#pending[0] !== undefined && this.#pending[0].index <= appliedIndex) {
+      this.#appliedAsOfMs = this.#pending[0].asOfMs;
+      this.#pending.shift();
+    }
+    return this.#appliedAsOfMs;
+  }
+
+  /**
+   * Every commit acknowledged before this instant is at or below `commitIndex`, applied or not. This learner may report
+   * it to its siblings with that index. NaN if there is no proof for the index.
+   */
+  knownAsOfMs(commitIndex: LogIndex): InstantMs {
+    return this.#pending.findLast((proof) => proof.index <= commitIndex)?.asOfMs ?? this.#appliedAsOfMs;
+  }
+
+  /** Called when a new epoch begins or the log is replaced, which invalidates all proofs. */
+  reset(): void {
+    this.#pending = [];
+    this.#askedFirstAtMs = UNKNOWN;
+    this.#askedLastAtMs = UNKNOWN;
+    this.#appliedAsOfMs = UNKNOWN;
+    this.#newestAsOfMs = UNKNOWN;
+  }
+}
+
+/** The source's side of one subscription. Instants are on the source's clock, except for the learner's timestamp. */
+export class AskedEcho {
+  #askedAtMs = UNKNOWN;
+  #receivedAtMs = UNKNOWN;
+
+  /** Records the receipt of a timestamped message. */
+  received(askedAtMs: InstantMs, now: InstantMs): void {
+    this.#askedAtMs = askedAtMs;
+    this.#receivedAtMs = now;
+  }
+
+  /**
+   * The age fields for the next ship_entries.
+   * @param asOfMs every commit acknowledged before it is at or below that message's commit index. At the leader, the
+   * send time of its last confirmed heartbeat round; elsewhere the local proof; NaN if unknown
+   */
+  answer(asOfMs: InstantMs): Omit<AgeAnswer, "commitIndex"> {
+    return { echoMs: this.#askedAtMs, completeAgeMs: Math.max(0, this.#receivedAtMs - asOfMs) };
+  }
+}

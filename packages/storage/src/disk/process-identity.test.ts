@@ -1,0 +1,38 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, readFileSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
+import { expect, test } from "vitest";
+import { isRunning, NO_PROCESS, ownProcessIdentity } from "./process-identity.ts";
+
+test("isRunning: true for this process, and false for the same pid with another start time", () => {
+  const own = ownProcessIdentity();
+  expect(isRunning(own)).toBe(true);
+  expect(isRunning({ ...own, pid: NO_PROCESS })).toBe(false);
+  if (own.startTicks !== null) {
+    expect(isRunning({ ...own, startTicks: "1" })).toBe(false);
+  }
+});
+
+test.runIf(existsSync("/proc/self/stat"))(
+  "isRunning: a killed process has ended, even if its parent has not reaped it",
+  async () => {
+    // The shell execs a program that never reaps its child.
+    const parent = spawn("sh", ["-c", "sleep 60 & echo $!; exec sleep 60"], { stdio: ["ignore", "pipe", "ignore"] });
+    try {
+      const [printed] = await once(parent.stdout, "data");
+      const mark = { ...ownProcessIdentity(), pid: Number(String(printed)), startTicks: null };
+      expect(isRunning(mark)).toBe(true);
+      while (readFileSync(`/proc/${parent.pid}/comm`, "utf8") !== "sleep\n") {
+        await delay(1); // still the shell, which would reap it
+      }
+      process.kill(mark.pid, "SIGKILL");
+      while (!/\) Z /.test(readFileSync(`/proc/${mark.pid}/stat`, "utf8"))) {
+        await delay(1);
+      }
+      expect(isRunning(mark)).toBe(false);
+    } finally {
+      parent.kill("SIGKILL");
+    }
+  },
+);

@@ -1,0 +1,208 @@
+// Consecutive transactions share one LMDB commit. A commit copies and writes every touched page, 8 KiB for a 100-byte
+// row, and the next entry touches the same inner pages.
+//
+// A killed process loses uncommitted changes and replays them from the log. The store commits before exposing the
+// state, so no observed data is rolled back. The exceptions are a full disk and a frozen file, when changes are held in
+// memory and read from there.
+import { isMainThread } from "node:worker_threads";
+import { mustExist } from "@kvorum/base";
+import type { Database } from "lmdb";
+import { JOINED_BYTES_MAX, JOINED_STORES_MAX, THAW_COMMIT_ROWS } from "../limits.ts";
+import type { BinaryDatabase } from "./environment.ts";
+import { loadLmdb } from "./load-lmdb.ts";
+import type { PreallocatedPages } from "./preallocated-pages.ts";
+
+export interface RowChange {
+  readonly table: Database<Uint8Array, Uint8Array>;
+  readonly key: Uint8Array;
+  /** Null: the row is removed. */
+  readonly value: Uint8Array | null;
+  /** The key is above all others of its table, so LMDB can fill its pages completely. */
+  readonly isAppend?: true;
+}
+
+/** Commits synchronously, or aborts if passed ABORT. */
+type EndTransaction = (result: unknown) => void;
+
+/**
+ * Instances with an open transaction. lmdb-js closes its environments at process exit, and would block on these
+ * forever.
+ */
+const OPEN = new Set<BatchedCommits>();
+process.prependListener("exit", () => {
+  for (const commits of OPEN) {
+    commits.abort();
+  }
+});
+
+/** False in a worker, which can be terminated without notice: lmdb-js would wait for its transaction forever. */
+function mayStayOpen(): boolean {
+  return isMainThread && OPEN.size <= JOINED_STORES_MAX;
+}
+
+export class BatchedCommits {
+  readonly #environment: BinaryDatabase;
+  readonly #spare: PreallocatedPages;
+  #isHeld = false;
+  #end: EndTransaction | undefined;
+  /**
+   * Changes since the last commit, replayed if a later transaction fails. LMDB's nested transactions would copy the
+   * pages again.
+   */
+  #changes: RowChange[] = [];
+  #sizeBytes = 0;
+  /** While frozen: the positions in #changes at which a transaction ended. Null: not frozen. */
+  #frozenEnds: number[] | null = null;
+
+  constructor(environment: BinaryDatabase, spare: PreallocatedPages) {
+    this.#environment = environment;
+    this.#spare = spare;
+  }
+
+  /** The last commit was blocked by a full disk or a frozen file. Its changes are visible only inside `transact`. */
+  get isHeld(): boolean {
+    return this.#isHeld;
+  }
+
+  get isFrozen(): boolean {
+    return this.#frozenEnds !== null;
+  }
+
+  get uncommittedBytes(): number {
+    return this.#sizeBytes;
+  }
+
+  /**
+   * Commits, then holds all later changes in memory so that the file does not change. @returns false if that commit
+   * failed for lack of space
+   */
+  freeze(): boolean {
+    this.commit();
+    this.#frozenEnds = this.#isHeld ? null : [];
+    return this.isFrozen;
+  }
+
+  /** Commits the held changes in batches, since a single commit might not be able to reserve enough space. */
+  thaw(): void {
+    const changes = this.#changes;
+    const ends = [...(this.#frozenEnds ?? []), changes.length];
+    this.#frozenEnds = null;
+    this.abort();
+    let start = 0;
+    for (const end of ends) {
+      if (end - start >= THAW_COMMIT_ROWS || end === changes.length) {
+        const part = changes.slice(start, end);
+        start = end;
+        this.transact(() => {
+          for (const change of part) {
+            this.change(change);
+          }
+        });
+        this.commit();
+      }
+    }
+  }
+
+  /** Atomic: keeps all changes of `work`, or none if it throws. */
+  transact<T>(work: () => T): T {
+    try {
+      return this.#attempt(work);
+    } finally {
+      if (this.#frozenEnds !== null && this.#changes.length > (this.#frozenEnds.at(-1) ?? 0)) {
+        this.#frozenEnds.push(this.#changes.length);
+      }
+      if ((this.#sizeBytes >= JOINED_BYTES_MAX && !this.#isHeld) || !mayStayOpen()) {
+        this.commit();
+      }
+    }
+  }
+
+  #attempt<T>(work: () => T): T {
+    this.#resume();
+    const { length } = this.#changes;
+    try {
+      return work();
+    } catch (error) {
+      this.#changes.length = length;
+      this.#finish(loadLmdb().ABORT);
+      this.#resume();
+      throw error;
+    }
+  }
+
+  /** Ensures an open transaction that contains all changes since the last commit. */
+  #resume(): void {
+    if (this.#end === undefined) {
+      this.#end = this.#begin();
+      for (const change of this.#takeChanges()) {
+        this.change(change);
+      }
+    }
+  }
+
+  #takeChanges(): readonly RowChange[] {
+    const changes = this.#changes;
+    this.#changes = [];
+    this.#sizeBytes = 0;
+    return changes;
+  }
+
+  /** Call inside `transact`, where lmdb-js applies the change synchronously, so its promise can be ignored. */
+  change(change: RowChange): void {
+    const { table, key, value, isAppend } = change;
+    if (value === null) {
+      void table.remove(key);
+    } else if (isAppend) {
+      table.putSync(key, value, { append: true });
+    } else {
+      void table.put(key, value);
+    }
+    this.#changes.push(change);
+    this.#sizeBytes += key.length + (value?.length ?? 0);
+  }
+
+  /** Does nothing if there are no changes. */
+  commit(): void {
+    if (this.#end === undefined && !this.#isHeld) {
+      return;
+    }
+    this.#isHeld = this.isFrozen || !this.#spare.reserve({ rows: this.#changes.length, sizeBytes: this.#sizeBytes });
+    if (!this.#isHeld) {
+      this.#resume();
+      this.#takeChanges();
+      this.#finish(undefined);
+    } else if (!mayStayOpen()) {
+      this.#finish(loadLmdb().ABORT);
+    }
+  }
+
+  /** Discards all changes since the last commit. */
+  abort(): void {
+    this.#isHeld = false;
+    this.#takeChanges();
+    this.#finish(loadLmdb().ABORT);
+  }
+
+  #finish(result: unknown): void {
+    const end = this.#end;
+    if (end === undefined) {
+      return;
+    }
+    OPEN.delete(this);
+    this.#end = undefined;
+    end(result);
+  }
+
+  /** lmdb-js keeps a transaction open until the promise returned by its callback settles. */
+  #begin(): EndTransaction {
+    let end: EndTransaction | undefined;
+    this.#environment.transactionSync(() => ({
+      // biome-ignore lint/suspicious/noThenProperty: a promise would commit in a later microtask, and a read cannot wait for that
+      then: (settle: EndTransaction): void => {
+        end = settle;
+      },
+    }));
+    OPEN.add(this);
+    return mustExist(end, "the end of a transaction of lmdb-js");
+  }
+}
