@@ -31,7 +31,7 @@ export class Scheduler {
   readonly #store: Store;
   readonly #chooser: Chooser;
   /** How often each actor has made each call since the last write to the store. */
-  #repeats: { readonly task: Task; count: number }[] = [];
+  readonly #repeats = new Map<string, number>();
   #pending: PendingTask[] = [];
   #current: Actor | undefined;
   #fairStepsSinceWrite = 0;
@@ -82,7 +82,7 @@ export class Scheduler {
 
   onWrite(): void {
     this.#fairStepsSinceWrite = 0;
-    this.#repeats = [];
+    this.#repeats.clear();
   }
 
   /** Offers deviations of the answer to a step, and records the chosen one there. */
@@ -117,12 +117,10 @@ export class Scheduler {
   }
 
   #countRepeat(task: Task): number {
-    let repeat = this.#repeats.findLast((other) => isSameCall(other.task, task));
-    if (repeat === undefined) {
-      repeat = { task, count: 0 };
-      this.#repeats.push(repeat);
-    }
-    return ++repeat.count;
+    const call = callIdOf(task);
+    const count = (this.#repeats.get(call) ?? 0) + 1;
+    this.#repeats.set(call, count);
+    return count;
   }
 
   #pick(enabled: readonly PendingTask[], timer: PendingTask | undefined): PendingTask {
@@ -174,14 +172,9 @@ export class Scheduler {
   }
 }
 
-function isSameCall({ actor, footprint: one }: Task, { actor: otherActor, footprint: other }: Task): boolean {
-  return (
-    actor === otherActor &&
-    one.reads[0]?.[0] === other.reads[0]?.[0] &&
-    one.writes[0] === other.writes[0] &&
-    one.reads.length === other.reads.length &&
-    one.writes.length === other.writes.length
-  );
+/** Equal for calls of one actor with the same first keys and the same number of keys. */
+function callIdOf({ actor, footprint: { reads, writes } }: Task): string {
+  return `${actor}\0${reads.length}\0${writes.length}\0${reads[0]?.[0] ?? ""}\0${writes[0] ?? ""}`;
 }
 
 function mayOvertake({ action }: PendingTask, tasks: readonly PendingTask[]): boolean {
