@@ -67,19 +67,23 @@ test("all disks full: leadership is not passed around, and strong reads survive 
 
 test("a checkpoint without free space: is retried, and only then is the log compacted", async () => {
   const { cluster, leader, stateOf, write, pass, recover } = await start(SHORT_LOG);
-  const refusal = vi.spyOn(stateOf(leader), "checkpoint").mockRejectedValue(outOfSpace("no room"));
+  const refusal = vi.spyOn(stateOf(leader), "checkpoint").mockRejectedValue(outOfSpace("no space"));
   await write(leader, 10);
   await pass(2_000);
   expect(cluster.statusOf(leader).firstIndex).toBe(1);
+  const storage = () => cluster.sim.datacenter(leader).replica?.storage;
+  expect(refusal.mock.calls.length).toBeGreaterThan(1);
+  expect(storage()).toMatchObject({ checkpointFailures: refusal.mock.calls.length, isCheckpointFailing: true });
   refusal.mockRestore();
   await recover();
+  expect(storage()?.isCheckpointFailing).toBe(false);
   expect(cluster.statusOf(leader).firstIndex).toBeGreaterThan(1);
 });
 
 test.each(["put", "finish"] as const)("a snapshot without free space to %s: is fetched again", async (step) => {
   const { cluster, leader, stateOf, write, pass, recover } = await start(SHORT_LOG);
   const refuse = (): never => {
-    throw outOfSpace("no room");
+    throw outOfSpace("no space");
   };
   const install = { put: () => undefined, finish: async () => undefined, abort: async () => undefined };
   vi.spyOn(stateOf(SIBLING), "beginInstall").mockResolvedValueOnce({ ...install, [step]: refuse });

@@ -5,13 +5,21 @@ import { SILENT_OBSERVER, SimCluster, VirtualTime } from "@kvorum/cluster/emulat
 import { encodeKey } from "@kvorum/keyspace";
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { ReadVerdict } from "@kvorum/measurements";
-import type { Branch, ControlRequest, ControlResult, ReplicaSettings, ReplicaStatus } from "@kvorum/replica";
+import type {
+  Branch,
+  ControlRequest,
+  ControlResult,
+  PeerMessage,
+  ReplicaSettings,
+  ReplicaStatus,
+} from "@kvorum/replica";
 import { findPreset, type Topology } from "@kvorum/wan";
 
 interface ReplicaClusterOptions {
   readonly seed: number;
   readonly topology?: string;
   readonly settings?: Partial<ReplicaSettings>;
+  readonly onSent?: (from: DatacenterId, message: PeerMessage) => void;
 }
 
 interface Observed {
@@ -40,7 +48,7 @@ export class ReplicaCluster {
   /** Between datacenters, since the start. */
   messagesSent = 0;
 
-  constructor({ seed, topology = "deploy", settings }: ReplicaClusterOptions) {
+  constructor({ seed, topology = "deploy", settings, onSent }: ReplicaClusterOptions) {
     this.topology = mustExist(findPreset(topology), `preset ${topology}`);
     this.sim = new SimCluster({
       seed,
@@ -48,7 +56,13 @@ export class ReplicaCluster {
       topology: this.topology,
       time: this.#time,
       regionLeaseMs: 10_000,
-      listener: { failed: (_, error) => this.fatal.push(error), sent: () => this.messagesSent++ },
+      listener: {
+        failed: (_, error) => this.fatal.push(error),
+        sent: (from, _to, message) => {
+          this.messagesSent++;
+          onSent?.(from, message);
+        },
+      },
       observerOf: (id) => {
         const observed: Observed = { verdicts: [], lagsMs: [], events: [] };
         this.#observed.set(id, observed);
