@@ -41,7 +41,7 @@ export {
 } from "./faults/faults.ts";
 export { drawLink, drawOne } from "./faults/random-targets.ts";
 export { datacentersIn, type Place, type Places } from "./faults/targets.ts";
-export { AtomicFile, OWNER_ONLY_MODE, writeFileAtomic, writeJsonAtomic } from "./files/atomic-file.ts";
+export { AtomicFile, OWNER_ONLY_MODE, READABLE_MODE, writeFileAtomic, writeJsonAtomic } from "./files/atomic-file.ts";
 export { provideBuildTool } from "./files/build-tool.ts";
 export { assertBackup, assertReplaceable, assertText, FILE_BEGINNING_BYTES, isGzip } from "./files/file-kind.ts";
 export { listForeignFiles } from "./files/foreign-files.ts";

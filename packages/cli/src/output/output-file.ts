@@ -21,7 +21,15 @@ import { PassThrough, Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGzip, gunzipSync, constants as zlib } from "node:zlib";
 import { KvorumError } from "@kvorum/base";
-import { AtomicFile, assertReplaceable, isGzip, noSuchPlace, OWNER_ONLY_MODE, writeFailure } from "@kvorum/cluster";
+import {
+  AtomicFile,
+  assertReplaceable,
+  isGzip,
+  noSuchPlace,
+  OWNER_ONLY_MODE,
+  READABLE_MODE,
+  writeFailure,
+} from "@kvorum/cluster";
 
 export interface OutputFile {
   readonly stream: Writable;
@@ -47,7 +55,6 @@ export const STDOUT_PATH = "-";
 const STDOUT_NAMES = [STDOUT_PATH, "/dev/stdout", "/dev/fd/1"];
 /** Descriptors that the shell opened. One may be a regular file, and must not be replaced. */
 const DESCRIPTOR_PATH = /^\/(?:dev\/(?:stderr$|fd\/)|proc\/self\/fd\/)/;
-const SHARED_MODE = 0o666;
 /** Enough of a compressed file to decompress its signature. */
 const PEEK_BYTES = 4096;
 
@@ -218,7 +225,7 @@ function readBeginning(path: string): Uint8Array {
 /** A replaced file keeps its mode, but private data is never open to all users. */
 function modeOf(existing: Stats | undefined, isPrivate: boolean): number {
   if (existing === undefined) {
-    return isPrivate ? OWNER_ONLY_MODE : SHARED_MODE;
+    return isPrivate ? OWNER_ONLY_MODE : READABLE_MODE;
   }
   return existing.mode & (isPrivate ? 0o770 : 0o777);
 }

@@ -8,6 +8,8 @@ import { promisify } from "node:util";
 import { syncDirectory } from "@kvorum/runtime/platform";
 
 export const OWNER_ONLY_MODE = 0o600;
+/** For files without user data or secrets; the umask decides who may read them. */
+export const READABLE_MODE = 0o666;
 
 export interface AtomicFileOptions {
   readonly path: string;
@@ -73,11 +75,11 @@ export class AtomicFile {
   }
 }
 
-/** Replaces `path`, making its directory if it is missing. Only the owner can read it: some such files hold access tokens. */
-export async function writeFileAtomic(path: string, text: string): Promise<void> {
+/** Replaces `path`, making its directory if it is missing. By default only the owner can read it: some such files hold access tokens. */
+export async function writeFileAtomic(path: string, text: string, mode = OWNER_ONLY_MODE): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
   const temporaryPath = `${path}.${process.pid}-${randomUUID().slice(0, 8)}.tmp`;
-  const file = new AtomicFile({ path, temporaryPath, mode: OWNER_ONLY_MODE });
+  const file = new AtomicFile({ path, temporaryPath, mode });
   try {
     await promisify(writeFile)(file.fd, text);
     await file.commit();

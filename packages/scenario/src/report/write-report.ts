@@ -1,6 +1,6 @@
 // Puts a report on disk: report.json for programs, report.html for people, report.junit.xml and summary.md for CI.
-import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { READABLE_MODE, writeFileAtomic } from "@kvorum/cluster";
 import { renderReportPage } from "./html/report-page.ts";
 import { renderJunit } from "./junit.ts";
 import { renderMarkdown } from "./markdown.ts";
@@ -23,13 +23,12 @@ export function reportPathsIn(directory: string): ReportPaths {
   };
 }
 
-/** Writes all files, creating the directory if needed and replacing existing files. */
+/** Writes all files, creating the directory if needed and replacing each existing file atomically. */
 export async function writeReport(report: Report, directory: string): Promise<ReportPaths> {
   const paths = reportPathsIn(directory);
-  await mkdir(directory, { recursive: true });
-  await writeFile(paths.json, `${JSON.stringify(report, null, 2)}\n`);
-  await writeFile(paths.html, renderReportPage(report));
-  await writeFile(paths.junit, renderJunit(report));
-  await writeFile(paths.markdown, renderMarkdown(report));
+  await writeFileAtomic(paths.json, `${JSON.stringify(report, null, 2)}\n`, READABLE_MODE);
+  await writeFileAtomic(paths.html, renderReportPage(report), READABLE_MODE);
+  await writeFileAtomic(paths.junit, renderJunit(report), READABLE_MODE);
+  await writeFileAtomic(paths.markdown, renderMarkdown(report), READABLE_MODE);
   return paths;
 }
