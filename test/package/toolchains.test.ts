@@ -13,6 +13,7 @@ const TOOLS = [
   "jest@30",
   "jest-environment-jsdom@30",
   "next@16",
+  "pnpm@12",
   "vitest@5",
   "react@19",
   "react-dom@19",
@@ -148,3 +149,21 @@ test.each(["node", "deno"])("kvorum races: finds the race of the example applica
     output: expect.stringMatching(/^Race: lost-update at \S*db\.ts:\d+\n.*\n1 race in 10 pairs/s),
   });
 });
+
+test(
+  "pnpm: installs with the documented setting, and the embedded store and the command work",
+  async () => {
+    using other = new InstalledProject();
+    const page = readFileSync(join(REPOSITORY_FOLDER, "docs", "reference", "platforms.md"), "utf8");
+    writeFileSync(join(other.folder, "pnpm-workspace.yaml"), /```yaml\n(allowBuilds:[^`]*)```/.exec(page)?.[1] ?? "");
+    cpSync(join(project.folder, "client.mjs"), join(other.folder, "client.mjs"));
+    cpSync(join(project.folder, "exercise.mjs"), join(other.folder, "exercise.mjs"));
+    await other.mustRun("npm", "init", "--yes");
+    const packed = await other.mustRun("npm", "pack", "--silent", "--ignore-scripts", REPOSITORY_FOLDER);
+    const pnpm = join(project.folder, "node_modules", ".bin", "pnpm");
+    await other.mustRun(pnpm, "add", "--store-dir", "store", `./${packed.trim().split("\n").at(-1)}`);
+    expect(await other.run(["node", "client.mjs", "./data"])).toEqual(OK);
+    expect(await other.mustRun(pnpm, "exec", "kvorum", "--version")).toMatch(/^\d+\.\d+\.\d+$/m);
+  },
+  INSTALL_TIMEOUT_MS,
+);
