@@ -9,7 +9,7 @@ const root = dirname(import.meta.dirname);
 /** Started by their files: the launchers in .bin need a shell on Windows, which would split paths with spaces. */
 const programs = { vitest: "vitest/vitest.mjs", turbo: "turbo/bin/turbo" };
 /** A missing summary is a failure, not an empty success. */
-const uncounted = { passed: 0, failed: [{ name: "vitest", reason: "it ended before it could count" }], skipped: [] };
+const uncounted = { passed: 0, failed: [{ name: "vitest", reason: "it exited without a summary" }], skipped: [] };
 
 /** Starts vitest, or a program that does, and sets the exit code. Several runs may be concurrent. */
 export function runTests([program, ...words], environment) {

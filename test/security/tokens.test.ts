@@ -164,7 +164,7 @@ test("tokens: under Deno the SDK connects over TLS, but not to a server that it 
     return promisify(execFile)(DENO, ["eval", "--no-lock", program], { cwd: join(import.meta.dirname, "..", "..") });
   };
   expect((await run(cluster.access.tls)).stdout).toBe("true\n");
-  await expect(run({})).rejects.toThrow("not trusted here");
+  await expect(run({})).rejects.toThrow("untrusted CA");
 });
 
 test("tokens: names are unique, tokens survive a restart, and no secret is in a log or on a disk", async () => {

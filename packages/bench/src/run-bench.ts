@@ -26,7 +26,7 @@ export interface ClusterBenchOptions extends BenchOptions {
 }
 
 const NO_ETCD =
-  "etcd: it is not on the PATH (Debian: apt install etcd-server), so the floors of this machine stand beside kvorum";
+  "etcd: it is not on the PATH (Debian: apt install etcd-server), so kvorum is compared with this machine's disk and gRPC baselines";
 
 /**
  * Measures three voters with one client.
@@ -58,11 +58,11 @@ export async function runBench(options: ClusterBenchOptions): Promise<BenchRepor
 async function measureFloors(folder: string, { quick, interruption, onProgress }: BenchOptions): Promise<Baselines> {
   const { signal } = interruption;
   const windows = { levels: IN_FLIGHT_LEVELS, ...(quick ? FLOOR_QUICK_PLAN : FLOOR_FULL_PLAN) };
-  onProgress("floor: append + fdatasync");
+  onProgress("baseline: append + fdatasync");
   const fdatasync = await measure({ kind: "fdatasync", folder, windowMs: windows.windowMs }, signal);
-  onProgress("floor: LMDB put + flush");
+  onProgress("baseline: LMDB put + flush");
   const lmdbPuts = await measure({ kind: "lmdb_puts", folder, ...windows }, signal);
-  onProgress("floor: gRPC echo, in three forms");
+  onProgress("baseline: gRPC echo, in three forms");
   await using server = await startTask({ kind: "echo_server" }, signal);
   const echo = await measure({ kind: "echo", address: server.result, ...windows }, signal);
   return { fdatasync, lmdbPuts, echo };

@@ -145,7 +145,7 @@ function removeMember(
   if (datacenter === config.datacenter || [...voters, ...outgoing, ...learners].includes(datacenter)) {
     throw new KvorumError(
       "invalid_argument",
-      `${datacenter} takes part in the cluster as ${config.datacenter} sees it: voters ${voters.join(", ")}, ` +
+      `${datacenter} is a member of the cluster according to ${config.datacenter}: voters ${voters.join(", ")}, ` +
         `learners ${learners.join(", ")}`,
     );
   }

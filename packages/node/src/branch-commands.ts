@@ -24,8 +24,8 @@ export function mustFindBranch(branches: BranchStore, id: string): Branch {
   const known = branches.list();
   const branch = known.find((candidate) => candidate.id === id);
   if (branch === undefined) {
-    const ids = known.length === 0 ? "it keeps none" : `it keeps ${known.map((other) => other.id).join(", ")}`;
-    throw new KvorumError("invalid_argument", `this datacenter keeps no branch ${JSON.stringify(id)}; ${ids}`);
+    const ids = known.length === 0 ? "it has none" : `it keeps ${known.map((other) => other.id).join(", ")}`;
+    throw new KvorumError("invalid_argument", `this datacenter has no branch ${JSON.stringify(id)}; ${ids}`);
   }
   return branch;
 }

@@ -382,7 +382,7 @@ function openKvConnect({
   const accessToken = config.accessToken ?? null;
   const guard = config.protection.rootToken === null ? undefined : protection.guard;
   if (accessToken === null && guard === undefined) {
-    logger.warn("no access token is set: KV Connect takes whatever token a client shows");
+    logger.warn("no access token is set: KV Connect accepts any token");
   }
   const { wallNow } = createWallClock({ offsetMs: wallOffsetMs });
   return new KvConnect({

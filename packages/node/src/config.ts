@@ -302,7 +302,7 @@ function readTopologyFile(file: string): Topology {
     }
     throw new KvorumError(
       "invalid_config",
-      `topology ${file} is no preset and cannot be read: ${KvorumError.from(error).message}`,
+      `topology ${file} is neither a preset nor a readable file: ${KvorumError.from(error).message}`,
       { cause: error },
     );
   }

@@ -35,7 +35,7 @@ const UNCERTIFIED: Refusal = { ok: false, code: "unauthenticated", message: NO_C
 const TEXT = "text/plain; charset=UTF-8";
 /** A hint for users who open a database's URL in a browser. */
 const PATHS =
-  "/healthz says how this node is, /metrics what it counts. The URL of a database is for KV Connect, which POSTs: " +
+  "/healthz reports this node's health, and /metrics its metrics. A database URL accepts only KV Connect's POST requests: " +
   "give it to Deno.openKv(), or to openKv() of kvorum or @deno/kv.\n";
 
 /** @throws KvorumError port_busy — another process listens on the port */

@@ -33,7 +33,7 @@ async function run(configOf: () => NodeConfig): Promise<void> {
   reserveLookupThreads(config.peers.map(({ grpc }) => grpc.replace(/:\d+$/, "")));
   const logger = createLogger(config);
   const fatal = (error: unknown): void => {
-    logger.fatal({ err: error }, "stopping: nothing more can be acknowledged");
+    logger.fatal({ err: error }, "exiting: no further writes can be acknowledged");
     fail(error);
   };
   const node = new Supervisor({ readConfig: configOf, logger, onFatal: fatal });
@@ -56,7 +56,7 @@ async function run(configOf: () => NodeConfig): Promise<void> {
     if (stoppingSinceMs === null) {
       stopFor(signal);
     } else if (performance.now() - stoppingSinceMs >= SIGNAL_REPEAT_MS) {
-      logger.warn({ signal }, "leaving at once; everything acknowledged is on disk");
+      logger.warn({ signal }, "exiting immediately; everything acknowledged is on disk");
       process.exit(ERROR_CODES.internal.exitCode);
     }
   };
@@ -72,7 +72,7 @@ async function run(configOf: () => NodeConfig): Promise<void> {
 async function stop(node: { stop(): Promise<void> }, logger: Logger, reason: string): Promise<void> {
   logger.info({ reason }, "stopping");
   setTimeout(() => {
-    logger.error({ stopMsMax: STOP_MS_MAX }, "stop took too long, leaving; everything acknowledged is on disk");
+    logger.error({ stopMsMax: STOP_MS_MAX }, "shutdown timed out, exiting; everything acknowledged is on disk");
     process.exit(ERROR_CODES.internal.exitCode);
   }, STOP_MS_MAX).unref();
   await node.stop();

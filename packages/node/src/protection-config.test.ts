@@ -31,7 +31,7 @@ test("protection: incomplete TLS, a weak root token and a second kind of token a
   expect(() => protectionOf("::1", { tlsCert: "a.crt" })).toThrow("TLS needs all of");
   expect(() => protectionOf("::1", { clientCertificates: "required" })).toThrow("TLS needs all of");
   expect(() => protectionOf("::1", { rootToken: "" })).toThrow("32 or more");
-  expect(() => protectionOf("::1", { ...ROOT, accessToken: "other" })).toThrow("leave it out");
+  expect(() => protectionOf("::1", { ...ROOT, accessToken: "other" })).toThrow("remove it");
   expect(protectionOf("::1", { rootToken: `${ROOT.rootToken}\r\n` })).toMatchObject(ROOT);
 });
 

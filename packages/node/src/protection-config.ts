@@ -57,7 +57,7 @@ export function protectionFrom(settings: Settings, folder: string): ProtectionCo
   if (lacksConsent && !isExempt) {
     refuse(
       `other machines can reach ${settings.host}, so this datacenter needs ${missing.join(" and ")}: kvorum cert makes the files. ` +
-        `In a network that you trust, say KVORUM_UNPROTECTED=${CONSENT} instead`,
+        `In a trusted network, set KVORUM_UNPROTECTED=${CONSENT} instead`,
     );
   }
   const wantsClientCertificates = settings.clientCertificates === "required";
@@ -90,7 +90,7 @@ function rootTokenFrom({ rootToken, rootTokenFile, accessToken }: Settings, fold
   }
   if (accessToken !== undefined) {
     refuse(
-      "with a root token KVORUM_ACCESS_TOKEN opens nothing: leave it out, and give programs tokens of kvorum token add",
+      "KVORUM_ACCESS_TOKEN cannot be combined with a root token: remove it, and create tokens with kvorum token add",
     );
   }
   return token;

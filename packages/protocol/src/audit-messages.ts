@@ -182,7 +182,7 @@ function missedFromMessage({
 
 function groupFromMessage(message: AuditGroup__Output | null): AuditGroup {
   if (message === null) {
-    throw new KvorumError("invalid_argument", "an audit names the group of its figures and examples, found none");
+    throw new KvorumError("invalid_argument", "an audit names the group of its totals and examples, found none");
   }
   const { database, keyPrefix, clientRegion, source, clientName, callSite } = message;
   const readKind = message.readKind === "" ? "read" : oneOf(READ_KINDS, message.readKind);

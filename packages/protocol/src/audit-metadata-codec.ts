@@ -46,7 +46,7 @@ export function writeAuditWords(writer: ByteWriter, words: AuditMetadata): void 
 export function readAuditMetadata(reader: ByteReader): AuditMetadata {
   const flags = reader.uint8();
   if (flags > (HAS_CLIENT_ID | HAS_SEEN)) {
-    reader.fail(`audit words with unknown flags ${flags}`);
+    reader.fail(`audit metadata with unknown flags ${flags}`);
   }
   return {
     clientId: (flags & HAS_CLIENT_ID) === 0 ? null : clientIdFromBytes(reader.raw(CLIENT_ID_BYTES)),

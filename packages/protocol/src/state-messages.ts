@@ -37,7 +37,7 @@ function rowFromMessage({ table, key, value }: StateRow__Output): StateRow {
   if (!isStateTable(table)) {
     throw new KvorumError(
       "invalid_argument",
-      `a row of the state is in table ${JSON.stringify(table)}, not known here`,
+      `a row of the state is in table ${JSON.stringify(table)}, which this release does not know`,
     );
   }
   return { table, key: plainBytes(key), value: plainBytes(value) };

@@ -123,10 +123,7 @@ function enqueueFromMessage(message: EnqueueMessage, field: string, now: WallMs)
 
 function momentFromMessage(moment: number, field: string): WallMs {
   if (!Number.isSafeInteger(moment)) {
-    throw new KvorumError(
-      "invalid_argument",
-      `${field}: expected a moment in 0..2^53-1 ms since 1970, found ${moment}`,
-    );
+    throw new KvorumError("invalid_argument", `${field}: expected a time in 0..2^53-1 ms since 1970, found ${moment}`);
   }
   return createWallMs(moment);
 }

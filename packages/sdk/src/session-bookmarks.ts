@@ -78,6 +78,6 @@ function parseMarks(text: string): readonly Bookmark[] {
 
 function malformed(text: string): TypeError {
   return new TypeError(
-    `a bookmark is what a session's \`bookmark\` gives, like "0:42": received ${JSON.stringify(text)}`,
+    `a bookmark is the value of a session's \`bookmark\`, such as "0:42": received ${JSON.stringify(text)}`,
   );
 }

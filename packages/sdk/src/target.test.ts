@@ -62,7 +62,7 @@ test("parseTarget: the URL of KV Connect stays as it is", () => {
 test("parseTarget: anything else is rejected, with Deno's message where there is one", () => {
   expect(() => parse("")).toThrow(new TypeError("Filename cannot be empty"));
   expect(() => parse(":x")).toThrow(new TypeError("Filename cannot start with ':' unless prefixed with './'"));
-  expect(() => parse("redis://localhost:6379")).toThrow(/^openKv knows no redis: URLs/);
+  expect(() => parse("redis://localhost:6379")).toThrow(/^openKv does not support redis: URLs/);
   const notAddresses = ["localhost:0", "localhost:65536", "localhost:123456", "kvorum://localhost", "a:1,localhost"];
   const noFolders = ["us-east4-a=localhost:0", "localhost:7001/us-east4"];
   for (const given of [...notAddresses, ...noFolders, ["./data"], ["http://localhost:1"]]) {

@@ -101,7 +101,7 @@ function parseText(text: string): Target {
       return { kind: "folder", directory: fileURLToPath(text) };
     default:
       throw new TypeError(
-        `openKv knows no ${scheme}: URLs; a cluster is "kvorum://host:port", a store a path: received ${text}`,
+        `openKv does not support ${scheme}: URLs; a cluster is "kvorum://host:port", a store a path: received ${text}`,
       );
   }
 }

@@ -7,7 +7,7 @@ import { type ClientContext, type Gateway, type Operation, type Outcome, validat
 const SHUTTING_DOWN: Outcome = {
   kind: "failed",
   code: "shutting_down",
-  message: "the node stops and takes no new operations",
+  message: "the node is shutting down and accepts no new operations",
   leader: null,
 };
 

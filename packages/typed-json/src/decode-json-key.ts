@@ -18,7 +18,7 @@ export function decodeJsonKey(document: Json): Key {
 function keyPartFrom(part: unknown, position: number): KeyPart {
   switch (typeof part) {
     case "string":
-      return part.isWellFormed() ? part : refuse(position, "a text of whole letters", part);
+      return part.isWellFormed() ? part : refuse(position, "a well-formed Unicode string", part);
     case "number":
     case "bigint":
     case "boolean":

@@ -3,9 +3,9 @@ import { parseJson } from "./parse-json.ts";
 
 test("parseJson: an integer that a double cannot represent is rejected, with the alternative", () => {
   expect(() => parseJson('{"id":1234567890123456789}')).toThrow(
-    /^1234567890123456789 is more than .* {"\$bigint":"1234/,
+    /^1234567890123456789 cannot be represented .* {"\$bigint":"1234/,
   );
-  expect(() => parseJson("9007199254740993")).toThrow("9007199254740993 is more than a number holds exactly");
+  expect(() => parseJson("9007199254740993")).toThrow("9007199254740993 cannot be represented exactly as a number");
 });
 
 test("parseJson: a number that a double represents is accepted at any length", () => {

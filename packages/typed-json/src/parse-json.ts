@@ -25,8 +25,8 @@ type Reviver = (name: string, value: Json, context: { readonly source?: string }
 function parseExactly(text: string): Json {
   const keepNumber: Reviver = (_name, value, { source = "" }) => {
     if (typeof value === "number" && !isHeld(source, value)) {
-      const remedyFor = `write {"$bigint":"${source}"}, or "${source}" as a text`;
-      throw new KvorumError("invalid_argument", `${source} is more than a number holds exactly: ${remedyFor}`);
+      const remedyFor = `write {"$bigint":"${source}"}, or "${source}" as a string`;
+      throw new KvorumError("invalid_argument", `${source} cannot be represented exactly as a number: ${remedyFor}`);
     }
     return value;
   };

@@ -33,10 +33,10 @@ export function parseValueText(text: string): unknown {
 
 function parseText(text: string, what: string, example: string): Json {
   if (text.includes(UNREADABLE_LETTER)) {
-    const remedyFor = "set the terminal to UTF-8, or write \\ufffd if that letter is meant";
+    const remedyFor = "set the terminal to UTF-8, or write \\ufffd if you mean that character";
     throw new KvorumError(
       "invalid_argument",
-      `a ${what} has a letter that is not UTF-8: ${excerpt(text)}; ${remedyFor}`,
+      `a ${what} has a character that is not UTF-8: ${excerpt(text)}; ${remedyFor}`,
     );
   }
   const withForms = text.replace(STRING_OR_BIGINT, (match) =>

@@ -85,7 +85,11 @@ test.each([
     goodBut("primaryRegion: fra", "primaryRegion: us-west2"),
     /^lab\.yaml:3:16: us-west2 has no/,
   ],
-  ["a link to nowhere", goodBut("b: us-west2", "b: us-west9"), /^lab\.yaml:12:18: us-west9 is no region or datacenter/],
+  [
+    "a link to nowhere",
+    goodBut("b: us-west2", "b: us-west9"),
+    /^lab\.yaml:12:18: us-west9 is not a region or datacenter/,
+  ],
   ["a link to itself", goodBut("a: fra, b: us-west2", "a: fra-a, b: fra-a"), /^lab\.yaml:12:20: a link needs two ends/],
   [
     "a link twice",

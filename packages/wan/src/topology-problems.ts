@@ -77,7 +77,7 @@ function findWrongLinks({ links, regions }: TopologyFile, names: ReadonlySet<str
     return [
       ...[["a", a] as const, ["b", b] as const]
         .filter(([, name]) => !names.has(name))
-        .map(([end, name]) => problem(["links", i, end], `${name} is no region or datacenter of this topology`)),
+        .map(([end, name]) => problem(["links", i, end], `${name} is not a region or datacenter of this topology`)),
       ...(a === b && !regionNames.has(a)
         ? [problem(["links", i, "b"], `a link needs two ends, found ${a} twice`)]
         : []),

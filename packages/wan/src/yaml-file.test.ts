@@ -16,7 +16,7 @@ test("parseYamlFile: an error in a merged field is reported at its position in t
 test.for([
   ["an alias without an anchor", "a: *nothing\n", "x.yaml:1:4: there is no anchor &nothing before its alias *nothing"],
   ["a tab", "a:\n\tb: 1\n", "x.yaml:2:1: Tabs are not allowed as indentation"],
-  ["a second document", "a: 1\n---\nb: 2\n", "x.yaml:2:1: a file has one document, and here begins another"],
+  ["a second document", "a: 1\n---\nb: 2\n", "x.yaml:2:1: a file has one document, and a second one starts here"],
   ["a key given twice", "a: 1\na: 2\n", "x.yaml:2:1: Map keys must be unique"],
   ["an empty file", "# nothing yet\n", "x.yaml:1:1: the file: it is empty"],
   ["an alias within its anchor", "a: &a\n  b: *a\n", "x.yaml:2:6: there is no end of anchor &a before its alias *a"],

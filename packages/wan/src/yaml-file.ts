@@ -77,7 +77,7 @@ const TOO_DEEP = "Maximum call stack size exceeded";
 
 function mistakeFrom({ code, pos: [offset], message }: YAMLError): Mistake {
   if (code === "MULTIPLE_DOCS") {
-    return { offset, message: "a file has one document, and here begins another" };
+    return { offset, message: "a file has one document, and a second one starts here" };
   }
   return { offset, message: message === TOO_DEEP ? "nested too deeply" : message };
 }

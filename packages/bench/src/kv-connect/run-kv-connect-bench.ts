@@ -19,7 +19,7 @@ const OPERATIONS = [
 ] as const;
 const BESIDE = "reference engine";
 const NO_DENO = "KV Connect: Deno is not installed here (npm install deno)";
-const NO_REFERENCE = `the reference engine: ${REFERENCE_PACKAGE} is not installed here, or is not for this kind of machine`;
+const NO_REFERENCE = `the reference engine: ${REFERENCE_PACKAGE} is not installed here, or has no build for this platform`;
 
 /**
  * Measures from a Deno program. Anything that is not installed is skipped, and the report says so.

@@ -94,7 +94,7 @@ export class ProgramClient implements Disposable {
   measure(task: StoreTask): Promise<Rate> {
     return new Promise((resolve, reject) => {
       const onEnd = (): void => {
-        reject(new KvorumError("internal", `the program that measures ended: ${this.#complaint}`));
+        reject(new KvorumError("internal", `the benchmark program exited: ${this.#complaint}`));
       };
       this.#lines.once("close", onEnd);
       this.#lines.once("line", (line) => {

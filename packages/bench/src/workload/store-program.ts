@@ -102,7 +102,9 @@ function checkAndSet(
     }
     const result = await kv.atomic().check(own).set(own.key, value).commit();
     if (!result.ok) {
-      throw new Error(`the check of ${own.key.join("/")} at ${own.versionstamp} failed, and nobody else writes it`);
+      throw new Error(
+        `the check of ${own.key.join("/")} at ${own.versionstamp} failed, although no other client writes it`,
+      );
     }
     ownKeys.push({ key: own.key, versionstamp: result.versionstamp });
   };

@@ -78,7 +78,7 @@ export function decodeHeader(block: Uint8Array): BackupHeader {
   const bytes = Buffer.from(block);
   const checked = bytes.subarray(0, -CHECKSUM_BYTES);
   if (bytes.length !== BACKUP_HEADER_BYTES || bytes.readUInt32BE(checked.length) !== crc32(checked)) {
-    throw new KvorumError("data_corrupt", "it does not begin with the header of a backup that was written to its end");
+    throw new KvorumError("data_corrupt", "it has no header of a complete backup");
   }
   const parsed = headerSchema.safeParse(JSON.parse(checked.toString()));
   if (!parsed.success) {
@@ -118,7 +118,10 @@ export function decodeRows(body: Uint8Array): readonly StateRow[] {
   while (reader.remaining > 0) {
     const table = reader.string();
     if (!isStateTable(table)) {
-      throw new KvorumError("data_corrupt", `a row of the backup is in table ${JSON.stringify(table)}, not known here`);
+      throw new KvorumError(
+        "data_corrupt",
+        `a row of the backup is in table ${JSON.stringify(table)}, which this release does not know`,
+      );
     }
     rows.push({ table, key: reader.bytes().slice(), value: reader.bytes().slice() });
   }

@@ -82,14 +82,14 @@ export class Backup implements AsyncDisposable {
       yield chunk;
     }
     if (offset !== header.bytes || chained !== header.checksum || rows !== header.rows) {
-      throw new KvorumError("data_corrupt", `its ${header.chunks} chunks are not the ones that its header counts`);
+      throw new KvorumError("data_corrupt", `its ${header.chunks} chunks do not match its header`);
     }
   }
 
   async #readChunk(offset: number, number: number): Promise<BackupChunk & { readonly bytes: number }> {
     const { bytes, checksum } = decodeChunkHead(await readAt(this.#handle, offset, CHUNK_HEAD_BYTES));
     if (bytes > BACKUP_CHUNK_BYTES_MAX) {
-      throw new KvorumError("data_corrupt", `chunk ${number} announces ${bytes} bytes: no chunk has as many`);
+      throw new KvorumError("data_corrupt", `chunk ${number} announces ${bytes} bytes, which exceeds the limit`);
     }
     const rows = decodeRows(await readAt(this.#handle, offset + CHUNK_HEAD_BYTES, bytes));
     if (checksumOfRows(rows) !== checksum) {
@@ -165,6 +165,6 @@ async function readAt(handle: FileHandle, offset: number, length: number): Promi
 function refusalOf(file: string, error: unknown): KvorumError {
   const { code, message } = KvorumError.from(error);
   return code === "data_corrupt"
-    ? new KvorumError("data_corrupt", `${file} is not a backup that can be restored: ${message}`, { cause: error })
+    ? new KvorumError("data_corrupt", `${file} is not a valid backup: ${message}`, { cause: error })
     : KvorumError.from(error);
 }

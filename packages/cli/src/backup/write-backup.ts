@@ -40,7 +40,7 @@ export async function writeBackup({ chunks, nameFor, signal, onProgress }: Backu
       onProgress(draft.rows, draft.rowsTotal);
     }
     if (draft === undefined) {
-      throw new KvorumError("data_corrupt", "the node answered with no state");
+      throw new KvorumError("data_corrupt", "the node sent no state");
     }
     return await draft.finish(signal);
   } finally {
@@ -68,7 +68,7 @@ class Draft {
 
   static begin({ position }: StateChunk, nameFor: BackupWriting["nameFor"]): Draft {
     if (position === null) {
-      throw new KvorumError("data_corrupt", "the first chunk of a state says where it stands; this one does not");
+      throw new KvorumError("data_corrupt", "the first chunk of the state has no log position");
     }
     return new Draft(nameFor(position), position);
   }
@@ -80,7 +80,7 @@ class Draft {
   async add({ rows, checksum, chainedChecksum, isLast }: StateChunk): Promise<void> {
     this.#chained = chainChecksum(this.#chained, checksum);
     if (checksumOfRows(rows) !== checksum || this.#chained !== chainedChecksum) {
-      throw new KvorumError("data_corrupt", `chunk ${this.#chunks} of the state is not what the node sent`);
+      throw new KvorumError("data_corrupt", `chunk ${this.#chunks} of the state fails its checksum`);
     }
     const bytes = encodeChunk({ rows, checksum });
     await this.#writeAt(this.#bytes, bytes);

@@ -129,7 +129,7 @@ function nameOf({ cluster, epoch, index }: StatePosition): string {
 /** @throws KvorumError invalid_argument — there is a regular file of that name */
 function mustBeNew(file: string): string {
   if (statSync(file, { throwIfNoEntry: false })?.isFile() === true) {
-    throw new KvorumError("invalid_argument", `${file} exists already: a backup is written over nothing`);
+    throw new KvorumError("invalid_argument", `${file} already exists: a backup never overwrites a file`);
   }
   return file;
 }

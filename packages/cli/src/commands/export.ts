@@ -114,7 +114,7 @@ function assertTarget({ file, path }: TargetName, { json, resume }: ExportOption
     throw new KvorumError("invalid_argument", `a compressed export cannot be resumed: export ${file} without --resume`);
   }
   if (resume === true && statSync(resumedPathOf(path), { throwIfNoEntry: false })?.isFile() !== true) {
-    throw new KvorumError("invalid_argument", `nothing to resume: there is no ${file}, or it is no regular file`);
+    throw new KvorumError("invalid_argument", `nothing to resume: there is no ${file}, or it is not a regular file`);
   }
 }
 

@@ -108,7 +108,10 @@ export async function restoreBackup(
 function mustFindHosts({ folder }: CliContext, named: string): ClusterRecord {
   const record = mustFindCluster(folder, named);
   if (record.site.kind !== "hosts") {
-    throw new KvorumError("invalid_argument", `restore takes a file of addresses as --cluster, and ${named} is none`);
+    throw new KvorumError(
+      "invalid_argument",
+      `restore takes a JSON cluster file as --cluster, and ${named} is not one`,
+    );
   }
   return record;
 }

@@ -61,7 +61,7 @@ async function openDatabase(file: string): Promise<DatabaseSync> {
     return database;
   } catch (cause) {
     const remedy = hasLog ? `; if its folder is read-only, copy it and its ${LOG_SUFFIX} file to another` : "";
-    throw new KvorumError("invalid_argument", `--from-deno: ${file} is no file of Deno KV that can be read${remedy}`, {
+    throw new KvorumError("invalid_argument", `--from-deno: ${file} is not a readable Deno KV file${remedy}`, {
       cause,
     });
   }
@@ -88,7 +88,7 @@ function recordFrom({ k, v, v_encoding, expiry }: Row): ImportedRecord {
   if (!(k instanceof Uint8Array && v instanceof Uint8Array) || encoding === undefined) {
     throw new KvorumError(
       "invalid_argument",
-      `--from-deno: a record of encoding ${v_encoding}, which is not known here`,
+      `--from-deno: a record of encoding ${v_encoding}, which this release does not know`,
     );
   }
   const expireAtMs = Number(expiry);

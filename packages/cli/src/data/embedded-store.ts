@@ -45,7 +45,7 @@ export async function findStore(
     return directory;
   }
   const found = stats === undefined ? "nothing is there" : "it holds something else, and was left unchanged";
-  throw new KvorumError("invalid_argument", `--embedded: ${embedded} is no embedded store: ${found}`);
+  throw new KvorumError("invalid_argument", `--embedded: ${embedded} is not an embedded store: ${found}`);
 }
 
 /**

@@ -58,7 +58,7 @@ function parsePosition(file: string): ImportPosition {
   try {
     return positionSchema.parse(JSON.parse(readFileSync(file, "utf8")));
   } catch (cause) {
-    throw new KvorumError("invalid_argument", `${file} says nothing that can be read: import without --resume`, {
+    throw new KvorumError("invalid_argument", `${file} is unreadable: import without --resume`, {
       cause,
     });
   }
@@ -135,9 +135,6 @@ export async function* afterPosition(
     yield chunk.subarray(before.length);
   }
   if (left > 0 || found !== checksum) {
-    throw new KvorumError(
-      "invalid_argument",
-      `${input} is not what it was when its import began: import without --resume`,
-    );
+    throw new KvorumError("invalid_argument", `${input} has changed since its import began: import without --resume`);
   }
 }

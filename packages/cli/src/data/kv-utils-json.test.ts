@@ -44,6 +44,6 @@ test.for([
 });
 
 test("formFromKvUtils: a value that does not match its type is rejected, naming the format", () => {
-  expect(() => read([A], { type: "string", value: 1 })).toThrow("a value of @deno/kv-utils was expected");
-  expect(() => read([A], { name: "Ada" })).toThrow("a value of @deno/kv-utils was expected");
+  expect(() => read([A], { type: "string", value: 1 })).toThrow("in the format of @deno/kv-utils");
+  expect(() => read([A], { name: "Ada" })).toThrow("in the format of @deno/kv-utils");
 });

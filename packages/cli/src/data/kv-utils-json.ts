@@ -102,6 +102,6 @@ function cloneableFrom(document: Json, type: string, value: Json): unknown {
 function refuse(document: Json): never {
   throw new KvorumError(
     "invalid_argument",
-    `a value of @deno/kv-utils was expected, as the key is one, found ${excerpt(JSON.stringify(document))}`,
+    `the key is in the format of @deno/kv-utils, so its value must be too, found ${excerpt(JSON.stringify(document))}`,
   );
 }

@@ -32,8 +32,8 @@ test("readUtf8: empty input gives empty text", async () => {
 });
 
 test("readUtf8: truncated or non-text input gets a specific error", async () => {
-  await expect(textOf(gzipSync(TEXT).subarray(0, 30))).rejects.toThrow(/^x\.ndjson cannot be unpacked to its end/);
-  await expect(textOf(UTF16.subarray(0, 41))).rejects.toThrow(/^x\.ndjson begins like utf-16le/);
+  await expect(textOf(gzipSync(TEXT).subarray(0, 30))).rejects.toThrow(/^x\.ndjson cannot be decompressed/);
+  await expect(textOf(UTF16.subarray(0, 41))).rejects.toThrow(/^x\.ndjson starts like utf-16le/);
   await expect(textOf(Buffer.from("SQLite format 3\0 and more"))).rejects.toThrow(
     /^x\.ndjson is not text: it is a SQLite/,
   );

@@ -71,7 +71,7 @@ async function* unpack(chunks: Chunks, name: string): Chunks {
     // Errors reach the reader of the stream, so the callback ignores them.
     yield* pipeline(chunks, createGunzip(), () => undefined);
   } catch (cause) {
-    throw new KvorumError("invalid_argument", `${name} cannot be unpacked to its end: it is cut or damaged`, { cause });
+    throw new KvorumError("invalid_argument", `${name} cannot be decompressed: it is truncated or corrupt`, { cause });
   }
 }
 
@@ -83,8 +83,12 @@ async function* recode(chunks: Chunks, encoding: TextEncoding, name: string): Ch
     }
     decoder.decode();
   } catch (cause) {
-    throw new KvorumError("invalid_argument", `${name} begins like ${encoding} and is no text in it`, {
-      cause,
-    });
+    throw new KvorumError(
+      "invalid_argument",
+      `${name} starts like ${encoding} but is not valid text in that encoding`,
+      {
+        cause,
+      },
+    );
   }
 }

@@ -151,13 +151,13 @@ function keyFrom({ key, keyBytes }: JsonObject): Uint8Array {
 
 function expiryFrom(expireAtMs: Json): WallMs {
   if (typeof expireAtMs !== "number" || !Number.isSafeInteger(expireAtMs) || expireAtMs < 0) {
-    return refuse('"expireAtMs" is a moment in ms since 1970', JSON.stringify(expireAtMs));
+    return refuse('"expireAtMs" is a time in ms since 1970', JSON.stringify(expireAtMs));
   }
   if (expireAtMs < EXPIRE_AT_MS_MIN) {
     const day = (ms: number): string => new Date(ms).toISOString().slice(0, "2026-01-31".length);
     const meant = `if ${day(expireAtMs * 1_000)} is meant, write ${expireAtMs * 1_000}`;
     const found = `${expireAtMs}, which is ${day(expireAtMs)}; ${meant}`;
-    throw new KvorumError("invalid_argument", `"expireAtMs" is a moment in ms since 1970, found ${found}`);
+    throw new KvorumError("invalid_argument", `"expireAtMs" is a time in ms since 1970, found ${found}`);
   }
   return createWallMs(expireAtMs);
 }

@@ -48,7 +48,7 @@ test("readRecords: a truncated record is flagged, and an unterminated array is r
     ['{"a":1}', 1, true],
     ['{"b":', 2, false],
   ]);
-  await expect(Array.fromAsync(readRecords(textInPieces('[{"a":1},\n')))).rejects.toThrow(/^line 2: .* has no end/);
+  await expect(Array.fromAsync(readRecords(textInPieces('[{"a":1},\n')))).rejects.toThrow(/^line 2: .* is not closed/);
 });
 
 test("readRecords: a missing quote affects only its own line", async () => {
@@ -66,7 +66,7 @@ test("readRecords: invalid UTF-8 and an unterminated record are rejected with th
   async function* latin1(): AsyncGenerator<Uint8Array> {
     yield Buffer.from('{"a":1}\n{\n"name":"Müller"}\n', "latin1");
   }
-  await expect(Array.fromAsync(readRecords(endless()))).rejects.toThrow(/^line 2: .* more than 4194304 bytes/);
+  await expect(Array.fromAsync(readRecords(endless()))).rejects.toThrow(/^line 2: .* the limit of 4194304 bytes/);
   await expect(Array.fromAsync(readRecords(latin1(), STREAM_BEGINNING))).rejects.toThrow(
     /^line 3: not UTF-8; as Windows-1252 .*: "name":"Müller"}; save/,
   );

@@ -73,7 +73,10 @@ export async function* readRecords(
     yield { text: textOf(pending, line), line, position, isWhole: false };
   }
   if (scanner.isInArray) {
-    throw new KvorumError("invalid_argument", `line ${lines + 1}: the array of records has no end: the file was cut`);
+    throw new KvorumError(
+      "invalid_argument",
+      `line ${lines + 1}: the array of records is not closed: the file is truncated`,
+    );
   }
 }
 
@@ -93,7 +96,7 @@ function textOf(pieces: readonly Uint8Array[], line: number): string {
 function assertLength(pieces: readonly Uint8Array[], line: number): void {
   const bytes = pieces.reduce((sum, { length }) => sum + length, 0);
   if (bytes > RECORD_TEXT_BYTES_MAX) {
-    const problem = `what begins here has more than ${RECORD_TEXT_BYTES_MAX} bytes: no record is as long as that`;
+    const problem = `the record that starts here exceeds the limit of ${RECORD_TEXT_BYTES_MAX} bytes`;
     throw new KvorumError("invalid_argument", `line ${line}: ${problem}`);
   }
 }

@@ -55,7 +55,7 @@ function parseAt(file: string, text: string, line: number): RecordsLine {
 }
 
 function notResumable(file: string, line: number, cause?: unknown): KvorumError {
-  return new KvorumError("invalid_argument", `${file} is no export that can be resumed: see its line ${line}`, {
+  return new KvorumError("invalid_argument", `${file} is not a resumable export: see its line ${line}`, {
     cause,
   });
 }

@@ -14,10 +14,18 @@ const RENEW = "run kvorum cert again and copy the files over the old ones; no re
 
 const CAUSES: Causes = [
   [/ECONNREFUSED/, "nothing listens", "start it on its host, or correct the port in the cluster file"],
-  [/ENOTFOUND|EAI_AGAIN/, "the name is not known", "correct the host in the cluster file, or your DNS"],
-  [/ETIMEDOUT|UNREACH/, "no answer", "see whether the host is up, the node is paused, or a firewall is in the way"],
+  [/ENOTFOUND|EAI_AGAIN/, "the host name does not resolve", "correct the host in the cluster file, or your DNS"],
+  [
+    /ETIMEDOUT|UNREACH/,
+    "no answer",
+    "check that the host is up, the node is not paused, and no firewall blocks the port",
+  ],
   [/HAS_EXPIRED/, "the certificate has expired", RENEW],
-  [/NOT_YET_VALID/, "the certificate is not valid yet", "set the clock here, or where it was made"],
+  [
+    /NOT_YET_VALID/,
+    "the certificate is not valid yet",
+    "correct the clock of this machine, or of the one that issued it",
+  ],
   [
     /ALTNAME/,
     "the certificate does not name the host of the cluster file",
@@ -25,12 +33,12 @@ const CAUSES: Causes = [
   ],
   [
     /SELF_SIGNED|UNABLE_TO|SIGNATURE/,
-    "the certificate's authority is not trusted here",
+    "the certificate's CA is not trusted",
     'name its ca.crt in the cluster file: "tls": { "ca": … }',
   ],
   [
     /WRONG_VERSION|PACKET_LENGTH/,
-    "it speaks no TLS",
+    "the port does not use TLS",
     'give it KVORUM_TLS_CERT, _KEY and _CA, or take "tls" out of the cluster file',
   ],
 ];
@@ -65,7 +73,7 @@ function reachProblems({ datacenter, knocks, failure }: Examined): readonly Prob
       verdict: "bad",
       where: datacenter,
       what,
-      remedy: 'look at "grpcPort" and "tls" in the cluster file, then at its log',
+      remedy: 'check "grpcPort" and "tls" in the cluster file, then its log',
     },
   ];
 }
@@ -91,7 +99,7 @@ function tlsFindings(examination: Examination): readonly Finding[] {
     knocks.flatMap((knock) => (knock.kind === "trusted" ? [knock.expiresAtMs] : [])),
   );
   const days = Math.floor((Math.min(...ends) - atMs) / DAY_MS);
-  return findingsOf("TLS", problems, ends.length === 0 ? null : `trusted, the names fit, valid for ${days} days more`);
+  return findingsOf("TLS", problems, ends.length === 0 ? null : `trusted, names match, valid for ${days} more days`);
 }
 
 function rejectedFileProblems({ datacenter: where, status }: Examined): readonly Problem[] {
@@ -136,7 +144,7 @@ function tlsProblems(
         return [{ verdict: "bad", where, what: `the certificate must name ${name}, found ${knock.names}`, remedy }];
       }
       const days = Math.ceil((knock.expiresAtMs - atMs) / DAY_MS);
-      const what = `the certificate or its authority expires within ${counted(days, "day")}`;
+      const what = `the certificate or its CA expires within ${counted(days, "day")}`;
       return days > CERTIFICATE_DAYS_MIN ? [] : [{ verdict: "warning", where, what, remedy: RENEW }];
     }
   }
@@ -145,22 +153,19 @@ function tlsProblems(
 function tokenProblems({ datacenter: where, status, failure }: Examined): readonly Problem[] {
   if (failure?.code === "unauthenticated") {
     const remedy =
-      'look at KVORUM_TOKEN, then "tokenFile" and "tls" of the cluster file; the root token must be the same on all hosts';
+      'check KVORUM_TOKEN, then "tokenFile" and "tls" of the cluster file; the root token must be the same on all hosts';
     return [{ verdict: "bad", where, what: failure.message, remedy }];
   }
   if (failure?.code === "permission_denied") {
     const remedy =
-      "the right monitor shows all but the peer links, operate those too: kvorum token add NAME --rights operate";
+      "these checks need the monitor right, and peer links the operate right: kvorum token add NAME --rights operate";
     return [{ verdict: status === undefined ? "bad" : "warning", where, what: failure.message, remedy }];
   }
   return [];
 }
 
 function problemOfCode(where: string, { code }: { readonly code: string }): Problem {
-  const [
-    ,
-    what = `the connection fails with ${code}`,
-    remedy = "look at its entry in the cluster file, then at its log",
-  ] = CAUSES.find(([sign]) => sign.test(code)) ?? [];
+  const [, what = `the connection fails with ${code}`, remedy = "check its entry in the cluster file, then its log"] =
+    CAUSES.find(([sign]) => sign.test(code)) ?? [];
   return { verdict: "bad", where, what, remedy };
 }

@@ -123,7 +123,7 @@ async function checkMemory(): Promise<Finding> {
 
 async function checkLeftovers({ folder }: CliContext): Promise<Finding> {
   const leftovers = findLeftovers(folder, temporaryStartFolder()).map((record) => record.folder);
-  const detail = leftovers.length === 0 ? "none" : `dead or deserted clusters in ${leftovers.join(", ")}`;
+  const detail = leftovers.length === 0 ? "none" : `dead or orphaned clusters in ${leftovers.join(", ")}`;
   return {
     name: "leftovers",
     verdict: leftovers.length === 0 ? "good" : "warning",

@@ -57,22 +57,18 @@ function members({ id, datacenters, statuses, clusterFlag }: Answers): readonly 
       });
     } else if (taking?.includes(where) === false) {
       const remedy = `remove it from the cluster file, or: kvorum datacenter add NAME${clusterFlag}`;
-      problems.push({ verdict: "warning", where, what: "neither votes nor learns", remedy });
+      problems.push({ verdict: "warning", where, what: "neither a voter nor a learner", remedy });
     }
   }
   for (const where of (taking ?? []).filter((one) => !datacenters.some(({ datacenter }) => datacenter === one))) {
     problems.push({
       verdict: "warning",
       where,
-      what: "takes part, and was not looked at",
-      remedy: "enter it in the cluster file",
+      what: "a member, but not in the cluster file",
+      remedy: "add it to the cluster file",
     });
   }
-  return findingsOf(
-    "members",
-    problems,
-    taking === undefined ? null : "those that take part are those that were asked",
-  );
+  return findingsOf("members", problems, taking === undefined ? null : "the members match the cluster file");
 }
 
 function versions({ statuses }: Answers): readonly Finding[] {
@@ -83,7 +79,7 @@ function versions({ statuses }: Answers): readonly Finding[] {
         verdict: "warning",
         where,
         what: `${version}, and this command is ${VERSION}`,
-        remedy: "bring all to one release, a host at a time, learners first",
+        remedy: "upgrade all nodes to one release, one host at a time, learners first",
       }),
     );
   return findingsOf("versions", problems, VERSION);
@@ -122,7 +118,7 @@ function leader({ statuses, clusterFlag }: Answers): readonly Finding[] {
   const leading = findLeader(statuses);
   if (leading === undefined) {
     const remedy = `bring back a majority of the voters; if their region is lost: kvorum failover --to REGION --force${clusterFlag}`;
-    return [{ name, verdict: "bad", detail: "none of those that answer leads", remedy }];
+    return [{ name, verdict: "bad", detail: "no reachable node is the leader", remedy }];
   }
   const { datacenter, lease, term, epoch } = leading;
   return lease?.held === false
@@ -160,15 +156,14 @@ function lagProblems({
     ];
   }
   if (catchUp !== null || isRecovering) {
-    return [
-      { verdict: "warning", where, what: "catching up", remedy: "wait for it before you stop another datacenter" },
-    ];
+    const remedy = "wait for it before you stop another datacenter; if it does not finish, check its link and its disk";
+    return [{ verdict: "bad", where, what: "catching up", remedy }];
   }
   if (freshnessAgeMs !== null && freshnessAgeMs <= DOCTOR_AGE_MS_MAX) {
     return [];
   }
   const what = freshnessAgeMs === null ? "state of unknown age" : `state ${Math.round(freshnessAgeMs / 1000)} s old`;
-  return [{ verdict: "warning", where, what, remedy: "look at its links to the leader, and at its disk" }];
+  return [{ verdict: "warning", where, what, remedy: "check its links to the leader, and its disk" }];
 }
 
 /** Links to a datacenter that is not listening add no information. */
@@ -183,7 +178,7 @@ function peerLinks({ datacenters }: Answers): readonly Finding[] {
       ({ from, to }): Problem => ({
         verdict: "bad",
         where: from,
-        what: `nothing comes back from ${to}`,
+        what: `no response from ${to}`,
         remedy:
           "unless a fault cuts the link, peer_unreached in the logs of both ends says why: address, firewall or certificate",
       }),

@@ -1,5 +1,5 @@
 // Text tables: aligned columns, no borders, the same style in every command.
-import { BORDERLESS } from "@kvorum/scenario/no-frame";
+import { BORDERLESS } from "@kvorum/scenario/borderless";
 import Table from "cli-table3";
 import type { Paint } from "./paint.ts";
 

@@ -1,5 +1,7 @@
 // Compares two runs on a terminal: caveats first, then every metric, then other changes.
+
 import type { Comparison } from "@kvorum/scenario";
+import { checkTitle } from "@kvorum/scenario/check-title";
 import type { Paint } from "../output/paint.ts";
 import { type Column, formatTable } from "../output/table.ts";
 
@@ -33,7 +35,9 @@ export function formatComparison(comparison: Comparison, paint: Paint): string {
       .map((row) => `${row.region}: ${row.share} ${percent(row.a)} → ${percent(row.b)}${mark(row, paint)}\n`)
       .join(""),
     events.map(({ what, a, b }) => `${what}: ${a} → ${b}\n`).join(""),
-    checksChanged.map(({ name, a, b }) => `${name}: ${verdict(a?.ok, paint)} → ${verdict(b?.ok, paint)}\n`).join(""),
+    checksChanged
+      .map(({ name, a, b }) => `${checkTitle(name)}: ${verdict(a?.ok, paint)} → ${verdict(b?.ok, paint)}\n`)
+      .join(""),
     NOTES.map((note) => `${paint.faint(note)}\n`).join(""),
     isDifferent ? "The difference is significant.\n" : "No significant difference.\n",
   ];

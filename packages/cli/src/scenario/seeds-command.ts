@@ -1,10 +1,12 @@
 // kvorum run SCENARIO… --on sim --seeds A..B: runs scenarios under many seeds, and reports the worst seed of each.
+
 import { statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { requireOutputFolder } from "@kvorum/cluster";
 import { type Report, type SeedSummary, summarizeSeeds, writeReport } from "@kvorum/scenario";
+import { checkTitle } from "@kvorum/scenario/check-title";
 import type { CliContext } from "../frame/cli-context.ts";
 import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
@@ -187,7 +189,7 @@ function metricsTable(context: CliContext, { figures }: SeedSummary): string {
 function verdictOn(context: CliContext, { summary, html }: SeedsFound): string {
   const { bad, good } = context.paint;
   const failures = summary.failed.flatMap(({ seed, checks }) =>
-    checks.map(({ name, detail }) => `  ${bad("✗")} seed ${seed}: ${name}: ${detail}\n`),
+    checks.map(({ name, detail }) => `  ${bad("✗")} seed ${seed}: ${checkTitle(name)}: ${detail}\n`),
   );
   const verdict = summary.ok
     ? good(`all checks pass under ${summary.runs} seeds`)

@@ -53,7 +53,7 @@ export class ClusterConnections implements Operator, Disposable {
       case "begin_epoch":
         return connection.beginEpoch(request);
       case "add_member":
-        throw new KvorumError("internal", "a member is added with its address, not as a step of a move");
+        throw new KvorumError("internal", "a member is added with its address, not by reconciliation");
     }
   }
 

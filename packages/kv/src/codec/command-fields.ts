@@ -49,7 +49,7 @@ export function writeTimestamp(writer: ByteWriter, atMs: WallMs): void {
 
 export function readTimestamp(reader: ByteReader): WallMs {
   const atMs = reader.float64();
-  return atMs >= 0 ? createWallMs(atMs) : reader.fail(`a moment of ${atMs} ms`);
+  return atMs >= 0 ? createWallMs(atMs) : reader.fail(`a timestamp of ${atMs} ms`);
 }
 
 /** u8 length, ASCII. */

@@ -41,7 +41,7 @@ export function decodeRecord(bytes: Uint8Array): StoredRecord {
   const valueOffset = valueOffsetOf(bytes);
   const encoding = findEncoding((bytes[1] as number) & ~EXPIRES);
   if (encoding === undefined) {
-    throw new KvorumError("data_corrupt", `a record has value encoding ${bytes[1]}, not known here`);
+    throw new KvorumError("data_corrupt", `a record has value encoding ${bytes[1]}, which this release does not know`);
   }
   return {
     versionstamp: versionstampFromBytes(copyBytes(bytes, VERSIONSTAMP_OFFSET, EXPIRY_OFFSET)),

@@ -37,19 +37,27 @@ export class LagMetrics implements Measured {
     };
     this.#quorum = histogram(
       "kvorum_quorum",
-      "Leader: an entry is appended to durable in two datacenters.",
+      "Leader: time from appending an entry until it is durable in two datacenters.",
       QUORUM_BUCKETS_MS,
     );
-    this.#shipLag = histogram("kvorum_ship_lag", "Learner: an entry's commit to received.", LAG_BUCKETS_MS);
-    this.#durableLag = histogram("kvorum_durable_lag", "Learner: an entry's commit to flushed.", LAG_BUCKETS_MS);
+    this.#shipLag = histogram(
+      "kvorum_ship_lag",
+      "Learner: time from an entry's commit until it is received.",
+      LAG_BUCKETS_MS,
+    );
+    this.#durableLag = histogram(
+      "kvorum_durable_lag",
+      "Learner: time from an entry's commit until it is flushed.",
+      LAG_BUCKETS_MS,
+    );
     this.#replicationLag = histogram(
       "kvorum_replication_lag",
-      "Learner: an entry's commit to applied.",
+      "Learner: time from an entry's commit until it is applied.",
       LAG_BUCKETS_MS,
     );
     this.#staleness = histogram(
       "kvorum_staleness",
-      "Judged eventual reads: 0 fresh, else the read to the commit of the first newer version.",
+      "Staleness of checked eventual reads: 0 if fresh, else the time since the commit of the first newer version.",
       STALENESS_BUCKETS_MS,
     );
   }

@@ -35,14 +35,14 @@ export function registerMetrics(registry: Registry, source: MetricsSource): void
 function registerStatus(registry: Registry, status: MetricsSource["status"]): void {
   const gauge = (name: string, help: string, read: (status: ReplicaStatus) => number): void =>
     registerGauge(registry, name, help, () => read(status()));
-  gauge("kvorum_is_leader", "1 if this datacenter leads.", ({ role }) => (role === "leader" ? 1 : 0));
-  gauge("kvorum_is_voter", "1 if this datacenter votes.", ({ role }) => Number(role !== "learner"));
-  gauge("kvorum_has_leader", "1 if this datacenter knows who leads.", ({ leader }) => Number(leader !== null));
+  gauge("kvorum_is_leader", "1 if this datacenter is the leader.", ({ role }) => (role === "leader" ? 1 : 0));
+  gauge("kvorum_is_voter", "1 if this datacenter is a voter.", ({ role }) => Number(role !== "learner"));
+  gauge("kvorum_has_leader", "1 if this datacenter knows the leader.", ({ leader }) => Number(leader !== null));
   gauge("kvorum_is_fenced", "1 if it leads without the region lease.", ({ lease }) => Number(lease?.held === false));
   gauge("kvorum_is_diverged", "1 if its state differs from the others'.", ({ diverged }) => Number(diverged !== null));
   gauge("kvorum_is_disk_full", "1 while its disk is full.", ({ isDiskFull }) => Number(isDiskFull));
   gauge("kvorum_epoch", "Epoch: a forced failover raises it.", ({ epoch }) => epoch);
-  gauge("kvorum_log_size_bytes", "What the log holds.", ({ logBytes }) => logBytes);
+  gauge("kvorum_log_size_bytes", "Size of the log.", ({ logBytes }) => logBytes);
   gauge("kvorum_leader_silence_seconds", "Age of the latest message from the leader; NaN: none.", ({ silenceMs }) => {
     return (silenceMs ?? Number.NaN) / MS_PER_SECOND;
   });
@@ -52,7 +52,7 @@ function registerStatus(registry: Registry, status: MetricsSource["status"]): vo
   gauge("kvorum_applied_index", "Highest log index applied.", ({ appliedIndex }) => appliedIndex);
   gauge("kvorum_lag_entries", "Entries committed and not applied here.", ({ lagEntries }) => lagEntries);
   gauge("kvorum_lag_bytes", "Bytes received and not applied here.", ({ lagBytes }) => lagBytes);
-  gauge("kvorum_open_operations", "Client operations without an answer.", ({ openOperations }) => openOperations);
+  gauge("kvorum_open_operations", "Client operations in flight.", ({ openOperations }) => openOperations);
   gauge("kvorum_freshness_age_ms", "Age of the applied state in ms; NaN: unknown.", ({ freshnessAgeMs }) => {
     return freshnessAgeMs ?? Number.NaN;
   });
@@ -77,7 +77,7 @@ function registerTotals(registry: Registry, { totals, reads }: MetricsSource): v
   registerCounter(
     registry,
     "kvorum_reads_unjudged_total",
-    "Eventual reads dropped without a verdict.",
+    "Eventual reads that were not checked for staleness.",
     () => reads.unjudged,
   );
 }
@@ -85,7 +85,7 @@ function registerTotals(registry: Registry, { totals, reads }: MetricsSource): v
 function registerTraffic(registry: Registry, traffic: MetricsSource["traffic"]): void {
   new Counter({
     name: "kvorum_peer_messages_total",
-    help: "Messages sent to another datacenter, by what they are for.",
+    help: "Messages sent to another datacenter, by kind.",
     labelNames: ["to", "kind"],
     registers: [registry],
     collect() {
@@ -115,7 +115,7 @@ function registerExposure(registry: Registry, status: MetricsSource["status"]): 
       },
     });
   };
-  const claim = "committed and not known to be on disk in the region; take the least over the voters";
+  const claim = "committed and not known to be on disk in the region; use the minimum over the voters";
   gauge("kvorum_rpo_exposure_entries", `Entries ${claim}.`, ({ entries }) => entries);
   gauge("kvorum_rpo_exposure_bytes", `Bytes ${claim}.`, ({ bytes }) => bytes);
   gauge("kvorum_rpo_exposure_age_seconds", `Age of the oldest commit ${claim}; NaN: unknown.`, ({ ageMs }) => {

@@ -19,7 +19,7 @@ export class OperationMetrics {
     const tallies = this.#tallies;
     new Counter({
       name: "kvorum_operations_total",
-      help: "Operations that clients asked of this node. The outcome is ok, check_failed or an error code.",
+      help: "Client operations received by this node. The outcome is ok, check_failed or an error code.",
       labelNames: ["operation", "outcome"],
       registers: [registry],
       collect() {
@@ -33,7 +33,7 @@ export class OperationMetrics {
     });
     registerHistogram(registry, {
       name: "kvorum_operation_duration_seconds",
-      help: "From an operation's arrival at this node to its outcome, the way to the leader included.",
+      help: "From an operation's arrival at this node to its outcome, including forwarding to the leader.",
       series: [...tallies.values()].flatMap(({ durations }) => durations ?? []),
     });
   }

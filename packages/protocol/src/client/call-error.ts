@@ -31,14 +31,14 @@ const CODE_OF_STATUS: Readonly<Record<number, ErrorCode>> = {
 /** Maps OpenSSL and HTTP/2 connection errors to actionable messages. */
 const CONNECTION_FAILURES: readonly (readonly [RegExp, string])[] = [
   [/ECONNREFUSED/, "connection refused"],
-  [/wrong version number|packet length too long/, "it speaks no TLS"],
+  [/wrong version number|packet length too long/, "the port does not use TLS"],
   [
     /self-signed|unable to verify|unable to get/,
-    "its certificate is of an authority that is not trusted here: name that in tls.ca or KVORUM_TLS_CA",
+    "its certificate is signed by an untrusted CA: set that CA in tls.ca or KVORUM_TLS_CA",
   ],
   [
     /^Failed to connect|ECONNRESET|EPIPE|Protocol error/,
-    "it hung up; one that speaks TLS wants kvorums:// or the setting tls",
+    "it closed the connection; a node with TLS requires kvorums:// or the tls option",
   ],
 ];
 

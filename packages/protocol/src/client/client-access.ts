@@ -46,7 +46,7 @@ export function completeAccess(
   const cert = pemOf(given.tls.cert ?? environment.KVORUM_TLS_CLIENT_CERT);
   const key = pemOf(given.tls.key ?? environment.KVORUM_TLS_CLIENT_KEY);
   if ((cert === undefined) !== (key === undefined)) {
-    throw new KvorumError("invalid_argument", "TLS: a client shows a certificate and its key, found one of them only");
+    throw new KvorumError("invalid_argument", "TLS: a client needs both a certificate and its key, found only one");
   }
   return { accessToken, tls: { ca, cert, key } };
 }

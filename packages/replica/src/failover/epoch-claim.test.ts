@@ -220,7 +220,7 @@ test("epoch claim: without a lease it is refused unless the primary is declared 
   expect(claim.tick(at(0))).toEqual([]);
   expect(claim.step(state(), at(0))).toMatchObject({
     kind: "refused",
-    message: expect.stringContaining("primary is down"),
+    message: expect.stringContaining("--primary-down"),
   });
   expect(claimOf({ isLeaseNeeded: false, isPrimaryDown: true }).step(state(), at(0)).kind).toBe("wait_for_promises");
 });

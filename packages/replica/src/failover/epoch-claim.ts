@@ -222,7 +222,7 @@ export class EpochClaim {
   /** The epoch that the operator saw fail has already ended, and the next one's primary may be healthy. */
   #refuseIfEnded(epoch: Epoch): void {
     if (this.#epoch === null && epoch > this.#options.ends) {
-      this.#refusal ??= `epoch ${epoch} has begun meanwhile, so epoch ${this.#options.ends} needs no end; look at the status again`;
+      this.#refusal ??= `epoch ${epoch} has begun meanwhile, so epoch ${this.#options.ends} has already ended; check the status`;
     }
   }
 
@@ -304,7 +304,7 @@ export class EpochClaim {
       case "catch_up":
         return `${step.datacenter} has entries up to ${step.index} that did not arrive in time`;
       case "wait_for_lease":
-        return `a region lease of the old primary may be in force for ${Math.ceil(step.remainingMs)} ms yet`;
+        return `a region lease of the old primary may be valid for another ${Math.ceil(step.remainingMs)} ms`;
     }
   }
 
@@ -317,8 +317,8 @@ export class EpochClaim {
 }
 
 const NO_LEASE =
-  "no region lease is in use (it takes three regions), so it cannot be known that the old primary region does not serve: " +
-  "say that the primary is down, if it certainly is";
+  "no region lease is in use (it takes three regions), so the old primary region may still be serving: " +
+  "pass --primary-down if it is certainly down";
 
 interface LogEnd {
   readonly logEpoch: Epoch;

@@ -221,7 +221,7 @@ export class EpochCoordinator {
       return Promise.reject(
         new KvorumError(
           "change_in_flight",
-          `${self.datacenter} is claiming an epoch already; ask again once it is done`,
+          `${self.datacenter} is already claiming an epoch; retry when it has finished`,
         ),
       );
     }

@@ -118,7 +118,7 @@ export class ControlHandler {
   ): KvorumError | ((view: ControlView) => Answer | null) {
     const unknown = [...voters, ...learners].filter((id) => this.#options.membership.findRegion(id) === undefined);
     if (unknown.length > 0) {
-      return new KvorumError("invalid_argument", `no datacenter is known here as ${unknown.join(", ")}`);
+      return new KvorumError("invalid_argument", `unknown datacenter ${unknown.join(", ")}`);
     }
     const problem = findConfigurationProblem({ voters, outgoing: [], learners });
     if (problem !== undefined) {
@@ -152,7 +152,7 @@ export class ControlHandler {
         ? resultOf(role)
         : new KvorumError(
             "change_in_flight",
-            `another configuration came in between: ${configuration.voters.join(", ")}`,
+            `the configuration changed concurrently: ${configuration.voters.join(", ")}`,
           );
     }
     return null;
@@ -168,7 +168,7 @@ export class ControlHandler {
         case "not_leader":
           return this.#notLeader(role.leader);
         case "not_voter":
-          return new KvorumError("invalid_argument", `${to} is no voter: it cannot lead`);
+          return new KvorumError("invalid_argument", `${to} is not a voter, so it cannot be the leader`);
         case "change_in_flight":
           return new KvorumError("change_in_flight", `leadership cannot go to ${to} while another change is in flight`);
       }
@@ -179,7 +179,10 @@ export class ControlHandler {
       }
       const isGivenUp = later.role.kind === "voter" && later.role.status.transferTo === null;
       return isGivenUp
-        ? new KvorumError("change_in_flight", `${to} did not take over, or is stopping itself; this replica leads on`)
+        ? new KvorumError(
+            "change_in_flight",
+            `${to} did not take over, or is shutting down; this replica remains the leader`,
+          )
         : null;
     };
   }
@@ -192,7 +195,7 @@ export class ControlHandler {
     if (role.kind === "voter" && !isLeaderless) {
       return new KvorumError(
         "invalid_argument",
-        `${self} votes in the present epoch, which ${role.leader ?? "a voter that it has just heard from"} leads: it cannot begin another`,
+        `${self} is a voter of the current epoch, which ${role.leader ?? "a voter that it has just heard from"} leads: it cannot begin another`,
       );
     }
     if (!request.voters.includes(self)) {

@@ -51,7 +51,7 @@ export function nextRegionMove(region: Region, members: readonly Member[], statu
 /** The next step towards `desired`. Done when it is committed and one of its voters is the leader. */
 export function nextConfigurationMove(desired: DesiredConfiguration, statuses: readonly MemberStatus[]): Move {
   if (desired.voters.length === 0) {
-    return { kind: "impossible", why: "a cluster without voters cannot be led" };
+    return { kind: "impossible", why: "the cluster has no voters" };
   }
   const leader = findLeader(statuses);
   if (leader === undefined) {
@@ -110,7 +110,7 @@ function transfer(desired: DesiredConfiguration, leader: MemberStatus, statuses:
     .flatMap((voter) => statuses.filter((status) => status.datacenter === voter && status.epoch === leader.epoch))
     .sort((a, b) => b.lastIndex - a.lastIndex);
   if (best === undefined) {
-    return { kind: "wait", why: "no voter that is to stay can be reached" };
+    return { kind: "wait", why: "none of the remaining voters is reachable" };
   }
   const lagging = findLagging([best.datacenter], leader, statuses);
   return lagging === undefined

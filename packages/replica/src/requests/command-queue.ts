@@ -182,7 +182,7 @@ export class CommandQueue {
 
   /** The state was replaced by one that includes the log up to here: these commits' results will not be observed. */
   stateReplaced(appliedIndex: LogIndex): void {
-    this.#forgetUpTo(appliedIndex, "this datacenter has taken a snapshot in the place of the entry that held it");
+    this.#forgetUpTo(appliedIndex, "this datacenter has replaced its log entry with a snapshot");
   }
 
   #forget(index: LogIndex): void {
@@ -252,7 +252,7 @@ export class CommandQueue {
     if (reason === "overloaded") {
       for (const { request } of group) {
         const what = nameOf(request.operation);
-        request.fail("resource_exhausted", `${what} refused: too many bytes of the log wait for a second datacenter`);
+        request.fail("resource_exhausted", `${what} refused: too many log bytes are not yet replicated to a quorum`);
       }
       return [];
     }

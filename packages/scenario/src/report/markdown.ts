@@ -1,6 +1,8 @@
 // A run as Markdown, short enough for a CI job summary or a comment: verdict, metrics, failures, and how to reproduce
 // it.
+
 import { percentilesCell, staleCell } from "./cells.ts";
+import { checkTitle } from "./check-title.ts";
 import { columnsFor, distributionOf } from "./metrics.ts";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "./report.ts";
 import {
@@ -41,7 +43,7 @@ function list(title: string, lines: readonly string[]): string {
 }
 
 function checkLine({ name, detail }: Check): string {
-  return `${name}: ${detail}`;
+  return `${checkTitle(name)}: ${detail}`;
 }
 
 function metricsTable({ regions }: Report): string {

@@ -1,8 +1,10 @@
 // The report on a terminal: what clients saw per region, what happened in a few lines, the checks. Fits 100 columns.
+
 import { styleText } from "node:util";
 import Table from "cli-table3";
 import { BORDERLESS } from "./borderless.ts";
 import { percentilesCell, staleCell } from "./cells.ts";
+import { checkTitle } from "./check-title.ts";
 import { columnsFor, distributionOf, REGION_METRICS, type RegionMetric } from "./metrics.ts";
 import type { RegionMetrics } from "./region-schema.ts";
 import { outcomeOf, type Report } from "./report.ts";
@@ -165,7 +167,7 @@ function traceLines(
 function checkLines({ checks }: Report, { paint, columns }: Lines): readonly string[] {
   const marks = { holds: paint("green", "✓"), failed: paint("red", "✗"), not_judged: paint("yellow", "?") };
   return checks.flatMap((check) => {
-    const [first = "", ...rest] = wrap(`${check.name}: ${check.detail}`, columns - 2);
+    const [first = "", ...rest] = wrap(`${checkTitle(check.name)}: ${check.detail}`, columns - 2);
     return [`${marks[outcomeOf(check)]} ${first}`, ...rest.map((line) => `  ${line}`)];
   });
 }

@@ -1,6 +1,8 @@
 // The result of a sweep, as sweep.json has it, and its findings as sentences.
+
 import { formatMs } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
+import { checkTitle } from "../report/check-title.ts";
 import { saturationText } from "../report/summary.ts";
 import { PRIMARY_REGION_PATH, settingsText } from "./apply-settings.ts";
 import type { Boundary } from "./find-boundary.ts";
@@ -126,5 +128,5 @@ function otherFailuresOf({ failures, saturated }: SweepPoint): SweepPoint["failu
 }
 
 function failureText(point: SweepPoint, { name, detail, seeds }: SweepPoint["failures"][number]): string {
-  return `Fails at ${settingsText(point.values)} under ${seeds.length} of ${point.seeds.length} seeds: ${name}: ${detail}.`;
+  return `Fails at ${settingsText(point.values)} under ${seeds.length} of ${point.seeds.length} seeds: ${checkTitle(name)}: ${detail}.`;
 }

@@ -52,7 +52,7 @@ function deliverMessage(
   if (!before.hasFailed) {
     probes.hit("lease_expired");
   }
-  const again = `message ${name} was handed out again, as delivery ${id.delivery} after ${before.delivery}`;
+  const again = `message ${name} was redelivered, as delivery ${id.delivery} after ${before.delivery}`;
   if (before.isFinished) {
     return [`${again}, though that one was finished`];
   }

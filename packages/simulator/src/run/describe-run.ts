@@ -29,8 +29,8 @@ export function describeTopology(topology: Topology): string {
 
 const STUCK: Readonly<Record<RunResult["phase"], string>> = {
   safety: "the safety phase did not end",
-  drain: "everything was healed, and yet a client's operation never ended",
-  progress: "everything was healed, and yet a client did not succeed at a write and a strong read",
+  drain: "a client operation never completed after all faults were healed",
+  progress: "a client could not write and read after all faults were healed",
   agreement: "everything was healed, and yet the replicas did not come to one state at one index",
   judgement: "nothing was stuck",
 };

@@ -36,7 +36,7 @@ function checkMetaPages(path: string, pages: readonly DataView[]): void {
     const pageSizeBytes = page.getUint32(FIELD_OFFSETS.pageSize, true);
     if (magic !== MAGIC || version !== FORMAT_VERSION || pageSizeBytes !== PAGE_SIZE_BYTES) {
       const found = `magic ${magic.toString(16)}, version ${version}, page size ${pageSizeBytes}`;
-      throw new KvorumError("data_corrupt", `${path} is no LMDB file of page size ${PAGE_SIZE_BYTES}: ${found}`);
+      throw new KvorumError("data_corrupt", `${path} is not an LMDB file with page size ${PAGE_SIZE_BYTES}: ${found}`);
     }
   }
 }

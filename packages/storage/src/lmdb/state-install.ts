@@ -52,7 +52,7 @@ export class LmdbStateInstall implements StateInstall {
   async finish(): Promise<void> {
     const environment = this.#mustBeOpen();
     this.#environment = undefined;
-    await this.#guarded("take in a received state", () => this.#actions.ingest(environment)).finally(
+    await this.#guarded("install a received state", () => this.#actions.ingest(environment)).finally(
       this.#actions.onEnd,
     );
   }
@@ -61,7 +61,7 @@ export class LmdbStateInstall implements StateInstall {
     const environment = this.#environment;
     this.#environment = undefined;
     if (environment !== undefined) {
-      await this.#guarded("forget a received state", () => this.#actions.discard(environment));
+      await this.#guarded("discard a received state", () => this.#actions.discard(environment));
       this.#actions.onEnd();
     }
   }

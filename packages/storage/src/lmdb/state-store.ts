@@ -462,6 +462,6 @@ function runWork<T>(work: (writer: StateWriter) => T, writer: StateWriter): T {
   try {
     return assertSynchronous(work(writer));
   } catch (error) {
-    throw new WorkFailure("the work of a transaction threw", { cause: error });
+    throw new WorkFailure("a transaction threw", { cause: error });
   }
 }

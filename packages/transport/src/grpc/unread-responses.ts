@@ -7,7 +7,7 @@ import { UNREAD_BYTES_MAX } from "../limits.ts";
 export const TOO_MUCH_UNTAKEN: Outcome = {
   kind: "failed",
   code: "resource_exhausted",
-  message: `read refused: this client has yet to take more than ${UNREAD_BYTES_MAX} bytes of answers`,
+  message: `read refused: this client has more than ${UNREAD_BYTES_MAX} bytes of unread responses`,
   leader: null,
 };
 

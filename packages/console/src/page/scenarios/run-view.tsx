@@ -1,6 +1,8 @@
 // A scenario run: start and stop, progress, and the result of each expectation.
+
 import { formatCount } from "@kvorum/drawing";
 import type { Check, RunStep } from "@kvorum/scenario";
+import { checkTitle } from "@kvorum/scenario/check-title";
 import type { SceneRun } from "../../protocol/scene.ts";
 import { healCluster, healingActions } from "../lessons/heal-cluster.ts";
 import type { Model } from "../model.ts";
@@ -96,7 +98,7 @@ function Checks({ checks }: { readonly checks: readonly Check[] }) {
               <span class="scenarios-outcome">
                 <span aria-hidden="true">{mark}</span> {word}
               </span>
-              <span>{check.name}</span>
+              <span>{checkTitle(check.name)}</span>
               <small>{check.detail}</small>
             </li>
           );

@@ -1,5 +1,7 @@
 // The top of the page: the run, its verdict, and each expectation with its result.
+
 import { formatMs, type Markup, markup } from "@kvorum/drawing";
+import { checkTitle } from "../check-title.ts";
 import { type Check, type CheckOutcome, isReportOk, outcomeOf, type Report } from "../report.ts";
 import { saturationWarning, verdictOf } from "../summary.ts";
 import { metricValue } from "./metric.ts";
@@ -41,5 +43,5 @@ export function checksSection(report: Report): Markup {
 
 function checkItem(check: Check): Markup {
   const { mark, tone, spoken } = OUTCOMES[outcomeOf(check)];
-  return markup`<li class="${tone}"><span class="mark" role="img" aria-label="${spoken}">${mark}</span><span>${check.name}</span><span class="detail">${check.detail}</span></li>`;
+  return markup`<li class="${tone}"><span class="mark" role="img" aria-label="${spoken}">${mark}</span><span>${checkTitle(check.name)}</span><span class="detail">${check.detail}</span></li>`;
 }

@@ -1,0 +1,13 @@
+// A check's name identifies it in report.json and JUnit, so it is stable across releases. Readers see its title.
+const TITLES: ReadonlyMap<string, string> = new Map([
+  [
+    "replicas: healed and caught up in the end, every eventual read judged",
+    "replicas: converged after healing, and every eventual read was checked",
+  ],
+  ["timeline: every fault struck", "timeline: every fault was injected"],
+  ["run: went to its end", "run: completed"],
+]);
+
+export function checkTitle(name: string): string {
+  return TITLES.get(name) ?? name;
+}
