@@ -25,13 +25,11 @@ const LACKS: Readonly<Partial<Record<Backend, Readonly<Partial<Record<Ability, s
   deno: { "prompt expiry": "the local engine looks for expired keys once a minute; it promises no more" },
   reference: {
     "prompt expiry": "the local engine looks for expired keys once a minute; it promises no more",
-    "orderly end":
-      "@deno/kv ends watches and listeners by rejections that nobody is given, and leaves some waiting for ever",
+    "orderly end": "@deno/kv ends watches and listeners by unhandled rejections, and leaves some waiting for ever",
   },
   "connect-npm": {
     queue: "KV Connect has no listeners",
-    "orderly end":
-      "@deno/kv ends watches and listeners by rejections that nobody is given, and leaves some waiting for ever",
+    "orderly end": "@deno/kv ends watches and listeners by unhandled rejections, and leaves some waiting for ever",
   },
   "connect-deno": { queue: "KV Connect has no listeners" },
 };

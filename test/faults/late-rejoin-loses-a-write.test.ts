@@ -50,7 +50,7 @@ test("forced failover: a late response does not make a voter drop acknowledged w
   expect(textOf(await cluster.outcomeOf(B, getOperation("acknowledged", "strong")))).toBe("yes");
 });
 
-const soon = { withinMs: 20_000, what: "the next step of the story" };
+const soon = { withinMs: 20_000, what: "the next step of the test" };
 
 async function write(cluster: ReplicaCluster, at: string, key: string): Promise<void> {
   expect(await cluster.outcomeOf(at, setOperation(key, key))).toMatchObject({ kind: "committed" });

@@ -7,7 +7,7 @@ import { getOperation, ReplicaCluster, setOperation, textOf } from "../support/r
 
 const [A, B] = ["asia-southeast1-a", "asia-southeast1-b"];
 const OLD_REGION = ["us-east4-a", "us-east4-b", "us-east4-c"];
-const soon = { withinMs: 20_000, what: "the next step of the story" };
+const soon = { withinMs: 20_000, what: "the next step of the test" };
 
 test("forced failover: a datacenter that was ahead of its relay ends with the history of the new epoch", async () => {
   const cluster = new ReplicaCluster({ seed: 1 });

@@ -40,7 +40,7 @@ for (const words of [
   ["up", "--topology", "local"],
   ["run", "short.yaml"],
 ]) {
-  test(`${words[0]}: ends and leaves nothing when nobody reads any more what it says`, async () => {
+  test(`${words[0]}: ends and leaves nothing when its output is closed`, async () => {
     await using workplace = new Workplace();
     writeFileSync(join(workplace.folder, "short.yaml"), SCENARIO);
     const command = workplace.start(...words);

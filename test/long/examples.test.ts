@@ -44,7 +44,7 @@ test("examples: the README shows every one of them", () => {
 });
 
 for (const [name, { title }] of Object.entries(EXAMPLES)) {
-  test(`example ${name}: tells on seven emulated datacenters what the README shows, and the same story on one replica`, async () => {
+  test(`example ${name}: prints the README's output on seven emulated datacenters, and works on one replica`, async () => {
     const emulated = await linesOf(name, { kind: "emulated" });
     expect(masked([title, ...emulated, ""].join("\n"))).toBe(masked(shown.get(name) ?? ""));
     expect(plot(await linesOf(name, { kind: "embedded" }))).toEqual(plot(emulated));

@@ -4,7 +4,7 @@ import type { Mutant } from "./mutant.ts";
 export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     name: "failed-source-first",
-    pitfall: "a learner asks its best source again and again, though that is dead: the others are never asked",
+    pitfall: "a learner retries its preferred source although it is down, and never tries the others",
     edits: [
       {
         file: "packages/replica/src/pulling/source-ranking.ts",
@@ -29,7 +29,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "late-answer-obeyed",
-    pitfall: "a voter gives its log up for an answer to what it had asked as something else",
+    pitfall: "a voter discards its log for a response to a request that it made in another role",
     edits: [
       {
         file: "packages/replica/src/cluster/pending-requests.ts",
@@ -105,7 +105,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "branch-written-over",
-    pitfall: "what was quarantined is quarantined again, with nothing in it",
+    pitfall: "a quarantined branch is overwritten by an empty one",
     edits: [
       {
         file: "packages/replica/src/roles/role-change.ts",

@@ -35,7 +35,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "promise-before-flush",
-    pitfall: "votes and acknowledgements leave before what they stand on is on disk",
+    pitfall: "votes and acknowledgements are sent before their state is durable",
     edits: [
       {
         file: "packages/raft/src/persistence.ts",
@@ -107,7 +107,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "session-not-waited-for",
-    pitfall: "a bookmark is not compared with where the state stands",
+    pitfall: "a bookmark is not compared with the applied position",
     edits: [
       {
         file: "packages/replica/src/requests/read-context.ts",
@@ -192,7 +192,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "check-ignored",
-    pitfall: "a check that does not hold refuses nothing: lost updates",
+    pitfall: "a failed check does not reject the write: lost updates",
     edits: [
       {
         file: "packages/kv/src/apply/apply-write.ts",
@@ -283,7 +283,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "silent-take-lost",
-    pitfall: "a message whose hand-out nobody heard of, since the leader died, counts as delivered",
+    pitfall: "a message counts as delivered although the leader died before a listener received it",
     edits: [
       {
         file: "packages/kv/src/apply/queue.ts",
@@ -308,7 +308,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "busy-listener-forgotten",
-    pitfall: "a message is handed out again while its listener computes",
+    pitfall: "a message is redelivered while its listener computes",
     edits: [
       {
         file: "packages/transport/src/held-messages.ts",
@@ -320,7 +320,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "former-expiry-stays",
-    pitfall: "a set that says nothing of an expiry leaves the former one in force",
+    pitfall: "a set without an expiry keeps the previous one",
     edits: [
       {
         file: "packages/kv/src/apply/records.ts",

@@ -173,7 +173,7 @@ test("graceful shutdown: lease reads stay linearizable during the leadership tra
 });
 
 for (const victim of ["leader", "successor", "both"] as const) {
-  test(`orderly stop: whenever ${victim} dies while the lead is handed over, no acknowledged write is lost and none applied twice`, async () => {
+  test(`graceful shutdown: whenever ${victim} dies during a leadership transfer, no acknowledged write is lost and none applied twice`, async () => {
     const handedOver: number[] = [];
     for (let step = 0; step < CRASH_STEPS; step++) {
       const { cluster, writer, leader } = await startWriting(TOPOLOGY);

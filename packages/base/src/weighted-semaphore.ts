@@ -13,7 +13,7 @@ export class WeightedSemaphore {
   #taken = 0;
   #isAdmitting = false;
 
-  /** @param room the capacity, in the same unit as the sizes: bytes, records */
+  /** @param capacity in the same unit as the sizes: bytes, records */
   constructor(capacity: number) {
     this.#capacity = capacity;
   }

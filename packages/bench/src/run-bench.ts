@@ -58,11 +58,11 @@ export async function runBench(options: ClusterBenchOptions): Promise<BenchRepor
 async function measureFloors(folder: string, { quick, interruption, onProgress }: BenchOptions): Promise<Baselines> {
   const { signal } = interruption;
   const windows = { levels: IN_FLIGHT_LEVELS, ...(quick ? FLOOR_QUICK_PLAN : FLOOR_FULL_PLAN) };
-  onProgress("baseline: append + fdatasync");
+  onProgress("floor: append + fdatasync");
   const fdatasync = await measure({ kind: "fdatasync", folder, windowMs: windows.windowMs }, signal);
-  onProgress("baseline: LMDB put + flush");
+  onProgress("floor: LMDB put + flush");
   const lmdbPuts = await measure({ kind: "lmdb_puts", folder, ...windows }, signal);
-  onProgress("baseline: gRPC echo, in three forms");
+  onProgress("floor: gRPC echo, in three forms");
   await using server = await startTask({ kind: "echo_server" }, signal);
   const echo = await measure({ kind: "echo", address: server.result, ...windows }, signal);
   return { fdatasync, lmdbPuts, echo };

@@ -1,6 +1,6 @@
 // Writes what the sources of this package need as data: `npm run generate -w @kvorum/drawing`.
 //
-// - src/map/land-outline.json: the coasts of the world as one SVG path, so that whoever draws a map needs no data set.
+// - src/map/land-outline.json: the coasts of the world as one SVG path, so that drawing a map needs no data set.
 // - src/style/style.json: the text of the style sheets, for pages that are rendered without a bundler.
 import { readFileSync, writeFileSync } from "node:fs";
 import { geoPath } from "d3-geo";

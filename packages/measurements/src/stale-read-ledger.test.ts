@@ -145,9 +145,9 @@ test("StaleReadLedger: over the limit, the oldest read is dropped unchecked and 
     ledger.read(i, ranges);
   }
   ledger.ledger.completeAsOf(at(STALE_READS_PENDING_MAX));
-  expect({ unjudged: ledger.ledger.unjudged, judged: ledger.verdicts.length }).toEqual({
+  expect({ unjudged: ledger.ledger.unjudged, checked: ledger.verdicts.length }).toEqual({
     unjudged: 1,
-    judged: STALE_READS_PENDING_MAX,
+    checked: STALE_READS_PENDING_MAX,
   });
 });
 

@@ -129,7 +129,7 @@ function observerCalls({ client, attempt }: CallFrame): Omit<AdminConnection, "a
     },
     takeFigures: async ({ reset }) =>
       measurementsFromMessage(
-        await callUnary(attempt("take figures"), (options, callback) =>
+        await callUnary(attempt("take measurements"), (options, callback) =>
           client.takeFigures({ reset }, options, callback),
         ),
       ),

@@ -33,7 +33,7 @@ test("stores of a killed process: no acknowledged write is lost, and no torn wri
     expect(acknowledged).toBeGreaterThanOrEqual(killAfterStep);
     const context = `round ${round}, ${acknowledged} steps acknowledged; replay: KVORUM_SEED=${SEED} npx vitest run crash`;
     await using stores = await openLmdbStores({ directory: folder.path, identity: IDENTITY });
-    doneSteps = judge(stores, acknowledged, context);
+    doneSteps = verify(stores, acknowledged, context);
   }
 });
 
@@ -72,7 +72,7 @@ async function runAndKill(directory: string, doneSteps: number, killAfterStep: n
 /**
  * Checks the stores against the script and returns how many steps they hold: those acknowledged, and possibly one more.
  */
-function judge(stores: Stores, acknowledged: number, context: string): number {
+function verify(stores: Stores, acknowledged: number, context: string): number {
   const [step, next] = stepsAt(acknowledged);
   const { log, state } = stores;
   const entries = log.slice(log.firstIndex, log.lastIndex, Number.MAX_SAFE_INTEGER);

@@ -207,7 +207,7 @@ const LIMIT_CASES: readonly ConformanceCase[] = [
 
 const CURSOR_CASES: readonly ConformanceCase[] = [
   {
-    name: "cursor: a list goes on where another one stopped, in either direction",
+    name: "cursor: a list resumes where another one stopped, in either direction",
     run: async ({ kv, key }) => {
       await fill(kv, key(), LETTERS);
       const results: unknown[] = [];

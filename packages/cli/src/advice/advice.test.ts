@@ -67,8 +67,8 @@ function cutOff(region: Region): LinkChange {
 }
 
 /** What the command prints; null if there is no obstacle. */
-function answer(story: Setup, { region, wants }: Caller): string | null {
-  const situation = situationOf(story);
+function answer(setup: Setup, { region, wants }: Caller): string | null {
+  const situation = situationOf(setup);
   const obstacle = obstacleTo({ region, isForecast: true }, situation);
   if (obstacle === null) {
     return null;

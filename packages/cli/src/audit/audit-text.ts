@@ -96,14 +96,14 @@ function sentenceOf(example: FoundExample): string {
 
 function verdictOn({ groups, totals }: AuditFindings, paint: Paint): string {
   const { reads, stale, readYourWrites, monotonicReads } = totals;
-  const judged = `${counted(reads, "eventual read")}: ${stale} stale`;
+  const summary = `${counted(reads, "eventual read")}: ${stale} stale`;
   const isWatchStale = groups.some(({ group, stale: ofGroup }) => group.readKind === "watch" && ofGroup > 0);
   const hint = isWatchStale ? `${HINT}, and is the only level that helps a watch` : HINT;
   if (readYourWrites + monotonicReads > 0) {
     const broken = `${readYourWrites} violated read-your-writes, ${monotonicReads} violated monotonic reads`;
-    return `${paint.bad(`${judged}, ${broken}`)}\n${hint}`;
+    return `${paint.bad(`${summary}, ${broken}`)}\n${hint}`;
   }
-  return stale > 0 ? `${paint.warning(judged)}\n${hint}` : paint.good(judged);
+  return stale > 0 ? `${paint.warning(summary)}\n${hint}` : paint.good(summary);
 }
 
 const HINT =

@@ -59,8 +59,8 @@ export function accessFindings(examination: Examination): readonly Finding[] {
   ];
 }
 
-function reachProblems({ datacenter, knocks, failure }: Examined): readonly Problem[] {
-  const closed = knocks.flatMap((knock) =>
+function reachProblems({ datacenter, probes, failure }: Examined): readonly Problem[] {
+  const closed = probes.flatMap((knock) =>
     knock.kind === "closed" ? [problemOfCode(`${datacenter} (${knock.address})`, knock)] : [],
   );
   if (failure === undefined || failure.code === "unauthenticated" || failure.code === "permission_denied") {
@@ -92,11 +92,11 @@ function exposureProblems({ datacenter: where, status }: Examined): readonly Pro
 function tlsFindings(examination: Examination): readonly Finding[] {
   const { datacenters, atMs } = examination;
   const problems = datacenters.flatMap((node) => [
-    ...node.knocks.flatMap((knock) => tlsProblems(knock, node, examination)),
+    ...node.probes.flatMap((knock) => tlsProblems(knock, node, examination)),
     ...rejectedFileProblems(node),
   ]);
-  const ends = datacenters.flatMap(({ knocks }) =>
-    knocks.flatMap((knock) => (knock.kind === "trusted" ? [knock.expiresAtMs] : [])),
+  const ends = datacenters.flatMap(({ probes }) =>
+    probes.flatMap((knock) => (knock.kind === "trusted" ? [knock.expiresAtMs] : [])),
   );
   const days = Math.floor((Math.min(...ends) - atMs) / DAY_MS);
   return findingsOf("TLS", problems, ends.length === 0 ? null : `trusted, names match, valid for ${days} more days`);

@@ -18,7 +18,7 @@ function complaints(printed: Partial<NodeStatus>, found: Partial<Examined> = {})
   const configuration = { voters: [datacenter], outgoing: [], learners: [] };
   const status = nodeStatus({ role: "leader", version: VERSION, freshnessAgeMs: 0, configuration, ...printed });
   return clusterFindings(
-    { id: "ours", regions: 3, atMs: 0, datacenters: [{ datacenter, knocks: [TRUSTED], status, ...found }] },
+    { id: "ours", regions: 3, atMs: 0, datacenters: [{ datacenter, probes: [TRUSTED], status, ...found }] },
     "",
   )
     .filter(({ remedy }) => remedy !== null)
@@ -38,12 +38,12 @@ test("clusterFindings: checks the status that each datacenter reports", () => {
 });
 
 test("clusterFindings: checks the names and expiry of certificates", () => {
-  expect(complaints({}, { knocks: [{ ...TRUSTED, expiresAtMs: 1 }] })).toMatch(/^warning TLS: .*within 1 day$/);
-  expect(complaints({}, { knocks: [{ ...TRUSTED, names: "DNS:host" }] })).toMatch(/^bad TLS: .*must name kvorum:/);
-  expect(complaints({}, { knocks: [{ kind: "untrusted", address: "host:1", code: "CERT_HAS_EXPIRED" }] })).toMatch(
+  expect(complaints({}, { probes: [{ ...TRUSTED, expiresAtMs: 1 }] })).toMatch(/^warning TLS: .*within 1 day$/);
+  expect(complaints({}, { probes: [{ ...TRUSTED, names: "DNS:host" }] })).toMatch(/^bad TLS: .*must name kvorum:/);
+  expect(complaints({}, { probes: [{ kind: "untrusted", address: "host:1", code: "CERT_HAS_EXPIRED" }] })).toMatch(
     /^bad TLS: .*expired$/,
   );
-  expect(complaints({}, { knocks: [{ kind: "plain", address: "host:1" }] })).toMatch(/^warning TLS: .*clear text$/);
+  expect(complaints({}, { probes: [{ kind: "plain", address: "host:1" }] })).toMatch(/^warning TLS: .*clear text$/);
 });
 
 test("clusterFindings: a clock offset counts only beyond the measurement error", () => {

@@ -168,7 +168,7 @@ function lagProblems({
 
 /** Links to a datacenter that is not listening add no information. */
 function peerLinks({ datacenters }: Answers): readonly Finding[] {
-  const gone = datacenters.filter(({ knocks: [grpc] }) => grpc?.kind === "closed" && grpc.code === "ECONNREFUSED");
+  const gone = datacenters.filter(({ probes: [grpc] }) => grpc?.kind === "closed" && grpc.code === "ECONNREFUSED");
   const links = datacenters
     .flatMap((node) => node.links ?? [])
     .filter(({ to }) => !gone.some(({ datacenter }) => datacenter === to));

@@ -23,7 +23,7 @@ export interface Examination {
 /** The steps in their order; those after a failure are absent. */
 export interface Examined {
   readonly datacenter: DatacenterId;
-  readonly knocks: readonly PortProbe[];
+  readonly probes: readonly PortProbe[];
   readonly status?: NodeStatus;
   readonly clock?: ClockOffset;
   readonly links?: readonly LinkMeasurement[];
@@ -42,7 +42,7 @@ export async function examineCluster({ id, topology, datacenters }: ClusterRecor
 
 async function examine(node: DatacenterRecord): Promise<Examined> {
   const [grpc, http] = await Promise.all([probeHandshake(node, node.grpcPort), probeHandshake(node, node.httpPort)]);
-  let found: Examined = { datacenter: node.datacenter, knocks: [grpc, http] };
+  let found: Examined = { datacenter: node.datacenter, probes: [grpc, http] };
   if (grpc.kind === "closed" || grpc.kind === "untrusted") {
     return found;
   }

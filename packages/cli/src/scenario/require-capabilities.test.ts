@@ -43,12 +43,12 @@ test("requireCapabilities: process faults, including random ones, need control o
 });
 
 test("requireCapabilities: remote hosts support timed pauses and forced failovers, but not kills", async () => {
-  const judged = (fault: string, more = ""): Promise<void> =>
+  const checkFault = (fault: string, more = ""): Promise<void> =>
     check(REMOTE, scenarioWith(`{ at: 0s, ${more} fault: { ${fault} } }`));
-  await expect(judged("kind: pause, target: leader", "for: 500ms,")).resolves.toBeUndefined();
-  await expect(judged("kind: failover, to: europe-west3, force: true")).resolves.toBeUndefined();
-  await expect(judged("kind: pause, target: leader")).rejects.toThrow("a pause needs `for`");
-  await expect(judged("kind: kill, target: leader")).rejects.toThrow("the datacenters run on other hosts");
+  await expect(checkFault("kind: pause, target: leader", "for: 500ms,")).resolves.toBeUndefined();
+  await expect(checkFault("kind: failover, to: europe-west3, force: true")).resolves.toBeUndefined();
+  await expect(checkFault("kind: pause, target: leader")).rejects.toThrow("a pause needs `for`");
+  await expect(checkFault("kind: kill, target: leader")).rejects.toThrow("the datacenters run on other hosts");
 });
 
 test("requireCapabilities: every cluster supports link and disk faults, leadership transfer and planned failover", async () => {

@@ -119,7 +119,7 @@ test.each([1, 2, 3, 4, 5])(
     }
     await Promise.all(writes);
     expect(reads.length).toBeGreaterThan(10);
-    judge(reads, model);
+    verify(reads, model);
   },
 );
 
@@ -171,7 +171,7 @@ async function list(kv: Kv, level: Read["level"]): Promise<Answer | null> {
       };
 }
 
-function judge(reads: readonly Read[], model: Model): void {
+function verify(reads: readonly Read[], model: Model): void {
   const shown = new Map<string, number>();
   for (const { level, datacenter, index, state, askedAtMs, seen, boundMs } of reads) {
     expect(state).toEqual(model.stateAt(index));

@@ -84,7 +84,7 @@ export class VirtualTime implements ClusterTime {
 
   /** While driven by `conduct`: stops at this instant, which must not be in the past. */
   halt(atMs: number): void {
-    assert(this.#drivenUntilMs !== null, "time that nobody conducts cannot be halted");
+    assert(this.#drivenUntilMs !== null, "only driven time can be halted");
     this.#drivenUntilMs = Math.min(this.#drivenUntilMs, atMs);
   }
 

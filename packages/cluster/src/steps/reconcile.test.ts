@@ -34,7 +34,7 @@ function operatorThat(answers: readonly (() => Promise<LogPosition>)[]): Operato
 }
 
 /** Returns the steps in order, repeating the last. */
-async function reachBy(operator: Operator, steps: readonly NextStep[]): Promise<readonly string[]> {
+async function reconcileBy(operator: Operator, steps: readonly NextStep[]): Promise<readonly string[]> {
   const reported: string[] = [];
   let position = 0;
   const next = (): NextStep => steps[Math.min(position++, steps.length - 1)] ?? { kind: "done" };
@@ -45,26 +45,26 @@ async function reachBy(operator: Operator, steps: readonly NextStep[]): Promise<
 
 test("reach: waits and sends requests until done, and reports progress", async () => {
   const operator = operatorThat([]);
-  const reported = await reachBy(operator, [{ kind: "wait", why: "dc-b is behind" }, TRANSFER, { kind: "done" }]);
+  const reported = await reconcileBy(operator, [{ kind: "wait", why: "dc-b is behind" }, TRANSFER, { kind: "done" }]);
   expect(reported).toEqual(["dc-b is behind", "dc-a transfers leadership to dc-b"]);
   expect(operator.asked).toEqual([A]);
 });
 
 test("reach: retries transient errors, and fails on permanent ones", async () => {
   const notNow = operatorThat([() => Promise.reject(new KvorumError("change_in_flight", "another one"))]);
-  await reachBy(notNow, [TRANSFER, TRANSFER, { kind: "done" }]);
+  await reconcileBy(notNow, [TRANSFER, TRANSFER, { kind: "done" }]);
   expect(notNow.asked).toEqual([A, A]);
   const never = operatorThat([() => Promise.reject(new KvorumError("invalid_argument", "no such voter"))]);
-  await expect(reachBy(never, [TRANSFER])).rejects.toMatchObject({ code: "invalid_argument" });
+  await expect(reconcileBy(never, [TRANSFER])).rejects.toMatchObject({ code: "invalid_argument" });
 });
 
 test("reach: reports an impossible goal", async () => {
-  const impossible = reachBy(operatorThat([]), [{ kind: "impossible", why: "nobody is there" }]);
+  const impossible = reconcileBy(operatorThat([]), [{ kind: "impossible", why: "nobody is there" }]);
   await expect(impossible).rejects.toMatchObject({ code: "unreachable", message: "nobody is there" });
 });
 
 test("reach: times out, naming the last step", async () => {
-  await expect(reachBy(operatorThat([]), [{ kind: "wait", why: "dc-b is behind" }])).rejects.toMatchObject({
+  await expect(reconcileBy(operatorThat([]), [{ kind: "wait", why: "dc-b is behind" }])).rejects.toMatchObject({
     code: "deadline_exceeded",
     message: expect.stringContaining("dc-b is behind"),
   });

@@ -44,7 +44,7 @@ const EVERYWHERE: Cases = {
     far.close();
     expect(await codes).toEqual({ strong: "BadResource", eventual: "BadResource", write: "outcome_unknown" });
   },
-  "says who leads, who votes and where everybody is": async (its) => {
+  "reports the leader, the voters and every address": async (its) => {
     const { leader, primaryRegion, configuration, datacenters } = await its.whole();
     expect(datacenters.map(({ datacenter }) => datacenter)).toEqual(datacentersOf(its.cluster.topology));
     expect(configuration.voters).toContain(leader);
@@ -77,7 +77,7 @@ const EVERYWHERE: Cases = {
     await its.whole();
     expect((await far.get(["contract"], { consistency: "eventual" })).value).toBe("after");
   },
-  "a link is as long as it was told to be": async (its) => {
+  "a link has its configured round-trip time": async (its) => {
     const [a, b] = [its.lastIn(its.home), its.lastIn(its.away)];
     await its.cluster.inflict({ kind: "slow-link", a: its.home, b: its.away, rttMs: SLOW_RTT_MS });
     const node = mustExist(
@@ -89,7 +89,7 @@ const EVERYWHERE: Cases = {
     expect(measured?.measuredRttMs).toBeGreaterThanOrEqual(SLOW_RTT_MS * 0.9);
     await its.cluster.inflict({ kind: "heal", a: its.home, b: its.away });
   },
-  "the lead is handed over, and the region that is to be the primary one takes it": async (its) => {
+  "leadership is transferred, and the primary region moves": async (its) => {
     using near = await its.clientIn(its.home);
     await near.set(["contract"], "kept");
     const before = await its.whole();
@@ -116,7 +116,7 @@ const EVERYWHERE: Cases = {
 };
 
 const WITHOUT_PROCESSES: Cases = {
-  "processes of others cannot be touched": async (its) => {
+  "processes that it did not start cannot be controlled": async (its) => {
     const action = { kind: "kill", datacenters: [its.lastIn(its.away)] } as const;
     await expect(its.cluster.inflict(action)).rejects.toMatchObject({ code: "invalid_argument" });
   },
@@ -151,7 +151,7 @@ const WITH_PROCESSES: Cases = {
     await its.cluster.inflict({ kind: "restart", datacenters, stopFirst: false });
     await its.whole();
   },
-  "a frozen datacenter is silent, and goes on where it was": async (its) => {
+  "a frozen datacenter is silent, and resumes where it was": async (its) => {
     const datacenters = [its.lastIn(its.away)];
     await its.cluster.inflict({ kind: "pause", datacenters });
     const { datacenters: found } = await its.cluster.status();
@@ -162,7 +162,7 @@ const WITH_PROCESSES: Cases = {
     await its.cluster.inflict({ kind: "resume", datacenters });
     await its.whole();
   },
-  "a datacenter that lost its disk has everything again": async (its) => {
+  "a datacenter that lost its disk catches up": async (its) => {
     await its.cluster.inflict({ kind: "wipe", datacenters: [its.lastIn(its.away)] });
     const { datacenters } = await its.whole();
     expect(new Set(datacenters.map(({ node }) => node?.stateDigest)).size).toBe(1);

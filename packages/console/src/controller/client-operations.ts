@@ -106,9 +106,9 @@ export class ClientOperations {
   async #missedBy({ key }: ReadAct, seen: KvEntryMaybe<unknown>, answeredAtMs: number): Promise<Missed | null> {
     const { cluster, clients } = this.#options;
     const { primaryRegion } = await cluster.status();
-    const witness = { name: "witness", region: primaryRegion, timeoutMs: OPERATION_MS_MAX };
+    const observer = { name: "observer", region: primaryRegion, timeoutMs: OPERATION_MS_MAX };
     const newest = await clients
-      .use(witness, (kv) => kv.get(keyFromText(key), { consistency: "strong" }))
+      .use(observer, (kv) => kv.get(keyFromText(key), { consistency: "strong" }))
       .catch(() => null);
     if (newest === null || newest.versionstamp === null || newest.versionstamp === seen.versionstamp) {
       return null;

@@ -125,7 +125,7 @@ test("partition: is reported however it was injected, the region lags, and heali
   const broken = await until(() => events().find((event) => event.kind === "broken"));
   expect(broken).toMatchObject({
     places: [SINGAPORE],
-    description: expect.stringContaining("do not reach each other"),
+    says: expect.stringContaining("do not reach each other"),
   });
   const ageMs = () => scene()?.regions.find(({ region }) => region === SINGAPORE)?.ageMs ?? 0;
   await until(() => (ageMs() > 1_000 ? true : undefined));

@@ -8,7 +8,7 @@ import type { Event } from "../protocol/update.ts";
 /** A state that lasts for some time, identified by its id. */
 interface Condition {
   readonly id: string;
-  readonly description: string;
+  readonly says: string;
   readonly places: readonly string[];
 }
 
@@ -48,7 +48,7 @@ function conditionsOf({ links, datacenters }: Scene): readonly Condition[] {
   return [
     ...links.map((change) => ({
       id: `link ${JSON.stringify(change)}`,
-      description: describeFault(actionOf(change)),
+      says: describeFault(actionOf(change)),
       places: change.to === null ? [change.from] : [change.from, change.to],
     })),
     ...datacenters.flatMap(conditionsAt),
@@ -59,10 +59,10 @@ function conditionsAt({ datacenter, state, flushMs }: SceneDatacenter): readonly
   const places = [datacenter];
   const words = DATACENTER_SAYS[state];
   return [
-    ...(words === undefined ? [] : [{ id: `${state} ${datacenter}`, description: `${datacenter} ${words}`, places }]),
+    ...(words === undefined ? [] : [{ id: `${state} ${datacenter}`, says: `${datacenter} ${words}`, places }]),
     ...(flushMs === null
       ? []
-      : [{ id: `disk ${datacenter}`, description: `every flush at ${datacenter} takes ${flushMs} ms longer`, places }]),
+      : [{ id: `disk ${datacenter}`, says: `every flush at ${datacenter} takes ${flushMs} ms longer`, places }]),
   ];
 }
 

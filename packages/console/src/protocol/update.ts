@@ -98,7 +98,7 @@ export type Event =
       readonly kind: "broken";
       readonly id: string;
       readonly atMs: number;
-      readonly description: string;
+      readonly says: string;
       readonly places: readonly string[];
     }
   | { readonly kind: "healed"; readonly id: string; readonly atMs: number }

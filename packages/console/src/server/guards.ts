@@ -21,18 +21,18 @@ export const ownPagesOnly: MiddlewareHandler = async (context, next) => {
 /** The page runs only its own scripts and contacts only this server, so keys and values cannot inject code. */
 export function strictHeaders(): MiddlewareHandler {
   const own = ["'self'"];
-  const nobody = ["'none'"];
+  const none = ["'none'"];
   return secureHeaders({
     contentSecurityPolicy: {
-      defaultSrc: nobody,
+      defaultSrc: none,
       scriptSrc: own,
       styleSrc: own,
       connectSrc: own,
       imgSrc: [...own, "data:"],
       workerSrc: own,
-      baseUri: nobody,
-      formAction: nobody,
-      frameAncestors: nobody,
+      baseUri: none,
+      formAction: none,
+      frameAncestors: none,
     },
     xFrameOptions: "DENY",
     // HSTS does not apply without TLS.

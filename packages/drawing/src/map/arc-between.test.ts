@@ -14,7 +14,7 @@ test.each([
   { name: "level", a: WEST, b: EAST },
   { name: "upright", a: WEST, b: { x: 100, y: 220 } },
   { name: "slanting", a: WEST, b: { x: 60, y: 130 } },
-])("arcBetween: there and back it is the same line, $name", ({ a, b }) => {
+])("arcBetween: both directions give the same line, $name", ({ a, b }) => {
   expect(arcBetween(a, b).pointAt(0.25)).toEqual(arcBetween(b, a).pointAt(0.75));
 });
 

@@ -39,14 +39,14 @@ export function openLocalReplica({ stores, clock, settings, onFatal }: LocalRepl
       log: stores.log,
       state: stores.state,
       branches: stores.branches,
-      transport: NOBODY,
+      transport: NO_PEERS,
     },
     observer: SILENT_OBSERVER,
     onFatal,
   });
 }
 
-const NOBODY: PeerTransport = {
+const NO_PEERS: PeerTransport = {
   send: () => undefined,
   onMessage: () => undefined,
 };

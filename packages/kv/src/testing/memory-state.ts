@@ -59,7 +59,7 @@ function lend<T>(tables: Tables, work: (writer: StateWriter) => T): T {
   } finally {
     assert(
       lent.every(([bytes, copy]) => equalBytes(bytes, copy)),
-      "nobody writes to what was read",
+      "values that were read are not modified",
     );
   }
 }

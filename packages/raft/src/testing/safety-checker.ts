@@ -48,7 +48,7 @@ export class SafetyChecker {
     const asked = this.#reads.get(`${id}/${read.readSequence}`);
     assert(
       asked !== undefined,
-      `${id} confirms read ${read.readSequence}, which nobody asked for or was answered before`,
+      `${id} confirms read ${read.readSequence}, which was not requested or is already answered`,
     );
     assert(
       read.index >= asked,

@@ -225,7 +225,7 @@ export class ScriptSession {
   #install(command: ScriptCommand): void {
     const [from, to] = [this.#id(command, 0), this.#id(command, 1)];
     const { index } = this.#env.voter(from).applied.base;
-    this.#output.push(`${to} ${this.#env.install(from, to) ? "goes on from" : "does not need"} ${index}`);
+    this.#output.push(`${to} ${this.#env.install(from, to) ? "resumes from" : "does not need"} ${index}`);
   }
 
   #configuration(command: ScriptCommand): void {

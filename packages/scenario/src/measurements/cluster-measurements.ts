@@ -31,14 +31,14 @@ export function quorumOf(measurements: readonly NodeMeasurements[]): DurationHis
 
 /** Stale-read results for the eventual reads of a region's clients, at any datacenter; excludes probes. */
 export function staleReadsOf(measurements: readonly NodeMeasurements[], clientRegion: Region): StaleReads {
-  const judged = measurements
+  const checked = measurements
     .flatMap((node) => node.staleReads)
     .filter((reads) => reads.clientRegion === clientRegion && reads.keyPrefix !== PROBE_KEY_PREFIX);
   return {
-    reads: judged.reduce((sum, { reads }) => sum + reads, 0),
-    stale: judged.reduce((sum, { stale }) => sum + stale, 0),
-    stalenessMs: sumOf(judged.map(({ staleness }) => staleness)).distribution(),
-    versionsMissedMax: Math.max(0, ...judged.map(({ versionsMissedMax }) => versionsMissedMax)),
+    reads: checked.reduce((sum, { reads }) => sum + reads, 0),
+    stale: checked.reduce((sum, { stale }) => sum + stale, 0),
+    stalenessMs: sumOf(checked.map(({ staleness }) => staleness)).distribution(),
+    versionsMissedMax: Math.max(0, ...checked.map(({ versionsMissedMax }) => versionsMissedMax)),
   };
 }
 

@@ -7,11 +7,11 @@ import { QUEUE_LEASE_MS } from "@kvorum/kv";
 import { openKv } from "../open-kv.ts";
 
 const [address = ""] = process.argv.slice(2);
-const nobodyWakesIt = new Int32Array(new SharedArrayBuffer(4));
+const neverNotified = new Int32Array(new SharedArrayBuffer(4));
 const kv = await openKv(address);
 await kv.listenQueue(() => {
   writeSync(process.stdout.fd, "began\n");
-  Atomics.wait(nobodyWakesIt, 0, 0, 1.5 * QUEUE_LEASE_MS);
+  Atomics.wait(neverNotified, 0, 0, 1.5 * QUEUE_LEASE_MS);
   writeSync(process.stdout.fd, "computing\n");
-  Atomics.wait(nobodyWakesIt, 0, 0);
+  Atomics.wait(neverNotified, 0, 0);
 });

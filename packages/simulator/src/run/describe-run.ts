@@ -6,7 +6,7 @@ import type { RunResult } from "./run.ts";
 /** What failed, when, and in which configuration; null for a successful run. */
 export function describeFailure(result: RunResult): string | null {
   const { plan, outcome, phase, violations, virtualMs } = result;
-  const when = `seed ${plan.seed}, ${(virtualMs / 1000).toFixed(3)} s of virtual time, ${phase} phase`;
+  const when = `seed ${plan.seed}, ${(virtualMs / 1000).toFixed(3)} s of virtual time, ${phase === "judgement" ? "verification" : phase} phase`;
   switch (outcome) {
     case "ok":
       return null;

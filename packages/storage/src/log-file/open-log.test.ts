@@ -16,7 +16,7 @@ const OLD = {
   hardState: createTestHardState(3, 7, "us-east4-a"),
   lineage: createTestLineage(1, null),
 };
-const nobodyElse = async (): Promise<void> => {};
+const noOtherWriter = async (): Promise<void> => {};
 
 test("moved log: keeps everything from LMDB, and opens from files afterwards", async () => {
   await using folder = await createTemporaryFolder();
@@ -24,7 +24,7 @@ test("moved log: keeps everything from LMDB, and opens from files afterwards", a
   const base = { base: logBaseFromEntry(fifth ?? expect.fail()), isEmptying: false };
   await writeOldLog(folder.path, { ...OLD, entries: ENTRIES.slice(5), base });
   for (const _ of ["moved", "opened again"]) {
-    const log = await openLog(folder.path, nobodyElse);
+    const log = await openLog(folder.path, noOtherWriter);
     expect([log.hardState, log.lineage, log.base]).toEqual([OLD.hardState, OLD.lineage, base.base]);
     expect(log.slice(createLogIndex(6), createLogIndex(9_999), 1e9)).toEqual(ENTRIES.slice(5));
     await log.close();
@@ -40,7 +40,7 @@ test("moved log: an interrupted migration restarts, and LMDB is kept until earli
   const fails = () => Promise.reject(new Error("no space"));
   await expect(openLog(folder.path, fails)).rejects.toThrow("no space");
   expect(existsSync(join(folder.path, "data.mdb"))).toBe(true);
-  const log = await openLog(folder.path, nobodyElse);
+  const log = await openLog(folder.path, noOtherWriter);
   expect(log.lastIndex).toBe(3_000);
   await log.close();
 });

@@ -54,7 +54,7 @@ export function branchStoreContract(name: string, createHarness: () => Promise<B
     expect(branches.entries("epoch-0-after-1", at(11), 1e6)).toEqual([]);
   });
 
-  contract("a branch that is kept is not written over, also after reopening", async (harness) => {
+  contract("a stored branch is not overwritten, also after reopening", async (harness) => {
     const kept = createTestBranch({ epoch: 0, forkIndex: 10, count: 9 });
     const shorter = createTestBranch({ epoch: 0, forkIndex: 10, count: 3 });
     await (await harness.open()).save(kept, createTestEntries(11, 9, 2));

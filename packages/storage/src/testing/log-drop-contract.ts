@@ -50,7 +50,7 @@ function registerCompaction(contract: LogContract): void {
     expect([reopened.base, reopened.slice(at(1401), at(1500), 1e9)]).toEqual([log.base, entries.slice(1400)]);
   });
 
-  contract("a log that was compacted to its end goes on after its base", async (harness) => {
+  contract("a log that was compacted to its end continues after its base", async (harness) => {
     const log = await harness.open();
     await log.append({ hardState: undefined, entries: createTestEntries(1, 5, 2) });
     await log.compact(at(5));
@@ -65,7 +65,7 @@ function registerCompaction(contract: LogContract): void {
     expect(again.sizeBytes).toBe(2 * (createTestEntry({ index: 6, term: 2 }).frame.length ?? 0));
   });
 
-  contract("appends go on while the log is compacted, and replacements too", async (harness) => {
+  contract("appends continue while the log is compacted, and replacements too", async (harness) => {
     const log = await harness.open();
     await log.append({ hardState: undefined, entries: createTestEntries(1, 3000, 1) });
     const compacted = log.compact(at(2500));

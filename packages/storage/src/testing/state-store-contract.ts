@@ -114,7 +114,7 @@ function registerTransactions(contract: Contract): void {
 }
 
 function registerFailures(contract: Contract): void {
-  contract("a transaction that fails takes nothing of those before it, though nobody has read them", async (state) => {
+  contract("a transaction that fails does not undo earlier ones, even if they have not been read", async (state) => {
     state.transact((writer) => writer.put("records", bytes("gone"), bytes("1")));
     state.transact((writer) => writer.put("records", bytes("kept"), bytes("2")));
     state.transact((writer) => writer.remove("records", bytes("gone")));
@@ -149,7 +149,7 @@ function registerRanges(contract: Contract): void {
     expect(keys("a", "e", 0, false)).toBe("");
   });
 
-  contract("keys sort as bytes and may have 2600 of them", async (state) => {
+  contract("keys sort bytewise and may have 2600 bytes", async (state) => {
     const longest = new Uint8Array(2600).fill(0x7f);
     const keys = [Uint8Array.of(0), Uint8Array.of(0, 0), Uint8Array.of(1), longest, Uint8Array.of(0x80), LAST];
     state.transact((writer) => {

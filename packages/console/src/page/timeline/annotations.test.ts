@@ -6,7 +6,7 @@ const broken = (id: string, atMs: number): Event => ({
   kind: "broken",
   id,
   atMs,
-  description: `${id} is broken`,
+  says: `${id} is broken`,
   places: [],
 });
 const healed = (id: string, atMs: number): Event => ({ kind: "healed", id, atMs });

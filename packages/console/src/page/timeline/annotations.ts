@@ -36,7 +36,7 @@ export function bandsOf(events: readonly Event[], axis: TimeRange): readonly Ban
     const free = freeFromMs.findIndex((atMs) => atMs <= labelFromMs);
     const lane = free === -1 ? freeFromMs.length : free;
     freeFromMs[lane] = Math.max(toMs ?? Number.POSITIVE_INFINITY, labelFromMs + labelMs);
-    return [{ id: `${event.id} ${event.atMs}`, description: event.description, fromMs: event.atMs, toMs, lane }];
+    return [{ id: `${event.id} ${event.atMs}`, description: event.says, fromMs: event.atMs, toMs, lane }];
   });
 }
 
