@@ -1,5 +1,5 @@
 // The end of the log in memory: contiguous entries, those not yet persisted and a bounded cache of recent ones.
-import { assert, createLogIndex, type LogIndex } from "@kvorum/base";
+import { assert, broken, createLogIndex, type LogIndex } from "@kvorum/base";
 import type { Entry } from "./entry.ts";
 
 /** Mutable; owned by RaftLog. Invariant: entries[i].index === firstIndex + i. */
@@ -77,8 +77,9 @@ export class EntryTail {
 
   /** Entries from..to inclusive: at least one, then as many as fit in `bytesMax`. Both ends must be in the tail. */
   slice(from: LogIndex, to: LogIndex, bytesMax: number): readonly Entry[] {
-    assert(from >= this.#firstIndex, `index ${from} lies before the tail's first, ${this.#firstIndex}`);
-    assert(to <= this.lastIndex, `index ${to} lies after the tail's last, ${this.lastIndex}`);
+    if (!(from >= this.#firstIndex && to <= this.lastIndex)) {
+      broken(`entries ${from}..${to} lie outside the tail, ${this.#firstIndex}..${this.lastIndex}`);
+    }
     const start = from - this.#firstIndex;
     const end = to - this.#firstIndex + 1;
     let bytes = 0;

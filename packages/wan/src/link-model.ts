@@ -4,7 +4,7 @@
 // rare spikes of 10-20 ms. Packet loss adds retransmission delay, as in TCP, so a flow is never reordered or
 // duplicated. A cut link drops everything.
 // Not modelled: congestion between links, and a sender that slows down on loss.
-import { assert, type Prng } from "@kvorum/base";
+import { broken, type Prng } from "@kvorum/base";
 import { QUEUE_DELAY_MS_MAX, RETRANSMISSIONS_MAX } from "./limits.ts";
 
 /** The current conditions of a directed link. */
@@ -119,8 +119,11 @@ export class LinkModel {
    * one flow arrive in call order.
    */
   transmit(message: LinkMessage, flow: LinkFlow): Transmission {
-    assert(Number.isFinite(message.sentAtMs), `a message is sent at a finite instant, found ${message.sentAtMs}`);
-    assert(message.sizeBytes >= 0, `a message has a size ≥ 0, found ${message.sizeBytes}`);
+    if (!(Number.isFinite(message.sentAtMs) && message.sizeBytes >= 0)) {
+      broken(
+        `a message is sent at a finite instant with a size ≥ 0, found ${message.sentAtMs} and ${message.sizeBytes}`,
+      );
+    }
     if (this.#conditions.partitioned) {
       return { kind: "dropped", reason: "partition" };
     }

@@ -12,6 +12,9 @@ import type { EmulatedDatacenter } from "./emulated-datacenter.ts";
 import type { ClientMessage, EmulatedNetwork, Path } from "./emulated-network.ts";
 import type { EmulatedProcess } from "./emulated-process.ts";
 
+/** Shared, because clients ping a stopped node often and a stack trace costs more than the ping. */
+const REFUSED = new KvorumError("unreachable", "connection refused");
+
 /** Where and when, in true time, a node sent a response. */
 export interface Served {
   readonly datacenter: DatacenterId;
@@ -125,7 +128,7 @@ export class SimConnection implements KvConnection {
       const { server } = this;
       const replica = server?.replica ?? null;
       if (server === null || replica === null) {
-        this.#toClient({}, () => reject(new KvorumError("unreachable", "connection refused")));
+        this.#toClient({}, () => reject(REFUSED));
         return;
       }
       server.gate.enter(() => {

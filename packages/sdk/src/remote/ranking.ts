@@ -2,6 +2,8 @@
 import { type ClientId, crc32Of, type DatacenterId, type Region } from "@kvorum/base";
 import { RTT_TOLERANCE_MS } from "../limits.ts";
 
+const TEXT_ENCODER = new TextEncoder();
+
 export interface RankedDatacenter {
   readonly datacenter: DatacenterId;
   readonly region: Region;
@@ -30,15 +32,18 @@ export function rankDatacenters<T extends RankedDatacenter>(
     const equallyNear = candidate.rttMs <= fastestMs + RTT_TOLERANCE_MS;
     return { candidate, score: scoreOf(candidate, place, equallyNear ? fastestMs : candidate.rttMs) };
   });
-  scored.sort((a, b) => compareScores(a.score, b.score));
+  scored.sort((a, b) => compareScores(a.score, b.score) || drawOf(a.candidate, place) - drawOf(b.candidate, place));
   return scored.map(({ candidate }) => candidate);
 }
 
 function scoreOf(candidate: RankedDatacenter, place: ClientPlace, distanceMs: number): readonly number[] {
   const elsewhere = candidate.region === place.region ? 0 : 1;
   const unnamed = candidate.named ? 0 : 1;
-  const draw = crc32Of(new TextEncoder().encode(`${place.clientId}/${candidate.datacenter}`));
-  return [distanceMs, elsewhere, unnamed, draw];
+  return [distanceMs, elsewhere, unnamed];
+}
+
+function drawOf({ datacenter }: RankedDatacenter, { clientId }: ClientPlace): number {
+  return crc32Of(TEXT_ENCODER.encode(`${clientId}/${datacenter}`));
 }
 
 function compareScores(a: readonly number[], b: readonly number[]): number {
