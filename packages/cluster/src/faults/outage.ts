@@ -83,7 +83,8 @@ function newVoters({ datacenters }: VirtualControls, to: Region): readonly Datac
   return datacenters.filter(({ region }) => region === chosen).map(({ id }) => id);
 }
 
-function isAnyFrozen({ datacenters }: VirtualControls): boolean {
+/** Whether a node has promised an epoch that has not begun. */
+export function isAnyFrozen({ datacenters }: VirtualControls): boolean {
   return datacenters.some(({ process }) => {
     const lineage = process?.replica == null ? undefined : process.stores.log.lineage;
     return lineage?.promised != null && lineage.promised.epoch > lineage.epoch;

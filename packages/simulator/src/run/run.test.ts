@@ -113,3 +113,18 @@ test("run: a finished run is not retained, so a range of seeds needs constant me
   await run(drawRunPlan({ seed: 3, safetyMs: 8_000 }));
   expect((await retainedBytes()) - before).toBeLessThan(8_000_000);
 });
+
+test("run: a datacenter is not destroyed while a forced failover is about to make it one of two voters", async () => {
+  const plan = drawRunPlan({ seed: 1, safetyMs: SAFETY_MS, topology: mustExist(findPreset("deploy"), "deploy") });
+  const result = await run({
+    ...plan,
+    clocks: {},
+    settings: { ...plan.settings, regionLeaseMs: 10_000 },
+    faults: [
+      { atMs: 3_000, durationMs: 4_000, kind: "lose-primary", to: parseRegion("europe-west3"), how: "cut" },
+      { atMs: 8_000, durationMs: 1, kind: "lose-datacenter", datacenter: parseDatacenterId("europe-west3-b") },
+    ],
+  });
+  expect(describeFailure(result)).toBeNull();
+  expect(result.probes).toMatchObject({ forced_failover: 1, fault_lose_datacenter: 1 });
+});
