@@ -36,6 +36,8 @@ export const JOINED_STORES_MAX = 4;
 export const JOINED_BYTES_MAX: number = 256 * 1024;
 /** A snapshot reads at most this many times as many rows as in its previous read, since the next rows may be much larger. */
 export const SNAPSHOT_FETCH_GROWTH = 4;
+/** A checkpoint is flushed after this many bytes, which bounds how long a log flush waits behind it: 40 ms at 200 MB/s. */
+export const COPY_STEP_BYTES: number = 8 * 1024 * 1024;
 /** Rows that a scrub or a rewrite reads in one step, in bytes: a few milliseconds. */
 export const SCAN_STEP_BYTES: number = 256 * 1024;
 /** Interval of the background scrub's steps and of the check for free pages, in ms. The scrub covers about 1 GB an hour. */

@@ -5,7 +5,7 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { isError, KvorumError } from "@kvorum/base";
 import { PAGE_SIZE_BYTES } from "../limits.ts";
 
-const META_PAGES = 2;
+export const META_PAGES = 2;
 const MAGIC = 0xbeefc0de;
 const FORMAT_VERSION = 2;
 /** Byte positions within a meta page; little-endian, as LMDB writes on every machine that kvorum runs on. */

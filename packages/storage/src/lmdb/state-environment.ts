@@ -3,7 +3,6 @@
 //
 // Commits are not synced (noSync). The state is rebuilt from its checkpoint and the log, so a power failure costs a
 // replay, not data. After a process kill, the page cache still holds every commit intact.
-import { constants, copyFile, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { compareBytes, type KvorumError } from "@kvorum/base";
 import type { StateReader, StateTable } from "@kvorum/kv";
@@ -16,6 +15,7 @@ import { PAGE_SIZE_BYTES } from "../limits.ts";
 import { TABLES } from "../snapshot-rows.ts";
 import { BatchedCommits } from "./batched-commits.ts";
 import { COPIED_ENCODING } from "./copied-encoding.ts";
+import { copyDataFile } from "./copy-data-file.ts";
 import { type BinaryDatabase, closeEnvironment, openEnvironment } from "./environment.ts";
 import { PreallocatedPages } from "./preallocated-pages.ts";
 import { verifiedValue, withRowChecksum } from "./row-checksum.ts";
@@ -200,18 +200,14 @@ export class StateEnvironment {
     }
   }
 
-  /**
-   * Copies the state as committed now or later into an empty directory, without flushing. Runs on its own thread, in
-   * one read transaction. Free pages are copied too, because LMDB's compacting copy rejects a file that ever leaked a
-   * page.
-   */
+  /** Copies the state as committed now into an empty directory. The caller flushes the end of the copy. */
   async copyTo(directory: string): Promise<void> {
-    if (!this.isFrozen) {
-      return await this.#environment.backup(directory, false);
+    const snapshot = this.openSnapshot();
+    try {
+      await copyDataFile(join(this.directory, DATA_FILE), join(directory, DATA_FILE), this.usedBytes);
+    } finally {
+      this.closeSnapshot(snapshot);
     }
-    // LMDB's copy would wait for the transaction that holds the changes.
-    await copyFile(join(this.directory, DATA_FILE), join(directory, DATA_FILE), constants.COPYFILE_FICLONE);
-    await truncate(join(directory, DATA_FILE), this.usedBytes);
   }
 
   async flush(): Promise<void> {
