@@ -20,7 +20,9 @@ const UP = ["up", "--topology", "local", "--detach", "--no-console"];
 /** Writes one small key after another, with the SDK's default timeout. */
 class SmallWrites {
   readonly acknowledged: number[] = [];
-  failed = 0;
+  /** The soak test's current step, and by step the number of failed writes. */
+  step = "";
+  readonly failedByStep: Record<string, number> = {};
   longestMs = 0;
   #isStopped = false;
   readonly #done: Promise<void>;
@@ -39,7 +41,9 @@ class SmallWrites {
       const startMs = performance.now();
       await kv.set(["small", number], number).then(
         () => this.acknowledged.push(number),
-        () => this.failed++,
+        () => {
+          this.failedByStep[this.step] = (this.failedByStep[this.step] ?? 0) + 1;
+        },
       );
       this.longestMs = Math.max(this.longestMs, Math.round(performance.now() - startMs));
       await delay(SMALL_WRITE_PAUSE_MS);
@@ -116,17 +120,21 @@ async function soak(megabytes: number): Promise<boolean> {
   const [kv, smallKv] = [await open(cluster, WAIT_MS_MAX), await open(cluster)];
   const small = new SmallWrites(smallKv);
   try {
+    small.step = "writes";
     await writeRound(kv, "large", records, 1);
     const memoryMb = [
       await peakMemoryOf(measured.pid, writeRound(kv, "large", records, 2)),
       await peakMemoryOf(measured.pid, writeRound(kv, "large", records, 3)),
     ] as const;
     const writtenPerByte = readNumber(measured.pid, "io", "write_bytes") / (3 * records * VALUE_BYTES);
+    small.step = "expiry";
     await writeRound(kv, "expiring", Math.ceil(records / 10), 1, EXPIRE_IN_MS);
     await until("expiry", async () => (await kv.list({ prefix: ["expiring"] }, { limit: 1 }).next()).done === true);
+    small.step = "refill";
     await workplace.json("fault", "wipe", wiped.datacenter);
     await until("refill", async () => (await fetch(`${wiped.http}/readyz`).catch(() => null))?.ok === true);
     const beforeBackup = [...small.acknowledged];
+    small.step = "backup";
     await workplace.json("backup", "soak.backup");
     await small.stop();
     const lost = await countLost(kv, records, 3, small.acknowledged);
@@ -136,11 +144,12 @@ async function soak(megabytes: number): Promise<boolean> {
       WAIT_MS_MAX,
     );
     const lostInRestore = await countLost(restored, records, 3, beforeBackup);
-    const { failed, longestMs, acknowledged } = small;
+    const { failedByStep, longestMs, acknowledged } = small;
+    const failed = Object.values(failedByStep).reduce((sum, count) => sum + count, 0);
     const isPassed = lost + lostInRestore + failed === 0 && memoryMb[1] <= MEMORY_GROWTH_MAX * memoryMb[0];
     const result = { megabytes, isPassed, smallWrites: acknowledged.length, failed, longestMs, lost, lostInRestore };
     process.stdout.write(
-      `${JSON.stringify({ ...result, memoryMb, writtenPerByte: Number(writtenPerByte.toFixed(1)) })}\n`,
+      `${JSON.stringify({ ...result, failedByStep, memoryMb, writtenPerByte: Number(writtenPerByte.toFixed(1)) })}\n`,
     );
     return isPassed;
   } finally {
