@@ -136,7 +136,7 @@ export class LessonRunner {
     this.#reportedAtMs = seen.nowMs;
   }
 
-  /** Ends slow motion if the step is only waiting. */
+  /** Ends slow motion if the step is only waiting. Real time follows: faster, the step's next move could come too late. */
   #endSlowMotionInTime(): () => void {
     let slowSinceMs: number | null = null;
     return effect(() => {
@@ -144,7 +144,7 @@ export class LessonRunner {
       if (time !== null && time.speed > 0 && time.speed < 1) {
         slowSinceMs ??= time.atMs;
         if (time.atMs - slowSinceMs > SLOW_MOTION_MS_MAX) {
-          this.#runTime();
+          this.#runTime(Math.min(1, this.#speed));
         }
       }
     });
