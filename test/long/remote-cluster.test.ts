@@ -110,7 +110,10 @@ test("remote: a rejected token or certificate is not reported as an unreachable 
   const untrusting = rewrite("ours.json", { tls: {} }, "untrusting.json");
   for (const line of ["status", "get [1]", "audit start", "fault heal"]) {
     const answers = await Promise.all([printed(line, wrong), printed(line, untrusting)]);
-    expect(answers, line).toEqual([expect.stringContaining("unauthenticated"), expect.stringContaining("not trusted")]);
+    expect(answers, line).toEqual([
+      expect.stringContaining("unauthenticated"),
+      expect.stringContaining("untrusted CA"),
+    ]);
   }
   expect(await printed("status", rewrite("ours.json", { tls: undefined }, "plain.json"))).toContain("TLS");
   expect(await printed("doctor", wrong)).toMatch(/^exit 1.*✓ TLS.*✗ token/s);

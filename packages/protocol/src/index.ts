@@ -20,6 +20,7 @@ export type {
   NodeAudit,
 } from "./audit-types.ts";
 export { branchApplyProgressToMessage, branchCommandToMessage, branchToMessage } from "./branch-messages.ts";
+export { CONNECTION_REASONS } from "./client/call-error.ts";
 export { type ClientAccess, type ClientTls, completeAccess } from "./client/client-access.ts";
 export { reserveLookupThreads, socketLookup } from "./client/host-lookup.ts";
 export { connectKv } from "./client/kv-connection.ts";

@@ -1,5 +1,6 @@
 // Classifies failed calls: a node that rejects the caller is not down.
 import { KvorumError } from "@kvorum/base";
+import { CONNECTION_REASONS } from "@kvorum/protocol";
 import { type DatacenterRecord, speaksTls } from "./cluster-record.ts";
 
 /** The error, if the node is running but a token or certificate was rejected. */
@@ -8,9 +9,12 @@ export function findRefusal(thrown: unknown, node: DatacenterRecord): KvorumErro
   if (error.code === "unauthenticated" || error.code === "permission_denied") {
     return error;
   }
-  // gRPC reports a failed handshake only as text. A port mapping without a container behind it also hangs up.
-  const sign = speaksTls(node) ? /certificate|no TLS/ : /hung up/;
-  return node.access !== undefined && sign.test(String(error.details.reason))
+  // gRPC reports a failed handshake only as text. A port mapping without a container behind it also closes the connection.
+  const reason = String(error.details.reason);
+  const isHandshakeFailure = speaksTls(node)
+    ? reason === CONNECTION_REASONS.plainText || reason.includes("certificate")
+    : reason === CONNECTION_REASONS.closed;
+  return node.access !== undefined && isHandshakeFailure
     ? new KvorumError(error.code, error.message, {
         details: error.details,
         remedy: 'check "tls" in the cluster file; kvorum doctor --cluster FILE has details',
@@ -20,5 +24,5 @@ export function findRefusal(thrown: unknown, node: DatacenterRecord): KvorumErro
 
 /** The host refuses the connection, so no process runs. */
 export function isGone(thrown: unknown): boolean {
-  return KvorumError.from(thrown).details.reason === "connection refused";
+  return KvorumError.from(thrown).details.reason === CONNECTION_REASONS.refused;
 }

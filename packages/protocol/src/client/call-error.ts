@@ -28,18 +28,20 @@ const CODE_OF_STATUS: Readonly<Record<number, ErrorCode>> = {
   [STATUS.resourceExhausted]: "resource_exhausted",
 };
 
+/** Values of an error's `details.reason`, by which callers classify a failed connection. */
+export const CONNECTION_REASONS = {
+  refused: "connection refused",
+  plainText: "the port does not use TLS",
+  untrusted: "its certificate is signed by an untrusted CA: set that CA in tls.ca or KVORUM_TLS_CA",
+  closed: "it closed the connection; a node with TLS requires kvorums:// or the tls option",
+} as const;
+
 /** Maps OpenSSL and HTTP/2 connection errors to actionable messages. */
 const CONNECTION_FAILURES: readonly (readonly [RegExp, string])[] = [
-  [/ECONNREFUSED/, "connection refused"],
-  [/wrong version number|packet length too long/, "the port does not use TLS"],
-  [
-    /self-signed|unable to verify|unable to get/,
-    "its certificate is signed by an untrusted CA: set that CA in tls.ca or KVORUM_TLS_CA",
-  ],
-  [
-    /^Failed to connect|ECONNRESET|EPIPE|Protocol error/,
-    "it closed the connection; a node with TLS requires kvorums:// or the tls option",
-  ],
+  [/ECONNREFUSED/, CONNECTION_REASONS.refused],
+  [/wrong version number|packet length too long/, CONNECTION_REASONS.plainText],
+  [/self-signed|unable to verify|unable to get/, CONNECTION_REASONS.untrusted],
+  [/^Failed to connect|ECONNRESET|EPIPE|Protocol error/, CONNECTION_REASONS.closed],
 ];
 
 /** @param attempt for the message: "discover at 127.0.0.1:4100" */
