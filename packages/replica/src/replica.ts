@@ -72,7 +72,11 @@ export class Replica implements Gateway {
     const committedIndex = isMarked ? appliedIndex : Math.max(appliedIndex, log.hardState.commitIndex);
     if (committedIndex < log.lastIndex && !startsAsVoter({ self, membership, log, appliedIndex: () => appliedIndex })) {
       // It was about to become a voter: its entries past the commit index may never be committed.
-      await log.append({ hardState: undefined, entries: [], truncateAfter: createLogIndex(committedIndex) });
+      // On a full disk the write waits for space, as it does in a running replica.
+      const stopAttending = state.capacity?.attend(() => undefined);
+      await log
+        .append({ hardState: undefined, entries: [], truncateAfter: createLogIndex(committedIndex) })
+        .finally(stopAttending);
     }
     const replica = new Replica(options, membership);
     transport.onMessage((from, message) => replica.#receive(from, message));
