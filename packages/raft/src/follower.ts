@@ -64,7 +64,7 @@ export function handleHeartbeat(state: RaftState, message: Heartbeat): void {
     state.log.commitTo(message.commitIndex);
     endRecoveryIfCaughtUp(state);
   } else if (state.recovery === undefined) {
-    // The leader counts entries that this log no longer has, for example because it was a learner's in the meantime.
+    // The leader counts entries that this log lacks: a demoted voter drops its uncommitted tail.
     becomeFollower(state, { term: state.term, leader: null });
     beginRecovery(state);
     return;

@@ -3,11 +3,10 @@
 //
 // The meta pages name a committed tree. Its pages are not reused while a read transaction is open, so they may be copied
 // later. Free pages are copied too, in whatever state they are.
-import { closeSync, openSync, readSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { assert } from "@kvorum/base";
-import { COPY_STEP_BYTES, PAGE_SIZE_BYTES } from "../limits.ts";
-import { META_PAGES } from "./data-file.ts";
+import { COPY_STEP_BYTES } from "../limits.ts";
+import { readMetaPages } from "./data-file.ts";
 
 /**
  * Copies the tree that is committed at the time of the call.
@@ -15,7 +14,14 @@ import { META_PAGES } from "./data-file.ts";
  * @param usedBytes up to the last committed page
  */
 export async function copyDataFile(from: string, to: string, usedBytes: number): Promise<void> {
-  const metaPages = readMetaPages(from);
+  // Synchronous, so that no commit comes between the caller's `usedBytes` and these pages.
+  const file = openSync(from, "r");
+  let metaPages: Uint8Array;
+  try {
+    metaPages = readMetaPages(file);
+  } finally {
+    closeSync(file);
+  }
   const source = await open(from, "r");
   try {
     const target = await open(to, "w");
@@ -39,16 +45,4 @@ export async function copyDataFile(from: string, to: string, usedBytes: number):
   } finally {
     await source.close();
   }
-}
-
-/** Synchronous, so that no commit comes between the caller's `usedBytes` and these pages. */
-function readMetaPages(path: string): Uint8Array {
-  const bytes = new Uint8Array(META_PAGES * PAGE_SIZE_BYTES);
-  const file = openSync(path, "r");
-  try {
-    assert(readSync(file, bytes, { position: 0 }) === bytes.length, `${path} has its meta pages`);
-  } finally {
-    closeSync(file);
-  }
-  return bytes;
 }

@@ -5,7 +5,7 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { isError, KvorumError } from "@kvorum/base";
 import { PAGE_SIZE_BYTES } from "../limits.ts";
 
-export const META_PAGES = 2;
+const META_PAGES = 2;
 const MAGIC = 0xbeefc0de;
 const FORMAT_VERSION = 2;
 /** Byte positions within a meta page; little-endian, as LMDB writes on every machine that kvorum runs on. */
@@ -29,8 +29,9 @@ export function checkDataFile(path: string): void {
   }
 }
 
-function checkMetaPages(path: string, pages: readonly DataView[]): void {
-  for (const page of pages) {
+function checkMetaPages(path: string, bytes: Uint8Array): void {
+  for (let i = 0; i < META_PAGES; i++) {
+    const page = new DataView(bytes.buffer, i * PAGE_SIZE_BYTES, PAGE_SIZE_BYTES);
     const magic = page.getUint32(FIELD_OFFSETS.magic, true);
     const version = page.getUint32(FIELD_OFFSETS.version, true);
     const pageSizeBytes = page.getUint32(FIELD_OFFSETS.pageSize, true);
@@ -42,10 +43,10 @@ function checkMetaPages(path: string, pages: readonly DataView[]): void {
 }
 
 /** Bytes past the end of the file read as zero, which is never a valid magic number. */
-function readMetaPages(file: number): readonly DataView[] {
+export function readMetaPages(file: number): Uint8Array {
   const bytes = new Uint8Array(META_PAGES * PAGE_SIZE_BYTES);
   readSync(file, bytes, { position: 0 });
-  return Array.from({ length: META_PAGES }, (_, i) => new DataView(bytes.buffer, i * PAGE_SIZE_BYTES, PAGE_SIZE_BYTES));
+  return bytes;
 }
 
 function openIfThere(path: string): number | undefined {
