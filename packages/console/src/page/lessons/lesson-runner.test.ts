@@ -5,6 +5,7 @@ import { LESSONS } from "./all-lessons.ts";
 import { CUT_CABLE } from "./cut-cable.ts";
 import { LessonRunner, type Stage } from "./lesson-runner.ts";
 import { LOST_REGION } from "./lost-region.ts";
+import { OWN_WRITES } from "./own-writes.ts";
 import { STALE_READ } from "./stale-read.ts";
 import { openTestChannel } from "./testing/test-channel.ts";
 
@@ -55,6 +56,20 @@ test("lessons: a default cluster behaves as each lesson says", async () => {
     ["A lost region, and what it cost", "over", 0, 2, 1],
     ["A queue through a failover", "over", null, 2, 1],
   ]);
+});
+
+test.for([5_000, 14_000])("lesson: a read misses its own write after a pause of %i ms", async (pauseMs) => {
+  await using channel = await openTestChannel("deploy");
+  const model = new Model(channel);
+  const play = new LessonRunner(OWN_WRITES, model);
+  let stage = await readersTurn(play, null);
+  for (const waitMs of [0, pauseMs, 0]) {
+    const untilMs = (model.time.value?.atMs ?? 0) + waitMs;
+    await found(() => ((model.time.value?.atMs ?? 0) >= untilMs ? true : null), AbortSignal.timeout(TIMEOUT_MS));
+    play.answer(0);
+    stage = await readersTurn(play, stage);
+  }
+  expect(stage).toMatchObject({ kind: "explanation", explanation: { isTrue: 1 } });
 });
 
 test("lesson: a user who leaves in the middle finds the cluster healed", async () => {

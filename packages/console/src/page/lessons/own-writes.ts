@@ -22,7 +22,8 @@ export const OWN_WRITES: Lesson = {
 };
 
 function slowCable({ cast: { home, near }, datacenters }: Observations): Step {
-  const relay = datacenters.find(({ region, part }) => region === near.region && part === "relay");
+  // Every replica's link: with only the relay's, the others would pull from the primary region directly.
+  const replicas = datacenters.filter(({ region }) => region === near.region);
   return {
     description: [
       `You live in ${near.name} and edit your profile. Your page does two things: it saves, then it shows what is there.`,
@@ -32,12 +33,14 @@ function slowCable({ cast: { home, near }, datacenters }: Observations): Step {
     moves: [
       write("first", "draft 1", { client: "a", at: near, key: KEY }),
       untilEverywhere("draft 1"),
-      inject("slow", `The link from ${home.name} to ${near.name} becomes slow`, {
-        kind: "slow-link",
-        a: relay?.datacenter ?? near.region,
-        b: home.region,
-        rttMs: SLOW_RTT_MS,
-      }),
+      ...replicas.map(({ datacenter }) =>
+        inject(`slow ${datacenter}`, `The link from ${home.name} to ${near.name} becomes slow`, {
+          kind: "slow-link",
+          a: datacenter,
+          b: home.region,
+          rttMs: SLOW_RTT_MS,
+        }),
+      ),
     ],
     narration: (seen) => ({
       isTrue: null,
