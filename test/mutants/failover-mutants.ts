@@ -133,11 +133,23 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
     pitfall: "a replica that must empty its state to rejoin crashes when its disk is full",
     edits: [
       {
-        file: "packages/replica/src/roles/prepare-stores.ts",
+        file: "packages/replica/src/roles/clear-stores.ts",
         find: "await state.capacity.untilDemandFits();",
         replace: "throw error;",
       },
     ],
     killedBy: { test: "test/faults/rejoin-on-a-full-disk.test.ts" },
+  },
+  {
+    name: "start-crashes-on-full-disk",
+    pitfall: "crash recovery writes to the log without waiting for space",
+    edits: [
+      {
+        file: "packages/replica/src/roles/prepare-stores.ts",
+        find: "state.capacity?.attend(() => undefined);",
+        replace: "undefined;",
+      },
+    ],
+    killedBy: { test: "test/faults/start-on-a-full-disk.test.ts" },
   },
 ];

@@ -17,12 +17,11 @@ import {
   type InstantMs,
   type LogIndex,
 } from "@kvorum/base";
-import { type ClientContext, createStateMachine, type Gateway, type Operation, type Outcome } from "@kvorum/kv";
+import type { ClientContext, Gateway, Operation, Outcome } from "@kvorum/kv";
 import { type CommitRecord, commitRecordsBetween } from "./apply/commit-records.ts";
 import { freshnessAgeMs } from "./cluster/freshness.ts";
-import { Membership } from "./cluster/membership.ts";
+import type { Membership } from "./cluster/membership.ts";
 import { SHIP_HEARTBEAT_INTERVAL_MS } from "./limits.ts";
-import { isMarkedLost } from "./log/hard-state.ts";
 import { checkBookmark } from "./log/lineage.ts";
 import { WakeTimer } from "./loop/wake-timer.ts";
 import type { ControlRequest, ControlResult } from "./operator/control.ts";
@@ -36,8 +35,7 @@ import type { ReadContext } from "./requests/read-context.ts";
 import { Request } from "./requests/request.ts";
 import type { LeaderView } from "./requests/router.ts";
 import type { LearnerRole } from "./roles/learner-role.ts";
-import { baseOf, prepareStores } from "./roles/prepare-stores.ts";
-import { startsAsVoter } from "./roles/roles.ts";
+import { prepareStores } from "./roles/prepare-stores.ts";
 import type { VoterRole } from "./roles/voter-role.ts";
 
 interface Received {
@@ -59,25 +57,9 @@ export class Replica implements Gateway {
    * @throws KvorumError data_corrupt — log and state are inconsistent; disk_full, disk_failed
    */
   static async open(options: ReplicaOptions): Promise<Replica> {
-    const { clock, log, state } = options.ports;
-    const { datacenter: self, region, members } = options.placement;
-    const transport = withReplaceableHandler(options.ports.transport);
-    const peers = members
-      .toSorted((a, b) => Number(b.region === region) - Number(a.region === region))
-      .flatMap(({ datacenter }) => (datacenter === self ? [] : [datacenter]));
-    await prepareStores({ clock, log, state, transport, observer: options.observer, peers });
-    const membership = new Membership(options.placement, state.read(createStateMachine).cluster, log);
-    const appliedIndex = baseOf(state).index;
-    const isMarked = isMarkedLost(log.hardState);
-    const committedIndex = isMarked ? appliedIndex : Math.max(appliedIndex, log.hardState.commitIndex);
-    if (committedIndex < log.lastIndex && !startsAsVoter({ self, membership, log, appliedIndex: () => appliedIndex })) {
-      // It was about to become a voter: its entries past the commit index may never be committed.
-      // On a full disk the write waits for space, as it does in a running replica.
-      const stopAttending = state.capacity?.attend(() => undefined);
-      await log
-        .append({ hardState: undefined, entries: [], truncateAfter: createLogIndex(committedIndex) })
-        .finally(stopAttending);
-    }
+    const { placement, ports, observer } = options;
+    const transport = withReplaceableHandler(ports.transport);
+    const membership = await prepareStores(placement, { ...ports, transport, observer });
     const replica = new Replica(options, membership);
     transport.onMessage((from, message) => replica.#receive(from, message));
     return replica;

@@ -18,7 +18,7 @@ import type { Branch, BranchStore } from "../ports/branch-store.ts";
 import type { LogStore } from "../ports/log-store.ts";
 import type { Lineage } from "../ports/peer-transport.ts";
 import type { StateStore } from "../ports/state-store.ts";
-import { giveUp } from "./prepare-stores.ts";
+import { clearStores } from "./clear-stores.ts";
 
 export interface RoleChangeStores {
   readonly log: LogStore;
@@ -77,7 +77,7 @@ export async function rejoin(stores: RoleChangeStores, lineage: Lineage, former:
     lineage: { epoch, promised: promisedAfter(log, epoch), resetting: stateGivenUp },
   }));
   if (stateGivenUp) {
-    await giveUp(stores);
+    await clearStores(stores);
   }
   return { branch, stateGivenUp };
 }

@@ -10,8 +10,6 @@ const LMDB_PAGE_NOTFOUND = -30797;
 const LMDB_INVALID = -30793;
 const CORRUPT_CODES: ReadonlySet<unknown> = new Set([LMDB_CORRUPTED, LMDB_PAGE_NOTFOUND, LMDB_INVALID]);
 const FULL_CODES: ReadonlySet<unknown> = new Set(["ENOSPC", "EDQUOT", constants.errno.ENOSPC, constants.errno.EDQUOT]);
-/** For a failed copy, lmdb-js reports only the C library's error message. */
-const FULL_TEXT = /^(?:No space left on device|Dis[ck] quota exceeded)/;
 const WRITING_CALLS: ReadonlySet<unknown> = new Set(["write", "writev", "open", "mkdir", "copyfile"]);
 
 /**
@@ -31,8 +29,7 @@ export function diskErrorFrom(
   if (CORRUPT_CODES.has(code)) {
     return new KvorumError("data_corrupt", message, { cause: thrown });
   }
-  const isGeneric = code === constants.errno.EIO || code === undefined;
-  const full = FULL_CODES.has(code) || FULL_TEXT.test(reason) || (isGeneric && isFull(context.directory));
+  const full = FULL_CODES.has(code) || (code === constants.errno.EIO && isFull(context.directory));
   return new KvorumError(full ? "disk_full" : "disk_failed", message, { cause: thrown });
 }
 
@@ -57,10 +54,7 @@ function codeOf(thrown: unknown): unknown {
   return isError(thrown) && "code" in thrown ? thrown.code : undefined;
 }
 
-/**
- * LMDB reports a short write on a full disk as EIO (measured on tmpfs and ext4), and lmdb-js gives a failed copy no
- * code. The free space identifies these cases.
- */
+/** LMDB reports a short write on a full disk as EIO (measured on tmpfs and ext4). The free space identifies that case. */
 function isFull(directory: string): boolean {
   try {
     const { bavail, bsize } = statfsSync(directory);
