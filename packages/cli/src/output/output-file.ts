@@ -19,6 +19,7 @@ import {
 import { resolve, sep } from "node:path";
 import { PassThrough, Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import { promisify } from "node:util";
 import { createGzip, gunzipSync, constants as zlib } from "node:zlib";
 import { KvorumError } from "@kvorum/base";
 import {
@@ -35,6 +36,8 @@ export interface OutputFile {
   readonly stream: Writable;
   /** For writes at a position, in place of `stream`; null unless it is an uncompressed regular file. */
   readonly seekableFd: number | null;
+  /** Call after each write to `seekableFd`: flushes at intervals. @throws the errors of node:fs */
+  wrote(bytes: number): Promise<void>;
   /** @throws KvorumError disk_full, disk_failed — an earlier write failed */
   throwIfFailed(): void;
   /**
@@ -93,6 +96,7 @@ export function openOutputFile(path: string, flags: "w" | "a", options: OutputFi
   return {
     stream,
     seekableFd: isCompressed ? null : (file?.fd ?? null),
+    wrote: async (bytes) => await file?.wrote(bytes),
     throwIfFailed: () => {
       if (sink.errored !== null) {
         throw writeFailure(path, sink.errored);
@@ -181,7 +185,7 @@ function openDestination(path: string, flags: "w" | "a", { isPrivate = false }: 
         ? { path: target, temporaryPath: resumedPathOf(target), mode: null }
         : { path: target, temporaryPath: partialPathOf(target), mode: modeOf(existing, isPrivate) },
     );
-    return { sink: createFdSink(file.fd), file };
+    return { sink: createFileSink(file), file };
   } catch (cause) {
     throw cause instanceof KvorumError ? cause : noSuchPlace(path, cause);
   }
@@ -198,9 +202,14 @@ function createStdoutSink(): Writable {
 }
 
 /** Ending or destroying it leaves the descriptor open. */
-function createFdSink(fd: number): Writable {
+function createFileSink(file: AtomicFile): Writable {
   return new Writable({
-    writev: (chunks, done) => writeFile(fd, Buffer.concat(chunks.map(({ chunk }) => chunk)), done),
+    writev: (chunks, done) => {
+      const bytes = Buffer.concat(chunks.map(({ chunk }) => chunk));
+      promisify(writeFile)(file.fd, bytes)
+        .then(() => file.wrote(bytes.length))
+        .then(() => done(), done);
+    },
   });
 }
 

@@ -10,6 +10,8 @@ import { syncDirectory } from "@kvorum/runtime/platform";
 export const OWNER_ONLY_MODE = 0o600;
 /** For files without user data or secrets; the umask decides who may read them. */
 export const READABLE_MODE = 0o666;
+/** One flush of gigabytes would delay the commits of a node on the same disk for seconds. This takes 160 ms at 200 MB/s. */
+const UNFLUSHED_BYTES_MAX = 32 * 1024 * 1024;
 
 export interface AtomicFileOptions {
   readonly path: string;
@@ -23,6 +25,7 @@ export interface AtomicFileOptions {
 export class AtomicFile {
   readonly fd: number;
   readonly #options: AtomicFileOptions;
+  #unflushedBytes = 0;
   #closed: Promise<void> | undefined;
 
   constructor(options: AtomicFileOptions) {
@@ -34,6 +37,15 @@ export class AtomicFile {
       // A leftover may have another mode, or be a link.
       rmSync(temporaryPath, { force: true });
       this.fd = openSync(temporaryPath, "wx", mode);
+    }
+  }
+
+  /** Call after each write to `fd`. */
+  async wrote(bytes: number): Promise<void> {
+    this.#unflushedBytes += bytes;
+    if (this.#unflushedBytes >= UNFLUSHED_BYTES_MAX) {
+      this.#unflushedBytes = 0;
+      await promisify(fsync)(this.fd);
     }
   }
 
