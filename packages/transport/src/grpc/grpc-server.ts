@@ -2,7 +2,6 @@
 
 import { isIPv6 } from "node:net";
 import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from "@grpc/grpc-js";
-import { ReflectionService } from "@grpc/reflection";
 import { NO_GUARD } from "@kvorum/access";
 import { KvorumError, mustExist } from "@kvorum/base";
 import { errorToStatus, loadServices, MESSAGE_BYTES_MAX } from "@kvorum/protocol";
@@ -20,6 +19,7 @@ import { Handshakes } from "./handshakes.ts";
 import { createKvService, type KvServiceOptions } from "./kv-service.ts";
 import type { NodeIdentity, NodeServices } from "./node-services.ts";
 import type { AcceptedLane, PeerInbox } from "./peer-transport.ts";
+import { addReflection } from "./reflection.ts";
 import { onConnection, widenWindows } from "./server-connections.ts";
 import { ReplaceableCredentials } from "./server-credentials.ts";
 import type { Session } from "./session.ts";
@@ -138,7 +138,7 @@ function addServices(
   const health = new HealthImplementation(Object.fromEntries(SERVICE_NAMES.map((name) => [name, "SERVING"])));
   health.addToServer(server);
   const healthCheck = mustExist(healthService.Check?.requestType, "the request of grpc.health.v1.Health/Check");
-  new ReflectionService({ ...packageDefinition, "grpc.health.v1.HealthCheckRequest": healthCheck }).addToServer(server);
+  addReflection(server, { ...packageDefinition, "grpc.health.v1.HealthCheckRequest": healthCheck });
   return health;
 }
 
