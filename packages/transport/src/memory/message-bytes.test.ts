@@ -1,8 +1,19 @@
 // The emulated wire size of a forwarded operation or outcome includes its keys and values, for every kind.
-import { createEpoch, createLogIndex, createWallMs, parseRegion } from "@kvorum/base";
+import {
+  createEpoch,
+  createInstantMs,
+  createLogIndex,
+  createTerm,
+  createWallMs,
+  parseDatacenterId,
+  parseRegion,
+} from "@kvorum/base";
 import { createVersionstamp } from "@kvorum/keyspace";
 import type { Mutation, Operation, Outcome } from "@kvorum/kv";
+import { createEntry } from "@kvorum/raft";
 import { expect, test } from "vitest";
+import { FRAME_OVERHEAD_BYTES } from "../limits.ts";
+import { PeerFrameWriter } from "../peer-codec/peer-frame.ts";
 import { messageBytes } from "./message-bytes.ts";
 
 const SIZE_BYTES = 10_000;
@@ -56,4 +67,27 @@ test("messageBytes: an empty message is small, and a delivery counts its payload
   expect(weightOf({ kind: "queue", step: { kind: "take", messagesMax: 100 }, timeoutMs: 1 })).toBeLessThan(200);
   const outcome: Outcome = { kind: "queue", deliveries: [{ ...ID, payload: BIG }] };
   expect(messageBytes({ kind: "forward_response", requestId: 1, outcome })).toBeGreaterThan(SIZE_BYTES);
+});
+
+test.for([0, 1, 20])("messageBytes: %i shipped entries weigh what their encoding does, within 4 bytes", (count) => {
+  const [epoch, term, index, atMs] = [createEpoch(0), createTerm(1), createLogIndex(2_000), createInstantMs(1.5)];
+  const entry = createEntry({ epoch, term, index, kind: "commands", leaderTimeMs: createWallMs(1), payload: BIG });
+  const message = {
+    kind: "ship_entries",
+    subscription: 1,
+    epoch,
+    term,
+    entries: new Array(count).fill(entry),
+    commitAtMs: new Array(count).fill(atMs),
+    nextIndex: index,
+    commitIndex: index,
+    asOfMs: atMs,
+    echoMs: atMs,
+    completeAgeMs: 1,
+    leader: parseDatacenterId("us-east4-a"),
+    digest: { index, digest: "0123abcd" },
+  } as const;
+  const writer = new PeerFrameWriter();
+  writer.add(message);
+  expect(Math.abs(messageBytes(message) - (writer.length + FRAME_OVERHEAD_BYTES))).toBeLessThanOrEqual(4);
 });

@@ -2,11 +2,13 @@
 import type { InstantMs } from "@kvorum/base";
 import type { AtomicWrite, KvEntry, Mutation, Operation, Outcome, QueueStep } from "@kvorum/kv";
 import type { Entry, RaftMessage } from "@kvorum/raft";
-import type { CommitReport, Lineage, StateRow } from "@kvorum/replica";
+import type { CommitReport, Lineage, PeerMessage, StateRow } from "@kvorum/replica";
 
 /** The combined size of the small fields of a message, or of a part of it. */
 export const FIELDS_BYTES = 24;
 const INSTANT_BYTES = 8;
+/** The varint before an entry. */
+const LENGTH_BYTES = 2;
 const LINEAGE_STEP_BYTES = 6;
 /** A row's table id and two lengths. */
 const ROW_HEAD_BYTES = 4;
@@ -28,14 +30,10 @@ export function appendedBytes({
   );
 }
 
-export function shippedBytes({
-  entries,
-  commitAtMs,
-}: {
-  readonly entries: readonly Entry[];
-  readonly commitAtMs: readonly InstantMs[];
-}): number {
-  return framesBytes(entries) + instantsBytes({ commitAtMs });
+/** Nearly exact: on a link that is almost full, 1% more bytes means 10% more lag. */
+export function shippedBytes({ entries, commitAtMs, leader }: Extract<PeerMessage, { kind: "ship_entries" }>): number {
+  // FIELDS_BYTES covers the varints, the digest and one of the three instants.
+  return framesBytes(entries) + instantsBytes({ commitAtMs }) + 2 * INSTANT_BYTES + (leader?.length ?? 0);
 }
 
 export function instantsBytes({ commitAtMs }: { readonly commitAtMs: readonly InstantMs[] }): number {
@@ -51,7 +49,7 @@ export function rowsBytes({ rows }: { readonly rows: readonly StateRow[] }): num
 }
 
 function framesBytes(entries: readonly Entry[]): number {
-  return sum(entries, (entry) => entry.frame.length);
+  return sum(entries, (entry) => LENGTH_BYTES + entry.frame.length);
 }
 
 export function operationBytes({ operation }: { readonly operation: Operation }): number {
