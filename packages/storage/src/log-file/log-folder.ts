@@ -1,16 +1,7 @@
 // File access for the log store. Unflushed writes are in the page cache: they survive a killed process, but a power
 // failure may lose any part.
-import {
-  closeSync,
-  fstatSync,
-  ftruncateSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readSync,
-  rmSync,
-  writevSync,
-} from "node:fs";
+import { closeSync, fstatSync, ftruncateSync, mkdirSync, openSync, readdirSync, readSync, writevSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { syncDirectory } from "@kvorum/runtime/platform";
@@ -35,7 +26,8 @@ export interface LogFolder {
   open(name: string): LogFile;
   /** Creates an empty file. Its name is durable once the directory is flushed. */
   create(name: string): LogFile;
-  remove(name: string): void;
+  /** Asynchronous, because freeing the blocks and cached pages of a gigabyte of log takes seconds. */
+  remove(name: string): Promise<void>;
   flushNames(): Promise<void>;
 }
 
@@ -55,7 +47,7 @@ function folderOf(directory: string, flags: "r" | "r+", flush: Flush): LogFolder
     names: () => readdirSync(directory).sort(),
     open: (name) => new DiskFile(join(directory, name), flags, flush),
     create: (name) => new DiskFile(join(directory, name), "wx+", flush),
-    remove: (name) => rmSync(join(directory, name), { force: true }),
+    remove: (name) => rm(join(directory, name), { force: true }),
     flushNames: () => syncDirectory(directory),
   };
 }

@@ -44,6 +44,8 @@ export class FileLogStore implements LogStore {
   #tailCopies: TailCopies | undefined;
   /** Resolves when the last written group is flushed; at most one is unflushed. Never rejects. */
   #flushed: Promise<unknown> = Promise.resolve();
+  /** Resolves when no file is being removed. Never rejects. */
+  #removed: Promise<void> = Promise.resolve();
   #isAppending = false;
   /** A compaction or a reset is in flight. */
   #isDropping = false;
@@ -173,7 +175,7 @@ export class FileLogStore implements LogStore {
    */
   async #begin({ next, leftovers }: RecoveredLog): Promise<void> {
     for (const name of leftovers) {
-      this.#folder.remove(name);
+      await this.#folder.remove(name);
     }
     if (this.#contents.segments.length === 0) {
       await this.#beginFile();
@@ -192,7 +194,7 @@ export class FileLogStore implements LogStore {
       this.#tailCopies = new TailCopies(file, next.offset);
       await file.flush();
     }
-    this.#removeFiles();
+    await this.#removeFiles();
     const { firstIndex, lastIndex } = this;
     readEntries(this.#contents, Math.max(firstIndex, lastIndex - TAIL_VERIFIED_ENTRIES + 1), lastIndex);
   }
@@ -202,7 +204,7 @@ export class FileLogStore implements LogStore {
     this.#isDropping = true;
     try {
       await this.#commit(attempt, change, []);
-      this.#removeFiles();
+      await this.#removeFiles();
     } finally {
       this.#isDropping = false;
     }
@@ -307,11 +309,15 @@ export class FileLogStore implements LogStore {
     return this.#tailCopies;
   }
 
-  #removeFiles(): void {
-    for (const { name, file } of this.#contents.dropSegments()) {
+  /** One at a time, so that flushes always find a free thread. */
+  #removeFiles(): Promise<void> {
+    const dropped = this.#contents.dropSegments();
+    for (const { file } of dropped) {
       file.close();
-      this.#folder.remove(name);
     }
+    const removed = dropped.reduce((done, { name }) => done.then(() => this.#folder.remove(name)), Promise.resolve());
+    this.#removed = removed.catch(() => {}); // the caller gets the error
+    return removed;
   }
 
   /** An empty group marks the previous one as complete, so later corruption is not mistaken for a torn write. */
@@ -320,6 +326,7 @@ export class FileLogStore implements LogStore {
       .then(() => this.#contents.lastSegment.file.truncate(this.#nextOffset))
       .catch(() => {}); // a failed store is still closed
     this.#status.close();
+    await this.#removed;
     closeFiles(this.#contents);
   }
 }

@@ -49,8 +49,9 @@ export class PowerCutFolder implements LogFolder {
     return this.#handleOf(file);
   }
 
-  remove(name: string): void {
+  remove(name: string): Promise<void> {
     this.#names.delete(name);
+    return Promise.resolve();
   }
 
   flushNames(): Promise<void> {
