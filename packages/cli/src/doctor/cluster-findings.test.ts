@@ -34,6 +34,7 @@ test("clusterFindings: checks the status that each datacenter reports", () => {
   expect(complaints({ version: "0.0.1" })).toMatch(/^warning versions: .*0.0.1/);
   expect(complaints({ role: "candidate" })).toMatch(/^bad leader/);
   expect(complaints({ lease: { held: false, expiresInMs: 0 } })).toMatch(/^bad leader: .*no region lease/);
+  expect(complaints({ isRecovering: true })).toMatch(/^bad lag: .*catching up$/m);
   expect(complaints({ freshnessAgeMs: 60_000 })).toMatch(/^warning lag: .*60 s old$/);
 });
 
