@@ -140,6 +140,37 @@ test("lost writes: compacted entries cannot be listed, and the certificate ident
   });
 });
 
+test("lost writes: entries that the newest log has compacted are read from the other disks", () => {
+  const entries = [...SHARED, ...["b", "c", "d", "e"].map((key, i) => entry(3 + i, 1, [write(key)]))];
+  const found = certificate([
+    voterLog("us-a", entries, { firstIndex: 6 }),
+    voterLog("us-b", entries, { firstIndex: 4 }),
+    voterLog("us-c", entries.slice(0, 3), { commitIndex: 3 }),
+  ]);
+  expect([textOf(found.keys), found.exact]).toEqual([["b", "c", "d", "e"], true]);
+});
+
+test("lost writes: a log that a snapshot has just emptied hides nothing", () => {
+  const entries = [...SHARED, entry(3, 1, [write("b")]), entry(4, 1, [write("c")])];
+  const emptied = voterLog("us-a", entries, { firstIndex: 5 });
+  const withBase = {
+    ...emptied,
+    log: { ...emptied.log, termAt: (index: number) => (index === 4 ? createTerm(1) : undefined) },
+  };
+  const found = certificate([withBase, voterLog("us-b", entries), voterLog("us-c", entries)]);
+  expect([textOf(found.keys), found.exact]).toEqual([["b", "c"], true]);
+});
+
+test("lost writes: compacted entries are not replaced by uncommitted ones of an earlier term", () => {
+  const entries = [...SHARED, entry(3, 2, [write("compacted")]), entry(4, 2, [write("kept")])];
+  const found = certificate([
+    voterLog("us-a", [...SHARED, entry(3, 1, [write("old")]), entry(4, 1, [write("old")])], { commitIndex: 2 }),
+    voterLog("us-b", entries, { firstIndex: 4 }),
+    voterLog("us-c", entries, { firstIndex: 4 }),
+  ]);
+  expect([textOf(found.keys), found.exact]).toEqual([["kept"], false]);
+});
+
 test("lost writes: a retried commit counts once", () => {
   const found = certificate(
     allHold(entry(3, 1, [write("b", { sequence: 7 })]), entry(4, 1, [write("b", { sequence: 7 })])),

@@ -72,11 +72,12 @@ export function lostWrites(given: LostWritesInput): LostWrites {
   // A wiped disk looks like an empty log of epoch 0, but is no evidence of what its voter had acknowledged.
   const input = { ...given, logs: given.logs.filter(({ log }) => log.lastIndex > 0) };
   const readable = input.logs.filter(({ log }) => log.lastIndex > input.forkIndex);
-  const newest = newestOf(readable);
-  if (newest === undefined) {
+  const found = newestOf(readable);
+  if (found === undefined) {
     return nothingFound(input);
   }
-  const reach = reachOf(input, newest);
+  const reach = reachOf(input, found);
+  const newest = withCompactedEntries(found, readable);
   const firstIndex = Math.max(input.forkIndex + 1, newest.log.firstIndex);
   // Compacted entries may have written any key, so the state before the first remaining entry is unknown.
   const lost = new LostCommits(firstIndex === input.forkIndex + 1 ? input : {});
@@ -133,6 +134,32 @@ function newestOf(logs: readonly VoterLog[]): VoterLog | undefined {
   const lastTermOf = ({ log }: VoterLog): number => log.termAt(log.lastIndex) ?? 0;
   const [newest] = [...logs].sort((a, b) => lastTermOf(b) - lastTermOf(a) || b.log.lastIndex - a.log.lastIndex);
   return newest;
+}
+
+/** Voters compact at different times, so another log may still have the entries that precede this one. */
+function withCompactedEntries(newest: VoterLog, logs: readonly VoterLog[]): VoterLog {
+  const { log } = newest;
+  const baseIndex = createLogIndex(log.firstIndex - 1);
+  // The compacted entries were committed. Another log has the same ones if it knows that, or by log matching (Raft §5.3).
+  const earlier = logs.find(({ commitIndex, log: other }) => {
+    const matches = (index: LogIndex): boolean =>
+      log.termAt(index) !== undefined && log.termAt(index) === other.termAt(index);
+    const hasBase = other.firstIndex <= baseIndex && baseIndex <= other.lastIndex;
+    return hasBase && (commitIndex >= baseIndex || matches(baseIndex) || matches(log.firstIndex));
+  })?.log;
+  if (earlier === undefined) {
+    return newest;
+  }
+  const joined: VoterLog["log"] = {
+    firstIndex: earlier.firstIndex,
+    lastIndex: log.lastIndex,
+    termAt: (index) => (index > baseIndex ? log : earlier).termAt(index),
+    slice: (from, to, bytesMax) =>
+      from > baseIndex
+        ? log.slice(from, to, bytesMax)
+        : earlier.slice(from, createLogIndex(Math.min(to, baseIndex)), bytesMax),
+  };
+  return withCompactedEntries({ ...newest, log: joined }, logs);
 }
 
 /** Both bounds only move backwards along the log: a voter that holds an entry holds all earlier ones. */

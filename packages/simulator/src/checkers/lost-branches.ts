@@ -50,7 +50,7 @@ export function lostBranch(
   const longest = logs.toSorted((a, b) => b.log.lastIndex - a.log.lastIndex)[0];
   const knownIndex = Math.max(...logs.map(({ commitIndex }) => commitIndex));
   const suffix = longest === undefined ? [] : sliceOf(longest);
-  const gapEnd = (suffix[0]?.index ?? forkIndex + 1) - 1;
+  const gapEnd = (longest?.log.firstIndex ?? forkIndex + 1) - 1;
   const gap = compacted(oldEpoch, forkIndex + 1, gapEnd);
   const after = positionAfter(failover, forkIndex);
   const left = replay([...prefix, ...gap, ...suffix], history).commits.filter(
