@@ -2,6 +2,7 @@
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { ReplicaStatus } from "@kvorum/replica";
 import { OUTAGE_POLL_MS, OUTAGE_RETRY_MS } from "../limits.ts";
+import { claimCandidates } from "../steps/claim-candidates.ts";
 import type { PrimaryLoss, SimulatorControls, VirtualControls } from "./fault-controls.ts";
 
 export interface Simulation {
@@ -59,12 +60,15 @@ export async function forceFailover(
     }
     // If several regions had voters, the remaining ones may be a quorum.
     const hasLeader = virtual.replicas.some(({ status }) => status.role === "leader" && status.region !== from);
-    const voters = newVoters(virtual, to);
-    const [claimant] = virtual.replicas
+    // Even then an interrupted claim must be finished: frozen nodes grant that leader no lease.
+    const isNeeded = !(loss.isActive && hasLeader) || isAnyFrozen(virtual);
+    const region = findNewPrimary(virtual, to);
+    const voters = virtual.datacenters.filter((node) => node.region === region).map(({ id }) => id);
+    const responsive = virtual.replicas
       .map(({ status }) => status)
-      .filter(({ datacenter }) => voters.includes(datacenter) && !virtual.datacenter(datacenter).process?.isPaused)
-      .sort((a, b) => b.epoch - a.epoch || b.lastIndex - a.lastIndex);
-    if (claimant !== undefined && !(loss.isActive && hasLeader)) {
+      .filter(({ datacenter }) => !virtual.datacenter(datacenter).process?.isPaused);
+    const [claimant] = claimCandidates(responsive, region);
+    if (claimant !== undefined && isNeeded) {
       loss.isClaimed = true;
       const [claim] = await Promise.allSettled([
         simulator.ask(claimant.datacenter, { kind: "begin_epoch", voters, isPrimaryDown }),
@@ -77,10 +81,9 @@ export async function forceFailover(
 }
 
 /** The intended region may itself be lost by now. */
-function newVoters({ datacenters }: VirtualControls, to: Region): readonly DatacenterId[] {
+function findNewPrimary({ datacenters }: VirtualControls, to: Region): Region {
   const remaining = datacenters.filter(({ isLost }) => !isLost).map(({ region }) => region);
-  const chosen = remaining.includes(to) ? to : remaining[0];
-  return datacenters.filter(({ region }) => region === chosen).map(({ id }) => id);
+  return remaining.includes(to) ? to : (remaining[0] ?? to);
 }
 
 /** Whether a node has promised an epoch that has not begun. */

@@ -24,3 +24,8 @@ test("claimCandidates: one that has diverged, or is waiting for a snapshot, does
   ];
   expect(claimCandidates(statuses, HERE).map(({ datacenter }) => datacenter)).toEqual([C]);
 });
+
+test("claimCandidates: a leader precedes its followers", () => {
+  const statuses = [nodeStatus({ datacenter: A, role: "follower" }), nodeStatus({ datacenter: B, role: "leader" })];
+  expect(claimCandidates(statuses, HERE).map(({ datacenter }) => datacenter)).toEqual([B, A]);
+});
