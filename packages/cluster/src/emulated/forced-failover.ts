@@ -1,7 +1,7 @@
 // A region of an emulated cluster takes over from a primary region that is gone.
 import { KvorumError, type Region } from "@kvorum/base";
 import type { LostWrites } from "@kvorum/replica";
-import { claimCandidates } from "../steps/claim-candidates.ts";
+import { claimCandidates } from "../faults/claim-candidates.ts";
 import { certify } from "./certify.ts";
 import type { ClusterTime } from "./cluster-time.ts";
 import type { EmulatedDatacenter } from "./emulated-datacenter.ts";

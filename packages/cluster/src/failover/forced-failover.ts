@@ -4,6 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { KvorumError, type Region } from "@kvorum/base";
 import type { NodeStatus } from "@kvorum/protocol";
 import type { Failover } from "../cluster.ts";
+import { claimCandidates } from "../faults/claim-candidates.ts";
 import {
   CUT_OFF_MS,
   POLL_INTERVAL_MS,
@@ -13,7 +14,6 @@ import {
 } from "../limits.ts";
 import { ClusterConnections } from "../live/cluster-connections.ts";
 import { type DatacenterRecord, mustFindDatacenter } from "../live/cluster-record.ts";
-import { claimCandidates } from "../steps/claim-candidates.ts";
 import { findNewest } from "../steps/find-leader.ts";
 import { certify } from "./certificate.ts";
 import type { FailoverRun } from "./failover-run.ts";

@@ -2,7 +2,7 @@
 import type { DatacenterId, Region } from "@kvorum/base";
 import type { ReplicaStatus } from "@kvorum/replica";
 import { OUTAGE_POLL_MS, OUTAGE_RETRY_MS } from "../limits.ts";
-import { claimCandidates } from "../steps/claim-candidates.ts";
+import { claimCandidates } from "./claim-candidates.ts";
 import type { PrimaryLoss, SimulatorControls, VirtualControls } from "./fault-controls.ts";
 
 export interface Simulation {
