@@ -117,10 +117,10 @@ test("nextCompaction: a connected receiver keeps up to a state's size of log bey
   expect(nextCompaction(view(1801, lagging), OPTIONS)).toEqual({ kind: "compact", through: 1601 });
 });
 
-test("nextCompaction: a checkpoint waits until it frees half of the state's size, unless the disk has no space for that", () => {
+test("nextCompaction: a checkpoint waits until it frees the state's size, unless the disk has no space for that", () => {
   const large = { stateBytes: 2000 * MB, checkpointIndex: at(0) };
-  expect(nextCompaction(view(1000 * MB, large), LARGE).kind).toBe("none");
-  expect(nextCompaction(view(1020 * MB, large), LARGE).kind).toBe("checkpoint");
+  expect(nextCompaction(view(2000 * MB, large), LARGE).kind).toBe("none");
+  expect(nextCompaction(view(2020 * MB, large), LARGE).kind).toBe("checkpoint");
   const disk = { spareBytes: 100 * MB, marginBytes: 64 * MB };
   expect(nextCompaction(view(100 * MB, { ...large, disk }), LARGE).kind).toBe("checkpoint");
 });

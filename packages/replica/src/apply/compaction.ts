@@ -5,8 +5,8 @@
 // Disk space permitting, the log exceeds its bound in two cases:
 // - It retains the entries that a connected receiver needs, up to the size of the state beyond the bound. Otherwise the
 //   log could outrun every snapshot transfer.
-// - A checkpoint copies the whole state, so it is deferred until it frees half as much log. Write amplification then
-//   does not grow with the state.
+// - A checkpoint copies the whole state, so it is deferred until it frees as much log. It then adds at most one to the
+//   write amplification, whatever the state's size.
 //
 // Byte offsets in the log are estimated from the mean entry size.
 import { createLogIndex, type InstantMs, type LogIndex } from "@kvorum/base";
@@ -65,7 +65,7 @@ export function nextCompaction(view: CompactionView, options: CompactionOptions)
     return { kind: "compact", through: throughNow };
   }
   const isDue = sizeBytes > boundBytes || now - checkpointAtMs >= options.checkpointIntervalMsMin;
-  const worthBytes = Math.min((stateBytes - CHECKPOINT_CHEAP_BYTES) / 2, affordableBytes * LEFT_SHARE);
+  const worthBytes = Math.min(stateBytes - CHECKPOINT_CHEAP_BYTES, affordableBytes * LEFT_SHARE);
   return isDue && bytesThrough(view, through) >= Math.max(gainBytesMin, worthBytes)
     ? { kind: "checkpoint", through }
     : { kind: "none" };
