@@ -29,6 +29,22 @@ test.each([":memory:", "folder"])("store: %s opens, writes and delivers under fa
   expect(await new Promise((resolve) => void kv.listenQueue(resolve))).toBe("tea");
 });
 
+test("store: after its clock is corrected, an earlier message arrives and a new key is kept", async () => {
+  const path = join(folder, "corrected");
+  vi.useFakeTimers({ now: new Date("2100-01-01"), toFake: ["Date"] });
+  onTestFinished(() => void vi.useRealTimers());
+  using ahead = await openKv(path);
+  await ahead.enqueue("tea");
+  ahead.close();
+  vi.useRealTimers();
+  using kv = await openKv(path);
+  expect(await new Promise((resolve) => void kv.listenQueue(resolve))).toBe("tea");
+  await kv.set(["long"], 1, { expireIn: 1_800_000 });
+  await kv.set(["short"], 1, { expireIn: 1 });
+  await vi.waitFor(async () => expect((await kv.get(["short"])).value).toBeNull(), { timeout: 20_000 });
+  expect((await kv.get(["long"])).value).toBe(1);
+});
+
 test("hook: a write that is in flight at close() is applied", async () => {
   const path = join(folder, "closed.db");
   const kv = createDenoKv(await openDenoPath(path));

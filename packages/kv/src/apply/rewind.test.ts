@@ -1,4 +1,5 @@
 import { createWallMs, mustExist } from "@kvorum/base";
+import { QUEUE_DELAY_MS_MAX } from "@kvorum/keyspace";
 import { expect, test } from "vitest";
 import { EPHEMERAL_IDLE_MS, QUEUE_LEASE_MS } from "../limits.ts";
 import { apply, commandEntry, set, write, writeCommand } from "../testing/fixtures.ts";
@@ -22,6 +23,17 @@ test("rewind: a lease and a backoff set by a wrong clock get their normal durati
   expect([takenAt(NOW + 99), takenAt(NOW + 100)]).toEqual([[], [1]]);
   kv.sweepAt(NOW + QUEUE_LEASE_MS);
   expect(takenAt(NOW + QUEUE_LEASE_MS)).toEqual([2]);
+});
+
+test("rewind: messages of a client that was years ahead too keep only their delay, and a correct client's its due time", () => {
+  const kv = new TestMachine();
+  const farMs = NOW + 50 * QUEUE_DELAY_MS_MAX;
+  kv.commitAt(farMs, {
+    enqueues: [message(1, farMs - 5), message(2, farMs + 100), message(3, NOW + QUEUE_DELAY_MS_MAX)],
+  });
+  const takenAt = (atMs: number) => kv.takeAt(atMs).map(({ payload }) => payload[0]);
+  expect([NOW, NOW + 99, NOW + 100].map(takenAt)).toEqual([[1], [], [2]]);
+  expect([NOW + QUEUE_DELAY_MS_MAX - 1, NOW + QUEUE_DELAY_MS_MAX].map(takenAt)).toEqual([[], [3]]);
 });
 
 test("rewind: a dropped database is cleared at once, and an ephemeral one after the usual time", () => {

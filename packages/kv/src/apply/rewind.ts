@@ -1,10 +1,12 @@
 // Corrects deadlines when leader time goes back, after a clock that was ahead has been set right.
 //
 // Leases, backoffs, idle timeouts and the cleanup of dropped databases were computed from the wrong time. Each becomes at most as
-// long as if it had started now. Expiries and delays are absolute times that clients chose, and stay.
+// long as if it had started now. Expiries and delays are absolute times that clients chose. They stay, since the client's clock
+// may have been right, unless a message is due later than any delay allows.
 //
 // It reads all queued messages and the timers of the skipped period in one entry, which is acceptable only because it is rare.
 import { createWallMs, mustExist, type WallMs } from "@kvorum/base";
+import { QUEUE_DELAY_MS_MAX } from "@kvorum/keyspace";
 import { EPHEMERAL_IDLE_MS, QUEUE_LEASE_MS, QUEUE_SCAN_BATCH_ROWS } from "../limits.ts";
 import { listDatabases } from "../state/list-databases.ts";
 import type { MessageId } from "../state/message-id.ts";
@@ -42,16 +44,16 @@ export function rewind(context: RewindContext, fromMs: WallMs): void {
     if (usedAtMs > nowMs) {
       databases.use(name).usedAtMs = nowMs;
     }
-    rewindQueue(context, { databaseName: name, databaseNumber: number });
+    rewindQueue(context, { databaseName: name, databaseNumber: number }, fromMs);
   }
 }
 
-function rewindQueue(context: RewindContext, owner: Owner): void {
+function rewindQueue(context: RewindContext, owner: Owner, fromMs: WallMs): void {
   let last: MessageId | undefined;
   do {
     const batch = statusesAfter(context.writer, owner.databaseNumber, last, QUEUE_SCAN_BATCH_ROWS);
-    for (const { id, status } of batch.filter((message) => message.status.deliveries > 0)) {
-      rewindMessage(context, owner, id, status);
+    for (const message of batch) {
+      rewindMessage(context, owner, message, fromMs);
     }
     last = batch[QUEUE_SCAN_BATCH_ROWS - 1]?.id;
   } while (last !== undefined);
@@ -60,8 +62,8 @@ function rewindQueue(context: RewindContext, owner: Owner): void {
 function rewindMessage(
   { writer, changes, nowMs }: RewindContext,
   owner: Owner,
-  id: MessageId,
-  status: MessageStatus,
+  { id, status }: { readonly id: MessageId; readonly status: MessageStatus },
+  fromMs: WallMs,
 ): void {
   const { databaseNumber, databaseName } = owner;
   const { state } = status;
@@ -74,12 +76,22 @@ function rewindMessage(
     }
     return;
   }
-  const { backoffMs } = mustExist(findMessage(writer, databaseNumber, id), "a message with a status");
-  const dueAtMs = createWallMs(nowMs + (backoffMs[status.failures - 1] ?? 0));
+  const waitMs =
+    status.deliveries === 0
+      ? remainingDelayMs(state.dueAtMs, fromMs, nowMs)
+      : (mustExist(findMessage(writer, databaseNumber, id), "a message with a status").backoffMs[status.failures - 1] ??
+        0);
+  const dueAtMs = createWallMs(nowMs + waitMs);
   if (dueAtMs < state.dueAtMs) {
     removeWaiting(writer, databaseNumber, id, state.dueAtMs);
     putWaiting(writer, databaseNumber, id, dueAtMs);
     putStatus(writer, databaseNumber, id, { ...status, state: { kind: "waiting", dueAtMs } });
     changes.queuesChanged.add(databaseName);
   }
+}
+
+/** A due time beyond the longest delay, under a clock that was as far ahead, shows that the client had that clock too. */
+function remainingDelayMs(dueAtMs: WallMs, fromMs: WallMs, nowMs: WallMs): number {
+  const isByWrongClock = Math.min(dueAtMs, fromMs) - nowMs > QUEUE_DELAY_MS_MAX;
+  return Math.max(0, dueAtMs - (isByWrongClock ? fromMs : nowMs));
 }
