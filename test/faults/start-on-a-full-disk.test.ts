@@ -18,7 +18,15 @@ function appendUncommitted(log: LogStore): Promise<void> {
   });
 }
 
-test("start: on a full disk, dropping uncommitted entries waits for space", async () => {
+/** What a log holds after a crash while a forced failover discards its history. */
+function markResetting(log: LogStore): Promise<void> {
+  return log.append({ hardState: undefined, entries: [], lineage: { ...log.lineage, resetting: true } });
+}
+
+test.each([
+  ["dropping uncommitted entries", appendUncommitted],
+  ["clearing both stores", markResetting],
+])("start: on a full disk, %s waits for space", async (_, interrupt) => {
   const cluster = new ReplicaCluster({ seed: 1, topology: "deploy" });
   const leader = await cluster.untilLeader();
   await cluster.outcomeOf(leader, setOperation("key", "before"));
@@ -26,7 +34,7 @@ test("start: on a full disk, dropping uncommitted entries waits for space", asyn
   const datacenter = cluster.sim.datacenter(LEARNER);
   cluster.cutOff(LEARNER);
   const { log } = await datacenter.borrowStores();
-  void appendUncommitted(log);
+  void interrupt(log);
   await cluster.clock.advance(100);
   // Writes use the ballast until one has to wait.
   for (let isWritten = true; isWritten; ) {

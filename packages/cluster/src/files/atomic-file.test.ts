@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { writeJsonAtomic } from "./atomic-file.ts";
+import { AtomicFile, writeJsonAtomic } from "./atomic-file.ts";
 
 test("writeJsonAtomic: replaces the file, which only its owner can read", async () => {
   const folder = mkdtempSync(join(tmpdir(), "kvorum-atomic-"));
@@ -12,4 +12,15 @@ test("writeJsonAtomic: replaces the file, which only its owner can read", async 
   expect(JSON.parse(readFileSync(file, "utf8"))).toEqual({ accessToken: "new" });
   expect(statSync(file).mode & 0o077).toBe(0);
   rmSync(folder, { recursive: true });
+});
+
+// Linux refuses to flush /dev/null, which makes each flush visible.
+test("AtomicFile: flushes after every 32 MiB", async ({ skip }) => {
+  skip(process.platform !== "linux", "needs Linux's /dev/null");
+  const file = new AtomicFile({ path: "unused", temporaryPath: "/dev/null", mode: null });
+  for (let round = 0; round < 2; round++) {
+    await file.wrote(32 * 1024 * 1024 - 1);
+    await expect(file.wrote(1)).rejects.toMatchObject({ syscall: "fsync" });
+  }
+  await file.close();
 });

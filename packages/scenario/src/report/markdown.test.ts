@@ -34,3 +34,10 @@ test("renderMarkdown: outages, failovers, stale keys, and the command that repro
 test("renderMarkdown: a command with backticks stays inside its fence", () => {
   expect(renderMarkdown({ ...SAMPLE_REPORT, command: "a ``` b" })).toContain("````sh\na ``` b\n````");
 });
+
+test("renderMarkdown: a check whose released name is a paraphrase appears under its title", () => {
+  const checks = SAMPLE_REPORT.checks.map((check) => ({ ...check, name: "run: went to its end" }));
+  const text = renderMarkdown({ ...SAMPLE_REPORT, checks });
+  expect(text).toContain("- run: completed: 1 of 3 are off");
+  expect(text).not.toContain("went to its end");
+});

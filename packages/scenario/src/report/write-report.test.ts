@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtemp, open, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -17,6 +17,21 @@ test("writeReport: writes a report in four formats, and creates the directory", 
     expect(await read(paths.html)).toBe(renderReportPage(SAMPLE_REPORT));
     expect(await read(paths.junit)).toBe(renderJunit(SAMPLE_REPORT));
     expect(await read(paths.markdown)).toBe(renderMarkdown(SAMPLE_REPORT));
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+});
+
+test("writeReport: a reader of the previous report still gets all of it", async ({ skip }) => {
+  skip(process.platform === "win32", "Windows cannot replace an open file");
+  const folder = await mkdtemp(join(tmpdir(), "kvorum-report-"));
+  try {
+    const paths = await writeReport(SAMPLE_REPORT, folder);
+    await using reader = await open(paths.json);
+    await writeReport({ ...SAMPLE_REPORT, checks: [] }, folder);
+    expect(JSON.parse(await reader.readFile("utf8"))).toEqual(SAMPLE_REPORT);
+    expect(JSON.parse(await readFile(paths.json, "utf8")).checks).toEqual([]);
+    expect(await readdir(folder)).toHaveLength(Object.keys(paths).length);
   } finally {
     await rm(folder, { recursive: true });
   }
