@@ -86,6 +86,11 @@ test("tests: flat, and none is permanently skipped or focused", () => {
   expect(wrong).toEqual([]);
 });
 
+test("tests: a skipped one gives its reason, which skipIf and runIf cannot", () => {
+  const wrong = findings(tests, ({ text }) => [...codeOf(text).matchAll(/\.(?:skipIf|runIf)\(/g)].map(([use]) => use));
+  expect(wrong).toEqual([]);
+});
+
 test("tests: none sleeps", () => {
   const wrong = findings(tests, ({ text }) =>
     [...codeOf(text).matchAll(/new Promise\(\(?\w*\)?\s*=>\s*setTimeout|\bsleep\(/g)].map(([use]) => use),

@@ -107,19 +107,17 @@ test("http server: a port in use fails with port_busy", async () => {
   await server.close();
 });
 
-test.skipIf(process.platform !== "linux")(
-  "http server: a shared port is served while any of its listeners is alive",
-  async () => {
-    const { port: sharedPort } = await start().then(async (free) => {
-      await free.close();
-      return free;
-    });
-    const [first, second] = [await start(0, sharedPort), await start(0, sharedPort)];
-    await first.close();
-    for (const path of ["/1", "/2", "/3", "/4"]) {
-      expect(await postHttp2(sharedPort, path)).toBe(`answer to ${path}`);
-    }
-    await second.close();
-    await expect(fetch(`http://127.0.0.1:${sharedPort}/`)).rejects.toMatchObject({ cause: { code: "ECONNREFUSED" } });
-  },
-);
+test("http server: a shared port is served while any of its listeners is alive", async ({ skip }) => {
+  skip(process.platform !== "linux", "needs Linux's SO_REUSEPORT");
+  const { port: sharedPort } = await start().then(async (free) => {
+    await free.close();
+    return free;
+  });
+  const [first, second] = [await start(0, sharedPort), await start(0, sharedPort)];
+  await first.close();
+  for (const path of ["/1", "/2", "/3", "/4"]) {
+    expect(await postHttp2(sharedPort, path)).toBe(`answer to ${path}`);
+  }
+  await second.close();
+  await expect(fetch(`http://127.0.0.1:${sharedPort}/`)).rejects.toMatchObject({ cause: { code: "ECONNREFUSED" } });
+});

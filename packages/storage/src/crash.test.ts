@@ -37,21 +37,18 @@ test("stores of a killed process: no acknowledged write is lost, and no torn wri
   }
 });
 
-test.skipIf(!canTrace())(
-  "an append is acknowledged after one flush of its own (skipped without strace)",
-  { timeout: TIMEOUT_MS },
-  async () => {
-    await using folder = await createTemporaryFolder();
-    const trace = join(folder.path, "trace");
-    const steps = 20;
-    const command = [process.execPath, WRITER, join(folder.path, "data"), `${SEED}`, "0", `${steps}`, "appends-only"];
-    execFileSync("strace", ["-f", "-e", "trace=fdatasync,write", "-o", trace, ...command], { stdio: "ignore" });
-    const events = (await readFile(trace, "utf8")).split("\n").flatMap(traceEvent);
-    const firstAcknowledgement = events.indexOf("acknowledged");
-    const expected = Array.from({ length: steps - 1 }, () => ["flushed", "acknowledged"]).flat();
-    expect(events.slice(firstAcknowledgement + 1, firstAcknowledgement + 1 + expected.length)).toEqual(expected);
-  },
-);
+test("log: an append is acknowledged after one flush of its own", { timeout: TIMEOUT_MS }, async ({ skip }) => {
+  skip(!canTrace(), "needs strace");
+  await using folder = await createTemporaryFolder();
+  const trace = join(folder.path, "trace");
+  const steps = 20;
+  const command = [process.execPath, WRITER, join(folder.path, "data"), `${SEED}`, "0", `${steps}`, "appends-only"];
+  execFileSync("strace", ["-f", "-e", "trace=fdatasync,write", "-o", trace, ...command], { stdio: "ignore" });
+  const events = (await readFile(trace, "utf8")).split("\n").flatMap(traceEvent);
+  const firstAcknowledgement = events.indexOf("acknowledged");
+  const expected = Array.from({ length: steps - 1 }, () => ["flushed", "acknowledged"]).flat();
+  expect(events.slice(firstAcknowledgement + 1, firstAcknowledgement + 1 + expected.length)).toEqual(expected);
+});
 
 /** Runs the writer until it has acknowledged a step, kills it, and returns the last step that it acknowledged. */
 async function runAndKill(directory: string, doneSteps: number, killAfterStep: number): Promise<number> {

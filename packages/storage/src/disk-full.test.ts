@@ -22,19 +22,19 @@ const ENTRY_SIZE_BYTES = 50_000;
 const APPENDS_MAX = 200;
 const IDENTITY = { cluster: "test", datacenter: parseDatacenterId("us-east4-a") };
 
-test.skipIf(!canMount())(
-  "a full disk: appends fail with disk_full when space is not monitored, and no acknowledged write is lost (skipped without tmpfs)",
-  async () => {
-    await using disk = await mountSmallDisk();
-    const stores = await openLmdbStores({ directory: disk.path, identity: IDENTITY });
-    const acknowledged = await appendUntilRefused(stores);
-    await expect(stores.log.append({ hardState: undefined, entries: [] })).rejects.toMatchObject({ code: "disk_full" });
-    expect(() => stores.log.entryAt(stores.log.lastIndex)).toThrow(KvorumError);
-    await stores.close();
-    await using reopened = await openLmdbStores({ directory: disk.path, identity: IDENTITY });
-    expect(reopened.log.lastIndex).toBe(acknowledged);
-  },
-);
+test("a full disk: appends fail with disk_full when space is not monitored, and no acknowledged write is lost", async ({
+  skip,
+}) => {
+  skip(!canMount(), "needs the right to mount a tmpfs");
+  await using disk = await mountSmallDisk();
+  const stores = await openLmdbStores({ directory: disk.path, identity: IDENTITY });
+  const acknowledged = await appendUntilRefused(stores);
+  await expect(stores.log.append({ hardState: undefined, entries: [] })).rejects.toMatchObject({ code: "disk_full" });
+  expect(() => stores.log.entryAt(stores.log.lastIndex)).toThrow(KvorumError);
+  await stores.close();
+  await using reopened = await openLmdbStores({ directory: disk.path, identity: IDENTITY });
+  expect(reopened.log.lastIndex).toBe(acknowledged);
+});
 
 test("a full disk: an append waits while space is monitored, and then completes intact", async (context) => {
   await using disk = await mountOrSkip(context);

@@ -44,16 +44,14 @@ test("openOutputFile: a directory, or a file in a missing directory, is rejected
   expect(() => openOutputFile(join(folder, "none", "out"), "a")).toThrow(/nothing can be written to .*none.out/);
 });
 
-test.skipIf(!existsSync("/dev/full"))(
-  "openOutputFile: a full disk gives disk_full and does not crash the process",
-  async () => {
-    const file = openOutputFile("/dev/full", "w");
-    file.stream.write("text");
-    await new Promise((resolve) => file.stream.on("close", resolve));
-    expect(() => file.throwIfFailed()).toThrow(expect.objectContaining({ code: "disk_full" }));
-    await expect(file.close()).rejects.toMatchObject({ code: "disk_full" });
-  },
-);
+test("openOutputFile: a full disk gives disk_full and does not crash the process", async ({ skip }) => {
+  skip(!existsSync("/dev/full"), "needs /dev/full");
+  const file = openOutputFile("/dev/full", "w");
+  file.stream.write("text");
+  await new Promise((resolve) => file.stream.on("close", resolve));
+  expect(() => file.throwIfFailed()).toThrow(expect.objectContaining({ code: "disk_full" }));
+  await expect(file.close()).rejects.toMatchObject({ code: "disk_full" });
+});
 
 test("writeOutputFile: a failure leaves the previous file and nothing else", async () => {
   const folder = createFolder();
@@ -111,7 +109,8 @@ test("openOutputFile: a backup, a database, and a name that ends in a slash are 
   expect(() => openOutputFile(resolveOutputPath(folder, "new/"), "w")).toThrow("names a folder");
 });
 
-test.skipIf(process.platform === "win32")("writeOutputFile: a named pipe is written, not replaced", async () => {
+test("writeOutputFile: a named pipe is written, not replaced", async ({ skip }) => {
+  skip(process.platform === "win32", "Windows has no mkfifo");
   const path = join(createFolder(), "pipe");
   execFileSync("mkfifo", [path]);
   const [text] = await Promise.all([readFile(path, "utf8"), writeOutputFile(path, "text")]);

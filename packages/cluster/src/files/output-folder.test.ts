@@ -27,6 +27,7 @@ test("requireOutputFolder: rejects a file, and a directory under a file, with th
   }
 });
 
-test.skipIf(process.platform !== "linux")("requireOutputFolder: rejects an unwritable location, also for root", () => {
+test("requireOutputFolder: rejects an unwritable location, also for root", ({ skip }) => {
+  skip(process.platform !== "linux", "needs /proc");
   expect(() => requireOutputFolder("/proc/reports")).toThrow(expect.objectContaining({ code: "invalid_argument" }));
 });

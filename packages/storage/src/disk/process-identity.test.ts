@@ -14,25 +14,23 @@ test("isRunning: true for this process, and false for the same pid with another 
   }
 });
 
-test.runIf(existsSync("/proc/self/stat"))(
-  "isRunning: a killed process has ended, even if its parent has not reaped it",
-  async () => {
-    // The shell execs a program that never reaps its child.
-    const parent = spawn("sh", ["-c", "sleep 60 & echo $!; exec sleep 60"], { stdio: ["ignore", "pipe", "ignore"] });
-    try {
-      const [printed] = await once(parent.stdout, "data");
-      const mark = { ...ownProcessIdentity(), pid: Number(String(printed)), startTicks: null };
-      expect(isRunning(mark)).toBe(true);
-      while (readFileSync(`/proc/${parent.pid}/comm`, "utf8") !== "sleep\n") {
-        await delay(1); // still the shell, which would reap it
-      }
-      process.kill(mark.pid, "SIGKILL");
-      while (!/\) Z /.test(readFileSync(`/proc/${mark.pid}/stat`, "utf8"))) {
-        await delay(1);
-      }
-      expect(isRunning(mark)).toBe(false);
-    } finally {
-      parent.kill("SIGKILL");
+test("isRunning: a killed process has ended, even if its parent has not reaped it", async ({ skip }) => {
+  skip(!existsSync("/proc/self/stat"), "needs /proc");
+  // The shell execs a program that never reaps its child.
+  const parent = spawn("sh", ["-c", "sleep 60 & echo $!; exec sleep 60"], { stdio: ["ignore", "pipe", "ignore"] });
+  try {
+    const [printed] = await once(parent.stdout, "data");
+    const mark = { ...ownProcessIdentity(), pid: Number(String(printed)), startTicks: null };
+    expect(isRunning(mark)).toBe(true);
+    while (readFileSync(`/proc/${parent.pid}/comm`, "utf8") !== "sleep\n") {
+      await delay(1); // still the shell, which would reap it
     }
-  },
-);
+    process.kill(mark.pid, "SIGKILL");
+    while (!/\) Z /.test(readFileSync(`/proc/${mark.pid}/stat`, "utf8"))) {
+      await delay(1);
+    }
+    expect(isRunning(mark)).toBe(false);
+  } finally {
+    parent.kill("SIGKILL");
+  }
+});
