@@ -46,16 +46,27 @@ export function recordPrimaryLoss({ simulator }: Simulation, { epoch, configurat
   return loss;
 }
 
-/** Retries while the loss is active, and afterwards while a failed claim leaves a node frozen by its promise. Never rejects. */
+interface ForcedFailover {
+  readonly from: Region;
+  readonly to: Region;
+  readonly isPrimaryDown: boolean;
+  /** Whether the cluster commits again without it. */
+  readonly hasRecovered?: () => boolean;
+}
+
+/**
+ * Retries until the loss ends or the cluster recovers, and afterwards while a failed claim leaves a node frozen by its promise.
+ * Never rejects.
+ */
 export async function forceFailover(
   simulation: Simulation,
   loss: PrimaryLoss,
-  { from, to, isPrimaryDown }: { readonly from: Region; readonly to: Region; readonly isPrimaryDown: boolean },
+  { from, to, isPrimaryDown, hasRecovered = () => false }: ForcedFailover,
 ): Promise<void> {
   const { virtual, simulator } = simulation;
   for (;;) {
     await simulator.sleep(OUTAGE_RETRY_MS);
-    if (!loss.isActive && !isAnyFrozen(virtual)) {
+    if ((!loss.isActive || hasRecovered()) && !isAnyFrozen(virtual)) {
       return;
     }
     // If several regions had voters, the remaining ones may be a quorum.

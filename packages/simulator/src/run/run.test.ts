@@ -4,7 +4,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
 import { decodeHistory } from "@kvorum/checker";
-import { findPreset } from "@kvorum/wan";
+import { createTopology, findPreset } from "@kvorum/wan";
 import { expect, test } from "vitest";
 import { describeFailure } from "./describe-run.ts";
 import { encodeHistory } from "./encode-history.ts";
@@ -97,6 +97,24 @@ test("run: a watcher in a region that is permanently lost after all other faults
   const result = await run({ ...plan, clocks: {}, workloads, faults });
   expect(describeFailure(result)).toBeNull();
   expect(result.probes.lost_for_good).toBe(1);
+});
+
+test("run: the operator forces no failover from a lost region that has returned and leads again (seed 1050107)", async () => {
+  const [region, to, survivor] = [parseRegion("asia-southeast1"), parseRegion("us-west1"), parseDatacenterId("asia-a")];
+  const regions = [
+    { region, datacenters: [survivor] },
+    { region: to, datacenters: ["us-a", "us-b", "us-c"] },
+  ];
+  const topology = createTopology({ name: "two", primaryRegion: region, regions }, { source: "a test" });
+  const faults: RunPlan["faults"] = [
+    // The three new voters are a quorum without the old one.
+    { kind: "lose-region", region, to, whileMoving: true, survivor, atMs: 2_000, durationMs: 1 },
+    { kind: "failover", to: region, force: false, atMs: 13_000, durationMs: 12_000 },
+  ];
+  const result = await run({ ...drawRunPlan({ seed: 1, safetyMs: 25_000, topology }), clocks: {}, faults });
+  expect(describeFailure(result)).toBeNull();
+  expect(result.probes).toMatchObject({ lost_while_moving: 1, lone_survivor: 1, move_primary_done: 1 });
+  expect(result.probes.epoch_promised).toBeUndefined();
 });
 
 test("run: a finished run is not retained, so a range of seeds needs constant memory", async () => {

@@ -40,13 +40,20 @@ export const loseRegion = defineFault({
     }
     simulator.probe("lost_for_good", from);
     const lost = virtual.datacenters.filter((node) => node.region === from).map(({ id }) => id);
+    const lastIndex = Math.max(...virtual.replicas.map(({ status }) => status.lastIndex));
     setPower(virtual, lost, false);
     if (regions.length > 1) {
       simulator.probe("lost_while_moving");
     }
     if (hasVoters) {
-      // Not awaited: it never ends if the remaining voters keep a leader.
-      void forceFailover(controls, recordPrimaryLoss(controls, leader), { from, to, isPrimaryDown: true });
+      // The remaining voters may be a quorum. The survivor must not return earlier: the operator asserts that its region is down.
+      const hasRecovered = (): boolean => virtual.replicas.some(({ status }) => status.commitIndex > lastIndex);
+      await forceFailover(controls, recordPrimaryLoss(controls, leader), {
+        from,
+        to,
+        isPrimaryDown: true,
+        hasRecovered,
+      });
     }
     await pollUntil(controls, () => findAnyLeader(virtual) !== undefined);
     await simulator.sleep(forMs);
