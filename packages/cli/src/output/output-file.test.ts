@@ -102,7 +102,7 @@ test("writeOutputFile: .gz is compressed, data is private, and a link stays a li
 test("openOutputFile: a backup, a database, and a name that ends in a slash are refused", () => {
   const folder = createFolder();
   const backup = '{"kvorum":"backup","version":1}';
-  for (const content of [backup, gzipSync(backup), "SQLite format 3\0"]) {
+  for (const content of [backup, gzipSync(backup), "SQLite format 3\0", "kvorumlog\u0002"]) {
     writeFileSync(join(folder, "out"), content);
     expect(() => openOutputFile(join(folder, "out"), "w")).toThrow("was not overwritten");
   }

@@ -7,6 +7,7 @@ const BACKUP: Kind = ['{"kvorum":"backup"', "a backup of a cluster (kvorum resto
 const EXPORT: Kind = ['{"kvorum":"records"', "an export (kvorum import reads it)"];
 const SQLITE: Kind = ["SQLite format 3\0", "a SQLite database (kvorum import --from-deno reads one of Deno KV)"];
 const STORE: Kind = ["kvorum store ", "an embedded store (kvorum export --embedded reads it)"];
+const LOG: Kind = ["kvorumlog", "the write-ahead log of a datacenter or an embedded store"];
 const NEITHER: readonly Kind[] = [
   SQLITE,
   ["PK\u0003\u0004", "a ZIP archive, or a document of an office program"],
@@ -33,7 +34,7 @@ export function assertBackup(beginning: Uint8Array, name: string): void {
 
 /** @throws KvorumError invalid_argument — it holds data that no output may overwrite */
 export function assertReplaceable(beginning: Uint8Array, name: string): void {
-  refuse([BACKUP, SQLITE, STORE], beginning, `${name} was not overwritten: it is`);
+  refuse([BACKUP, SQLITE, STORE, LOG], beginning, `${name} was not overwritten: it is`);
 }
 
 function refuse(kinds: readonly Kind[], beginning: Uint8Array, problem: string): void {
