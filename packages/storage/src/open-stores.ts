@@ -35,7 +35,7 @@ export interface LmdbStores extends Stores {
 /**
  * @throws KvorumError data_mismatch — the directory belongs to another cluster or datacenter
  * @throws KvorumError data_locked — another live process has it open
- * @throws KvorumError data_corrupt — a log record fails its checksum, or a file is damaged
+ * @throws KvorumError data_corrupt — a log record fails its checksum, or a file is damaged or missing
  * @throws KvorumError disk_full, disk_failed — an operating system error
  */
 export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbStores> {
@@ -48,11 +48,12 @@ export async function openLmdbStores(options: LmdbStoresOptions): Promise<LmdbSt
       await openLog(folder.logDirectory, folder.refuseEarlierReleases, flush, capacity),
       (store) => store.close(),
     );
+    // Before the state gets a file (missing-files.ts).
+    await syncDirectory(folder.logDirectory);
     const state = opened.adopt(await LmdbStateStore.open(folder.state, capacity), (store) => store.close());
     const branches = opened.adopt(await LmdbBranchStore.open(folder.branchDirectory, capacity), (store) =>
       store.close(),
     );
-    await syncDirectory(folder.logDirectory);
     return joinStores(folder, { log, state, branches });
   } catch (error) {
     await opened.disposeAsync();

@@ -1,7 +1,7 @@
 // Ownership and locking of a data directory, with the stores opened as a node opens them.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
@@ -188,4 +188,28 @@ test("data folder: an earlier release rejects it once its log is in files, even 
   await writeFile(identity, `${JSON.stringify({ formatVersion: 1, ...IDENTITY })}\n`);
   await (await openLmdbStores({ directory: folder.path, identity: IDENTITY })).close();
   expect(JSON.parse(await readFile(identity, "utf8"))).toEqual({ formatVersion: 3, ...IDENTITY });
+});
+
+const FIRST_LOG_FILE = "log/files/000000000000001.log";
+
+test.each([
+  [FIRST_LOG_FILE, "removed"],
+  [FIRST_LOG_FILE, "emptied"],
+  ["state.json", "removed"],
+  ["identity.json", "emptied"],
+])("data folder: with %s %s it is corrupt, and opens whole once the file is back", async (name, damage) => {
+  await using folder = await createTemporaryFolder();
+  const open = () => openLmdbStores({ directory: folder.path, identity: IDENTITY });
+  await writeSomething(folder.path);
+  const written = await open();
+  await written.state.checkpoint();
+  await written.close();
+  await leaveLock(folder.path, "");
+  const file = join(folder.path, name);
+  const content = await readFile(file);
+  await (damage === "removed" ? rm(file) : writeFile(file, ""));
+  await expect(open()).rejects.toMatchObject({ code: "data_corrupt" });
+  await writeFile(file, content);
+  await using stores = await open();
+  expect([stores.log.lastIndex, stores.state.read((reader) => reader.get("records", KEY))]).toEqual([1, KEY]);
 });

@@ -18,6 +18,7 @@ import { isStateIntact } from "../lmdb/scrub.ts";
 import { type FolderEnd, StateFolders } from "../lmdb/state-folders.ts";
 import { checkIdentity, type DataIdentity, readIdentity, writeIdentity } from "./data-identity.ts";
 import { acquireFolderLock, type FolderLock } from "./folder-lock.ts";
+import { checkNoFileMissing } from "./missing-files.ts";
 
 export interface DataFolder {
   readonly logDirectory: string;
@@ -38,6 +39,7 @@ export interface DataFolder {
 /**
  * Creates the directory if needed, verifies its owner, and locks it.
  * @throws KvorumError data_mismatch — it belongs to another cluster or datacenter, or has an unknown format
+ * @throws KvorumError data_corrupt — its files are damaged or missing
  * @throws KvorumError data_locked — another live process has it open, in this container or another one
  * @throws KvorumError disk_full, disk_failed — it cannot be created, read or written
  */
@@ -67,10 +69,12 @@ async function prepareFolder(directory: string, identity: DataIdentity, lock: Fo
   if ((await readIdentity(directory)) === undefined) {
     await writeIdentity(directory, identity);
   }
+  const logDirectory = join(directory, "log");
+  await checkNoFileMissing(directory, logDirectory);
   const state = await StateFolders.open(directory, lastEndOf(lock), isStateIntact);
   await syncDirectory(directory);
   return {
-    logDirectory: join(directory, "log"),
+    logDirectory,
     state,
     branchDirectory: join(directory, "branches"),
     refuseEarlierReleases: () => writeIdentity(directory, identity),

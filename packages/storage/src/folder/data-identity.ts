@@ -25,10 +25,16 @@ const FOREIGN_NAMES = /^(?:data\.mdb|log|state\.json|state-.*|branches)$/;
 /**
  * Does not modify the directory.
  * @throws KvorumError data_mismatch — it belongs to another datacenter or program, or has an unknown format
+ * @throws KvorumError data_corrupt — identity.json is damaged
  */
 export async function checkIdentity(directory: string, expected: DataIdentity): Promise<void> {
   const found = await readIdentity(directory);
   const wanted = identityText(expected);
+  if (found !== undefined && !isJson(found)) {
+    throw new KvorumError("data_corrupt", `${pathIn(directory)} is not JSON`, {
+      remedy: `if the directory is this datacenter's, write this line to the file: ${wanted.trim()}`,
+    });
+  }
   if (found !== undefined && !FORMAT_VERSIONS.some((version) => found === identityText(expected, version))) {
     throw new KvorumError("data_mismatch", `${directory} belongs to ${found.trim()}, expected ${wanted.trim()}`, {
       details: { found, expected: wanted },
@@ -89,6 +95,15 @@ export async function writeIdentity(directory: string, identity: DataIdentity): 
 
 function identityText({ cluster, datacenter }: DataIdentity, formatVersion = FORMAT_VERSION): string {
   return `${JSON.stringify({ formatVersion, cluster, datacenter })}\n`;
+}
+
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 function pathIn(directory: string): string {

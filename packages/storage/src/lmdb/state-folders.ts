@@ -14,7 +14,7 @@ import { assert, isError, KvorumError } from "@kvorum/base";
 import { isThisBoot, readBootId, readVolumeId, syncDirectory } from "@kvorum/runtime/platform";
 import { replaceFile, syncFile } from "../disk/synced-file.ts";
 
-const POINTER_FILE = "state.json";
+export const POINTER_FILE = "state.json";
 export const DATA_FILE = "data.mdb";
 /** An empty file in the directory of a state that failed a checksum. */
 const CORRUPT_FILE = "corrupt";
@@ -57,6 +57,13 @@ export function markCorrupt(stateDirectory: string): void {
   } catch {
     // The disk is full or read-only.
   }
+}
+
+/** The kind, `state` or `checkpoint`, of each subdirectory that has a data file. */
+export async function findStateFiles(directory: string): Promise<readonly string[]> {
+  return (await readdir(directory))
+    .filter((name) => existsSync(join(directory, name, DATA_FILE)))
+    .flatMap((name) => FOLDER_NAME.exec(name)?.[1] ?? []);
 }
 
 export class StateFolders {

@@ -1,6 +1,6 @@
 // Opens a datacenter's log in the `files` subdirectory, migrating the LMDB log of earlier releases. The old log is
 // authoritative until the files are complete and durable, so an interrupted migration restarts.
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { LogIndex } from "@kvorum/base";
@@ -12,11 +12,20 @@ import { openOldLog } from "../lmdb/old-log.ts";
 import type { Flush } from "./flush.ts";
 import { openLogFolder } from "./log-folder.ts";
 import { FileLogStore } from "./log-store.ts";
+import { firstGroupOf } from "./segment.ts";
 
 const LMDB_FILES = ["data.mdb", "lock.mdb"];
 
 export function logFilesIn(directory: string): string {
   return join(directory, "files");
+}
+
+/** Whether a log of any release was written there. */
+export function hasLog(directory: string): boolean {
+  const files = logFilesIn(directory);
+  return existsSync(files)
+    ? readdirSync(files).some((name) => firstGroupOf(name) !== undefined && statSync(join(files, name)).size > 0)
+    : existsSync(join(directory, "data.mdb"));
 }
 
 /**
