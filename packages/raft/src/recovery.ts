@@ -24,7 +24,8 @@
 //    §5.4.3), and whatever that log held at the start of t precedes any entry of t; or
 //  - t = T, its leader responded while or before it led T, and the commit index has reached the highest one reported.
 //    When queried, a leader discards the requester's acknowledgements, and counts no more until it has answered a later
-//    heartbeat round. Later commits thus rely on the new disk, however late a message from before the loss arrives.
+//    heartbeat round. Later commits thus rely on the new disk, provided that the transport delivers no message of the
+//    previous process after that answer.
 //
 // Crashes. Nothing is written while asking, so it starts over. While catching up, the hard state has a commit index
 // past the end of any log (persistence.ts), and a voter whose log ends before its commit index asks again. A log

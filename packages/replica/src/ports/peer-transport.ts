@@ -215,8 +215,11 @@ export type MessageHandler = (from: DatacenterId, message: PeerMessage | Message
 /**
  * Best-effort delivery, ordered per connection. Two peers have several connections: one per lane and dialing side. A
  * message may be lost with its connection, but is never duplicated or altered. There is no ordering across connections:
- * a message may arrive after later ones, and after its sender or receiver has changed role or restarted. A slow peer
- * never blocks another: messages beyond its queue limit are dropped.
+ * a message may arrive after later ones, and after its sender or receiver has changed role or restarted. The exception: on one
+ * lane, a request of an earlier process never arrives after one of its successor. Otherwise a leader could count an
+ * acknowledgement of a disk that was lost since (recovery.ts of raft).
+ *
+ * A slow peer never blocks another: messages beyond its queue limit are dropped.
  */
 export interface PeerTransport {
   /** Never throws and never blocks; messages to an unknown or partitioned peer are dropped. */

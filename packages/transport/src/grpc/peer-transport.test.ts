@@ -1,16 +1,19 @@
 // Runs the contract tests on the gRPC peer transport over loopback sockets, plus gRPC-specific tests.
+import { EventEmitter } from "node:events";
 import { createServer, type Server } from "node:net";
 import { setImmediate } from "node:timers/promises";
+import { Metadata } from "@grpc/grpc-js";
 import { createInstantMs, type DatacenterId, mustExist, parseDatacenterId, parseRegion } from "@kvorum/base";
 import type { PeerMessage } from "@kvorum/replica";
 import { expect, test, vi } from "vitest";
 import { CLOCK_POLL_INTERVAL_MS } from "../limits.ts";
 import { monotonicNowMs } from "../monotonic-clock.ts";
+import { PeerFrameWriter } from "../peer-codec/peer-frame.ts";
 import { createFakeServices, NO_WAN } from "../testing/fake-services.ts";
 import { A, B, C, Inbox, type PeerWorld, testPeerTransport } from "../testing/peer-transport-contract.ts";
 import { type GrpcServer, startGrpcServer } from "./grpc-server.ts";
 import { clockOriginMs, clockShiftMs, setClockOrigin } from "./peer-clock.ts";
-import { GrpcPeerTransport } from "./peer-transport.ts";
+import { type AcceptedLane, GrpcPeerTransport } from "./peer-transport.ts";
 
 const CLUSTER = "test";
 
@@ -187,4 +190,23 @@ test("gRPC peer transport: after a wall-clock step, lanes to other machines reop
     await setImmediate();
   }
   expect(errorAtBMs()).toBeCloseTo(0, -3);
+});
+
+test("gRPC peer transport: a stream delivers nothing once the peer has opened another on its lane", async () => {
+  await using world = createGrpcWorld();
+  const transport = await world.start(B);
+  const open = () => {
+    const call = Object.assign(new EventEmitter(), { metadata: new Metadata(), sendMetadata: vi.fn(), end: vi.fn() });
+    transport.accept({ cluster: CLUSTER, datacenter: A }, "forward", call as unknown as AcceptedLane);
+    return (pingId: number) => {
+      const frame = new PeerFrameWriter();
+      frame.add({ kind: "ping", pingId });
+      call.emit("data", { packed: frame.take(), sentAtMs: 0, unfinished: false });
+    };
+  };
+  const pingEarlier = open();
+  pingEarlier(1);
+  open()(3);
+  pingEarlier(2);
+  expect(world.received(B)).toMatchObject([{ message: { pingId: 1 } }, { message: { pingId: 3 } }]);
 });

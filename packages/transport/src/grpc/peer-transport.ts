@@ -135,7 +135,8 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
       }
     };
     call.on("data", (frame: PeerFrame) => {
-      // Data buffered in a replaced stream is from an earlier connection, possibly of an earlier process.
+      // Data buffered in a replaced stream is from an earlier connection, possibly of an earlier process. A dialer
+      // writes only once its stream is accepted, so a stopped process's stream cannot replace its successor's and deliver.
       if (peer.accepted.get(lane) === accepted) {
         receiver.receive(frame);
       }

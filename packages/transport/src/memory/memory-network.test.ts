@@ -78,3 +78,17 @@ test("memory network: messages in flight to a stopped process are lost, even if 
   clock.advance(1_000);
   expect(arrivals).toEqual([]);
 });
+
+test("memory network: a stopped process's messages arrive, but not after its successor's (seed 1060221)", () => {
+  const clock = new VirtualClock();
+  const delaysMs = [1, 10, 5];
+  const network = new MemoryNetwork({ clock, transmit: ({ sentAtMs }) => addMs(sentAtMs, delaysMs.shift() ?? 0) });
+  const pingIds: number[] = [];
+  network.attach(B).onMessage((_, message) => pingIds.push(message.kind === "ping" ? message.pingId : -1));
+  const stopped = network.attach(A);
+  stopped.send(B, { kind: "ping", pingId: 1 });
+  stopped.send(B, { kind: "ping", pingId: 2 });
+  network.attach(A).send(B, { kind: "ping", pingId: 3 });
+  clock.advance(1_000);
+  expect(pingIds).toEqual([1, 3]);
+});

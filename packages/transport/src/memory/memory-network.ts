@@ -4,7 +4,7 @@
 // It provides only the port's guarantees. A process dials with its first request. Responses use the requester's
 // connection and lane, and are lost without one. Order is per connection. A connection that breaks or exceeds gRPC's
 // keepalive timeout loses its in-flight messages, and the next request redials. Messages may arrive after their sender
-// has stopped.
+// has stopped, until its successor's first request arrives on their lane.
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import { KEEPALIVE_INTERVAL_MS, KEEPALIVE_TIMEOUT_MS } from "@kvorum/protocol";
 import type { Clock, MessageHandler, MessagePart, PeerLane, PeerMessage, PeerTransport } from "@kvorum/replica";
@@ -38,9 +38,13 @@ export type ConnectionFilter = (dialer: DatacenterId, acceptor: DatacenterId) =>
 interface Attachment {
   readonly id: DatacenterId;
   handler: MessageHandler | null;
+  /** The number of the latest connection that has delivered a request, by dialer, then lane. */
+  readonly accepted: Map<DatacenterId, Map<PeerLane, number>>;
 }
 
 interface Connection {
+  /** In the order of dialing. */
+  readonly number: number;
   readonly dialer: Attachment;
   readonly acceptor: Attachment;
   readonly questions: Map<PeerLane, Stream>;
@@ -71,6 +75,7 @@ export class MemoryNetwork {
    * The latest connection of each pair, by dialer, then acceptor. Nested, to avoid building a key for every message.
    */
   readonly #connections = new Map<DatacenterId, Map<DatacenterId, Connection>>();
+  #dialed = 0;
   #standstills: readonly ConnectionFilter[] = [];
   /** Streams with held messages, including those of replaced connections. */
   readonly #holding = new Set<Stream>();
@@ -81,7 +86,7 @@ export class MemoryNetwork {
 
   /** Starts a process of this datacenter, and detaches the previous one, if any. */
   attach(datacenter: DatacenterId): PeerTransport {
-    const attachment: Attachment = { id: datacenter, handler: null };
+    const attachment: Attachment = { id: datacenter, handler: null, accepted: new Map() };
     this.#attachments.set(datacenter, attachment);
     return {
       send: (to, message) => {
@@ -188,10 +193,10 @@ export class MemoryNetwork {
       this.#holding.add(stream);
       return;
     }
-    if (receiver === connection.acceptor) {
-      this.#acceptLane(connection, message.kind === "part" ? message.lane : rowOf(message).lane);
+    const lane = message.kind === "part" ? message.lane : rowOf(message).lane;
+    if (receiver === connection.dialer || this.#acceptLane(connection, lane)) {
+      receiver.handler?.(from, message);
     }
-    receiver.handler?.(from, message);
   }
 
   #standsStill({ dialer, acceptor }: Connection): boolean {
@@ -206,7 +211,9 @@ export class MemoryNetwork {
   }
 
   #dial(dialer: Attachment, acceptor: Attachment): Connection {
+    this.#dialed += 1;
     const connection: Connection = {
+      number: this.#dialed,
       dialer,
       acceptor,
       questions: new Map(),
@@ -228,11 +235,16 @@ export class MemoryNetwork {
     return stream;
   }
 
-  #acceptLane(connection: Connection, lane: PeerLane): void {
-    const { answers, dialer, acceptor } = connection;
-    if (!answers.has(lane)) {
+  /** @returns false if a later connection has replaced this one on the lane */
+  #acceptLane(connection: Connection, lane: PeerLane): boolean {
+    const { number, answers, dialer, acceptor } = connection;
+    const accepted = acceptor.accepted.get(dialer.id) ?? new Map<PeerLane, number>();
+    const latest = accepted.get(lane) ?? 0;
+    if (number > latest) {
+      acceptor.accepted.set(dialer.id, accepted.set(lane, number));
       answers.set(lane, this.#createStream(connection, { from: acceptor.id, receiver: dialer }));
     }
+    return number >= latest;
   }
 
   #createStream(connection: Connection, ends: Pick<Stream, "from" | "receiver">): Stream {
