@@ -1,5 +1,5 @@
 // The primitives that faults are built from. A cluster that lacks an optional one refuses the fault kinds that need it.
-import type { DatacenterId, Epoch, Region } from "@kvorum/base";
+import type { DatacenterId, Region } from "@kvorum/base";
 import type { Configuration } from "@kvorum/raft";
 import type { ControlRequest, DesiredConfiguration, LogStore, Replica } from "@kvorum/replica";
 import type { LinkChange, WanChange } from "@kvorum/wan";
@@ -86,7 +86,6 @@ export interface SimulatorControls {
 }
 
 export interface PrimaryLoss {
-  readonly oldEpoch: Epoch;
   readonly oldVoters: Datacenters;
   /** The region is still unavailable. */
   isActive: boolean;

@@ -40,8 +40,8 @@ export function isEpochAgreed({ replicas, datacenters }: VirtualControls): boole
   );
 }
 
-export function recordPrimaryLoss({ simulator }: Simulation, { epoch, configuration }: ReplicaStatus): PrimaryLoss {
-  const loss = { oldEpoch: epoch, oldVoters: configuration.voters, isActive: true, isClaimed: false };
+export function recordPrimaryLoss({ simulator }: Simulation, { configuration }: ReplicaStatus): PrimaryLoss {
+  const loss = { oldVoters: configuration.voters, isActive: true, isClaimed: false };
   simulator.primaryLosses.push(loss);
   return loss;
 }

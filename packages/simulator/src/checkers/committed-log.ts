@@ -47,6 +47,11 @@ export class CommittedLog {
     return entries.filter((entry) => entry !== undefined);
   }
 
+  /** All inspected entries of an epoch, in log order. */
+  ofEpoch(epoch: Epoch): readonly Entry[] {
+    return [...(this.#seen.get(epoch)?.values() ?? [])].map(({ entry }) => entry).sort((a, b) => a.index - b.index);
+  }
+
   /** Inspects what a replica has applied since the last call. */
   inspect(by: DatacenterId, epoch: Epoch, log: LogStore, appliedIndex: number): void {
     const before = this.#inspected.get(by);

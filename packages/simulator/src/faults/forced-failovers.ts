@@ -12,23 +12,23 @@ export interface ForcedFailover {
   readonly oldVoters: readonly DatacenterId[];
 }
 
-/** @param entries of the lineage, from index 1 */
+/**
+ * The old voters are those of an epoch's last committed configuration. They may have changed since the loss began: a claim that
+ * failed is finished later.
+ * @param committedIn all committed entries of an epoch in log order, also those after its fork
+ */
 export function findForcedFailovers(
   losses: readonly PrimaryLoss[],
   lineage: Lineage,
-  entries: readonly Entry[],
+  committedIn: (epoch: Epoch) => readonly Entry[],
 ): readonly ForcedFailover[] {
   const claimed = losses.filter(({ isClaimed }) => isClaimed);
   return (claimed.length === 0 ? [] : lineage.slice(1)).map(({ epoch, startIndex }, i) => {
     const oldEpoch = mustExist(lineage[i], "the previous epoch").epoch;
-    const forkIndex = createLogIndex(startIndex - 1);
-    const oldVoters = claimed.find((loss) => loss.oldEpoch === oldEpoch)?.oldVoters ?? votersAt(entries, forkIndex);
-    return { oldEpoch, oldVoters, epoch, forkIndex };
+    const last = committedIn(oldEpoch).findLast(({ kind }) => kind === "configuration");
+    // Only the first epoch can lack a configuration entry.
+    const oldVoters =
+      last === undefined ? mustExist(claimed[0], "a claimed loss").oldVoters : decodeConfiguration(last.payload).voters;
+    return { oldEpoch, oldVoters, epoch, forkIndex: createLogIndex(startIndex - 1) };
   });
-}
-
-/** An epoch begun by a failover starts with a configuration entry. */
-function votersAt(entries: readonly Entry[], index: LogIndex): readonly DatacenterId[] {
-  const last = entries.slice(0, index).findLast(({ kind }) => kind === "configuration");
-  return decodeConfiguration(mustExist(last, `a configuration before index ${index}`).payload).voters;
 }

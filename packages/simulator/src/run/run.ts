@@ -232,7 +232,10 @@ class Run {
     };
     const { history } = this.#workloads.clients;
     const compacted = this.#log.between.bind(this.#log);
-    const lost = findForcedFailovers(this.#faults.primaryLosses, newest.lineage, entries).map((failover) =>
+    const failovers = findForcedFailovers(this.#faults.primaryLosses, newest.lineage, (epoch) =>
+      this.#log.ofEpoch(epoch),
+    );
+    const lost = failovers.map((failover) =>
       lostBranch(failover, { prefix: entries.slice(0, failover.forkIndex), compacted, storesOf, history }),
     );
     return { ...replay(entries, history), lost };
