@@ -38,6 +38,8 @@ export const JOINED_BYTES_MAX: number = 256 * 1024;
 export const SNAPSHOT_FETCH_GROWTH = 4;
 /** A checkpoint is flushed after this many bytes, which bounds how long a log flush waits behind it: 40 ms at 200 MB/s. */
 export const COPY_STEP_BYTES: number = 8 * 1024 * 1024;
+/** The state's file is flushed after this many bytes of rows. Four copy steps, since each flush also writes its preallocated zeros. */
+export const BACKGROUND_FLUSH_BYTES: number = 4 * COPY_STEP_BYTES;
 /** Rows that a scrub or a rewrite reads in one step, in bytes: a few milliseconds. */
 export const SCAN_STEP_BYTES: number = 256 * 1024;
 /** Interval of the background scrub's steps and of the check for free pages, in ms. The scrub covers about 1 GB an hour. */

@@ -43,6 +43,7 @@ function mayStayOpen(): boolean {
 export class BatchedCommits {
   readonly #environment: BinaryDatabase;
   readonly #spare: PreallocatedPages;
+  readonly #onCommitted: (bytes: number) => void;
   #isHeld = false;
   #end: EndTransaction | undefined;
   /**
@@ -54,7 +55,8 @@ export class BatchedCommits {
   /** While frozen: the positions in #changes at which a transaction ended. Null: not frozen. */
   #frozenEnds: number[] | null = null;
 
-  constructor(environment: BinaryDatabase, spare: PreallocatedPages) {
+  constructor(environment: BinaryDatabase, spare: PreallocatedPages, onCommitted: (bytes: number) => void) {
+    this.#onCommitted = onCommitted;
     this.#environment = environment;
     this.#spare = spare;
   }
@@ -169,8 +171,10 @@ export class BatchedCommits {
     this.#isHeld = this.isFrozen || !this.#spare.reserve({ rows: this.#changes.length, sizeBytes: this.#sizeBytes });
     if (!this.#isHeld) {
       this.#resume();
+      const bytes = this.#sizeBytes;
       this.#takeChanges();
       this.#finish(undefined);
+      this.#onCommitted(bytes);
     } else if (!mayStayOpen()) {
       this.#finish(loadLmdb().ABORT);
     }

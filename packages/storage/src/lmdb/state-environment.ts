@@ -8,6 +8,7 @@ import { compareBytes, type KvorumError } from "@kvorum/base";
 import type { StateReader, StateTable } from "@kvorum/kv";
 import { type StateUsage, stateCorrupt } from "@kvorum/replica";
 import type { Database, RangeOptions, Transaction } from "lmdb";
+import { BackgroundFlush } from "../disk/background-flush.ts";
 import { diskErrorFrom } from "../disk/disk-error.ts";
 import type { FolderCapacity } from "../disk/folder-capacity.ts";
 import { syncFile } from "../disk/synced-file.ts";
@@ -48,6 +49,7 @@ export class StateEnvironment {
   readonly #tables: Tables;
   readonly #spare: PreallocatedPages;
   readonly #commits: BatchedCommits;
+  readonly #background = new BackgroundFlush(() => syncFile(join(this.directory, DATA_FILE)));
   readonly #snapshots = new Set<SnapshotHandle>();
   /** Called when the last snapshot of a retired environment is closed. */
   #onUnused: (() => void) | undefined;
@@ -60,7 +62,7 @@ export class StateEnvironment {
     this.hasChecksums = !hasTable(environment, "meta");
     this.#tables = openTables(environment, this.hasChecksums ? CHECKSUMMED_SUFFIX : "");
     this.#spare = new PreallocatedPages(environment, directory, capacity);
-    this.#commits = new BatchedCommits(environment, this.#spare);
+    this.#commits = new BatchedCommits(environment, this.#spare, (bytes) => this.#background.wrote(bytes));
   }
 
   /**
@@ -117,6 +119,7 @@ export class StateEnvironment {
   }
 
   commit(): void {
+    this.#background.throwIfFailed();
     this.#commits.commit();
   }
 
@@ -205,12 +208,15 @@ export class StateEnvironment {
     const snapshot = this.openSnapshot();
     try {
       await copyDataFile(join(this.directory, DATA_FILE), join(directory, DATA_FILE), this.usedBytes);
+      await this.#background.settle();
+      this.#background.throwIfFailed();
     } finally {
       this.closeSnapshot(snapshot);
     }
   }
 
   async flush(): Promise<void> {
+    await this.#background.settle();
     this.commit();
     await syncFile(join(this.directory, DATA_FILE));
   }
@@ -253,6 +259,7 @@ export class StateEnvironment {
       this.closeSnapshot(snapshot);
     }
     this.#commits.abort();
+    await this.#background.settle();
     await closeEnvironment(this.#environment);
   }
 }
