@@ -91,6 +91,8 @@ export interface PrimaryLoss {
   isActive: boolean;
   /** A forced failover was requested, whatever its outcome. */
   isClaimed: boolean;
+  /** The operator has not finished its forced failover, which may outlast the loss. */
+  isForcing: boolean;
 }
 
 /** What a forced failover lost, according to its certificate. */

@@ -41,7 +41,7 @@ export function isEpochAgreed({ replicas, datacenters }: VirtualControls): boole
 }
 
 export function recordPrimaryLoss({ simulator }: Simulation, { configuration }: ReplicaStatus): PrimaryLoss {
-  const loss = { oldVoters: configuration.voters, isActive: true, isClaimed: false };
+  const loss = { oldVoters: configuration.voters, isActive: true, isClaimed: false, isForcing: true };
   simulator.primaryLosses.push(loss);
   return loss;
 }
@@ -67,7 +67,7 @@ export async function forceFailover(
   for (;;) {
     await simulator.sleep(OUTAGE_RETRY_MS);
     if ((!loss.isActive || hasRecovered()) && !isAnyFrozen(virtual)) {
-      return;
+      break;
     }
     // If several regions had voters, the remaining ones may be a quorum.
     const hasLeader = virtual.replicas.some(({ status }) => status.role === "leader" && status.region !== from);
@@ -85,10 +85,17 @@ export async function forceFailover(
         simulator.ask(claimant.datacenter, { kind: "begin_epoch", voters, isPrimaryDown }),
       ]);
       if (claim.status === "fulfilled") {
-        return simulator.probe("forced_failover");
+        simulator.probe("forced_failover");
+        break;
       }
     }
   }
+  loss.isForcing = false;
+}
+
+/** Meanwhile no other failover may use --primary-down, and no region may become incomplete: a claim needs all of its promises. */
+export function isAnyForcing({ simulator }: Simulation): boolean {
+  return simulator.primaryLosses.some(({ isForcing }) => isForcing);
 }
 
 /** The intended region may itself be lost by now. */

@@ -3,7 +3,7 @@ import { createEntry, encodeConfiguration } from "@kvorum/raft";
 import { expect, test } from "vitest";
 import { findForcedFailovers } from "./forced-failovers.ts";
 
-const LOSSES = [{ oldVoters: [parseDatacenterId("eu-a")], isActive: false, isClaimed: true }];
+const LOSSES = [{ oldVoters: [parseDatacenterId("eu-a")], isActive: false, isClaimed: true, isForcing: false }];
 const LINEAGE = [
   { epoch: createEpoch(0), startIndex: createLogIndex(1) },
   { epoch: createEpoch(2), startIndex: createLogIndex(10) },

@@ -117,6 +117,25 @@ test("run: the operator forces no failover from a lost region that has returned 
   expect(result.probes.epoch_promised).toBeUndefined();
 });
 
+test("run: another region finishes the failover of a claimant whose region is lost (seed 1082229)", async () => {
+  const plan = drawRunPlan({ seed: 1, safetyMs: 20_000, topology: mustExist(findPreset("deploy"), "deploy") });
+  const region = parseRegion("europe-west3");
+  const lost = {
+    region,
+    to: parseRegion("us-east4"),
+    whileMoving: false,
+    survivor: parseDatacenterId("europe-west3-a"),
+  };
+  const faults: RunPlan["faults"] = [
+    { kind: "lose-primary", to: region, how: "cut", atMs: 2_000, durationMs: 4_000 },
+    // The claimant has its promises, and waits for the lease to expire.
+    { kind: "lose-region", ...lost, atMs: 7_000, durationMs: 1 },
+  ];
+  const result = await run({ ...plan, settings: { ...plan.settings, regionLeaseMs: 10_000 }, clocks: {}, faults });
+  expect(describeFailure(result)).toBeNull();
+  expect(result.probes).toMatchObject({ lost_for_good: 1, forced_failover: 1, lone_survivor: 1 });
+});
+
 test("run: a finished run is not retained, so a range of seeds needs constant memory", async () => {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc");

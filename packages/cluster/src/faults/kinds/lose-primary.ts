@@ -6,6 +6,7 @@ import { defineFault } from "../fault-kind.ts";
 import {
   findAnyLeader,
   forceFailover,
+  isAnyForcing,
   isEpochAgreed,
   pollUntil,
   recordPrimaryLoss,
@@ -47,10 +48,12 @@ export const losePrimary = defineFault({
   simulate: {
     durationMs: [4_000, 30_000],
     // Without a region lease, a returning primary may serve until it learns of the new epoch.
-    isPossible: ({ to }, { virtual, simulator }) => {
+    isPossible: ({ to, how }, controls) => {
+      const { virtual, simulator } = controls;
       const leader = findAnyLeader(virtual);
       const regions = voterRegions(virtual, leader);
-      const isOnlyLoss = !simulator.primaryLosses.some(({ isActive }) => isActive);
+      const isOnlyLoss =
+        !simulator.primaryLosses.some(({ isActive }) => isActive) && !(how === "down" && isAnyForcing(controls));
       return leader?.lease != null && isHealthy(virtual) && isOnlyLoss && regions.length === 1 && regions[0] !== to;
     },
   },

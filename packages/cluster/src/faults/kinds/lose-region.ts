@@ -6,6 +6,7 @@ import { defineFault } from "../fault-kind.ts";
 import {
   findAnyLeader,
   forceFailover,
+  isAnyForcing,
   isEpochAgreed,
   pollUntil,
   recordPrimaryLoss,
@@ -22,13 +23,15 @@ export const loseRegion = defineFault({
   describe: ({ region }) => `${region} is lost permanently`,
   inject: async ({ region: from, to, whileMoving, survivor }, controls, { forMs = 0 }) => {
     const { virtual, simulator } = controls;
-    await pollUntil(controls, () => isHealthy(virtual));
+    const mayForce = (): boolean =>
+      !isAnyForcing(controls) || !voterRegions(virtual, findAnyLeader(virtual)).includes(from);
+    await pollUntil(controls, () => isHealthy(virtual) && mayForce());
     if (whileMoving) {
       const cancel = simulator.startFailover(to);
       await pollUntil(controls, () => {
         const status = findAnyLeader(virtual);
         const isSettled = status !== undefined && isConfigurationCommitted(status) && areAllUp(virtual);
-        return isSettled && voterRegions(virtual, status).includes(to);
+        return isSettled && mayForce() && voterRegions(virtual, status).includes(to);
       });
       cancel();
     }
@@ -59,7 +62,7 @@ export const loseRegion = defineFault({
     await simulator.sleep(forMs);
     // A sole voter without a region lease would serve again until it learns of the new epoch.
     if (survivor !== null && (leader.lease !== null || leader.configuration.voters.some((id) => id !== survivor))) {
-      await pollUntil(controls, () => isEpochAgreed(virtual));
+      await pollUntil(controls, () => isEpochAgreed(virtual) && !isAnyForcing(controls));
       simulator.probe("lone_survivor", survivor);
       setPower(virtual, [survivor], true);
     }
