@@ -33,11 +33,12 @@ export function setPower(virtual: VirtualControls, ids: readonly DatacenterId[],
 }
 
 /** Nodes that the operator declared down must stay down until all others have left their epoch: those would renew their lease. */
-export function isEpochAgreed({ replicas, datacenters }: VirtualControls): boolean {
-  return (
-    replicas.length === datacenters.filter(({ isLost }) => !isLost).length &&
-    new Set(replicas.map(({ status }) => status.epoch)).size === 1
-  );
+export function isEpochAgreed(virtual: VirtualControls): boolean {
+  return areRemainingUp(virtual) && new Set(virtual.replicas.map(({ status }) => status.epoch)).size === 1;
+}
+
+function areRemainingUp({ replicas, datacenters }: VirtualControls): boolean {
+  return replicas.length === datacenters.filter(({ isLost }) => !isLost).length;
 }
 
 export function recordPrimaryLoss({ simulator }: Simulation, { configuration }: ReplicaStatus): PrimaryLoss {
@@ -67,7 +68,11 @@ export async function forceFailover(
   for (;;) {
     await simulator.sleep(OUTAGE_RETRY_MS);
     if ((!loss.isActive || hasRecovered()) && !isAnyFrozen(virtual)) {
-      break;
+      // A node that is down may return frozen.
+      if (areRemainingUp(virtual)) {
+        break;
+      }
+      continue;
     }
     // If several regions had voters, the remaining ones may be a quorum.
     const hasLeader = virtual.replicas.some(({ status }) => status.role === "leader" && status.region !== from);

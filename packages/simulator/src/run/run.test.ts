@@ -136,6 +136,54 @@ test("run: another region finishes the failover of a claimant whose region is lo
   expect(result.probes).toMatchObject({ lost_for_good: 1, forced_failover: 1, lone_survivor: 1 });
 });
 
+/** Europe has one datacenter, which promises epoch 1 to itself at about 3.2 s. Its claim then reaches no other region. */
+async function runIsolatedClaim(fault: RunPlan["faults"][number]) {
+  const regions = [
+    { region: "us-east4", datacenters: ["us-a"] },
+    { region: "europe-west3", datacenters: ["eu-a"] },
+    { region: "asia-southeast1", datacenters: ["asia-a"] },
+  ];
+  const topology = createTopology({ name: "three", primaryRegion: "us-east4", regions }, { source: "a test" });
+  const plan = drawRunPlan({ seed: 1, safetyMs: 20_000, topology });
+  const faults: RunPlan["faults"] = [
+    { kind: "lose-primary", to: parseRegion("europe-west3"), how: "cut", atMs: 2_000, durationMs: 2_000 },
+    { kind: "partition", a: "eu-a", b: null, oneWay: true, atMs: 3_100, durationMs: 3_000 },
+    fault,
+  ];
+  const result = await run({ ...plan, settings: { ...plan.settings, regionLeaseMs: 10_000 }, clocks: {}, faults });
+  expect(describeFailure(result)).toBeNull();
+  return result.probes;
+}
+
+test("run: the operator finishes the claim of a node that was down when the outage ended", async () => {
+  const datacenters = [parseDatacenterId("eu-a")];
+  expect((await runIsolatedClaim({ kind: "kill", datacenters, atMs: 3_800, durationMs: 4_000 })).forced_failover).toBe(
+    1,
+  );
+});
+
+test("run: a survivor with the promise of an abandoned claim does not return", async () => {
+  const lost = {
+    region: parseRegion("europe-west3"),
+    to: parseRegion("us-east4"),
+    survivor: parseDatacenterId("eu-a"),
+  };
+  const probes = await runIsolatedClaim({
+    kind: "lose-region",
+    ...lost,
+    whileMoving: false,
+    atMs: 4_100,
+    durationMs: 1,
+  });
+  expect([probes.epoch_promised, probes.lost_for_good, probes.lone_survivor]).toEqual([1, 1, undefined]);
+});
+
+test("run: a claimant's log does not rot, since it may become the only voter (seed 1099166)", async () => {
+  const datacenters = [parseDatacenterId("eu-a")];
+  const probes = await runIsolatedClaim({ kind: "bit-rot", datacenters, share: 0.5, atMs: 8_000, durationMs: 20_000 });
+  expect([probes.forced_failover, probes.fault_bit_rot]).toEqual([1, undefined]);
+});
+
 test("run: a finished run is not retained, so a range of seeds needs constant memory", async () => {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc");

@@ -1,6 +1,7 @@
 // Flips a bit in the log entry at `share` of the log. The process exits if it reads the entry. Healing replaces the disk.
 import { z } from "zod";
 import { defineFault } from "../fault-kind.ts";
+import { isAnyForcing } from "../outage.ts";
 import { datacenters } from "../targets.ts";
 
 const kind = z.literal("bit-rot");
@@ -23,5 +24,6 @@ export const bitRot = defineFault({
     datacenters: [draw.datacenter()],
     share: 1 - (draw.between(10, 110) - 10) / 100,
   }),
-  simulate: { durationMs: [1_000, 20_000] },
+  // A forced failover could make the node the only voter before its disk is replaced.
+  simulate: { durationMs: [1_000, 20_000], isPossible: (_, controls) => !isAnyForcing(controls) },
 });

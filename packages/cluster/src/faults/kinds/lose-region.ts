@@ -44,6 +44,7 @@ export const loseRegion = defineFault({
     simulator.probe("lost_for_good", from);
     const lost = virtual.datacenters.filter((node) => node.region === from).map(({ id }) => id);
     const lastIndex = Math.max(...virtual.replicas.map(({ status }) => status.lastIndex));
+    const promised = survivor && virtual.datacenter(survivor).process?.stores.log.lineage.promised;
     setPower(virtual, lost, false);
     if (regions.length > 1) {
       simulator.probe("lost_while_moving");
@@ -63,8 +64,11 @@ export const loseRegion = defineFault({
     // A sole voter without a region lease would serve again until it learns of the new epoch.
     if (survivor !== null && (leader.lease !== null || leader.configuration.voters.some((id) => id !== survivor))) {
       await pollUntil(controls, () => isEpochAgreed(virtual) && !isAnyForcing(controls));
-      simulator.probe("lone_survivor", survivor);
-      setPower(virtual, [survivor], true);
+      // With the promise of an epoch that never began, it would stay frozen until another forced failover.
+      if (virtual.replicas.some(({ status }) => status.epoch >= (promised?.epoch ?? 0))) {
+        simulator.probe("lone_survivor", survivor);
+        setPower(virtual, [survivor], true);
+      }
     }
   },
 });
