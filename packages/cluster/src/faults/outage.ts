@@ -98,7 +98,7 @@ export async function forceFailover(
   loss.isForcing = false;
 }
 
-/** Meanwhile no other failover may use --primary-down, and no region may become incomplete: a claim needs all of its promises. */
+/** Whether a forced failover is in progress. Faults that would break its preconditions wait, or are skipped. */
 export function isAnyForcing({ simulator }: Simulation): boolean {
   return simulator.primaryLosses.some(({ isForcing }) => isForcing);
 }
