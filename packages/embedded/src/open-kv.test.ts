@@ -31,9 +31,14 @@ async function refusingAddress(): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
+/** Killed and awaited before its directory is removed. */
 function startProgram(path: string, mode: string): ChildProcess {
   const child = spawn(process.execPath, [PROGRAM, path, mode], { stdio: ["ignore", "pipe", "inherit"] });
-  onTestFinished(() => void child.kill("SIGKILL"));
+  const ended = once(child, "exit");
+  onTestFinished(async () => {
+    child.kill("SIGKILL");
+    await ended;
+  });
   return child;
 }
 
@@ -70,7 +75,9 @@ test("openKv: a process that is killed loses nothing that was acknowledged", {
 }, async () => {
   const path = await temporaryFolder();
   const child = startProgram(path, "many");
+  const ended = once(child, "exit");
   const numbers = await acknowledgedBy(child, (count) => count === KILL_AFTER_COMMITS);
+  await ended;
   expect(numbers.length).toBeGreaterThanOrEqual(KILL_AFTER_COMMITS);
   await expectWritten(path, numbers);
 });
@@ -271,7 +278,7 @@ test("openKv: an address means a cluster, never a directory", async () => {
 test("openKv: all paths to a directory open the same store", async () => {
   const folder = await temporaryFolder();
   const [path, link] = [join(folder, "store"), join(folder, "link")];
-  await symlink(folder, link);
+  await symlink(folder, link, "junction");
   const names = [path, `${path}/`, relative(process.cwd(), path), join(link, "store"), pathToFileURL(path)];
   const opened = await Promise.all(names.map((name) => openKv(name)));
   await opened[0]?.set(["a"], 1);

@@ -60,6 +60,13 @@ export const THAW_COMMIT_ROWS = 16;
  * A failed write with fewer free bytes than this is reported as a full disk, since LMDB reports a short write as EIO.
  */
 export const DISK_FULL_FREE_BYTES_MAX = 1 << 20;
+/**
+ * How long opening a data directory waits for its lock, in ms. A killed process keeps the lock until the kernel has unmapped its
+ * memory, which can be after a supervisor has started the next one.
+ */
+export const LOCK_WAIT_MS = 2_000;
+/** Interval between attempts meanwhile, in ms. */
+export const LOCK_POLL_INTERVAL_MS = 25;
 /** Attempts to acquire the lock of a data directory under contention. */
 export const LOCK_ATTEMPTS_MAX = 8;
 /** Random backoff between attempts, in ms: much longer than one attempt. */

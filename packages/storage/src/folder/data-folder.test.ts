@@ -6,12 +6,15 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
 import { mustExist, parseDatacenterId } from "@kvorum/base";
-import { expect, test } from "vitest";
-import { ownProcessIdentity, type ProcessIdentity } from "../disk/process-identity.ts";
+import { realTime } from "@kvorum/runtime";
+import { hasProcessTable } from "@kvorum/runtime/platform";
+import { expect, test, vi } from "vitest";
+import { NO_PROCESS, ownProcessIdentity, type ProcessIdentity } from "../disk/process-identity.ts";
 import { openLmdbStores } from "../open-stores.ts";
 import { createTestEntries } from "../testing/entries.ts";
 import { createTemporaryFolder } from "../testing/temporary-folder.ts";
 import type { DataIdentity } from "./data-identity.ts";
+import { acquireFolderLock } from "./folder-lock.ts";
 
 const IDENTITY: DataIdentity = { cluster: "test", datacenter: parseDatacenterId("us-east4-a") };
 const KEY = Uint8Array.of(1);
@@ -66,6 +69,20 @@ test("data folder: while this process has it open, it is locked", async () => {
   expect(reopened.log.lastIndex).toBe(1);
 });
 
+test("data folder: opening waits for a holder that is about to release it", async () => {
+  await using folder = await createTemporaryFolder();
+  const holder = await acquireFolderLock(folder.path);
+  const { setTimeout } = realTime;
+  // Ends the holder when the first attempt has failed and the next one is scheduled.
+  using wait = vi.spyOn(realTime, "setTimeout").mockImplementationOnce((retry, delayMs) => {
+    holder.markClean();
+    void holder.release();
+    return setTimeout(retry, delayMs);
+  });
+  await (await acquireFolderLock(folder.path)).release();
+  expect(wait).toHaveBeenCalled();
+});
+
 test("data folder: a live process's lock is respected, and a dead one's is taken over with its state", async () => {
   await using folder = await createTemporaryFolder();
   await writeSomething(folder.path);
@@ -87,13 +104,10 @@ test("data folder: a live process that is invisible from here also holds the loc
   const other = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
   await once(other.stdout, "data");
   // As seen from another container, where no process has that pid.
-  const unseen = { ...ownProcessIdentity(), startTicks: "1" };
+  const unseen = { ...ownProcessIdentity(), pid: NO_PROCESS };
   await leaveLock(folder.path, unseen);
   const identity = { ...IDENTITY, cluster: "crash-test" };
-  for (const attempt of [1, 2]) {
-    const refused = openLmdbStores({ directory: folder.path, identity });
-    await expect(refused, `attempt ${attempt}`).rejects.toMatchObject({ code: "data_locked" });
-  }
+  await expect(openLmdbStores({ directory: folder.path, identity })).rejects.toMatchObject({ code: "data_locked" });
   expect(JSON.parse(await readFile(join(folder.path, "lock"), "utf8"))).toEqual(unseen);
   other.kill("SIGKILL");
   await once(other, "exit");
@@ -134,7 +148,8 @@ test("data folder: without a start time, a live pid in the mark does not hold th
   expect(stripVTControlCharacters(seen.stdout)).toBe(`${process.pid}\n`);
 });
 
-test("data folder: a reused pid does not hold a lock", async () => {
+test("data folder: a reused pid does not hold a lock", async ({ skip }) => {
+  skip(!hasProcessTable(), "needs the start times of /proc");
   await using folder = await createTemporaryFolder();
   await leaveLock(folder.path, { ...ownProcessIdentity(), startTicks: "1" });
   await writeSomething(folder.path);

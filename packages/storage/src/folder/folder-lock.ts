@@ -5,7 +5,9 @@ import { rmSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { isError, KvorumError } from "@kvorum/base";
+import { realTime } from "@kvorum/runtime";
 import { isRunning, NO_PROCESS, ownProcessIdentity, type ProcessIdentity } from "../disk/process-identity.ts";
+import { LOCK_POLL_INTERVAL_MS, LOCK_WAIT_MS } from "../limits.ts";
 import { findLockHolder, tryKernelLock } from "./kernel-lock.ts";
 
 export interface FolderLock {
@@ -20,15 +22,11 @@ export interface FolderLock {
   release(): Promise<void>;
 }
 
-/** @throws KvorumError data_locked */
+/** Waits up to LOCK_WAIT_MS for the holder to end. @throws KvorumError data_locked */
 export async function acquireFolderLock(directory: string): Promise<FolderLock> {
   const path = join(directory, "lock");
-  const seen = await readMark(path);
-  if (seen !== undefined && isCertainlyHeld(seen)) {
-    throw lockedBy(path, seen);
-  }
-  const release = await tryKernelLock(directory);
-  // Read again: the previous holder may have ended, or a contender may have won, in the meantime.
+  const release = await waitForKernelLock(directory, path);
+  // Read after the attempt: the previous holder may have ended, or a contender may have won, in the meantime.
   const abandonedBy = await readMark(path);
   if (release === null) {
     throw lockedBy(path, abandonedBy);
@@ -56,6 +54,18 @@ export async function assertNotLocked(directory: string): Promise<void> {
   const mark = await readMark(path);
   if (mark !== undefined && isRunning(mark) && (isCertainlyHeld(mark) || findLockHolder(directory) !== undefined)) {
     throw lockedBy(path, mark);
+  }
+}
+
+async function waitForKernelLock(directory: string, markPath: string): ReturnType<typeof tryKernelLock> {
+  const deadlineMs = realTime.nowMs() + LOCK_WAIT_MS;
+  for (;;) {
+    const mark = await readMark(markPath);
+    const release = mark !== undefined && isCertainlyHeld(mark) ? null : await tryKernelLock(directory);
+    if (release !== null || realTime.nowMs() >= deadlineMs) {
+      return release;
+    }
+    await new Promise((resolve) => realTime.setTimeout(resolve, LOCK_POLL_INTERVAL_MS));
   }
 }
 
