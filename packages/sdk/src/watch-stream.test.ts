@@ -156,6 +156,19 @@ test("watch: ends with its session, and with the client below a session", async 
   expect(await readers[1]?.read()).toEqual({ value: undefined, done: true });
 });
 
+test("watch: ends without an error, however soon after an emission the client is closed", async () => {
+  for (let microtasks = 0; microtasks < 30; microtasks++) {
+    const { kv } = openMemoryKv();
+    const reader = kv.watch([["a"]]).getReader();
+    const reads = [reader.read(), reader.read()];
+    for (let passed = 0; passed < microtasks; passed++) {
+      await undefined;
+    }
+    kv.close();
+    expect((await Promise.all(reads))[1], `after ${microtasks} microtasks`).toEqual({ value: undefined, done: true });
+  }
+});
+
 test("watch: of no keys ends at once, as in Deno; wrong arguments are refused at once", async () => {
   const { kv } = openMemoryKv();
   expect(await kv.watch([]).getReader().read()).toEqual({ value: undefined, done: true });

@@ -65,7 +65,11 @@ class Watch {
   /** The next emission; null at the end of the stream. A watch of no keys never emits. */
   async next(): Promise<Entries | null> {
     while (!this.#ending.aborted && this.#plan.keys.length > 0) {
-      const outcome = await this.#poll();
+      const consistency = await this.#consistency();
+      if (this.#ending.aborted) {
+        break;
+      }
+      const outcome = await this.#poll(consistency);
       if (outcome.kind === "read") {
         const changed = this.#advance(outcome);
         if (changed || this.#plan.raw) {
@@ -80,9 +84,8 @@ class Watch {
     return null;
   }
 
-  async #poll(): Promise<Outcome> {
+  async #poll(consistency: Consistency): Promise<Outcome> {
     const { session, encodedKeys: keys, call } = this.#plan;
-    const consistency = await this.#consistency();
     const { database } = session;
     const operation = {
       kind: "watch",
