@@ -2,8 +2,7 @@
 // record is idempotent.
 import { existsSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { crc32 } from "node:zlib";
-import { KvorumError } from "@kvorum/base";
+import { crc32Of, KvorumError } from "@kvorum/base";
 import { writeJsonAtomic } from "@kvorum/cluster";
 import { z } from "zod";
 import { IMPORT_POSITION_INTERVAL_MS } from "../limits.ts";
@@ -127,7 +126,7 @@ export async function* afterPosition(
   let found = 0;
   for await (const chunk of chunks) {
     const before = chunk.subarray(0, left);
-    found = crc32(before, found);
+    found = crc32Of(before, found);
     left -= before.length;
     if (left === 0 && found !== checksum) {
       break;

@@ -1,6 +1,5 @@
 // Splits a byte stream into records, each with its end position for resuming.
-import { crc32 } from "node:zlib";
-import { findForeignLine, KvorumError, mustExist } from "@kvorum/base";
+import { crc32Of, findForeignLine, KvorumError, mustExist } from "@kvorum/base";
 import { RECORD_TEXT_BYTES_MAX } from "../limits.ts";
 import { RecordScanner } from "./record-scanner.ts";
 
@@ -52,7 +51,7 @@ export async function* readRecords(
         start = at;
         line = lines + 1;
       } else {
-        checksum = crc32(chunk.subarray(counted, at + 1), checksum);
+        checksum = crc32Of(chunk.subarray(counted, at + 1), checksum);
         counted = at + 1;
         pending.push(chunk.subarray(start, counted));
         const position = { offset: offset + counted, lines, checksum, isInArray: scanner.isInArray };
@@ -60,7 +59,7 @@ export async function* readRecords(
         pending = [];
       }
     }
-    checksum = crc32(chunk.subarray(counted), checksum);
+    checksum = crc32Of(chunk.subarray(counted), checksum);
     offset += chunk.length;
     if (isInRecord) {
       pending.push(chunk.slice(start));

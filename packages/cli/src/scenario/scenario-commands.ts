@@ -1,7 +1,8 @@
 // kvorum scenario list | check | new: bundled scenarios and the user's own.
 import { existsSync, readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import { basename, extname, join, relative } from "node:path";
+import { basename, extname, isAbsolute, join, relative, sep } from "node:path";
+import { pathToFileURL } from "node:url";
 import { KvorumError } from "@kvorum/base";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { CommandReport } from "../frame/run-command.ts";
@@ -88,10 +89,13 @@ export async function createScenario(
   };
 }
 
-/** As `$schema` wants it: relative to the file. */
+/** As `$schema` wants it: a relative URL, or an absolute one for another Windows drive. */
 function schemaSeenFrom(place: string): string {
   const path = relative(place, join(LIBRARY_FOLDER, "schema.json"));
-  return path.startsWith("..") ? path : `./${path}`;
+  if (isAbsolute(path)) {
+    return pathToFileURL(path).href;
+  }
+  return `${path.startsWith("..") ? "" : "./"}${path.replaceAll(sep, "/")}`;
 }
 
 async function writeNew(file: string, text: string): Promise<void> {

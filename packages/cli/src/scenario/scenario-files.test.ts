@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { KvorumError } from "@kvorum/base";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { SCENARIO_TEMPLATES } from "../commands/scenario.ts";
@@ -174,8 +175,8 @@ test("scenario new: every template is a scenario that an editor can check", asyn
     await createScenario(context(), { name, template });
     const file = join(folder, `${name}.yaml`);
     expect((await loadScenarioFile(file)).scenario.name).toBe(name);
-    const [, schema = ""] = /^# yaml-language-server: \$schema=(\S+)\n/.exec(readFileSync(file, "utf8")) ?? [];
-    expect(join(folder, schema)).toBe(join(LIBRARY_FOLDER, "schema.json"));
+    const [, schema = ""] = /^# yaml-language-server: \$schema=(.+)\n/.exec(readFileSync(file, "utf8")) ?? [];
+    expect(fileURLToPath(new URL(schema, pathToFileURL(file)))).toBe(join(LIBRARY_FOLDER, "schema.json"));
   }
 });
 

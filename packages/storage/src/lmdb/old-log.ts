@@ -15,7 +15,14 @@ export function openOldLog(directory: string): StoredLog {
     closing ??= closeEnvironment(database);
     return closing;
   };
-  const { hardState, lineage, terms } = recoverLog(tree);
+  let recovered: ReturnType<typeof recoverLog>;
+  try {
+    recovered = recoverLog(tree);
+  } catch (error) {
+    void database.close(); // synchronous, since nothing was written; Windows cannot remove an open file
+    throw error;
+  }
+  const { hardState, lineage, terms } = recovered;
   const { base, firstIndex, lastIndex } = terms;
   const slice = (from: LogIndex, to: LogIndex, bytesMax: number): readonly Entry[] => {
     const end = Math.min(to, lastIndex);
