@@ -14,8 +14,8 @@ const OUTPUT_BYTES_MAX = 8 * 1024 * 1024;
 export async function checkTypes(files: Readonly<Record<string, string>>): Promise<readonly string[]> {
   const folder = await mkdtemp(join(tmpdir(), "kvorum-deno-types-"));
   try {
-    await symlink(join(ROOT, "node_modules"), join(folder, "node_modules"));
-    const { stdout: denoTypes } = await run("deno", ["types", "--unstable-kv"]);
+    await symlink(join(ROOT, "node_modules"), join(folder, "node_modules"), "junction");
+    const { stdout: denoTypes } = await run("deno/bin.cjs", ["types", "--unstable-kv"]);
     const config = {
       extends: join(ROOT, "tsconfig.json"),
       compilerOptions: { typeRoots: [join(ROOT, "node_modules/@types")], noUnusedLocals: false },
@@ -30,7 +30,7 @@ export async function checkTypes(files: Readonly<Record<string, string>>): Promi
     for (const [name, text] of Object.entries(all)) {
       await writeFile(join(folder, name), text);
     }
-    const { stdout } = await run("tsc", ["--pretty", "false", "-p", folder]);
+    const { stdout } = await run("typescript/bin/tsc", ["--pretty", "false", "-p", folder]);
     return errorsIn(stdout);
   } finally {
     await rm(folder, { recursive: true });
@@ -39,15 +39,18 @@ export async function checkTypes(files: Readonly<Record<string, string>>): Promi
 
 /** Explanations of an error are indented lines below it. */
 function errorsIn(output: string): readonly string[] {
-  const lines = output.split("\n").filter((line) => /^\S/.test(line));
+  const lines = output.split(/\r?\n/).filter((line) => /^\S/.test(line));
   return lines.map((line) => line.replace(/^(?:.*\/)?([^/(]+)\(\d+,\d+\): error /, "$1: "));
 }
 
-/** The compiler exits with 1 or 2 if it finds errors; any other failure is thrown. */
-async function run(command: string, parameters: readonly string[]): Promise<{ readonly stdout: string }> {
-  const binary = join(ROOT, "node_modules/.bin", command);
+/**
+ * The compiler exits with 1 or 2 if it finds errors; any other failure is thrown.
+ * @param script below node_modules: the launchers in .bin need a shell on Windows
+ */
+async function run(script: string, parameters: readonly string[]): Promise<{ readonly stdout: string }> {
+  const words = [join(ROOT, "node_modules", script), ...parameters];
   try {
-    return await promisify(execFile)(binary, parameters, { maxBuffer: OUTPUT_BYTES_MAX });
+    return await promisify(execFile)(process.execPath, words, { maxBuffer: OUTPUT_BYTES_MAX });
   } catch (error) {
     if (error instanceof Error && "stdout" in error && typeof error.stdout === "string" && error.stdout !== "") {
       return { stdout: error.stdout };

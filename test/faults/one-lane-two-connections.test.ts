@@ -14,6 +14,7 @@ const VOTER = parseDatacenterId("voter");
 const toLeader = { from: VOTER, to: LEADER, term: createTerm(3) };
 const ACKNOWLEDGEMENT = raft({ kind: "append_response", ...toLeader, ok: true, matchIndex: createLogIndex(7) });
 const QUESTION = raft({ kind: "recovery_request", ...toLeader });
+const GREETING = raft({ kind: "timeout_now", ...toLeader });
 const TO_VOTER = raft({ kind: "timeout_now", from: LEADER, to: VOTER, term: createTerm(3) });
 
 test("gRPC peer transport: a voter's messages to its leader arrive in order, though one of their connections is slow", async () => {
@@ -24,19 +25,17 @@ test("gRPC peer transport: a voter's messages to its leader arrive in order, tho
   voter.transport.addPeer({ datacenter: LEADER, address: `127.0.0.1:${leader.port}` });
   await until(() => {
     leader.transport.send(VOTER, TO_VOTER);
-    voter.transport.send(LEADER, ACKNOWLEDGEMENT);
-    voter.transport.send(LEADER, QUESTION);
-    return new Set(leader.received).size === 2;
+    voter.transport.send(LEADER, GREETING);
+    return leader.received.length > 0 && voter.received.length > 0;
   });
-  await leader.quiet();
+  const ofInterest = () => leader.received.filter((kind) => kind !== "timeout_now");
   fromLeader.slowDown();
   voter.transport.send(LEADER, ACKNOWLEDGEMENT);
-  await pause(50);
   voter.transport.send(LEADER, QUESTION);
-  await pause(200);
+  await until(() => ofInterest().includes("recovery_request"));
   fromLeader.speedUp();
-  await until(() => leader.received.length === 2);
-  expect(leader.received).toEqual(["append_response", "recovery_request"]);
+  await until(() => ofInterest().length === 2);
+  expect(ofInterest()).toEqual(["append_response", "recovery_request"]);
 });
 
 function raft(message: RaftMessage): PeerMessage {
@@ -72,11 +71,6 @@ async function startPeer(local: typeof LEADER) {
     received,
     transport,
     port: server.port,
-    /** Drains and discards the messages in flight. */
-    quiet: async (): Promise<void> => {
-      await pause(200);
-      received.length = 0;
-    },
     [Symbol.asyncDispose]: async (): Promise<void> => {
       transport.close();
       await server.stop(0);

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { appendFileSync, copyFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
@@ -20,7 +20,7 @@ function issue(name: string, options: { issuer?: string; days: number; extension
   const { issuer, days, extensions } = options;
   const signer = issuer === undefined ? "" : ` -CA ${issuer}.crt -CAkey ${issuer}.key`;
   const command =
-    "req -x509 -config /dev/null -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes " +
+    "req -x509 -config empty.cnf -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes " +
     `-days ${days} -subj /CN=${name} -keyout ${name}.key -out ${name}.crt${signer}`;
   execFileSync("openssl", [...command.split(" "), ...extensions.flatMap((line) => ["-addext", line])], {
     cwd: folder,
@@ -32,6 +32,7 @@ beforeAll(() => {
   if (!hasOpenssl3) {
     return;
   }
+  writeFileSync(pathOf("empty.cnf"), "");
   const extensions = ["basicConstraints=critical,CA:true"];
   issue("root", { days: 90, extensions });
   issue("middle", { issuer: "root", days: 1, extensions });

@@ -1,12 +1,14 @@
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { hasProcessTable } from "@kvorum/runtime/platform";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { mustFindCluster } from "./find-cluster.ts";
 import { type ClusterRecord, grpcAddressOf, httpUrlOf } from "./live/cluster-record.ts";
 import { writePid } from "./processes/cluster-processes.ts";
+import { pathsOf } from "./processes/datacenter-paths.ts";
 import { readClusterRecord } from "./processes/process-site.ts";
 import { clustersFolderOf, findClusters, removePointers, writePointer } from "./processes/started-clusters.ts";
 import { stopCluster } from "./processes/stop-cluster.ts";
@@ -75,10 +77,16 @@ test("mustFindCluster: follows the pointer to an external data directory", async
 test("mustFindCluster: a process that merely has the same pid does not count", async () => {
   const cluster = await record("reused", 1);
   await writePid(cluster, LOCAL_A, process.pid);
+  // Without /proc, any process with a recent pid file counts as a node that is starting.
+  utimesSync(pathsOf(cluster, LOCAL_A).pid, 0, 0);
   expect(() => mustFindCluster(folder, undefined)).toThrow(expect.objectContaining({ code: "cluster_not_found" }));
 });
 
-test("stopCluster: ends a paused process, and does nothing the second time", async () => {
+test("stopCluster: ends a paused process, and does nothing the second time", async ({ skip }) => {
+  skip(
+    !hasProcessTable(),
+    "without /proc, nodes are paused and stopped through control files: see test/long/platforms.test.ts",
+  );
   const cluster = await record("paused", 1);
   const child = await start(cluster);
   child.kill("SIGSTOP");

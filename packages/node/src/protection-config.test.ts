@@ -1,3 +1,4 @@
+import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { type ProtectionConfig, protectionFrom, protectionSchema } from "./protection-config.ts";
 
@@ -17,7 +18,7 @@ test("protection: loopback needs none, and any other address needs both TLS and 
     expect(() => protectionOf(host, TLS)).toThrow("needs a root token");
     expect(protectionOf(host, { ...TLS, ...ROOT })).toMatchObject({
       isExposed: false,
-      tlsFiles: { ca: "/etc/kvorum/ca.crt" },
+      tlsFiles: { ca: resolve("/etc/kvorum/ca.crt") },
     });
   }
 });

@@ -3,7 +3,8 @@ import { otherClusterText } from "./other-cluster.ts";
 
 const OTHER = { id: "deploy-60cdbbc2", folder: "/home/ada/play/.kvorum/clusters/deploy-60cdbbc2", startedAtMs: 0 };
 
-test("a second up: names the running cluster, its age, and how to address each", () => {
+test("a second up: names the running cluster, its age, and how to address each", ({ skip }) => {
+  skip(process.platform === "win32", "the expected text has POSIX paths");
   expect(otherClusterText(OTHER, { startFolder: "/home/ada/play", nowMs: 250_000 })).toBe(
     "a cluster is already running here: deploy-60cdbbc2, started 4 minutes ago; starting another, which commands will use by default\n" +
       "  the previous one: kvorum status --cluster .kvorum/clusters/deploy-60cdbbc2, kvorum down --cluster .kvorum/clusters/deploy-60cdbbc2\n",

@@ -121,9 +121,14 @@ test("writeBackup: a missing directory is a usage error", async () => {
   await expect(write("none/file")).rejects.toMatchObject({ code: "invalid_argument" });
 });
 
-test("writeBackup: .gz is compressed and read back, and only the owner can read a backup", async () => {
+test("writeBackup: .gz is compressed and read back", async () => {
   const { file, facts } = await write("whole.gz");
   expect(gunzipSync(readFileSync(file))).toHaveLength(facts.bytes);
   await verifyBackup(file);
+});
+
+test("writeBackup: only the owner can read a backup", async ({ skip }) => {
+  skip(process.platform === "win32", "Windows has no POSIX file modes");
+  const { file } = await write("private.gz");
   expect([file, whole.file].map((path) => statSync(path).mode & 0o077)).toEqual([0, 0]);
 });

@@ -78,7 +78,8 @@ test("openOutputFile: a kept partial file is continued, and only then replaces t
   expect(readFileSync(path, "utf8")).toBe("ab");
 });
 
-test("openOutputFile: of two writers of one file, the earlier fails and the later is complete", async () => {
+test("openOutputFile: of two writers of one file, the earlier fails and the later is complete", async ({ skip }) => {
+  skip(process.platform === "win32", "Windows cannot replace an open file");
   const path = join(createFolder(), "out");
   const [earlier, later] = [openOutputFile(path, "w"), openOutputFile(path, "w")];
   earlier.stream.write("earlier");
@@ -88,7 +89,14 @@ test("openOutputFile: of two writers of one file, the earlier fails and the late
   expect(readFileSync(path, "utf8")).toBe("later");
 });
 
-test("writeOutputFile: .gz is compressed, data is private, and a link stays a link", async () => {
+test("writeOutputFile: .gz is compressed", async () => {
+  const path = join(createFolder(), "out.gz");
+  await writeOutputFile(path, "text");
+  expect(gunzipSync(readFileSync(path)).toString()).toBe("text");
+});
+
+test("writeOutputFile: data is private, and a link stays a link", async ({ skip }) => {
+  skip(process.platform === "win32", "Windows has no POSIX file modes, and its links need a privilege");
   const folder = createFolder();
   const [path, link] = [join(folder, "out.gz"), join(folder, "link.gz")];
   await writeOutputFile(path, "first", { isPrivate: true });

@@ -26,7 +26,10 @@ function stubDocker(containers: string | null): void {
   vi.stubEnv("PATH", `${root}${delimiter}${process.env.PATH}`);
 }
 
-test("findComposeLeftover: finds the state of removed containers, but not while one is stopped or the engine is unreachable", async () => {
+test("findComposeLeftover: finds the state of removed containers, but not while one is stopped or the engine is unreachable", async ({
+  skip,
+}) => {
+  skip(process.platform === "win32", "the docker stub is a shell script");
   stubDocker("");
   expect(await findComposeLeftover()).toBeNull();
   const { folder } = readComposeCluster();

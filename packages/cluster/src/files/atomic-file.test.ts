@@ -1,17 +1,27 @@
 import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { AtomicFile, writeJsonAtomic } from "./atomic-file.ts";
 
-test("writeJsonAtomic: replaces the file, which only its owner can read", async () => {
+function createFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), "kvorum-atomic-"));
-  const file = join(folder, "within", "cluster.json");
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+test("writeJsonAtomic: replaces the file", async () => {
+  const file = join(createFolder(), "within", "cluster.json");
   await writeJsonAtomic(file, { accessToken: "old" });
   await writeJsonAtomic(file, { accessToken: "new" });
   expect(JSON.parse(readFileSync(file, "utf8"))).toEqual({ accessToken: "new" });
+});
+
+test("writeJsonAtomic: only its owner can read the file", async ({ skip }) => {
+  skip(process.platform === "win32", "Windows has no POSIX file modes");
+  const file = join(createFolder(), "cluster.json");
+  await writeJsonAtomic(file, { accessToken: "secret" });
   expect(statSync(file).mode & 0o077).toBe(0);
-  rmSync(folder, { recursive: true });
 });
 
 // Linux refuses to flush /dev/null, which makes each flush visible.

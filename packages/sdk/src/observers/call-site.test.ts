@@ -22,7 +22,7 @@ test("applicationFrames: the first two lines outside kvorum, the runtime and dep
   expect(frames).toEqual(["src/cart.ts:42", "src/main.ts:7"]);
 });
 
-test.each([
+test.for([
   ["show (file:///app/cart%20page.ts:4:1)", "cart page.ts:4"],
   ["GET (file:///app/routes/(shop)/[id].tsx:4:1)", "routes/(shop)/[id].tsx:4"],
   ["Object.<anonymous> (/app/copy (2)/old.cjs:4:9)", "copy (2)/old.cjs:4"],
@@ -31,7 +31,8 @@ test.each([
   ["file:///app/..hidden.ts?t=17:4:1", "..hidden.ts:4"],
   ["run (file:///elsewhere/worker.ts:4:2)", "/elsewhere/worker.ts:4"],
   ["poll (https://jsr.io/@a/jobs/1.0.0/mod.ts:4:1)", "https://jsr.io/@a/jobs/1.0.0/mod.ts:4"],
-])("applicationFrames: %s is %s", (frame, expected) => {
+] as const)("applicationFrames: %s is %s", ([frame, expected], { skip }) => {
+  skip(process.platform === "win32" && frame.includes("file:"), "a file URL of Windows needs a drive");
   expect(framesOf(frame)).toEqual([expected]);
 });
 

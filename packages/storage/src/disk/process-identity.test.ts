@@ -1,7 +1,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
+import { hasProcessTable } from "@kvorum/runtime/platform";
 import { expect, test } from "vitest";
 import { isRunning, NO_PROCESS, ownProcessIdentity } from "./process-identity.ts";
 
@@ -15,7 +16,7 @@ test("isRunning: true for this process, and false for the same pid with another 
 });
 
 test("isRunning: a killed process has ended, even if its parent has not reaped it", async ({ skip }) => {
-  skip(!existsSync("/proc/self/stat"), "needs /proc");
+  skip(!hasProcessTable(), "needs /proc");
   // The shell execs a program that never reaps its child.
   const parent = spawn("sh", ["-c", "sleep 60 & echo $!; exec sleep 60"], { stdio: ["ignore", "pipe", "ignore"] });
   try {
