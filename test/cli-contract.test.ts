@@ -1,7 +1,6 @@
 // The CLI contract on the default cluster of seven processes, in the order of a user session. One command of each kind
 // runs as a subprocess, to check its exit code and side effects; the others run in-process.
 import { existsSync } from "node:fs";
-import { openKv } from "@kvorum/sdk";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { mustFindLeader } from "./support/failover.ts";
 import { isAlive, isListening, type UpDocument, Workplace } from "./support/kvorum.ts";
@@ -176,26 +175,10 @@ test("fault partition: the partitioned region serves stale values, and fresh one
   expect(fresh.value).toBe("new");
 });
 
-test("fault kill: after the leader is killed, writes resume within 5 s and none is lost", async () => {
+// Writes during the election are checked by sdk-on-a-cluster.test.ts and chaos/failover-time.test.ts.
+test("fault kill and restart: another voter leads, and the killed one returns as a follower", async () => {
   const leader = await mustFindLeader(workplace);
-  const acknowledged: number[] = [];
-  const seeds = cluster.datacenters.filter(({ datacenter }) => datacenter !== leader).map(({ grpc }) => grpc);
-  {
-    await using kv = await openKv(seeds, { region: "us-east4", timeoutMs: 5_000 });
-    const killed = workplace.json("fault", "kill", leader);
-    let afterKill = 0;
-    void killed.then(() => {
-      afterKill = 1;
-    });
-    for (let number = 0; afterKill < 20 && number < 10_000; number++) {
-      await kv.set(["survivor", number], number);
-      acknowledged.push(number);
-      afterKill += afterKill > 0 ? 1 : 0;
-    }
-    await killed;
-  }
-  const found = await ask<ListDocument>(workplace, "list", '["survivor"]', "--limit", "20000");
-  expect(found.entries.map(({ value }) => value)).toEqual(acknowledged);
+  await workplace.json("fault", "kill", leader);
   expect(await mustFindLeader(workplace)).not.toBe(leader);
   await workplace.json("fault", "restart", leader);
   const { datacenters } = await ask<StatusDocument>(workplace, "status");

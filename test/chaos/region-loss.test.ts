@@ -1,5 +1,5 @@
 // Loss of the primary region on real processes under load: another region takes over while it is down, and it returns
-// one datacenter at a time. Preceded by a planned failover away and back.
+// one datacenter at a time.
 
 import { deserialize, serialize } from "node:v8";
 import { openKv as openDenoKv } from "@deno/kv";
@@ -37,16 +37,6 @@ afterAll(async () => {
   await workplace[Symbol.asyncDispose]();
 });
 
-test("a planned failover: away and back under load, every write is acknowledged and kept", async () => {
-  for (const region of [REFUGE, HOME]) {
-    const unknown = await underLoad(`to ${region}`, () => workplace.json("failover", "--to", region));
-    expect(unknown).toEqual([]);
-    const { primaryRegion, epoch } = await untilAgreed(cluster.datacenters.length);
-    expect({ primaryRegion, epoch }).toEqual({ primaryRegion: region, epoch: 0 });
-  }
-  expect(await missing()).toEqual([]);
-});
-
 test("the primary region dies: another takes over, and the old datacenters rejoin one at a time", async () => {
   const live = new LiveCluster(record);
   let failover: FailoverDocument | undefined;
@@ -72,8 +62,8 @@ test("the primary region dies: another takes over, and the old datacenters rejoi
   expect(unlisted).toEqual([]);
 });
 
-/** Clients in every region write before, during and after `happens`. @returns the writes with unknown outcome */
-async function underLoad(name: string, happens: () => Promise<unknown>): Promise<readonly string[]> {
+/** Clients in every region write before, during and after `happens`. */
+async function underLoad(name: string, happens: () => Promise<unknown>): Promise<void> {
   const writers = CLIENT_REGIONS.map(
     (region) => new Writer(cluster, { prefix: `${name}, from ${region}`, region, timeoutMs: WRITE_TIMEOUT_MS }),
   );
@@ -86,7 +76,6 @@ async function underLoad(name: string, happens: () => Promise<unknown>): Promise
     await Promise.all(writers.map((writer) => writer.stop()));
   }
   acknowledged.push(...writers.flatMap((writer) => writer.acknowledged.map(({ versionstamp }) => versionstamp)));
-  return writers.flatMap(({ unknown }, i) => unknown.map((number) => `${number} from ${CLIENT_REGIONS[i]}`));
 }
 
 /** Resolves when this many nodes run, all with the same history and state. */

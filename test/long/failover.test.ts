@@ -23,28 +23,32 @@ afterAll(async () => {
   await workplace[Symbol.asyncDispose]();
 });
 
-test("failover: a planned one keeps every acknowledged write, reports the write outage, and has no certificate", async () => {
-  const writer = new Writer(cluster, { prefix: "planned", region: "east", timeoutMs: 20_000 });
-  await writer.untilAcknowledged(20);
-  const done = await workplace.json<FailoverDocument>("failover", "--to", "west");
-  await writer.untilAcknowledged(20);
-  await writer.stop();
-  expect(done).toMatchObject({ fromRegion: "east", toRegion: "west", forced: false, epoch: 0, certificate: null });
-  expect(done.pauseMs).toBeGreaterThan(0);
-  expect(writer.unknown).toEqual([]);
-  expect(await numbersUnder(workplace, "planned")).toEqual(writer.acknowledged.map(({ number }) => number));
-  const status = await statusWhen(workplace, isConverged);
-  expect(status).toMatchObject({ primaryRegion: "west", leader: expect.stringMatching(/^west-/) });
-  expect(status.configuration.voters.toSorted()).toEqual(["west-a", "west-b"]);
-  expect(isConverged(status)).toBe(true);
-});
-
-test("failover: moved back, the old voters vote again", async () => {
-  await workplace.json("failover", "--to", "east");
-  const { configuration, leader } = await workplace.json<StatusDocument>("status");
-  expect(configuration.voters.toSorted()).toEqual(["east-a", "east-b", "east-c"]);
-  expect(leader).toMatch(/^east-/);
-});
+test.each([
+  { from: "east", to: "west", voters: ["west-a", "west-b"] },
+  { from: "west", to: "east", voters: ["east-a", "east-b", "east-c"] },
+])(
+  "failover: a planned one to $to keeps the writes of every region, reports the outage, and has no certificate",
+  async ({ from, to, voters }) => {
+    const regions = ["east", "west", "north"];
+    const prefixOf = (region: string) => `to ${to}, from ${region}`;
+    const writers = regions.map(
+      (region) => new Writer(cluster, { prefix: prefixOf(region), region, timeoutMs: 20_000 }),
+    );
+    await Promise.all(writers.map((writer) => writer.untilAcknowledged(20)));
+    const done = await workplace.json<FailoverDocument>("failover", "--to", to);
+    await Promise.all(writers.map((writer) => writer.untilAcknowledged(20)));
+    await Promise.all(writers.map((writer) => writer.stop()));
+    expect(done).toMatchObject({ fromRegion: from, toRegion: to, forced: false, epoch: 0, certificate: null });
+    expect(done.pauseMs).toBeGreaterThan(0);
+    expect(writers.flatMap(({ unknown }) => unknown)).toEqual([]);
+    expect(await Promise.all(regions.map((region) => numbersUnder(workplace, prefixOf(region))))).toEqual(
+      writers.map(({ acknowledged }) => acknowledged.map(({ number }) => number)),
+    );
+    const status = await statusWhen(workplace, isConverged);
+    expect(status).toMatchObject({ primaryRegion: to, epoch: 0, leader: expect.stringMatching(`^${to}-`) });
+    expect(status.configuration.voters.toSorted()).toEqual(voters);
+  },
+);
 
 test("leader: transfers leadership to another voter, and rejects a non-voter", async () => {
   const { leader } = await workplace.json<StatusDocument>("status");
