@@ -1,9 +1,9 @@
 // Projects, by the command that runs them.
 //
 // - `npm test`: `unit` beside the code; `integration` under test/, on simulated clusters or a single process.
-// - `npm run test:long`: `slow`, the command line, clients and security against real nodes, and slow unit tests; `simulation`, seeds, mutants and
-//   scenarios; `long`, slow tests with the built command, every command of the documentation among them; `chaos`, real processes
-//   under faults; `distance`, real connections compared with the emulated WAN (`npm run test:distance` runs it alone).
+// - `npm run test:long`: `slow` and `long`, the command line, clients, security and the documentation's commands against real
+//   nodes; `simulation`, seeds, mutants and scenarios; `chaos`, real processes under faults; `distance`, real connections
+//   compared with the emulated WAN (`npm run test:distance` runs it alone).
 // - `npm run test:browser`: `browser` looks at pages in a real one.
 // - `npm run test:package`: `package` installs kvorum into empty projects, as its users do.
 // - `npm run test:windows`: `windows` runs the packed package on Windows' Node under Wine.
@@ -11,7 +11,7 @@
 // - `npm run test:hosts`: `hosts` runs seven datacenters in network namespaces, with TLS and real delays.
 // - `npm run test:kubernetes`: `kubernetes` checks the manifests.
 import { join } from "node:path";
-import { defineConfig } from "vitest/config";
+import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from "vitest/config";
 import { SummaryReporter } from "./test/reporter.ts";
 
 /** For CPU-bound tests, allowing for two workers and other load on a shared machine. */
@@ -33,17 +33,56 @@ const resolve = {
   ],
 };
 
+const BUILT = join(import.meta.dirname, "packages", "kvorum", "dist");
+
+/** Makes the clusters that a test launches or restarts from its own process run the built node too. */
+const builtNodeProgram: Plugin = {
+  name: "built-node-program",
+  transform: (code, file) =>
+    file.endsWith("/processes/node-process.ts")
+      ? code.replace("node/bin/kvorum-node.mjs", "kvorum/dist/kvorum-node.js")
+      : null,
+};
+
 const QUICK_INTEGRATION = ["test/{replica,faults,deno-types}/**/*.test.ts", "test/open-kv.test.ts"];
 
-/** Tests beside the code that take ten seconds or more. */
-const SLOW_UNIT = [
+/** Tests beside the code that take ten seconds or more: on virtual time, and with processes. */
+const SLOW_SIMULATED = [
   "packages/simulator/src/run/run.test.ts",
   "packages/scenario/src/run/{run-scenario,consistency-check}.test.ts",
   "packages/console/src/playground/playback.test.ts",
+];
+const SLOW_PROCESSES = [
   "packages/bench/src/process/child-process.test.ts",
   "packages/embedded/src/drop-in.test.ts",
   "packages/storage/src/crash.test.ts",
 ];
+
+/** Loading the same modules again for each of 300 files took two fifths of the time. */
+const sharedModules = { isolate: false, setupFiles: ["test/support/restore-globals.ts", "test/support/fixed-seed.ts"] };
+
+/** Clusters mostly wait for their elections and leases, so there are more workers than cores. */
+const processWorkers = { sequence: { groupOrder: 1 }, maxWorkers: 3 };
+
+/** A project of the files in test/NAME that starts the built package. */
+function onBuiltPackage(
+  name: string,
+  settings: TestProjectInlineConfiguration["test"],
+): TestProjectInlineConfiguration {
+  return {
+    resolve,
+    plugins: [builtNodeProgram],
+    test: {
+      name,
+      include: [`test/${name}/**/*.test.ts`],
+      globalSetup: "test/support/build-kvorum.ts",
+      env: { KVORUM_PROGRAM: join(BUILT, "kvorum.js") },
+      testTimeout: processTestTimeoutMs,
+      hookTimeout: processTestTimeoutMs,
+      ...settings,
+    },
+  };
+}
 
 export default defineConfig({
   test: {
@@ -51,141 +90,61 @@ export default defineConfig({
     // Import CommonJS libraries as Node does.
     deps: { interopDefault: false },
     reporters: ["default", new SummaryReporter()],
+    tags: [{ name: "full", description: "Slow and rarely affected: .ci/run leaves it out unless --full is given." }],
     projects: [
       {
         resolve,
         test: {
           name: "unit",
           include: ["packages/*/src/**/*.test.ts", "test/tidy/**/*.test.ts", "test/mutants/**/*.test.ts"],
-          exclude: SLOW_UNIT,
-          // Loading the same modules again for each of 300 files took two fifths of the time.
-          isolate: false,
-          setupFiles: ["test/support/restore-globals.ts", "test/support/fixed-seed.ts"],
+          exclude: [...SLOW_SIMULATED, ...SLOW_PROCESSES],
+          ...sharedModules,
           testTimeout: unitTestTimeoutMs,
         },
-      },
-      {
-        // CPU-bound processes that run alongside those of `long`.
-        resolve,
-        test: { name: "simulation", include: ["test/simulation/**/*.test.ts"], testTimeout: simulationTestTimeoutMs },
       },
       {
         resolve,
         test: {
           name: "integration",
           include: QUICK_INTEGRATION,
-          isolate: false,
-          setupFiles: ["test/support/restore-globals.ts", "test/support/fixed-seed.ts"],
+          ...sharedModules,
           testTimeout: processTestTimeoutMs,
           hookTimeout: processTestTimeoutMs,
         },
       },
-      {
-        resolve,
-        test: {
-          name: "slow",
-          include: ["test/**/*.test.ts", ...SLOW_UNIT],
-          exclude: [
-            ...QUICK_INTEGRATION,
-            "test/{tidy,mutants,docker,simulation,chaos,long,distance,browser,package,hosts,kubernetes,windows}/**",
-          ],
-          isolate: false,
-          setupFiles: ["test/support/restore-globals.ts", "test/support/fixed-seed.ts"],
-          // One file more at a time: clusters mostly wait for their elections and leases.
-          sequence: { groupOrder: 1 },
-          maxWorkers: 3,
-          testTimeout: processTestTimeoutMs,
-          hookTimeout: processTestTimeoutMs,
-        },
-      },
-      {
-        test: {
-          name: "chaos",
-          include: ["test/chaos/**/*.test.ts"],
-          fileParallelism: false,
-          // Run alone, because they measure write outages.
-          sequence: { groupOrder: 2 },
-          testTimeout: processTestTimeoutMs,
-          hookTimeout: processTestTimeoutMs,
-        },
-      },
-      {
-        resolve,
-        test: {
-          name: "long",
-          include: ["test/long/**/*.test.ts"],
-          globalSetup: "test/support/build-kvorum.ts",
-          env: { KVORUM_PROGRAM: join(import.meta.dirname, "packages", "kvorum", "dist", "kvorum.js") },
-          testTimeout: longTestTimeoutMs,
-          hookTimeout: processTestTimeoutMs,
-        },
-      },
-      {
-        test: {
-          name: "distance",
-          include: ["test/distance/**/*.test.ts"],
-          // Runs alone, because it compares timings.
-          sequence: { groupOrder: 3 },
-          testTimeout: longTestTimeoutMs,
-          hookTimeout: processTestTimeoutMs,
-        },
-      },
-      {
-        test: {
-          name: "hosts",
-          include: ["test/hosts/**/*.test.ts"],
-          globalSetup: "test/support/build-kvorum.ts",
-          env: { KVORUM_PROGRAM: join(import.meta.dirname, "packages", "kvorum", "dist", "kvorum.js") },
-          fileParallelism: false,
-          testTimeout: longTestTimeoutMs,
-          hookTimeout: processTestTimeoutMs,
-        },
-      },
-      {
-        test: {
-          name: "kubernetes",
-          include: ["test/kubernetes/**/*.test.ts"],
-          fileParallelism: false,
-          testTimeout: containerTestTimeoutMs,
-          hookTimeout: containerTestTimeoutMs,
-        },
-      },
-      {
-        test: {
-          name: "browser",
-          include: ["test/browser/**/*.test.ts"],
-          testTimeout: processTestTimeoutMs,
-          hookTimeout: processTestTimeoutMs,
-        },
-      },
-      {
-        test: {
-          name: "package",
-          include: ["test/package/**/*.test.ts"],
-          // Each file builds the package.
-          fileParallelism: false,
-          testTimeout: longTestTimeoutMs,
-        },
-      },
-      {
-        test: {
-          name: "windows",
-          include: ["test/windows/**/*.test.ts"],
-          testTimeout: simulationTestTimeoutMs,
-          hookTimeout: simulationTestTimeoutMs,
-        },
-      },
-      {
-        resolve,
-        test: {
-          name: "docker",
-          include: ["test/docker/**/*.test.ts"],
-          globalSetup: "test/docker/support/build-image.ts",
-          fileParallelism: false,
-          testTimeout: containerTestTimeoutMs,
-          hookTimeout: containerTestTimeoutMs,
-        },
-      },
+      onBuiltPackage("simulation", {
+        include: ["test/simulation/**/*.test.ts", ...SLOW_SIMULATED],
+        ...sharedModules,
+        testTimeout: simulationTestTimeoutMs,
+      }),
+      onBuiltPackage("slow", {
+        include: ["test/**/*.test.ts", ...SLOW_PROCESSES],
+        exclude: [
+          ...QUICK_INTEGRATION,
+          "test/{tidy,mutants,docker,simulation,chaos,long,distance,browser,package,hosts,kubernetes,windows}/**",
+        ],
+        ...sharedModules,
+        ...processWorkers,
+      }),
+      onBuiltPackage("long", { ...processWorkers, testTimeout: longTestTimeoutMs }),
+      // These two run alone, because they measure write outages and compare timings.
+      onBuiltPackage("chaos", { fileParallelism: false, sequence: { groupOrder: 2 } }),
+      onBuiltPackage("distance", { sequence: { groupOrder: 3 }, testTimeout: longTestTimeoutMs }),
+      onBuiltPackage("hosts", { fileParallelism: false, testTimeout: longTestTimeoutMs }),
+      onBuiltPackage("kubernetes", {
+        fileParallelism: false,
+        testTimeout: containerTestTimeoutMs,
+        hookTimeout: containerTestTimeoutMs,
+      }),
+      onBuiltPackage("browser", {}),
+      onBuiltPackage("package", { fileParallelism: false, testTimeout: longTestTimeoutMs }),
+      onBuiltPackage("windows", { testTimeout: simulationTestTimeoutMs, hookTimeout: simulationTestTimeoutMs }),
+      onBuiltPackage("docker", {
+        globalSetup: ["test/support/build-kvorum.ts", "test/docker/support/build-image.ts"],
+        fileParallelism: false,
+        testTimeout: containerTestTimeoutMs,
+        hookTimeout: containerTestTimeoutMs,
+      }),
     ],
   },
 });

@@ -1,7 +1,7 @@
 // Counts passed, failed and skipped tests, with reasons, for tools/run-tests.mjs. It writes a file, unlike Vitest's own
 // reporter, because the summary of `npm test` must be printed last.
 import { writeFileSync } from "node:fs";
-import type { Reporter, TestModule, TestRunEndReason } from "vitest/node";
+import type { Reporter, TestCase, TestModule, TestRunEndReason } from "vitest/node";
 
 /** Absent when vitest is started by hand. */
 const { KVORUM_TEST_SUMMARY_FILE } = process.env;
@@ -21,7 +21,7 @@ interface TestSummary {
 export class SummaryReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[], reason: TestRunEndReason): void {
     const tests = modules.flatMap((module) =>
-      [...module.children.allTests()].map((test) => ({
+      [...module.children.allTests()].filter(wasSelected).map((test) => ({
         name: `${module.relativeModuleId} > ${test.fullName}`,
         result: test.result(),
       })),
@@ -47,6 +47,12 @@ export class SummaryReporter implements Reporter {
       writeFileSync(KVORUM_TEST_SUMMARY_FILE, JSON.stringify(summary));
     }
   }
+}
+
+/** False for a test that `.ci/run` leaves to `--full`. A test that skips itself gives a reason. */
+function wasSelected(test: TestCase): boolean {
+  const result = test.result();
+  return !(test.tags.includes("full") && result.state === "skipped" && result.note === undefined);
 }
 
 function firstLineOf(error: unknown): string {

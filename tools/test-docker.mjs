@@ -4,11 +4,10 @@ import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { provideBaseImage } from "./docker-base-image.mjs";
 import { formatSummary, runTests } from "./run-tests.mjs";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
-const registryBase = "node:24-bookworm-slim";
-const pullTimeoutMs = 120_000;
 
 const missing = whatIsMissing();
 if (missing !== null) {
@@ -16,7 +15,7 @@ if (missing !== null) {
   const skipped = files.map((name) => ({ name: `test/docker/${name}`, reason: missing }));
   process.stdout.write(`${formatSummary({ passed: 0, failed: [], skipped })}\n`);
 } else {
-  runTests(["vitest", "run", "--project", "docker", ...process.argv.slice(2)], { BASE_IMAGE: chooseBaseImage() });
+  runTests(["vitest", "run", "--project", "docker", ...process.argv.slice(2)], { BASE_IMAGE: provideBaseImage() });
 }
 
 /** Why containers cannot be tested here; null when they can. */
@@ -25,22 +24,6 @@ function whatIsMissing() {
     return "no Docker engine answers: start one, on a bare Debian machine with deploy/docker/engine.sh start";
   }
   return succeeds("docker", "compose", "version") ? null : "Docker Compose v2 is not installed";
-}
-
-/** The base image: the configured one, else from the registry, else built locally. */
-function chooseBaseImage() {
-  if (process.env.BASE_IMAGE) {
-    return process.env.BASE_IMAGE;
-  }
-  const isHere = succeeds("docker", "image", "inspect", registryBase);
-  if (isHere || spawnSync("docker", ["pull", registryBase], { stdio: "ignore", timeout: pullTimeoutMs }).status === 0) {
-    return registryBase;
-  }
-  const { status, stdout } = spawnSync(join(root, "deploy", "docker", "offline-base.sh"), {
-    encoding: "utf8",
-    stdio: ["ignore", "pipe", "inherit"],
-  });
-  return status === 0 ? stdout.trim().split("\n").at(-1) : registryBase;
 }
 
 function succeeds(program, ...words) {

@@ -1,4 +1,4 @@
-# The README's two commands on a bare clone, on each operating system. The complete suite is .ci/run.
+# The README's two commands on a bare clone, on each operating system. The other suites are in ci.yml.
 name: platforms
 
 on:

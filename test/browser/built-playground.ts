@@ -1,9 +1,6 @@
 // The playground as published: built, served as static files under a subpath, and opened in a browser.
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Browser, chromium } from "playwright-core";
-import { build } from "vite";
 import { ROOT } from "../support/run-tool.ts";
 import { type StaticServer, serveFolder } from "./static-server.ts";
 
@@ -16,19 +13,15 @@ export interface BuiltPlayground extends AsyncDisposable {
   readonly server: StaticServer;
 }
 
-export async function buildPlayground(): Promise<BuiltPlayground> {
-  const folder = mkdtempSync(join(tmpdir(), "kvorum-playground-"));
-  const configFile = join(ROOT, "packages", "console", "vite.config.ts");
-  await build({ configFile, logLevel: "error", build: { outDir: folder } });
+export async function servePlayground(): Promise<BuiltPlayground> {
   const browser = await chromium.launch({ executablePath: CHROMIUM, args: FLAGS });
-  const server = await serveFolder(folder, "/a/b/");
+  const server = await serveFolder(join(ROOT, "packages", "console", "dist"), "/a/b/");
   return {
     browser,
     server,
     [Symbol.asyncDispose]: async () => {
       await browser.close();
       await server[Symbol.asyncDispose]();
-      rmSync(folder, { recursive: true, force: true });
     },
   };
 }

@@ -1,11 +1,12 @@
+// @module-tag full
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type BuiltPlayground, buildPlayground } from "./built-playground.ts";
+import { type BuiltPlayground, servePlayground } from "./built-playground.ts";
 
 let built: BuiltPlayground;
 
 beforeAll(async () => {
-  built = await buildPlayground();
+  built = await servePlayground();
 });
 afterAll(() => built[Symbol.asyncDispose]());
 

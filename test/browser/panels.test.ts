@@ -1,11 +1,11 @@
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type BuiltPlayground, buildPlayground } from "./built-playground.ts";
+import { type BuiltPlayground, servePlayground } from "./built-playground.ts";
 
 let built: BuiltPlayground;
 
 beforeAll(async () => {
-  built = await buildPlayground();
+  built = await servePlayground();
 });
 afterAll(() => built[Symbol.asyncDispose]());
 
@@ -43,7 +43,7 @@ test("trace: shows a write's path from the client through the leader to every re
   );
 });
 
-test("scenarios: a library scenario runs, and its expectations pass", async () => {
+test("scenarios: a library scenario runs, and its expectations pass", { tags: ["full"] }, async () => {
   await using page = await openPage("Scenarios");
   await page.getByLabel("Speed").selectOption("50");
   await page.getByRole("button", { name: "Run", exact: true }).click();
@@ -74,7 +74,7 @@ test("scenarios: a custom scenario runs, and errors are reported with their line
   );
 });
 
-test("timeline: after a rewind, the run can continue differently", async () => {
+test("timeline: after a rewind, the run can continue differently", { tags: ["full"] }, async () => {
   await using page = await openPage("Write trace");
   const [moment, slider] = [page.locator(".timeline-moment"), page.getByRole("slider")];
   await write(page, "what was");

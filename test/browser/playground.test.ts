@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { fragmentOf } from "../../packages/console/src/playground/link.ts";
 import type { Command } from "../../packages/console/src/protocol/channel.ts";
 import type { TimeState, Update } from "../../packages/console/src/protocol/update.ts";
-import { type BuiltPlayground, buildPlayground } from "./built-playground.ts";
+import { type BuiltPlayground, servePlayground } from "./built-playground.ts";
 
 /** The download budget before the first render. */
 const COMPRESSED_BYTES_MAX = 500_000;
@@ -11,7 +11,7 @@ const COMPRESSED_BYTES_MAX = 500_000;
 let built: BuiltPlayground;
 
 beforeAll(async () => {
-  built = await buildPlayground();
+  built = await servePlayground();
 });
 afterAll(() => built[Symbol.asyncDispose]());
 
@@ -77,7 +77,9 @@ test("playground: runs from static files under any path, with no other host and 
   await context.close();
 });
 
-test("playground: rewinding and replaying is deterministic, and so is opening its link", async () => {
+test("playground: rewinding and replaying is deterministic, and so is opening its link", {
+  tags: ["full"],
+}, async () => {
   const { context, send } = await openPlayground();
   await send({ kind: "go", atMs: 3_000 });
   const act = { kind: "set", client: "a", region: "us-east4", key: "cart", value: '["ä", 1.5]' } as const;

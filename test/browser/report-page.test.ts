@@ -5,6 +5,7 @@ import { writeReport } from "@kvorum/scenario";
 import { SAMPLE_REPORT } from "@kvorum/scenario/testing/sample-report";
 import { type Browser, chromium } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { KVORUM } from "../support/kvorum.ts";
 import { ROOT, runTool } from "../support/run-tool.ts";
 import {
   barriers,
@@ -34,7 +35,7 @@ beforeAll(async () => {
   browser = await chromium.launch({ executablePath: CHROMIUM, args: FLAGS });
   await writeReport(SAMPLE_REPORT, join(folder, "sample"));
   const scenario = join(ROOT, "scenarios", "replication-lag.yaml");
-  runTool(join("packages", "cli", "bin", "kvorum.mjs"), "run", scenario, "--on", "sim", "--out", join(folder, "run"));
+  runTool(KVORUM, "run", scenario, "--on", "sim", "--out", join(folder, "run"));
 });
 afterAll(async () => {
   await browser.close();
@@ -82,18 +83,17 @@ test.each(["sample", "run"])("report page, %s: on a phone nothing overflows, and
   expect(await overlapping(shown.page, ".map-label")).toEqual([]);
 });
 
-test.each([
-  { name: "sample", colorScheme: "light" },
-  { name: "sample", colorScheme: "dark" },
-  { name: "run", colorScheme: "light" },
-] as const)(
-  "report page, $name, $colorScheme: no barrier for people who listen to it, see it badly, or use no mouse",
-  async ({ name, colorScheme }) => {
+for (const { name, colorScheme, tags } of [
+  { name: "sample", colorScheme: "light", tags: [] },
+  { name: "sample", colorScheme: "dark", tags: [] },
+  { name: "run", colorScheme: "light", tags: ["full"] },
+] as const) {
+  test(`report page, ${name}, ${colorScheme}: has no accessibility violations`, { tags: [...tags] }, async () => {
     await using shown = await showPage(browser, join(folder, name, "report.html"));
     await shown.page.emulateMedia({ colorScheme });
     expect(await barriers(shown.page)).toEqual([]);
-  },
-);
+  });
+}
 
 test("report page: the first key press focuses a skip link, and a link expands its target", async () => {
   await using shown = await showPage(browser, join(folder, "run", "report.html"));

@@ -1,5 +1,6 @@
 // Repeatedly kills one datacenter of the primary region under load: no acknowledged write is lost, and writes resume
 // within five seconds.
+// @module-tag full
 
 import { mustExist } from "@kvorum/base";
 import { addressesOf, type ClusterNode, LiveCluster } from "@kvorum/cluster";

@@ -44,9 +44,13 @@ test("distance: emulated links match real ones in throughput, latency, lag and r
   }
 });
 
-test.each([4, 64])(
-  "distance: none of %i MB is lost when connections break midway, and replication resumes",
-  async (size) => {
+for (const [size, tags] of [
+  [4, []],
+  [64, ["full"]],
+] as const) {
+  test(`distance: none of ${size} MB is lost when connections break midway, and replication resumes`, {
+    tags: [...tags],
+  }, async () => {
     await cluster.setDistance("relayed");
     const kv = await cluster.openKv(FAR);
     const writes = Math.ceil((size * MEGABYTE) / VALUE.length);
@@ -62,8 +66,8 @@ test.each([4, 64])(
     await cluster.untilEqual();
     expect(await kv.get(["written", size])).toMatchObject({ value: { value: BigInt(writes) } });
     kv.close();
-  },
-);
+  });
+}
 
 async function measure(clients: ReadonlyMap<string, Kv>, figures: Measurements): Promise<void> {
   const indexBefore = await cluster.untilEqual();

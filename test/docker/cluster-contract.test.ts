@@ -1,4 +1,5 @@
 // Runs the cluster contract tests against containers.
+// @module-tag full
 import { rmSync } from "node:fs";
 import { type ClusterRecord, LiveCluster } from "@kvorum/cluster";
 import { testCluster } from "@kvorum/cluster/testing/cluster-contract";

@@ -18,6 +18,7 @@ import {
   untilStatus,
   WriteLoad,
 } from "../support/compose.ts";
+import { KVORUM } from "../support/kvorum.ts";
 
 const RTT_US_ASIA_MS = 220.6;
 const WRITES_RESUME_MS_MAX = 5_000;
@@ -118,16 +119,20 @@ test("scenario: replication lag, measured from inside the networks, leaves its r
   expect(others.filter((name) => !existsSync(join(out, name)))).toEqual([]);
 });
 
-test("scenario: inside the networks, killing a container is rejected before the run starts", async () => {
+test("scenario: inside the networks, killing a container is rejected before the run starts", {
+  tags: ["full"],
+}, async () => {
   const refused = compose(["run", "--rm", "-T", "scenario", "leader-crash", "--json"]);
   await expect(refused).rejects.toThrow(/exit code 2\n.*"code":"invalid_argument".*needs a Docker engine/);
 });
 
-test("scenario: from the host, the leader's container is killed and started again: an outage, and nothing is lost", async () => {
+test("scenario: from the host, the leader's container is killed and started again: an outage, and nothing is lost", {
+  tags: ["full"],
+}, async () => {
   const [file, out] = [join(folder, "crash.yaml"), join(folder, "crash")];
   writeFileSync(file, CRASH);
   const words = ["run", file, "--cluster", "compose", "--out", out];
-  const command = run(process.execPath, [join(ROOT, "packages", "cli", "bin", "kvorum.mjs"), ...words]);
+  const command = run(process.execPath, [KVORUM, ...words]);
   const report = await reportOf(command, join(out, "report.json"));
   expectLagOfAnOcean(report);
   const [crash] = report.faults;
@@ -159,7 +164,7 @@ test("the leader's container killed under load: writes resume within 5 s, and no
   await untilStatus(allUpAndEqual);
 });
 
-test("a datacenter paused and resumed: writes continue, and it catches up", async () => {
+test("a datacenter paused and resumed: writes continue, and it catches up", { tags: ["full"] }, async () => {
   await using load = await WriteLoad.start("paused");
   await kvorum("fault", "pause", "us-east4-b");
   await load.untilAcknowledged(100);
@@ -185,7 +190,7 @@ test("a region's network disconnected: eventual reads are stale, strong reads fa
   expect((await singapore.get(["cut"], { consistency: "eventual" })).value).toBe("after");
 });
 
-test("all containers restarted: their data is kept", async () => {
+test("all containers restarted: their data is kept", { tags: ["full"] }, async () => {
   await kvorum("set", '["kept"]', '"yes"');
   await compose(["stop"]);
   await compose(["up", "--detach", "--wait"]);
@@ -194,7 +199,9 @@ test("all containers restarted: their data is kept", async () => {
   await untilStatus(allUpAndEqual);
 });
 
-test("the image replaced one container at a time under load: no write fails, none is lost", async () => {
+test("the image replaced one container at a time under load: no write fails, none is lost", {
+  tags: ["full"],
+}, async () => {
   const next = { KVORUM_VERSION: "next" };
   writeFileSync(join(folder, "Dockerfile"), "FROM kvorum:dev\nLABEL kvorum.build=next\n");
   await run("docker", ["build", "--quiet", "--tag", "kvorum:next", folder]);
@@ -216,6 +223,7 @@ test("the image replaced one container at a time under load: no write fails, non
 testCluster("compose", {
   open: async () => new LiveCluster(mustFindCluster(ROOT, "compose")),
   hasProcesses: true,
+  tags: ["full"],
 });
 
 /** Runs `kvorum get` inside a datacenter's container, because the host can still reach every region. */

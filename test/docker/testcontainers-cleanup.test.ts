@@ -1,4 +1,5 @@
 // Containers are removed soon after the program that started them exits, however it exits.
+// @module-tag full
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";

@@ -30,7 +30,9 @@ async function expectCaughtUp(cluster: StartedKvorumCluster): Promise<void> {
   expect(await appliedIndexes()).not.toContain(null);
 }
 
-test("cluster: the leader is killed, paused and partitioned; writes continue, and each node catches up", async () => {
+test("cluster: the leader is killed, paused and partitioned; writes continue, and each node catches up", {
+  tags: ["full"],
+}, async () => {
   await using cluster = await new KvorumCluster({ topology: "local" }).start();
   using kv = await cluster.client("local");
   const addresses = cluster.target;
@@ -72,7 +74,9 @@ test("cluster: the leader is killed, paused and partitioned; writes continue, an
   expect(found.map(({ value }) => value)).toEqual(written);
 });
 
-test("cluster: across a partition eventual reads go stale and strong ones fail; only heal() ends it, not a restart", async () => {
+test("cluster: across a partition eventual reads go stale and strong ones fail; only heal() ends it, not a restart", {
+  tags: ["full"],
+}, async () => {
   await using cluster = await new KvorumCluster({ topology: TWO_REGIONS, seed: 7 }).start();
   using virginia = await cluster.client("us-east4");
   using frankfurt = await cluster.client("europe-west3", { consistency: "eventual", timeoutMs: 10_000 });
@@ -103,7 +107,7 @@ test("cluster: across a partition eventual reads go stale and strong ones fail; 
   await expect(cluster.kill("us-east4-z")).rejects.toThrow("there are us-east4-a, europe-west3-a");
 });
 
-test("cluster: without the emulated WAN there is no added latency", async () => {
+test("cluster: without the emulated WAN there is no added latency", { tags: ["full"] }, async () => {
   await using cluster = await new KvorumCluster({ topology: TWO_REGIONS, emulatedWan: false }).start();
   const { datacenters } = await cluster.status();
   expect(datacenters.map(({ node }) => node?.wanEnabled)).toEqual([false, false]);

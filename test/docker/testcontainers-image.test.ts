@@ -1,4 +1,5 @@
 // In its own file, because testcontainers caches which images exist for the life of the process.
+// @module-tag full
 import { spawnSync } from "node:child_process";
 import { KvorumContainer, kvorumImage } from "@kvorum/testcontainers";
 import { expect, test } from "vitest";

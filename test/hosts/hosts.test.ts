@@ -54,7 +54,9 @@ beforeAll(async () => {
 });
 afterAll(() => opened.disposeAsync());
 
-test("hosts: lag and latency over real links are those of the same links emulated, within a tenth", async () => {
+test("hosts: lag and latency over real links are those of the same links emulated, within a tenth", {
+  tags: ["full"],
+}, async () => {
   const measured = { relayed: new Measurements(), emulated: new Measurements() };
   const unlike = (): readonly Difference[] =>
     differencesOf(measured).filter(({ difference }) => !(difference <= DIFFERENCE_MAX));
@@ -69,7 +71,7 @@ test("hosts: lag and latency over real links are those of the same links emulate
   expect(unlike()).toEqual([]);
 });
 
-test("hosts: the demo's scenario measures the real links", async () => {
+test("hosts: the demo's scenario measures the real links", { tags: ["full"] }, async () => {
   const { exitCode, stdout } = await cluster.workplace.run("run", "replication-lag", "--cluster", "ours.json");
   console.log(stdout);
   expect(exitCode).toBe(0);

@@ -1,4 +1,5 @@
 // Tests the manifests against a real API server, scheduler and controllers. Machines are only API objects: no pod runs.
+// @module-tag full
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";

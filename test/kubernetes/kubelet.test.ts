@@ -1,4 +1,5 @@
 // docs/operations/kubernetes.md step by step, on a real kubelet. Each test continues where the one before it ended.
+// @module-tag full
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { IMAGE, saveImages } from "./support/save-images.ts";

@@ -7,7 +7,7 @@ import { findMissing, run } from "./support/tools.ts";
 const folder = mkdtempSync(join(tmpdir(), "kvorum secret "));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test("secret: it holds no key of the CA or of another region", async ({ skip }) => {
+test("secret: it holds no key of the CA or of another region", { tags: ["full"] }, async ({ skip }) => {
   const missing = findMissing(["kubectl"]);
   skip(missing !== undefined, missing);
   const own = ["ca.crt", "root.token", "us-0.crt", "us-0.key"];

@@ -26,7 +26,7 @@ test("shards: merged from files or from piped logs, in any order, they equal one
   expect(withoutTimings((await workplace.pipe(logs, "sim", "--merge", "--json")).stdout)).toEqual(expected);
 });
 
-test("shards: a bug is reported by the merge as by one run, with its exit code", async () => {
+test("shards: a bug is reported by the merge as by one run, with its exit code", { tags: ["full"] }, async () => {
   const program = ["--import", "./test/mutants/register.ts", "packages/cli/bin/kvorum.mjs"];
   const runWithBug = (...words: readonly string[]) =>
     spawnSync(process.execPath, [...program, "sim", "--seeds", "1..2", "--json", ...words], {

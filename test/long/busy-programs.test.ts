@@ -1,4 +1,5 @@
 // A Deno program that starts all operations concurrently: all succeed, and each sum is applied once.
+// @module-tag full
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ClientProcess } from "../kv-connect/client-process.ts";
 import { upThreeRegions } from "../support/failover.ts";

@@ -8,6 +8,9 @@ const ROOT = join(import.meta.dirname, "..", "..");
 /** Pages whose commands need more than this machine surely has, or are run by a test of their own. */
 const ELSEWHERE = new Set(["docs/guides/containers.md", "docs/reference/benchmark.md"]);
 
+/** The pages that every CI run tries; all of them take over two minutes. */
+const SAMPLE = new Set(["README.md", "docs/guides/run-a-scenario.md", "docs/reference/measurements.md"]);
+
 const pages = ["README.md", ...readdirSync(join(ROOT, "docs"), { recursive: true }).map((name) => `docs/${name}`)]
   .filter((page) => page.endsWith(".md") && !ELSEWHERE.has(page))
   .map((page) => ({ page, commands: commandsOf(readFileSync(join(ROOT, page), "utf8")) }))
@@ -18,7 +21,9 @@ test("docs: there are pages with commands to run", () => {
 });
 
 for (const { page, commands } of pages) {
-  test(`docs: the commands of ${page} work as they are written`, async () => {
+  test(`docs: the commands of ${page} work as they are written`, {
+    tags: SAMPLE.has(page) ? [] : ["full"],
+  }, async () => {
     await using workplace = new Workplace();
     for (const words of commands) {
       const { exitCode, stderr } = await workplace.run(...words);

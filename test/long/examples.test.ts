@@ -51,7 +51,7 @@ for (const [name, { title }] of Object.entries(EXAMPLES)) {
   });
 }
 
-test("examples: each prints the same output on a cluster of processes", async () => {
+test("examples: each prints the same output on a cluster of processes", { tags: ["full"] }, async () => {
   await using workplace = new Workplace();
   const { datacenters } = await workplace.json<UpDocument>("up", "--detach");
   const place = { kind: "cluster", address: datacenters[0]?.grpc ?? "" } as const;

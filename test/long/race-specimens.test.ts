@@ -1,3 +1,4 @@
+// @module-tag full
 import { explore, findRaces, formatRaceReport, type RaceSpec } from "kvorum/testing";
 import { expect, test } from "vitest";
 import { APPLICATION_SPECIMENS } from "../races/application-specimens.ts";

@@ -1,4 +1,5 @@
 // Forced failovers in a scenario on real processes, with the region partitioned or dead.
+// @module-tag full
 import { parseRegion } from "@kvorum/base";
 import { LiveCluster, mustFindCluster } from "@kvorum/cluster";
 import { expect, test } from "vitest";

@@ -176,7 +176,9 @@ test.each(releases)(
 /** A node takes this spelling of 127.0.0.1 for an address that other machines reach. */
 const SEEMINGLY_EXPOSED_HOST = "127.1";
 
-test("beyond loopback: a node with a data directory of 32358b2 keeps starting, and warns; one of 5b771b4 does not", async () => {
+test("beyond loopback: a node with a data directory of 32358b2 keeps starting, and warns; one of 5b771b4 does not", {
+  tags: ["full"],
+}, async () => {
   await using workplace = new Workplace();
   await using node = await NodeProcess.create();
   const settingsFor = (release: string): Record<string, unknown> => {

@@ -1,4 +1,5 @@
 // Restores of one backup are separate histories: they share no versionstamp, bookmark or peer.
+// @module-tag full
 import { renameSync, rmSync } from "node:fs";
 import { openKv as openStore } from "@kvorum/embedded";
 import { openKv } from "@kvorum/sdk";

@@ -33,6 +33,12 @@ export class InstalledProject implements Disposable {
     return project;
   }
 
+  /** Packs the clone as it is built (test/support/build-kvorum.ts). @returns the tarball, in this project */
+  async pack(): Promise<string> {
+    const output = await this.mustRun("npm", "pack", "--silent", "--ignore-scripts", REPOSITORY_FOLDER);
+    return join(this.folder, output.trim().split("\n").at(-1) ?? "");
+  }
+
   /** Starts one command there, with `node` first on the PATH. */
   start(words: readonly string[], node: string = process.execPath): ChildProcessWithoutNullStreams {
     const [program = "", ...rest] = words;

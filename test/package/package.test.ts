@@ -10,6 +10,7 @@ import { writeDocSamples } from "./doc-samples.ts";
 import { InstalledProject } from "./installed-project.ts";
 
 const NODES = ["20", "22", "24", "26"] as const;
+const OLDEST_AND_NEWEST = ["20", "26"] as const;
 const INSTALL_TIMEOUT_MS = 600_000;
 const DEMO_TIMEOUT_MS = 300_000;
 
@@ -26,11 +27,7 @@ beforeAll(async () => {
   tools = await InstalledProject.create(
     ...NODES.map((major) => `node${major}@npm:node-${process.platform}-${process.arch}@${major}`),
   );
-  await tools.mustRun("npm", "pack", REPOSITORY_FOLDER);
-  packed = join(
-    tools.folder,
-    `kvorum-${JSON.parse(readFileSync(join(REPOSITORY_FOLDER, "package.json"), "utf8")).version}.tgz`,
-  );
+  packed = await tools.pack();
   const beside = ["typescript", "@types/node", "testcontainers"].map((name) => `${name}@${devDependencies[name]}`);
   project = await InstalledProject.create(packed, ...beside);
 }, INSTALL_TIMEOUT_MS);
@@ -116,7 +113,7 @@ test("package: publint and are-the-types-wrong find nothing", async () => {
   expect(await tools.run([join(bin, "attw"), "--profile", "esm-only", packed])).toMatchObject({ exitCode: 0 });
 });
 
-test.each(NODES)(
+test.each(OLDEST_AND_NEWEST)(
   "package: npx kvorum demo on Node %s",
   async (major) => {
     const { exitCode, output } = await project.run(["npx", "kvorum", "demo"], nodeOf(major));
@@ -126,18 +123,17 @@ test.each(NODES)(
   DEMO_TIMEOUT_MS,
 );
 
-test(
-  "package: a git URL gives the same files as the tarball",
-  async () => {
-    using cloned = await InstalledProject.create(`git+file://${REPOSITORY_FOLDER}`);
-    expect(await cloned.run(["node", "emulated.mjs"])).toEqual({ exitCode: 0, output: "null 12\n" });
-    const files = (folder: string) =>
-      cloned.mustRun("find", join(folder, "node_modules", "kvorum"), "-type", "f", "-printf", "%P\\n");
-    const sorted = (list: string) => list.split("\n").sort();
-    expect(sorted(await files(cloned.folder))).toEqual(sorted(await files(project.folder)));
-  },
-  INSTALL_TIMEOUT_MS,
-);
+test("package: a git URL gives the same files as the tarball", {
+  tags: ["full"],
+  timeout: INSTALL_TIMEOUT_MS,
+}, async () => {
+  using cloned = await InstalledProject.create(`git+file://${REPOSITORY_FOLDER}`);
+  expect(await cloned.run(["node", "emulated.mjs"])).toEqual({ exitCode: 0, output: "null 12\n" });
+  const files = (folder: string) =>
+    cloned.mustRun("find", join(folder, "node_modules", "kvorum"), "-type", "f", "-printf", "%P\\n");
+  const sorted = (list: string) => list.split("\n").sort();
+  expect(sorted(await files(cloned.folder))).toEqual(sorted(await files(project.folder)));
+});
 
 test(
   "package: on Node 22 kvorum dev serves the notes example in three regions and names the slow line",

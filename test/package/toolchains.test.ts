@@ -1,4 +1,5 @@
 // The installed package under Deno's permissions, in Bun, in bundles and in Jest's sandboxes.
+// @module-tag full
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -23,11 +24,14 @@ const INSTALL_TIMEOUT_MS = 600_000;
 const OK = { exitCode: 0, output: "ok\n" };
 
 const workplace = new Workplace();
+const tarballs = new InstalledProject();
+let packed: string;
 let project: InstalledProject;
 let address: string;
 
 beforeAll(async () => {
-  project = await InstalledProject.create("--install-links", REPOSITORY_FOLDER, ...TOOLS);
+  packed = await tarballs.pack();
+  project = await InstalledProject.create(packed, ...TOOLS);
   const { datacenters } = await workplace.json<UpDocument>("up", "--topology", "local", "--no-wan", "--detach");
   address = datacenters[0]?.grpc ?? "";
 }, INSTALL_TIMEOUT_MS);
@@ -35,6 +39,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await workplace[Symbol.asyncDispose]();
   project[Symbol.dispose]();
+  tarballs[Symbol.dispose]();
 }, INSTALL_TIMEOUT_MS);
 
 test("Deno: a cluster client needs only --allow-net, and memory needs no permission", async () => {
@@ -159,9 +164,8 @@ test(
     cpSync(join(project.folder, "client.mjs"), join(other.folder, "client.mjs"));
     cpSync(join(project.folder, "exercise.mjs"), join(other.folder, "exercise.mjs"));
     await other.mustRun("npm", "init", "--yes");
-    const packed = await other.mustRun("npm", "pack", "--silent", "--ignore-scripts", REPOSITORY_FOLDER);
     const pnpm = join(project.folder, "node_modules", ".bin", "pnpm");
-    await other.mustRun(pnpm, "add", "--store-dir", "store", `./${packed.trim().split("\n").at(-1)}`);
+    await other.mustRun(pnpm, "add", "--store-dir", "store", packed);
     expect(await other.run(["node", "client.mjs", "./data"])).toEqual(OK);
     expect(await other.mustRun(pnpm, "exec", "kvorum", "--version")).toMatch(/^\d+\.\d+\.\d+$/m);
   },

@@ -12,11 +12,15 @@ interface CorpusResult {
   readonly probes: Readonly<Record<string, number>>;
 }
 
-test("corpus: every seed passes every check, and all rare situations are covered", () => {
+test("corpus: every seed passes every check, and all rare situations are covered", { tags: ["full"] }, () => {
   const { ok, runs, failed, probes } = sim<CorpusResult>("--seeds", `1..${CORPUS_SEED_MAX}`);
   expect(failed.map(({ failure }) => failure)).toEqual([]);
   expect(Object.entries(probes).filter(([, hits]) => hits === 0)).toEqual([]);
   expect([ok, runs]).toEqual([true, CORPUS_SEED_MAX]);
+});
+
+test("corpus: the first seeds pass every check", () => {
+  expect(sim<CorpusResult>("--seeds", "1..25")).toMatchObject({ failed: [], ok: true, runs: 25 });
 });
 
 test("corpus: the result does not depend on the process or on the number of jobs", () => {

@@ -1,10 +1,12 @@
 // The scenario library meets its expectations on virtual time under several seeds, which vary schedules, elections and
 // faults. One command runs it all, as a user would with 1..20.
+// @module-tag full
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { libraryFiles } from "../../packages/cli/src/scenario/find-scenario.ts";
+import { KVORUM } from "../support/kvorum.ts";
 import { runTool } from "../support/run-tool.ts";
 
 interface LibraryDocument {
@@ -24,7 +26,7 @@ test("scenarios: the whole library meets its expectations under each seed", () =
   const files = libraryFiles();
   const seeds = `${SEED_FIRST}..${SEED_LAST}`;
   const command = ["run", ...files, "--on", "sim", "--seeds", seeds, "--out", out, "--json"];
-  const found = JSON.parse(runTool(join("packages", "cli", "bin", "kvorum.mjs"), ...command)) as LibraryDocument;
+  const found = JSON.parse(runTool(KVORUM, ...command)) as LibraryDocument;
   expect(found.scenarios.filter(({ failed }) => failed.length > 0)).toEqual([]);
   expect(found.scenarios.length).toBe(files.length);
   expect([found.ok, found.runs]).toEqual([true, files.length * (SEED_LAST - SEED_FIRST + 1)]);

@@ -1,12 +1,19 @@
-// Builds the published CLI before the long tests, which start it thousands of times: it starts four times faster than
-// the sources.
+// Builds the published package for the suites that start it: it starts four times faster than the sources.
 import { spawnSync } from "node:child_process";
 import { REPOSITORY_FOLDER } from "../tidy/source-files.ts";
 
-/** Called once by vitest, before the first test file. */
+/** Called by vitest for each project, before the first test file. `.ci/run` builds once for all its suites. */
 export function setup(): void {
-  const { status, stdout, stderr } = spawnSync("tsdown", ["--no-dts"], { cwd: REPOSITORY_FOLDER, encoding: "utf8" });
+  if (process.env.KVORUM_IS_BUILT !== undefined) {
+    return;
+  }
+  const { status, stdout, stderr } = spawnSync("npm run prepare", {
+    cwd: REPOSITORY_FOLDER,
+    encoding: "utf8",
+    shell: true,
+  });
   if (status !== 0) {
     throw new Error(`kvorum cannot be built:\n${stdout}${stderr}`);
   }
+  process.env.KVORUM_IS_BUILT = "1";
 }

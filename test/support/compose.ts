@@ -4,9 +4,9 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Kv, openKv } from "@kvorum/sdk";
+import { KVORUM } from "./kvorum.ts";
 
 export const ROOT = join(import.meta.dirname, "..", "..");
-const KVORUM = join(ROOT, "packages", "cli", "bin", "kvorum.mjs");
 
 interface AddressFile {
   readonly datacenters: readonly {

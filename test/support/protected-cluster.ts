@@ -2,18 +2,13 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { mustExist } from "@kvorum/base";
-import { findFreePorts, loadTopology } from "@kvorum/cluster";
+import { findFreePorts, loadTopology, NODE_PROGRAM } from "@kvorum/cluster";
 import type { ClientAccess } from "@kvorum/protocol";
 import { Workplace } from "./kvorum.ts";
 
-const { KVORUM_PROGRAM } = process.env;
-const NODE_PROGRAM =
-  KVORUM_PROGRAM === undefined
-    ? join(import.meta.dirname, "..", "..", "packages", "node", "bin", "kvorum-node.mjs")
-    : join(dirname(KVORUM_PROGRAM), "kvorum-node.js");
 const ID = "ours";
 
 export interface Host {

@@ -1,16 +1,17 @@
-// Runs the simulator through its CLI, and defines the seed range of every test run.
+// Runs the simulator through its CLI, and defines the seed range of the corpus.
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
+import { KVORUM } from "./kvorum.ts";
 
 export const ROOT = join(import.meta.dirname, "..", "..");
-/** Every test run covers seeds 1 to this one, which together hit every probe. */
+/** Seeds 1 to this one together hit every probe. */
 export const CORPUS_SEED_MAX = 100;
 
 const OUTPUT_BYTES_MAX = 2 ** 28;
 
 /** The one document of `kvorum sim … --json`. */
 export function sim<T>(...words: readonly string[]): T {
-  return JSON.parse(runTool(join("packages", "cli", "bin", "kvorum.mjs"), "sim", ...words, "--json"));
+  return JSON.parse(runTool(KVORUM, "sim", ...words, "--json"));
 }
 
 /** What a program of the repository printed, whatever its exit code. @throws Error — it printed nothing */

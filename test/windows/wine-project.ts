@@ -51,7 +51,7 @@ export class WineProject implements Disposable {
   async install(): Promise<void> {
     mkdirSync(this.folder);
     writeFileSync(join(this.folder, "package.json"), '{ "type": "module" }');
-    this.#mustRun("npm", "pack", REPOSITORY_FOLDER);
+    this.#mustRun("npm", "pack", "--ignore-scripts", REPOSITORY_FOLDER);
     const tarballs = readdirSync(this.folder).filter((name) => name.endsWith(".tgz"));
     const forWindows = ["--os=win32", "--cpu=x64", "--force", "--ignore-scripts", "--no-audit"];
     this.#mustRun("npm", "install", ...forWindows, ...tarballs.map((name) => `./${name}`), WINDOWS_NODE);

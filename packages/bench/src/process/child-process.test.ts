@@ -12,7 +12,7 @@ const timeoutMs = 60_000;
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test("measure: every baseline returns a rate per level", { timeout: timeoutMs }, async () => {
+test("measure: every baseline returns a rate per level", { tags: ["full"], timeout: timeoutMs }, async () => {
   const { signal } = new AbortController();
   const fdatasync = await measure({ kind: "fdatasync", folder, windowMs: 50 }, signal);
   const puts = await measure({ kind: "lmdb_puts", folder, ...windows }, signal);

@@ -9,11 +9,13 @@ export interface ContractOptions {
   readonly open: () => Promise<Cluster>;
   /** Whether processes can be stopped and started from here. */
   readonly hasProcesses: boolean;
+  /** Vitest tags of all its tests. */
+  readonly tags?: readonly string[];
 }
 
-export function testCluster(name: string, { open, hasProcesses }: ContractOptions): void {
+export function testCluster(name: string, { open, hasProcesses, tags = [] }: ContractOptions): void {
   // A describe block, so that the cluster runs only for its own tests.
-  describe(name, () => {
+  describe(name, { tags: [...tags] }, () => {
     let tested: TestedCluster;
     beforeAll(async () => {
       tested = new TestedCluster(await open());

@@ -118,7 +118,7 @@ test("playback: a recording yields identical messages when played by frames, in 
     await send({ kind: "step" });
   }
   expect(await send({ kind: "go", atMs: lived.atMs })).toEqual(lived);
-}, 120_000);
+});
 
 test("playback: a visited moment is shown immediately, and the cluster catches up", async () => {
   const { machine, until, send, published } = await createMachine();

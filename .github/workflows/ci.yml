@@ -1,0 +1,30 @@
+# Every suite: a part of each for a change, and all of them every night.
+name: ci
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 3 * * *"
+
+permissions:
+  contents: read
+
+jobs:
+  suites:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # The rolling upgrade starts an earlier release.
+          fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      # For test/kubernetes/install-tools.sh.
+      - if: github.event_name == 'schedule'
+        uses: mamba-org/setup-micromamba@v2
+      # Ubuntu's chromium package is a snap; the runner has Chrome. Root may install packages and create namespaces.
+      - run: sudo env "PATH=$PATH" KVORUM_BROWSER=/usr/bin/google-chrome .ci/run ${{ github.event_name == 'schedule' && '--full' || '' }}
