@@ -17,6 +17,8 @@ export const NO_CABLE: Cable = { oneWayMs: 0, bytesPerSecond: Number.POSITIVE_IN
 
 /** The maximum queueing on a saturated link, in ms. The rest stays in the kernel, which applies backpressure. */
 const QUEUED_MS_MAX = 20;
+/** One read may take seconds on a thin link, so it arrives in pieces, down to this size. */
+const PACKET_BYTES = 1_400;
 
 export const RELAYED_SOCKETS = { noDelay: true, allowHalfOpen: true } as const;
 
@@ -93,6 +95,7 @@ class Direction {
   #busyUntilMs = 0;
   /** Keeps delivery in order, even if the delay is reduced. */
   #lastArrivalMs = 0;
+  readonly #queuedUntilMs = new WeakMap<Socket, number>();
 
   constructor(relay: Relay, queue: DelayQueue) {
     this.#relay = relay;
@@ -100,7 +103,13 @@ class Direction {
   }
 
   carry(from: Socket, to: Socket): void {
-    from.on("data", (bytes) => this.#pass(from, bytes.length, () => to.write(bytes)));
+    from.on("data", (bytes: Buffer) => {
+      const pieceBytes = Math.max(PACKET_BYTES, Math.ceil((this.#relay.cable.bytesPerSecond * QUEUED_MS_MAX) / 1e3));
+      for (let rest = bytes; rest.length > 0; rest = rest.subarray(pieceBytes)) {
+        const piece = rest.subarray(0, pieceBytes);
+        this.#pass(from, piece.length, () => to.write(piece));
+      }
+    });
     from.on("end", () => this.#pass(from, 0, () => to.end()));
   }
 
@@ -112,15 +121,17 @@ class Direction {
     const nowMs = monotonicNowMs();
     this.#busyUntilMs = Math.max(nowMs, this.#busyUntilMs) + (sizeBytes / bytesPerSecond) * 1e3;
     this.#lastArrivalMs = Math.max(this.#lastArrivalMs, this.#busyUntilMs + oneWayMs);
-    after(this.#queue, this.#lastArrivalMs, deliver, sizeBytes);
+    after(this.#queue, this.#lastArrivalMs, deliver);
     if (this.#busyUntilMs - nowMs > QUEUED_MS_MAX) {
       from.pause();
-      after(this.#queue, this.#busyUntilMs, () => from.resume());
+      const untilMs = this.#busyUntilMs;
+      // Not while later pieces of the same read are queued.
+      after(this.#queue, untilMs - QUEUED_MS_MAX / 2, () => this.#queuedUntilMs.get(from) === untilMs && from.resume());
+      this.#queuedUntilMs.set(from, untilMs);
     }
   }
 }
 
-function after(queue: DelayQueue, deliverAtMs: number, deliver: () => void, sizeBytes = 0): void {
-  const isHeld = queue.hold({ deliverAtMs, sizeBytes, deliver });
-  assert(isHeld, "a cable loses nothing");
+function after(queue: DelayQueue, deliverAtMs: number, deliver: () => void): void {
+  queue.hold({ deliverAtMs, deliver });
 }

@@ -46,7 +46,7 @@ test("frame codec: peer frames match proto-loader's byte for byte, and round-tri
 
 test("frame codec: reordered, absent and unknown fields are decoded as protobuf specifies", () => {
   const newer = [
-    [0x21, 1, 2, 3, 4, 5, 6, 7, 8], // field 4, 64 bits
+    [0x41, 1, 2, 3, 4, 5, 6, 7, 8], // field 8, 64 bits
     [0x38, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01], // field 7, a varint of ten bytes
     [0x2a, 2, 9, 9], // field 5, bytes
     [0x35, 1, 2, 3, 4], // field 6, 32 bits
@@ -58,6 +58,7 @@ test("frame codec: reordered, absent and unknown fields are decoded as protobuf 
     [0x0a, 0],
     [0x18, 1],
     [0x18, 0],
+    [0x22, 2, 7, 7],
   ];
   fc.assert(
     fc.property(fc.shuffledSubarray([...newer, ...known]), (fields) => {

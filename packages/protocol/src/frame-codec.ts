@@ -14,13 +14,19 @@ export interface FrameCodec<Input, Output> {
 
 /** `traces` is field 2, absent unless an operation is traced (operation-codec.ts). */
 export type PackedFrame = { readonly packed: Uint8Array; readonly traces?: Uint8Array };
-type PeerFrame = { readonly packed: Uint8Array; readonly sentAtMs: number; readonly unfinished: boolean };
+type PeerFrame = {
+  readonly packed: Uint8Array;
+  readonly sentAtMs: number;
+  readonly unfinished: boolean;
+  readonly sharedUse?: Uint8Array;
+};
 
 /** Tags are field number * 8 + wire type (protobuf encoding guide). */
 const PACKED_TAG = 0x0a;
 const TRACES_TAG = 0x12;
 const SENT_AT_TAG = 0x11;
 const UNFINISHED_TAG = 0x18;
+const SHARED_USE_TAG = 0x22;
 const DOUBLE_BYTES = 8;
 const EMPTY = Buffer.alloc(0);
 
@@ -39,13 +45,17 @@ export const sessionFrameCodec: FrameCodec<PackedFrame, PackedFrame> = {
 };
 
 export const peerFrameCodec: FrameCodec<PeerFrame, PeerFrame__Output> = {
-  encode: ({ packed, sentAtMs, unfinished }) => {
-    const frame = Buffer.allocUnsafe(packedFieldBytes(packed.length) + 1 + DOUBLE_BYTES + 2);
+  encode: ({ packed, sentAtMs, unfinished, sharedUse }) => {
+    const sharedUseBytes = sharedUse === undefined ? 0 : packedFieldBytes(sharedUse.length);
+    const frame = Buffer.allocUnsafe(packedFieldBytes(packed.length) + 1 + DOUBLE_BYTES + 2 + sharedUseBytes);
     const sentAt = writePacked(frame, PACKED_TAG, packed);
     frame[sentAt] = SENT_AT_TAG;
     const unfinishedAt = frame.writeDoubleLE(sentAtMs, sentAt + 1);
     frame[unfinishedAt] = UNFINISHED_TAG;
-    const end = frame.writeUInt8(unfinished ? 1 : 0, unfinishedAt + 1);
+    let end = frame.writeUInt8(unfinished ? 1 : 0, unfinishedAt + 1);
+    if (sharedUse !== undefined) {
+      end += writePacked(frame.subarray(end), SHARED_USE_TAG, sharedUse);
+    }
     assert(end === frame.length, `a frame is as long as was announced: ${frame.length}, found ${end}`);
     return frame;
   },
@@ -94,6 +104,7 @@ function readPeerFrame(bytes: Buffer): PeerFrame__Output {
   let packed: Buffer = EMPTY;
   let sentAtMs = 0;
   let unfinished = false;
+  let sharedUse: Buffer | undefined;
   for (const cursor = { bytes, at: 0 }; cursor.at < bytes.length; ) {
     const tag = readVarint(cursor);
     if (tag === PACKED_TAG) {
@@ -102,9 +113,11 @@ function readPeerFrame(bytes: Buffer): PeerFrame__Output {
       sentAtMs = take(cursor, DOUBLE_BYTES).readDoubleLE();
     } else if (tag === UNFINISHED_TAG) {
       unfinished = readVarint(cursor) !== 0;
+    } else if (tag === SHARED_USE_TAG) {
+      sharedUse = take(cursor, readVarint(cursor));
     } else {
       skip(cursor, tag);
     }
   }
-  return { packed, sentAtMs, unfinished };
+  return sharedUse === undefined ? { packed, sentAtMs, unfinished } : { packed, sentAtMs, unfinished, sharedUse };
 }

@@ -21,6 +21,9 @@ export const LANE_QUEUE_BYTES_MAX = 64 * MEBIBYTE;
  */
 export const LANE_SOCKET_BYTES = 512 * KIBIBYTE;
 
+/** HTTP/2 flow-control window for a peer's responses: twice a transfer's largest, since Node replenishes it when half is used. */
+export const PEER_STREAM_WINDOW_BYTES = 96 * MEBIBYTE;
+
 /** Per-frame overhead on an emulated link: HTTP/2, gRPC and protobuf headers. */
 export const FRAME_OVERHEAD_BYTES = 40;
 

@@ -6,7 +6,6 @@ export type { LinkEnds } from "./link-effect.ts";
 export {
   createLinkFlow,
   type LinkConditions,
-  type LinkFlow,
   type LinkMessage,
   LinkModel,
   type Transmission,
@@ -17,6 +16,7 @@ export { PRESET_NAMES } from "./preset-files.ts";
 export { findPreset } from "./presets.ts";
 export { findRegionPlace, placeOf, type RegionPlace } from "./region-places.ts";
 export { schemaProblems } from "./schema-problems.ts";
+export { SendBuffer } from "./send-buffer.ts";
 export { placeSuggestion } from "./suggest-place.ts";
 export {
   clientRegionsOf,

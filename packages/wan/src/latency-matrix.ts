@@ -11,6 +11,8 @@ export interface LinkSettings {
   readonly rttMs: number;
   readonly lossPercent: number;
   readonly bandwidthBytesPerSecond: number;
+  /** The places between which the topology gives that bandwidth, in the order of the ends; null if it is this link's own. */
+  readonly sharedBetween: readonly [string, string] | null;
   /** Whether both ends are in one region: such links have no spikes. */
   readonly withinRegion: boolean;
 }
@@ -36,10 +38,19 @@ export function createLatencyMatrix(topology: Topology): LatencyMatrix {
   const overrides = new Map(topology.links.map((link) => [pairKey(link.a, link.b), link]));
   const isWithinRegion = (a: string, b: string): boolean => mustFindRegion(a) === mustFindRegion(b);
   const mustFindRegion = (place: string): string => regionOfPlace(topology, regions, place);
-  const findGiven = (setting: GivenSetting, a: string, b: string): number | undefined => {
+  const findGiving = (setting: GivenSetting, a: string, b: string): readonly [string, string] | undefined => {
     const [regionA, regionB] = [mustFindRegion(a), mustFindRegion(b)];
-    const specificFirst = [pairKey(a, b), pairKey(regionA, b), pairKey(a, regionB), pairKey(regionA, regionB)];
-    return specificFirst.map((pair) => overrides.get(pair)?.[setting]).find((value) => value !== undefined);
+    const specificFirst = [
+      [a, b],
+      [regionA, b],
+      [a, regionB],
+      [regionA, regionB],
+    ] as const;
+    return specificFirst.find((pair) => overrides.get(pairKey(...pair))?.[setting] !== undefined);
+  };
+  const findGiven = (setting: GivenSetting, a: string, b: string): number | undefined => {
+    const pair = findGiving(setting, a, b);
+    return pair && overrides.get(pairKey(...pair))?.[setting];
   };
   const findRttMs = (a: string, b: string): number | undefined =>
     findGiven("rttMs", a, b) ??
@@ -54,6 +65,8 @@ export function createLatencyMatrix(topology: Topology): LatencyMatrix {
         // One TCP stream has a window's worth in flight per round trip.
         bandwidthBytesPerSecond:
           findGiven("bandwidthBytesPerSecond", a, b) ?? topology.profile.streamWindowBytes / (rttMs / 1e3),
+        // A setting for the inside of a region describes each of its links.
+        sharedBetween: isWithinRegion(a, b) ? null : (findGiving("bandwidthBytesPerSecond", a, b) ?? null),
         withinRegion: isWithinRegion(a, b),
       };
     },

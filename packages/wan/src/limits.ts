@@ -27,11 +27,12 @@ export const LINK_OVERRIDES_MAX = 4_096;
  */
 export const YAML_TEXT_CHARACTERS_MAX = 1_000_000;
 
-/**
- * Maximum queueing delay on a bandwidth-limited link before a message is dropped. It caps the queue at this times the
- * bandwidth, which bounds the receiver's memory.
- */
-export const QUEUE_DELAY_MS_MAX = 4_000;
+/** A connection's bytes in the queue of a full link, like TCP's congestion window: one frame between peers. */
+export const QUEUED_BYTES_PER_CONNECTION = 64 * 1024;
+/** A connection may add more this long before its last byte leaves, in ms, so that a fast link never runs dry. */
+export const QUEUED_AHEAD_MS = 20;
+/** Bytes that wait for a full link per connection; further messages are dropped. Twice a peer's largest window. */
+export const SEND_BUFFER_BYTES_MAX = 128 * 1024 * 1024;
 
 /** Retransmissions of one message before its connection counts as dead: at least 12.6 s with exponential backoff. */
 export const RETRANSMISSIONS_MAX = 6;

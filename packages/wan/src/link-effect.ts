@@ -45,9 +45,17 @@ export function effectOn(resolved: ResolvedChange, link: LinkEnds): LinkEffect {
     ...((forwards || backwards) && change.rttMs !== undefined && { oneWayMs: change.rttMs / 2 }),
     ...(concerned && change.lossPercent !== undefined && { lossPercent: change.lossPercent }),
     ...(concerned &&
-      change.bandwidthBytesPerSecond !== undefined && { bandwidthBytesPerSecond: change.bandwidthBytesPerSecond }),
+      change.bandwidthBytesPerSecond !== undefined && {
+        bandwidthBytesPerSecond: change.bandwidthBytesPerSecond,
+        sharedQueue: forwards ? sharedQueueName(change.from, change.to) : sharedQueueName(change.to, change.from),
+      }),
   };
   return Object.keys(settings).length === 0 ? { kind: "none" } : { kind: "set", settings };
+}
+
+/** A bandwidth that is given between two places is shared by all that crosses from one to the other. Null: all other places. */
+export function sharedQueueName(from: string | null, to: string | null): string {
+  return `${from ?? "*"}>${to ?? "*"}`;
 }
 
 /** Every directed link of a topology: between datacenters, and between clients and datacenters. */

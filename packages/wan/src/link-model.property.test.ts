@@ -11,6 +11,7 @@ const conditionsArbitrary: fc.Arbitrary<LinkConditions> = fc.record({
   spikeProbability: fc.double({ min: 0, max: 0.2, noNaN: true }),
   lossPercent: fc.constantFrom(0, 0, 1, 30),
   bandwidthBytesPerSecond: fc.constantFrom(10_000, 40_000_000, Number.POSITIVE_INFINITY),
+  sharedQueue: fc.constant(null),
   partitioned: fc.constantFrom(false, false, false, true),
 });
 
@@ -114,6 +115,7 @@ function medianRoundTripMs(options: { readonly seed: number; readonly rttMs: num
     spikeProbability: 0.0005,
     lossPercent: 0,
     bandwidthBytesPerSecond: 3_600_000 / (rttMs / 1e3),
+    sharedQueue: null,
     partitioned: false,
   };
   const out = { link: new LinkModel({ conditions, prng: createPrng(seed, "out") }), flow: createLinkFlow() };

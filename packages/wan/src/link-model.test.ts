@@ -1,6 +1,5 @@
 import { createPrng } from "@kvorum/base";
 import { expect, test } from "vitest";
-import { QUEUE_DELAY_MS_MAX } from "./limits.ts";
 import { createLinkFlow, type LinkConditions, LinkModel } from "./link-model.ts";
 
 const ATLANTIC: LinkConditions = {
@@ -10,6 +9,7 @@ const ATLANTIC: LinkConditions = {
   spikeProbability: 0,
   lossPercent: 0,
   bandwidthBytesPerSecond: 40_000_000,
+  sharedQueue: null,
   partitioned: false,
 };
 const STEADY: LinkConditions = { ...ATLANTIC, jitterMs: 0 };
@@ -42,17 +42,6 @@ test("transmit: a message takes size over bandwidth to send, and the next waits 
   expect(deliverAtMs(link, 0, { sizeBytes: 10_000 })).toBeCloseTo(10 + 44, 9);
   expect(deliverAtMs(link, 5, { sizeBytes: 10_000 })).toBeCloseTo(20 + 44, 9);
   expect(deliverAtMs(link, 100)).toBeCloseTo(144, 9);
-});
-
-test("transmit: a message that would queue too long is dropped, and the link recovers", () => {
-  const link = linkWith({ ...STEADY, bandwidthBytesPerSecond: 1_000_000 });
-  const sendSeconds = (QUEUE_DELAY_MS_MAX + 1) / 1e3;
-  expect(deliverAtMs(link, 0, { sizeBytes: sendSeconds * 1_000_000 })).toBeCloseTo(sendSeconds * 1e3 + 44, 6);
-  expect(link.transmit({ sentAtMs: 0, sizeBytes: 1 }, createLinkFlow())).toEqual({
-    kind: "dropped",
-    reason: "queue_full",
-  });
-  expect(deliverAtMs(link, 2)).toBeGreaterThan(0);
 });
 
 test("transmit: total loss drops messages, and 50 % loss delays them by retransmission timeouts", () => {

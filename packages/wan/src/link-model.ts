@@ -2,10 +2,11 @@
 //
 // A message queues for finite bandwidth, then takes the one-way delay: half the RTT, with small log-normal jitter and
 // rare spikes of 10-20 ms. Packet loss adds retransmission delay, as in TCP, so a flow is never reordered or
-// duplicated. A cut link drops everything.
-// Not modelled: congestion between links, and a sender that slows down on loss.
+// duplicated. A cut link drops everything. Connections send through a SendBuffer, which keeps the queue short.
+// Not modelled: a sender that slows down on loss.
 import { broken, type Prng } from "@kvorum/base";
-import { QUEUE_DELAY_MS_MAX, RETRANSMISSIONS_MAX } from "./limits.ts";
+import { RETRANSMISSIONS_MAX } from "./limits.ts";
+import { LinkQueue } from "./link-queue.ts";
 
 /** The current conditions of a directed link. */
 export interface LinkConditions {
@@ -21,21 +22,40 @@ export interface LinkConditions {
   readonly lossPercent: number;
   /** Infinity: messages take no time to send. */
   readonly bandwidthBytesPerSecond: number;
+  /** The links that name the same queue share the bandwidth. Null: this link has it to itself. */
+  readonly sharedQueue: string | null;
   readonly partitioned: boolean;
 }
 
 export interface LinkMessage {
   readonly sentAtMs: number;
   readonly sizeBytes: number;
-  /** Continues a partly sent message, so it is sent regardless of queueing delay. Default: false. */
-  readonly continues?: boolean | undefined;
   /** For a response: the processing time so far, in ms, which counts toward the service time. Default: 0. */
   readonly workedMs?: number | undefined;
 }
 
 export type Transmission =
-  | { readonly kind: "arrives"; readonly deliverAtMs: number }
-  | { readonly kind: "dropped"; readonly reason: "partition" | "loss" | "queue_full" };
+  /** `leftAtMs`: when its last byte has left the link's queue. */
+  | { readonly kind: "arrives"; readonly deliverAtMs: number; readonly leftAtMs: number }
+  | { readonly kind: "dropped"; readonly reason: "partition" | "loss" | "buffer_full" | "closed" };
+
+/** The totals of a directed link, and its state. */
+export interface LinkLoad {
+  readonly bytes: number;
+  /** Time that its bandwidth was in use, also by links that share it. The increase per ms is the utilization. */
+  readonly busyMs: number;
+  /** Bytes that senders hold back because the bandwidth is used up. */
+  readonly waitingBytes: number;
+  /** 0: unlimited. */
+  readonly bandwidthBytesPerSecond: number;
+}
+
+export interface LinkModelOptions {
+  readonly conditions: LinkConditions;
+  readonly prng: Prng;
+  /** The queue of a name. Without it, no bandwidth is shared. */
+  readonly sharedQueueOf?: (name: string) => LinkQueue;
+}
 
 /** Keeps the messages of one connection on a link in FIFO order. */
 export interface LinkFlow {
@@ -73,37 +93,57 @@ export class LinkModel {
   #conditions: LinkConditions;
   #weather: Prng;
   #losses: Prng;
-  /** When the link finishes sending the earlier messages. */
-  #busyUntilMs = Number.NEGATIVE_INFINITY;
+  readonly #sharedQueueOf: LinkModelOptions["sharedQueueOf"];
+  readonly #ownQueue = new LinkQueue();
+  #queue: LinkQueue = this.#ownQueue;
+  /** Makes the busy time continuous when the link changes to another queue. */
+  #busyOffsetMs = 0;
   /** Total bytes accepted so far, including those still queued. */
   #acceptedBytes = 0;
-  #acceptedMs = 0;
-  /** The last finite bandwidth at which a message was accepted. */
-  #queuedBytesPerSecond = 0;
+  /** The messages that were still in the queue at the latest call, oldest first. */
+  readonly #queued: { readonly sizeBytes: number; readonly sendingMs: number; readonly leftAtMs: number }[] = [];
   #jitterIntervalIndex = Number.NEGATIVE_INFINITY;
   /** The standard normal sample and the spike of the current jitter interval. */
   #bodyNormal = 0;
   #spikeMs = 0;
 
-  constructor(options: { readonly conditions: LinkConditions; readonly prng: Prng }) {
+  constructor(options: LinkModelOptions) {
     this.#conditions = options.conditions;
+    this.#sharedQueueOf = options.sharedQueueOf;
     this.#weather = options.prng.stream("weather");
     this.#losses = options.prng.stream("losses");
+    this.change(options.conditions);
   }
 
   get conditions(): LinkConditions {
     return this.#conditions;
   }
 
-  /** The bytes sent so far, and the time spent sending them. */
-  counters(nowMs: number): { readonly bytes: number; readonly busyMs: number } {
-    const queuedMs = Math.max(0, this.#busyUntilMs - nowMs);
-    const queuedBytes = Math.round((queuedMs * this.#queuedBytesPerSecond) / 1e3);
-    return { bytes: Math.max(0, this.#acceptedBytes - queuedBytes), busyMs: Math.max(0, this.#acceptedMs - queuedMs) };
+  get queue(): LinkQueue {
+    return this.#queue;
+  }
+
+  load(nowMs: number): LinkLoad {
+    const { bandwidthBytesPerSecond } = this.#conditions;
+    const unsentBytes = this.#queued.reduce(
+      (sum, { sizeBytes, sendingMs, leftAtMs }) =>
+        sum + sizeBytes * Math.min(1, Math.max(0, leftAtMs - nowMs) / sendingMs),
+      0,
+    );
+    return {
+      bytes: Math.round(this.#acceptedBytes - unsentBytes),
+      busyMs: Math.max(0, this.#busyOffsetMs + this.#queue.busyMs(nowMs)),
+      waitingBytes: this.#queue.waitingBytes,
+      bandwidthBytesPerSecond: Number.isFinite(bandwidthBytesPerSecond) ? bandwidthBytesPerSecond : 0,
+    };
   }
 
   /** Sets the conditions for later messages. In-flight messages keep their arrival times. */
   change(conditions: LinkConditions): void {
+    const { sharedQueue } = conditions;
+    const queue = (sharedQueue === null ? undefined : this.#sharedQueueOf?.(sharedQueue)) ?? this.#ownQueue;
+    this.#busyOffsetMs += this.#queue.busyMs(Number.MAX_VALUE) - queue.busyMs(Number.MAX_VALUE);
+    this.#queue = queue;
     this.#conditions = conditions;
   }
 
@@ -127,17 +167,7 @@ export class LinkModel {
     if (this.#conditions.partitioned) {
       return { kind: "dropped", reason: "partition" };
     }
-    const startsAtMs = Math.max(message.sentAtMs, this.#busyUntilMs);
-    if (startsAtMs - message.sentAtMs > QUEUE_DELAY_MS_MAX && message.continues !== true) {
-      return { kind: "dropped", reason: "queue_full" };
-    }
-    const leftAtMs = startsAtMs + (message.sizeBytes / this.#conditions.bandwidthBytesPerSecond) * 1e3;
-    this.#busyUntilMs = leftAtMs;
-    this.#acceptedBytes += message.sizeBytes;
-    this.#acceptedMs += leftAtMs - startsAtMs;
-    if (Number.isFinite(this.#conditions.bandwidthBytesPerSecond)) {
-      this.#queuedBytesPerSecond = this.#conditions.bandwidthBytesPerSecond;
-    }
+    const leftAtMs = this.#enqueue(message);
     const retransmissionMs = this.#drawRetransmissionMs(message.sizeBytes);
     if (retransmissionMs === null) {
       return { kind: "dropped", reason: "loss" };
@@ -146,7 +176,21 @@ export class LinkModel {
     const serviceLeftMs = Math.max(0, this.#conditions.serviceTimeMs - (message.workedMs ?? 0));
     const arrivesAtMs = travelledAtMs + serviceLeftMs;
     flow.lastDeliverAtMs = Math.max(arrivesAtMs, flow.lastDeliverAtMs);
-    return { kind: "arrives", deliverAtMs: flow.lastDeliverAtMs };
+    return { kind: "arrives", deliverAtMs: flow.lastDeliverAtMs, leftAtMs };
+  }
+
+  /** @returns when the message has left the queue */
+  #enqueue({ sentAtMs, sizeBytes }: LinkMessage): number {
+    const sendingMs = (sizeBytes / this.#conditions.bandwidthBytesPerSecond) * 1e3;
+    const leftAtMs = this.#queue.enqueue(sentAtMs, sendingMs);
+    this.#acceptedBytes += sizeBytes;
+    while ((this.#queued[0]?.leftAtMs ?? Number.POSITIVE_INFINITY) <= sentAtMs) {
+      this.#queued.shift();
+    }
+    if (sendingMs > 0) {
+      this.#queued.push({ sizeBytes, sendingMs, leftAtMs });
+    }
+    return leftAtMs;
   }
 
   /** The one-way delay: jitter added to a floor of `oneWayMs` minus the jitter's median. */

@@ -31,7 +31,11 @@ const link = z.strictObject({
   b: name.describe("A region or a datacenter; the same region as a for the links inside it."),
   rttMs: rttMs.exactOptional().describe("Round-trip time; each direction takes half."),
   lossPercent: lossPercent.exactOptional(),
-  bandwidthBytesPerSecond: z.number().min(BANDWIDTH_BYTES_PER_SECOND_MIN).exactOptional(),
+  bandwidthBytesPerSecond: z
+    .number()
+    .min(BANDWIDTH_BYTES_PER_SECOND_MIN)
+    .exactOptional()
+    .describe("In each direction, shared by all datacenters and clients of a and b. Inside a region, of each link."),
 });
 
 const profile = z.strictObject({

@@ -63,7 +63,7 @@ test("enabled: off removes delays, but faults still apply", () => {
   const sent = wan
     .link({ from: "us-east4-a", to: "europe-west3-b" })
     .transmit({ sentAtMs: 5, sizeBytes: 1e9 }, createLinkFlow());
-  expect(sent).toEqual({ kind: "arrives", deliverAtMs: 5 });
+  expect(sent).toEqual({ kind: "arrives", deliverAtMs: 5, leftAtMs: 5 });
 });
 
 test("configure: a partitioned region keeps its internal links and its own clients", () => {

@@ -4,8 +4,9 @@ import { createPrng, type DatacenterId, KvorumError, type Prng } from "@kvorum/b
 import { ActiveChanges } from "./active-changes.ts";
 import { createLatencyMatrix, type LinkSettings } from "./latency-matrix.ts";
 import type { LinkChange, WanChange } from "./link-change.ts";
-import { type LinkEnds, linksOf } from "./link-effect.ts";
-import { type LinkConditions, LinkModel } from "./link-model.ts";
+import { type LinkEnds, linksOf, sharedQueueName } from "./link-effect.ts";
+import { type LinkConditions, type LinkLoad, LinkModel } from "./link-model.ts";
+import { LinkQueue } from "./link-queue.ts";
 import { placeSuggestion } from "./suggest-place.ts";
 import { clientRegionsOf, datacentersOf, type Topology } from "./topology.ts";
 
@@ -17,6 +18,7 @@ const UNDELAYED: LinkConditions = {
   spikeProbability: 0,
   lossPercent: 0,
   bandwidthBytesPerSecond: Number.POSITIVE_INFINITY,
+  sharedQueue: null,
   partitioned: false,
 };
 
@@ -27,12 +29,8 @@ export interface WanModelOptions {
   readonly enabled: boolean;
 }
 
-/** Totals of a directed link. */
-export interface LinkCounters {
+export interface LinkCounters extends LinkLoad {
   readonly from: DatacenterId;
-  readonly bytes: number;
-  /** Time spent sending; its increase per ms is the link's utilization. */
-  readonly busyMs: number;
 }
 
 interface ModelledLink {
@@ -48,6 +46,9 @@ export class WanModel {
   #topology: Topology;
   /** By source, then destination. Nested, to avoid building a key for every message. */
   #links: LinkTable = new Map();
+  readonly #sharedQueues = new Map<string, LinkQueue>();
+  /** By queue; null until needed after a change. */
+  #sharers: ReadonlyMap<string | null, readonly DatacenterId[]> | null = null;
   #prng: Prng;
   #changes: ActiveChanges;
   #enabled: boolean;
@@ -105,7 +106,20 @@ export class WanModel {
   inboundCounters(to: DatacenterId, nowMs: number): readonly LinkCounters[] {
     return datacentersOf(this.#topology)
       .filter((from) => from !== to)
-      .map((from) => ({ from, ...this.link({ from, to }).counters(nowMs) }));
+      .map((from) => ({ from, ...this.link({ from, to }).load(nowMs) }));
+  }
+
+  /** The queue of a shared bandwidth, by its name in LinkConditions. */
+  sharedQueue(name: string): LinkQueue {
+    const queue = this.#sharedQueues.get(name) ?? new LinkQueue();
+    this.#sharedQueues.set(name, queue);
+    return queue;
+  }
+
+  /** The datacenters at an end of a link that uses this queue. */
+  datacentersSharing(name: string): readonly DatacenterId[] {
+    this.#sharers ??= this.#findSharers();
+    return this.#sharers.get(name) ?? [];
   }
 
   /**
@@ -128,12 +142,27 @@ export class WanModel {
     this.#changes = before.with(changes);
     this.#enabled = enabled;
     this.#prng = seed === undefined ? this.#prng : createPrng(seed);
-    for (const { ends, undisturbed, model } of [...this.#links.values()].flatMap((links) => [...links.values()])) {
+    this.#sharers = null;
+    for (const { ends, undisturbed, model } of this.#allLinks) {
       model.change(this.#changes.conditionsOf(ends, enabled ? undisturbed : UNDELAYED));
       if (seed !== undefined) {
         model.reseed(streamOf(this.#prng, ends));
       }
     }
+  }
+
+  get #allLinks(): readonly ModelledLink[] {
+    return [...this.#links.values()].flatMap((links) => [...links.values()]);
+  }
+
+  #findSharers(): ReadonlyMap<string | null, readonly DatacenterId[]> {
+    const byQueue = Map.groupBy(this.#allLinks, ({ model }) => model.conditions.sharedQueue);
+    return new Map(
+      [...byQueue].map(([name, links]) => {
+        const places = new Set(links.flatMap(({ ends }) => [ends.from, ends.to]));
+        return [name, datacentersOf(this.#topology).filter((datacenter) => places.has(datacenter))];
+      }),
+    );
   }
 
   /** Builds every link of a topology, reusing existing models. */
@@ -145,7 +174,9 @@ export class WanModel {
       const undisturbed = undisturbedConditions(topology, { settings, isAnswer: clientRegions.has(ends.to) });
       const conditions = this.#enabled ? undisturbed : UNDELAYED;
       const known = this.#links.get(ends.from)?.get(ends.to)?.model;
-      return { ends, undisturbed, model: known ?? new LinkModel({ conditions, prng: streamOf(this.#prng, ends) }) };
+      const sharedQueueOf = (name: string): LinkQueue => this.sharedQueue(name);
+      const model = known ?? new LinkModel({ conditions, prng: streamOf(this.#prng, ends), sharedQueueOf });
+      return { ends, undisturbed, model };
     };
     const bySource = Map.groupBy(linksOf(topology).map(linkBetween), ({ ends }) => ends.from);
     return new Map([...bySource].map(([from, links]) => [from, new Map(links.map((link) => [link.ends.to, link]))]));
@@ -164,6 +195,7 @@ function undisturbedConditions(
     spikeProbability: settings.withinRegion ? 0 : profile.spikeProbability,
     lossPercent: settings.lossPercent,
     bandwidthBytesPerSecond: settings.bandwidthBytesPerSecond,
+    sharedQueue: settings.sharedBetween && sharedQueueName(...settings.sharedBetween),
     partitioned: false,
   };
 }

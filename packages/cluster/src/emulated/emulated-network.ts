@@ -1,14 +1,15 @@
 // The network of a simulated cluster: the WAN model between datacenters, and between clients and datacenters.
 // Messages are ordered per connection, not per link.
-import { createInstantMs, createPrng, type DatacenterId, type Prng, type Region } from "@kvorum/base";
+import { createInstantMs, createPrng, type DatacenterId, type InstantMs, type Prng, type Region } from "@kvorum/base";
 import { flowKindOf } from "@kvorum/measurements";
 import type { Clock, PeerMessage, PeerTransport } from "@kvorum/replica";
 import { MemoryNetwork, messageBytes } from "@kvorum/transport";
 import {
   type LinkChange,
   type LinkCounters,
-  type LinkFlow,
+  type LinkEnds,
   type LinkMessage,
+  SendBuffer,
   type Topology,
   type WanChange,
   WanModel,
@@ -35,15 +36,15 @@ interface Links {
 }
 
 /** One direction of a connection. */
-export interface Path {
-  readonly from: string;
-  readonly to: string;
-  readonly flow: LinkFlow;
+export interface Path extends LinkEnds {
+  readonly buffer: SendBuffer;
 }
 
 export interface ClientMessage {
   /** Absent for pings and resets, which are not reported as traffic. */
   readonly kind?: "request" | "answer";
+  /** Of its keys and values. Default: 0. */
+  readonly contentBytes?: number;
   /** Of a response: how long ago its request arrived. */
   readonly workedMs?: number;
 }
@@ -56,8 +57,6 @@ export class EmulatedNetwork {
   readonly #regionOf: ReadonlyMap<string, Region>;
   readonly #shippingPaused = new Set<Region>();
   #drops: readonly (Links & { readonly share: number })[] = [];
-  /** The message that #peers is transmitting. */
-  #sending: PeerMessage | null = null;
 
   constructor(options: EmulatedNetworkOptions) {
     const { topology, seed, clock, traffic } = options;
@@ -69,13 +68,15 @@ export class EmulatedNetwork {
     );
     this.#peers = new MemoryNetwork({
       clock,
-      transmit: (transmission) => {
-        const { from, to, sentAtMs } = transmission;
-        const arrivesAtMs = this.#arrivalAtMs(transmission, transmission);
-        if (this.#sending !== null) {
-          traffic?.sent({ kind: flowKindOf(this.#sending), from, to }, sentAtMs, arrivesAtMs);
-        }
-        return arrivesAtMs === null ? null : createInstantMs(arrivesAtMs);
+      openPath: ({ from, to, isClosed }) => {
+        const path = this.openPath({ from, to }, isClosed);
+        return (message, sizeBytes, onSent) => {
+          const sentAtMs = clock.now();
+          this.#send(path, { sentAtMs, sizeBytes }, (arrivesAtMs) => {
+            traffic?.sent({ kind: flowKindOf(message), from, to }, sentAtMs, arrivesAtMs);
+            onSent(arrivesAtMs);
+          });
+        };
       },
     });
   }
@@ -89,7 +90,6 @@ export class EmulatedNetwork {
         listener.sent?.(datacenter, to, message);
         // The production transport has no connection to its own node either.
         if (to !== datacenter && !this.#isHeldBack(datacenter, to, message)) {
-          this.#sending = message;
           transport.send(to, message);
         }
       },
@@ -109,23 +109,32 @@ export class EmulatedNetwork {
     this.#peers.detach(datacenter);
   }
 
+  /** @throws KvorumError invalid_argument — the topology has no such link */
+  openPath(ends: LinkEnds, isClosed: () => boolean): Path {
+    const { clock } = this.#options;
+    const callAt = (atMs: number, callback: () => void): void => void clock.callAt(createInstantMs(atMs), callback);
+    return { ...ends, buffer: new SendBuffer({ link: this.#wan.link(ends), callAt, isClosed }) };
+  }
+
   /** Between a client and a datacenter; the message may never arrive. */
-  sendClient(path: Path, { kind, workedMs }: ClientMessage, onArrival: () => void): void {
+  sendClient(path: Path, { kind, workedMs, contentBytes = 0 }: ClientMessage, onArrival: () => void): void {
     const { clock, traffic } = this.#options;
     const sentAtMs = clock.now();
-    const arrivesAtMs = this.#arrivalAtMs(path, { sentAtMs, sizeBytes: CLIENT_MESSAGE_BYTES, workedMs });
+    const sizeBytes = CLIENT_MESSAGE_BYTES + contentBytes;
     const reported = kind === undefined ? null : { kind, from: path.from, to: path.to };
-    if (reported !== null) {
-      traffic?.sent(reported, sentAtMs, arrivesAtMs);
-    }
-    if (arrivesAtMs !== null) {
-      clock.callAt(createInstantMs(arrivesAtMs), () => {
-        if (reported !== null) {
-          traffic?.arrived(reported, CLIENT_MESSAGE_BYTES, clock.now());
-        }
-        onArrival();
-      });
-    }
+    this.#send(path, { sentAtMs, sizeBytes, workedMs }, (arrivesAtMs) => {
+      if (reported !== null) {
+        traffic?.sent(reported, sentAtMs, arrivesAtMs);
+      }
+      if (arrivesAtMs !== null) {
+        clock.callAt(arrivesAtMs, () => {
+          if (reported !== null) {
+            traffic?.arrived(reported, sizeBytes, clock.now());
+          }
+          onArrival();
+        });
+      }
+    });
   }
 
   /** @throws KvorumError invalid_argument — an unknown place */
@@ -183,12 +192,13 @@ export class EmulatedNetwork {
     this.#shippingPaused.delete(region);
   }
 
-  #arrivalAtMs(path: Path, message: LinkMessage): number | null {
-    const transmission = this.#wan.link(path).transmit(message, path.flow);
-    const isDropped = this.#drops.some(
-      (drop) => this.#matchesEitherWay(drop, path.from, path.to) && this.#random.float() < drop.share,
-    );
-    return transmission.kind === "arrives" && !isDropped ? transmission.deliverAtMs : null;
+  #send(path: Path, message: LinkMessage, onSent: (arrivesAtMs: InstantMs | null) => void): void {
+    path.buffer.send(message, (transmission) => {
+      const isDropped = this.#drops.some(
+        (drop) => this.#matchesEitherWay(drop, path.from, path.to) && this.#random.float() < drop.share,
+      );
+      onSent(transmission.kind === "arrives" && !isDropped ? createInstantMs(transmission.deliverAtMs) : null);
+    });
   }
 
   #matchesEitherWay(links: Links, a: string, b: string): boolean {

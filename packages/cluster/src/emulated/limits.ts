@@ -27,8 +27,8 @@ export const CLOSE_MS = 2;
 
 /** How long a flush of an emulated disk takes, in ms: a common disk's median (docs/reference/benchmark.md). */
 export const FLUSH_MS = 0.3;
-/** Approximate size of a client request or response; the model's bandwidth matters for replication. */
-export const CLIENT_MESSAGE_BYTES = 200;
+/** Approximate size of a client request or response, without its keys and values. */
+export const CLIENT_MESSAGE_BYTES = 100;
 
 /** Timers fire this late, in ms, so that a drifting clock surely shows their instant; doubles resolve 1e-9 ms at 10^7 ms. */
 export const CLOCK_ROUNDING_MS = 1e-6;

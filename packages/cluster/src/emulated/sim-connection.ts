@@ -4,8 +4,7 @@ import { addMs, type DatacenterId, KvorumError, type Region } from "@kvorum/base
 import type { Operation, Outcome } from "@kvorum/kv";
 import type { ClusterView, KvConnection, Pong, SessionEvents, SessionStream } from "@kvorum/protocol";
 import { type Clock, isReadyForClients, type ReplicaStatus } from "@kvorum/replica";
-import { clockBehind, type Gate, HeldMessages } from "@kvorum/transport";
-import { createLinkFlow } from "@kvorum/wan";
+import { clockBehind, type Gate, HeldMessages, operationBytes, outcomeBytes } from "@kvorum/transport";
 import type { ClusterListener } from "./cluster-listener.ts";
 import type { ClusterTime } from "./cluster-time.ts";
 import type { EmulatedDatacenter } from "./emulated-datacenter.ts";
@@ -58,14 +57,16 @@ export class SimConnection implements KvConnection {
   /** Fails each unary call in flight. */
   readonly #calls = new Set<(error: KvorumError) => void>();
   #isBlocked = false;
+  #isClosed = false;
 
   constructor(context: ConnectionContext, client: ClientProcess, datacenter: EmulatedDatacenter) {
     this.address = datacenter.id;
     this.#context = context;
     this.#client = client;
     this.#datacenter = datacenter;
-    this.#outbound = { from: client.region, to: datacenter.id, flow: createLinkFlow() };
-    this.#inbound = { from: datacenter.id, to: client.region, flow: createLinkFlow() };
+    const isClosed = (): boolean => this.#isClosed;
+    this.#outbound = context.network.openPath({ from: client.region, to: datacenter.id }, isClosed);
+    this.#inbound = context.network.openPath({ from: datacenter.id, to: client.region }, isClosed);
   }
 
   /** The process that accepts this connection now. */
@@ -101,7 +102,9 @@ export class SimConnection implements KvConnection {
       send: (requests) => {
         for (const { requestId, operation } of requests) {
           this.#context.listener.requested?.(this.#client.name, this.address, operation);
-          this.#toNode({ kind: "request" }, () => this.#serve(stream, requestId, operation));
+          this.#toNode({ kind: "request", contentBytes: operationBytes({ operation }) }, () =>
+            this.#serve(stream, requestId, operation),
+          );
         }
       },
       close: () => this.#closeStream(stream),
@@ -109,6 +112,7 @@ export class SimConnection implements KvConnection {
   }
 
   close(): void {
+    this.#isClosed = true;
     for (const fail of this.#calls) {
       fail(new KvorumError("closed", `the connection to ${this.address} was closed`));
     }
@@ -154,10 +158,14 @@ export class SimConnection implements KvConnection {
     const respond = (outcome: Outcome): void => {
       const atMs = time.clock.now();
       served.set(outcome, { datacenter: this.address, atMs });
-      this.#toStream(stream, { kind: "answer", workedMs: atMs - arrivedAtMs }, () => {
-        listener.responded?.(this.#client.name, operation, outcome);
-        stream.events.onOutcomes([{ requestId, outcome }]);
-      });
+      this.#toStream(
+        stream,
+        { kind: "answer", contentBytes: outcomeBytes({ outcome }), workedMs: atMs - arrivedAtMs },
+        () => {
+          listener.responded?.(this.#client.name, operation, outcome);
+          stream.events.onOutcomes([{ requestId, outcome }]);
+        },
+      );
     };
     const context = { clientRegion: this.#client.region, source: "sdk" } as const;
     // The inner gate drops what a replica responds while it is being killed.

@@ -71,5 +71,5 @@ export function trafficOf(intervals: readonly LinkInterval[]): readonly LinkTraf
 function increaseOf(before: LinkCounters, now: LinkCounters): LinkCounters {
   return now.bytes < before.bytes
     ? now
-    : { from: now.from, bytes: now.bytes - before.bytes, busyMs: Math.max(0, now.busyMs - before.busyMs) };
+    : { ...now, bytes: now.bytes - before.bytes, busyMs: Math.max(0, now.busyMs - before.busyMs) };
 }

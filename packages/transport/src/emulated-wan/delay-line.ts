@@ -1,47 +1,57 @@
 // One connection on one directed link. It gets arrival times from the link model, and preserves message order.
-import { createLinkFlow, type LinkFlow, type LinkMessage, type LinkModel } from "@kvorum/wan";
+import { type LinkMessage, type LinkModel, SendBuffer } from "@kvorum/wan";
 import type { DelayQueue } from "./delay-queue.ts";
 
 export interface SentMessage extends LinkMessage {
   readonly deliver: () => void;
 }
 
+export interface DelayLineOptions {
+  readonly link: LinkModel;
+  readonly queue: DelayQueue;
+  /** Called for each message that the link has accepted. */
+  readonly onTransmitted: (link: LinkModel, sizeBytes: number) => void;
+}
+
 export class DelayLine {
-  readonly #link: LinkModel;
-  readonly #queue: DelayQueue;
-  readonly #flow: LinkFlow = createLinkFlow();
+  readonly #options: DelayLineOptions;
+  readonly #buffer: SendBuffer;
   /** The number of this line's messages in the queue. */
   #heldCount = 0;
 
-  constructor({ link, queue }: { readonly link: LinkModel; readonly queue: DelayQueue }) {
-    this.#link = link;
-    this.#queue = queue;
+  constructor(options: DelayLineOptions) {
+    const { link, queue } = options;
+    this.#options = options;
+    this.#buffer = new SendBuffer({ link, callAt: (deliverAtMs, deliver) => queue.hold({ deliverAtMs, deliver }) });
   }
 
   /**
    * Delivers a message at its arrival time: synchronously if it is due and none is queued ahead on this line, otherwise
-   * in a later loop iteration, and never if the link drops it. Deliveries are in call order.
+   * in a later loop iteration, and never if the link drops it or this node holds too much. Deliveries are in call order.
    */
   pass({ deliver, ...message }: SentMessage): void {
-    const transmission = this.#link.transmit(message, this.#flow);
-    if (transmission.kind === "dropped") {
+    const { link, queue, onTransmitted } = this.#options;
+    const { sizeBytes } = message;
+    if (!queue.reserve(sizeBytes)) {
       return;
     }
-    const { deliverAtMs } = transmission;
-    if (this.#heldCount === 0 && this.#queue.isDue(deliverAtMs)) {
-      deliver();
-      return;
-    }
-    const isHeld = this.#queue.hold({
-      deliverAtMs,
-      sizeBytes: message.sizeBytes,
-      deliver: () => this.#release(deliver),
+    this.#buffer.send(message, (transmission) => {
+      if (transmission.kind === "dropped") {
+        queue.release(sizeBytes);
+        return;
+      }
+      onTransmitted(link, sizeBytes);
+      const arrive = (): void => {
+        this.#heldCount -= 1;
+        queue.release(sizeBytes);
+        deliver();
+      };
+      this.#heldCount += 1;
+      if (this.#heldCount === 1 && queue.isDue(transmission.deliverAtMs)) {
+        arrive();
+      } else {
+        queue.hold({ deliverAtMs: transmission.deliverAtMs, deliver: arrive });
+      }
     });
-    this.#heldCount += isHeld ? 1 : 0;
-  }
-
-  #release(deliver: () => void): void {
-    this.#heldCount -= 1;
-    deliver();
   }
 }

@@ -14,7 +14,7 @@ test("hold: messages are delivered by due time, and in insertion order on a tie"
       const startMs = timers.now();
       const delivered: number[] = [];
       for (const [i, delayMs] of delays.entries()) {
-        queue.hold({ deliverAtMs: startMs + delayMs, sizeBytes: 1, deliver: () => delivered.push(i) });
+        queue.hold({ deliverAtMs: startMs + delayMs, deliver: () => delivered.push(i) });
       }
       expect(delivered).toEqual([]);
       timers.runUntil(startMs + 60);
@@ -34,7 +34,7 @@ test("hold: messages queued during a delivery are also delivered", () => {
       holdNext(left - 1);
     };
     if (left > 0) {
-      queue.hold({ deliverAtMs: timers.now() + 5, sizeBytes: 1, deliver });
+      queue.hold({ deliverAtMs: timers.now() + 5, deliver });
     }
   };
   holdNext(10);
@@ -48,30 +48,27 @@ test("hold: a burst that is due at once does not block the event loop", () => {
   const iterationOf: number[] = [];
   const deliverAtMs = timers.now() + 1;
   for (let i = 0; i < 3 * DELIVERIES_PER_ITERATION_MAX; i++) {
-    queue.hold({ deliverAtMs, sizeBytes: 1, deliver: () => iterationOf.push(timers.iterations) });
+    queue.hold({ deliverAtMs, deliver: () => iterationOf.push(timers.iterations) });
   }
   timers.runUntil(deliverAtMs + 10);
   expect(iterationOf).toHaveLength(3 * DELIVERIES_PER_ITERATION_MAX);
   expect(new Set(iterationOf).size).toBe(3);
 });
 
-test("hold: a full queue rejects messages, and accepts them again once drained", () => {
-  const timers = createVirtualTimers(LOOP);
-  const queue = new DelayQueue(timers);
-  const message = { deliverAtMs: timers.now() + 5, sizeBytes: HELD_BYTES_MAX * 0.6, deliver: () => {} };
-  expect(queue.hold(message)).toBe(true);
-  expect(queue.hold(message)).toBe(false);
-  timers.runUntil(timers.now() + 10);
-  expect(queue.hold(message)).toBe(true);
+test("reserve: a full queue rejects messages, and accepts them again once they are released", () => {
+  const queue = new DelayQueue(createVirtualTimers(LOOP));
+  const sizeBytes = HELD_BYTES_MAX * 0.6;
+  expect([queue.reserve(sizeBytes), queue.reserve(sizeBytes)]).toEqual([true, false]);
+  queue.release(sizeBytes);
+  expect(queue.reserve(sizeBytes)).toBe(true);
 });
 
 test("clear: queued messages are dropped", () => {
   const timers = createVirtualTimers(LOOP);
   const queue = new DelayQueue(timers);
   let delivered = 0;
-  queue.hold({ deliverAtMs: timers.now() + 5, sizeBytes: HELD_BYTES_MAX / 2, deliver: () => delivered++ });
+  queue.hold({ deliverAtMs: timers.now() + 5, deliver: () => delivered++ });
   queue.clear();
   timers.runUntil(timers.now() + 10);
   expect(delivered).toBe(0);
-  expect(queue.hold({ deliverAtMs: 0, sizeBytes: HELD_BYTES_MAX * 0.9, deliver: () => {} })).toBe(true);
 });

@@ -4,7 +4,6 @@ import { DELIVERIES_PER_ITERATION_MAX, HELD_BYTES_MAX, HELD_MESSAGE_OVERHEAD_BYT
 
 export interface HeldMessage {
   readonly deliverAtMs: number;
-  readonly sizeBytes: number;
   readonly deliver: () => void;
 }
 
@@ -25,23 +24,27 @@ export class DelayQueue {
     return deliverAtMs - this.#timers.now() <= EARLY_MS_MAX;
   }
 
+  /** Counts a message against the node's memory limit, until `release`. @returns false if it does not fit */
+  reserve(sizeBytes: number): boolean {
+    const fits = this.#heldBytes + sizeBytes + HELD_MESSAGE_OVERHEAD_BYTES <= HELD_BYTES_MAX;
+    this.#heldBytes += fits ? sizeBytes + HELD_MESSAGE_OVERHEAD_BYTES : 0;
+    return fits;
+  }
+
+  release(sizeBytes: number): void {
+    this.#heldBytes -= sizeBytes + HELD_MESSAGE_OVERHEAD_BYTES;
+  }
+
   /**
    * Queues a message for delivery in a later loop iteration, once it is due. Messages are ordered by due time, then by
    * call order.
-   * @returns false when the queue is full: the message is dropped
    */
-  hold(message: HeldMessage): boolean {
-    const costBytes = costOf(message);
-    if (this.#heldBytes + costBytes > HELD_BYTES_MAX) {
-      return false;
-    }
-    this.#heldBytes += costBytes;
+  hold(message: HeldMessage): void {
     const position = this.#positionAfter(message.deliverAtMs);
     this.#held.splice(position, 0, message);
     if (position === 0) {
       this.#alarm.set(message.deliverAtMs);
     }
-    return true;
   }
 
   /** Drops all queued messages. */
@@ -60,7 +63,6 @@ export class DelayQueue {
       this.#alarm.set(next.deliverAtMs);
     }
     for (const message of due) {
-      this.#heldBytes -= costOf(message);
       message.deliver();
     }
   }
@@ -82,8 +84,4 @@ export class DelayQueue {
     }
     return low;
   }
-}
-
-function costOf({ sizeBytes }: HeldMessage): number {
-  return sizeBytes + HELD_MESSAGE_OVERHEAD_BYTES;
 }

@@ -246,3 +246,27 @@ test("createEmulatedWan: on the machine's clock frames arrive in order and none 
   wan.close();
   expect(Math.min(...arrivedAtMs)).toBeGreaterThanOrEqual(sentAtMs + 6.25 - EARLY_MS_MAX);
 });
+
+test("receive: two processes behind one link between regions share its bandwidth", () => {
+  const timers = createVirtualTimers({ timerLateMs: 0.06, iterationMs: 0.01 });
+  const wans = new Map(
+    [VIRGINIA, VIRGINIA_B].map((id) => [
+      id,
+      createEmulatedWan({ topology: TOPOLOGY, localDatacenter: id, seed: 1, timers }),
+    ]),
+  );
+  const changes = [{ from: "europe-west3", to: "us-east4", bothWays: false, bandwidthBytesPerSecond: 100_000 }];
+  for (const wan of wans.values()) {
+    wan.configure({ enabled: true, changes });
+    wan.onSharedUse((peer, use) => wans.get(peer)?.addSharedUse(use));
+  }
+  const startMs = timers.now();
+  let arrivedBytes = 0;
+  for (const wan of wans.values()) {
+    for (let i = 0; i < 500; i++) {
+      wan.receive({ from: FRANKFURT, sentAtMs: startMs, sizeBytes: 10_000, deliver: () => (arrivedBytes += 10_000) });
+    }
+  }
+  timers.runUntil(startMs + 20_000);
+  expect(arrivedBytes / 20 / 100_000).toBeCloseTo(1, 1);
+});

@@ -6,6 +6,7 @@ import {
   type LinkChange,
   type LinkCounters,
   type LinkEnds,
+  type LinkModel,
   type Topology,
   type WanChange,
   WanModel,
@@ -16,6 +17,7 @@ import { type AlarmTimers, createSystemTimers } from "./alarm.ts";
 import { DelayLine } from "./delay-line.ts";
 import { DelayQueue } from "./delay-queue.ts";
 import { STAMP_AGE_MS_MAX } from "./limits.ts";
+import { type SharedUse, SharedUseMeter } from "./shared-use.ts";
 
 /** A frame from another datacenter, as read from the socket. */
 export interface InboundFrame {
@@ -24,8 +26,6 @@ export interface InboundFrame {
   readonly sentAtMs: number;
   /** The frame's size on the link. */
   readonly sizeBytes: number;
-  /** Whether this is a later part of a fragmented frame. Default: false. */
-  readonly continues?: boolean;
   /** Called at most once, when the frame arrives; never if a partition drops it. Must not throw. */
   readonly deliver: () => void;
 }
@@ -74,6 +74,10 @@ export interface EmulatedWan {
   configuredRttMs(from: string, to: string): number;
   /** The round-trip time from a place to here, excluding service time; 0 for an unknown place. */
   networkRttMs(from: string): number;
+  /** Sets the function that tells a peer about this node's use of a bandwidth that they share. */
+  onSharedUse(tell: (peer: DatacenterId, use: SharedUse) => void): void;
+  /** Counts a peer's use of a shared bandwidth. */
+  addSharedUse(use: SharedUse): void;
   inboundCounters(): readonly LinkCounters[];
   /**
    * Adds the links of a joining datacenter. Idempotent.
@@ -107,7 +111,17 @@ export function createEmulatedWan(options: EmulatedWanOptions): EmulatedWan {
   const { topology, localDatacenter: local, seed, timers = createSystemTimers() } = options;
   const model = new WanModel({ topology, seed, enabled: false });
   const queue = new DelayQueue(timers);
-  const newLine = (ends: LinkEnds): DelayLine => new DelayLine({ link: model.link(ends), queue });
+  const meter = new SharedUseMeter();
+  let tell: Parameters<EmulatedWan["onSharedUse"]>[0] = () => undefined;
+  const onTransmitted = (link: LinkModel, sizeBytes: number): void => {
+    const use = meter.add(link, sizeBytes, timers.now());
+    if (use !== null) {
+      for (const peer of model.datacentersSharing(use.queue).filter((datacenter) => datacenter !== local)) {
+        tell(peer, use);
+      }
+    }
+  };
+  const newLine = (ends: LinkEnds): DelayLine => new DelayLine({ link: model.link(ends), queue, onTransmitted });
   const inbound = new Map<DatacenterId, DelayLine>();
   const changeTopology = (next: Topology): void => {
     model.changeTopology(next);
@@ -146,6 +160,14 @@ export function createEmulatedWan(options: EmulatedWanOptions): EmulatedWan {
     configure: (change) => model.configure(change),
     configuredRttMs: (from, to) => model.configuredRttMs({ from, to }),
     networkRttMs: (from) => model.networkRttMs({ from, to: local }),
+    onSharedUse: (handler) => {
+      tell = handler;
+    },
+    addSharedUse: ({ queue: name, busyMs, ageMs }) => {
+      if (model.datacentersSharing(name).includes(local) && busyMs > 0 && Number.isFinite(busyMs + ageMs)) {
+        model.sharedQueue(name).enqueue(timers.now() - ageMs, busyMs);
+      }
+    },
     inboundCounters: () => model.inboundCounters(local, timers.now()),
     addDatacenter: (member) => changeTopology(withDatacenter(model.topology, member)),
     removeDatacenter: (datacenter) => changeTopology(withoutDatacenter(model.topology, datacenter)),

@@ -11,6 +11,7 @@ export interface LaneReceiverOptions {
   /** Added to the sender's stamps (peer-clock.ts). Default: 0. */
   readonly clockShiftMs?: number;
   readonly onFrame: (packed: Uint8Array) => void;
+  readonly onSharedUse: (encoded: Uint8Array) => void;
   /** Called when any part of a frame but the last arrives. */
   readonly onPart: () => void;
 }
@@ -18,7 +19,7 @@ export interface LaneReceiverOptions {
 /** A frame being reassembled. */
 interface Incoming {
   readonly parts: Uint8Array[];
-  /** The number of parts that the emulated WAN has delivered. A cut or full link drops some. */
+  /** The number of parts that the emulated WAN has delivered. A cut link drops some. */
   arrived: number;
 }
 
@@ -30,10 +31,13 @@ export class LaneReceiver {
     this.#options = options;
   }
 
-  receive({ packed, sentAtMs, unfinished }: PeerFrame): void {
+  receive({ packed, sentAtMs, unfinished, sharedUse }: PeerFrame): void {
     const { from, emulatedWan, onPart, clockShiftMs = 0 } = this.#options;
+    if (sharedUse !== undefined) {
+      this.#options.onSharedUse(sharedUse);
+      return;
+    }
     const incoming = this.#incoming;
-    const continues = incoming.parts.length > 0;
     incoming.parts.push(packed);
     if (!unfinished) {
       this.#incoming = { parts: [], arrived: 0 };
@@ -50,7 +54,6 @@ export class LaneReceiver {
       from,
       sentAtMs: sentAtMs + clockShiftMs,
       sizeBytes: packed.length + FRAME_OVERHEAD_BYTES,
-      continues,
       deliver,
     });
   }

@@ -5,6 +5,7 @@ import type { Metadata } from "@grpc/grpc-js";
 import type { InstantMs } from "@kvorum/base";
 import { FRAME_PARTS_KEY, type PeerFrameInput } from "@kvorum/protocol";
 import type { PeerMessage } from "@kvorum/replica";
+import { encodeSharedUse, type SharedUse } from "../emulated-wan/shared-use.ts";
 import { LANE_QUEUE_BYTES_MAX, LANE_SOCKET_BYTES, PEER_FRAME_BYTES } from "../limits.ts";
 import { PeerFrameWriter } from "../peer-codec/peer-frame.ts";
 import { isNote } from "../peer-codec/trace-note.ts";
@@ -47,7 +48,8 @@ export class LaneSender {
       return;
     }
     (isNote(message) ? this.#notes : this.#writer).add(message);
-    if (this.#openBytes > PEER_FRAME_BYTES) {
+    // A heartbeat may announce the entries behind it, and must not wait for them on a thin link.
+    if (this.#openBytes > PEER_FRAME_BYTES || (message.kind === "ship_entries" && message.entries.length === 0)) {
       this.#closeFrame();
     }
     if (!this.#flushScheduled) {
@@ -56,6 +58,16 @@ export class LaneSender {
         this.#flushScheduled = false;
         this.#flush();
       });
+    }
+  }
+
+  /** Sends it at once, in a frame of its own. Dropped unless the lane is idle, since it must not split a fragmented frame. */
+  tellSharedUse(use: SharedUse): void {
+    if (this.#frames.length === 0) {
+      this.#stream?.write(
+        { packed: new Uint8Array(0), sharedUse: encodeSharedUse(use), sentAtMs: this.#options.nowMs() },
+        () => undefined,
+      );
     }
   }
 

@@ -1,6 +1,9 @@
 // The outgoing connection to one peer: one channel, with a stream per used lane. It reconnects indefinitely with
 // exponential backoff. Queued messages are lost with the connection.
-import { type ClientDuplexStream, Metadata } from "@grpc/grpc-js";
+//
+// gRPC's keepalive is off: its ping waits behind the data on a thin link, and would close a connection that is delivering. This
+// class probes only a connection that delivers nothing.
+import { type ClientDuplexStream, Metadata, status } from "@grpc/grpc-js";
 import { assert, type DatacenterId, type InstantMs } from "@kvorum/base";
 import {
   CLUSTER_KEY,
@@ -9,13 +12,22 @@ import {
   dial,
   errorFromStatus,
   FRAME_PARTS_KEY,
+  KEEPALIVE_INTERVAL_MS,
+  KEEPALIVE_TIMEOUT_MS,
   loadServices,
   type PeerFrame,
   type PeerFrameInput,
   type ProtocolServices,
 } from "@kvorum/protocol";
 import type { PeerLane, PeerMessage } from "@kvorum/replica";
-import { DIAL_TIMEOUT_ALIVE_MS, DIAL_TIMEOUT_MS, REDIAL_MS_MAX, REDIAL_MS_MIN } from "../limits.ts";
+import type { SharedUse } from "../emulated-wan/shared-use.ts";
+import {
+  DIAL_TIMEOUT_ALIVE_MS,
+  DIAL_TIMEOUT_MS,
+  PEER_STREAM_WINDOW_BYTES,
+  REDIAL_MS_MAX,
+  REDIAL_MS_MIN,
+} from "../limits.ts";
 import type { LaneReceiver } from "./lane-receiver.ts";
 import { LaneSender } from "./lane-sender.ts";
 import { setClockOrigin } from "./peer-clock.ts";
@@ -47,8 +59,15 @@ interface Link {
   readonly client: ReplicationClient;
   readonly calls: Map<PeerLane, LaneCall>;
   dialTimer: NodeJS.Timeout;
+  readonly probeTimer: NodeJS.Timeout;
   answered: boolean;
+  /** Frames that have arrived: so far, and when the last probe was due. */
+  frames: number;
+  framesBefore: number;
 }
+
+const CHANNEL = { "grpc.keepalive_time_ms": -1, "grpc-node.flow_control_window": PEER_STREAM_WINDOW_BYTES };
+const HEALTH_CHECK = "/grpc.health.v1.Health/Check";
 
 type State =
   | { readonly status: "idle" }
@@ -73,16 +92,14 @@ export class PeerConnection {
     return this.#state.status === "linked" && this.#state.link.answered;
   }
 
-  /** Dials at the first message. Messages are dropped while the peer is known to be down (between two dials). */
+  /** Messages are dropped while the peer is known to be down (between two dials). */
   send(lane: PeerLane, message: PeerMessage): void {
-    const sender = this.#senderOf(lane);
-    if (this.#state.status === "idle") {
-      this.#dial();
-    }
-    if (this.#state.status === "linked") {
-      this.#openLane(this.#state.link, lane);
-      sender.offer(message);
-    }
+    this.#linkedSenderOf(lane)?.offer(message);
+  }
+
+  /** On the lane that is the least often backed up. */
+  tellSharedUse(use: SharedUse): void {
+    this.#linkedSenderOf("ship")?.tellSharedUse(use);
   }
 
   /**
@@ -118,6 +135,19 @@ export class PeerConnection {
     }
   }
 
+  /** Dials at the first call. */
+  #linkedSenderOf(lane: PeerLane): LaneSender | null {
+    const sender = this.#senderOf(lane);
+    if (this.#state.status === "idle") {
+      this.#dial();
+    }
+    if (this.#state.status !== "linked") {
+      return null;
+    }
+    this.#openLane(this.#state.link, lane);
+    return sender;
+  }
+
   #senderOf(lane: PeerLane): LaneSender {
     const known = this.#senders.get(lane);
     if (known !== undefined) {
@@ -129,9 +159,13 @@ export class PeerConnection {
   }
 
   #dial(): void {
-    const client = dial(loadServices().Replication, this.#options.address, this.#options.access());
+    const client = dial(loadServices().Replication, this.#options.address, {
+      ...this.#options.access(),
+      channel: CHANNEL,
+    });
     const dialTimer = setTimeout(() => this.#lose(link), DIAL_TIMEOUT_MS);
-    const link: Link = { client, calls: new Map(), dialTimer, answered: false };
+    const probeTimer = setInterval(() => this.#probeIfSilent(link), KEEPALIVE_INTERVAL_MS / 2).unref();
+    const link: Link = { client, calls: new Map(), dialTimer, probeTimer, answered: false, frames: 0, framesBefore: 0 };
     this.#state = { status: "linked", link };
     for (const lane of this.#senders.keys()) {
       this.#openLane(link, lane);
@@ -155,6 +189,7 @@ export class PeerConnection {
         const receiver = this.#options.openReceiver(lane, reported);
         call.on("data", (frame: PeerFrame) => {
           if (this.#isCurrent(link)) {
+            link.frames += 1;
             receiver.receive(frame);
           }
         });
@@ -167,6 +202,21 @@ export class PeerConnection {
       this.#lose(link);
     });
     call.on("status", () => this.#lose(link));
+  }
+
+  /** Any response proves that the peer is alive, even a refusal. */
+  #probeIfSilent(link: Link): void {
+    const { frames } = link;
+    if (frames === link.framesBefore) {
+      const same = (bytes: Buffer): Buffer => bytes;
+      const deadline = Date.now() + KEEPALIVE_TIMEOUT_MS;
+      link.client.makeUnaryRequest(HEALTH_CHECK, same, same, Buffer.alloc(0), { deadline }, (error) => {
+        if (error?.code === status.DEADLINE_EXCEEDED && link.frames === frames) {
+          this.#lose(link);
+        }
+      });
+    }
+    link.framesBefore = frames;
   }
 
   #tell(reason: string): void {
@@ -205,6 +255,7 @@ export class PeerConnection {
 
   #abandon(link: Link): void {
     clearTimeout(link.dialTimer);
+    clearInterval(link.probeTimer);
     for (const sender of this.#senders.values()) {
       sender.detach();
     }

@@ -9,7 +9,7 @@ import { expect, test, vi } from "vitest";
 import { CLOCK_POLL_INTERVAL_MS } from "../limits.ts";
 import { monotonicNowMs } from "../monotonic-clock.ts";
 import { PeerFrameWriter } from "../peer-codec/peer-frame.ts";
-import { createFakeServices, NO_WAN } from "../testing/fake-services.ts";
+import { createFakeServices, NO_PEER_WAN, NO_WAN } from "../testing/fake-services.ts";
 import { A, B, C, Inbox, type PeerWorld, testPeerTransport } from "../testing/peer-transport-contract.ts";
 import { type GrpcServer, startGrpcServer } from "./grpc-server.ts";
 import { clockOriginMs, clockShiftMs, setClockOrigin } from "./peer-clock.ts";
@@ -62,6 +62,7 @@ function createGrpcWorld(): GrpcWorld {
         local: id,
         peers: await Promise.all(others.map(async (other) => ({ datacenter: other, address: await addressOf(other) }))),
         emulatedWan: {
+          ...NO_PEER_WAN,
           receive: ({ from, deliver }) => (cuts.has(`${from} ${id}`) ? undefined : deliver()),
           isCut: (to) => cuts.has(`${id} ${to}`),
         },
@@ -100,7 +101,7 @@ test("gRPC peer transport: the queue for a peer that accepts but never responds 
     cluster: CLUSTER,
     local: A,
     peers: [{ datacenter: B, address: `127.0.0.1:${portOf(silent)}` }],
-    emulatedWan: { receive: ({ deliver }) => deliver(), isCut: () => false },
+    emulatedWan: NO_PEER_WAN,
     nowMs: () => createInstantMs(0),
   });
   const value = { encoding: "bytes", data: new Uint8Array(1024 * 1024) } as const;
@@ -128,7 +129,7 @@ test("gRPC peer transport: a caller that is from another cluster or is not a pee
     cluster: CLUSTER,
     local: A,
     peers: [{ datacenter: B, address: "127.0.0.1:1" }],
-    emulatedWan: { receive: ({ deliver }) => deliver(), isCut: () => false },
+    emulatedWan: NO_PEER_WAN,
     nowMs: () => createInstantMs(0),
   });
   for (const caller of [

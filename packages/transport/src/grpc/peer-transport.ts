@@ -14,6 +14,7 @@ import {
   PROTOCOL_VERSION_MIN,
 } from "@kvorum/replica";
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
+import { decodeSharedUse } from "../emulated-wan/shared-use.ts";
 import { CLOCK_POLL_INTERVAL_MS, SAME_CLOCK_MS_MAX } from "../limits.ts";
 import { decodePeerFrame } from "../peer-codec/peer-frame.ts";
 import { rowOf } from "../peer-codec/peer-messages.ts";
@@ -46,7 +47,7 @@ export interface GrpcPeerTransportOptions {
   readonly local: DatacenterId;
   /** Every other datacenter. */
   readonly peers: readonly PeerAddress[];
-  readonly emulatedWan: Pick<EmulatedWan, "receive" | "isCut">;
+  readonly emulatedWan: Pick<EmulatedWan, "receive" | "isCut" | "onSharedUse" | "addSharedUse">;
   readonly nowMs: () => InstantMs;
   /** Absent: plaintext. */
   readonly certificates?: ServerTls["certificates"] | undefined;
@@ -81,6 +82,7 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
   constructor(options: GrpcPeerTransportOptions) {
     this.#options = options;
     this.#peers = new Map(options.peers.map((peer) => [peer.datacenter, this.#createPeer(peer)]));
+    options.emulatedWan.onSharedUse((peer, use) => this.#peers.get(peer)?.dialed.tellSharedUse(use));
     options.certificates?.onReplaced(({ isTrustChanged }) => {
       for (const { dialed } of isTrustChanged ? this.#peers.values() : []) {
         dialed.redial();
@@ -253,6 +255,8 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
       from: peer.id,
       emulatedWan: this.#options.emulatedWan,
       onFrame: (packed) => this.#deliver(peer, () => read(packed)),
+      onSharedUse: (encoded) =>
+        this.#unlessMalformed(() => this.#options.emulatedWan.addSharedUse(decodeSharedUse(encoded))),
       clockShiftMs: shiftMs,
       onPart: () => this.#deliver(peer, () => [{ kind: "part", lane }]),
     });
@@ -270,16 +274,21 @@ export class GrpcPeerTransport implements PeerTransport, PeerInbox {
     }
   }
 
+  #decode(peer: Peer, lane: PeerLane, packed: Uint8Array): readonly PeerMessage[] {
+    const ends = { from: peer.id, to: this.#options.local };
+    return this.#unlessMalformed(() => decodePeerFrame(lane, packed, ends).map(fromVersion1)) ?? [];
+  }
+
   /**
    * A malformed frame is counted and dropped, as on a broken connection. The replicas recover from such losses anyway.
    */
-  #decode(peer: Peer, lane: PeerLane, packed: Uint8Array): readonly PeerMessage[] {
+  #unlessMalformed<T>(read: () => T): T | undefined {
     try {
-      return decodePeerFrame(lane, packed, { from: peer.id, to: this.#options.local }).map(fromVersion1);
+      return read();
     } catch (error) {
       if (error instanceof KvorumError && error.code !== "invariant_broken") {
         this.#droppedFrames += 1;
-        return [];
+        return undefined;
       }
       throw error;
     }

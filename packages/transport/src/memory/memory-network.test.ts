@@ -3,7 +3,7 @@ import { addMs, createInstantMs, type DatacenterId, type InstantMs, mustExist } 
 import { expect, test } from "vitest";
 import { A, B, C, Inbox, type PeerWorld, testPeerTransport } from "../testing/peer-transport-contract.ts";
 import { VirtualClock } from "../testing/virtual-clock.ts";
-import { MemoryNetwork, type Transmission } from "./memory-network.ts";
+import { MemoryNetwork } from "./memory-network.ts";
 
 const DELAY_MS = 3;
 const STEP_MS = 5;
@@ -14,7 +14,10 @@ function createMemoryWorld(): PeerWorld {
   const inboxes = new Map<DatacenterId, Inbox>([A, B, C].map((id) => [id, new Inbox()]));
   const network = new MemoryNetwork({
     clock,
-    transmit: ({ from, to, sentAtMs }) => (cuts.has(`${from} ${to}`) ? null : addMs(sentAtMs, DELAY_MS)),
+    openPath:
+      ({ from, to }) =>
+      (_, __, onSent) =>
+        onSent(cuts.has(`${from} ${to}`) ? null : addMs(clock.now(), DELAY_MS)),
   });
   const inboxOf = (id: DatacenterId): Inbox => mustExist(inboxes.get(id), `the inbox of ${id}`);
   return {
@@ -40,7 +43,7 @@ function sendAll(delaysMs: readonly number[]): readonly { readonly pingId: numbe
   const delays = [...delaysMs];
   const network = new MemoryNetwork({
     clock,
-    transmit: ({ sentAtMs }: Transmission) => addMs(sentAtMs, delays.shift() ?? 0),
+    openPath: () => (_, __, onSent) => onSent(addMs(clock.now(), delays.shift() ?? 0)),
   });
   const arrivals: { readonly pingId: number; readonly atMs: InstantMs }[] = [];
   network.attach(B).onMessage((_, message) => {
@@ -69,7 +72,7 @@ test("memory network: delivery is asynchronous even without delay", () => {
 
 test("memory network: messages in flight to a stopped process are lost, even if it restarts", () => {
   const clock = new VirtualClock();
-  const network = new MemoryNetwork({ clock, transmit: ({ sentAtMs }) => addMs(sentAtMs, DELAY_MS) });
+  const network = new MemoryNetwork({ clock, openPath: () => (_, __, onSent) => onSent(addMs(clock.now(), DELAY_MS)) });
   const arrivals: string[] = [];
   network.attach(B);
   network.attach(A).send(B, { kind: "ping", pingId: 1 });
@@ -82,7 +85,10 @@ test("memory network: messages in flight to a stopped process are lost, even if 
 test("memory network: a stopped process's messages arrive, but not after its successor's (seed 1060221)", () => {
   const clock = new VirtualClock();
   const delaysMs = [1, 10, 5];
-  const network = new MemoryNetwork({ clock, transmit: ({ sentAtMs }) => addMs(sentAtMs, delaysMs.shift() ?? 0) });
+  const network = new MemoryNetwork({
+    clock,
+    openPath: () => (_, __, onSent) => onSent(addMs(clock.now(), delaysMs.shift() ?? 0)),
+  });
   const pingIds: number[] = [];
   network.attach(B).onMessage((_, message) => pingIds.push(message.kind === "ping" ? message.pingId : -1));
   const stopped = network.attach(A);

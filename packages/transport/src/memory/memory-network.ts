@@ -8,27 +8,31 @@
 import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import { KEEPALIVE_INTERVAL_MS, KEEPALIVE_TIMEOUT_MS } from "@kvorum/protocol";
 import type { Clock, MessageHandler, MessagePart, PeerLane, PeerMessage, PeerTransport } from "@kvorum/replica";
-import { createLinkFlow, type LinkFlow } from "@kvorum/wan";
 import { PEER_FRAME_BYTES } from "../limits.ts";
 import { rowOf } from "../peer-codec/peer-messages.ts";
 import { messageBytes } from "./message-bytes.ts";
 
-export interface Transmission {
+export interface PathEnds {
   readonly from: DatacenterId;
   readonly to: DatacenterId;
-  readonly sentAtMs: InstantMs;
-  /** Approximate wire size of the message or part. */
-  readonly sizeBytes: number;
-  /** Whether this is a later part of a message. */
-  readonly continues: boolean;
-  /** The connection's flow in this direction. Messages of one flow stay in order. */
-  readonly flow: LinkFlow;
+  /** Whether the connection has ended, so that what waits for a full link need not be sent. */
+  readonly isClosed: () => boolean;
 }
+
+/**
+ * Sends a message or a part of it, of about this size on the wire. Calls back in the order of sending, at once or when a full
+ * link has taken it, with its arrival time; null if it is lost.
+ */
+export type SendOnPath = (
+  message: PeerMessage,
+  sizeBytes: number,
+  onSent: (arrivesAtMs: InstantMs | null) => void,
+) => void;
 
 export interface MemoryNetworkOptions {
   readonly clock: Pick<Clock, "now" | "callAt">;
-  /** The arrival time of a message sent now, never in the past; null if it is lost. */
-  readonly transmit: (transmission: Transmission) => InstantMs | null;
+  /** Called for each direction of a new connection. */
+  readonly openPath: (ends: PathEnds) => SendOnPath;
 }
 
 /** Whether a fault affects the connection from `dialer` to `acceptor`. */
@@ -50,9 +54,16 @@ interface Connection {
   readonly questions: Map<PeerLane, Stream>;
   /** The response streams of the lanes on which a request has arrived. */
   readonly answers: Map<PeerLane, Stream>;
-  readonly flowThere: LinkFlow;
-  readonly flowBack: LinkFlow;
+  readonly there: Path;
+  readonly back: Path;
   isBroken: boolean;
+}
+
+/** One direction of a connection. */
+interface Path {
+  readonly send: SendOnPath;
+  /** The latest arrival time on any lane. */
+  lastArrivalMs: number;
 }
 
 /** One direction of one lane of a connection. Invariant: `lastArrivalMs` never decreases. */
@@ -146,40 +157,28 @@ export class MemoryNetwork {
     if (connection === undefined || stream === undefined) {
       return;
     }
-    const flow = isBack ? connection.flowBack : connection.flowThere;
+    const path = isBack ? connection.back : connection.there;
     const sizeBytes = messageBytes(message);
-    for (let sentBytes = 0; sentBytes < sizeBytes; sentBytes += PEER_FRAME_BYTES) {
+    let isInFlight = true;
+    for (let sentBytes = 0; sentBytes < sizeBytes && isInFlight; sentBytes += PEER_FRAME_BYTES) {
       const partBytes = Math.min(PEER_FRAME_BYTES, sizeBytes - sentBytes);
-      const isLast = sentBytes + partBytes === sizeBytes;
-      const isInFlight = this.#transmit(
-        stream,
-        { flow, sizeBytes: partBytes, continues: sentBytes > 0 },
-        isLast ? message : { kind: "part", lane },
-      );
-      if (!isInFlight) {
-        return;
-      }
+      const arriving = sentBytes + partBytes === sizeBytes ? message : ({ kind: "part", lane } as const);
+      path.send(message, partBytes, (arrivesAtMs) => {
+        isInFlight &&= arrivesAtMs !== null && this.#schedule(stream, path, arriving, arrivesAtMs);
+      });
     }
   }
 
   /** @returns whether the message will arrive, provided that the connection stays up */
-  #transmit(
-    stream: Stream,
-    weight: Pick<Transmission, "flow" | "sizeBytes" | "continues">,
-    message: PeerMessage | MessagePart,
-  ): boolean {
-    const { connection, from, receiver } = stream;
-    const sentAtMs = this.#options.clock.now();
-    const arrivesAtMs = this.#options.transmit({ ...weight, from, to: receiver.id, sentAtMs });
-    if (arrivesAtMs === null) {
+  #schedule(stream: Stream, path: Path, message: PeerMessage | MessagePart, arrivesAtMs: InstantMs): boolean {
+    const { clock } = this.#options;
+    if (arrivesAtMs - Math.max(clock.now(), path.lastArrivalMs) > SILENCE_MS_MAX) {
+      stream.connection.isBroken = true;
       return false;
     }
-    if (arrivesAtMs - Math.max(sentAtMs, stream.lastArrivalMs) > SILENCE_MS_MAX) {
-      connection.isBroken = true;
-      return false;
-    }
+    path.lastArrivalMs = Math.max(path.lastArrivalMs, arrivesAtMs);
     stream.lastArrivalMs = addMs(stream.lastArrivalMs, Math.max(0, arrivesAtMs - stream.lastArrivalMs));
-    this.#options.clock.callAt(stream.lastArrivalMs, () => this.#arrive(stream, message));
+    clock.callAt(stream.lastArrivalMs, () => this.#arrive(stream, message));
     return true;
   }
 
@@ -212,14 +211,20 @@ export class MemoryNetwork {
 
   #dial(dialer: Attachment, acceptor: Attachment): Connection {
     this.#dialed += 1;
+    const isClosed = (): boolean =>
+      connection.isBroken || [dialer, acceptor].some((end) => this.#attachments.get(end.id) !== end);
+    const open = (from: Attachment, to: Attachment): Path => ({
+      send: this.#options.openPath({ from: from.id, to: to.id, isClosed }),
+      lastArrivalMs: Number.NEGATIVE_INFINITY,
+    });
     const connection: Connection = {
       number: this.#dialed,
       dialer,
       acceptor,
       questions: new Map(),
       answers: new Map(),
-      flowThere: createLinkFlow(),
-      flowBack: createLinkFlow(),
+      there: open(dialer, acceptor),
+      back: open(acceptor, dialer),
       isBroken: false,
     };
     const dialed = this.#connections.get(dialer.id) ?? new Map<DatacenterId, Connection>();

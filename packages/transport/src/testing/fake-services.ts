@@ -15,6 +15,7 @@ import type { AuditGroup, BranchInfo, NodeAudit, NodeStatus, StatePosition } fro
 import { MemoryReplica } from "@kvorum/storage/testing";
 import type { EmulatedWan } from "../emulated-wan/emulated-wan.ts";
 import type { AdminHandlers, NodeServices } from "../grpc/node-services.ts";
+import type { GrpcPeerTransportOptions } from "../grpc/peer-transport.ts";
 
 /** A disabled WAN: every client is local. */
 export const NO_WAN: Pick<EmulatedWan, "openClientLink" | "networkRttMs"> = {
@@ -238,7 +239,9 @@ function createFakeAdmin(): AdminHandlers {
       events: [{ atMs: 12.5, name: "leadership_won", details: { term: 3 } }],
       eventsDropped: 1,
       windowStartedAtMs: 10,
-      inboundLinks: [{ from: DATACENTER, bytes: 4_000, busyMs: 2.5 }],
+      inboundLinks: [
+        { from: DATACENTER, bytes: 4_000, busyMs: 2.5, waitingBytes: 900, bandwidthBytesPerSecond: 400_000 },
+      ],
     }),
     traceEntries: (indexes) => ({
       datacenter: DATACENTER,
@@ -301,3 +304,11 @@ function createFakeReadings(): Pick<
     },
   };
 }
+
+/** For a peer transport: delivers at once. */
+export const NO_PEER_WAN: GrpcPeerTransportOptions["emulatedWan"] = {
+  receive: ({ deliver }) => deliver(),
+  isCut: () => false,
+  onSharedUse: () => undefined,
+  addSharedUse: () => undefined,
+};

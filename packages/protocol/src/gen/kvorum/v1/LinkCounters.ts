@@ -6,10 +6,14 @@ export interface LinkCounters {
   'from'?: (string);
   'bytes'?: (number | string | Long);
   'busyMs'?: (number | string);
+  'waitingBytes'?: (number | string | Long);
+  'bandwidthBytesPerSecond'?: (number | string);
 }
 
 export interface LinkCounters__Output {
   'from': (string);
   'bytes': (number);
   'busyMs': (number);
+  'waitingBytes': (number);
+  'bandwidthBytesPerSecond': (number);
 }
