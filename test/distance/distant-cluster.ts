@@ -19,19 +19,22 @@ export type Distance = "relayed" | "emulated";
 
 export class DistantCluster implements AsyncDisposable {
   readonly #topology: Topology;
+  /** Of every node. */
+  readonly #settings: Record<string, unknown>;
   readonly #queue = new DelayQueue(createSystemTimers());
   readonly #relays: { readonly relay: Relay; readonly cable: Cable }[] = [];
   #distance: Distance = "relayed";
   #places: readonly DatacenterRecord[] = [];
   #processes: readonly NodeProcess[] = [];
 
-  private constructor(topology: Topology) {
+  private constructor(topology: Topology, settings: Record<string, unknown>) {
     this.#topology = topology;
+    this.#settings = settings;
   }
 
   /** Resolves when every datacenter serves and knows the leader. */
-  static async start(topology: Topology): Promise<DistantCluster> {
-    const cluster = new DistantCluster(topology);
+  static async start(topology: Topology, settings: Record<string, unknown> = {}): Promise<DistantCluster> {
+    const cluster = new DistantCluster(topology, settings);
     try {
       await cluster.#start();
       return cluster;
@@ -62,6 +65,21 @@ export class DistantCluster implements AsyncDisposable {
       relay.cable = enabled ? NO_CABLE : cable;
     }
     await Promise.all(this.#places.map((place) => withAdmin(place, (admin) => admin.configureWan({ enabled }))));
+  }
+
+  async statusOf(datacenter: string): Promise<NodeStatus> {
+    const place = this.#places.find((it) => it.datacenter === datacenter);
+    return await withAdmin(mustExist(place, datacenter), (admin) => admin.getStatus());
+  }
+
+  /** Kills a datacenter, runs `meanwhile`, and starts it again. */
+  async whileDown(datacenter: string, meanwhile: () => Promise<void>): Promise<void> {
+    const i = this.#places.findIndex((place) => place.datacenter === datacenter);
+    const process = mustExist(this.#processes[i], datacenter);
+    process.signal("SIGKILL");
+    await process.exit();
+    await meanwhile();
+    await this.#startNode(mustExist(this.#places[i], datacenter), process);
   }
 
   /** Breaks every connection that leads through a relay, of datacenters and clients. */
@@ -122,7 +140,7 @@ export class DistantCluster implements AsyncDisposable {
         http: `http://127.0.0.1:${place.httpPort}`,
       })),
     );
-    process.start({ datacenter, topology: this.#topology, peers, wanEnabled: false });
+    process.start({ ...this.#settings, datacenter, topology: this.#topology, peers, wanEnabled: false });
     await process.untilServing();
   }
 

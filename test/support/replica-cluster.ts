@@ -17,7 +17,8 @@ import { findPreset, type Topology } from "@kvorum/wan";
 
 interface ReplicaClusterOptions {
   readonly seed: number;
-  readonly topology?: string;
+  /** A preset by name, or a topology. */
+  readonly topology?: string | Topology;
   readonly settings?: Partial<ReplicaSettings>;
   readonly onSent?: (from: DatacenterId, message: PeerMessage) => void;
 }
@@ -49,7 +50,7 @@ export class ReplicaCluster {
   messagesSent = 0;
 
   constructor({ seed, topology = "deploy", settings, onSent }: ReplicaClusterOptions) {
-    this.topology = mustExist(findPreset(topology), `preset ${topology}`);
+    this.topology = typeof topology === "string" ? mustExist(findPreset(topology), `preset ${topology}`) : topology;
     this.sim = new SimCluster({
       seed,
       settings,

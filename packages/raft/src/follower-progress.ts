@@ -148,13 +148,6 @@ export class FollowerProgress {
     this.#stallAtMs = stallAtMs;
   }
 
-  /** No response for an election timeout: appends in flight are considered lost. */
-  lost(): void {
-    if (this.#state === "replicate") {
-      this.#enterProbe(createLogIndex(this.#matchIndex + 1));
-    }
-  }
-
   /**
    * Whether an append or a notice has timed out at a follower that still responds to heartbeats. A probe may then be
    * resent. True at most once per `nextStallAtMs`.

@@ -172,8 +172,8 @@ export function durableIndexOf(state: RaftState, role: LeaderRole, voter: Datace
 }
 
 /**
- * Whether a majority responded within an election timeout. Appends in flight to the other followers are considered
- * lost.
+ * Whether a majority responded within an election timeout. Appends to a silent follower are not resent: on a slow link they are
+ * still in flight, and askStalled finds a loss once the follower responds.
  */
 function checkQuorum(state: RaftState, role: LeaderRole): boolean {
   const { electionTimeoutMs } = state.timing;
@@ -183,11 +183,6 @@ function checkQuorum(state: RaftState, role: LeaderRole): boolean {
   // due.
   if (nextCheckAtMs <= state.now) {
     return false;
-  }
-  for (const progress of role.progress.values()) {
-    if (addMs(progress.heardAtMs, electionTimeoutMs) <= state.now) {
-      progress.lost();
-    }
   }
   role.quorumCheckAtMs = nextCheckAtMs;
   return true;

@@ -71,13 +71,30 @@ export const LEADER_PAUSE_MS_MIN = 2_000;
  */
 export const LEADERSHIP_TRANSFER_MS_MAX = 2_000;
 
-/** Bytes in flight to one learner: 142 Mb/s at 191 ms is 3.4 MB; twice that allows for a burst. */
-export const SHIP_WINDOW_BYTES = 8 * 1024 * 1024;
+/** The largest window of a transfer of the log or a snapshot: 100 MB/s at the matrix's longest round trip (0.4 s) is 40 MB. */
+export const TRANSFER_WINDOW_BYTES_MAX = 48 * 1024 * 1024;
+/** The first window, until an acknowledgement has measured the link: about a second at 50 kB/s. */
+export const TRANSFER_WINDOW_BYTES_FIRST = 64 * 1024;
+/** The smallest window: a few packets. */
+export const TRANSFER_WINDOW_BYTES_MIN = 8 * 1024;
+/** The window of a source that keeps up: one TCP stream's, 142 Mb/s at 191 ms, so that a burst arrives in one round trip. */
+export const TRANSFER_BURST_BYTES = 4 * 1024 * 1024;
+/** A window may queue for this long beyond a round trip, in ms: twice the longest wait for a credit. */
+export const TRANSFER_QUEUE_MS = 200;
+/** A link that was full gets no such burst for this long, in ms. */
+export const CONGESTION_MEMORY_MS = 30_000;
 /**
- * Frame bytes in one ship message: a 1 Mb/s link carries it within SHIP_SILENCE_MS_MAX, while heartbeats queue behind
- * it. A larger entry is sent alone.
+ * Bounds of the silence after which a transfer with data outstanding has stalled, in ms: one 64 KiB frame at 22 kB/s, and at the
+ * thinnest emulated link.
  */
+export const PROGRESS_TIMEOUT_MS_MIN = 3_000;
+export const PROGRESS_TIMEOUT_MS_MAX = 60_000;
+/** Frame bytes in one ship message: enough to amortize its fixed cost. A larger entry is sent alone. */
 export const SHIP_BATCH_BYTES_MAX = 120 * 1024;
+/** A larger message follows a heartbeat that announces it, since it may outlast SHIP_SILENCE_MS_MAX: half of that at 50 kB/s. */
+export const SHIP_UNANNOUNCED_BYTES_MAX = 24 * 1024;
+/** Frame bytes in one write of a learner's log: a follower's window, for which the margin of a disk is sized. */
+export const LEARNER_WRITE_BYTES_MAX = 8 * 1024 * 1024;
 /** Interval, in ms, of the heartbeats in which a source without new entries reports its freshness. */
 export const SHIP_HEARTBEAT_INTERVAL_MS = 100;
 /** The same for an idle learner, in ms. With the longest one-way delay (0.2 s) it stays below SHIP_SILENCE_MS_MAX. */
@@ -90,12 +107,12 @@ export const IDLE_PROVEN_AGE_MS_MAX = 1_300;
 export const IDLE_AFTER_WRITE_MS = 2_000;
 /** The same after a bounded read, in ms. Longer, because a read that finds the age proof too old costs a round trip to the leader. */
 export const IDLE_AFTER_BOUNDED_READ_MS = 60_000;
-/** Flushed bytes at which a learner returns credit without waiting for its next heartbeat: most of the window stays open. */
-export const SHIP_CREDIT_BYTES = SHIP_WINDOW_BYTES / 16;
+/** Flushed bytes at which a learner returns credit without waiting for its next heartbeat: half of the first window. */
+export const SHIP_CREDIT_BYTES = TRANSFER_WINDOW_BYTES_FIRST / 2;
 /** Credits that report a flush to a voter are this far apart, in ms. The reported RPO exposure is too high by at most this. */
 export const SHIP_CREDIT_INTERVAL_MS = 10;
 /**
- * A learner switches sources after this much silence, in ms: ten heartbeats, above two round trips of the longest link.
+ * A learner that has caught up switches sources after this much silence, in ms: ten heartbeats, above two round trips of the longest link.
  */
 export const SHIP_SILENCE_MS_MAX = 1000;
 /** Timeout for a source's response to the first pull, in ms: allows for a slow link's round trip and a busy source. */
@@ -138,7 +155,7 @@ assert(WATCHES_PARKED_MAX < OPERATIONS_OPEN_MAX, "watches leave capacity for oth
 assert(2 * LONG_POLL_RESERVE_MS < LONG_POLL_FORWARD_MS, "a forwarded long poll mostly waits");
 assert(SHIP_HEARTBEAT_INTERVAL_MS * 3 <= SHIP_SILENCE_MS_MAX, "a silent source must have missed several heartbeats");
 assert(SHIP_SILENCE_MS_MAX < SHIP_FIRST_ANSWER_MS_MAX, "a first answer takes a round trip, a heartbeat half of one");
-assert(SHIP_BATCH_BYTES_MAX <= SHIP_WINDOW_BYTES, "one ship message must fit the window");
+assert(TRANSFER_QUEUE_MS >= 2 * SHIP_HEARTBEAT_INTERVAL_MS, "a credit that waited for a heartbeat is not late");
 assert(ENTRY_COMMANDS_MAX <= 0xffff, "the position of a command has two bytes in the versionstamp");
 
 /** Default region lease duration, in ms: the longest that a forced failover waits for lease expiry. */
@@ -181,16 +198,18 @@ export const VOTE_REQUEST_HELD_MS_MAX = 1_000;
 
 /** Bytes of rows in one snapshot chunk: about 2 ms to read, verify and write. */
 export const SNAPSHOT_CHUNK_BYTES = 256 * 1024;
-/** Chunks in flight to one receiver, 4 MiB: 142 Mb/s at 191 ms is 3.4 MB; more would only queue ahead of the log. */
-export const SNAPSHOT_WINDOW_CHUNKS = 16;
+/** Chunks in flight to one receiver, in the largest window. */
+export const SNAPSHOT_WINDOW_CHUNKS = TRANSFER_WINDOW_BYTES_MAX / SNAPSHOT_CHUNK_BYTES;
 /** Chunks that a source reads in one iteration: 1 MiB as in apply, so that it never delays heartbeats. */
 export const SNAPSHOT_ITERATION_CHUNKS_MAX = 4;
 /** Pulls queued at a source; beyond this they are dropped, and the receivers retry. */
-export const SNAPSHOT_PULLS_QUEUED_MAX = 16 * SNAPSHOT_WINDOW_CHUNKS;
+export const SNAPSHOT_PULLS_QUEUED_MAX = 4 * SNAPSHOT_WINDOW_CHUNKS;
 /** Open snapshots per source: each pins its pages, preventing their reuse. */
 export const SNAPSHOTS_OPEN_MAX = 2;
-/** Chunks in flight are considered lost after this much silence, in ms. Above two round trips of the longest link. */
-export const SNAPSHOT_CHUNK_SILENCE_MS_MAX = 1000;
+/** After a timeout, a chunk is pulled this often until the source responds, in ms. Above two round trips of the longest link. */
+export const SNAPSHOT_RETRY_INTERVAL_MS = 1_000;
+/** A learner that needs a snapshot gives the relay of its region this long to fetch it instead, in ms: one timeout and a round trip. */
+export const SNAPSHOT_RELAY_WAIT_MS = 4_000;
 /**
  * A source is abandoned after this much silence, in ms: long enough for a broken link, but not for a dead datacenter.
  */
@@ -223,12 +242,12 @@ export const PEER_HEARTBEAT_IDLE_INTERVAL_MS = 2000;
 export const DIGEST_GRACE_MS = 3 * PEER_HEARTBEAT_INTERVAL_MS;
 
 /**
- * Age proofs waiting for apply: 25 s of lag at one per heartbeat. Further proofs are dropped while the queue is full.
+ * Age proofs waiting for apply: 25 s of lag at one per heartbeat. While the queue is full, a proof replaces the newest.
  */
 export const AGE_PROOFS_PENDING_MAX = 256;
 
 assert(SNAPSHOT_SOURCE_SILENCE_MS_MAX < SNAPSHOT_IDLE_MS_MAX, "a source waits longer than its receivers do");
-assert(SNAPSHOT_CHUNK_SILENCE_MS_MAX * 3 <= SNAPSHOT_SOURCE_SILENCE_MS_MAX, "a silent source was asked several times");
+assert(PROGRESS_TIMEOUT_MS_MIN * 3 <= SNAPSHOT_SOURCE_SILENCE_MS_MAX, "a silent source was asked several times");
 /** Timeout for a claim's promises, in ms, in addition to the lease duration. */
 export const EPOCH_CLAIM_MS_MAX = 15_000;
 /** Minimum interval between announcements to one datacenter, in ms, however many stale messages it sends. */
@@ -281,7 +300,7 @@ export const HOUSEKEEPING_INTERVAL_MS = 50;
 /** How long a replica without a state asks its peers for one, in ms: longer than they take to restart. */
 export const STATE_REPAIR_WAIT_MS_MAX = 60_000;
 /**
- * Rate limit for all snapshots of one source, in bytes per ms (32 MB/s): a receiver's disk may also hold a voter's log.
+ * Rate limit for a source's snapshots to voters, in bytes per ms (32 MB/s): the receiver's disk also holds a voter's log.
  */
 export const SNAPSHOT_BYTES_PER_MS_MAX = 32_000;
 /** A source pauses this many times as long as reading chunks took, so that a busy machine has time left for commits. */

@@ -74,6 +74,10 @@ export class Participation {
     }
   }
 
+  get isFetching(): boolean {
+    return this.#options.catchUp.isBusy;
+  }
+
   /** Whether it takes part in consensus, or would if it were asked to. */
   get acceptsRaftMessages(): boolean {
     const { kind } = this.part;

@@ -171,7 +171,9 @@ export class RoleMessages {
         break;
       case "snapshot_offer":
         if (this.#isWanted(purpose) && !this.#options.capacity.isFull) {
-          this.#options.catchUp.offered(from, message, this.#options.appliedIndex());
+          if (role.kind === "voter" || role.wantsSnapshotFrom(from, now)) {
+            this.#options.catchUp.offered(from, message, this.#options.appliedIndex());
+          }
           if (role.kind === "learner") {
             role.stop();
           }

@@ -157,7 +157,10 @@ export type ShipLaneMessage =
   | {
       readonly kind: "ship_refused";
       readonly subscription: number;
-      /** `not_a_source`: the sender is itself catching up, has diverged, or has promised a later epoch. */
+      /**
+       * `overloaded`: it may serve soon, for example once it has installed a snapshot. `not_a_source`: it is shutting down, has
+       * a full disk, has diverged, or has promised a later epoch.
+       */
       readonly reason: "overloaded" | "not_a_source";
     }
   /** The learner is in an earlier epoch, or its log continues past the end of an epoch: this is the history to join. */

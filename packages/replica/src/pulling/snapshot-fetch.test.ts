@@ -9,8 +9,9 @@ import {
 } from "@kvorum/base";
 import { expect, test } from "vitest";
 import {
+  PROGRESS_TIMEOUT_MS_MIN,
   SNAPSHOT_BAD_CHUNKS_MAX,
-  SNAPSHOT_CHUNK_SILENCE_MS_MAX,
+  SNAPSHOT_RETRY_INTERVAL_MS,
   SNAPSHOT_SOURCE_SILENCE_MS_MAX,
   SNAPSHOT_WINDOW_CHUNKS,
 } from "../limits.ts";
@@ -46,24 +47,24 @@ function upTo(end: number): readonly number[] {
   return Array.from({ length: end }, (_, i) => i);
 }
 
-test("SnapshotFetch: a window of chunks is pulled at once, then one more for each that arrives", () => {
-  const { pulled, deliver, fetch } = fetchOf(40);
-  expect(pulled()).toEqual(upTo(SNAPSHOT_WINDOW_CHUNKS));
-  deliver(0);
-  deliver(1);
-  expect(pulled()).toEqual([SNAPSHOT_WINDOW_CHUNKS, SNAPSHOT_WINDOW_CHUNKS + 1]);
-  expect(fetch.progress).toEqual({ chunks: 2, rows: 2, rowsTotal: 40 });
+test("SnapshotFetch: two chunks are pulled at first, and more once one has arrived quickly", () => {
+  const { pulled, deliver, fetch } = fetchOf(1000);
+  expect(pulled()).toEqual([0, 1]);
+  deliver(0, addMs(NOW, 1));
+  expect(pulled()).toEqual(upTo(SNAPSHOT_WINDOW_CHUNKS - 1).map((i) => i + 2));
+  expect(fetch.progress).toEqual({ chunks: 1, rows: 1, rowsTotal: 1000 });
 });
 
 test("SnapshotFetch: an arriving chunk proves earlier pulls lost; they are retried at once, and written in order", () => {
-  const { rows, pulled, deliver, install } = fetchOf(4);
+  const { rows, pulled, deliver, install } = fetchOf(5);
+  deliver(0);
   pulled();
-  deliver(2);
-  expect(pulled()).toEqual([0, 1]);
-  expect(install.rows).toEqual([]);
-  deliver(1);
   deliver(3);
-  expect(deliver(0)).toEqual({ kind: "received", base: BASE });
+  expect(pulled()).toEqual([1, 2]);
+  expect(install.rows).toHaveLength(1);
+  deliver(2);
+  deliver(4);
+  expect(deliver(1)).toEqual({ kind: "received", base: BASE });
   expect(install.rows).toEqual(rows);
 });
 
@@ -72,14 +73,14 @@ test("SnapshotFetch: on timeout one chunk is retried, and the transfer resumes w
   pulled();
   deliver(0);
   pulled();
-  const quiet = addMs(NOW, SNAPSHOT_CHUNK_SILENCE_MS_MAX);
+  const quiet = addMs(NOW, PROGRESS_TIMEOUT_MS_MIN);
   expect(fetch.wakeAtMs).toBe(quiet);
   fetch.tick(quiet);
   fetch.tick(addMs(quiet, 1));
   expect(pulled()).toEqual([1]);
-  fetch.tick(addMs(quiet, SNAPSHOT_CHUNK_SILENCE_MS_MAX));
+  fetch.tick(addMs(quiet, SNAPSHOT_RETRY_INTERVAL_MS));
   expect(pulled()).toEqual([1]);
-  deliver(1, addMs(quiet, SNAPSHOT_CHUNK_SILENCE_MS_MAX));
+  deliver(1, addMs(quiet, SNAPSHOT_RETRY_INTERVAL_MS));
   expect(pulled()).toEqual(upTo(SNAPSHOT_WINDOW_CHUNKS).map((i) => i + 2));
 });
 

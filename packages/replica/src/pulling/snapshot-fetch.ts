@@ -8,14 +8,17 @@ import { addMs, type DatacenterId, type InstantMs } from "@kvorum/base";
 import type { LogBase } from "@kvorum/raft";
 import {
   SNAPSHOT_BAD_CHUNKS_MAX,
-  SNAPSHOT_CHUNK_SILENCE_MS_MAX,
+  SNAPSHOT_CHUNK_BYTES,
+  SNAPSHOT_RETRY_INTERVAL_MS,
   SNAPSHOT_SOURCE_SILENCE_MS_MAX,
   SNAPSHOT_WINDOW_CHUNKS,
 } from "../limits.ts";
 import { isOutOfSpace } from "../ports/disk-capacity.ts";
 import type { PeerTransport, ShipLaneMessage, SnapshotChunk, SnapshotManifest } from "../ports/peer-transport.ts";
 import type { StateInstall } from "../ports/state-store.ts";
+import { ProgressTimeout } from "./progress-timeout.ts";
 import { CHAIN_START, chainChecksum, checksumOfRows } from "./snapshot-checksum.ts";
+import { TransferWindow } from "./transfer-window.ts";
 
 export interface SnapshotFetchOptions {
   readonly source: DatacenterId;
@@ -61,6 +64,9 @@ export class SnapshotFetch {
   readonly #ahead = new Map<number, SnapshotChunk>();
   /** Pulls in flight, within the same bounds. Invariant: contains #nextChunk while receiving, after the first tick. */
   readonly #pulled = new Map<number, Pull>();
+  readonly #window = new TransferWindow();
+  readonly #timeout = new ProgressTimeout();
+  #isInChunk = false;
   #pulls = 0;
   #pulledEnd = 0;
   #badChunks = 0;
@@ -105,16 +111,22 @@ export class SnapshotFetch {
       return this.#state;
     }
     this.hear(now);
+    this.#isInChunk = false;
     if (message.kind === "snapshot_gone") {
       this.#state = { kind: "failed", reason: "snapshot_gone" };
     } else if (this.#isWanted(message.chunk)) {
-      this.#takeChunk(message);
+      this.#takeChunk(message, now);
     }
     return this.#state;
   }
 
   /** Records activity from the source, even a partial chunk: neither it nor the pulls are lost. */
   hear(now: InstantMs): void {
+    // A gap between chunks may be a loss, which says nothing about the link's speed.
+    if (this.#isInChunk) {
+      this.#timeout.observe(now - this.#heardAtMs);
+    }
+    this.#isInChunk = true;
     this.#heardAtMs = now;
     this.#stirredAtMs = now;
   }
@@ -125,7 +137,7 @@ export class SnapshotFetch {
       return this.#state;
     }
     if (this.#pulls === 0) {
-      this.#pullWindow();
+      this.#pullWindow(now);
     } else if (now - this.#heardAtMs > SNAPSHOT_SOURCE_SILENCE_MS_MAX) {
       this.#state = { kind: "failed", reason: "source_silent" };
     } else if (now >= this.#pullsAgainAtMs) {
@@ -139,7 +151,9 @@ export class SnapshotFetch {
 
   /** Shared by the timer and the check: a sum and a difference may round differently. */
   get #pullsAgainAtMs(): InstantMs {
-    return addMs(this.#stirredAtMs, SNAPSHOT_CHUNK_SILENCE_MS_MAX);
+    const hasTimedOut = this.#stirredAtMs > this.#heardAtMs;
+    const timeoutMs = Math.min(this.#timeout.durationMs, SNAPSHOT_SOURCE_SILENCE_MS_MAX / 2);
+    return addMs(this.#stirredAtMs, hasTimedOut ? SNAPSHOT_RETRY_INTERVAL_MS : timeoutMs);
   }
 
   /** Whether the chunk is neither already received nor beyond the requested range. */
@@ -147,7 +161,7 @@ export class SnapshotFetch {
     return chunk >= this.#nextChunk && chunk < this.#pulledEnd && chunk <= this.#lastChunk && !this.#ahead.has(chunk);
   }
 
-  #takeChunk(message: SnapshotChunk): void {
+  #takeChunk(message: SnapshotChunk, now: InstantMs): void {
     if (checksumOfRows(message.rows) !== message.checksum) {
       this.#takeBadChunk(message.chunk);
       return;
@@ -158,8 +172,9 @@ export class SnapshotFetch {
     }
     this.#settlePulls(message.chunk);
     this.#writeInOrder();
+    this.#window.acknowledged(this.#nextChunk - 1, now);
     if (this.#state.kind === "receiving") {
-      this.#pullWindow();
+      this.#pullWindow(now);
     }
   }
 
@@ -219,9 +234,13 @@ export class SnapshotFetch {
     }
   }
 
-  #pullWindow(): void {
+  /** Pulls again what a timeout gave up, then as much as the window allows. */
+  #pullWindow(now: InstantMs): void {
     const end = Math.min(this.#nextChunk + SNAPSHOT_WINDOW_CHUNKS - 1, this.#lastChunk);
-    for (let chunk = this.#nextChunk; chunk <= end; chunk++) {
+    for (let chunk = this.#nextChunk; chunk <= end && (chunk < this.#pulledEnd || this.#window.isOpen); chunk++) {
+      if (chunk === this.#pulledEnd) {
+        this.#window.sent(chunk, SNAPSHOT_CHUNK_BYTES, now);
+      }
       if (!this.#ahead.has(chunk) && !this.#pulled.has(chunk)) {
         this.#pull(chunk);
       }
@@ -229,7 +248,11 @@ export class SnapshotFetch {
   }
 
   #pull(chunk: number): void {
-    this.#pulled.set(chunk, { order: this.#pulls++, isRepeated: chunk < this.#pulledEnd });
+    const isRepeated = chunk < this.#pulledEnd;
+    if (isRepeated) {
+      this.#window.retried();
+    }
+    this.#pulled.set(chunk, { order: this.#pulls++, isRepeated });
     this.#pulledEnd = Math.max(this.#pulledEnd, chunk + 1);
     const { source, manifest, transport } = this.#options;
     transport.send(source, { kind: "snapshot_pull", snapshotId: manifest.snapshotId, chunk });

@@ -12,6 +12,7 @@ import {
 } from "@kvorum/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { SNAPSHOT_SOURCE_SILENCE_MS_MAX } from "../limits.ts";
 import type { PeerMessage } from "../ports/peer-transport.ts";
 import type { StateRow } from "../ports/state-store.ts";
 import { SnapshotSource } from "../shipping/snapshot-source.ts";
@@ -23,7 +24,8 @@ const SOURCE = parseDatacenterId("us-east4-a");
 const LEARNER = parseDatacenterId("asia-southeast1-a");
 const CHUNK_BYTES = 300;
 const STEP_MS = 50;
-const STEPS_MAX = 4000;
+/** Each of at most 120 chunks arrives before its source counts as silent. */
+const STEPS_MAX = (120 * SNAPSHOT_SOURCE_SILENCE_MS_MAX) / STEP_MS;
 const BASE = {
   index: createLogIndex(70),
   term: createTerm(3),

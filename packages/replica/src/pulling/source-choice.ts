@@ -17,7 +17,11 @@ export interface SourceCandidates {
  */
 export function sourcesByPreference(candidates: SourceCandidates): readonly DatacenterId[] {
   const { self, siblings, voters, leader, members } = candidates;
-  const before = siblings.slice(0, Math.max(0, siblings.indexOf(self)));
   const first = leader === null || !voters.includes(leader) ? voters : [leader, ...voters];
-  return [...new Set([...before, ...first, ...members])].filter((datacenter) => datacenter !== self);
+  return [...new Set([...relaysOf(self, siblings), ...first, ...members])].filter((datacenter) => datacenter !== self);
+}
+
+/** A learner's predecessors in its region's order. */
+export function relaysOf(self: DatacenterId, siblings: readonly DatacenterId[]): readonly DatacenterId[] {
+  return siblings.slice(0, Math.max(0, siblings.indexOf(self)));
 }

@@ -2,6 +2,9 @@
 //
 // A trial lets a learner switch back to its relay, or to a new leader, without a gap: it pulls from the better
 // source under a new subscription, and ends the old one only when the new source has responded and is not behind.
+//
+// A source that has announced entries is given longer than a silent one: on a thin link a single frame takes seconds, and pulling
+// elsewhere would send it twice.
 import {
   addMs,
   createInstantMs,
@@ -14,6 +17,7 @@ import {
 import type { PendingRequests } from "../cluster/pending-requests.ts";
 import {
   IDLE_PROVEN_AGE_MS_MAX,
+  PROGRESS_TIMEOUT_MS_MAX,
   SHIP_CREDIT_BYTES,
   SHIP_CREDIT_INTERVAL_MS,
   SHIP_FIRST_ANSWER_MS_MAX,
@@ -22,10 +26,12 @@ import {
   SHIP_RELAY_AGE_MS_MAX,
   SHIP_SILENCE_MS_MAX,
   SHIP_VOTER_AGE_MS_MAX,
-  SHIP_WINDOW_BYTES,
+  SNAPSHOT_RELAY_WAIT_MS,
+  TRANSFER_WINDOW_BYTES_MAX,
 } from "../limits.ts";
 import type { ReplicaObserver } from "../observer.ts";
 import type { PeerTransport, ShipLaneMessage, ShippedEntries } from "../ports/peer-transport.ts";
+import { ProgressTimeout } from "./progress-timeout.ts";
 import type { SourceRanking } from "./source-ranking.ts";
 
 export interface SourceFollowerOptions {
@@ -46,6 +52,8 @@ export interface SourceList {
   readonly byPreference: readonly DatacenterId[];
   /** Sources whose freshness does not depend on another source. */
   readonly voters: readonly DatacenterId[];
+  /** Those of this region that may relay to it. */
+  readonly relays: readonly DatacenterId[];
 }
 
 /** Where the learner's log ends. */
@@ -62,11 +70,15 @@ export interface LogPosition {
 interface Subscription {
   readonly id: number;
   readonly source: DatacenterId;
-  readonly startedAtMs: InstantMs;
+  startedAtMs: InstantMs;
   /** The time of the last response; initially the start time. */
   heardAtMs: InstantMs;
   /** When it last delivered a new entry; initially the start time. */
   broughtAtMs: InstantMs;
+  /** The commit index of its last message. */
+  announcedIndex: number;
+  /** That message announced entries which the source did not send: a relay is still receiving them. */
+  isSourceBehind: boolean;
   /** The last credit asked for heartbeats at the idle rate. */
   isIdle: boolean;
 }
@@ -85,7 +97,12 @@ export class SourceFollower {
   #trial: Subscription | null = null;
   #wakeAtMs: InstantMs;
   #isIdle = false;
+  #hasLostSource = false;
   #voters: readonly DatacenterId[] = [];
+  #relays: readonly DatacenterId[] = [];
+  readonly #timeout = new ProgressTimeout();
+  /** Until then it pulls only from its relays; null unless it needs a snapshot. */
+  #awaitsRelayUntilMs: InstantMs | null = null;
   /** Flushed, and not yet returned to the source's window. */
   #creditBytes = 0;
   #creditDueAtMs = Number.POSITIVE_INFINITY;
@@ -123,28 +140,54 @@ export class SourceFollower {
     this.#trial = null;
   }
 
+  /** A source timed out, and none has delivered since. */
+  get hasLostSource(): boolean {
+    return this.#hasLostSource;
+  }
+
   /**
    * Whether the entries belong to the active subscription; a successful trial becomes active. Precondition: they were
    * requested.
    */
-  accepts(message: ShippedEntries, now: InstantMs): boolean {
+  accepts(source: DatacenterId, message: ShippedEntries, now: InstantMs): boolean {
     if (message.subscription === this.#trial?.id) {
       this.#verifyTrial(this.#trial, message, now);
     }
     if (message.subscription !== this.#active?.id) {
+      if (source === this.#active?.source && message.entries.length > 0) {
+        // The active subscription's response is queued behind these. Restarting it would only add to that queue.
+        this.#active.announcedIndex = message.commitIndex;
+        this.hear(source, now);
+      }
       return false;
     }
+    const hasNewEntries = (message.entries.at(-1)?.index ?? 0) > this.#options.position().receivedIndex;
+    if (hasNewEntries) {
+      this.#brought(this.#active, now);
+      this.#awaitsRelayUntilMs = null;
+    }
     this.#active.heardAtMs = now;
+    this.#active.announcedIndex = message.commitIndex;
+    this.#active.isSourceBehind = message.entries.length === 0 && message.commitIndex >= message.nextIndex;
+    this.#hasLostSource &&= message.commitIndex > this.#options.position().receivedIndex;
     if (this.#active.isIdle) {
       // An idle learner ticks when a heartbeat wakes it. Its own timer matters only if the heartbeat is late.
       this.#wakeAtMs = now;
     }
     this.#options.line.answered(this.#active.source);
-    const last = message.entries.at(-1);
-    if (last !== undefined && last.index > this.#options.position().receivedIndex) {
-      this.#active.broughtAtMs = now;
-    }
     return true;
+  }
+
+  /**
+   * Whether to fetch the snapshot that this source offers. One from another region is declined at first, so that it crosses the
+   * WAN once, to the relay.
+   */
+  wantsSnapshotFrom(source: DatacenterId, now: InstantMs): boolean {
+    if (this.#relays.length === 0 || this.#relays.includes(source)) {
+      return true;
+    }
+    this.#awaitsRelayUntilMs ??= addMs(now, SNAPSHOT_RELAY_WAIT_MS);
+    return now >= this.#awaitsRelayUntilMs;
   }
 
   /** Handles the source's termination of a subscription. */
@@ -153,7 +196,14 @@ export class SourceFollower {
       this.#failed(this.#trial, now);
       this.#trial = null;
     } else if (message.subscription === this.#active?.id) {
-      this.#options.observer.event("ship_refused", { source: this.#active.source, reason: message.reason });
+      const { source } = this.#active;
+      if (this.#awaitsRelayUntilMs !== null && message.reason === "overloaded" && this.#relays.includes(source)) {
+        this.#awaitsRelayUntilMs = addMs(now, SNAPSHOT_RELAY_WAIT_MS);
+        // The subscription stays unanswered, so its pull is repeated until the relay can serve it.
+        Object.assign(this.#active, { startedAtMs: now, heardAtMs: now, broughtAtMs: now });
+        return;
+      }
+      this.#options.observer.event("ship_refused", { source, reason: message.reason });
       this.#wakeAtMs = this.#active.isIdle ? now : this.#wakeAtMs;
       this.#failed(this.#active, now);
       this.#active = null;
@@ -164,8 +214,8 @@ export class SourceFollower {
   hear(source: DatacenterId, now: InstantMs): void {
     for (const subscription of [this.#active, this.#trial]) {
       if (subscription?.source === source) {
+        this.#brought(subscription, now);
         subscription.heardAtMs = now;
-        subscription.broughtAtMs = now;
       }
     }
   }
@@ -198,8 +248,10 @@ export class SourceFollower {
       return;
     }
     this.#wakeAtMs = addMs(now, SHIP_HEARTBEAT_INTERVAL_MS);
-    const { byPreference: sources, voters } = this.#options.sources(view.leader);
+    const { byPreference, voters, relays } = this.#options.sources(view.leader);
+    const sources = now < (this.#awaitsRelayUntilMs ?? now) && relays.length > 0 ? relays : byPreference;
     this.#voters = voters;
+    this.#relays = relays;
     this.#leaveSilentSources(view, voters);
     this.#repeatUnansweredPulls(now);
     if (this.#active === null) {
@@ -242,24 +294,38 @@ export class SourceFollower {
   }
 
   #leaveSilentSources({ now, asOfMs }: SourceView, voters: readonly DatacenterId[]): void {
-    if (this.#trial !== null && isSilent(this.#trial, now)) {
+    if (this.#trial !== null && isSilent(this.#trial, now, SHIP_SILENCE_MS_MAX)) {
       this.#failed(this.#trial, now);
       this.#trial = null;
     }
     if (this.#active === null) {
       return;
     }
-    const { source, heardAtMs, broughtAtMs } = this.#active;
+    const { source, heardAtMs, broughtAtMs, announcedIndex, isSourceBehind } = this.#active;
+    const isExpecting = announcedIndex > this.#options.position().receivedIndex;
+    const waitMs = isExpecting ? this.#timeout.durationMs : 0;
     const freshAtMs = asOfMs > broughtAtMs ? asOfMs : broughtAtMs;
     // A responsive source may itself be partitioned: a relay from its source, a voter from the current leader. One that
     // delivers entries, however late, is not: pulling them elsewhere would send them twice over a slow link.
-    const isCutOff = now - freshAtMs > (voters.includes(source) ? SHIP_VOTER_AGE_MS_MAX : SHIP_RELAY_AGE_MS_MAX);
-    if (isSilent(this.#active, now) || isCutOff) {
+    // A relay that is behind goes silent if it stops receiving. Those of earlier releases do not, hence the limit.
+    const relayAgeMsMax = isSourceBehind ? PROGRESS_TIMEOUT_MS_MAX : SHIP_RELAY_AGE_MS_MAX;
+    const ageMsMax = voters.includes(source) ? SHIP_VOTER_AGE_MS_MAX : relayAgeMsMax;
+    const isCutOff = now - freshAtMs > Math.max(waitMs, ageMsMax);
+    if (isSilent(this.#active, now, Math.max(waitMs, SHIP_SILENCE_MS_MAX)) || isCutOff) {
+      // The link may be thinner than the timeout allowed for.
+      this.#timeout.observe(waitMs);
+      this.#hasLostSource = true;
       this.#options.observer.event("ship_source_lost", { source, silentMs: now - heardAtMs, isCutOff });
       this.#failed(this.#active, now);
       this.#stop(this.#active);
       this.#active = null;
     }
+  }
+
+  #brought(subscription: Subscription, now: InstantMs): void {
+    this.#timeout.observe(now - subscription.heardAtMs);
+    subscription.broughtAtMs = now;
+    this.#hasLostSource = false;
   }
 
   #verifyTrial(trial: Subscription, message: ShippedEntries, now: InstantMs): void {
@@ -278,7 +344,16 @@ export class SourceFollower {
 
   #pull(source: DatacenterId, now: InstantMs): Subscription {
     const id = this.#options.questions.ask(source, "entries");
-    const subscription = { id, source, startedAtMs: now, heardAtMs: now, broughtAtMs: now, isIdle: false };
+    const subscription = {
+      id,
+      source,
+      startedAtMs: now,
+      heardAtMs: now,
+      broughtAtMs: now,
+      announcedIndex: 0,
+      isSourceBehind: false,
+      isIdle: false,
+    };
     this.#sendPull(subscription, now);
     return subscription;
   }
@@ -301,7 +376,7 @@ export class SourceFollower {
       fromIndex: createLogIndex(receivedIndex + 1),
       lastEpoch: receivedEpoch,
       epoch,
-      windowBytes: SHIP_WINDOW_BYTES,
+      windowBytes: TRANSFER_WINDOW_BYTES_MAX,
       askedAtMs: now,
     });
   }
@@ -317,6 +392,6 @@ export class SourceFollower {
   }
 }
 
-function isSilent({ startedAtMs, heardAtMs }: Subscription, now: InstantMs): boolean {
-  return now - heardAtMs > (heardAtMs === startedAtMs ? SHIP_FIRST_ANSWER_MS_MAX : SHIP_SILENCE_MS_MAX);
+function isSilent({ startedAtMs, heardAtMs }: Subscription, now: InstantMs, silenceMsMax: number): boolean {
+  return now - heardAtMs > (heardAtMs === startedAtMs ? SHIP_FIRST_ANSWER_MS_MAX : silenceMsMax);
 }

@@ -11,7 +11,7 @@ import {
   type Term,
 } from "@kvorum/base";
 import { type Entry, EntryTail, type HardState } from "@kvorum/raft";
-import { ENTRY_TAIL_BYTES_MAX } from "../limits.ts";
+import { ENTRY_TAIL_BYTES_MAX, LEARNER_WRITE_BYTES_MAX } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import type { CommittedLog } from "../log/committed-log.ts";
 import { isMarkedLost } from "../log/hard-state.ts";
@@ -56,7 +56,7 @@ export class LearnerRole implements CommittedLog {
   readonly #options: LearnerRoleOptions;
   readonly #tail: EntryTail;
   readonly #follower: SourceFollower;
-  #unwritten: Entry[] = [];
+  readonly #unwritten: Entry[] = [];
   #writing: LearnerWrite | null = null;
   /** Invariant: #durableIndex ≤ #receivedIndex ≤ #commitIndex. */
   #receivedIndex: LogIndex;
@@ -120,6 +120,11 @@ export class LearnerRole implements CommittedLog {
     return this.#follower.wakeAtMs;
   }
 
+  /** It lacks entries that it knows of, and is not receiving them. */
+  get isStalled(): boolean {
+    return this.#receivedIndex < this.#commitIndex && this.#follower.hasLostSource;
+  }
+
   /** NaN unless every entry known to be committed has been received. */
   asOfMs(_now: InstantMs): InstantMs {
     return this.#receivedIndex === this.#commitIndex ? this.#asOfMs : createInstantMs(Number.NaN);
@@ -138,7 +143,7 @@ export class LearnerRole implements CommittedLog {
    */
   receive(source: DatacenterId, message: ShippedEntries, now: InstantMs): boolean {
     const mayTake = message.epoch === this.epoch && this.#options.mayTakeFrom(source);
-    if (!mayTake || !this.#follower.accepts(message, now)) {
+    if (!mayTake || !this.#follower.accepts(source, message, now)) {
       return false;
     }
     if (this.#options.capacity.isExhausted) {
@@ -159,6 +164,10 @@ export class LearnerRole implements CommittedLog {
 
   refused(message: Extract<ShipLaneMessage, { kind: "ship_refused" }>, now: InstantMs): void {
     this.#follower.refused(message, now);
+  }
+
+  wantsSnapshotFrom(source: DatacenterId, now: InstantMs): boolean {
+    return this.#follower.wantsSnapshotFrom(source, now);
   }
 
   /** Records a partial message from this source. */
@@ -185,9 +194,12 @@ export class LearnerRole implements CommittedLog {
     if (this.#writing !== null || this.#unwritten.length === 0) {
       return;
     }
-    const write: LearnerWrite = { entries: this.#unwritten, done: false };
+    let count = 0;
+    for (let bytes = 0; count < this.#unwritten.length && bytes < LEARNER_WRITE_BYTES_MAX; count++) {
+      bytes += this.#unwritten[count]?.frame.length ?? 0;
+    }
+    const write: LearnerWrite = { entries: this.#unwritten.splice(0, count), done: false };
     this.#writing = write;
-    this.#unwritten = [];
     writes
       .append(() => ({ hardState: this.#hardStateAfter(write), entries: write.entries }))
       .then(() => {

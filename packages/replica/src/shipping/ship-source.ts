@@ -1,4 +1,5 @@
-// The sending side of log shipping: pushes committed entries to subscribed learners, each within its own window.
+// The sending side of log shipping: pushes committed entries to subscribed learners, each within the credit that it has
+// granted and the window that its link can carry.
 import { addMs, createLogIndex, type DatacenterId, type Epoch, type InstantMs, type LogIndex } from "@kvorum/base";
 import {
   SHIP_BATCH_BYTES_MAX,
@@ -7,6 +8,7 @@ import {
   SHIP_HEARTBEAT_SLACK_MS,
   SHIP_SUBSCRIPTION_IDLE_MS_MAX,
   SHIP_SUBSCRIPTIONS_MAX,
+  SHIP_UNANNOUNCED_BYTES_MAX,
 } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
 import type { CommittedLog } from "../log/committed-log.ts";
@@ -17,13 +19,18 @@ import type {
   ShipLaneMessage,
   ShippedEntries,
 } from "../ports/peer-transport.ts";
+import { TransferWindow } from "../pulling/transfer-window.ts";
 import { AskedEcho } from "./state-age.ts";
 
 interface Subscription {
   readonly id: number;
   readonly learner: DatacenterId;
   nextIndex: LogIndex;
-  windowBytes: number;
+  /** What the learner will still accept. */
+  creditBytes: number;
+  readonly window: TransferWindow;
+  /** The commit index of the last message: the learner knows that it is behind until it has that. */
+  announcedIndex: LogIndex;
   heardAtMs: InstantMs;
   sentAtMs: InstantMs;
   /** The asOfMs of the last message. */
@@ -35,12 +42,13 @@ interface Subscription {
 }
 
 type Pull = Extract<ShipLaneMessage, { kind: "ship_pull" }>;
+export type Refusal = Extract<ShipLaneMessage, { kind: "ship_refused" }>["reason"];
 type LearnerMessage = Pull | Extract<ShipLaneMessage, { kind: "ship_credit" | "ship_stop" }>;
 
 /** The decision on a learner's pull, given where its log ends. */
 export type PullVerdict =
   | { readonly kind: "serve" }
-  | { readonly kind: "refuse" }
+  | { readonly kind: "refuse"; readonly reason: Refusal }
   /**
    * It is in an earlier epoch, or its log has diverged from the lineage. `isPart`: its whole log is part of the
    * lineage.
@@ -56,6 +64,8 @@ export interface SourceState {
   /** Every commit acknowledged before this local instant is at or below the log's commit index; NaN if unknown. */
   readonly provenAsOfMs: InstantMs;
   readonly digest: DigestStatement | null;
+  /** A relay that is not receiving the entries it knows of. Its heartbeats would tell its learners to wait for them. */
+  readonly isStalled: boolean;
   readonly now: InstantMs;
 }
 
@@ -113,7 +123,8 @@ export class ShipSource {
         const subscription = this.#subscriptions.get(learner);
         if (subscription?.id === message.subscription) {
           subscription.isIdle = message.isIdle;
-          subscription.windowBytes += message.bytes;
+          subscription.creditBytes += message.bytes;
+          subscription.window.acknowledged(message.durableIndex, state.now);
           subscription.durableIndex = message.durableIndex;
           hear(subscription, message.askedAtMs, state);
         }
@@ -139,19 +150,28 @@ export class ShipSource {
         this.#offerInstead(subscription.learner, subscription.id);
         continue;
       }
-      while (subscription.windowBytes > 0 && subscription.nextIndex <= log.shippableIndex) {
+      const { window } = subscription;
+      while (subscription.creditBytes > 0 && window.isOpen && subscription.nextIndex <= log.shippableIndex) {
         this.#sendEntries(subscription, state);
       }
-      if (isHeartbeatDue(subscription, state)) {
+      if (subscription.nextIndex > log.commitIndex) {
+        window.drained(now);
+      }
+      if (!isHeartbeatDue(subscription, state)) {
+        continue;
+      }
+      if (state.isStalled && subscription.announcedIndex > 0) {
+        subscription.sentAtMs = now;
+      } else {
         this.#send(subscription, { entries: [], commitAtMs: [] }, state);
       }
     }
   }
 
-  /** Ends all subscriptions: this replica is no longer a source, and its learners find another. */
-  stop(): void {
+  /** Ends all subscriptions, and their learners find another source. */
+  stop(reason: Refusal): void {
     for (const { learner, id } of this.#subscriptions.values()) {
-      this.#options.transport.send(learner, { kind: "ship_refused", subscription: id, reason: "not_a_source" });
+      this.#options.transport.send(learner, { kind: "ship_refused", subscription: id, reason });
     }
     this.#subscriptions.clear();
   }
@@ -173,7 +193,7 @@ export class ShipSource {
       }
       transport.send(learner, { kind: "ship_diverged", subscription, lineage: verdict.lineage });
     } else if (verdict.kind === "refuse") {
-      transport.send(learner, { kind: "ship_refused", subscription, reason: "not_a_source" });
+      transport.send(learner, { kind: "ship_refused", subscription, reason: verdict.reason });
     } else if (this.#subscriptions.size >= SHIP_SUBSCRIPTIONS_MAX && known === undefined) {
       transport.send(learner, { kind: "ship_refused", subscription, reason: "overloaded" });
     } else if (pull.fromIndex < state.firstIndex) {
@@ -190,13 +210,16 @@ export class ShipSource {
 
   #sendEntries(subscription: Subscription, state: SourceState): void {
     const { log } = state;
-    const bytesMax = Math.min(SHIP_BATCH_BYTES_MAX, subscription.windowBytes);
+    const bytesMax = Math.min(SHIP_BATCH_BYTES_MAX, subscription.creditBytes, subscription.window.sizeBytes / 2);
     const entries = log.entries(subscription.nextIndex, log.shippableIndex, bytesMax);
     const commitAtMs = entries.map((entry) => this.#options.commitTimes.at(entry.index));
-    for (const entry of entries) {
-      subscription.windowBytes -= entry.frame.length;
+    const sizeBytes = entries.reduce((sum, entry) => sum + entry.frame.length, 0);
+    if (sizeBytes > SHIP_UNANNOUNCED_BYTES_MAX && subscription.announcedIndex < subscription.nextIndex) {
+      this.#send(subscription, { entries: [], commitAtMs: [] }, state);
     }
+    subscription.creditBytes -= sizeBytes;
     subscription.nextIndex = createLogIndex(subscription.nextIndex + entries.length);
+    subscription.window.sent(subscription.nextIndex - 1, sizeBytes, state.now);
     subscription.isIdle = false;
     this.#send(subscription, { entries, commitAtMs }, state);
   }
@@ -207,6 +230,7 @@ export class ShipSource {
     { log, epoch, provenAsOfMs, digest, now }: SourceState,
   ): void {
     subscription.sentAtMs = now;
+    subscription.announcedIndex = log.commitIndex;
     subscription.sentAsOfMs = log.asOfMs(now);
     this.#options.transport.send(subscription.learner, {
       kind: "ship_entries",
@@ -232,7 +256,9 @@ function createSubscription(learner: DatacenterId, pull: Pull, { now }: SourceSt
     id: pull.subscription,
     learner,
     nextIndex: pull.fromIndex,
-    windowBytes: pull.windowBytes,
+    creditBytes: pull.windowBytes,
+    window: new TransferWindow(),
+    announcedIndex: createLogIndex(0),
     heardAtMs: now,
     sentAtMs: addMs(now, -SHIP_HEARTBEAT_INTERVAL_MS),
     sentAsOfMs: Number.NaN,

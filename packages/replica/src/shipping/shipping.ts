@@ -1,6 +1,7 @@
 // Serves learners: the log to subscribers, and a snapshot to those whose entries were compacted. Serves nothing while
 // this replica is not a valid source.
 import { createLogIndex, type DatacenterId, type InstantMs, type LogIndex } from "@kvorum/base";
+import { isVoter } from "@kvorum/raft";
 import type { Applier } from "../apply/applier.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { Participation } from "../cluster/participation.ts";
@@ -15,7 +16,7 @@ import type { StateStore } from "../ports/state-store.ts";
 import type { Roles } from "../roles/roles.ts";
 import type { AgeProofs } from "./age-proofs.ts";
 import type { DivergenceAlarm } from "./divergence-alarm.ts";
-import { type PullVerdict, ShipSource, type SourceState } from "./ship-source.ts";
+import { type PullVerdict, type Refusal, ShipSource, type SourceState } from "./ship-source.ts";
 import { SnapshotSource } from "./snapshot-source.ts";
 
 export interface ShippingOptions {
@@ -95,13 +96,13 @@ export class Shipping {
   }
 
   /**
-   * Sends what is due. A replica that changes role, shuts down or falls behind ends its subscriptions. Requested snapshot chunks
+   * Sends what is due. A replica that changes role, shuts down, falls behind or fetches a snapshot ends its subscriptions. Requested snapshot chunks
    * are always sent: while any is queued, `wakeAtMs` schedules another loop iteration.
    */
   pump(now: InstantMs): void {
     const { roles, ending, participation } = this.#options;
-    if (roles().isChanging || ending.isEnding || participation.isFallingBehind) {
-      this.#entries.stop();
+    if (roles().isChanging || ending.isEnding || participation.isFallingBehind || participation.isFetching) {
+      this.#entries.stop(this.#refusal);
     } else if (this.#entries.hasLearners) {
       this.#entries.pump(this.#sourceState(now));
     }
@@ -113,9 +114,10 @@ export class Shipping {
   }
 
   #sendChunks(): void {
-    const { clock, snapshotChunkBytes } = this.#options;
+    const { clock, membership, snapshotChunkBytes } = this.#options;
     const startMs = clock.now();
-    const sentBytes = this.#snapshots.pump(startMs) * snapshotChunkBytes;
+    const toVoters = this.#snapshots.pump(startMs).filter((receiver) => isVoter(membership.configuration, receiver));
+    const sentBytes = toVoters.length * snapshotChunkBytes;
     const busyMs = clock.now() - startMs;
     this.#chunksAtMs = startMs + Math.max(sentBytes / SNAPSHOT_BYTES_PER_MS_MAX, busyMs * (1 + SNAPSHOT_PAUSE_FACTOR));
   }
@@ -127,8 +129,14 @@ export class Shipping {
 
   /** Stops serving as a source. */
   stop(): void {
-    this.#entries.stop();
+    this.#entries.stop("not_a_source");
     this.#snapshots.closeAll();
+  }
+
+  /** A replica that fetches or installs a snapshot can serve it soon, so its siblings need not fetch it across the WAN too. */
+  get #refusal(): Refusal {
+    const { participation, roles } = this.#options;
+    return participation.isFetching || roles().isChanging ? "overloaded" : "not_a_source";
   }
 
   #sourceState(now: InstantMs): SourceState {
@@ -140,6 +148,7 @@ export class Shipping {
       epoch: role.epoch,
       provenAsOfMs: ages.knownAsOfMs(now),
       digest: alarm.newest,
+      isStalled: role.kind === "learner" && role.isStalled,
       now,
     };
   }
@@ -159,7 +168,7 @@ export class Shipping {
     // A claimant of an earlier release names the epoch that it claims.
     const isOfEpoch = pull.epoch === role.epoch || participation.part.kind === "frozen";
     if (!membership.knowsItsEpoch || !isOfEpoch || !participation.isSourceFor(learner)) {
-      return { kind: "refuse" };
+      return { kind: "refuse", reason: this.#refusal };
     }
     switch (place.kind) {
       case "on":
@@ -167,7 +176,7 @@ export class Shipping {
       case "branch":
         return { kind: "elsewhere", lineage, isPart: false };
       case "later":
-        return { kind: "refuse" };
+        return { kind: "refuse", reason: this.#refusal };
     }
   }
 

@@ -112,12 +112,12 @@ export class SnapshotSource {
 
   /**
    * Sends one iteration's chunks, and closes idle snapshots.
-   * @returns how many chunks it served
+   * @returns the receiver of each chunk that it served
    * @throws KvorumError data_corrupt, disk_failed — the state cannot be read; the node stops
    */
-  pump(now: InstantMs): number {
+  pump(now: InstantMs): readonly DatacenterId[] {
     if (this.#open.size === 0 && this.#pulls.length === 0) {
-      return 0;
+      return [];
     }
     this.#closeIdle(now);
     const due = this.#pulls.slice(0, SNAPSHOT_ITERATION_CHUNKS_MAX);
@@ -128,7 +128,7 @@ export class SnapshotSource {
         this.#options.transport.send(learner, message);
       }
     }
-    return due.length;
+    return due.map(({ learner }) => learner);
   }
 
   /**

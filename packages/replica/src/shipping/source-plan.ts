@@ -7,7 +7,7 @@ import type { Membership } from "../cluster/membership.ts";
 import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
 import type { LeaderlessProbe } from "../failover/leaderless-probe.ts";
 import { currentEpoch } from "../log/lineage.ts";
-import { sourcesByPreference } from "../pulling/source-choice.ts";
+import { relaysOf, sourcesByPreference } from "../pulling/source-choice.ts";
 import type { SourceList } from "../pulling/source-follower.ts";
 
 export interface SourcePlanOptions {
@@ -32,7 +32,7 @@ export class SourcePlan {
     const bound = epochs.sourceBound;
     if (bound !== null) {
       const only = bound.source === null ? [] : [bound.source];
-      return { byPreference: only, voters: [...voters, ...only] };
+      return { byPreference: only, voters: [...voters, ...only], relays: [] };
     }
     const byPreference = sourcesByPreference({
       self,
@@ -44,7 +44,7 @@ export class SourcePlan {
     const isEpochNew = told !== null && currentEpoch(membership.lineage) < told.epoch;
     const hint = laterAt ?? leaderless.removalSource ?? (isEpochNew ? told.by : null);
     return hint === null || hint === self
-      ? { byPreference, voters }
-      : { byPreference: [...new Set([hint, ...byPreference])], voters: [...voters, hint] };
+      ? { byPreference, voters, relays: relaysOf(self, membership.siblings) }
+      : { byPreference: [...new Set([hint, ...byPreference])], voters: [...voters, hint], relays: [] };
   }
 }

@@ -62,13 +62,13 @@ test("StateAge: a duration measured by another clock is scaled up by the drift",
   expect(age.provenAsOfMs(at(1))).toBe(895);
 });
 
-test("StateAge: a lagging learner keeps its oldest proofs, so that it learns its age while it catches up", () => {
+test("StateAge: a lagging learner keeps its oldest proofs and the newest, so that it knows its age during and after catch-up", () => {
   const age = asking(0, 10_000);
   for (let i = 1; i <= AGE_PROOFS_PENDING_MAX + 50; i++) {
     age.answered(answer(i, 0, 10 * i));
   }
   expect(age.provenAsOfMs(at(10))).toBe(1);
-  expect(age.provenAsOfMs(at(10_000_000))).toBe(AGE_PROOFS_PENDING_MAX);
+  expect(age.provenAsOfMs(at(10_000_000))).toBe(AGE_PROOFS_PENDING_MAX + 50);
 });
 
 test("StateAge: after a reset nothing is proven, and old echoes are invalid", () => {

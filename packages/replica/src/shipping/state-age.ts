@@ -63,9 +63,8 @@ export class StateAge {
     while ((this.#pending.at(-1)?.index ?? 0) >= commitIndex && this.#pending.length > 0) {
       this.#pending.pop();
     }
-    if (this.#pending.length < AGE_PROOFS_PENDING_MAX) {
-      this.#pending.push({ index: commitIndex, asOfMs });
-    }
+    // The newest proof is always kept: it shows that the source is not cut off, however far this learner is behind.
+    this.#pending.splice(AGE_PROOFS_PENDING_MAX - 1, 1, { index: commitIndex, asOfMs });
   }
 
   /**
