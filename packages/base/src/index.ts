@@ -42,10 +42,12 @@ export {
   type KvorumErrorOptions,
 } from "./errors.ts";
 export { Fifo } from "./fifo.ts";
+export { VOTERS_MAX } from "./limits.ts";
 export { createPrng, type Prng } from "./prng.ts";
 export { recreated } from "./recreated.ts";
 export { RunningHash } from "./running-hash.ts";
 export { sharedBytes, sharedCopy } from "./shared-bytes.ts";
 export { addMs, createInstantMs, createWallMs, type InstantMs, type WallMs } from "./time.ts";
 export { times } from "./times.ts";
+export { escapeControls, shellWord } from "./user-text.ts";
 export { WeightedSemaphore } from "./weighted-semaphore.ts";

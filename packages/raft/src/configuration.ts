@@ -3,8 +3,7 @@
 //
 // A change goes through a joint configuration, in which both voter sets must agree, so that two majorities can never
 // decide independently. Single-server changes are unsafe as first published.
-import { assert, type DatacenterId } from "@kvorum/base";
-import { VOTERS_MAX } from "./limits.ts";
+import { assert, type DatacenterId, VOTERS_MAX } from "@kvorum/base";
 
 /**
  * Immutable. Invariants: voters, outgoing and learners each have no duplicates; none of `voters` is a learner. A node

@@ -9,7 +9,6 @@ export {
 export { decodeConfiguration, encodeConfiguration } from "./configuration-codec.ts";
 export { createEntry, decodeEntry, ENTRY_HEADER_BYTES, type Entry, type EntryKind, peekEntry } from "./entry.ts";
 export { EntryTail } from "./entry-tail.ts";
-export { VOTERS_MAX } from "./limits.ts";
 export type {
   Append,
   AppendResponse,

@@ -57,9 +57,6 @@ export const IDLE_HEARTBEATS_PER_ELECTION_TIMEOUT = 4;
 /** A follower that responds to heartbeats but acknowledges nothing for this many heartbeat intervals is probed. */
 export const STALL_HEARTBEATS = 2;
 
-/** Voters per configuration. Each adds a message to every commit; beyond nine the majority only gets slower. */
-export const VOTERS_MAX = 9;
-
 assert(READ_ROUNDS_IN_FLIGHT_MAX < ROUNDS_UNCONFIRMED_MAX, "a round with reads should find its send time");
 assert(APPEND_BYTES_MAX <= INFLIGHT_BYTES_MAX, "an append must fit into the window");
 assert(INFLIGHT_BYTES_MAX <= TAIL_BYTES_MAX, "what is in flight should be served again from memory");

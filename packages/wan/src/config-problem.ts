@@ -1,5 +1,6 @@
 // A configuration error and its location.
 import { KvorumError } from "@kvorum/base";
+import { PROBLEMS_MAX } from "./limits.ts";
 
 export type ConfigPath = readonly (string | number)[];
 
@@ -20,7 +21,10 @@ const PROBLEM_CHARACTERS_MAX = 1_500;
 export function configError(problems: readonly { readonly place: string; readonly message: string }[]): KvorumError {
   const lines = problems.slice(0, PROBLEMS_REPORTED_MAX).map(({ place, message }) => shortened(`${place}: ${message}`));
   const more = problems.length - lines.length;
-  const text = [...lines, ...(more > 0 ? [`and ${more} more`] : [])].join("\n");
+  const text = [
+    ...lines,
+    ...(more > 0 ? [`and ${problems.length >= PROBLEMS_MAX ? "at least " : ""}${more} more`] : []),
+  ].join("\n");
   return new KvorumError("invalid_config", text, { details: { problems: lines } });
 }
 

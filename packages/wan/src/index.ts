@@ -31,6 +31,7 @@ export {
   votersOf,
 } from "./topology.ts";
 export { withDatacenter, withoutDatacenter } from "./topology-change.ts";
+export { findVotersProblem } from "./topology-problems.ts";
 export { type TopologyInput, topologySchema } from "./topology-schema.ts";
 export { type LinkCounters, WanModel, type WanModelOptions } from "./wan-model.ts";
 export { parseYamlFile, type YamlFile } from "./yaml-file.ts";

@@ -21,11 +21,14 @@ export const ACTIVE_CHANGES_MAX = 256;
 /** Per-link overrides. A full topology has 2,016 pairs. */
 export const LINK_OVERRIDES_MAX = 4_096;
 
-/**
- * Topologies and scenarios are hand-written, and the largest within their limits is smaller. Parsing this much takes
- * about a second and 250 MB.
- */
+/** Topologies and scenarios are hand-written, and the largest within their limits is smaller. */
 export const YAML_TEXT_CHARACTERS_MAX = 1_000_000;
+/** Keys, values and separators: LINK_OVERRIDES_MAX links with every field. Parsing this much takes about a second. */
+export const YAML_TOKENS_MAX = 100_000;
+/** One per link. The YAML library walks the earlier aliases for each. */
+export const YAML_ALIASES_MAX = 4_096;
+/** Problems of one file that are located and reported: with more, it is not that kind of file. */
+export const PROBLEMS_MAX = 200;
 
 /** A connection's bytes in the queue of a full link, like TCP's congestion window: one frame between peers. */
 export const QUEUED_BYTES_PER_CONNECTION = 64 * 1024;

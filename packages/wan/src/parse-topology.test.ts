@@ -209,3 +209,12 @@ function messageOf(text: string): string {
     return KvorumError.from(error).message;
   }
 }
+
+test("parseTopology: more datacenters in the primary region than Raft has voters are refused at their line", () => {
+  const textOf = (count: number) =>
+    `name: big\nprimaryRegion: a\nregions:\n  - region: a\n    datacenters: [${Array.from({ length: count }, (_, i) => `d${i}`)}]\n`;
+  expect(parseTopology(textOf(9), { fileName: "t.yaml" }).name).toBe("big");
+  expect(() => parseTopology(textOf(10), { fileName: "t.yaml" })).toThrow(
+    /^t\.yaml:5:18: .*at most 9 voters; a has 10/,
+  );
+});

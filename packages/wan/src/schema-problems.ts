@@ -3,6 +3,7 @@
 // For a union, only the errors of the variant that has the written fields are reported.
 import type { z } from "zod";
 import type { ConfigPath, ConfigProblem } from "./config-problem.ts";
+import { PROBLEMS_MAX } from "./limits.ts";
 import { nearestName } from "./nearest-name.ts";
 
 type Issue = z.core.$ZodIssue;
@@ -25,7 +26,7 @@ export function schemaProblems(issues: readonly Issue[], value: unknown): readon
 
 /** The issues' paths are relative to `base`. */
 function problemsOf(issues: readonly Issue[], base: ConfigPath, value: unknown): readonly ConfigProblem[] {
-  const placed = issues.map((issue) => ({ issue, path: [...base, ...issue.path.map(stepOf)] }));
+  const placed = issues.slice(0, PROBLEMS_MAX).map((issue) => ({ issue, path: [...base, ...issue.path.map(stepOf)] }));
   const missing = placed.filter(({ issue, path }) => issue.code !== "custom" && isMissing(path, value));
   const missingNames = new Set(missing.map(({ path }) => pathText(path)));
   const typos = new Map<string, string>();
@@ -108,7 +109,7 @@ function problemAt(path: ConfigPath, message: string): ConfigProblem {
 }
 
 function unknownFieldsOf(issue: Issue, path: ConfigPath): readonly ConfigPath[] {
-  return issue.code === "unrecognized_keys" ? issue.keys.map((key) => [...path, key]) : [];
+  return issue.code === "unrecognized_keys" ? issue.keys.slice(0, PROBLEMS_MAX).map((key) => [...path, key]) : [];
 }
 
 /** An unknown field may be a typo for a missing sibling field. */

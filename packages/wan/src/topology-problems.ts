@@ -1,4 +1,5 @@
 // Semantic checks of a well-formed topology file: duplicate or unknown names, and links without settings.
+import { VOTERS_MAX } from "@kvorum/base";
 import type { ConfigPath, ConfigProblem } from "./config-problem.ts";
 import { createLatencyMatrix } from "./latency-matrix.ts";
 import { DATACENTERS_MAX } from "./limits.ts";
@@ -24,7 +25,22 @@ export function findTopologyProblems(topology: Topology): readonly ConfigProblem
   const count = datacentersOf(topology).length;
   const tooMany =
     count > DATACENTERS_MAX ? [problem(["regions"], `at most ${DATACENTERS_MAX} datacenters, found ${count}`)] : [];
-  return [...tooMany, ...findMissingRoundTrips(topology)];
+  const primary = topology.regions.findIndex(({ region }) => region === topology.primaryRegion);
+  const tooManyVoters = findVotersProblem(topology, topology.primaryRegion);
+  return tooMany.length > 0
+    ? tooMany
+    : [
+        ...(tooManyVoters === null ? [] : [problem(["regions", primary, "datacenters"], tooManyVoters)]),
+        ...findMissingRoundTrips(topology),
+      ];
+}
+
+/** Why the region cannot be the primary; null if it can. */
+export function findVotersProblem({ regions }: Topology, name: string): string | null {
+  const count = regions.find(({ region }) => region === name)?.datacenters.length ?? 0;
+  return count > VOTERS_MAX
+    ? `every datacenter of a primary region votes, and there are at most ${VOTERS_MAX} voters; ${name} has ${count} datacenters`
+    : null;
 }
 
 function nameOf({ name }: NameUse): string {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { YAML_TEXT_CHARACTERS_MAX } from "./limits.ts";
+import { YAML_ALIASES_MAX, YAML_TEXT_CHARACTERS_MAX, YAML_TOKENS_MAX } from "./limits.ts";
 import { parseYamlFile } from "./yaml-file.ts";
 
 test("parseYamlFile: a merge key includes its anchor's fields, and sibling fields take precedence", () => {
@@ -23,6 +23,13 @@ test.for([
   ["a merge key without a mapping", "a:\n  <<: 5\n", "x.yaml:1:1: Merge sources must be maps"],
   ["a no-break space after a key", "a: 1\nb:\u00a02\nc: 3\n", "x.yaml:2:3: a no-break space (U+00A0)"],
   ["nesting without an end", `a: ${"[".repeat(9_000)}`, ": nested too deeply"],
+  ["a key that is given twice", "a: 1\nb: { c: 1, c: 2 }", "x.yaml:2:12: Map keys must be unique"],
+  ["a list of any length", `a: [${"{},".repeat(YAML_TOKENS_MAX / 2)}]`, "x.yaml:1:1: more than 100000 keys, values"],
+  [
+    "any number of aliases",
+    `- &a 1\n${"- *a\n".repeat(YAML_ALIASES_MAX + 9)}`,
+    "x.yaml:4098:3: a file has at most 4096",
+  ],
   [
     "a file of any length",
     "#".repeat(YAML_TEXT_CHARACTERS_MAX + 1),

@@ -6,14 +6,18 @@ import {
   isMap,
   isScalar,
   isSeq,
+  Lexer,
   LineCounter,
   type Node,
   parseDocument,
+  type Scalar,
   visit,
   type YAMLError,
+  type YAMLMap,
+  type YAMLSeq,
 } from "yaml";
 import { type ConfigProblem, configError } from "./config-problem.ts";
-import { YAML_TEXT_CHARACTERS_MAX } from "./limits.ts";
+import { PROBLEMS_MAX, YAML_ALIASES_MAX, YAML_TEXT_CHARACTERS_MAX, YAML_TOKENS_MAX } from "./limits.ts";
 
 export interface YamlFile {
   readonly value: unknown;
@@ -26,16 +30,29 @@ export interface YamlFile {
 
 /**
  * Anchors, aliases and merge keys (`<<: *base`) are resolved.
- * @throws KvorumError invalid_config — longer than YAML_TEXT_CHARACTERS_MAX, or not one well-formed YAML document with unique keys
+ * @throws KvorumError invalid_config — beyond a limit of limits.ts, or not one well-formed YAML document with unique keys
  */
 export function parseYamlFile(text: string, fileName: string): YamlFile {
   if (text.length > YAML_TEXT_CHARACTERS_MAX) {
     const message = `at most ${YAML_TEXT_CHARACTERS_MAX} characters, found ${text.length}`;
     throw configError([{ place: `${fileName}:1:1`, message }]);
   }
+  if (hasTooManyTokens(text)) {
+    throw configError([
+      { place: `${fileName}:1:1`, message: `more than ${YAML_TOKENS_MAX} keys, values and separators` },
+    ]);
+  }
   const lines = new LineCounter();
   // The schema rejects anything that the library would only warn about.
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, merge: true, logLevel: "error" });
+  // Its check for duplicate keys takes quadratic time.
+  const options = {
+    lineCounter: lines,
+    prettyErrors: false,
+    merge: true,
+    uniqueKeys: false,
+    logLevel: "error",
+  } as const;
+  const document = parseDocument(text, options);
   const placeOf = (offset: number): string => {
     const { line, col } = lines.linePos(offset);
     return `${fileName}:${Math.max(line, 1)}:${Math.max(col, 1)}`;
@@ -44,7 +61,7 @@ export function parseYamlFile(text: string, fileName: string): YamlFile {
     configError(
       [...strayBlanks(text), ...mistakes].map(({ offset, message }) => ({ place: placeOf(offset), message })),
     );
-  const mistakes = mistakesIn(document);
+  const mistakes = mistakesIn(document).slice(0, PROBLEMS_MAX);
   if (mistakes.length > 0) {
     throw errorFrom(mistakes);
   }
@@ -66,11 +83,22 @@ interface Mistake {
   readonly message: string;
 }
 
+function hasTooManyTokens(text: string): boolean {
+  let tokens = 0;
+  for (const token of new Lexer().lex(text)) {
+    // Blanks and comments are cheap, and a marker precedes each plain value.
+    if (token >= "!" && token[0] !== "#" && ++tokens > YAML_TOKENS_MAX) {
+      return true;
+    }
+  }
+  return false;
+}
+
 function mistakesIn(document: Document.Parsed): readonly Mistake[] {
   if (document.errors.length > 0) {
     return document.errors.map(mistakeFrom);
   }
-  return document.contents === null ? [{ offset: 0, message: "the file: it is empty" }] : wrongAliases(document);
+  return document.contents === null ? [{ offset: 0, message: "the file: it is empty" }] : wrongNodes(document);
 }
 
 const TOO_DEEP = "Maximum call stack size exceeded";
@@ -92,17 +120,39 @@ function strayBlanks(text: string): readonly Mistake[] {
   return found === null ? [] : [{ offset: found.index, message }];
 }
 
-/** Aliases that precede their anchor or are recursive. */
-function wrongAliases(document: Document.Parsed): readonly Mistake[] {
+/** Duplicate keys, and aliases that precede their anchor, are recursive or are too many. */
+function wrongNodes(document: Document.Parsed): readonly Mistake[] {
   const found: Mistake[] = [];
+  const anchors = new Map<string, Scalar | YAMLMap | YAMLSeq>();
+  let aliases = 0;
+  const report = (node: unknown, message: string): void => void found.push({ offset: startOf(node) ?? 0, message });
   visit(document, {
-    Alias: (_, alias, ancestors) => {
-      const anchored = alias.resolve(document);
-      if (anchored === undefined || ancestors.includes(anchored)) {
-        const problem = anchored === undefined ? "there is no anchor" : "there is no end of anchor";
-        const message = `${problem} &${alias.source} before its alias *${alias.source}`;
-        found.push({ offset: startOf(alias) ?? 0, message });
+    Value: (_, node) => {
+      if (node.anchor !== undefined) {
+        anchors.set(node.anchor, node);
       }
+      const keys = new Set<unknown>();
+      for (const key of isMap(node) ? node.items.map((pair) => pair.key).filter(isScalar) : []) {
+        if (keys.has(key.value)) {
+          report(key, "Map keys must be unique");
+        }
+        keys.add(key.value);
+      }
+    },
+    Alias: (_, alias, ancestors) => {
+      const node = anchors.get(alias.source);
+      if (node === undefined || ancestors.includes(node)) {
+        const problem = node === undefined ? "there is no anchor" : "there is no end of anchor";
+        report(alias, `${problem} &${alias.source} before its alias *${alias.source}`);
+      } else if (++aliases > YAML_ALIASES_MAX) {
+        report(alias, `a file has at most ${YAML_ALIASES_MAX} aliases`);
+        return visit.BREAK;
+      } else {
+        // Without a context, the library would walk the whole file for the anchor.
+        const resolve = alias.resolve.bind(alias);
+        alias.resolve = (within, context) => (context === undefined ? node : resolve(within, context));
+      }
+      return undefined;
     },
   });
   return found;

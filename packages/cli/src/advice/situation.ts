@@ -1,4 +1,5 @@
 // The cluster state that advice is based on: running nodes, the leader, and partitioned links.
+import { shellWord } from "@kvorum/base";
 import {
   type ClusterRecord,
   type ClusterStatus,
@@ -49,5 +50,5 @@ export function clusterFlagOf(named: string | undefined): string {
   if (named === undefined) {
     return "";
   }
-  return ` --cluster ${/^[\w./:@-]+$/.test(named) ? named : `'${named.replaceAll("'", "'\\''")}'`}`;
+  return ` --cluster ${shellWord(named)}`;
 }

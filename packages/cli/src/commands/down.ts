@@ -1,6 +1,6 @@
 // kvorum down: stops a cluster and cleans up after it.
 import { rm } from "node:fs/promises";
-import { KvorumError } from "@kvorum/base";
+import { KvorumError, shellWord } from "@kvorum/base";
 import {
   type ClusterRecord,
   type ClustersToStop,
@@ -114,12 +114,12 @@ function formatEnded(ended: readonly EndedCluster[], dryRun: boolean): string {
 
 /** The user may have started two clusters. */
 function formatLeft({ id, folder }: ClusterRecord): string {
-  return `still running here: ${id}; to stop it: kvorum down --cluster ${folder}\n`;
+  return `still running here: ${id}; to stop it: kvorum down --cluster ${shellWord(folder)}\n`;
 }
 
 function formatSpared({ cluster, launcherPid }: SkippedCluster): string {
   const why = launcherPid === null ? "was started in a parent directory" : `is in use by process ${launcherPid}`;
-  return `skipped: ${cluster} ${why}; to stop it anyway: kvorum down --cluster ${cluster}\n`;
+  return `skipped: ${cluster} ${why}; to stop it anyway: kvorum down --cluster ${shellWord(cluster)}\n`;
 }
 
 /** Containers are stopped by Compose, and remote nodes on their hosts. */

@@ -1,6 +1,6 @@
 // kvorum export: the records of a database as lines of JSON.
 import { statSync } from "node:fs";
-import { KvorumError } from "@kvorum/base";
+import { KvorumError, shellWord } from "@kvorum/base";
 import { parseKeyText } from "@kvorum/typed-json";
 import { Command } from "commander";
 import { embeddedOption, type StoreOptions, withStoreOrCluster } from "../data/embedded-store.ts";
@@ -166,7 +166,7 @@ function report(
   const count = records === 1 ? "1 record" : `${records} records`;
   const text = isWhole
     ? `${count} exported\n`
-    : `interrupted after ${count}${isResumable ? `; continue with: kvorum export ${file} --resume` : ""}\n`;
+    : `interrupted after ${count}${isResumable ? `; continue with: kvorum export ${shellWord(file)} --resume` : ""}\n`;
   if (path === STDOUT_PATH) {
     context.stderr.write(context.errorPaint.faint(text));
   }

@@ -1,4 +1,5 @@
 // kvorum fidelity: how accurate simulated metrics are.
+import { shellWord } from "@kvorum/base";
 import { Command } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { OutputOptions } from "../frame/run-command.ts";
@@ -23,6 +24,6 @@ export function createFidelityCommand(context: CliContext): Command {
       const { findScenario } = await import("../scenario/find-scenario.ts");
       const { runFidelityCommand } = await import("../scenario/fidelity-command.ts");
       const file = findScenario(context.folder, name);
-      await runFidelityCommand(context, { ...options, file, command: `npx kvorum fidelity ${name}` });
+      await runFidelityCommand(context, { ...options, file, command: `npx kvorum fidelity ${shellWord(name)}` });
     });
 }

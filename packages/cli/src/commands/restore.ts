@@ -1,7 +1,7 @@
 // kvorum restore: creates a new cluster from a backup, without starting it.
 
 import { resolve } from "node:path";
-import { KvorumError } from "@kvorum/base";
+import { KvorumError, shellWord } from "@kvorum/base";
 import { type ClusterRecord, loadTopology, mustFindCluster, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { Command, Option } from "commander";
 import type { PreparedCluster } from "../backup/prepare-restored-cluster.ts";
@@ -118,11 +118,11 @@ function mustFindHosts({ folder }: CliContext, named: string): ClusterRecord {
 
 function report({ record, backup }: PreparedCluster, { topology, data }: RestoreOptions): CommandReport {
   const { datacenter, cluster, versionstamp, rows } = backup;
-  const named = topology === TOPOLOGY_DEFAULT ? "" : ` --topology ${topology}`;
+  const named = topology === TOPOLOGY_DEFAULT ? "" : ` --topology ${shellWord(topology)}`;
   const next =
     record.site.kind === "hosts"
       ? `stop all datacenters, put ${data}/DATACENTER/data in place of each one's data folder, and only then start them`
-      : `start it with: kvorum up --data ${data}${named}`;
+      : `start it with: kvorum up --data ${shellWord(data)}${named}`;
   return {
     document: {
       ok: true,

@@ -1,5 +1,5 @@
 // kvorum run: a scenario file, on processes or on virtual time.
-import { KvorumError } from "@kvorum/base";
+import { KvorumError, shellWord } from "@kvorum/base";
 import { Command, Option } from "commander";
 import type { CliContext } from "../frame/cli-context.ts";
 import { type OutputOptions, runCommand } from "../frame/run-command.ts";
@@ -67,8 +67,12 @@ async function run(context: CliContext, names: readonly string[], options: RunOp
   const { runScenarioCommand } = await import("../scenario/scenario-command.ts");
   const clock = options.on === "sim" ? " --on sim" : "";
   const seed = options.seed === undefined ? "" : ` --seed ${options.seed}`;
-  const cluster = options.cluster === undefined ? "" : ` --cluster ${options.cluster}`;
-  await runScenarioCommand(context, { ...options, file, command: `npx kvorum run ${name}${clock}${seed}${cluster}` });
+  const cluster = options.cluster === undefined ? "" : ` --cluster ${shellWord(options.cluster)}`;
+  await runScenarioCommand(context, {
+    ...options,
+    file,
+    command: `npx kvorum run ${shellWord(name)}${clock}${seed}${cluster}`,
+  });
 }
 
 function contradictionOf(names: readonly string[], { on, seeds, cluster }: RunOptions): string | null {

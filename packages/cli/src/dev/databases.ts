@@ -1,7 +1,9 @@
 // Maps what an application opens to the databases of the cluster.
+
 import { createHash, randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { relative, sep } from "node:path";
+import { shellWord } from "@kvorum/base";
 import type { Store } from "@kvorum/hook/dev-protocol";
 import { DATABASE_NAME_PATTERN } from "@kvorum/kv";
 
@@ -47,7 +49,7 @@ export class Databases {
         const path = relative(this.#folder, store.absolutePath).split(sep).join("/");
         const name = nameFor(path || ".");
         if (existsSync(store.absolutePath)) {
-          const command = `kvorum import --from-deno ${/^[\w./-]+$/.test(path) ? path : JSON.stringify(path)} --database ${name}`;
+          const command = `kvorum import --from-deno ${shellWord(path)} --database ${shellWord(name)}`;
           this.#noteOnce(
             name,
             `${path} is not opened: the application uses the cluster's database ${name}. To copy a SQLite file: ${command}`,

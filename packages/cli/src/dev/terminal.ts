@@ -36,7 +36,7 @@ export class Terminal {
     const sink = stream === "stdout" ? this.out : this.#context.stderr;
     // Only colours pass: a watcher that clears the screen would erase the other copies' output.
     const text = line.replace(ESCAPE_SEQUENCE, (sequence) => (sink.isTty && sequence.endsWith("m") ? sequence : ""));
-    sink.write(`${this.labelled(region, `| ${text}`)}\n`);
+    sink.write("\n", { before: this.labelled(region, `| ${text}`) });
   }
 
   request(request: ProfiledRequest): void {

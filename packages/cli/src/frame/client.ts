@@ -1,6 +1,6 @@
 // A client of a local cluster for the duration of one command.
 
-import { KvorumError, type Region } from "@kvorum/base";
+import { KvorumError, type Region, shellWord } from "@kvorum/base";
 import { type ClusterRecord, grpcAddressOf, mustFindCluster, runningNodes } from "@kvorum/cluster";
 import { Kv, type KvProvenance, openSubmitter, type Submitter } from "@kvorum/sdk";
 import { clientRegionsOf } from "@kvorum/wan";
@@ -133,7 +133,7 @@ function regionFrom({ topology }: ClusterRecord, { region }: Pick<ClientOptions,
 async function addressesOf(record: ClusterRecord): Promise<readonly string[]> {
   const running = await runningNodes(record);
   if (running.length === 0) {
-    const remedy = `to restart it: kvorum up --detach --data ${record.folder}`;
+    const remedy = `to restart it: kvorum up --detach --data ${shellWord(record.folder)}`;
     throw new KvorumError(
       "unreachable",
       `none of the ${record.datacenters.length} nodes of ${record.folder} is running`,

@@ -1,6 +1,6 @@
 // Wraps every command. Results go to stdout, as text or one JSON document. Errors go to stderr as text, and with --json
 // also to stdout as a document. Both determine the exit code.
-import { ERROR_CODES, type ErrorCode, KvorumError } from "@kvorum/base";
+import { ERROR_CODES, type ErrorCode, escapeControls, KvorumError } from "@kvorum/base";
 import type { CliContext } from "./cli-context.ts";
 import type { Interruption } from "./interruption.ts";
 
@@ -77,7 +77,9 @@ export function reportError(context: CliContext, { json, error, openDocument }: 
     context.stdout.write(missing === null ? `${document}\n` : `${missing},${document.slice(1)}\n`);
   }
   const { bad, faint } = context.errorPaint;
-  context.stderr.write(`${bad(`kvorum: ${message}`)}\n${faint(`  ${remedyText(error)}`)}\n${causesOf(error)}`);
+  context.stderr.write(
+    `${bad(`kvorum: ${escapeControls(message)}`)}\n${faint(`  ${remedyText(error)}`)}\n${causesOf(error)}`,
+  );
   context.setExitCode(exitCode);
 }
 

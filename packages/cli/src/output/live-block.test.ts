@@ -3,7 +3,11 @@ import { createLiveBlock } from "./live-block.ts";
 
 function shown(isTty: boolean, ...blocks: readonly string[]): string {
   let written = "";
-  const block = createLiveBlock({ isTty, columns: 80, write: (text) => (written += text) });
+  const block = createLiveBlock({
+    isTty,
+    columns: 80,
+    write: (text, { before } = { before: "" }) => (written += before + text),
+  });
   for (const text of blocks) {
     block.show(text);
   }

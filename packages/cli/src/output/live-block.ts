@@ -11,6 +11,6 @@ export interface LiveBlock {
 
 export function createLiveBlock(sink: TextSink): LiveBlock {
   return sink.isTty
-    ? { show: (text) => sink.write(`${CLEAR_SCREEN}${text}`) }
+    ? { show: (text) => sink.write(text, { before: CLEAR_SCREEN }) }
     : { show: (text) => sink.write(`${text}\n`) };
 }

@@ -5,7 +5,11 @@ import { createProgressLine } from "./progress-line.ts";
 
 function record(isTty: boolean): { readonly written: string[]; readonly line: ReturnType<typeof createProgressLine> } {
   const written: string[] = [];
-  const sink = { write: (text: string) => void written.push(text), isTty, columns: 60 };
+  const sink = {
+    write: (text: string, { before } = { before: "" }) => void written.push(before + text),
+    isTty,
+    columns: 60,
+  };
   return { written, line: createProgressLine(sink, createPaint(false)) };
 }
 

@@ -21,9 +21,9 @@ function createRedrawnLine(sink: TextSink, paint: Paint): ProgressLine {
     show: (message, fraction) => {
       const bar = fraction === null ? "" : `${formatBar(fraction, paint)} `;
       const width = sink.columns - (fraction === null ? 0 : BAR_COLUMNS + 1) - 1;
-      sink.write(`${CLEAR_LINE}${bar}${message.slice(0, width)}`);
+      sink.write(`${bar}${message.slice(0, width)}`, { before: CLEAR_LINE });
     },
-    clear: () => sink.write(CLEAR_LINE),
+    clear: () => sink.write("", { before: CLEAR_LINE }),
   };
 }
 

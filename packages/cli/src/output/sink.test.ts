@@ -26,3 +26,13 @@ test("sinkFrom: a writer can wait for a slow reader", async () => {
   pipe.resume();
   await caughtUp;
 });
+
+test.for([true, false])(
+  "sinkFrom: control characters are shown as text, except a terminal's colors (TTY: %s)",
+  (isTTY) => {
+    const stream = Object.assign(new PassThrough({ encoding: "utf8" }), { isTTY, columns: 80, rows: 24 });
+    sinkFrom(stream).write("\u001b[31mred\u001b[39m \u001b]0;title\u0007\u001b[8m\n", { before: "\r" });
+    const red = isTTY ? "\u001b[31mred\u001b[39m" : "\\u001b[31mred\\u001b[39m";
+    expect(stream.read()).toBe(`\r${red} \\u001b]0;title\\u0007\\u001b[8m\n`);
+  },
+);

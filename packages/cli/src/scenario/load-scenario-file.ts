@@ -1,6 +1,6 @@
 // Loads a YAML, TypeScript or JavaScript scenario file, with its topology.
-import { statSync } from "node:fs";
-import { basename, dirname, extname, relative } from "node:path";
+import { existsSync, statSync } from "node:fs";
+import { basename, dirname, extname, relative, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { loadTopology, readTextFile } from "@kvorum/cluster";
 import { findRegionProblems, loadScenario, type PlayedScenario, type Scenario } from "@kvorum/scenario";
@@ -42,9 +42,15 @@ export async function loadScenarioFile(file: string): Promise<LoadedScenario> {
 
 /** @throws KvorumError invalid_argument — an unknown path, or a value that makes the scenario invalid */
 export function withSettings(loaded: LoadedScenario, settings: Settings): LoadedScenario {
-  const { file, input, topology, play } = loaded;
+  const { input, topology, play } = loaded;
   const source = { input, topology, isPlayed: play !== null };
-  return { ...loaded, ...applySettings(source, settings, (name) => loadTopology(dirname(file), name)) };
+  return { ...loaded, ...applySettings(source, settings, (name) => loadTopologySetting(loaded.file, name)) };
+}
+
+/** A setting comes from the command line, so it is relative to the working directory. A file beside the scenario is found too. */
+function loadTopologySetting(scenarioFile: string, name: string): Topology {
+  const isBeside = !existsSync(name) && existsSync(resolve(dirname(scenarioFile), name));
+  return loadTopology(isBeside ? dirname(scenarioFile) : process.cwd(), name);
 }
 
 /** A path for messages: relative if it is under the working directory. */

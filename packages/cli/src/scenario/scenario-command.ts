@@ -1,5 +1,7 @@
 // Running a scenario file, as `kvorum demo` and `kvorum run` do it: on processes or on virtual time, then the report.
+
 import { dirname, relative, resolve } from "node:path";
+import { shellWord } from "@kvorum/base";
 import { requireOutputFolder, writeFailure } from "@kvorum/cluster";
 import {
   formatReportTable,
@@ -111,5 +113,5 @@ async function keepReport(report: Report, folder: string): Promise<ReportPaths> 
 /** Kept short, so that the results stay on the screen. */
 function describeFiles({ folder, paint }: CliContext, { html }: ReportPaths): string {
   const page = relative(folder, html);
-  return `${paint.faint("page      ")}${page}\n${paint.faint("details   ")}npx kvorum report show ${dirname(page)}\n`;
+  return `${paint.faint("page      ")}${page}\n${paint.faint("details   ")}npx kvorum report show ${shellWord(dirname(page))}\n`;
 }

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { basename, extname, isAbsolute, join, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
-import { KvorumError } from "@kvorum/base";
+import { KvorumError, shellWord } from "@kvorum/base";
 import type { CliContext } from "../frame/cli-context.ts";
 import type { CommandReport } from "../frame/run-command.ts";
 import { formatTable } from "../output/table.ts";
@@ -85,7 +85,7 @@ export async function createScenario(
   const shown = shownPath(file);
   return {
     document: { ok: true, name, ...(from === undefined ? { template } : { from }), file },
-    text: `${shown} is a scenario from ${origin}: check it with kvorum scenario check ${shown}, run it with kvorum run ${shown}\n`,
+    text: `${shown} is a scenario from ${origin}: check it with kvorum scenario check ${shellWord(shown)}, run it with kvorum run ${shellWord(shown)}\n`,
   };
 }
 

@@ -3,8 +3,9 @@ import { dirname, relative, resolve } from "node:path";
 import { KvorumError } from "@kvorum/base";
 import { loadTopology, readTextFile, TOPOLOGY_DEFAULT } from "@kvorum/cluster";
 import { findRegionProblems, loadScenario, trafficSchema, workloadsFromTraffic } from "@kvorum/scenario";
-import { findPreset, PRESET_NAMES, schemaProblems } from "@kvorum/wan";
+import { findPreset, PRESET_NAMES } from "@kvorum/wan";
 import { z } from "zod";
+import { parseJson } from "../input/parse-json.ts";
 import { PROFILE_BYTES_MAX } from "../limits.ts";
 import { shownPath } from "./load-scenario-file.ts";
 
@@ -77,15 +78,7 @@ function readProfile(file: string): z.output<typeof profileSchema> {
       `${shownPath(file)} is not a profile.json of kvorum dev --out: ${reason}`,
     );
   };
-  const text = readTextFile(file, shownPath(file), PROFILE_BYTES_MAX);
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return refuse("it is not JSON");
-  }
-  const parsed = profileSchema.safeParse(value);
-  return parsed.success ? parsed.data : refuse(schemaProblems(parsed.error.issues, value)[0]?.message ?? "");
+  return parseJson(readTextFile(file, shownPath(file), PROFILE_BYTES_MAX), profileSchema, refuse);
 }
 
 /** YAML flow style of names, numbers and flat objects of them. */

@@ -1,4 +1,5 @@
 // A worker of `kvorum run --seeds` and `kvorum sweep`.
+import { shellWord } from "@kvorum/base";
 import { createSimCluster } from "@kvorum/cluster/emulated";
 import { type Report, runScenario } from "@kvorum/scenario";
 import type { Settings } from "@kvorum/scenario/sweep";
@@ -30,7 +31,7 @@ async function runSeed({ file, scenario, play, topology }: LoadedScenario, seed:
     cluster,
     seed,
     ...(play === null ? {} : { play }),
-    command: `npx kvorum run ${file} --on sim --seed ${seed}`,
+    command: `npx kvorum run ${shellWord(file)} --on sim --seed ${seed}`,
     version: VERSION,
   });
 }

@@ -12,6 +12,7 @@ import { Interruption } from "../frame/interruption.ts";
 import { type CommandReport, type OutputOptions, runCommand } from "../frame/run-command.ts";
 import { WorkerPool } from "../frame/worker-pool.ts";
 import type { SeedRange } from "../input/options.ts";
+import { SCENARIO_RUNS_MAX, SCENARIO_SEEDS_MAX } from "../limits.ts";
 import { counted } from "../output/counted.ts";
 import { writeOutputFile } from "../output/output-file.ts";
 import { createProgressLine } from "../output/progress-line.ts";
@@ -40,8 +41,7 @@ export async function runSeedsCommand(context: CliContext, options: SeedsOptions
     for (const file of options.files) {
       refusePipe(file, "--seeds");
     }
-    const { first, last } = options.seeds;
-    const seeds = Array.from({ length: last - first + 1 }, (_, i) => first + i);
+    const seeds = seedsFor(options.files.length, options.seeds);
     const tasks = options.files.flatMap((file) => seeds.map((seed): SeedTask => ({ file, seed })));
     const progress = createProgressLine(context.stderr, context.errorPaint);
     const startedAtMs = performance.now();
@@ -67,6 +67,19 @@ export async function runSeedsCommand(context: CliContext, options: SeedsOptions
       runsPlanned: tasks.length,
     });
   });
+}
+
+/** The seeds under which so many scenarios or points each run. @throws KvorumError invalid_argument — too many */
+export function seedsFor(points: number, { first, last }: SeedRange): readonly number[] {
+  const count = last - first + 1;
+  if (count > SCENARIO_SEEDS_MAX || points * count > SCENARIO_RUNS_MAX) {
+    throw new KvorumError(
+      "invalid_argument",
+      `--seeds ${first}..${last} asks for ${points} × ${count} runs; the limits are ${SCENARIO_SEEDS_MAX} seeds and ${SCENARIO_RUNS_MAX} runs`,
+      { remedy: "use fewer seeds or points, or split the range over several commands" },
+    );
+  }
+  return Array.from({ length: count }, (_, i) => first + i);
 }
 
 /** Every worker reads the scenario, but a pipe can be read only once. */
@@ -195,5 +208,9 @@ function verdictOn(context: CliContext, { summary, html }: SeedsFound): string {
     ? good(`all checks pass under ${summary.runs} seeds`)
     : bad(`${summary.failed.length} of ${summary.runs} seeds failed`);
   const worst = `the worst is seed ${summary.worstSeed}, ${relative(context.folder, html)}`;
-  return `${summary.scenario}: ${verdict}; ${worst}\n${failures.join("")}`;
+  const unbounded = summary.unbounded.map(
+    ({ region, figure, seeds }) =>
+      `  ${bad("∞")} ${`${region} ${figure}`.trim()} did not end under ${counted(seeds.length, "seed")}, such as ${seeds[0]}\n`,
+  );
+  return `${summary.scenario}: ${verdict}; ${worst}\n${failures.join("")}${unbounded.join("")}`;
 }

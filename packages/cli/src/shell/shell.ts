@@ -131,7 +131,7 @@ export class Shell {
     const { context, client } = this.#options;
     const untilAborted = (sink: CliContext["stdout"]): CliContext["stdout"] => ({
       ...sink,
-      write: (text) => (signal.aborted ? undefined : sink.write(text)),
+      write: (...parts) => (signal.aborted ? undefined : sink.write(...parts)),
     });
     const { stdout, stderr } = context;
     return { ...context, stdout: untilAborted(stdout), stderr: untilAborted(stderr), shared: client, setExitCode };

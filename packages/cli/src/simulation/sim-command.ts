@@ -3,7 +3,7 @@ import { existsSync, mkdirSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { KvorumError } from "@kvorum/base";
+import { KvorumError, shellWord } from "@kvorum/base";
 import { KVORUM_FOLDER, loadTopology, readTextFile } from "@kvorum/cluster";
 import {
   decodeRegression,
@@ -108,7 +108,9 @@ async function runOne(context: CliContext, options: SimOptions): Promise<SimRepo
     await writeOutputFile(resolveOutputPath(context.folder, options.history), encodeHistory(result));
   }
   const replay =
-    options.replay === undefined ? replayCommand(options, plan.seed) : `npx kvorum sim --replay ${options.replay}`;
+    options.replay === undefined
+      ? replayCommand(options, plan.seed)
+      : `npx kvorum sim --replay ${shellWord(options.replay)}`;
   return reportSeed(summarizeSeed(timed, replay), { paint: context.paint, commit: findCommit() });
 }
 
@@ -122,7 +124,7 @@ async function shrinkAndSave(context: CliContext, failed: RunResult): Promise<Si
   const name = `${regression.judge.replaceAll(" ", "-")}-${regression.plan.seed}.json`;
   const file = join(folder, name);
   await writeOutputFile(file, encodeRegression(regression));
-  const replay = `npx kvorum sim --replay ${relative(context.folder, file)}`;
+  const replay = `npx kvorum sim --replay ${shellWord(relative(context.folder, file))}`;
   const report = reportSeed(summarizeSeed({ result, wallMs }, replay), { paint: context.paint, commit: findCommit() });
   const { faults, workloads, topology } = regression.plan;
   const shrunk = `  shrunk in ${runs} runs to ${faults.length} faults, ${workloads.length} workloads; ${describeTopology(topology)}\n`;
@@ -199,7 +201,7 @@ function planSettingsOf(context: CliContext, options: SimOptions): Pick<SeedTask
 function replayCommand({ minutes, topology }: SimOptions, seed: number): string {
   const options = [
     ...(minutes === undefined ? [] : [` --minutes ${minutes}`]),
-    ...(topology === undefined ? [] : [` --topology ${topology}`]),
+    ...(topology === undefined ? [] : [` --topology ${shellWord(topology)}`]),
   ];
   return `npx kvorum sim --seed ${seed}${options.join("")}`;
 }

@@ -1,6 +1,8 @@
 // kvorum sweep: runs the planned points, then prints the table and writes the page, the CSV and the JSON.
+
 import { mkdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
+import { shellWord } from "@kvorum/base";
 import { requireOutputFolder, writeFailure } from "@kvorum/cluster";
 import {
   type Boundary,
@@ -22,7 +24,7 @@ import { writeOutputFile } from "../output/output-file.ts";
 import { formatTable } from "../output/table.ts";
 import { findScenario } from "../scenario/find-scenario.ts";
 import { loadScenarioFile } from "../scenario/load-scenario-file.ts";
-import { refusePipe } from "../scenario/seeds-command.ts";
+import { refusePipe, seedsFor } from "../scenario/seeds-command.ts";
 import { planSweep, type SweepPlan, type SweepQuestion } from "./plan-sweep.ts";
 import { PointRunner } from "./point-runner.ts";
 
@@ -46,9 +48,8 @@ export async function runSweepCommand(context: CliContext, name: string, options
     const plan = planSweep(loaded, options);
     const out = resolve(context.folder, options.out ?? `reports/${scenario.name}-sweep`);
     requireOutputFolder(out);
-    const { on, seeds: { first, last } = { first: scenario.seed, last: scenario.seed + DEFAULT_SEEDS[on] - 1 } } =
-      options;
-    const seeds = Array.from({ length: last - first + 1 }, (_, i) => first + i);
+    const { on, seeds: range = { first: scenario.seed, last: scenario.seed + DEFAULT_SEEDS[on] - 1 } } = options;
+    const seeds = seedsFor(plan.kind === "grid" ? plan.points.length : 1, range);
     const command = commandOf(name, options);
     const startedAtMs = performance.now();
     const runner = new PointRunner(context, { loaded, on, seeds, command, interruption });
@@ -155,6 +156,5 @@ function commandOf(name: string, { vary = [], find, placement, seeds, on }: Swee
     ...(seeds === undefined ? [] : ["--seeds", `${seeds.first}..${seeds.last}`]),
     ...(on === "live" ? ["--on", on] : []),
   ];
-  const quoted = words.map((word) => (/^[\w.,:=/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`));
-  return `npx kvorum sweep ${quoted.join(" ")}`;
+  return `npx kvorum sweep ${words.map(shellWord).join(" ")}`;
 }

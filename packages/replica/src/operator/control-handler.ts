@@ -7,9 +7,10 @@ import {
   type InstantMs,
   KvorumError,
   type Region,
+  VOTERS_MAX,
   type WallMs,
 } from "@kvorum/base";
-import { findConfigurationProblem, isJoint, isVoter, VOTERS_MAX } from "@kvorum/raft";
+import { findConfigurationProblem, isJoint, isVoter } from "@kvorum/raft";
 import type { Membership } from "../cluster/membership.ts";
 import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
 import { CONTROL_MS_MAX, LEADER_MISSED_MS_MAX } from "../limits.ts";

@@ -1,8 +1,16 @@
 // Validates a scenario's regions and places against its topology, which the file alone does not allow.
 import { KvorumError } from "@kvorum/base";
 import type { PlannedFault } from "@kvorum/cluster";
-import { type ConfigProblem, clientRegionsOf, datacentersOf, nearestName, type Topology } from "@kvorum/wan";
+import {
+  type ConfigProblem,
+  clientRegionsOf,
+  datacentersOf,
+  findVotersProblem,
+  nearestName,
+  type Topology,
+} from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
+import { RECOVERY_METRICS } from "../report/metrics.ts";
 import { WORKLOAD_KINDS, type Workload } from "../workload/workload-schema.ts";
 import { placeNamesOf } from "./find-place.ts";
 import type { ScenarioFields } from "./scenario-fields.ts";
@@ -49,6 +57,12 @@ export function findRegionProblems(scenario: Scenario, topology: Topology): read
       known: withProcesses,
       topology,
     }),
+    ...faultPlacesIn(scenario, (fault) => (fault.kind === "failover" ? named(fault.to, "to") : [])).flatMap(
+      ({ name, path }): readonly ConfigProblem[] => {
+        const message = findVotersProblem(topology, name);
+        return message === null ? [] : [{ path, at: "value", message }];
+      },
+    ),
   ];
 }
 
@@ -78,8 +92,15 @@ function clientRegionsIn({ workloads, probes, expectations }: Scenario): readonl
   ];
 }
 
-function serverRegionsIn({ timeline }: Scenario): readonly Named[] {
-  return timeline.flatMap((step, i) => under(["timeline", i], regionsOfStep(step)));
+function serverRegionsIn({ timeline, expectations }: Scenario): readonly Named[] {
+  return [
+    ...timeline.flatMap((step, i) => under(["timeline", i], regionsOfStep(step))),
+    ...expectations.flatMap((it, i) => (isOfRecovery(it) ? named(it.region, "expectations", i, "region") : [])),
+  ];
+}
+
+function isOfRecovery(expectation: Expectation): expectation is Expectation & { readonly region: string } {
+  return Object.hasOwn(RECOVERY_METRICS, expectation.metric);
 }
 
 function linkEndsIn({ expectations }: Scenario): readonly Named[] {
@@ -115,7 +136,9 @@ export function regionsOfWorkload(workload: Workload): readonly Named[] {
 
 function regionsOfExpectation(expectation: Expectation): readonly Named[] {
   const other = "timesRttTo" in expectation ? named(expectation.timesRttTo, "timesRttTo") : [];
-  return "region" in expectation ? [...named(expectation.region, "region"), ...other] : other;
+  return "region" in expectation && !Object.hasOwn(RECOVERY_METRICS, expectation.metric)
+    ? [...named(expectation.region, "region"), ...other]
+    : other;
 }
 
 function regionsOfStep(step: TimelineStep): readonly Named[] {

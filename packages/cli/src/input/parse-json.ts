@@ -1,0 +1,51 @@
+// Parses a JSON file of a known schema in bounded time and memory, whatever it holds.
+import { schemaProblems } from "@kvorum/wan";
+import type { z } from "zod";
+import { JSON_VALUES_MAX } from "../limits.ts";
+
+/** A shorter list may be a tuple, which must stay whole. */
+const SHORT_LIST_LENGTH = 10;
+const ELEMENTS_FIRST = 1_000;
+
+/** @param refuse called with the first problem */
+export function parseJson<T>(text: string, schema: z.ZodType<T>, refuse: (reason: string) => never): T {
+  let values = 0;
+  for (const _ of text.matchAll(/[,[{]/g)) {
+    if (++values > JSON_VALUES_MAX) {
+      refuse(`it has more than ${JSON_VALUES_MAX} values`);
+    }
+  }
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    refuse("it is not JSON");
+  }
+  // zod collects every problem, and millions of them do not fit in memory. So it gets ever longer beginnings of the lists.
+  for (let elements = ELEMENTS_FIRST; ; elements *= 2) {
+    const budget = { elements };
+    const parsed = schema.safeParse(elements < values ? beginningOf(value, budget, 0) : value);
+    if (!parsed.success) {
+      refuse(schemaProblems(parsed.error.issues, value)[0]?.message ?? "");
+    } else if (budget.elements > 0) {
+      return parsed.data;
+    }
+  }
+}
+
+/** Deeper than any schema here; the rest is kept as it is. */
+const DEPTH_MAX = 20;
+
+function beginningOf(value: unknown, budget: { elements: number }, depth: number): unknown {
+  if (typeof value !== "object" || value === null || depth > DEPTH_MAX) {
+    return value;
+  }
+  if (!Array.isArray(value)) {
+    return Object.fromEntries(
+      Object.entries(value).map(([name, inner]) => [name, beginningOf(inner, budget, depth + 1)]),
+    );
+  }
+  const kept = value.slice(0, Math.max(SHORT_LIST_LENGTH, budget.elements));
+  budget.elements -= kept.length;
+  return kept.map((element) => beginningOf(element, budget, depth + 1));
+}
