@@ -8,9 +8,8 @@
 # once no replica there can meet the bound. Look at:
 #   - latencies by phase in Singapore: eventual reads take a millisecond throughout, everything else seconds during the
 #     partition;
-#   - stale reads in Singapore. A read can be checked only once the entries that it missed arrive, so those of the
-#     partition are counted in the phase `healed`; they are up to seven seconds stale;
-#   - replication lag after the partition: the backlog arrives at once, with a lag as long as the partition.
+#   - stale reads in Singapore: nearly all of those in the phase `cut`, and up to seven seconds stale;
+#   - replication lag: the backlog arrives at once after the partition, with a lag as long as the partition.
 name: region-partition
 title: A replica region is partitioned, and its reads become stale
 description: >-
@@ -49,7 +48,7 @@ expectations:
   - { metric: eventualReadMs, region: asia-southeast1, phase: cut, percentile: p99, below: 50 }
   - { metric: strongReadMs, region: asia-southeast1, phase: cut, percentile: p50, above: 1000 }
   - { metric: staleReads.percent, region: asia-southeast1, phase: whole, below: 30 }
-  - { metric: staleReads.percent, region: asia-southeast1, phase: healed, above: 40 }
+  - { metric: staleReads.percent, region: asia-southeast1, phase: cut, above: 60 }
   - { metric: staleReads.stalenessMs, region: asia-southeast1, percentile: max, above: 5000, below: 8000 }
   - { metric: replicationLagMs, region: asia-southeast1, phase: whole, percentile: p50, above: 100, below: 150 }
   - { metric: replicationLagMs, region: asia-southeast1, percentile: max, above: 6000, below: 10000 }

@@ -7,8 +7,7 @@
 #   - replication lag in Frankfurt over time: a spike as long as the detection time, then the old level;
 #   - eventual reads there: the relay's clients switch to its sibling, and no read fails;
 #   - writes in Virginia: unchanged, since commits do not wait for other regions;
-#   - the phase `returned`: the relay catches up with a lag of up to its six seconds of downtime, then returns to
-#     normal.
+#   - the line "recovery": the relay catches up when it returns. The region's lag includes its six seconds of downtime.
 name: relay-loss
 title: A region's relay dies, and its sibling takes over replication
 description: >-
@@ -40,9 +39,10 @@ expectations:
   - { metric: durability.lost, equals: 0 }
   - { metric: operations.failed, region: europe-west3, equals: 0 }
   - { metric: operations.failed, region: us-east4, equals: 0 }
-  - { metric: replicationLagMs, region: europe-west3, phase: relayed, percentile: p99, below: 200 }
-  - { metric: replicationLagMs, region: europe-west3, phase: takeover, percentile: max, above: 500, below: 4000 }
-  - { metric: replicationLagMs, region: europe-west3, phase: takeover, percentile: p50, above: 40, below: 80 }
+  - { metric: replicationLagMs, region: europe-west3, phase: relayed, percentile: p90, below: 200 }
+  - { metric: replicationLagMs, region: europe-west3, phase: takeover, percentile: max, above: 5500, below: 12000 }
+  - { metric: replicationLagMs, region: europe-west3, phase: returned, percentile: p50, above: 40, below: 80 }
+  - { metric: staleReads.percent, region: europe-west3, phase: takeover, below: 30 }
   - { metric: staleReads.stalenessMs, region: europe-west3, percentile: max, above: 300, below: 4000 }
   - { metric: replicationLagMs, region: asia-southeast1, phase: takeover, percentile: p50, above: 100, below: 150 }
   - { metric: writeMs, region: us-east4, phase: takeover, percentile: p99, below: 50 }

@@ -62,7 +62,7 @@ export interface ClusterClock {
 /** A node's status, without the process-specific fields. */
 export type ClusterNodeStatus = Omit<NodeStatus, "pid" | "version" | "uptimeMs" | "wanEnabled">;
 
-type NodeCall = "takeFigures" | "readCommits" | "traceEntries" | "startAudit" | "takeAudit";
+type NodeCall = "takeFigures" | "readJournal" | "readCommits" | "traceEntries" | "startAudit" | "takeAudit";
 
 /** An operator's view of one datacenter. Every method throws KvorumError unreachable or deadline_exceeded while it is down. */
 export interface ClusterNode extends Pick<AdminConnection, NodeCall> {

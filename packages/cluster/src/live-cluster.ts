@@ -132,6 +132,7 @@ export class LiveCluster implements Cluster {
       region,
       status: () => admin.getStatus(ADMIN_TIMEOUT_MS),
       takeFigures: (options) => admin.takeFigures(options),
+      readJournal: (cursor, timeoutMs) => admin.readJournal(cursor, timeoutMs),
       readCommits: (range) => admin.readCommits(range),
       traceEntries: (indexes) => admin.traceEntries(indexes),
       startAudit: (plan) => admin.startAudit(plan),

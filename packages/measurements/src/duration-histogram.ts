@@ -32,8 +32,8 @@ export class DurationHistogram {
   }
 
   /** A negative duration (from rounding, or from the clocks of two processes) counts as 0. */
-  record(durationMs: number): void {
-    this.#hdr.recordValue(Math.max(0, Math.round(durationMs * MICROSECONDS_PER_MS)));
+  record(durationMs: number, count = 1): void {
+    this.#hdr.recordValueWithCount(Math.max(0, Math.round(durationMs * MICROSECONDS_PER_MS)), count);
   }
 
   /** Merges a node's encoded histogram. The empty string adds nothing. */

@@ -2,6 +2,7 @@ export { commonKeyParts, keyPartText, shortKeyText } from "./audit-key-text.ts";
 export { type Distribution, DurationHistogram } from "./duration-histogram.ts";
 export { EntryTraces } from "./entry-traces.ts";
 export { type FlowKind, flowKindOf } from "./flow-kind.ts";
+export { journalKeyOf, readFingerprintOf } from "./journal.ts";
 export { Measurements, type Totals } from "./measurements.ts";
 export { medianOf } from "./median.ts";
 export {

@@ -24,9 +24,18 @@ export const EVENTS_KEPT_MAX = 1_000;
 /** Entries whose step times are kept: the last eight seconds at 1,000 per second, in 400 kB. */
 export const ENTRY_TRACES_KEPT = 8_192;
 
-/** Eventual reads awaiting a verdict. Beyond this the oldest are dropped unchecked and counted. */
+/** Eventual reads awaiting a verdict. Beyond this the oldest are left undecided. */
 export const STALE_READS_PENDING_MAX = 200_000;
 /** Maximum newer versions counted per stale read. */
 export const STALE_READ_VERSIONS_MAX = 1000;
 /** Missed versions listed in a verdict when the reader's responses are recorded elsewhere, 100 bytes each. */
 export const STALE_READ_VERSIONS_KEPT_MAX = 100;
+
+/** The approximate memory of one record of a journal, or of one key in it, without the key's bytes. */
+export const JOURNAL_RECORD_BYTES = 100;
+/** A journal whose reader is slow or gone is discarded at this size: several seconds of the highest load. */
+export const JOURNAL_BYTES_MAX = 64 * 1024 * 1024;
+/** The same before its first reader: 20,000 records, for the seconds until a scenario reconnects to a restarted node. */
+export const JOURNAL_UNREAD_BYTES_MAX = 2 * 1024 * 1024;
+/** One response: short enough to encode without delaying the operations that are being measured. */
+export const JOURNAL_PAGE_BYTES = 256 * 1024;

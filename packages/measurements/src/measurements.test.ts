@@ -32,7 +32,7 @@ test("Figures: take returns what was recorded, and a reset starts a new window",
   const { measurements, clock } = createMeasurements();
   measurements.quorum(3);
   measurements.replicationLag(120);
-  measurements.lagUnknown();
+  measurements.lagUnknown(1, Number.NaN);
   measurements.acknowledged(3);
   measurements.acknowledged(2);
   const taken = measurements.take({ reset: true });

@@ -6,6 +6,7 @@ import type { EntryStep, ReplicaEventName } from "@kvorum/replica";
 import { DurationHistogram } from "./duration-histogram.ts";
 import { EntryTraces } from "./entry-traces.ts";
 import { EventLog } from "./event-log.ts";
+import { Journal } from "./journal.ts";
 import type { ReadVerdict, VerdictObserver } from "./read-verdict.ts";
 import { StaleReads } from "./stale-reads.ts";
 
@@ -23,12 +24,14 @@ export interface MeasurementsOptions {
 
 export class Measurements implements VerdictObserver {
   readonly totals: Totals = { entriesWithoutCommitTime: 0, commitsAcknowledged: 0 };
+  readonly journal: Journal;
   readonly #now: () => InstantMs;
   readonly #traces = new EntryTraces();
   #window: Window;
 
   constructor({ now }: MeasurementsOptions) {
     this.#now = now;
+    this.journal = new Journal({ now });
     this.#window = createWindow(now());
   }
 
@@ -49,10 +52,14 @@ export class Measurements implements VerdictObserver {
     this.#window.entriesApplied += 1;
   }
 
-  lagUnknown(): void {
-    this.#window.entriesApplied += 1;
-    this.#window.entriesWithoutCommitTime += 1;
-    this.totals.entriesWithoutCommitTime += 1;
+  lagUnknown(entries: number, lagMsMax: number): void {
+    const window = this.#window;
+    window.entriesApplied += entries;
+    window.entriesWithoutCommitTime += entries;
+    this.totals.entriesWithoutCommitTime += entries;
+    for (const lag of Number.isNaN(lagMsMax) ? [] : [window.shipLag, window.durableLag, window.replicationLag]) {
+      lag.record(lagMsMax, entries);
+    }
   }
 
   acknowledged(datacentersDurable: number): void {

@@ -27,6 +27,7 @@ export class PendingRead implements ReadVerdict {
   readonly ranges: readonly ReadRange[];
   readonly audit: AuditMetadata | null;
   stalenessMs = 0;
+  isUndecided = false;
   versionsMissed = 0;
   missed: MissedVersion | null = null;
   readYourWrites: MissedVersion | null = null;
@@ -59,11 +60,19 @@ export class PendingRead implements ReadVerdict {
     }
     if (this.missed === null) {
       this.missed = missedVersionOf(version);
-      this.stalenessMs = this.readAtMs - commitAtMs;
+      this.stalenessMs = Math.max(this.stalenessMs, this.readAtMs - commitAtMs);
     }
     this.versionsMissed = Math.min(this.versionsMissed + 1, STALE_READ_VERSIONS_MAX);
     if (this.audit !== null) {
       this.#verifySession(this.audit, version);
+    }
+  }
+
+  /** It may have missed versions that were committed from `sinceMs` on. */
+  leaveUndecided(sinceMs: InstantMs): void {
+    if (sinceMs < this.readAtMs) {
+      this.isUndecided = true;
+      this.stalenessMs = Math.max(this.stalenessMs, this.readAtMs - sinceMs);
     }
   }
 

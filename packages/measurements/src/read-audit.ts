@@ -34,7 +34,7 @@ export interface ReadAuditOptions {
 export interface ReadsAtReplica {
   /** When the oldest read awaiting a verdict was served; null if there is none. */
   readonly awaitingSinceMs: InstantMs | null;
-  /** Reads dropped unchecked since the replica started. */
+  /** Reads left undecided since the replica started. */
   readonly unjudged: number;
 }
 
@@ -101,7 +101,8 @@ export class ReadAudit {
   /** Counts only eventual reads and watch updates, which are no fresher at any level except strong. */
   readChecked(verdict: ReadVerdict): void {
     const audit = this.#audit;
-    if (audit === null || !isAudited(verdict, audit)) {
+    // An undecided read is among the replica's `unjudged`, and counts here only if it is known to have been stale.
+    if (audit === null || !isAudited(verdict, audit) || (verdict.isUndecided && verdict.missed === null)) {
       return;
     }
     const group = groupOf(verdict, audit.plan);

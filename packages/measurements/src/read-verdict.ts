@@ -19,6 +19,8 @@ export interface ReadVerdict extends ServedRead {
   readonly keyPrefix: string;
   /** 0: the read was fresh. Otherwise read time - commit time of the first newer version of anything that it read. */
   readonly stalenessMs: number;
+  /** The replica cannot tell what the read missed. `stalenessMs` is then an upper bound, and the rest is incomplete. */
+  readonly isUndecided: boolean;
   /** Newer versions committed before the read, 0 when fresh. */
   readonly versionsMissed: number;
   /** The first missed version; null if the read was fresh. */

@@ -11,6 +11,7 @@ const key = (text: string): Uint8Array => new TextEncoder().encode(text);
 const point = (text: string) => ({ start: key(text), end: key(`${text}\0`), limit: 1, reverse: false });
 const span = (start: string, end: string) => ({ start: key(start), end: key(end), limit: 100, reverse: false });
 const at = createInstantMs;
+const UNTIMED_SINCE_MS = 3;
 const ada = parseClientId("ad".repeat(16));
 const bob = parseClientId("b0".repeat(16));
 
@@ -47,7 +48,11 @@ class Ledger {
       ),
       droppedDatabases: [],
     };
-    this.ledger.applied(entry);
+    if (Number.isNaN(commitAtMs)) {
+      this.ledger.appliedUntimed(entry, at(UNTIMED_SINCE_MS));
+    } else {
+      this.ledger.applied(entry);
+    }
   }
 
   drop(commitAtMs: number, database: string): void {
@@ -99,12 +104,28 @@ test("StaleReadLedger: a read of several keys is stale if any of them was", () =
   expect(ledger.outcomes).toEqual([[3, 1]]);
 });
 
-test("StaleReadLedger: without a commit time the read stays pending", () => {
+test("StaleReadLedger: a read that may have missed an entry of unknown commit time counts at the bound", () => {
   const ledger = new Ledger();
   ledger.read(10, [point("a")]);
+  ledger.read(10, [point("b")]);
   ledger.apply(Number.NaN, [null, "a"]);
   ledger.ledger.completeAsOf(at(Number.NaN));
-  expect([ledger.verdicts, ledger.ledger.awaiting, ledger.ledger.awaitingSinceMs]).toEqual([[], 1, 10]);
+  expect([ledger.verdicts, ledger.ledger.awaiting, ledger.ledger.awaitingSinceMs]).toEqual([[], 2, 10]);
+  ledger.ledger.completeAsOf(at(10));
+  expect(ledger.verdicts).toMatchObject([
+    { isUndecided: true, stalenessMs: 10 - UNTIMED_SINCE_MS },
+    { isUndecided: false, stalenessMs: 0 },
+  ]);
+});
+
+test("StaleReadLedger: after a snapshot, pending reads count at the most that they can have been stale", () => {
+  const ledger = new Ledger();
+  for (const readAtMs of [100, 5_000, 120_000]) {
+    ledger.read(readAtMs, [point("a")]);
+  }
+  ledger.ledger.appliedUntimed(null, at(100));
+  expect(ledger.verdicts.map(({ stalenessMs }) => stalenessMs)).toEqual([0, 4_900, 119_900]);
+  expect([ledger.ledger.unjudged, ledger.ledger.awaiting]).toEqual([2, 0]);
 });
 
 test("StaleReadLedger: thousands of pending reads are checked in serving order", () => {
@@ -138,16 +159,16 @@ test("StaleReadLedger: for a tracked client, every missed version is listed and 
   ]);
 });
 
-test("StaleReadLedger: over the limit, the oldest read is dropped unchecked and counted", () => {
+test("StaleReadLedger: over the limit, the oldest read is left undecided and counted", () => {
   const ledger = new Ledger();
   const ranges = [point("a")];
   for (let i = 0; i <= STALE_READS_PENDING_MAX; i++) {
-    ledger.read(i, ranges);
+    ledger.read(i + 1, ranges);
   }
-  ledger.ledger.completeAsOf(at(STALE_READS_PENDING_MAX));
+  ledger.ledger.completeAsOf(at(STALE_READS_PENDING_MAX + 1));
   expect({ unjudged: ledger.ledger.unjudged, checked: ledger.verdicts.length }).toEqual({
     unjudged: 1,
-    checked: STALE_READS_PENDING_MAX,
+    checked: STALE_READS_PENDING_MAX + 1,
   });
 });
 

@@ -6,9 +6,12 @@
 // complete as of a later instant. Reads are indexed by key only when a late entry requires it, so a replica that keeps
 // up pays only for the queue.
 //
+// A read is undecided if the replica never learns what it missed, or when that was committed. It then counts at the most that it
+// can have been stale, never as fresh.
+//
 // Whether a missed version violates a session guarantee follows from the client's metadata (missed-version.ts). Fresh
 // reads incur no such cost.
-import { compareBytes, type InstantMs } from "@kvorum/base";
+import { compareBytes, createInstantMs, type InstantMs, mustExist } from "@kvorum/base";
 import { createVersionstamp, isSingleKeyRange } from "@kvorum/keyspace";
 import type { ReadRange, WrittenKey, WrittenVersion } from "@kvorum/kv";
 import type { EntryWrites, ReadObserver, ServedRead } from "@kvorum/replica";
@@ -26,12 +29,13 @@ export class StaleReadLedger implements ReadObserver {
   readonly #pointsByKey = new Map<string, Set<PendingRead>>();
   readonly #spans = new Set<PendingRead>();
   #unjudged = 0;
+  #completeAsOfMs = createInstantMs(0);
 
   constructor(verify: (verdict: ReadVerdict) => void) {
     this.#verify = verify;
   }
 
-  /** Reads dropped without a verdict because the limit was reached. */
+  /** Reads that were left undecided. */
   get unjudged(): number {
     return this.#unjudged;
   }
@@ -43,8 +47,8 @@ export class StaleReadLedger implements ReadObserver {
 
   served(read: ServedRead, missed: readonly EntryWrites[] = []): void {
     if (this.#pending.length - this.#head >= STALE_READS_PENDING_MAX) {
-      this.#pop();
-      this.#unjudged += 1;
+      this.#pending[this.#head]?.leaveUndecided(this.#completeAsOfMs);
+      this.#finishOldest();
     }
     const pending = new PendingRead(read);
     this.#pending.push(pending);
@@ -58,12 +62,32 @@ export class StaleReadLedger implements ReadObserver {
     return this.#pending[this.#head]?.readAtMs ?? null;
   }
 
-  /** Records an applied entry, which a pending read may already have seen. Does nothing if it has no commit time. */
+  /** Records an applied entry, which a pending read may already have seen. */
   applied(writes: EntryWrites): void {
-    if (Number.isNaN(writes.commitAtMs)) {
+    this.completeAsOf(writes.commitAtMs);
+    this.#forEachAffected(writes, (read, version) => read.miss(version));
+  }
+
+  appliedUntimed(writes: EntryWrites | null, sinceMs: InstantMs): void {
+    if (writes !== null) {
+      this.#forEachAffected(writes, (read) => read.position.index < writes.index && read.leaveUndecided(sinceMs));
       return;
     }
-    this.completeAsOf(writes.commitAtMs);
+    for (let read = this.#pending[this.#head]; read !== undefined; read = this.#pending[this.#head]) {
+      read.leaveUndecided(sinceMs);
+      this.#finishOldest();
+    }
+  }
+
+  /** Everything committed before `asOfMs` has been applied, so reads up to then get their verdict. NaN is ignored. */
+  completeAsOf(asOfMs: InstantMs): void {
+    this.#completeAsOfMs = Number.isNaN(asOfMs) ? this.#completeAsOfMs : asOfMs;
+    while ((this.#pending[this.#head]?.readAtMs ?? Number.NaN) <= asOfMs) {
+      this.#finishOldest();
+    }
+  }
+
+  #forEachAffected(writes: EntryWrites, visit: (read: PendingRead, version: CommittedVersion) => void): void {
     if (this.#head === this.#pending.length) {
       return;
     }
@@ -71,29 +95,26 @@ export class StaleReadLedger implements ReadObserver {
     for (const written of writes.writtenKeys) {
       const version = versionOf(written, writes);
       for (const read of this.#pointsByKey.get(textOf(written)) ?? []) {
-        read.miss(version);
+        visit(read, version);
       }
       for (const read of this.#spans) {
         if (reads(read, written)) {
-          read.miss(version);
+          visit(read, version);
         }
       }
     }
     for (const dropped of writes.droppedDatabases) {
       for (const read of this.#pending.slice(this.#head).filter(({ database }) => database === dropped)) {
-        read.miss(dropOf(read, writes));
+        visit(read, dropOf(read, writes));
       }
     }
   }
 
-  /** Everything committed before `asOfMs` has been applied, so reads up to then get their verdict. NaN is ignored. */
-  completeAsOf(asOfMs: InstantMs): void {
-    let read = this.#pending[this.#head];
-    while (read !== undefined && read.readAtMs <= asOfMs) {
-      this.#pop();
-      this.#verify(read);
-      read = this.#pending[this.#head];
-    }
+  #finishOldest(): void {
+    const read = mustExist(this.#pending[this.#head], "a pending read");
+    this.#pop();
+    this.#unjudged += read.isUndecided ? 1 : 0;
+    this.#verify(read);
   }
 
   #indexPending(): void {

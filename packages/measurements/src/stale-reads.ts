@@ -23,7 +23,7 @@ export class StaleReads {
   add({ clientRegion, keyPrefix, stalenessMs, versionsMissed }: Verdict): void {
     const group = this.#groupOf(clientRegion, keyPrefix);
     group.reads += 1;
-    if (versionsMissed > 0) {
+    if (versionsMissed > 0 || stalenessMs > 0) {
       group.stale += 1;
       group.versionsMissedMax = Math.max(group.versionsMissedMax, versionsMissed);
       group.staleness ??= new DurationHistogram();

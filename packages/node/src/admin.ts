@@ -64,6 +64,7 @@ export function createAdmin(options: AdminOptions): AdminHandlers {
       const { datacenter, region } = replica.status;
       return { datacenter, region, ...measurements.take(request), inboundLinks: emulatedWan.inboundCounters() };
     },
+    readJournal: (cursor) => ({ ...measurements.journal.page(cursor), inboundLinks: emulatedWan.inboundCounters() }),
     traceEntries: (indexes) => {
       const { datacenter, region } = replica.status;
       return { datacenter, region, traces: measurements.trace(indexes) };

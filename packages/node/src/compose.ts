@@ -253,6 +253,7 @@ interface ObserverParts {
 
 function createObserver({ measurements, lagMetrics, tracing, logger }: ObserverParts): ReplicaObserver {
   return {
+    journal: measurements.journal,
     quorum: (durationMs) => {
       measurements.quorum(durationMs);
       lagMetrics.quorum(durationMs);
@@ -269,7 +270,10 @@ function createObserver({ measurements, lagMetrics, tracing, logger }: ObserverP
       measurements.replicationLag(lagMs);
       lagMetrics.replicationLag(lagMs);
     },
-    lagUnknown: () => measurements.lagUnknown(),
+    lagUnknown: (entries, lagMsMax) => {
+      measurements.lagUnknown(entries, lagMsMax);
+      lagMetrics.lagUnknown(entries, lagMsMax);
+    },
     acknowledged: (datacentersDurable) => measurements.acknowledged(datacentersDurable),
     entryStep: (step, index, atMs) => {
       measurements.entryStep(step, index, atMs);

@@ -34,6 +34,7 @@ import type { StartAuditResponse__Output } from "./gen/kvorum/v1/StartAuditRespo
 import type { StateChunk__Output } from "./gen/kvorum/v1/StateChunk.ts";
 import type { StopAuditResponse__Output } from "./gen/kvorum/v1/StopAuditResponse.ts";
 import { type CallAttempt, callStream, callUnary } from "./grpc-call.ts";
+import { journalPageFromMessage } from "./journal-messages.ts";
 import { plainBytes } from "./key-message.ts";
 import {
   ADMIN_TIMEOUT_MS_DEFAULT,
@@ -131,6 +132,12 @@ function observerCalls({ client, attempt }: CallFrame): Omit<AdminConnection, "a
       measurementsFromMessage(
         await callUnary(attempt("take measurements"), (options, callback) =>
           client.takeFigures({ reset }, options, callback),
+        ),
+      ),
+    readJournal: async (cursor, timeoutMs) =>
+      journalPageFromMessage(
+        await callUnary(attempt("read the journal", timeoutMs), (options, callback) =>
+          client.readJournal({ cursor }, options, callback),
         ),
       ),
     traceEntries: async (indexes) =>

@@ -6,6 +6,7 @@ import type { Operation, Outcome } from "@kvorum/kv";
 import type { Configuration } from "@kvorum/raft";
 import type { LinkChange, LinkCounters, WanChange } from "@kvorum/wan";
 import type { AuditCalls } from "./audit-types.ts";
+import type { JournalCursor, JournalPage } from "./journal-messages.ts";
 
 export interface DatacenterAddress {
   readonly datacenter: DatacenterId;
@@ -277,6 +278,8 @@ export interface AdminConnection extends AuditCalls {
     readonly timeoutMs?: number;
   }): Promise<readonly LinkMeasurement[]>;
   takeFigures(options: { readonly reset: boolean }): Promise<NodeMeasurements>;
+  /** @param cursor the `next` of the previous page; null: start now */
+  readJournal(cursor: JournalCursor | null, timeoutMs?: number): Promise<JournalPage>;
   /** Only recent entries have traces. @throws KvorumError invalid_argument — more than TRACED_INDEXES_MAX */
   traceEntries(indexes: readonly number[]): Promise<NodeTraces>;
   readCommits(range: { readonly fromIndex: number; readonly toIndex?: number }): AsyncIterable<{

@@ -62,6 +62,14 @@ export type { TokensHandlers as TokenServiceHandlers } from "./gen/kvorum/v1/Tok
 export type { WatchRequest__Output as WatchRequest } from "./gen/kvorum/v1/WatchRequest.ts";
 export type { WatchResponse } from "./gen/kvorum/v1/WatchResponse.ts";
 export {
+  type JournalCursor,
+  type JournalEntry,
+  type JournalPage,
+  type JournalRead,
+  type JournalStep,
+  journalPageToMessage,
+} from "./journal-messages.ts";
+export {
   AUDIT_PREFIX_PARTS_MAX,
   CONNECTION_WINDOW_BYTES,
   KEEPALIVE_INTERVAL_MS,

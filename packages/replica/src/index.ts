@@ -13,8 +13,17 @@ export {
   SNAPSHOT_CHUNK_BYTES,
   SNAPSHOT_IDLE_MS_MAX,
 } from "./limits.ts";
+export { coveredRange } from "./log/covered-range.ts";
 export { epochsOf, historyIdOf } from "./log/lineage.ts";
-export type { EntryStep, EntryWrites, ReadObserver, ReplicaObserver, ServedRead } from "./observer.ts";
+export type {
+  EntryStep,
+  EntryWrites,
+  JournalStepKind,
+  JournalWriter,
+  ReadObserver,
+  ReplicaObserver,
+  ServedRead,
+} from "./observer.ts";
 export type { ControlRequest, ControlResult } from "./operator/control.ts";
 export type { KeyAtFork } from "./operator/lost-commits.ts";
 export {

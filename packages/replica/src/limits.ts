@@ -73,8 +73,8 @@ export const LEADERSHIP_TRANSFER_MS_MAX = 2_000;
 
 /** The largest window of a transfer of the log or a snapshot: 100 MB/s at the matrix's longest round trip (0.4 s) is 40 MB. */
 export const TRANSFER_WINDOW_BYTES_MAX = 48 * 1024 * 1024;
-/** The first window, until an acknowledgement has measured the link: about a second at 50 kB/s. */
-export const TRANSFER_WINDOW_BYTES_FIRST = 64 * 1024;
+/** The first window, until an acknowledgement has measured the link: TCP's, since a learner may leave a new source at once. */
+export const TRANSFER_WINDOW_BYTES_FIRST = 16 * 1024;
 /** The smallest window: a few packets. */
 export const TRANSFER_WINDOW_BYTES_MIN = 8 * 1024;
 /** The window of a source that keeps up: one TCP stream's, 142 Mb/s at 191 ms, so that a burst arrives in one round trip. */
@@ -107,8 +107,8 @@ export const IDLE_PROVEN_AGE_MS_MAX = 1_300;
 export const IDLE_AFTER_WRITE_MS = 2_000;
 /** The same after a bounded read, in ms. Longer, because a read that finds the age proof too old costs a round trip to the leader. */
 export const IDLE_AFTER_BOUNDED_READ_MS = 60_000;
-/** Flushed bytes at which a learner returns credit without waiting for its next heartbeat: half of the first window. */
-export const SHIP_CREDIT_BYTES = TRANSFER_WINDOW_BYTES_FIRST / 2;
+/** Flushed bytes at which a learner returns credit without waiting for its next heartbeat: half a frame between peers. */
+export const SHIP_CREDIT_BYTES = 32 * 1024;
 /** Credits that report a flush to a voter are this far apart, in ms. The reported RPO exposure is too high by at most this. */
 export const SHIP_CREDIT_INTERVAL_MS = 10;
 /**

@@ -34,8 +34,13 @@ export interface ReadObserver {
    * @param missed entries applied before the read but hidden from it, in log order
    */
   served(read: ServedRead, missed: readonly EntryWrites[]): void;
-  /** An entry was applied; a read served since may have seen it. The commit time is NaN if unknown. */
+  /** An entry of known commit time was applied; a read served since may have seen it. */
   applied(writes: EntryWrites): void;
+  /**
+   * Entries of unknown commit time were applied, none of them committed before `sinceMs`.
+   * @param writes null if they are unknown too: a snapshot skipped the entries, or a failover abandoned them
+   */
+  appliedUntimed(writes: EntryWrites | null, sinceMs: InstantMs): void;
   /** Everything committed before `asOfMs` has been applied. NaN: unknown. */
   completeAsOf(asOfMs: InstantMs): void;
 }
@@ -46,16 +51,36 @@ export interface ReadObserver {
  */
 export type EntryStep = "appended" | "received" | "flushed" | "committed" | "applied";
 
+/** How far a replica has got. `snapshot`: it has begun to fetch one that ends at the position. */
+export type JournalStepKind = "received" | "flushed" | "applied" | "snapshot";
+
+/** Receives the raw events from which a scenario computes lag, staleness and data at risk across all replicas. */
+export interface JournalWriter {
+  /** The position may go back, after a restart or a failover. */
+  step(
+    kind: JournalStepKind,
+    position: AppliedPosition,
+    at: { readonly isLearner: boolean; readonly atMs: InstantMs },
+  ): void;
+  /** The commit time is NaN if unknown. */
+  entry(entry: EntryWrites & { readonly sizeBytes: number }, role: "leader" | "follower" | "learner"): void;
+  read(read: ServedRead): void;
+}
+
 /** Receives every sample on the replica's loop: must be cheap and must not throw. */
 export interface ReplicaObserver {
+  readonly journal?: JournalWriter;
   /** Leader: time from append until durable in two datacenters. */
   quorum(durationMs: number): void;
   /** Learner: time from commit until received, flushed, applied. One sample per entry. */
   shipLag(lagMs: number): void;
   durableLag(lagMs: number): void;
   replicationLag(lagMs: number): void;
-  /** Learner: applied an entry with an unknown commit time (it predates a restart of the source). */
-  lagUnknown(): void;
+  /**
+   * Learner: got entries whose commit times it does not know, from a snapshot or from a source that has forgotten them.
+   * @param lagMsMax an upper bound of their lag; NaN for entries that it replays after a restart, or that predate it
+   */
+  lagUnknown(entries: number, lagMsMax: number): void;
   /** Leader: a commit was acknowledged while this many datacenters held it on disk. */
   acknowledged(datacentersDurable: number): void;
   /**

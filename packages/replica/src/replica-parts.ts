@@ -160,7 +160,7 @@ function createDataParts(wiring: Wiring): DataParts {
     compactor: new Compactor({ ...limits, log, state, capacity, observer, now, onDone: requestTick, onFatal }),
     alarm: new DivergenceAlarm({ self, membership, observer, applied: applier.digest }),
     activity: new Activity(),
-    readServer: new ReadServer({ region, datacenter: self, state, readObserver, adversary }),
+    readServer: new ReadServer({ region, datacenter: self, state, readObserver, journal: observer.journal, adversary }),
     forwarded: new ForwardedOperations(transport),
     ending: new GracefulShutdown({ self, membership, observer, router }),
     work: new LeaderWork({ clock, quorumClock, clusterVersion, state, applier, router, disk, capacity }),
@@ -226,6 +226,8 @@ function createReplicationParts(
     roles,
   });
   const visible = new VisibleEntries({
+    self: wiring.self,
+    replayedIndex: log.lastIndex,
     clock,
     applier,
     membership,
@@ -293,6 +295,7 @@ function createLoopParts(wiring: Wiring, components: Components, roles: Roles): 
     membership,
     roles,
     capacity,
+    transport,
     participation,
     catchUp,
     leaderless,

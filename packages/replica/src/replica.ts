@@ -113,6 +113,7 @@ export class Replica implements Gateway {
         log,
         applied: this.#parts.applier.position,
         commitTimes: this.#parts.commitTimes,
+        completeAsOfMs: this.#parts.visible.completeAsOfMs,
         rpo: this.#parts.rpo,
         snapshot: this.#parts.catchUp.snapshotProgress,
         now,

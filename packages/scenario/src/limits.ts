@@ -73,15 +73,33 @@ export const LINK_STAGGER_MS = 100;
 export const LINK_TOLERANCE_MS = 1;
 export const LINK_TOLERANCE_FRACTION = 0.02;
 
-/**
- * A link is saturated by either rule: its utilization, and the rise in lag from the first third of a phase to the last. A queue with a
- * steady state drains now and then, which keeps it below the first. On a busy machine, stalled senders leave gaps even on an
- * overloaded link; the second rule allows for them, and asks for more than a steady queue fluctuates.
- */
-export const SATURATION_RULES = [
-  { utilizationPercentMin: 98, riseMsMin: 250 },
-  { utilizationPercentMin: 90, riseMsMin: 750 },
-] as const;
+/** What makes a link saturated. Each minimum is more than a queue with a steady state fluctuates. */
+export const SATURATION = {
+  /** It is busy for this share of the time: on a busy machine, stalled senders leave gaps even on an overloaded link. */
+  fullShare: 0.9,
+  pauseMsMax: 500,
+  /** Its backlog grows by this much sending time, in ms, and by this many entries. */
+  riseMsMin: 500,
+  riseEntriesMin: 20,
+  /** Fewer entries suffice over a period this long, in ms: on a thin link, each takes seconds. */
+  longMs: 10_000,
+  longRiseEntriesMin: 3,
+  /** A datacenter's backlog counts if it gets this share of a shared link: far more than heartbeats. */
+  ownShareMin: 0.1,
+} as const;
+/** A link's samples are kept from this utilization on: well below a saturated one's. */
+export const BUSY_LINK_SHARE_MIN = 0.5;
+
+/** Between two reads of a node's journal, in ms: at most this much is lost if the node dies unannounced. */
+export const JOURNAL_INTERVAL_MS = 250;
+/** For one read, in ms. A paused node responds when it resumes, or to a later read. */
+export const JOURNAL_TIMEOUT_MS = 2_000;
+/** A fault waits this long for the journals, in ms: those of a process that it kills are lost. */
+export const JOURNAL_FLUSH_MS_MAX = 50;
+/** Newer versions counted per stale read. */
+export const MISSED_VERSIONS_MAX = 1_000;
+/** A datacenter has caught up after a fault when its lag is at most a round trip to the primary region, plus this many ms. */
+export const CAUGHT_UP_MARGIN_MS = 50;
 
 /** Sampling interval for this machine's scheduling delay, in ms: twenty samples a second cost next to nothing. */
 export const WAKE_INTERVAL_MS = 50;
@@ -93,13 +111,18 @@ export const WAKE_INTERVAL_MS = 50;
 export const BUSY_WAKES_PERCENT = 10;
 export const BUSY_WAKE_DELAY_MS = 3;
 
-/** How long the replicas may take to apply the last commit before the run is marked, in ms. */
+/** How long a replica that lacks the last commit may make no progress before the run is marked, in ms. */
 export const QUIESCE_TIMEOUT_MS = 15_000;
+/** One that makes progress is waited for up to this many times as long as the load took: a link at a fifth of the demand. */
+export const QUIESCE_LOADS_MAX = 4;
 /** Polling interval for the replicas' applied indexes, in ms. */
 export const QUIESCE_POLL_MS = 50;
 
-/** A probe gives up on a region after this long, in ms, and counts as unseen. */
+/** A probe that a region has not seen after this long, in ms, counts as unseen. Its time to visible is still measured. */
 export const PROBE_TIMEOUT_MS = 10_000;
+/** After this long, in ms, a region's probes share one poll, which is this far apart: an error of at most 0.5%. */
+export const PROBE_OVERDUE_MS = 1_000;
+export const PROBE_OVERDUE_POLL_MS = 5;
 
 /** Keys whose absence from a range read is recorded: each costs two comparisons per page. */
 export const HISTORY_RANGE_KEYS_MAX = 256;
@@ -120,8 +143,6 @@ export const REPORTED_VIOLATIONS_MAX = 10;
 export const PROBE_RETRY_MS = 100;
 /** First part of the keys that probes write. */
 export const PROBE_KEY_PART = "kvorum-probe";
-/** The group that reads of those keys are in (keyPrefixOf of keyspace). */
-export const PROBE_KEY_PREFIX = JSON.stringify(PROBE_KEY_PART);
 /** Probes per second: each polls every region as fast as responses arrive, so more would add significant load. */
 export const PROBE_RATE_PER_SECOND_MAX = 20;
 
@@ -175,6 +196,8 @@ export const VISIBILITY_MEASURED_STEPS = 1_000;
 export const STALE_SPACE_TIMES_MAX = 2;
 /** Violations that get a diagram: nodes keep one of each kind per key group and region, and more would not be read. */
 export const VIOLATION_SPACE_TIMES_MAX = 12;
+/** Recoveries in a summary; the page lists them all. */
+export const RECOVERIES_SHOWN_MAX = 4;
 /** Examples of stale reads per group of a report. */
 export const STALE_EXAMPLES_MAX = 5;
 /** Candidate writes for the diagram, from the whole run: the one with the most complete trace is drawn. */

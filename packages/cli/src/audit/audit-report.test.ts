@@ -224,3 +224,17 @@ test.each([
   expect(report.exitCode).toBe(exitCode);
   expect(report.text.includes("fails because no eventual read was checked")).toBe(exitCode === 1);
 });
+
+test.for([
+  [0, 0],
+  [3, 1],
+] as const)(
+  "reportAudit: with no stale read and %i unchecked, --fail-on exits with %i",
+  async ([readsUnjudged, exitCode]) => {
+    const options = { minAge: 0, paint: createPaint(false), signal: SIGNAL, failOn: "stale" } as const;
+    const groups = [{ ...figures, stale: 0, readYourWrites: 0, monotonicReads: 0 }];
+    const report = await reportAudit(connectionsTo({ a: new FakeNode({ groups, readsUnjudged }) }), options);
+    expect(report.exitCode).toBe(exitCode);
+    expect(report.text.includes("fails because some reads were not checked")).toBe(exitCode === 1);
+  },
+);

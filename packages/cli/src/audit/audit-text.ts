@@ -94,16 +94,17 @@ function sentenceOf(example: FoundExample): string {
   }
 }
 
-function verdictOn({ groups, totals }: AuditFindings, paint: Paint): string {
+function verdictOn({ groups, totals, readsUnjudged }: AuditFindings, paint: Paint): string {
   const { reads, stale, readYourWrites, monotonicReads } = totals;
-  const summary = `${counted(reads, "eventual read")}: ${stale} stale`;
+  const more = readsUnjudged === 0 ? "" : `, and up to ${readsUnjudged} more that could not be checked`;
+  const summary = `${counted(reads, "eventual read")}: ${stale} stale${more}`;
   const isWatchStale = groups.some(({ group, stale: ofGroup }) => group.readKind === "watch" && ofGroup > 0);
   const hint = isWatchStale ? `${HINT}, and is the only level that helps a watch` : HINT;
   if (readYourWrites + monotonicReads > 0) {
     const broken = `${readYourWrites} violated read-your-writes, ${monotonicReads} violated monotonic reads`;
     return `${paint.bad(`${summary}, ${broken}`)}\n${hint}`;
   }
-  return stale > 0 ? `${paint.warning(summary)}\n${hint}` : paint.good(summary);
+  return stale + readsUnjudged > 0 ? `${paint.warning(summary)}\n${hint}` : paint.good(summary);
 }
 
 const HINT =
@@ -125,7 +126,11 @@ function notesOn({ silent, restarted, waiting }: ClusterAudit, findings: AuditFi
     ...(readsUngrouped === 0
       ? []
       : [`${counted(readsUngrouped, "read")} are not grouped: the group limit was reached`]),
-    ...(readsUnjudged === 0 ? [] : [`${counted(readsUnjudged, "read")} were not checked: too many were pending`]),
+    ...(readsUnjudged === 0
+      ? []
+      : [
+          `${counted(readsUnjudged, "read")} could not be checked: a snapshot or a failover skipped what they missed, or too many were pending`,
+        ]),
     ...(readsUncompared === 0
       ? []
       : [`${counted(readsUncompared, "stale read")} were not compared with the responses of other datacenters`]),

@@ -4,7 +4,7 @@ import type { CommandReport } from "../frame/run-command.ts";
 import type { Paint } from "../output/paint.ts";
 import { auditDocument } from "./audit-document.ts";
 import { formatAudit } from "./audit-text.ts";
-import { type AuditConnections, takeAudit } from "./cluster-audit.ts";
+import { type AuditConnections, type ClusterAudit, takeAudit } from "./cluster-audit.ts";
 
 export interface ReportAuditOptions {
   /** Groups and examples below this age are omitted; the totals still count them. */
@@ -36,11 +36,22 @@ export async function reportAudit(
       exitCode: 1,
     };
   }
-  return {
-    document,
-    text,
-    exitCode: failOn !== undefined && findingsOf(shown, failOn) > 0 ? 1 : 0,
-  };
+  const isFound = failOn !== undefined && findingsOf(shown, failOn) > 0;
+  if (failOn !== undefined && !isFound && isIncomplete(audit, all, failOn)) {
+    const failure = `--fail-on ${failOn} fails because some reads were not checked`;
+    return { document: { ...document, failure }, text: `${text}${paint.warning(failure)}\n`, exitCode: 1 };
+  }
+  return { document, text, exitCode: isFound ? 1 : 0 };
+}
+
+function isIncomplete(
+  { silent, restarted, waiting }: ClusterAudit,
+  findings: AuditFindings,
+  finding: "stale" | "violations",
+): boolean {
+  const { readsUngrouped, readsUnjudged, readsUncompared } = findings;
+  const reads = readsUngrouped + readsUnjudged + (finding === "violations" ? readsUncompared : 0);
+  return reads + silent.length + restarted.length + waiting.length > 0;
 }
 
 function olderThan(findings: AuditFindings, minAgeMs: number): AuditFindings {

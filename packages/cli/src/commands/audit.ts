@@ -63,10 +63,10 @@ function createReportCommand(context: CliContext): Command {
         .argParser(durationMsBetween(0, AUDIT_MIN_AGE_MS_MAX)),
     )
     .addOption(
-      new Option("--fail-on <finding>", "exit with 1 if such a read occurred, or if no read was checked").choices([
-        "stale",
-        "violations",
-      ] satisfies Finding[]),
+      new Option(
+        "--fail-on <finding>",
+        "exit with 1 if such a read occurred, or if any or all reads were not checked",
+      ).choices(["stale", "violations"] satisfies Finding[]),
     )
     .addHelpText("after", examplesText("kvorum audit report --min-age 50", "kvorum audit report --fail-on violations"))
     .action(async (options: ReportOptions) => {

@@ -102,7 +102,7 @@ test("report compare --fail-on-difference: exit code 1 for two that differ, 0 fo
   expect((await run("compare", "reports/before", "reports/after", "--fail-on-difference")).exitCode).toBe(1);
   const same = await run("compare", "reports/before", "reports/before", "--fail-on-difference", "--json");
   expect(same.exitCode).toBe(0);
-  expect(JSON.parse(same.stdout)).toMatchObject({ cautions: [], isDifferent: false, checksChanged: [] });
+  expect(JSON.parse(same.stdout)).toMatchObject({ isDifferent: false, checksChanged: [] });
 });
 
 async function open(directory: string | undefined): Promise<unknown> {

@@ -59,7 +59,12 @@ function viewOn({
 } {
   const written: string[] = [];
   let nowMs = 0;
-  const stderr = { isTty, columns, rows, write: (text: string) => void written.push(text) };
+  const stderr = {
+    isTty,
+    columns,
+    rows,
+    write: (text: string, { before } = { before: "" }) => void written.push(before + text),
+  };
   const view = createRunView({ stderr, errorPaint: createPaint(colour) }, () => nowMs);
   return {
     view,

@@ -45,7 +45,7 @@ function createRedrawnView(sink: TextSink, { nowMs, format }: RedrawnOptions): R
     // To the start of the block's first line, and nothing below: the cursor rests at the end of its last line.
     const up = height > 1 ? `\u001b[${height - 1}A` : "";
     const erase = height > 0 ? `\r${up}\u001b[0J` : "";
-    sink.write(`${erase}${lines.join("\n")}`);
+    sink.write(lines.join("\n"), { before: erase });
     height = lines.length;
   };
   return {

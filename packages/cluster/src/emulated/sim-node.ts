@@ -20,11 +20,12 @@ export function createNodeMetrics(options: ConstructorParameters<typeof ReadAudi
 
 function observing(measurements: Measurements, audit: ReadAudit): VerdictObserver {
   return {
+    journal: measurements.journal,
     quorum: (durationMs) => measurements.quorum(durationMs),
     shipLag: (lagMs) => measurements.shipLag(lagMs),
     durableLag: (lagMs) => measurements.durableLag(lagMs),
     replicationLag: (lagMs) => measurements.replicationLag(lagMs),
-    lagUnknown: () => measurements.lagUnknown(),
+    lagUnknown: (entries, lagMsMax) => measurements.lagUnknown(entries, lagMsMax),
     acknowledged: (datacentersDurable) => measurements.acknowledged(datacentersDurable),
     readChecked: (verdict) => {
       measurements.readChecked(verdict);
@@ -59,6 +60,11 @@ export function createNode(
       mustAnswer();
       return { datacenter, region, ...metrics().measurements.take(options), inboundLinks: observed.inboundLinks };
     },
+    // It responds while the process is down too, so that nothing is unmeasured on virtual time.
+    readJournal: async (cursor) => ({
+      ...metrics().measurements.journal.page(cursor),
+      inboundLinks: observed.inboundLinks,
+    }),
     traceEntries: async (indexes) => {
       mustAnswer();
       return { datacenter, region, traces: metrics().measurements.trace(indexes) };

@@ -1,7 +1,7 @@
 // A connection to a remote node that converts the timestamps of events, traces and audits to this machine's clocks, so
 // that they can be compared with each other and with clients' observations.
 import { createInstantMs, createWallMs } from "@kvorum/base";
-import type { NodeAudit, NodeMeasurements, NodeTraces, OperatorConnection } from "@kvorum/protocol";
+import type { JournalPage, NodeAudit, NodeMeasurements, NodeTraces, OperatorConnection } from "@kvorum/protocol";
 import { CLOCK_OFFSET_AGE_MS_MAX } from "../limits.ts";
 import { type ClockOffset, measureClockOffset } from "./clock-offset.ts";
 import { liveClock } from "./live-clock.ts";
@@ -19,6 +19,7 @@ export function convertTimestamps(admin: OperatorConnection): OperatorConnection
   return {
     ...admin,
     takeFigures: (options) => shifted(admin.takeFigures(options), shiftMeasurements),
+    readJournal: (cursor, timeoutMs) => shifted(admin.readJournal(cursor, timeoutMs), shiftJournal),
     traceEntries: (indexes) => shifted(admin.traceEntries(indexes), shiftTraces),
     takeAudit: () => shifted(admin.takeAudit(), shiftAudit),
   };
@@ -29,6 +30,16 @@ function shiftMeasurements(measurements: NodeMeasurements, { monotonicMs }: Cloc
     ...measurements,
     events: measurements.events.map((event) => ({ ...event, atMs: event.atMs - monotonicMs })),
     windowStartedAtMs: measurements.windowStartedAtMs - monotonicMs,
+  };
+}
+
+function shiftJournal(page: JournalPage, { monotonicMs }: ClockOffset): JournalPage {
+  return {
+    ...page,
+    asOfMs: page.asOfMs - monotonicMs,
+    steps: page.steps.map((step) => ({ ...step, atMs: step.atMs - monotonicMs })),
+    entries: page.entries.map((entry) => ({ ...entry, commitAtMs: entry.commitAtMs - monotonicMs })),
+    reads: page.reads.map((read) => ({ ...read, atMs: read.atMs - monotonicMs })),
   };
 }
 

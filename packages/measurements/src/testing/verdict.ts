@@ -20,6 +20,7 @@ export function verdictOf(fields: Partial<ReadVerdict> & { readonly key?: Key } 
     audit: null,
     keyPrefix: "",
     stalenessMs: 0,
+    isUndecided: false,
     versionsMissed: 0,
     missed: null,
     missedVersions: [],

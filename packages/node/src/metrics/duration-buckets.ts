@@ -38,13 +38,13 @@ export class DurationBuckets {
     this.#labels = labels;
   }
 
-  observe(durationMs: number): void {
+  observe(durationMs: number, count = 1): void {
     let bucket = 0;
     while (durationMs > (this.#boundsMs[bucket] ?? durationMs)) {
       bucket += 1;
     }
-    this.#counts[bucket] = (this.#counts[bucket] ?? 0) + 1;
-    this.#sumMs += durationMs;
+    this.#counts[bucket] = (this.#counts[bucket] ?? 0) + count;
+    this.#sumMs += count * durationMs;
   }
 
   samples(name: HistogramOptions["name"]): readonly Sample[] {

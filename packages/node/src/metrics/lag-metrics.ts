@@ -19,7 +19,10 @@ const LAG_BUCKETS_MS = [
 /** In ms. The lag buckets, plus a bucket of 0 for fresh reads. */
 const STALENESS_BUCKETS_MS = [0, ...LAG_BUCKETS_MS];
 
-type Measured = Pick<VerdictObserver, "quorum" | "shipLag" | "durableLag" | "replicationLag" | "readChecked">;
+type Measured = Pick<
+  VerdictObserver,
+  "quorum" | "shipLag" | "durableLag" | "replicationLag" | "lagUnknown" | "readChecked"
+>;
 
 export class LagMetrics implements Measured {
   readonly #quorum: DurationBuckets;
@@ -57,7 +60,7 @@ export class LagMetrics implements Measured {
     );
     this.#staleness = histogram(
       "kvorum_staleness",
-      "Staleness of checked eventual reads: 0 if fresh, else the time since the commit of the first newer version.",
+      "Staleness of eventual reads: 0 if fresh, else the time since the commit of the first newer version, or an upper bound.",
       STALENESS_BUCKETS_MS,
     );
   }
@@ -76,6 +79,12 @@ export class LagMetrics implements Measured {
 
   replicationLag(lagMs: number): void {
     this.#replicationLag.observe(lagMs);
+  }
+
+  lagUnknown(entries: number, lagMsMax: number): void {
+    for (const lag of Number.isNaN(lagMsMax) ? [] : [this.#shipLag, this.#durableLag, this.#replicationLag]) {
+      lag.observe(lagMsMax, entries);
+    }
   }
 
   readChecked({ stalenessMs }: Pick<ReadVerdict, "stalenessMs">): void {

@@ -50,7 +50,9 @@ function registerStatus(registry: Registry, status: MetricsSource["status"]): vo
   gauge("kvorum_last_index", "Last log index here.", ({ lastIndex }) => lastIndex);
   gauge("kvorum_commit_index", "Highest log index known to be committed.", ({ commitIndex }) => commitIndex);
   gauge("kvorum_applied_index", "Highest log index applied.", ({ appliedIndex }) => appliedIndex);
-  gauge("kvorum_lag_entries", "Entries committed and not applied here.", ({ lagEntries }) => lagEntries);
+  gauge("kvorum_lag_entries", "Entries committed and not applied here; NaN: it is cut off and cannot tell.", (now) => {
+    return now.lagEntries === 0 && now.freshnessAgeMs === null ? Number.NaN : now.lagEntries;
+  });
   gauge("kvorum_lag_bytes", "Bytes received and not applied here.", ({ lagBytes }) => lagBytes);
   gauge("kvorum_open_operations", "Client operations in flight.", ({ openOperations }) => openOperations);
   gauge("kvorum_freshness_age_ms", "Age of the applied state in ms; NaN: unknown.", ({ freshnessAgeMs }) => {
@@ -65,7 +67,7 @@ function registerTotals(registry: Registry, { totals, reads }: MetricsSource): v
   registerCounter(
     registry,
     "kvorum_entries_without_commit_time_total",
-    "Entries applied by this learner whose lag is unknown; those of known lag are kvorum_replication_lag_seconds.",
+    "Entries that this learner got without a commit time. The lag histograms count them at an upper bound.",
     () => totals.entriesWithoutCommitTime,
   );
   registerCounter(
@@ -77,7 +79,7 @@ function registerTotals(registry: Registry, { totals, reads }: MetricsSource): v
   registerCounter(
     registry,
     "kvorum_reads_unjudged_total",
-    "Eventual reads that were not checked for staleness.",
+    "Eventual reads whose staleness is unknown. kvorum_staleness_seconds counts them at an upper bound.",
     () => reads.unjudged,
   );
 }

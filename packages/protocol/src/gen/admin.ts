@@ -36,6 +36,11 @@ import type { GetStatusRequest as _kvorum_v1_GetStatusRequest, GetStatusRequest_
 import type { Histogram as _kvorum_v1_Histogram, Histogram__Output as _kvorum_v1_Histogram__Output } from './kvorum/v1/Histogram.ts';
 import type { InspectQueueRequest as _kvorum_v1_InspectQueueRequest, InspectQueueRequest__Output as _kvorum_v1_InspectQueueRequest__Output } from './kvorum/v1/InspectQueueRequest.ts';
 import type { InspectQueueResponse as _kvorum_v1_InspectQueueResponse, InspectQueueResponse__Output as _kvorum_v1_InspectQueueResponse__Output } from './kvorum/v1/InspectQueueResponse.ts';
+import type { JournalCursor as _kvorum_v1_JournalCursor, JournalCursor__Output as _kvorum_v1_JournalCursor__Output } from './kvorum/v1/JournalCursor.ts';
+import type { JournalEntry as _kvorum_v1_JournalEntry, JournalEntry__Output as _kvorum_v1_JournalEntry__Output } from './kvorum/v1/JournalEntry.ts';
+import type { JournalPage as _kvorum_v1_JournalPage, JournalPage__Output as _kvorum_v1_JournalPage__Output } from './kvorum/v1/JournalPage.ts';
+import type { JournalRead as _kvorum_v1_JournalRead, JournalRead__Output as _kvorum_v1_JournalRead__Output } from './kvorum/v1/JournalRead.ts';
+import type { JournalStep as _kvorum_v1_JournalStep, JournalStep__Output as _kvorum_v1_JournalStep__Output } from './kvorum/v1/JournalStep.ts';
 import type { LineageStep as _kvorum_v1_LineageStep, LineageStep__Output as _kvorum_v1_LineageStep__Output } from './kvorum/v1/LineageStep.ts';
 import type { LinkChange as _kvorum_v1_LinkChange, LinkChange__Output as _kvorum_v1_LinkChange__Output } from './kvorum/v1/LinkChange.ts';
 import type { LinkCounters as _kvorum_v1_LinkCounters, LinkCounters__Output as _kvorum_v1_LinkCounters__Output } from './kvorum/v1/LinkCounters.ts';
@@ -53,6 +58,7 @@ import type { PendingMessage as _kvorum_v1_PendingMessage, PendingMessage__Outpu
 import type { ReadBranchRequest as _kvorum_v1_ReadBranchRequest, ReadBranchRequest__Output as _kvorum_v1_ReadBranchRequest__Output } from './kvorum/v1/ReadBranchRequest.ts';
 import type { ReadCommitsRequest as _kvorum_v1_ReadCommitsRequest, ReadCommitsRequest__Output as _kvorum_v1_ReadCommitsRequest__Output } from './kvorum/v1/ReadCommitsRequest.ts';
 import type { ReadEpochTailRequest as _kvorum_v1_ReadEpochTailRequest, ReadEpochTailRequest__Output as _kvorum_v1_ReadEpochTailRequest__Output } from './kvorum/v1/ReadEpochTailRequest.ts';
+import type { ReadJournalRequest as _kvorum_v1_ReadJournalRequest, ReadJournalRequest__Output as _kvorum_v1_ReadJournalRequest__Output } from './kvorum/v1/ReadJournalRequest.ts';
 import type { ReadStateRequest as _kvorum_v1_ReadStateRequest, ReadStateRequest__Output as _kvorum_v1_ReadStateRequest__Output } from './kvorum/v1/ReadStateRequest.ts';
 import type { RegionLease as _kvorum_v1_RegionLease, RegionLease__Output as _kvorum_v1_RegionLease__Output } from './kvorum/v1/RegionLease.ts';
 import type { RemoveMemberRequest as _kvorum_v1_RemoveMemberRequest, RemoveMemberRequest__Output as _kvorum_v1_RemoveMemberRequest__Output } from './kvorum/v1/RemoveMemberRequest.ts';
@@ -116,6 +122,11 @@ export interface ProtoGrpcType {
       Histogram: MessageTypeDefinition<_kvorum_v1_Histogram, _kvorum_v1_Histogram__Output>
       InspectQueueRequest: MessageTypeDefinition<_kvorum_v1_InspectQueueRequest, _kvorum_v1_InspectQueueRequest__Output>
       InspectQueueResponse: MessageTypeDefinition<_kvorum_v1_InspectQueueResponse, _kvorum_v1_InspectQueueResponse__Output>
+      JournalCursor: MessageTypeDefinition<_kvorum_v1_JournalCursor, _kvorum_v1_JournalCursor__Output>
+      JournalEntry: MessageTypeDefinition<_kvorum_v1_JournalEntry, _kvorum_v1_JournalEntry__Output>
+      JournalPage: MessageTypeDefinition<_kvorum_v1_JournalPage, _kvorum_v1_JournalPage__Output>
+      JournalRead: MessageTypeDefinition<_kvorum_v1_JournalRead, _kvorum_v1_JournalRead__Output>
+      JournalStep: MessageTypeDefinition<_kvorum_v1_JournalStep, _kvorum_v1_JournalStep__Output>
       LineageStep: MessageTypeDefinition<_kvorum_v1_LineageStep, _kvorum_v1_LineageStep__Output>
       LinkChange: MessageTypeDefinition<_kvorum_v1_LinkChange, _kvorum_v1_LinkChange__Output>
       LinkCounters: MessageTypeDefinition<_kvorum_v1_LinkCounters, _kvorum_v1_LinkCounters__Output>
@@ -133,6 +144,7 @@ export interface ProtoGrpcType {
       ReadBranchRequest: MessageTypeDefinition<_kvorum_v1_ReadBranchRequest, _kvorum_v1_ReadBranchRequest__Output>
       ReadCommitsRequest: MessageTypeDefinition<_kvorum_v1_ReadCommitsRequest, _kvorum_v1_ReadCommitsRequest__Output>
       ReadEpochTailRequest: MessageTypeDefinition<_kvorum_v1_ReadEpochTailRequest, _kvorum_v1_ReadEpochTailRequest__Output>
+      ReadJournalRequest: MessageTypeDefinition<_kvorum_v1_ReadJournalRequest, _kvorum_v1_ReadJournalRequest__Output>
       ReadStateRequest: MessageTypeDefinition<_kvorum_v1_ReadStateRequest, _kvorum_v1_ReadStateRequest__Output>
       RegionLease: MessageTypeDefinition<_kvorum_v1_RegionLease, _kvorum_v1_RegionLease__Output>
       RemoveMemberRequest: MessageTypeDefinition<_kvorum_v1_RemoveMemberRequest, _kvorum_v1_RemoveMemberRequest__Output>

@@ -17,6 +17,9 @@ import { type UndoRecord, UndoRowsWriter } from "../staleness/undo-rows.ts";
 /** An entry that has just become visible to readers. */
 export interface VisibleEntry extends AppliedEntry {
   readonly term: Term;
+  readonly leaderTimeMs: WallMs;
+  /** Of its frame in the log. */
+  readonly sizeBytes: number;
   /** Null unless requested with `keepsFormer`. */
   readonly former: UndoRecord | null;
 }
@@ -85,8 +88,8 @@ export class Applier {
     const staged = this.#store.transact((writer) => this.#machine.stage(writer, entries));
     staged.commit();
     return staged.entries.map((applied, i) => {
-      const { term } = mustExist(entries[i], "applied entry");
-      return { ...applied, term, former: null };
+      const { term, leaderTimeMs, frame } = mustExist(entries[i], "applied entry");
+      return { ...applied, term, leaderTimeMs, sizeBytes: frame.length, former: null };
     });
   }
 
@@ -102,7 +105,8 @@ export class Applier {
       entry.payload.length,
     );
     const applied = mustExist(staged.entries[0], "applied entry");
-    return { ...applied, term: entry.term, former: { position, rows, sizeBytes } };
+    const { term, leaderTimeMs, frame } = entry;
+    return { ...applied, term, leaderTimeMs, sizeBytes: frame.length, former: { position, rows, sizeBytes } };
   }
 
   behind(log: CommittedLog): boolean {

@@ -1,11 +1,12 @@
 // Handles entries that become visible to readers: updates the digest and stale-read checks, measures lag, and
 // acknowledges commits if this region may.
-import type { InstantMs } from "@kvorum/base";
+import { addMs, type DatacenterId, type InstantMs, type LogIndex, type WallMs } from "@kvorum/base";
+import { isVoter } from "@kvorum/raft";
 import type { Membership } from "../cluster/membership.ts";
 import type { EpochCoordinator } from "../failover/epoch-coordinator.ts";
 import { APPLY_BACKLOG_BYTES, APPLY_BACKLOG_MS_MAX } from "../limits.ts";
 import type { CommitTimes } from "../log/commit-times.ts";
-import type { EntryWrites, ReadObserver, ReplicaObserver } from "../observer.ts";
+import type { ReadObserver, ReplicaObserver } from "../observer.ts";
 import type { Clock } from "../ports/clock.ts";
 import type { DigestStatement } from "../ports/peer-transport.ts";
 import type { LeaderView, Router } from "../requests/router.ts";
@@ -14,7 +15,13 @@ import type { VoterRole } from "../roles/voter-role.ts";
 import type { Adversary } from "../staleness/adversary.ts";
 import { Acknowledgements } from "./acknowledgements.ts";
 import type { Applier, VisibleEntry } from "./applier.ts";
+
+type TimedEntry = VisibleEntry & { readonly commitAtMs: InstantMs };
+
 export interface VisibleEntriesOptions {
+  readonly self: DatacenterId;
+  /** The end of the log at startup. Entries up to it may have been applied before. */
+  readonly replayedIndex: LogIndex;
   readonly clock: Clock;
   readonly applier: Applier;
   readonly membership: Membership;
@@ -34,11 +41,17 @@ export class VisibleEntries {
   /** The state was empty, at startup or after being discarded, and has not caught up with the commit index. */
   #isFilling: boolean;
   /** Applied entries whose commit times the leader has yet to report, in log order. */
-  #unreported: EntryWrites[] = [];
+  #unreported: TimedEntry[] = [];
+  #appliedIndex: LogIndex;
+  #completeAsOfMs: InstantMs;
 
   constructor(options: VisibleEntriesOptions) {
     this.#options = options;
     this.#isFilling = options.applier.appliedIndex === 0;
+    this.#appliedIndex = options.applier.appliedIndex;
+    this.#completeAsOfMs = this.#instantOf(options.applier.base.leaderTimeMs);
+    options.readObserver?.completeAsOf(this.#completeAsOfMs);
+    this.#journalPosition(this.#isLearner, options.clock.now());
   }
 
   /** Whether the state may serve reads: an emptied state would break monotonic reads. */
@@ -46,8 +59,22 @@ export class VisibleEntries {
     return !this.#isFilling;
   }
 
+  /** No entry after the applied ones was committed before this; null while the state is being filled. */
+  get completeAsOfMs(): InstantMs | null {
+    return this.#isFilling ? null : this.#completeAsOfMs;
+  }
+
   /** Called when the state was discarded and starts over. */
   stateReplaced(): void {
+    const { applier, clock, observer, readObserver } = this.#options;
+    const skipped = applier.appliedIndex - this.#appliedIndex;
+    if (skipped > 0 && this.#isLearner) {
+      observer.lagUnknown(skipped, this.#isFilling ? Number.NaN : clock.now() - this.#completeAsOfMs);
+    }
+    readObserver?.appliedUntimed(null, this.#completeAsOfMs);
+    this.#appliedIndex = applier.appliedIndex;
+    this.#completeAsOfMs = this.#instantOf(applier.base.leaderTimeMs);
+    this.#journalPosition(this.#isLearner, clock.now());
     this.#unreported = [];
     this.#options.router.stateReplaced(this.#options.applier.appliedIndex);
     this.#isFilling = this.#isFilling || this.#options.applier.appliedIndex === 0;
@@ -55,7 +82,8 @@ export class VisibleEntries {
 
   /** This replica is about to join a later epoch, where remembered indexes refer to other entries. */
   epochEnded(): void {
-    const { commitTimes, router } = this.#options;
+    const { commitTimes, router, readObserver } = this.#options;
+    readObserver?.appliedUntimed(null, this.#completeAsOfMs);
     this.#unreported = [];
     this.#acknowledgements.drop();
     commitTimes.forget();
@@ -85,6 +113,8 @@ export class VisibleEntries {
     const now = clock.now();
     if (entries.length > 0) {
       membership.learn(applier.cluster);
+      this.#appliedIndex = applier.appliedIndex;
+      this.#journalPosition(role.kind === "learner", now);
     }
     for (const entry of entries) {
       this.#entryVisible(entry, role, now);
@@ -93,6 +123,7 @@ export class VisibleEntries {
     this.#acknowledge(role.isLeader, now);
     const isBehind = applier.behind(role);
     if (!isBehind && applier.appliedIndex === role.commitIndex) {
+      this.#completeAt(role.asOfMs(now));
       readObserver?.completeAsOf(role.asOfMs(now));
       this.#isFilling &&= applier.appliedIndex === 0 || Number.isNaN(role.asOfMs(now));
     }
@@ -100,7 +131,7 @@ export class VisibleEntries {
   }
 
   #entryVisible(entry: VisibleEntry, role: VoterRole | LearnerRole, now: InstantMs): void {
-    const { commitTimes, alarm, readObserver, adversary, router, observer } = this.#options;
+    const { commitTimes, alarm, adversary, router, observer } = this.#options;
     const commitAtMs = commitTimes.at(entry.index);
     observer.entryStep("applied", entry.index, now);
     alarm.applied(entry, now);
@@ -109,14 +140,14 @@ export class VisibleEntries {
     if (isCommitTimePending) {
       this.#unreported.push(writes);
     } else {
-      readObserver?.applied(writes);
+      this.#report(writes, role);
     }
     if (entry.former !== null) {
       adversary.applied(entry.former, writes, { appliedAtMs: now, isCommitTimePending });
     }
     router.entryVisible(entry);
     if (role.kind === "learner") {
-      this.#observeLag(commitAtMs, now);
+      this.#observeLag(writes, now);
     }
     this.#acknowledgements.add({
       index: entry.index,
@@ -128,17 +159,17 @@ export class VisibleEntries {
 
   /** Checks entries applied before their commit time was known; with an unknown time if none will be reported. */
   #learnCommitTimes(role: VoterRole | LearnerRole): void {
-    const { commitTimes, readObserver, adversary } = this.#options;
+    const { commitTimes, adversary } = this.#options;
     const { length } = this.#unreported;
     if (length === 0) {
       return;
     }
-    const isCommitTimePending = ({ index }: EntryWrites): boolean =>
+    const isCommitTimePending = ({ index }: TimedEntry): boolean =>
       role.kind === "voter" && role.awaitsCommitTime(index) && Number.isNaN(commitTimes.at(index));
     const firstUnreported = this.#unreported.findIndex(isCommitTimePending);
     for (const writes of this.#unreported.splice(0, firstUnreported === -1 ? length : firstUnreported)) {
       const told = { ...writes, commitAtMs: commitTimes.at(writes.index) };
-      readObserver?.applied(told);
+      this.#report(told, role);
       adversary.told(told);
     }
   }
@@ -167,11 +198,44 @@ export class VisibleEntries {
     }
   }
 
-  #observeLag(commitAtMs: InstantMs, now: InstantMs): void {
-    if (Number.isNaN(commitAtMs)) {
-      this.#options.observer.lagUnknown();
+  #report(entry: TimedEntry, role: VoterRole | LearnerRole): void {
+    const { readObserver, observer } = this.#options;
+    observer.journal?.entry(entry, role.kind === "learner" ? "learner" : role.isLeader ? "leader" : "follower");
+    if (Number.isNaN(entry.commitAtMs)) {
+      this.#completeAt(this.#instantOf(entry.leaderTimeMs));
+      readObserver?.appliedUntimed(entry, this.#completeAsOfMs);
     } else {
-      this.#options.observer.replicationLag(now - commitAtMs);
+      this.#completeAt(entry.commitAtMs);
+      readObserver?.applied(entry);
     }
+  }
+
+  #observeLag({ index, commitAtMs }: TimedEntry, now: InstantMs): void {
+    const { observer, replayedIndex } = this.#options;
+    if (Number.isNaN(commitAtMs)) {
+      observer.lagUnknown(1, this.#isFilling || index <= replayedIndex ? Number.NaN : now - this.#completeAsOfMs);
+    } else {
+      observer.replicationLag(now - commitAtMs);
+    }
+  }
+
+  /** NaN is ignored. */
+  #completeAt(asOfMs: InstantMs): void {
+    this.#completeAsOfMs = asOfMs > this.#completeAsOfMs ? asOfMs : this.#completeAsOfMs;
+  }
+
+  /** When the leader appended an entry, which is before its commit. As accurate as the wall clocks. */
+  #instantOf(leaderTimeMs: WallMs): InstantMs {
+    const { clock } = this.#options;
+    return addMs(clock.now(), Math.min(0, leaderTimeMs - clock.wallNow()));
+  }
+
+  get #isLearner(): boolean {
+    return !isVoter(this.#options.membership.configuration, this.#options.self);
+  }
+
+  #journalPosition(isLearner: boolean, atMs: InstantMs): void {
+    const { observer, applier } = this.#options;
+    observer.journal?.step("applied", applier.position, { isLearner, atMs });
   }
 }

@@ -10,7 +10,13 @@ import type { LeaderlessProbe } from "../failover/leaderless-probe.ts";
 import { VOTE_REQUEST_HELD_MS_MAX } from "../limits.ts";
 import { currentEpoch } from "../log/lineage.ts";
 import type { DiskCapacity } from "../ports/disk-capacity.ts";
-import type { MessagePart, RaftLaneMessage, ShipLaneMessage, ShippedEntries } from "../ports/peer-transport.ts";
+import type {
+  MessagePart,
+  PeerTransport,
+  RaftLaneMessage,
+  ShipLaneMessage,
+  ShippedEntries,
+} from "../ports/peer-transport.ts";
 import type { Roles } from "../roles/roles.ts";
 import type { VoterRole } from "../roles/voter-role.ts";
 import type { AgeProofs } from "../shipping/age-proofs.ts";
@@ -22,6 +28,7 @@ export interface RoleMessagesOptions {
   readonly membership: Membership;
   readonly roles: Roles;
   readonly capacity: DiskCapacity;
+  readonly transport: Pick<PeerTransport, "send">;
   readonly participation: Participation;
   readonly catchUp: CatchUp;
   readonly leaderless: LeaderlessProbe;
@@ -149,6 +156,10 @@ export class RoleMessages {
     const { roles, announcements, questions } = this.#options;
     const { role } = roles;
     const purpose = questions.purposeOf(from, message);
+    if (purpose === null && message.kind === "ship_entries" && message.entries.length > 0) {
+      // The first stop was lost, as in a partition. The source would keep filling the link.
+      this.#options.transport.send(from, { kind: "ship_stop", subscription: message.subscription });
+    }
     if (purpose === null || roles.isChanging) {
       return;
     }
@@ -172,7 +183,8 @@ export class RoleMessages {
       case "snapshot_offer":
         if (this.#isWanted(purpose) && !this.#options.capacity.isFull) {
           if (role.kind === "voter" || role.wantsSnapshotFrom(from, now)) {
-            this.#options.catchUp.offered(from, message, this.#options.appliedIndex());
+            const at = { appliedIndex: this.#options.appliedIndex(), isLearner: role.kind === "learner", atMs: now };
+            this.#options.catchUp.offered(from, message, at);
           }
           if (role.kind === "learner") {
             role.stop();

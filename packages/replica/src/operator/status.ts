@@ -110,6 +110,7 @@ export interface ReplicaView {
   readonly role: VoterRole | LearnerRole;
   readonly applied: AppliedPosition;
   readonly commitTimes: CommitTimes;
+  readonly completeAsOfMs: InstantMs | null;
   readonly rpo: RpoLedger;
   readonly now: InstantMs;
 }
@@ -129,7 +130,7 @@ export function describeReplica(
     lastIndex: role.lastIndex,
     commitIndex: role.commitIndex,
     appliedIndex: applied.index,
-    freshnessAgeMs: freshnessAgeMs(role, applied.index, commitTimes, now),
+    freshnessAgeMs: freshnessAgeMs(role, applied.index, commitTimes, now) ?? ageBoundMsOf(view),
     silenceMs: silenceMsOf(role, now),
     lagEntries: role.commitIndex - applied.index,
     lagBytes: bytesToApply(role, applied.index),
@@ -145,6 +146,11 @@ export function describeReplica(
     isRecovering:
       role.kind === "voter" ? role.status.isRecovering : isVoter(membership.configuration, view.placement.datacenter),
   };
+}
+
+/** A replica that is behind has not received the commit time of the next entry. That is no earlier than the last one's. */
+function ageBoundMsOf({ role, applied, completeAsOfMs, now }: ReplicaView): number | null {
+  return applied.index < role.commitIndex && completeAsOfMs !== null ? Math.max(0, now - completeAsOfMs) : null;
 }
 
 function silenceMsOf(role: ReplicaView["role"], now: InstantMs): number | null {

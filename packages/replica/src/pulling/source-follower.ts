@@ -79,6 +79,8 @@ interface Subscription {
   announcedIndex: number;
   /** That message announced entries which the source did not send: a relay is still receiving them. */
   isSourceBehind: boolean;
+  /** A trial of a source that failed of late: it must know of entries that the learner lacks. */
+  readonly isEarly?: true;
   /** The last credit asked for heartbeats at the idle rate. */
   isIdle: boolean;
 }
@@ -258,17 +260,47 @@ export class SourceFollower {
       this.#begin(this.#options.line.first(sources), now);
       return;
     }
-    const better = this.#trial === null ? this.#options.line.better(sources, this.#active.source, now) : undefined;
-    if (better === undefined) {
-      // An empty credit is a keep-alive, sent even when nothing was shipped for a while.
-      const isHealthy =
-        now - this.#active.heardAtMs <= SHIP_HEARTBEAT_INTERVAL_MS && now - view.asOfMs <= IDLE_PROVEN_AGE_MS_MAX;
-      const isIdle = this.#isIdle && isHealthy && this.#trial === null;
-      this.#sendCredit({ isIdle, now });
-      this.#wakeAtMs = addMs(this.#wakeAtMs, isIdle ? SHIP_HEARTBEAT_IDLE_INTERVAL_MS : 0);
-    } else {
-      this.#trial = this.#pull(better, now);
+    const candidates = this.#candidates(sources, this.#active);
+    if (this.#trial !== null && candidates !== sources && !candidates.includes(this.#trial.source)) {
+      this.#stop(this.#trial);
+      this.#trial = null;
     }
+    this.#trial ??= this.#beginTrial(candidates, this.#active, view);
+    // An empty credit is a keep-alive, sent even when nothing was shipped for a while.
+    const isHealthy =
+      now - this.#active.heardAtMs <= SHIP_HEARTBEAT_INTERVAL_MS && now - view.asOfMs <= IDLE_PROVEN_AGE_MS_MAX;
+    const isIdle = this.#isIdle && isHealthy && this.#trial === null;
+    this.#sendCredit({ isIdle, now });
+    this.#wakeAtMs = addMs(this.#wakeAtMs, isIdle ? SHIP_HEARTBEAT_IDLE_INTERVAL_MS : 0);
+  }
+
+  /** While a voter delivers a backlog, only a relay may replace it: another voter would send what is in flight over the same link. */
+  #candidates(sources: readonly DatacenterId[], { source, announcedIndex }: Subscription): readonly DatacenterId[] {
+    const hasBacklog = announcedIndex > this.#options.position().receivedIndex;
+    return hasBacklog && this.#voters.includes(source) && sources.includes(source)
+      ? [...this.#relays, source]
+      : sources;
+  }
+
+  /**
+   * A better source that failed of late is tried early in two cases: the learner is cut off, and should notice at once when that
+   * ends; or it has a backlog, which should cross the WAN only to its relay.
+   */
+  #beginTrial(
+    sources: readonly DatacenterId[],
+    active: Subscription,
+    { now, asOfMs }: SourceView,
+  ): Subscription | null {
+    const { line, position } = this.#options;
+    const better = line.better(sources, active.source, now);
+    if (better !== undefined) {
+      return this.#pull(better, now);
+    }
+    const failed = sources.slice(0, sources.indexOf(active.source));
+    const relays =
+      active.announcedIndex > position().receivedIndex ? failed.filter((it) => this.#relays.includes(it)) : [];
+    const early = line.first(now - asOfMs > SHIP_RELAY_AGE_MS_MAX ? failed : relays);
+    return early === undefined ? null : { ...this.#pull(early, now), isEarly: true };
   }
 
   #sendCredit({ isIdle, now }: { readonly isIdle: boolean; readonly now: InstantMs }): void {
@@ -288,7 +320,9 @@ export class SourceFollower {
 
   #begin(source: DatacenterId | undefined, now: InstantMs): void {
     if (source !== undefined) {
-      this.#active = this.#pull(source, now);
+      // A source keeps one subscription per learner.
+      this.#active = this.#trial?.source === source ? this.#trial : this.#pull(source, now);
+      this.#trial = this.#trial === this.#active ? null : this.#trial;
       this.#options.observer.event("ship_source", { source });
     }
   }
@@ -330,7 +364,7 @@ export class SourceFollower {
 
   #verifyTrial(trial: Subscription, message: ShippedEntries, now: InstantMs): void {
     this.#trial = null;
-    if (message.commitIndex < this.#options.position().receivedIndex) {
+    if (message.commitIndex < this.#options.position().receivedIndex + (trial.isEarly ? 1 : 0)) {
       this.#failed(trial, now);
       this.#stop(trial);
       return;

@@ -11,7 +11,7 @@ import {
   type StateReader,
 } from "@kvorum/kv";
 import { coveredRange } from "../log/covered-range.ts";
-import type { EntryWrites, ReadObserver } from "../observer.ts";
+import type { EntryWrites, JournalWriter, ReadObserver } from "../observer.ts";
 import { isStateCorrupt, type StateStore } from "../ports/state-store.ts";
 import type { Adversary, HeldBackView } from "../staleness/adversary.ts";
 import { consistencyOf, type ReadContext, type ReadOperation } from "./read-context.ts";
@@ -25,6 +25,7 @@ export interface ReadServerOptions {
   readonly datacenter: DatacenterId;
   readonly state: Pick<StateStore, "read">;
   readonly readObserver: ReadObserver | null;
+  readonly journal?: JournalWriter | undefined;
   readonly adversary: Pick<Adversary, "view">;
 }
 
@@ -108,6 +109,7 @@ export class ReadServer {
       audit,
     };
     readObserver.served(read, answer.missed);
+    this.#options.journal?.read(read);
   }
 
   /** The age is that of the first entry hidden from the response. */

@@ -80,6 +80,7 @@ export class LearnerRole implements CommittedLog {
     this.epoch = options.log.lineage.epoch;
     this.#receivedEpoch = options.log.entryAt(this.#durableIndex)?.epoch ?? options.log.base.epoch;
     this.#follower = new SourceFollower({ ...options, position: () => this.#position });
+    this.#journal("flushed", this.#durableIndex, options.now);
   }
 
   get leader(): DatacenterId | null {
@@ -154,6 +155,9 @@ export class LearnerRole implements CommittedLog {
     message.entries.forEach((entry, i) => {
       this.#take(entry, message.commitAtMs[i] ?? createInstantMs(Number.NaN), now);
     });
+    if (message.entries.length > 0) {
+      this.#journal("received", this.#receivedIndex, now);
+    }
     if (message.nextIndex > this.#receivedIndex + 1) {
       this.#follower.pullAgain(now);
       return true;
@@ -225,7 +229,12 @@ export class LearnerRole implements CommittedLog {
         this.#options.observer.durableLag(now - commitAtMs);
       }
     }
+    this.#journal("flushed", this.#durableIndex, now);
     this.#follower.flushed(bytes, now);
+  }
+
+  #journal(kind: "received" | "flushed", index: LogIndex, atMs: InstantMs): void {
+    this.#options.observer.journal?.step(kind, { epoch: this.epoch, index }, { isLearner: true, atMs });
   }
 
   /** A learner's whole log is committed. This is persisted, since as a voter it may once have held more. */

@@ -339,6 +339,10 @@ export class VoterRole implements CommittedLog {
       for (const entry of request.entries) {
         this.#options.observer.entryStep("flushed", entry.index, now);
       }
+      const last = request.entries.at(-1);
+      if (last !== undefined) {
+        this.#options.observer.journal?.step("flushed", last, { isLearner: false, atMs: now });
+      }
       this.#raft.persisted(request.sequence, now);
       this.#send(request.messagesAfter, now);
     }

@@ -74,7 +74,7 @@ export class CatchUp {
   offered(
     source: DatacenterId,
     { manifest }: Extract<ShipLaneMessage, { kind: "snapshot_offer" }>,
-    appliedIndex: LogIndex,
+    { appliedIndex, ...at }: { readonly appliedIndex: LogIndex; readonly isLearner: boolean; readonly atMs: InstantMs },
   ): void {
     if (this.isBusy || manifest.base.index <= appliedIndex) {
       return;
@@ -83,6 +83,7 @@ export class CatchUp {
     const opening: Opening = { kind: "opening", source, manifest, install: null };
     this.#progress = opening;
     observer.event("snapshot_fetch", { source, index: manifest.base.index });
+    observer.journal?.step("snapshot", manifest.base, at);
     state
       .beginInstall()
       .then((install) => this.#opened(opening, install), onFatal)

@@ -124,6 +124,12 @@ export class ShipSource {
         if (subscription?.id === message.subscription) {
           subscription.isIdle = message.isIdle;
           subscription.creditBytes += message.bytes;
+          if (message.durableIndex >= subscription.nextIndex) {
+            // Another source has delivered these, so they need not be sent, and their acknowledgement does not measure this link.
+            const skippedIndex = Math.min(message.durableIndex, state.log.shippableIndex);
+            subscription.nextIndex = createLogIndex(Math.max(subscription.nextIndex, skippedIndex + 1));
+            subscription.window.retried();
+          }
           subscription.window.acknowledged(message.durableIndex, state.now);
           subscription.durableIndex = message.durableIndex;
           hear(subscription, message.askedAtMs, state);
@@ -160,7 +166,7 @@ export class ShipSource {
       if (!isHeartbeatDue(subscription, state)) {
         continue;
       }
-      if (state.isStalled && subscription.announcedIndex > 0) {
+      if (state.isStalled) {
         subscription.sentAtMs = now;
       } else {
         this.#send(subscription, { entries: [], commitAtMs: [] }, state);

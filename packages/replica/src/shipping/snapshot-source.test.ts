@@ -9,6 +9,7 @@ import {
 } from "@kvorum/base";
 import { expect, test } from "vitest";
 import {
+  PROGRESS_TIMEOUT_MS_MIN,
   SNAPSHOT_IDLE_MS_MAX,
   SNAPSHOT_ITERATION_CHUNKS_MAX,
   SNAPSHOT_WINDOW_CHUNKS,
@@ -142,4 +143,16 @@ test("SnapshotSource: after its snapshots are closed, a receiver must start over
   expect(state.open).toBe(0);
   source.receive(A, pull(snapshotId, 0), NOW);
   expect(sent.take()).toEqual([{ to: A, message: { kind: "snapshot_gone", snapshotId } }]);
+});
+
+test("SnapshotSource: at its limit, a finished snapshot gives way to a new one, and one that is being fetched does not", () => {
+  const { sent, source } = sourceOf(3);
+  source.offer(A, offerAt(10, 10), NOW);
+  source.offer(B, offerAt(20, 20), NOW);
+  const [slow = 0, finished = 0] = sent.takeKind("snapshot_offer").map(({ manifest }) => manifest.snapshotId);
+  source.receive(A, pull(slow, 0), NOW);
+  source.receive(B, pull(finished, 2), NOW);
+  source.pump(NOW);
+  source.offer(B, offerAt(30, 30), addMs(NOW, PROGRESS_TIMEOUT_MS_MIN + 1));
+  expect(source.baseIndexes).toEqual([10, 30]);
 });

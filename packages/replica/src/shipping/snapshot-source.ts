@@ -3,6 +3,7 @@
 import type { DatacenterId, InstantMs, LogIndex } from "@kvorum/base";
 import type { LogBase } from "@kvorum/raft";
 import {
+  PROGRESS_TIMEOUT_MS_MIN,
   SNAPSHOT_IDLE_MS_MAX,
   SNAPSHOT_ITERATION_CHUNKS_MAX,
   SNAPSHOT_PULLS_QUEUED_MAX,
@@ -38,6 +39,8 @@ export interface SnapshotOffer {
 interface OpenSnapshot {
   readonly served: ServedSnapshot;
   usedAtMs: InstantMs;
+  /** Those that have been sent a chunk, and not the last one. */
+  readonly receivers: Set<DatacenterId>;
 }
 
 interface Pull {
@@ -122,27 +125,31 @@ export class SnapshotSource {
     this.#closeIdle(now);
     const due = this.#pulls.slice(0, SNAPSHOT_ITERATION_CHUNKS_MAX);
     this.#pulls = this.#pulls.slice(SNAPSHOT_ITERATION_CHUNKS_MAX);
-    for (const { learner, snapshotId, chunk } of due) {
-      const message = this.#open.get(snapshotId)?.served.chunk(chunk);
-      if (message !== undefined) {
-        this.#options.transport.send(learner, message);
+    return due.flatMap(({ learner, snapshotId, chunk }) => {
+      const snapshot = this.#open.get(snapshotId);
+      const message = snapshot?.served.chunk(chunk);
+      if (snapshot === undefined || message === undefined) {
+        return [];
       }
-    }
-    return due.map(({ learner }) => learner);
+      snapshot.receivers[message.isLast ? "delete" : "add"](learner);
+      this.#options.transport.send(learner, message);
+      return learner;
+    });
   }
 
   /**
    * Closes all snapshots, before the state is replaced or the store is closed. Receivers find out on their next pull.
    */
   closeAll(): void {
-    for (const { served } of this.#open.values()) {
-      served.close();
-    }
-    this.#open.clear();
+    this.#close(() => true);
     this.#pulls = [];
   }
 
   #openSnapshot(base: LogBase, rowsTotal: number, now: InstantMs): OpenSnapshot | undefined {
+    if (this.#open.size >= SNAPSHOTS_OPEN_MAX) {
+      // The log has left them all behind. One that is not being fetched must not keep this learner waiting.
+      this.#close(({ receivers, usedAtMs }) => receivers.size === 0 && now - usedAtMs > PROGRESS_TIMEOUT_MS_MIN);
+    }
     if (this.#open.size >= SNAPSHOTS_OPEN_MAX) {
       return undefined;
     }
@@ -151,7 +158,7 @@ export class SnapshotSource {
     const manifest = { snapshotId, base, rowsTotal };
     try {
       const served = new ServedSnapshot({ manifest, state: state.openSnapshot(), chunkBytes });
-      const snapshot = { served, usedAtMs: now };
+      const snapshot = { served, usedAtMs: now, receivers: new Set<DatacenterId>() };
       this.#open.set(snapshotId, snapshot);
       return snapshot;
     } catch (error) {
@@ -163,9 +170,13 @@ export class SnapshotSource {
   }
 
   #closeIdle(now: InstantMs): void {
-    for (const [snapshotId, { served, usedAtMs }] of this.#open) {
-      if (now - usedAtMs > SNAPSHOT_IDLE_MS_MAX) {
-        served.close();
+    this.#close(({ usedAtMs }) => now - usedAtMs > SNAPSHOT_IDLE_MS_MAX);
+  }
+
+  #close(isDone: (snapshot: OpenSnapshot) => boolean): void {
+    for (const [snapshotId, snapshot] of this.#open) {
+      if (isDone(snapshot)) {
+        snapshot.served.close();
         this.#open.delete(snapshotId);
       }
     }

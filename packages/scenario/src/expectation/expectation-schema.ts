@@ -6,6 +6,7 @@ import {
   EXPOSURE_METRICS,
   LINK_METRICS,
   OUTAGE_METRICS,
+  RECOVERY_METRICS,
   REGION_COUNTS,
   REGION_METRICS,
   RUN_METRICS,
@@ -83,6 +84,17 @@ const exposureExpectation = z
   })
   .readonly();
 
+const recoveryExpectation = z
+  .strictObject({
+    metric: z
+      .enum(namesOf(RECOVERY_METRICS))
+      .describe("what faults cost a region until it had caught up, for the worst fault"),
+    region: z.string().describe("a region with datacenters"),
+    fault: nameText.optional().describe("only the fault of this name"),
+    ...boundFields,
+  })
+  .readonly();
+
 const linkExpectation = z
   .strictObject({
     metric: z
@@ -135,6 +147,7 @@ const metricExpectation = z
     countExpectation,
     visibilityExpectation,
     exposureExpectation,
+    recoveryExpectation,
     linkExpectation,
     errorExpectation,
     workloadExpectation,

@@ -2,12 +2,15 @@
 import {
   distributionOf,
   EXPOSURE_METRICS,
+  ifActive,
   isMeasured,
   LINK_METRICS,
   largest,
   OUTAGE_METRICS,
+  RECOVERY_METRICS,
   REGION_COUNTS,
   RUN_METRICS,
+  rangeOf,
 } from "../report/metrics.ts";
 import type { RegionMetrics } from "../report/region-schema.ts";
 import type { LinkRow, LinkTraffic, Report } from "../report/report.ts";
@@ -20,6 +23,8 @@ export type CheckedReport = Pick<
   | "regions"
   | "phases"
   | "durability"
+  | "unmeasured"
+  | "recoveries"
   | "outages"
   | "failovers"
   | "workloads"
@@ -32,8 +37,26 @@ export type CheckedReport = Pick<
 
 type ExpectationAbout<Metric> = Extract<Expectation, { readonly metric: Metric }>;
 
-/** The metric's value; null if it was not measured. */
-export function findMetric(expectation: Expectation, report: CheckedReport): number | null {
+/** The least and the most that the metric can be, which are equal unless data is missing; null if it was not measured. */
+export function findRange(
+  expectation: Expectation,
+  report: CheckedReport,
+): readonly [low: number, high: number] | null {
+  const value = findMetric(expectation, report);
+  if (value === null) {
+    return null;
+  }
+  if (isAbout(EXPOSURE_METRICS, expectation) || isAbout(RECOVERY_METRICS, expectation)) {
+    const isUpperBound = rowOf({ region: expectation.region }, report)?.unmeasured?.isJournalMissing === true;
+    const [low, high] = rangeOf({}, expectation.metric, value);
+    return isUpperBound ? [0, expectation.metric === "recovery.snapshots" ? Infinity : high] : [low, high];
+  }
+  const name = "percentile" in expectation ? `${expectation.metric}.${expectation.percentile}` : expectation.metric;
+  return rangeOf("region" in expectation ? (rowOf(expectation, report) ?? {}) : report, name, value);
+}
+
+/** NaN if it is unknown. */
+function findMetric(expectation: Expectation, report: CheckedReport): number | null {
   if ("percentile" in expectation) {
     return percentileIn(rowOf(expectation, report), expectation);
   }
@@ -43,6 +66,11 @@ export function findMetric(expectation: Expectation, report: CheckedReport): num
   }
   if (isAbout(EXPOSURE_METRICS, expectation)) {
     return largest(exposureIn(report, expectation).map(EXPOSURE_METRICS[expectation.metric]));
+  }
+  if (isAbout(RECOVERY_METRICS, expectation)) {
+    const { metric, region, fault } = expectation;
+    const recoveries = (report.recoveries ?? []).filter((it) => it.region === region && (fault ?? it.name) === it.name);
+    return RECOVERY_METRICS[metric](recoveries);
   }
   if (isAbout(LINK_METRICS, expectation)) {
     const links = linksIn(report, expectation);
@@ -62,7 +90,7 @@ export function findMetric(expectation: Expectation, report: CheckedReport): num
       return report.workloads.find(({ name }) => name === expectation.workload)?.counts[expectation.count] ?? null;
     case "operations.errors": {
       const row = rowOf(expectation, report);
-      return row === undefined ? null : (row.operations.errors[expectation.code] ?? 0);
+      return row === undefined ? null : ifActive(row, row.operations.errors[expectation.code] ?? 0);
     }
   }
 }
@@ -95,13 +123,15 @@ function percentileIn(
 /** The last point of P(visible after t) at or before t. It counts all probes, including those never seen. */
 function visibleShare({ region, after }: ExpectationAbout<"visibleShare">, report: CheckedReport): number | null {
   const row = report.regions.find((candidate) => candidate.region === region);
-  const seen = row?.timeToVisibleMs?.count ?? 0;
-  const probes = seen + (row?.probesUnseen ?? 0);
+  const probes = row?.timeToVisibleMs?.count ?? 0;
   if (row === undefined || probes === 0) {
     return null;
   }
   const share = row.cdf.timeToVisibleMs?.findLast(([atMs]) => atMs <= after)?.[1] ?? 0;
-  return (share * seen) / probes;
+  // A probe that was never seen is in the curve, at the time that it was waited for.
+  const never = row.unmeasured?.probes ?? 0;
+  const hasNever = after >= (row.unmeasured?.probesWaitedMsMin ?? Infinity);
+  return hasNever ? Math.max(0, share - never / probes) : share;
 }
 
 function linksIn(

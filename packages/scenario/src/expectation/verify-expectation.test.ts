@@ -120,7 +120,7 @@ test("verifyExpectation: a phase, an error code, a workload's count, an exposure
   const worst = Math.max(...points.map(({ entries }) => entries));
   expect(verify({ metric: "rpoExposure.entries", region, equals: worst }).ok).toBe(true);
   const share = { metric: "visibleShare", region: "asia-southeast1" };
-  // One probe of 118 was never seen.
+  // One probe of 117 was never seen.
   expect(verify({ ...share, after: "10s", above: 0.991, below: 0.992 }).ok).toBe(true);
   expect(verify({ ...share, after: "1ms", equals: 0 }).ok).toBe(true);
 });
@@ -180,4 +180,48 @@ test("verifyExpectation: a check that passes on a busy machine still counts as p
   const expectation = expectationSchema.parse({ ...ASIA, metric: "eventualReadMs", below: 10 });
   const check = verifyExpectation(expectation, { ...MEASURED, busy: BUSY });
   expect(check).toEqual(verifyExpectation(expectation, MEASURED));
+});
+
+test("verifyExpectation: a metric that is known only within bounds passes only if all of them do, also on a busy machine", () => {
+  const bounds = { "replicationLagMs.max": [100, 900], "timeToVisibleMs.max": [10_000, null] } as const;
+  const regions = SAMPLE_REPORT.regions.map((row) => ({
+    ...row,
+    unmeasured: { entries: 1, reads: 0, probes: 1, bounds },
+  }));
+  const check = (metric: string, bound: object) =>
+    verifyExpectation(expectationSchema.parse({ ...ASIA, percentile: "max", metric, ...bound }), {
+      ...MEASURED,
+      report: { ...SAMPLE_REPORT, regions },
+      busy: "this machine was busy",
+    });
+  const outcomes = [{ below: 500 }, { above: 500 }, { above: 50, below: 1_000 }].map(
+    (it) => check("replicationLagMs", it).ok,
+  );
+  expect(outcomes).toEqual([false, false, true]);
+  expect(check("timeToVisibleMs", { below: 1e9 })).toMatchObject({
+    ok: false,
+    detail: expect.stringContaining("at least 10"),
+  });
+  expect(check("timeToVisibleMs", { above: 5_000 }).ok).toBe(true);
+});
+
+test.for([
+  { metric: "staleReads.stale", equals: 0 },
+  { metric: "staleReads.percent", below: 1 },
+  { metric: "staleReads.readYourWrites", equals: 0 },
+  { metric: "operations.failed", equals: 0 },
+  { metric: "operations.failedPercent", below: 1 },
+  { metric: "probesUnseen", equals: 0 },
+  { metric: "catchUpMs", below: 1_000 },
+])("verifyExpectation: $metric does not pass where nothing happened", (expectation) => {
+  const regions = SAMPLE_REPORT.regions.map((row) => ({
+    ...row,
+    staleReads: { ...row.staleReads, reads: 0, stale: 0, readYourWrites: 0 },
+    operations: { succeeded: 0, failed: 0, errors: {} },
+    timeToVisibleMs: null,
+    probesUnseen: 0,
+  }));
+  const parsed = expectationSchema.parse({ ...expectation, region: "asia-southeast1" });
+  const check = verifyExpectation(parsed, { ...MEASURED, report: { ...SAMPLE_REPORT, regions, recoveries: [] } });
+  expect(check).toMatchObject({ ok: false, detail: "nothing was measured" });
 });

@@ -3,7 +3,7 @@
 import { formatMs } from "@kvorum/drawing";
 import { type Check, leaveUnchecked } from "../report/report.ts";
 import type { Expectation } from "./expectation-schema.ts";
-import { type CheckedReport, findMetric } from "./find-metric.ts";
+import { type CheckedReport, findRange } from "./find-metric.ts";
 
 /** What an expectation may be about. */
 export interface CheckedMetrics {
@@ -21,20 +21,27 @@ export function formatExpectation(expectation: Expectation): string {
 }
 
 /**
- * One check per expectation. It fails if the metric was not measured, and is inconclusive if a busy machine may explain
- * the failure.
+ * One check per expectation. It fails if the metric was not measured, or if missing data could put it out of bounds. It is
+ * inconclusive if a busy machine may explain the failure.
  */
 export function verifyExpectation(expectation: Expectation, metrics: CheckedMetrics): Check {
   const unit = unitOf(expectation, metrics);
   const bounds = boundsOf(expectation, unit.factor);
   const name = formatExpectation(expectation);
-  const found = findMetric(expectation, metrics.report);
-  if (found === null) {
+  const range = findRange(expectation, metrics.report);
+  if (range === null) {
     return { name, ok: false, detail: "nothing was measured" };
+  }
+  const [low, found] = range;
+  if (low < found) {
+    const ok = bounds.every(({ holds }) => holds(low) && holds(found));
+    const between =
+      found === Infinity ? `at least ${unit.format(low)}` : `between ${unit.format(low)} and ${unit.format(found)}`;
+    return { name, ok, detail: `found ${between}: not everything could be measured` };
   }
   const missed = bounds.find((bound) => !bound.holds(found));
   if (missed === undefined) {
-    return { name, ok: true, detail: `found ${unit.format(found)}` };
+    return { name, ok: true, detail: found === Infinity ? "it never ended" : `found ${unit.format(found)}` };
   }
   if (found === Infinity) {
     return { name, ok: false, detail: `it never ended, which misses ${missed.text}` };
@@ -52,6 +59,8 @@ const COUNTS_OF_DELAYS: readonly string[] = [
   "probesUnseen",
   "rpoExposure.entries",
   "rpoExposure.bytes",
+  "recovery.peakExposure.entries",
+  "recovery.peakExposure.bytes",
 ];
 
 /** Whether a busy machine affects it. An exact count is a guarantee, which must hold at any speed. */
@@ -142,7 +151,7 @@ function nameOf(expectation: Expectation): string {
     "code" in expectation ? expectation.code : undefined,
     "after" in expectation ? `after ${expectation.after} ms` : undefined,
     "percentile" in expectation ? expectation.percentile : undefined,
-    "fault" in expectation ? `after ${expectation.fault}` : undefined,
+    "fault" in expectation && expectation.fault !== undefined ? `after ${expectation.fault}` : undefined,
   ];
   return parts.filter((part) => part !== undefined).join(" ");
 }

@@ -1,14 +1,10 @@
-// Samples replica lag and exposure at a fixed interval during the load, and keeps the worst value of each time bucket.
-//
-// A region's exposure is what would be lost with the primary region: entries that are committed and not known to be
-// durable there (remembered-exposure.ts). It is not recorded without a leader, since the commit index is then unknown.
-import type { DatacenterId, Region } from "@kvorum/base";
+// Samples each replica's lag during the load at a fixed interval, and keeps the worst value of each time bucket.
+import type { DatacenterId } from "@kvorum/base";
 import { type Cluster, ClusterPoller, type PolledCluster, type PolledStatus } from "@kvorum/cluster";
 import { SAMPLE_MS_LIVE, SAMPLE_MS_SIM } from "../limits.ts";
-import type { ExposurePoint, ReplicaPoint, Series } from "../report/series-schema.ts";
+import type { ReplicaPoint, Series } from "../report/series-schema.ts";
 import type { RunPlan } from "../schema/run-plan.ts";
-import { RememberedExposure } from "./remembered-exposure.ts";
-import { largerOf, WorstPoints } from "./worst-points.ts";
+import { WorstPoints } from "./worst-points.ts";
 
 export interface ClusterSamplerOptions {
   readonly cluster: PolledCluster & Pick<Cluster, "mode">;
@@ -16,13 +12,9 @@ export interface ClusterSamplerOptions {
 }
 
 export class ClusterSampler {
-  /** The leader's commit index at each sample. */
-  readonly commits: { readonly atMs: number; readonly index: number }[] = [];
   readonly #options: ClusterSamplerOptions;
   readonly #statusPoller: ClusterPoller;
   readonly #replicas = new Map<DatacenterId, WorstPoints<ReplicaPoint>>();
-  readonly #exposure = new Map<Region, WorstPoints<ExposurePoint>>();
-  readonly #remembered = new RememberedExposure();
 
   constructor(options: ClusterSamplerOptions) {
     this.#options = options;
@@ -34,11 +26,6 @@ export class ClusterSampler {
 
   get replicas(): Series["replicas"] {
     return [...this.#replicas].map(([datacenter, { points }]) => ({ datacenter, points }));
-  }
-
-  /** Per region, while it was not the primary. */
-  get exposure(): Series["exposure"] {
-    return [...this.#exposure].map(([region, { points }]) => ({ region, points }));
   }
 
   /** Samples until the signal. Never rejects. @param originAtMs the points count from here, by the cluster's clock */
@@ -54,16 +41,8 @@ export class ClusterSampler {
   }
 
   #note(polled: PolledStatus, atMs: number): void {
-    if (polled.leader !== null) {
-      this.commits.push({ atMs, index: polled.leader.commitIndex });
-    }
     for (const [datacenter, series] of this.#replicas) {
       series.note(replicaPoint(polled, datacenter, atMs));
-    }
-    for (const [region, point] of this.#remembered.note(polled, atMs)) {
-      const series = this.#exposure.get(region) ?? new WorstPoints(this.#options.plan, worstExposure);
-      series.note(point);
-      this.#exposure.set(region, series);
     }
   }
 }
@@ -88,11 +67,7 @@ function worstReplica(earlier: ReplicaPoint, later: ReplicaPoint): ReplicaPoint 
   };
 }
 
-function worstExposure(earlier: ExposurePoint, later: ExposurePoint): ExposurePoint {
-  return {
-    atMs: earlier.atMs,
-    entries: Math.max(earlier.entries, later.entries),
-    bytes: largerOf(earlier.bytes, later.bytes),
-    ageMs: largerOf(earlier.ageMs, later.ageMs),
-  };
+/** The larger of two values, either of which may be unknown. */
+function largerOf(one: number | null, other: number | null): number | null {
+  return one === null || other === null ? (one ?? other) : Math.max(one, other);
 }

@@ -1,80 +1,167 @@
-// Finds phases without a steady state: a link is full through the second half of the phase, and the replica behind it falls further
-// and further behind. Neither sign suffices alone: a link is also full while a replica catches up, and lag also grows in a partition.
-import { SATURATION_RULES } from "../limits.ts";
+// Finds the periods in which demand exceeded a link's capacity: the link is full, and the backlog behind it grows. Neither sign
+// suffices alone: a link is also full while a replica catches up, and a backlog also grows in a partition.
+import { mustExist } from "@kvorum/base";
+import { SATURATION } from "../limits.ts";
 import type { Saturation } from "../report/report.ts";
 import type { PlacedPhase } from "../schema/run-plan.ts";
-import type { ClusterSampler } from "./cluster-sampler.ts";
-import { type LinkInterval, trafficOf } from "./link-sampler.ts";
+import { type LinkInterval, type LinkLog, ratesOf } from "./link-traffic.ts";
+import type { ReplicaRecord } from "./replica-record.ts";
+import type { RunRecord } from "./run-record.ts";
 
-type Samples = Pick<ClusterSampler, "replicas" | "commits">;
-
-interface LagSample {
-  readonly atMs: number;
-  readonly lagMs: number;
+/** What waits for a link at one time. */
+interface Queued {
+  readonly bytes: number;
+  /** Of the receiver's backlog; infinite for other traffic, whose messages are not counted. */
+  readonly entries: number;
 }
 
-/** Of the recorded phases, the fastest growth first. */
-export function findSaturation(run: {
-  readonly phases: readonly PlacedPhase[];
-  readonly intervals: readonly LinkInterval[];
-  readonly samples: Samples;
-}): readonly Saturation[] {
-  const found = run.phases
-    .filter(({ recorded }) => recorded)
-    .flatMap((phase) => {
-      const late = run.intervals.filter((interval) => interval.phase === phase.name && interval.half === "second");
-      return [...Map.groupBy(trafficOf(late), ({ to }) => to)].flatMap(([to, inbound]) => {
-        // An overloaded learner times out and switches between sources, so its inbound links count together.
-        const percent = sumOf(inbound.map((link) => link.utilizationPercent));
-        const rule = SATURATION_RULES.find(({ utilizationPercentMin }) => percent >= utilizationPercentMin);
-        const growth = rule && lagGrowthMsPerSecond(lagSamplesOf(run.samples, to, phase), rule.riseMsMin);
-        const { bytes: _bytes, ...busiest } = inbound.reduce((a, b) =>
-          b.utilizationPercent > a.utilizationPercent ? b : a,
-        );
-        return growth === undefined ? [] : { ...busiest, phase: phase.name, lagGrowthMsPerSecond: growth };
-      });
+type Found = Saturation & { readonly pair: string; readonly bytes: number };
+
+/** At most one per recorded phase and pair of regions; the fastest growth first. */
+export function findSaturation(
+  record: RunRecord,
+  links: readonly LinkLog[],
+  phases: readonly PlacedPhase[],
+): readonly Saturation[] {
+  const recorded = phases.filter((phase) => phase.recorded);
+  const found = links.flatMap((link) => {
+    const finder = new LinkSaturation(record, link, phases);
+    const byPhase = recorded.flatMap((phase) => finder.within([phase]));
+    // An overload may be too short to show in any one of the phases that it spans.
+    return byPhase.length > 0 ? byPhase : finder.within(recorded);
+  });
+  return [...Map.groupBy(found, ({ phase, pair }) => `${phase} ${pair}`).values()]
+    .map((group) => group.reduce((a, b) => (b.bytes > a.bytes ? b : a)))
+    .map(({ pair: _pair, bytes: _bytes, ...saturation }) => saturation)
+    .toSorted((a, b) => b.lagGrowthMsPerSecond - a.lagGrowthMsPerSecond);
+}
+
+class LinkSaturation {
+  readonly #record: RunRecord;
+  readonly #link: LinkLog;
+  readonly #phases: readonly PlacedPhase[];
+  readonly #receiver: ReplicaRecord;
+  /** The datacenters of its region. */
+  readonly #region: readonly ReplicaRecord[];
+  /** A snapshot fills a link at any demand, and the backlog grows until it is installed. */
+  readonly #snapshots: readonly { readonly fromMs: number; readonly toMs: number }[];
+
+  constructor(record: RunRecord, link: LinkLog, phases: readonly PlacedPhase[]) {
+    this.#record = record;
+    this.#link = link;
+    this.#phases = phases;
+    this.#receiver = mustExist(
+      record.replicas.find(({ datacenter }) => datacenter === link.to),
+      link.to,
+    );
+    this.#region = record.replicas.filter(({ region }) => region === this.#receiver.region);
+    this.#snapshots = this.#region.flatMap((replica) =>
+      replica.steps.snapshot.map(({ atMs, index }) => ({
+        fromMs: atMs,
+        toMs: replica.stepsBetween("applied", atMs, Infinity).find((step) => step.index >= index)?.atMs ?? Infinity,
+      })),
+    );
+  }
+
+  within(phases: readonly PlacedPhase[]): readonly Found[] {
+    const intervals = this.#link.busy.filter(
+      (it) =>
+        phases.includes(this.#phaseOf(it)) &&
+        !this.#snapshots.some(({ fromMs, toMs }) => fromMs < it.toMs && it.fromMs < toMs),
+    );
+    return fullPeriodsOf(intervals).flatMap((period) => {
+      const { history } = this.#record;
+      const { bytes, capacityBytes } = totalsOf(period);
+      const backlogAt = (replica: ReplicaRecord, { fromMs, toMs }: LinkInterval, end: 0 | 1): Queued => {
+        const atMs = end === 0 ? fromMs : toMs;
+        const backlog = history.backlogOf(replica.positionBefore("applied", atMs), atMs);
+        return { entries: backlog.entries, bytes: backlog.bytes ?? 0 };
+      };
+      // Replication's own part of what waits for the link grows with its window, also while it catches up.
+      const otherTrafficAt = (interval: LinkInterval, end: 0 | 1): Queued => {
+        const replicationBytes = Math.max(...this.#region.map((replica) => backlogAt(replica, interval, end).bytes));
+        return { bytes: Math.max(0, interval.waitingBytes[end] - replicationBytes), entries: Infinity };
+      };
+      // A shared link is full for all its datacenters, also for one that is behind because it is down.
+      const isOwn = bytes >= SATURATION.ownShareMin * capacityBytes;
+      const ofBacklog = isOwn ? this.#largestRise(period, (it, end) => backlogAt(this.#receiver, it, end)) : null;
+      return ofBacklog ?? this.#largestRise(period, otherTrafficAt) ?? [];
     });
-  return found.toSorted((a, b) => b.lagGrowthMsPerSecond - a.lagGrowthMsPerSecond);
-}
-
-/** The backlog in entries, as the time that the leader takes to commit so many. */
-function lagSamplesOf(samples: Samples, datacenter: string, { fromMs, durationMs }: PlacedPhase): readonly LagSample[] {
-  const isInPhase = ({ atMs }: { readonly atMs: number }): boolean => atMs >= fromMs && atMs < fromMs + durationMs;
-  const [first, last] = [samples.commits.find(isInPhase), samples.commits.findLast(isInPhase)];
-  if (first === undefined || last === undefined || last.index <= first.index) {
-    return [];
   }
-  const msPerEntry = (last.atMs - first.atMs) / (last.index - first.index);
-  const points = samples.replicas.find((replica) => replica.datacenter === datacenter)?.points ?? [];
-  return points
-    .filter(isInPhase)
-    .flatMap(({ atMs, lagEntries }) => (lagEntries === null ? [] : { atMs, lagMs: lagEntries * msPerEntry }));
-}
 
-/** The least-squares slope; undefined unless the lag rises by `riseMsMin`, and is highest in the last third. */
-function lagGrowthMsPerSecond(samples: readonly LagSample[], riseMsMin: number): number | undefined {
-  const third = Math.floor(samples.length / 3);
-  if (third === 0) {
-    return undefined;
+  /** Null unless it is more than a queue with a steady state fluctuates. */
+  #largestRise(
+    period: readonly LinkInterval[],
+    queuedAt: (interval: LinkInterval, end: 0 | 1) => Queued,
+  ): Found | null {
+    let lowest = { at: 0, bytes: Infinity, entries: 0 };
+    let rise = { from: 0, to: 0, bytes: 0, entries: 0 };
+    for (const [i, interval] of period.entries()) {
+      const [before, after] = [queuedAt(interval, 0), queuedAt(interval, 1)];
+      lowest = before.bytes <= lowest.bytes ? { at: i, ...before } : lowest;
+      if (after.bytes - lowest.bytes > rise.bytes) {
+        const entries = after.entries === Infinity ? Infinity : after.entries - lowest.entries;
+        rise = { from: lowest.at, to: i + 1, bytes: after.bytes - lowest.bytes, entries };
+      }
+    }
+    const rising = period.slice(rise.from, rise.to);
+    const [first, last, totals] = [rising[0], rising.at(-1), totalsOf(rising)];
+    const entriesMin =
+      totals.durationMs >= SATURATION.longMs ? SATURATION.longRiseEntriesMin : SATURATION.riseEntriesMin;
+    const riseMs = (totals.busyMs * rise.bytes) / totals.capacityBytes;
+    if (first === undefined || last === undefined || !(riseMs >= SATURATION.riseMsMin) || rise.entries < entriesMin) {
+      return null;
+    }
+    const { from, to } = this.#link;
+    const { originAtMs, replicas } = this.#record;
+    return {
+      from,
+      to,
+      ...ratesOf(totals),
+      phase: this.#phaseOf(last).name,
+      fromMs: Math.max(0, Math.round(first.fromMs - originAtMs)),
+      toMs: Math.round(last.toMs - originAtMs),
+      // The share of the demand that the link does not carry.
+      lagGrowthMsPerSecond: Math.round((10_000 * rise.bytes) / (rise.bytes + totals.capacityBytes)) / 10,
+      pair: `${replicas.find(({ datacenter }) => datacenter === from)?.region} ${this.#receiver.region}`,
+      bytes: totals.bytes,
+    };
   }
-  const [firstMs = 0, middleMs = 0, lastMs = 0] = [
-    samples.slice(0, third),
-    samples.slice(third, -third),
-    samples.slice(-third),
-  ].map((part) => meanOf(part.map(({ lagMs }) => lagMs)));
-  if (lastMs < firstMs + riseMsMin || lastMs <= middleMs) {
-    return undefined;
+
+  #phaseOf({ fromMs, toMs }: LinkInterval): PlacedPhase {
+    const middleMs = (fromMs + toMs) / 2 - this.#record.originAtMs;
+    return mustExist(this.#phases.findLast((phase) => phase.fromMs <= middleMs) ?? this.#phases[0], "a phase");
   }
-  const centerMs = meanOf(samples.map(({ atMs }) => atMs));
-  const covariance = sumOf(samples.map(({ atMs, lagMs }) => (atMs - centerMs) * lagMs));
-  const variance = sumOf(samples.map(({ atMs }) => (atMs - centerMs) ** 2));
-  return Math.round((10_000 * covariance) / variance) / 10;
 }
 
-function sumOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0);
+/** Runs of intervals in which the link was full on average. A short pause, as of a stalled sender, does not end one. */
+function fullPeriodsOf(intervals: readonly LinkInterval[]): readonly (readonly LinkInterval[])[] {
+  const periods: LinkInterval[][] = [];
+  let spareMs = -Infinity;
+  for (const [i, interval] of intervals.entries()) {
+    const surplusMs = interval.busyMs - SATURATION.fullShare * (interval.toMs - interval.fromMs);
+    const idleMs = interval.fromMs - (intervals[i - 1]?.toMs ?? interval.fromMs);
+    spareMs = Math.min(spareMs + surplusMs - idleMs, SATURATION.pauseMsMax);
+    if (spareMs >= 0) {
+      periods.at(-1)?.push(interval);
+    } else if (surplusMs >= 0) {
+      periods.push([interval]);
+      spareMs = surplusMs;
+    } else {
+      spareMs = -Infinity;
+    }
+  }
+  return periods;
 }
 
-function meanOf(values: readonly number[]): number {
-  return sumOf(values) / values.length;
+function totalsOf(
+  intervals: readonly LinkInterval[],
+): Record<"bytes" | "busyMs" | "durationMs" | "capacityBytes", number> {
+  const sum = (of: (interval: LinkInterval) => number): number => intervals.reduce((all, it) => all + of(it), 0);
+  return {
+    bytes: sum(({ bytes }) => bytes),
+    busyMs: sum(({ busyMs }) => busyMs),
+    durationMs: sum(({ fromMs, toMs }) => toMs - fromMs),
+    capacityBytes: sum(({ busyMs, bandwidthBytesPerSecond }) => (busyMs * bandwidthBytesPerSecond) / 1e3),
+  };
 }

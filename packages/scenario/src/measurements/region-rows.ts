@@ -1,28 +1,34 @@
-// Builds a report's client region rows from the recorders' and nodes' measurements.
-import { DurationHistogram } from "@kvorum/measurements";
-import type { NodeMeasurements } from "@kvorum/protocol";
+// Builds a report's client region rows from what its clients recorded and what the journals tell.
+import type { Distribution, DurationHistogram } from "@kvorum/measurements";
 import { CDF_POINTS } from "../limits.ts";
 import type { RegionRecorder } from "../recording/region-recorder.ts";
 import type { Cdf } from "../report/distribution-schema.ts";
-import type { RegionMetrics, RegionRow, Visibility } from "../report/region-schema.ts";
-import { lagOf, staleReadsOf } from "./cluster-measurements.ts";
-
-/** Violations of session guarantees that the audit found in a region's reads. */
-export interface SessionViolations {
-  readonly readYourWrites: number;
-  readonly monotonicReads: number;
-}
+import type { MetricBounds, RegionMetrics, RegionRow, Visibility } from "../report/region-schema.ts";
+import type { Recovery } from "../report/trace-schema.ts";
+import { BoundedDurations } from "./bounded-durations.ts";
+import type { RegionTally } from "./region-tallies.ts";
 
 export interface RegionFindings {
   readonly recorder: RegionRecorder;
-  /** From the selected windows. */
-  readonly measurements: readonly NodeMeasurements[];
+  readonly tally: RegionTally;
+}
+
+/** What is known only of the whole run. */
+export interface RunFindings {
+  /** Violations of session guarantees that the nodes' audit found in the region's reads, and the stale reads that it examined. */
+  readonly audit: { readonly readYourWrites: number; readonly monotonicReads: number; readonly stale: number };
+  readonly visibility: Visibility;
+  readonly recoveries: readonly Recovery[];
+  /** Whether the journal of one of its datacenters ends early. Its later progress is then unknown. */
+  readonly isJournalMissing: boolean;
 }
 
 /** The metrics of one time interval. */
 export function regionMetrics(findings: RegionFindings): RegionMetrics {
-  const { recorder, measurements } = findings;
-  const { region, latency, timeToVisible } = recorder;
+  const { recorder, tally } = findings;
+  const { region, latency } = recorder;
+  const unlessEmpty = ({ shown }: BoundedDurations): Distribution | null =>
+    shown.count > 0 ? shown.distribution() : null;
   return {
     region,
     writeMs: latency.write.distribution(),
@@ -34,33 +40,91 @@ export function regionMetrics(findings: RegionFindings): RegionMetrics {
     transactionMs: latency.transaction.distribution(),
     queueDeliveryMs: latency.queueDelivery.distribution(),
     watchMs: latency.watch.distribution(),
-    replicationLagMs: lagOf(measurements, "replicationLag", region)?.distribution() ?? null,
-    shipLagMs: lagOf(measurements, "shipLag", region)?.distribution() ?? null,
-    durableLagMs: lagOf(measurements, "durableLag", region)?.distribution() ?? null,
-    timeToVisibleMs: timeToVisible.count > 0 ? timeToVisible.distribution() : null,
-    staleReads: staleReadsOf(measurements, region),
+    replicationLagMs: unlessEmpty(tally.lag.applied),
+    shipLagMs: unlessEmpty(tally.lag.received),
+    durableLagMs: unlessEmpty(tally.lag.flushed),
+    timeToVisibleMs: unlessEmpty(timeToVisibleOf(recorder)),
+    staleReads: {
+      reads: tally.reads,
+      stale: tally.staleMax,
+      stalenessMs: tally.staleness.shown.distribution(),
+      versionsMissedMax: tally.versionsMissedMax,
+    },
     operations: { succeeded: recorder.succeeded, failed: recorder.failed, errors: recorder.errors },
     probesUnseen: recorder.probesUnseen,
+    ...unmeasuredOf(findings, {}),
   };
 }
 
 /** The metrics of the whole run. */
-export function regionRow(
-  findings: RegionFindings,
-  { breaches, visibility }: { readonly breaches: SessionViolations; readonly visibility: Visibility },
-): RegionRow {
-  const measurements = regionMetrics(findings);
+export function regionRow(findings: RegionFindings, run: RunFindings): RegionRow {
+  const metrics = regionMetrics(findings);
+  const { stale, ...violations } = run.audit;
+  // Only a stale read can violate a guarantee. A node cannot audit those that a snapshot or a restart leaves undecided.
+  const unaudited = Math.max(0, findings.tally.staleMax - stale);
+  const bounds = Object.entries(unaudited === 0 ? {} : violations).map(([name, count]) => [
+    `staleReads.${name}`,
+    [count, count + unaudited],
+  ]);
+  const catchUpMs = Math.max(...run.recoveries.map((recovery) => recovery.catchUpMs ?? Infinity));
   return {
-    ...measurements,
-    staleReads: { ...measurements.staleReads, ...breaches },
+    ...metrics,
+    staleReads: { ...metrics.staleReads, ...violations },
+    ...(run.recoveries.length === 0 ? {} : { catchUpMs: catchUpMs === Infinity ? null : catchUpMs }),
+    ...unmeasuredOf(findings, Object.fromEntries(bounds), run.isJournalMissing),
     cdf: cdfsOf(findings),
-    visibility,
+    visibility: run.visibility,
   };
 }
 
-function cdfsOf({ recorder, measurements }: RegionFindings): Readonly<Record<string, Cdf>> {
-  const { region, latency, timeToVisible } = recorder;
-  const none = new DurationHistogram();
+function unmeasuredOf(
+  { recorder, tally }: RegionFindings,
+  more: MetricBounds,
+  isJournalMissing = false,
+): Pick<RegionMetrics, "unmeasured"> {
+  const { lag, staleness, reads, staleMin, staleMax } = tally;
+  const bounds: MetricBounds = {
+    ...lag.received.boundsAs("shipLagMs"),
+    ...lag.flushed.boundsAs("durableLagMs"),
+    ...lag.applied.boundsAs("replicationLagMs"),
+    ...timeToVisibleOf(recorder).boundsAs("timeToVisibleMs"),
+    ...staleness.boundsAs("staleReads.stalenessMs"),
+    ...(staleMin < staleMax && {
+      "staleReads.stale": [staleMin, staleMax],
+      "staleReads.percent": [(100 * staleMin) / reads, (100 * staleMax) / reads],
+    }),
+    ...more,
+  };
+  const counts = {
+    entries: lag.applied.inexactCount,
+    reads: staleness.inexactCount,
+    probes: recorder.neverVisibleAfterMs.length,
+  };
+  const isComplete =
+    Object.keys(bounds).length === 0 && Object.values(counts).every((count) => count === 0) && !isJournalMissing;
+  const probesWaitedMsMin = recorder.neverVisibleAfterMs.reduce((a, b) => Math.min(a, b), Infinity);
+  return isComplete
+    ? {}
+    : {
+        unmeasured: {
+          ...counts,
+          ...(counts.probes > 0 && { probesWaitedMsMin }),
+          ...(isJournalMissing && { isJournalMissing }),
+          bounds,
+        },
+      };
+}
+
+function timeToVisibleOf({ timeToVisible, neverVisibleAfterMs }: RegionRecorder): BoundedDurations {
+  const durations = new BoundedDurations(timeToVisible);
+  for (const waitedMs of neverVisibleAfterMs) {
+    durations.record(waitedMs, Infinity);
+  }
+  return durations;
+}
+
+function cdfsOf({ recorder, tally }: RegionFindings): Readonly<Record<string, Cdf>> {
+  const { latency } = recorder;
   const histograms: Readonly<Record<string, DurationHistogram>> = {
     writeMs: latency.write,
     strongReadMs: latency.strongRead,
@@ -71,10 +135,10 @@ function cdfsOf({ recorder, measurements }: RegionFindings): Readonly<Record<str
     transactionMs: latency.transaction,
     queueDeliveryMs: latency.queueDelivery,
     watchMs: latency.watch,
-    replicationLagMs: lagOf(measurements, "replicationLag", region) ?? none,
-    shipLagMs: lagOf(measurements, "shipLag", region) ?? none,
-    durableLagMs: lagOf(measurements, "durableLag", region) ?? none,
-    timeToVisibleMs: timeToVisible,
+    replicationLagMs: tally.lag.applied.shown,
+    shipLagMs: tally.lag.received.shown,
+    durableLagMs: tally.lag.flushed.shown,
+    timeToVisibleMs: timeToVisibleOf(recorder).shown,
   };
   return Object.fromEntries(
     Object.entries(histograms).flatMap(([name, histogram]) =>

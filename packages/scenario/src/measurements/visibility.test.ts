@@ -11,7 +11,7 @@ function measured(seenAfterMs: readonly number[], probesUnseen: number): Paramet
   for (const ms of seenAfterMs) {
     timeToVisible.record(ms);
   }
-  return { region: SINGAPORE, timeToVisible, probesUnseen };
+  return { region: SINGAPORE, timeToVisible, neverVisibleAfterMs: Array(probesUnseen).fill(10_000) };
 }
 
 test("visibilityOf: gives the fraction of all probes visible by each time, with the prediction for that time", () => {

@@ -6,14 +6,18 @@ import { type Prediction, visibleShareAfter } from "./predict-visibility.ts";
 
 /** From the acknowledgement until 99.9 % of the writes are visible. Probes that were never seen count. */
 export function visibilityOf(
-  { region, timeToVisible: measured, probesUnseen }: Pick<RegionRecorder, "region" | "timeToVisible" | "probesUnseen">,
+  {
+    region,
+    timeToVisible: measured,
+    neverVisibleAfterMs,
+  }: Pick<RegionRecorder, "region" | "timeToVisible" | "neverVisibleAfterMs">,
   predict: Prediction,
 ): Visibility {
   const predicted = predict(region);
   const endMs = Math.max(1, measured.percentileMs(99.9), predicted[Math.floor(predicted.length * 0.999)] ?? 0);
   const stepMs = endMs / (VISIBILITY_POINTS - 1);
   const curve = measured.cdf(VISIBILITY_MEASURED_STEPS);
-  const probes = measured.count + probesUnseen;
+  const probes = measured.count + neverVisibleAfterMs.length;
   return Array.from({ length: VISIBILITY_POINTS }, (_, i) => {
     const afterMs = Math.round(i * stepMs * 1_000) / 1_000;
     return {

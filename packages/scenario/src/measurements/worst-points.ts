@@ -33,8 +33,3 @@ function startOfStretch(atMs: number, { bucketMs, phases, totalMs }: RunPlan): n
   const phaseFromMs = atMs >= totalMs ? totalMs : (phases.findLast(({ fromMs }) => fromMs <= atMs)?.fromMs ?? 0);
   return Math.max(number * bucketMs, phaseFromMs);
 }
-
-/** The larger of two values, either of which may be unknown. */
-export function largerOf(one: number | null, other: number | null): number | null {
-  return one === null || other === null ? (one ?? other) : Math.max(one, other);
-}

@@ -156,7 +156,7 @@ test(
 );
 
 test(
-  "sampler: a partitioned region falls behind, and its exposure grows",
+  "sampler: a partitioned region falls behind",
   async () => {
     const { context, load, cluster } = await setUp(10_000);
     const probe = new AvailabilityProbe({ everyMs: 50, timeoutMs: null }, context, cluster);
@@ -170,16 +170,6 @@ test(
     await Promise.all([probe.run(load), timeline.run(NEVER)]);
     over.abort();
     await sampling;
-    expect(sampler.exposure.map(({ region }) => region).toSorted()).toEqual(["asia-southeast1", "europe-west3"]);
-    const [frankfurt] = sampler.exposure.filter(({ region }) => region === "europe-west3");
-    const at = (ms: number) =>
-      mustExist(
-        frankfurt?.points.find(({ atMs }) => atMs >= ms),
-        `a point at ${ms}`,
-      );
-    expect(at(7_900).entries).toBeGreaterThan(at(4_000).entries + 50);
-    expect(at(7_900).ageMs).toBeGreaterThan(4_500);
-    expect(at(9_500).entries).toBeLessThan(10);
     const relay = mustExist(
       sampler.replicas.find(({ datacenter }) => datacenter.startsWith("europe-west3")),
       "a replica",

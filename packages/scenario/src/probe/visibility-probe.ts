@@ -4,9 +4,19 @@
 // A region's metric is (start of the first read that returns the write) - (acknowledgement), so its CDF is P(a read
 // issued t after the acknowledgement returns the write). The resolution is one local read, or PROBE_POLL_MS_MIN if that
 // is longer. A region that had the write before the acknowledgement shows 0.
+//
+// In an outage the probes pile up. A replica applies writes in order, so one poll serves all that are overdue in a region.
 import { KvorumError, parseRegion, type Region } from "@kvorum/base";
 import type { ClusterKv } from "@kvorum/cluster";
-import { PROBE_KEY_PART, PROBE_POLL_MS_MIN, PROBE_RETRY_MS, PROBE_TIMEOUT_MS } from "../limits.ts";
+import type { KvEntryMaybe } from "@kvorum/sdk";
+import {
+  PROBE_KEY_PART,
+  PROBE_OVERDUE_MS,
+  PROBE_OVERDUE_POLL_MS,
+  PROBE_POLL_MS_MIN,
+  PROBE_RETRY_MS,
+} from "../limits.ts";
+import { epochOf } from "../recording/acknowledged-writes.ts";
 import type { PlacedPhase } from "../schema/run-plan.ts";
 import type { WorkloadContext } from "../workload/workload-driver.ts";
 import { type ProbeSchedule, runProbes } from "./probe-schedule.ts";
@@ -24,6 +34,13 @@ interface Client {
   readonly client: ClusterKv;
 }
 
+interface Reader extends Client {
+  overdue: Target[];
+  /** Those that a forced failover lost. */
+  readonly lost: Target[];
+  polling: Promise<void> | null;
+}
+
 interface Target {
   readonly key: readonly [string, string, number];
   readonly versionstamp: string;
@@ -37,7 +54,8 @@ export class VisibilityProbe {
   readonly #context: WorkloadContext;
   readonly #writerRegion: Region;
   #writer: Client | null = null;
-  #readers: readonly Client[] = [];
+  #readers: readonly Reader[] = [];
+  #isFinishing = false;
 
   constructor(options: VisibilityProbeOptions, context: WorkloadContext) {
     const { writerRegion } = options;
@@ -55,10 +73,12 @@ export class VisibilityProbe {
       client: await openClient({ region, name: "visibility-probe" }),
     });
     this.#writer = await open(this.#writerRegion);
-    this.#readers = await Promise.all(recorder.regions.map(({ region }) => open(region)));
+    this.#readers = await Promise.all(
+      recorder.regions.map(async ({ region }) => ({ ...(await open(region)), overdue: [], lost: [], polling: null })),
+    );
   }
 
-  /** Ends when every probe has been seen everywhere or given up, soon after the signal. Never rejects. */
+  /** Ends when every probe has been seen everywhere or is overdue, soon after the signal. Never rejects. */
   async run(load: ProbeSchedule): Promise<void> {
     const writer = this.#writer;
     if (writer === null) {
@@ -76,6 +96,18 @@ export class VisibilityProbe {
     });
   }
 
+  /** Polls for the overdue probes once more, and records those that are still not visible. Never rejects. */
+  async finish(): Promise<void> {
+    const { clock, recorder } = this.#context;
+    this.#isFinishing = true;
+    await Promise.all(this.#readers.map(({ polling }) => polling));
+    for (const { region, overdue, lost } of this.#readers) {
+      for (const { ackedAtMs } of [...lost.splice(0), ...overdue.splice(0)]) {
+        recorder.probed(region, { ackedAtMs, atMs: clock.nowMs(), isVisible: false });
+      }
+    }
+  }
+
   async #probe({ client: writer, region }: Client, number: number): Promise<void> {
     const { clock, writes, recorder } = this.#context;
     const key = [PROBE_KEY_PART, "visible", number] as const;
@@ -90,36 +122,66 @@ export class VisibilityProbe {
     }
   }
 
-  async #awaitVisible({ client, region }: Client, target: Target): Promise<void> {
+  async #awaitVisible(reader: Reader, target: Target): Promise<void> {
     const { clock, signal, recorder } = this.#context;
     const { ackedAtMs } = target;
-    for (
-      let issuedAtMs = ackedAtMs;
-      issuedAtMs - ackedAtMs < PROBE_TIMEOUT_MS && !signal.aborted;
-      issuedAtMs = clock.nowMs()
-    ) {
-      if (await this.#isVisible(client, target)) {
-        recorder.becameVisible(region, issuedAtMs - ackedAtMs, ackedAtMs);
+    for (let atMs = ackedAtMs; atMs - ackedAtMs < PROBE_OVERDUE_MS && !signal.aborted; atMs = clock.nowMs()) {
+      if (isShown(target, await this.#read(reader, target))) {
+        recorder.probed(reader.region, { ackedAtMs, atMs, isVisible: true });
         return;
       }
-      await clock.sleepUntil(issuedAtMs + PROBE_POLL_MS_MIN, signal);
+      await clock.sleepUntil(atMs + PROBE_POLL_MS_MIN, signal);
     }
-    if (!signal.aborted) {
-      recorder.probeUnseen(region, ackedAtMs);
-    }
+    reader.overdue.push(target);
+    reader.polling ??= this.#pollOverdue(reader);
   }
 
-  /** A failed read counts as not visible, and is retried after a pause. */
-  async #isVisible(client: ClusterKv, target: Target): Promise<boolean> {
+  async #pollOverdue(reader: Reader): Promise<void> {
+    const { clock, signal } = this.#context;
+    let isLast = false;
+    do {
+      isLast = this.#isFinishing || signal.aborted;
+      const atMs = clock.nowMs();
+      await this.#checkOverdue(reader, atMs);
+      await clock.sleepUntil(atMs + PROBE_OVERDUE_POLL_MS, signal);
+    } while (reader.overdue.length > 0 && !isLast);
+    reader.polling = null;
+  }
+
+  async #checkOverdue(reader: Reader, atMs: number): Promise<void> {
+    const [oldest] = reader.overdue;
+    const state = oldest && (await this.#read(reader, oldest))?.provenance.versionstamp;
+    if (oldest === undefined || state === undefined || state < oldest.versionstamp) {
+      return;
+    }
+    const passed = reader.overdue.filter(({ versionstamp }) => versionstamp <= state);
+    reader.overdue = reader.overdue.filter(({ versionstamp }) => versionstamp > state);
+    await Promise.all(
+      passed.map(async (target) => {
+        // A later epoch may have abandoned the write.
+        if (epochOf(state) === epochOf(target.versionstamp) || isShown(target, await this.#read(reader, target))) {
+          this.#context.recorder.probed(reader.region, { ackedAtMs: target.ackedAtMs, atMs, isVisible: true });
+        } else {
+          reader.lost.push(target);
+        }
+      }),
+    );
+  }
+
+  /** Undefined, after a pause, if the read fails. */
+  async #read({ client }: Client, { key }: Target): Promise<KvEntryMaybe<unknown> | undefined> {
     const { clock, signal } = this.#context;
     try {
-      const { versionstamp } = await client.get(target.key, { consistency: "eventual" });
-      return versionstamp !== null && versionstamp >= target.versionstamp;
+      return await client.get(key, { consistency: "eventual" });
     } catch {
       await clock.sleepUntil(clock.nowMs() + PROBE_RETRY_MS, signal);
-      return false;
+      return undefined;
     }
   }
+}
+
+function isShown(target: Target, entry: KvEntryMaybe<unknown> | undefined): boolean {
+  return (entry?.versionstamp ?? "") >= target.versionstamp;
 }
 
 function isMeasured({ recorded }: PlacedPhase): boolean {

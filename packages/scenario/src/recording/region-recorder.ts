@@ -1,6 +1,7 @@
 // What the clients of one region saw. Mutable, written by the run, read once by the report and often by the progress view.
 import type { ErrorCode, Region } from "@kvorum/base";
 import { DurationHistogram } from "@kvorum/measurements";
+import { PROBE_TIMEOUT_MS } from "../limits.ts";
 import { OPERATION_KINDS, type OperationKind } from "./operation-kind.ts";
 
 export class RegionRecorder {
@@ -17,6 +18,8 @@ export class RegionRecorder {
     watch: new DurationHistogram(),
   };
   readonly timeToVisible = new DurationHistogram();
+  /** How long each probe that was never seen here had been waited for. */
+  readonly neverVisibleAfterMs: number[] = [];
   readonly #errors = new Map<ErrorCode, number>();
   #failed = 0;
   #probesUnseen = 0;
@@ -48,7 +51,12 @@ export class RegionRecorder {
     this.#errors.set(code, (this.#errors.get(code) ?? 0) + 1);
   }
 
-  recordUnseenProbe(): void {
-    this.#probesUnseen += 1;
+  recordProbe(waitedMs: number, isVisible: boolean): void {
+    this.#probesUnseen += isVisible && waitedMs < PROBE_TIMEOUT_MS ? 0 : 1;
+    if (isVisible) {
+      this.timeToVisible.record(waitedMs);
+    } else {
+      this.neverVisibleAfterMs.push(waitedMs);
+    }
   }
 }

@@ -89,16 +89,13 @@ export class RunRecorder {
     }
   }
 
-  /** @param atMs by the run's clock: when the write was acknowledged */
-  becameVisible(region: Region, timeToVisibleMs: number, atMs: number): void {
-    for (const recorder of this.#recordersOf(region, atMs)) {
-      recorder.timeToVisible.record(timeToVisibleMs);
-    }
-  }
-
-  probeUnseen(region: Region, atMs: number): void {
-    for (const recorder of this.#recordersOf(region, atMs)) {
-      recorder.recordUnseenProbe();
+  /** Records a probe that a region has seen, or that the run has stopped waiting for. Times are by the run's clock. */
+  probed(
+    region: Region,
+    probe: { readonly ackedAtMs: number; readonly atMs: number; readonly isVisible: boolean },
+  ): void {
+    for (const recorder of this.#recordersOf(region, probe.ackedAtMs)) {
+      recorder.recordProbe(probe.atMs - probe.ackedAtMs, probe.isVisible);
     }
   }
 

@@ -18,6 +18,11 @@ export function compareEvents(a: Report, b: Report): readonly EventComparison[] 
     { what: "outages", a: outagesText(a), b: outagesText(b) },
     { what: "lost writes", a: countText(a.durability.lost), b: countText(b.durability.lost) },
     ...exposedRegions(a, b).map((region) => ({
+      what: `${region} caught up in`,
+      a: catchUpText(a, region),
+      b: catchUpText(b, region),
+    })),
+    ...exposedRegions(a, b).map((region) => ({
       what: `oldest that ${region} lacked`,
       a: exposureText(a, region),
       b: exposureText(b, region),
@@ -29,6 +34,11 @@ export function compareEvents(a: Report, b: Report): readonly EventComparison[] 
 function outagesText({ outages }: Report): string {
   const lengths = outages.map(({ rtoMs }) => (rtoMs === null ? "until the end" : formatMs(rtoMs)));
   return lengths.length === 0 ? NONE : lengths.join(", ");
+}
+
+function catchUpText({ regions }: Report, wanted: string): string {
+  const { catchUpMs = 0 } = regions.find(({ region }) => region === wanted) ?? {};
+  return catchUpMs === null ? "not under load" : catchUpMs === 0 ? NONE : formatMs(catchUpMs);
 }
 
 function countText(count: number): string {

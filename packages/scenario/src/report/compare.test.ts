@@ -7,7 +7,11 @@ import { leaveUnchecked, type Report } from "./report.ts";
 
 test("compareReports: a report does not differ from itself", () => {
   const { cautions, checksChanged, figures, isDifferent } = compareReports(SAMPLE_REPORT, SAMPLE_REPORT);
-  expect({ cautions, checksChanged, isDifferent }).toEqual({ cautions: [], checksChanged: [], isDifferent: false });
+  expect({ cautions, checksChanged, isDifferent }).toEqual({
+    cautions: ["A has results that are only bounds", "B has results that are only bounds"],
+    checksChanged: [],
+    isDifferent: false,
+  });
   expect(figures.every(({ p50, p99 }) => p50?.ratio === 1 && p99?.ratio === 1)).toBe(true);
   expect(figures.filter(({ distance }) => distance !== null).map(({ distance }) => distance?.ks)).toEqual([
     0, 0, 0, 0, 0,
@@ -121,6 +125,7 @@ test("compareReports: warns of a different topology, seed or mode, and of a regi
   expect(compareReports(SAMPLE_REPORT, other).cautions).toEqual([
     "mode: live in A, sim in B",
     "seed: 7 in A, 8 in B",
+    "A has results that are only bounds",
     "only A has clients in asia-southeast1",
   ]);
 });

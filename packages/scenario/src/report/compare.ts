@@ -128,9 +128,15 @@ function cautionsOf(a: Report, b: Report): readonly string[] {
     ...differing("recorded ms", a.durationMs, b.durationMs),
     ...(a.aborted ? ["A was stopped early"] : []),
     ...(b.aborted ? ["B was stopped early"] : []),
+    ...(isPartlyMeasured(a) ? ["A has results that are only bounds"] : []),
+    ...(isPartlyMeasured(b) ? ["B has results that are only bounds"] : []),
     ...onlyIn("A", a, b),
     ...onlyIn("B", b, a),
   ];
+}
+
+function isPartlyMeasured({ regions }: Report): boolean {
+  return regions.some(({ unmeasured }) => Object.keys(unmeasured?.bounds ?? {}).length > 0);
 }
 
 /** Omits roles, since the leader at the end of a run is arbitrary. */

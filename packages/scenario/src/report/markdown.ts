@@ -1,6 +1,7 @@
 // A run as Markdown, short enough for a CI job summary or a comment: verdict, metrics, failures, and how to reproduce
 // it.
 
+import { escapeControls } from "@kvorum/base";
 import { percentilesCell, staleCell } from "./cells.ts";
 import { checkTitle } from "./check-title.ts";
 import { columnsFor, distributionOf } from "./metrics.ts";
@@ -9,9 +10,11 @@ import {
   durabilityLine,
   failoverLine,
   outageLine,
+  recoveryLines,
   regionSentence,
   saturationWarning,
   staleGroupLine,
+  troublesOf,
   verdictOf,
 } from "./summary.ts";
 
@@ -29,6 +32,11 @@ export function renderMarkdown(report: Report): string {
     list("Failed", checksThat("failed")),
     list("Inconclusive", checksThat("not_judged")),
     list("Outages", report.outages.map(outageLine)),
+    list("Recovery", recoveryLines(report)),
+    list(
+      "Problems",
+      report.regions.flatMap((row) => troublesOf(row).map((trouble) => `${row.region}: ${trouble}`)),
+    ),
     list("Failovers", report.failovers.map(failoverLine)),
     list("Stale reads", report.staleGroups.filter(({ stale }) => stale > 0).map(staleGroupLine)),
     `${durabilityLine(report)}.`,
@@ -61,12 +69,14 @@ function metricsTable({ regions }: Report): string {
 
 /** Escapes Markdown and HTML in a scenario's text. */
 function escapeText(text: string): string {
-  return text.replace(/[\\`*_[\]<>|#]/g, (character) => `\\${character}`).replaceAll("\n", " ");
+  return escapeControls(text)
+    .replace(/[\\`*_[\]<>|#]/g, (character) => `\\${character}`)
+    .replaceAll("\n", " ");
 }
 
 /** A fence longer than any run of backticks inside. */
 function fence(text: string): string {
   const longest = Math.max(2, ...[...text.matchAll(/`+/g)].map(([run]) => run.length));
   const mark = "`".repeat(longest + 1);
-  return `${mark}sh\n${text}\n${mark}`;
+  return `${mark}sh\n${escapeControls(text)}\n${mark}`;
 }

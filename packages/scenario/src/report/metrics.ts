@@ -4,12 +4,12 @@ import type { Distribution } from "@kvorum/measurements";
 import type { RegionMetrics, RegionRow } from "./region-schema.ts";
 import type { LinkRow, LinkTraffic, Report } from "./report.ts";
 import type { ExposurePoint } from "./series-schema.ts";
-import type { Outage } from "./trace-schema.ts";
+import type { Outage, Recovery } from "./trace-schema.ts";
 
 /** The distribution fields of a region's row, and one nested field. */
 type RegionMetricName =
   | {
-      [Name in keyof RegionMetrics]: RegionMetrics[Name] extends Distribution | null ? Name : never;
+      [Name in keyof RegionMetrics]-?: RegionMetrics[Name] extends Distribution | null ? Name : never;
     }[keyof RegionMetrics]
   | "staleReads.stalenessMs";
 
@@ -135,25 +135,43 @@ export function columnsFor(rows: readonly RegionMetrics[]): readonly RegionMetri
 /** The session audit's counts cover the whole run, and are absent from a phase's row. */
 type CountedRow = RegionMetrics & { readonly staleReads: Partial<RegionRow["staleReads"]> };
 
-/** Scalar metrics of a client region. */
+/** Scalar metrics of a client region; null if there was nothing to count them in. */
 export const REGION_COUNTS = {
   "staleReads.reads": ({ staleReads }) => staleReads.reads,
-  "staleReads.stale": ({ staleReads }) => staleReads.stale,
+  "staleReads.stale": ({ staleReads }) => (staleReads.reads === 0 ? null : staleReads.stale),
   "staleReads.percent": ({ staleReads }) => percentOf(staleReads.stale, staleReads.reads),
-  "staleReads.readYourWrites": ({ staleReads }) => staleReads.readYourWrites ?? null,
-  "staleReads.monotonicReads": ({ staleReads }) => staleReads.monotonicReads ?? null,
+  "staleReads.readYourWrites": (row) => ifActive(row, row.staleReads.readYourWrites),
+  "staleReads.monotonicReads": (row) => ifActive(row, row.staleReads.monotonicReads),
   "operations.succeeded": ({ operations }) => operations.succeeded,
-  "operations.failed": ({ operations }) => operations.failed,
+  "operations.failed": (row) => ifActive(row, row.operations.failed),
   "operations.failedPercent": ({ operations: { succeeded, failed } }) => percentOf(failed, failed + succeeded),
-  probesUnseen: ({ probesUnseen }) => probesUnseen,
+  probesUnseen: ({ probesUnseen, timeToVisibleMs }) =>
+    timeToVisibleMs === null && probesUnseen === 0 ? null : probesUnseen,
 } satisfies Readonly<Record<string, (row: CountedRow) => number | null>>;
+
+/** Null if the region's clients did nothing. */
+export function ifActive({ operations }: RegionMetrics, count: number | undefined): number | null {
+  return operations.succeeded + operations.failed === 0 ? null : (count ?? null);
+}
 
 /** What would be lost with the primary region, per destination region: the worst sample. */
 export const EXPOSURE_METRICS = {
   "rpoExposure.entries": ({ entries }) => entries,
-  "rpoExposure.bytes": ({ bytes }) => bytes,
-  "rpoExposure.ageMs": ({ ageMs }) => ageMs,
+  "rpoExposure.bytes": ({ bytes }) => bytes ?? Number.NaN,
+  "rpoExposure.ageMs": ({ ageMs }) => ageMs ?? Number.NaN,
 } satisfies Readonly<Record<string, (point: ExposurePoint) => number | null>>;
+
+/** What faults cost a region: the worst of these recoveries. One that never ended exceeds any bound. */
+export const RECOVERY_METRICS = {
+  catchUpMs: (all) => largest(all.map(({ catchUpMs }) => catchUpMs ?? Number.POSITIVE_INFINITY)),
+  "recovery.peakLagMs": (all) => largest(all.map(({ peakLagMs }) => peakLagMs)),
+  "recovery.peakExposure.entries": (all) => largest(all.map(({ peakExposure }) => peakExposure?.entries ?? null)),
+  "recovery.peakExposure.bytes": (all) =>
+    largest(all.map(({ peakExposure }) => peakExposure && (peakExposure.bytes ?? Number.NaN))),
+  "recovery.peakExposure.ageMs": (all) =>
+    largest(all.map(({ peakExposure }) => peakExposure && (peakExposure.ageMs ?? Number.NaN))),
+  "recovery.snapshots": (all) => (all.length === 0 ? null : all.filter(({ neededSnapshot }) => neededSnapshot).length),
+} satisfies Readonly<Record<string, (recoveries: readonly Recovery[]) => number | null>>;
 
 /** Of the links from one place to another: their sum, or the busiest. */
 export const LINK_METRICS = {
@@ -179,7 +197,8 @@ export const RUN_METRICS = {
   "durability.datacentersDurableAtAckMin": ({ durability }) => durability.datacentersDurableAtAckMin,
   "failover.count": ({ failovers }) => failovers.length,
   "certificate.count": ({ failovers }) => failovers.filter(({ certificate }) => certificate !== null).length,
-  "certificate.commits": ({ failovers }) => largest(failovers.map(({ certificate }) => certificate?.commits ?? null)),
+  "certificate.commits": ({ failovers }) =>
+    largest(failovers.map(({ certificate }) => certificate && (certificate.commits ?? Number.NaN))),
   "certificate.oldestAgeMs": ({ failovers }) =>
     largest(failovers.map(({ certificate }) => certificate?.oldestAgeMs ?? null)),
   "quorumMs.p50": ({ quorumMs }) => (isMeasured(quorumMs) ? quorumMs.p50 : null),
@@ -190,12 +209,22 @@ export const RUN_METRICS = {
   Record<string, (run: Pick<Report, "durability" | "failovers" | "quorumMs" | "saturation">) => number | null>
 >;
 
-/** The largest known value; null if there is none. */
+/** The largest of the values that apply; null if none does, and NaN if one is unknown. */
 export function largest(values: readonly (number | null)[]): number | null {
   const known = values.filter((value) => value !== null);
   return known.length === 0 ? null : Math.max(...known);
 }
 
-function percentOf(part: number, whole: number): number {
-  return whole === 0 ? 0 : (100 * part) / whole;
+/** The least and the most that a metric can be, given the samples that are known only within bounds. */
+export function rangeOf(
+  { unmeasured }: Pick<Report | RegionMetrics, "unmeasured">,
+  name: string,
+  value: number,
+): readonly [low: number, high: number] {
+  const [low, high] = unmeasured?.bounds[name] ?? (Number.isNaN(value) ? [0, null] : [value, value]);
+  return [low, high ?? Number.POSITIVE_INFINITY];
+}
+
+function percentOf(part: number, whole: number): number | null {
+  return whole === 0 ? null : (100 * part) / whole;
 }

@@ -7,6 +7,30 @@ const staleReadFields = { reads: countOf, stale: countOf, stalenessMs: distribut
 /** Reads that missed what their own client had written, or had seen before: audited over the whole run. */
 const violationFields = { readYourWrites: countOf, monotonicReads: countOf };
 
+/** By metric, such as `replicationLagMs.p99`: the least and the most that it can be; null: there is no upper bound. */
+export const metricBoundsSchema = z
+  .record(z.string(), z.tuple([z.number(), z.number().nullable()]).readonly())
+  .readonly();
+export type MetricBounds = z.output<typeof metricBoundsSchema>;
+
+/**
+ * Samples that are known only within bounds. The metrics count each at its upper bound, or, if it has none, at the time that the
+ * run waited for it.
+ */
+const unmeasuredSchema = z
+  .strictObject({
+    /** Entries, counted at each datacenter of the region. */
+    entries: countOf,
+    reads: countOf,
+    probes: countOf,
+    /** The shortest time that the run waited for one of those probes. */
+    probesWaitedMsMin: ms.optional(),
+    /** A datacenter's journal could not be read to the end, so data at risk and recoveries are upper bounds. */
+    isJournalMissing: z.literal(true).optional(),
+    bounds: metricBoundsSchema,
+  })
+  .readonly();
+
 /** The metrics of a client region over some interval. */
 const metricFields = {
   writeMs: distributionSchema,
@@ -34,6 +58,8 @@ const metricFields = {
     .readonly(),
   /** Probes that a reader of this region did not see in time. */
   probesUnseen: countOf,
+  /** Absent if everything was measured. */
+  unmeasured: unmeasuredSchema.optional(),
 };
 
 export const regionMetricsSchema = z.strictObject({ region: z.string(), ...metricFields }).readonly();
@@ -60,6 +86,8 @@ export const regionSchema = z
     region: z.string(),
     ...metricFields,
     staleReads: z.strictObject({ ...staleReadFields, ...violationFields }).readonly(),
+    /** The longest of its recoveries; null: it did not catch up under load. Absent without faults or datacenters. */
+    catchUpMs: ms.nullable().optional(),
     /** By metric name; those without a sample are omitted. */
     cdf: z.record(z.string(), cdfSchema).readonly(),
     visibility: visibilitySchema,

@@ -13,6 +13,7 @@ import {
   durabilityLine,
   failoverLine,
   outageLine,
+  recoveryLines,
   regionSentence,
   saturationWarning,
   staleGroupLine,
@@ -58,7 +59,7 @@ export function formatReportTable(report: Report, options: ReportTableOptions): 
       ...report.regions
         .map((row) => regionSentence(row, report))
         .flatMap((sentence) => (sentence === "" ? [] : wrap(sentence, columns))),
-      ...report.regions.flatMap((row) => failureLines(row, paint)),
+      ...report.regions.flatMap((row) => failureLines(row, { paint, columns })),
     ],
     traceLines(report, { paint, columns, details: options.details }),
     checkLines(report, { paint, columns }),
@@ -151,6 +152,7 @@ function traceLines(
   const link = busiestLinkLine(report);
   const lines = [
     ...report.outages.map((outage) => ["outage", outageLine(outage)]),
+    ...recoveryLines(report).map((line) => ["recovery", line]),
     ...report.failovers.map((failover) => ["failover", failoverLine(failover)]),
     ...stale.slice(0, STALE_GROUPS_MAX).map((group) => ["stale", staleGroupLine(group)]),
     ...(more > 0 ? [["stale", `and ${more} more groups of keys: see report.html`]] : []),
@@ -172,8 +174,10 @@ function checkLines({ checks }: Report, { paint, columns }: Lines): readonly str
   });
 }
 
-function failureLines(row: RegionMetrics, paint: Paint): readonly string[] {
-  return troublesOf(row).map((trouble) => paint("red", `${row.region}: ${trouble}`));
+function failureLines(row: RegionMetrics, { paint, columns }: Lines): readonly string[] {
+  return troublesOf(row).flatMap((trouble) =>
+    wrap(`${row.region}: ${trouble}`, columns).map((line) => paint("red", line)),
+  );
 }
 
 /** Breaks a sentence at spaces so that no line is longer than `columns`, unless a word is. */

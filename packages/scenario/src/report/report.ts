@@ -1,12 +1,13 @@
 // The schema of report.json. Fields beyond the contract are for report.html and for people; consumers may ignore them.
 import { z } from "zod";
 import { countOf, distributionSchema, ms } from "./distribution-schema.ts";
-import { regionMetricsSchema, regionSchema } from "./region-schema.ts";
+import { metricBoundsSchema, regionMetricsSchema, regionSchema } from "./region-schema.ts";
 import { seriesSchema } from "./series-schema.ts";
 import {
   failoverSchema,
   faultSchema,
   outageSchema,
+  recoverySchema,
   spaceTimeSchema,
   staleGroupSchema,
   workloadRowSchema,
@@ -22,10 +23,10 @@ const trafficFields = {
 const linkTrafficSchema = z.strictObject({ from: z.string(), to: z.string(), ...trafficFields });
 export type LinkTraffic = Readonly<z.output<typeof linkTrafficSchema>>;
 
-/** A full link whose receiver falls ever further behind. Its traffic is that of the second half of the phase. */
+/** A period in which demand exceeded a link's capacity, with its traffic then. Earlier releases do not give the times. */
 const saturationSchema = linkTrafficSchema
   .omit({ bytes: true })
-  .extend({ phase: z.string(), lagGrowthMsPerSecond: z.number() })
+  .extend({ phase: z.string(), fromMs: ms.optional(), toMs: ms.optional(), lagGrowthMsPerSecond: z.number() })
   .readonly();
 export type Saturation = z.output<typeof saturationSchema>;
 
@@ -120,7 +121,7 @@ const phaseSchema = z
     fromMs: ms,
     toMs: ms,
     recorded: z.boolean(),
-    /** Empty if it was not recorded. A stale-read result counts in the phase in which it was determined. */
+    /** Empty if it was not recorded. An entry counts in the phase of its commit, and a read in that in which it was served. */
     regions: z.array(regionMetricsSchema).readonly(),
     links: z.array(linkTrafficSchema.readonly()).readonly().optional(),
   })
@@ -148,7 +149,7 @@ export const reportSchema = z
     command: z.string(),
     topology: topologySchema,
     links: z.array(linkSchema).readonly(),
-    /** Empty: every recorded phase reached a steady state. Absent from the reports of earlier releases. */
+    /** Empty: no link was overloaded in a recorded phase. Absent from the reports of earlier releases. */
     saturation: z.array(saturationSchema).readonly().optional(),
     regions: z.array(regionSchema).readonly(),
     phases: z.array(phaseSchema).readonly(),
@@ -166,7 +167,11 @@ export const reportSchema = z
       .readonly(),
     /** Absent from the reports of earlier releases. */
     consistency: consistencySchema.optional(),
+    /** Metrics of the whole run that are known only within bounds; absent if there are none. */
+    unmeasured: z.strictObject({ bounds: metricBoundsSchema }).readonly().optional(),
     faults: z.array(faultSchema).readonly(),
+    /** For each injected fault and each region with datacenters. Absent from the reports of earlier releases. */
+    recoveries: z.array(recoverySchema).readonly().optional(),
     outages: z.array(outageSchema).readonly(),
     failovers: z.array(failoverSchema).readonly(),
     workloads: z.array(workloadRowSchema).readonly(),

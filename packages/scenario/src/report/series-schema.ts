@@ -35,11 +35,11 @@ export type ReplicaPoint = z.output<typeof replicaPoint>;
 const exposurePoint = z
   .strictObject({
     atMs: ms,
-    /** Committed, and not known to be on a disk of the region. */
+    /** Committed, and on no disk of the region. */
     entries: countOf,
-    /** Null if unknown, because the voter that tracked the region is gone. */
+    /** Null if unknown, as when an emptied disk lacks entries from before the run. */
     bytes: countOf.nullable(),
-    /** An upper bound of the age of its oldest entry; null if unknown. */
+    /** The age of the oldest; null if unknown. */
     ageMs: ms.nullable(),
   })
   .readonly();

@@ -2,10 +2,11 @@
 
 import { formatBytes, formatCount, formatMoment, formatMs, formatNumber, formatPercent } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
+import { RECOVERIES_SHOWN_MAX, SATURATION } from "../limits.ts";
 import { isMeasured } from "./metrics.ts";
 import type { RegionMetrics } from "./region-schema.ts";
 import { outcomeOf, type Report, type Saturation } from "./report.ts";
-import type { FailoverRow, Outage, StaleGroup, WorkloadRow } from "./trace-schema.ts";
+import type { FailoverRow, Outage, Recovery, StaleGroup, WorkloadRow } from "./trace-schema.ts";
 
 /** One line: whether the run did what its scenario expects. */
 export function verdictOf({ checks }: Report): string {
@@ -27,11 +28,15 @@ export function saturationWarning({ saturation = [], phases }: Report): string {
   if (worst === undefined) {
     return "";
   }
-  const when = phases.filter(({ recorded }) => recorded).length > 1 ? ` in phase ${worst.phase}` : "";
+  const { fromMs, toMs } = worst;
+  const phase = phases.find(({ name }) => name === worst.phase);
+  const isLasting = toMs === undefined || phase === undefined || toMs >= phase.toMs - SATURATION.pauseMsMax;
+  const inPhase = phases.filter(({ recorded }) => recorded).length > 1 ? ` in phase ${worst.phase}` : "";
+  const when = isLasting ? inPhase : ` from ${formatMoment(fromMs ?? 0)} to ${formatMoment(toMs)}`;
   const links = new Set(others.map(({ from, to }) => `${from} → ${to}`));
   links.delete(`${worst.from} → ${worst.to}`);
   const more = links.size === 0 ? "" : ` Also full: ${[...links].join(", ")}.`;
-  return `No steady state${when}: ${saturationText(worst)}.${more} A longer run would report more lag.`;
+  return `No steady state${when}: ${saturationText(worst)}.${more} A longer ${isLasting ? "run" : "overload"} would report more lag.`;
 }
 
 export function saturationText({ from, to, lagGrowthMsPerSecond, bytesPerSecond }: Saturation): string {
@@ -62,7 +67,60 @@ export function troublesOf(row: RegionMetrics): readonly string[] {
   return [
     ...(failed > 0 ? [`${formatCount(failed, "operation")} failed (${codes.join(", ")})`] : []),
     ...(row.probesUnseen > 0 ? [`${formatCount(row.probesUnseen, "probe")} not seen in time`] : []),
+    ...(row.unmeasured === undefined ? [] : unmeasuredLines(row.unmeasured)),
   ];
+}
+
+function unmeasuredLines({
+  entries,
+  reads,
+  probes,
+  isJournalMissing,
+  bounds,
+}: NonNullable<RegionMetrics["unmeasured"]>): readonly string[] {
+  const counts = [
+    ...(entries > 0 ? [`the lag of ${entries.toLocaleString("en-US")} ${entries === 1 ? "entry" : "entries"}`] : []),
+    ...(reads > 0 ? [`the staleness of ${formatCount(reads, "read")}`] : []),
+    ...(probes > 0 ? [`the time to visible of ${formatCount(probes, "probe")}`] : []),
+  ];
+  const isOpen = Object.values(bounds).some(([, high]) => high === null);
+  return [
+    ...(counts.length === 0
+      ? []
+      : [`not measured: ${counts.join(", ")}; ${isOpen ? "the results may be higher" : "counted at an upper bound"}`]),
+    ...(isJournalMissing ? ["a datacenter did not report to the end: it was down, or runs a release before 0.3"] : []),
+  ];
+}
+
+/** The recoveries that a summary shows, the costliest first. Those of regions that a fault did not set back are left out. */
+export function notableRecoveries({ recoveries = [] }: Report): readonly Recovery[] {
+  return recoveries
+    .filter(({ catchUpMs, neededSnapshot }) => catchUpMs !== 0 || neededSnapshot)
+    .toSorted((a, b) => Number(b.catchUpMs === null) - Number(a.catchUpMs === null) || b.peakLagMs - a.peakLagMs);
+}
+
+/** One line for each of the costliest. */
+export function recoveryLines(report: Report): readonly string[] {
+  const notable = notableRecoveries(report);
+  const lines = notable.slice(0, RECOVERIES_SHOWN_MAX).map((recovery) => {
+    const { region, catchUpMs, peakLagMs, peakExposure: risk, neededSnapshot } = recovery;
+    const fault = faultTitle(report, recovery);
+    const caughtUp =
+      catchUpMs === null
+        ? `did not catch up under load after ${fault}`
+        : `caught up ${formatMs(catchUpMs)} after ${fault}`;
+    const size = risk === null || risk.bytes === null ? "" : `, ${formatBytes(risk.bytes)}`;
+    const atRisk = risk === null ? "" : `, at risk ${risk.entries.toLocaleString("en-US")} entries${size}`;
+    return `${region} ${caughtUp}: peak lag ${formatMs(peakLagMs)}${atRisk}; ${neededSnapshot ? "needed a" : "no"} snapshot`;
+  });
+  return notable.length > lines.length
+    ? [...lines, `and ${notable.length - lines.length} more: see report.html`]
+    : lines;
+}
+
+export function faultTitle({ faults }: Report, { fault, name }: Recovery): string {
+  const { kind = "fault", atMs = 0 } = faults[fault] ?? {};
+  return `the ${name ?? kind} at ${formatMoment(atMs)}`;
 }
 
 function primarySentence({ region, writeMs }: RegionMetrics, report: Report): string {

@@ -21,6 +21,26 @@ export const faultSchema = z
   .readonly();
 export type FaultRow = z.output<typeof faultSchema>;
 
+/** What a fault cost a region, from its injection until the region's slowest datacenter had caught up. */
+export const recoverySchema = z
+  .strictObject({
+    /** Its position in `faults`, and its name. */
+    fault: countOf,
+    name: z.string().nullable(),
+    region: z.string(),
+    /** From the end of the fault; null: it did not catch up while the load ran. */
+    catchUpMs: ms.nullable(),
+    peakLagMs: ms,
+    /** Data at risk, as in the series; null for the primary region. */
+    peakExposure: z
+      .strictObject({ entries: countOf, bytes: countOf.nullable(), ageMs: ms.nullable() })
+      .readonly()
+      .nullable(),
+    neededSnapshot: z.boolean(),
+  })
+  .readonly();
+export type Recovery = z.output<typeof recoverySchema>;
+
 export const outageSchema = z
   .strictObject({
     /** The region of the probing client: the length of an outage depends on the client's distance. */

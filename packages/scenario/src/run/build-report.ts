@@ -6,13 +6,16 @@ import { createLatencyMatrix, type Topology } from "@kvorum/wan";
 import type { Expectation } from "../expectation/expectation-schema.ts";
 import { type CheckedMetrics, verifyExpectation } from "../expectation/verify-expectation.ts";
 import { datacentersDurableMinOf, quorumOf } from "../measurements/cluster-measurements.ts";
+import { exposureSeriesOf } from "../measurements/exposure.ts";
 import { findSaturation } from "../measurements/find-saturation.ts";
-import { trafficOf } from "../measurements/link-sampler.ts";
 import { createPrediction } from "../measurements/predict-visibility.ts";
-import { regionMetrics, regionRow, type SessionViolations } from "../measurements/region-rows.ts";
+import { recoveriesOf } from "../measurements/recoveries.ts";
+import { type RunFindings, regionMetrics, regionRow } from "../measurements/region-rows.ts";
+import { RegionTallies } from "../measurements/region-tallies.ts";
 import { visibilityOf } from "../measurements/visibility.ts";
 import { linksCheck } from "../report/links.ts";
-import type { Check, PhaseRow, Report, ReportTopology } from "../report/report.ts";
+import type { MetricBounds } from "../report/region-schema.ts";
+import { type Check, leaveUnchecked, type PhaseRow, type Report, type ReportTopology } from "../report/report.ts";
 import type { WorkloadRow } from "../report/trace-schema.ts";
 import { PLAY } from "../schema/expectation-checks.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
@@ -30,9 +33,9 @@ export interface ReportSubject {
 
 export function buildReport(subject: ReportSubject, findings: Findings): Report {
   const { scenario, cluster } = subject;
-  const figured = metricsOf(subject, findings);
   const matrix = createLatencyMatrix(cluster.topology);
   const rttMs = (a: string, b: string): number => matrix.settings(a, b).rttMs;
+  const measured = metricsOf(subject, findings, rttMs);
   return {
     schemaVersion: 1,
     scenario: scenario.name,
@@ -46,11 +49,11 @@ export function buildReport(subject: ReportSubject, findings: Findings): Report 
     ...(findings.busy === null ? {} : { busy: findings.busy }),
     versions: { kvorum: subject.version, node: versions.node },
     command: subject.command,
-    ...figured,
+    ...measured,
     consistency: findings.consistency,
     checks: [
-      ...expected(scenario.expectations, { report: figured, rttMs, busy: findings.busy }),
-      ...runChecks(findings, figured),
+      ...expected(scenario.expectations, { report: measured, rttMs, busy: findings.busy }),
+      ...runChecks(findings, measured),
     ],
   };
 }
@@ -65,7 +68,9 @@ type Measured = Pick<
   | "phases"
   | "quorumMs"
   | "durability"
+  | "unmeasured"
   | "faults"
+  | "recoveries"
   | "outages"
   | "failovers"
   | "workloads"
@@ -74,9 +79,10 @@ type Measured = Pick<
   | "spaceTimes"
 >;
 
-function metricsOf({ scenario, cluster }: ReportSubject, findings: Findings): Measured {
-  const { recorder, samples, spaceTimeTraces } = findings;
-  const all = windowsOf(findings, () => true);
+function metricsOf({ scenario, cluster }: ReportSubject, findings: Findings, rttMs: CheckedMetrics["rttMs"]): Measured {
+  const { recorder, samples, spaceTimeTraces, record, plan } = findings;
+  const tallies = new RegionTallies(record, plan, findings.reads);
+  const recoveries = recoveriesOf(record, findings.faults, rttMs);
   const nodes = findings.windows.flatMap(({ measurements }) => measurements);
   const events = eventsOf(nodes, recorder.originAtMs);
   const predict = createPrediction({
@@ -85,23 +91,29 @@ function metricsOf({ scenario, cluster }: ReportSubject, findings: Findings): Me
     writerRegion: scenario.probes.timeToVisible?.writerRegion ?? cluster.topology.primaryRegion,
     leader: findings.statuses.find(({ role }) => role === "leader")?.datacenter ?? null,
   });
-  const regions = recorder.regions.map((region) => {
-    const breaches = violationsIn(findings, region.region);
-    return regionRow({ recorder: region, measurements: all }, { breaches, visibility: visibilityOf(region, predict) });
-  });
+  const regions = recorder.regions.map((own) =>
+    regionRow(
+      { recorder: own, tally: tallies.of(own.region, null) },
+      {
+        audit: auditOf(findings, own.region),
+        visibility: visibilityOf(own, predict),
+        recoveries: recoveries.filter(({ region }) => region === own.region),
+        isJournalMissing: record.replicas.some((it) => it.region === own.region && !it.reaches(record.endMs)),
+      },
+    ),
+  );
+  const durability = durabilityOf(findings);
   return {
     topology: topologyOf(cluster.topology, findings),
     links: linkRows(findings),
-    saturation: findSaturation({
-      phases: findings.plan.phases,
-      intervals: findings.linkIntervals,
-      samples,
-    }),
+    saturation: findSaturation(record, findings.traffic.links, plan.phases),
     regions,
-    phases: phaseRows(findings),
-    quorumMs: quorumOf(all).distribution(),
-    durability: durabilityOf(findings),
+    phases: phaseRows(findings, tallies),
+    quorumMs: quorumOf(recordedWindowsOf(findings)).distribution(),
+    durability,
+    ...unmeasuredOf(findings, durability),
     faults: findings.faults,
+    recoveries,
     outages: outagesFrom(findings.availability ?? [], {
       region: scenario.probes.availability?.clientRegion ?? cluster.topology.primaryRegion,
       faults: findings.faults,
@@ -113,48 +125,64 @@ function metricsOf({ scenario, cluster }: ReportSubject, findings: Findings): Me
       bucketMs: findings.plan.bucketMs,
       clients: recorder.regions.map(({ region }) => ({ region, points: recorder.seriesOf(region).points })),
       replicas: samples.replicas,
-      exposure: samples.exposure,
+      exposure: exposureSeriesOf(record, plan),
     },
     staleGroups: spaceTimeTraces.staleGroups,
     spaceTimes: spaceTimeTraces.spaceTimes,
   };
 }
 
-/** The nodes' measurements in the selected recorded phases. */
-function windowsOf({ windows, plan }: Findings, isMeant: (phase: string) => boolean): readonly NodeMeasurements[] {
-  const recorded = new Set(plan.phases.filter((phase) => phase.recorded).map(({ name }) => name));
-  return windows
-    .filter(({ phase }) => recorded.has(phase) && isMeant(phase))
-    .flatMap(({ measurements }) => measurements);
+function recordedPhasesOf({ plan }: Findings): readonly string[] {
+  return plan.phases.filter((phase) => phase.recorded).map(({ name }) => name);
 }
 
-function linkRows({ links, linkIntervals, plan }: Findings): Report["links"] {
-  const recorded = new Set(plan.phases.filter((phase) => phase.recorded).map(({ name }) => name));
-  const traffic = trafficOf(linkIntervals.filter(({ phase }) => recorded.has(phase)));
-  return links.map((link) => ({ ...link, ...traffic.find(({ from, to }) => from === link.from && to === link.to) }));
+function recordedWindowsOf(findings: Findings): readonly NodeMeasurements[] {
+  const recorded = recordedPhasesOf(findings);
+  return findings.windows.filter(({ phase }) => recorded.includes(phase)).flatMap(({ measurements }) => measurements);
 }
 
-function violationsIn({ spaceTimeTraces }: Findings, region: string): SessionViolations {
+function linkRows(findings: Findings): Report["links"] {
+  const traffic = findings.traffic.trafficIn(recordedPhasesOf(findings));
+  return findings.links.map((link) => ({
+    ...link,
+    ...traffic.find(({ from, to }) => from === link.from && to === link.to),
+  }));
+}
+
+function auditOf({ spaceTimeTraces }: Findings, region: string): RunFindings["audit"] {
   const found = spaceTimeTraces.breaches.find((breaches) => breaches.region === region);
-  return { readYourWrites: found?.readYourWrites ?? 0, monotonicReads: found?.monotonicReads ?? 0 };
+  const groups = spaceTimeTraces.staleGroups.filter((group) => group.region === region);
+  const stale = groups.reduce((sum, group) => sum + group.stale, 0);
+  return { readYourWrites: found?.readYourWrites ?? 0, monotonicReads: found?.monotonicReads ?? 0, stale };
 }
 
-function phaseRows(findings: Findings): readonly PhaseRow[] {
-  const { plan, recorder } = findings;
+function phaseRows({ plan, recorder, traffic }: Findings, tallies: RegionTallies): readonly PhaseRow[] {
   return plan.phases.map(({ name, fromMs, durationMs, recorded }) => ({
     name,
     fromMs,
     toMs: fromMs + durationMs,
     recorded,
     regions: recorded
-      ? recorder
-          .ofPhase(name)
-          .map((region) =>
-            regionMetrics({ recorder: region, measurements: windowsOf(findings, (phase) => phase === name) }),
-          )
+      ? recorder.ofPhase(name).map((own) => regionMetrics({ recorder: own, tally: tallies.of(own.region, name) }))
       : [],
-    links: recorded ? trafficOf(findings.linkIntervals.filter(({ phase }) => phase === name)) : [],
+    links: recorded ? traffic.trafficIn([name]) : [],
   }));
+}
+
+function unmeasuredOf(
+  { lost, traffic, record }: Findings,
+  durability: Report["durability"],
+): Pick<Report, "unmeasured"> {
+  // A real network does not say how full it is.
+  const hasLinks = record.replicas.length < 2 || traffic.links.some(({ last }) => last.bandwidthBytesPerSecond > 0);
+  const bounds: MetricBounds = {
+    ...(lost.unread > 0 && {
+      "durability.lost": [durability.lost, durability.lost + lost.unread],
+      "durability.lostUncertified": [durability.lostUncertified, durability.lostUncertified + lost.unread],
+    }),
+    ...(!hasLinks && { "saturation.count": [0, null], "saturation.lagGrowthMsPerSecond": [0, null] }),
+  };
+  return Object.keys(bounds).length === 0 ? {} : { unmeasured: { bounds } };
 }
 
 function durabilityOf({ writes, windows, lost, failovers }: Findings): Report["durability"] {
@@ -201,14 +229,16 @@ function runChecks(findings: Findings, { durability, faults }: Measured): readon
   const { acknowledged, lost, lostUncertified } = durability;
   const failed = faults.filter(({ failure }) => failure !== null);
   const { unrest } = findings;
-  const unread =
-    findings.lost.unread === 0 ? "" : `; ${findings.lost.unread} were compacted before they could be verified`;
+  const { unread } = findings.lost;
+  const isDurable = {
+    name: "durability: every acknowledged write is in the log, or on the certificate of a forced failover",
+    ok: lostUncertified === 0,
+    detail: `${acknowledged} acknowledged, ${lost} lost, ${lost - lostUncertified} of them certified`,
+  };
   return [
-    {
-      name: "durability: every acknowledged write is in the log, or on the certificate of a forced failover",
-      ok: lostUncertified === 0,
-      detail: `${acknowledged} acknowledged, ${lost} lost, ${lost - lostUncertified} of them certified${unread}`,
-    },
+    isDurable.ok && unread > 0
+      ? leaveUnchecked(isDurable, `${unread} were compacted before they could be verified`)
+      : isDurable,
     consistencyCheckOf(findings.consistency),
     linksCheck(findings.links, findings),
     {

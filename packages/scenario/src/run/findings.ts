@@ -2,9 +2,11 @@
 
 import type { ClusterNodeStatus } from "@kvorum/cluster";
 import type { ClusterSampler } from "../measurements/cluster-sampler.ts";
-import type { LinkInterval } from "../measurements/link-sampler.ts";
+import type { LinkTrafficLog } from "../measurements/link-traffic.ts";
+import type { RunRecord } from "../measurements/run-record.ts";
 import type { AvailabilitySample } from "../probe/availability-probe.ts";
 import type { AcknowledgedWrites, MissingWrites } from "../recording/acknowledged-writes.ts";
+import type { EventualRead } from "../recording/eventual-reads.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import type { ConsistencyRow, LinkRow } from "../report/report.ts";
 import type { FailoverRow, FaultRow } from "../report/trace-schema.ts";
@@ -25,7 +27,9 @@ export interface Findings {
   /** Before the load. */
   readonly statuses: readonly ClusterNodeStatus[];
   readonly links: readonly LinkRow[];
-  readonly linkIntervals: readonly LinkInterval[];
+  readonly traffic: LinkTrafficLog;
+  readonly record: RunRecord;
+  readonly reads: readonly EventualRead[];
   readonly recorder: RunRecorder;
   readonly windows: readonly MeasurementWindow[];
   /** What kept the cluster from quiescing, and what could not be healed. */
@@ -38,7 +42,7 @@ export interface Findings {
   readonly availability: readonly AvailabilitySample[] | null;
   readonly faults: readonly FaultRow[];
   readonly failovers: readonly FailoverRow[];
-  readonly samples: Pick<ClusterSampler, "replicas" | "exposure" | "commits">;
+  readonly samples: Pick<ClusterSampler, "replicas">;
   readonly spaceTimeTraces: Traces;
   readonly notes: StageNotes;
 }

@@ -6,6 +6,7 @@ import { AvailabilityProbe } from "../probe/availability-probe.ts";
 import { VisibilityProbe } from "../probe/visibility-probe.ts";
 import { AcknowledgedWrites } from "../recording/acknowledged-writes.ts";
 import type { ClientHistory } from "../recording/client-history.ts";
+import { EventualReads } from "../recording/eventual-reads.ts";
 import type { RunRecorder } from "../recording/run-recorder.ts";
 import { workloadNamesOf } from "../schema/checked-scenario.ts";
 import type { Scenario } from "../schema/scenario-schema.ts";
@@ -23,6 +24,8 @@ export interface ParticipantsOptions {
 
 export class Participants {
   readonly writes = new AcknowledgedWrites();
+  /** Those of the probes are left out. */
+  readonly reads: EventualReads;
   readonly drivers: readonly WorkloadDriver[];
   /** Null when the scenario has none. */
   readonly visibility: VisibilityProbe | null;
@@ -34,6 +37,7 @@ export class Participants {
 
   constructor(options: ParticipantsOptions) {
     this.#options = options;
+    this.reads = new EventualReads(options.cluster.clock);
     const { scenario, recorder } = options;
     const clientRegions = scenario.workloads.map(({ clientRegion }) => parseRegion(clientRegion));
     for (const region of [...clientRegions, ...options.cluster.topology.regions.map((placement) => placement.region)]) {
@@ -68,10 +72,14 @@ export class Participants {
   }
 
   /** Opens an additional client, as a TypeScript scenario does. */
-  async open(request: ClientRequest): Promise<ClusterKv> {
+  async open(request: ClientRequest, { isProbe = false } = {}): Promise<ClusterKv> {
     const { cluster, history } = this.#options;
     const client = await history.record(request, (observer) =>
-      cluster.openClient({ ...request, timeoutMs: OPERATION_TIMEOUT_MS, observer }),
+      cluster.openClient({
+        ...request,
+        timeoutMs: OPERATION_TIMEOUT_MS,
+        observer: isProbe ? observer : this.reads.recording(request.region, observer),
+      }),
     );
     this.#clients.push(client);
     this.#namesById.set(client.clientId, `${request.name} in ${request.region}`);
@@ -100,7 +108,7 @@ export class Participants {
       random: createPrng(seed, "scenario").stream(stream),
       primaryRegion: cluster.topology.primaryRegion,
       signal,
-      openClient: (request) => this.open(request),
+      openClient: (request) => this.open(request, { isProbe: stream === "probe" }),
     };
   }
 }

@@ -2,7 +2,7 @@
 // Measurements taken then are complete.
 import { KvorumError } from "@kvorum/base";
 import type { ClusterClock, ClusterNode } from "@kvorum/cluster";
-import { QUIESCE_POLL_MS, QUIESCE_TIMEOUT_MS } from "../limits.ts";
+import { QUIESCE_LOADS_MAX, QUIESCE_POLL_MS, QUIESCE_TIMEOUT_MS } from "../limits.ts";
 import { statusOf } from "./node-status.ts";
 
 export interface QuiesceOptions {
@@ -10,6 +10,8 @@ export interface QuiesceOptions {
   readonly clock: ClusterClock;
   /** The log index that every replica must have applied: that of the last acknowledged write. */
   readonly throughIndex: number;
+  /** How long the load took. */
+  readonly loadMs: number;
 }
 
 export type QuiesceResult =
@@ -21,33 +23,50 @@ export async function quiesce(options: QuiesceOptions): Promise<QuiesceResult> {
   const { clock } = options;
   const startedAtMs = clock.nowMs();
   const never = new AbortController().signal;
+  let last = { progress: "", atMs: startedAtMs };
   for (;;) {
-    const reason = await findUnsettledReason(options);
+    const unsettled = await findUnsettled(options);
     const tookMs = clock.nowMs() - startedAtMs;
-    if (reason === null) {
+    if (unsettled === null) {
       return { ok: true, tookMs };
     }
-    if (tookMs >= QUIESCE_TIMEOUT_MS) {
+    const { reason, progress = last.progress } = unsettled;
+    last = progress === last.progress ? last : { progress, atMs: clock.nowMs() };
+    if (
+      clock.nowMs() - last.atMs >= QUIESCE_TIMEOUT_MS ||
+      tookMs >= QUIESCE_TIMEOUT_MS + QUIESCE_LOADS_MAX * options.loadMs
+    ) {
       return { ok: false, reason: `after ${Math.round(tookMs)} ms ${reason}` };
     }
     await clock.sleepUntil(clock.nowMs() + QUIESCE_POLL_MS, never);
   }
 }
 
-async function findUnsettledReason({ nodes, throughIndex }: QuiesceOptions): Promise<string | null> {
+interface Unsettled {
+  readonly reason: string;
+  /** Changes while the replicas that are behind advance. */
+  readonly progress?: string;
+}
+
+async function findUnsettled({ nodes, throughIndex }: QuiesceOptions): Promise<Unsettled | null> {
   try {
     const statuses = await Promise.all(nodes.map(statusOf));
     // Progress on a branch abandoned by a forced failover does not count.
     const epoch = Math.max(...statuses.map((status) => status.epoch));
     const current = statuses.filter((status) => status.epoch === epoch);
     const lastIndex = Math.max(epoch === 0 ? throughIndex : 0, ...current.map((status) => status.commitIndex));
-    const behind = statuses.find((status) => status.epoch < epoch || status.appliedIndex < lastIndex);
-    if (behind !== undefined) {
-      return `${behind.datacenter} has applied index ${behind.appliedIndex} of ${lastIndex}`;
+    const behind = statuses.filter((status) => status.epoch < epoch || status.appliedIndex < lastIndex);
+    if (behind[0] !== undefined) {
+      return {
+        reason: `${behind[0].datacenter} has applied index ${behind[0].appliedIndex} of ${lastIndex}`,
+        progress: behind
+          .map(({ appliedIndex, catchUp }) => `${appliedIndex} ${catchUp?.kind === "snapshot" && catchUp.rows}`)
+          .join(),
+      };
     }
-    const unjudged = statuses.reduce((sum, status) => sum + status.readsAwaitingVerdict, 0);
-    return unjudged > 0 ? `${unjudged} eventual reads are not yet checked` : null;
+    const pending = statuses.reduce((sum, status) => sum + status.readsAwaitingVerdict, 0);
+    return pending > 0 ? { reason: `${pending} eventual reads are not yet checked` } : null;
   } catch (thrown) {
-    return KvorumError.from(thrown).message;
+    return { reason: KvorumError.from(thrown).message };
   }
 }

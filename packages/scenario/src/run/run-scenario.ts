@@ -5,7 +5,10 @@ import type { HistoryEvent } from "@kvorum/checker";
 import type { Cluster, ClusterNode, ClusterNodeStatus } from "@kvorum/cluster";
 import { AUDIT_EXAMPLES_MAX, IN_FLIGHT_MAX } from "../limits.ts";
 import { ClusterSampler } from "../measurements/cluster-sampler.ts";
-import { LinkSampler } from "../measurements/link-sampler.ts";
+import { CommitHistory } from "../measurements/commit-history.ts";
+import { JournalReader } from "../measurements/journal-reader.ts";
+import { LinkTrafficLog } from "../measurements/link-traffic.ts";
+import type { RunRecord } from "../measurements/run-record.ts";
 import { WakeDelays } from "../measurements/wake-delays.ts";
 import { isAbandoned } from "../recording/abandoned-branches.ts";
 import { ClusterMonitor } from "../recording/cluster-monitor.ts";
@@ -73,7 +76,8 @@ class Run {
   readonly #participants: Participants;
   readonly #timeline: Timeline;
   readonly #sampler: ClusterSampler;
-  readonly #linkSampler: LinkSampler;
+  readonly #traffic: LinkTrafficLog;
+  readonly #journals: JournalReader;
   readonly #windows: MeasurementWindows;
   readonly #notes = new StageNotes();
   readonly #ticker: ProgressTicker;
@@ -105,9 +109,11 @@ class Run {
       steps: scenario.timeline,
       cluster: this.#cluster,
       random: createPrng(this.#seed, "timeline"),
+      beforeFault: () => this.#journals.readResponsive(),
     });
     this.#sampler = new ClusterSampler({ cluster: this.#cluster, plan: this.#plan });
-    this.#linkSampler = new LinkSampler(this.#cluster);
+    this.#traffic = new LinkTrafficLog(this.#plan);
+    this.#journals = new JournalReader(this.#cluster, this.#traffic);
     this.#ticker = this.#createTicker();
     this.#wakeDelays = new WakeDelays(this.#cluster.clock);
   }
@@ -143,7 +149,7 @@ class Run {
     const linksBefore = await measureLinks(nodes, { topology, clock, signal: this.#signal });
     this.#ticker.enter("clients");
     const start = (await this.#findLog()).status;
-    const unrest = await this.#exercise(start);
+    const { unrest, record } = await this.#exercise(start);
     this.#ticker.enter("collect");
     const { node, status: end } = await this.#findLog();
     const log = this.#monitor.finalLog(node, end);
@@ -161,7 +167,9 @@ class Run {
       plan: this.#plan,
       statuses,
       links,
-      linkIntervals: this.#linkSampler.intervals,
+      traffic: this.#traffic,
+      record,
+      reads: this.#participants.reads.all,
       recorder: this.#recorder,
       windows: this.#windows.all,
       unrest,
@@ -183,18 +191,42 @@ class Run {
     };
   }
 
-  /** Runs all client activity. @returns what kept the cluster from settling */
-  async #exercise(start: ClusterNodeStatus): Promise<readonly string[]> {
+  /** Runs all client activity. */
+  async #exercise(start: ClusterNodeStatus): Promise<Pick<Findings, "unrest" | "record">> {
+    const { nodes, clock } = this.#cluster;
+    const { writes, drivers } = this.#participants;
     const over = new AbortController();
-    const monitoring = this.#monitor.run(this.#cluster.nodes, start, over.signal);
+    const fromMs = clock.nowMs();
+    await this.#journals.open({ epoch: start.epoch, index: start.appliedIndex });
+    const background = [this.#monitor.run(nodes, start, over.signal), this.#journals.run(over.signal)];
     try {
       await this.#participants.prepare();
       await this.#load();
+      const loadEndMs = clock.nowMs();
       this.#ticker.enter("rest");
-      return await this.#comeToRest();
+      const unrest = await this.#comeToRest();
+      const endMs = clock.nowMs();
+      const end = (await this.#findLog()).status;
+      await this.#journals.readAll();
+      const toMs = clock.nowMs();
+      const { primaryRegion } = start;
+      const history = new CommitHistory({
+        journals: this.#journals,
+        acknowledgements: writes.all,
+        primaryRegion,
+        end,
+        fromMs,
+        toMs,
+      });
+      await Promise.all(
+        drivers.map((driver) => driver.finish((versionstamp) => isAbandoned(end.lineage, versionstamp))),
+      );
+      const { originAtMs } = this.#recorder;
+      const record: RunRecord = { history, replicas: this.#journals.replicas, originAtMs, loadEndMs, endMs };
+      return { unrest, record };
     } finally {
       over.abort();
-      await monitoring;
+      await Promise.all([...background, this.#participants.visibility?.finish()]);
     }
   }
 
@@ -203,9 +235,10 @@ class Run {
     const { scenario, play } = this.#options;
     const { clock } = this.#cluster;
     await this.#cluster.setAdversary(scenario.adversaryMs);
-    await Promise.all([this.#windows.reset(), this.#linkSampler.sample(null)]);
+    await Promise.all([this.#windows.reset(), this.#journals.readAll()]);
     const originAtMs = clock.nowMs();
     this.#recorder.begin(originAtMs);
+    this.#traffic.begin(originAtMs);
     this.#timeline.begin(originAtMs);
     const over = new AbortController();
     const background = [
@@ -215,7 +248,6 @@ class Run {
     this.#ticker.enter("load");
     const parts = [
       this.#passPhases(originAtMs),
-      this.#sampleLinks(originAtMs),
       ...this.#workloads(originAtMs),
       ...this.#probes(originAtMs),
       ...(play === undefined ? [] : [play(createStage({ ...this.#stageParts(), originAtMs }))]),
@@ -276,40 +308,25 @@ class Run {
       if (this.#signal.aborted) {
         return;
       }
-      if (position < this.#plan.phases.length - 1) {
-        await this.#windows.close(phase.name);
-      }
+      const isLast = position === this.#plan.phases.length - 1;
+      await Promise.all([this.#journals.readResponsive(), isLast || this.#windows.close(phase.name)]);
     }
   }
 
-  async #sampleLinks(originAtMs: number): Promise<void> {
-    for (const { name, fromMs, durationMs } of this.#plan.phases) {
-      for (const [half, endMs] of [
-        ["first", durationMs / 2],
-        ["second", durationMs],
-      ] as const) {
-        if (this.#signal.aborted) {
-          return;
-        }
-        await this.#cluster.clock.sleepUntil(originAtMs + fromMs + endMs, this.#signal);
-        await this.#linkSampler.sample({ phase: name, half });
-      }
-    }
-  }
-
-  /**
-   * Heals faults, waits for the replicas, and runs the workloads' final checks. @returns what kept the cluster from
-   * quiescing
-   */
+  /** Heals faults, and waits for the replicas. @returns what kept the cluster from quiescing */
   async #comeToRest(): Promise<readonly string[]> {
     const { nodes, clock } = this.#cluster;
-    const { writes, drivers } = this.#participants;
+    const { writes, visibility } = this.#participants;
+    const loadMs = clock.nowMs() - this.#recorder.originAtMs;
     const unhealed = await this.#timeline.healAll();
     await this.#cluster.setAdversary(null);
-    const before = await quiesce({ nodes, clock, throughIndex: writes.lastIndex });
-    await this.#windows.close(this.#currentPhase());
-    const { lineage } = (await this.#findLog()).status;
-    await Promise.all(drivers.map((driver) => driver.finish((versionstamp) => isAbandoned(lineage, versionstamp))));
+    const before = await quiesce({
+      nodes,
+      clock,
+      throughIndex: writes.lastIndex,
+      loadMs: this.#signal.aborted ? 0 : loadMs,
+    });
+    await Promise.all([this.#windows.close(this.#currentPhase()), visibility?.finish()]);
     return [...unhealed, ...(before.ok ? [] : [before.reason])];
   }
 

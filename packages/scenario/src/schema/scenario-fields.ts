@@ -1,4 +1,5 @@
 // The fields of a scenario file, each validated on its own. Checks across fields are in scenario-checks.ts.
+import { escapeControls } from "@kvorum/base";
 import { OPERATIONS_OPEN_MAX } from "@kvorum/replica";
 import { STALENESS_MS_MAX } from "@kvorum/sdk";
 import { z } from "zod";
@@ -61,8 +62,8 @@ const phaseSchema = z
 
 export const scenarioFields = z.strictObject({
   name: nameText,
-  title: z.string().optional().describe("a one-line title"),
-  description: z.string().optional().describe("what the scenario demonstrates"),
+  title: z.string().overwrite(escapeControls).optional().describe("a one-line title"),
+  description: z.string().overwrite(escapeControls).optional().describe("what the scenario demonstrates"),
   clocks: z
     .array(z.enum(["live", "sim"]))
     .min(1)

@@ -1,6 +1,7 @@
 // Summarizes one scenario over many seeds: each metric's range, the failed seeds, and the worst one. Virtual time only:
 // there a seed determines the run, so the worst one can be replayed.
-import { findMetric } from "../expectation/find-metric.ts";
+import type { Expectation } from "../expectation/expectation-schema.ts";
+import { findRange } from "../expectation/find-metric.ts";
 import { REGION_METRICS } from "../report/metrics.ts";
 import { isReportOk, type Report } from "../report/report.ts";
 
@@ -30,6 +31,12 @@ export interface SeedSummary {
   /** The seed with the most failed checks; ties go to the highest p99 replication lag in any region. */
   readonly worstSeed: number;
   readonly figures: readonly SeedRange[];
+  /** Metrics that never ended under these seeds, or are known only from below. Their ranges cover the other seeds. */
+  readonly unbounded: readonly {
+    readonly region: string;
+    readonly figure: string;
+    readonly seeds: readonly number[];
+  }[];
 }
 
 const PERCENTILES = ["p50", "p99"] as const;
@@ -48,6 +55,15 @@ const RUN_METRICS = [
 export function summarizeSeeds(reports: readonly Report[]): SeedSummary {
   const failed = reports.filter((report) => !isReportOk(report));
   const worst = reports.toSorted((a, b) => failuresOf(b) - failuresOf(a) || lagOf(b) - lagOf(a))[0];
+  const metrics = [...(worst?.regions ?? []).flatMap(({ region }) => regionMetrics(region)), ...runMetrics(reports)];
+  const samples = metrics.map(({ region, figure, about }) => ({
+    region,
+    figure,
+    values: reports.flatMap((report) => {
+      const value = findRange(about, report)?.[1];
+      return value === undefined ? [] : { seed: report.seed, value };
+    }),
+  }));
   return {
     scenario: worst?.scenario ?? "",
     ok: failed.length === 0,
@@ -57,7 +73,13 @@ export function summarizeSeeds(reports: readonly Report[]): SeedSummary {
       checks: checks.filter(({ ok }) => !ok).map(({ name, detail }) => ({ name, detail })),
     })),
     worstSeed: worst?.seed ?? 0,
-    figures: [...(worst?.regions ?? []).flatMap(({ region }) => regionRanges(reports, region)), ...runRanges(reports)],
+    figures: samples.flatMap(({ values, ...metric }) => rangeOf(metric, values) ?? []),
+    unbounded: samples
+      .map(({ values, ...metric }) => ({
+        ...metric,
+        seeds: values.flatMap(({ seed, value }) => (Number.isFinite(value) ? [] : seed)),
+      }))
+      .filter(({ seeds }) => seeds.length > 0),
   };
 }
 
@@ -69,48 +91,42 @@ function lagOf({ regions }: Report): number {
   return Math.max(0, ...regions.map(({ replicationLagMs }) => replicationLagMs?.p99 ?? 0));
 }
 
-function regionRanges(reports: readonly Report[], region: string): readonly SeedRange[] {
+type Named = Pick<SeedRange, "region" | "figure">;
+type Metric = Named & { readonly about: Expectation };
+
+function regionMetrics(region: string): readonly Metric[] {
   const distributions = REGION_METRICS.filter(({ isDetail }) => isDetail !== true).flatMap(({ name }) =>
-    PERCENTILES.map((percentile) =>
-      rangeOf(reports, {
-        region,
-        figure: `${name}.${percentile}`,
-        valueIn: (report) => findMetric({ metric: name, region, percentile }, report),
-      }),
-    ),
+    PERCENTILES.map((percentile) => ({
+      region,
+      figure: `${name}.${percentile}`,
+      about: { metric: name, region, percentile },
+    })),
   );
-  const stale = rangeOf(reports, {
-    region,
-    figure: "staleReads.percent",
-    valueIn: (report) =>
-      report.regions.some((row) => row.region === region && row.staleReads.reads > 0)
-        ? findMetric({ metric: "staleReads.percent", region }, report)
-        : null,
-  });
-  return [...distributions, stale].filter((range) => range !== null);
+  return [
+    ...distributions,
+    { region, figure: "staleReads.percent", about: { metric: "staleReads.percent", region } },
+    { region, figure: "catchUpMs", about: { metric: "catchUpMs", region } },
+  ];
 }
 
 /** Of scenarios that probe for outages or fail over. */
-function runRanges(reports: readonly Report[]): readonly SeedRange[] {
+function runMetrics(reports: readonly Report[]): readonly Metric[] {
   const hasOutages = reports.some(({ outages }) => outages.length > 0);
-  return RUN_METRICS.filter((metric) => hasOutages || !metric.startsWith("outages.")).flatMap((metric) => {
-    const range = rangeOf(reports, { region: "", figure: metric, valueIn: (report) => findMetric({ metric }, report) });
-    return range === null ? [] : [range];
-  });
+  return RUN_METRICS.filter((metric) => hasOutages || !metric.startsWith("outages.")).map((metric) => ({
+    region: "",
+    figure: metric,
+    about: { metric },
+  }));
 }
 
-/** Null if no seed measured it. An outage that never ended has no value and is omitted: its seed has failed. */
+/** Null if no seed has a finite value. */
 function rangeOf(
-  reports: readonly Report[],
-  { region, figure, valueIn }: Pick<SeedRange, "region" | "figure"> & { valueIn: (report: Report) => number | null },
+  metric: Named,
+  values: readonly { readonly seed: number; readonly value: number }[],
 ): SeedRange | null {
-  const found = reports.flatMap((report) => {
-    const value = valueIn(report);
-    return value === null || !Number.isFinite(value) ? [] : [{ seed: report.seed, value }];
-  });
-  const sorted = found.toSorted((a, b) => a.value - b.value);
+  const sorted = values.filter(({ value }) => Number.isFinite(value)).toSorted((a, b) => a.value - b.value);
   const [least, middle, most] = [sorted[0], sorted[Math.floor((sorted.length - 1) / 2)], sorted.at(-1)];
   return least === undefined || middle === undefined || most === undefined
     ? null
-    : { region, figure, min: least.value, median: middle.value, max: most.value, maxSeed: most.seed };
+    : { ...metric, min: least.value, median: middle.value, max: most.value, maxSeed: most.seed };
 }

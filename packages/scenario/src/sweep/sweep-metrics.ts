@@ -4,8 +4,10 @@ import {
   isMeasured,
   largest,
   OUTAGE_METRICS,
+  RECOVERY_METRICS,
   REGION_COUNTS,
   REGION_METRICS,
+  rangeOf,
 } from "../report/metrics.ts";
 import type { Report } from "../report/report.ts";
 
@@ -13,6 +15,7 @@ export interface RunMetric {
   /** Empty: of the whole cluster. */
   readonly region: string;
   readonly name: string;
+  /** The most that it can be; infinite if it never ended, or is known only from below. */
   readonly value: number;
 }
 
@@ -20,7 +23,7 @@ export interface ClusterMetric {
   readonly name: string;
   /** In tables. */
   readonly heading: string;
-  readonly unit: "ms" | "%" | "entries";
+  readonly unit: "ms" | "%" | "entries" | "count";
   readonly meaning: string;
   readonly of: (report: Report) => number | null;
 }
@@ -55,7 +58,14 @@ export const CLUSTER_METRICS: readonly ClusterMetric[] = [
       heading: `lag ${percentile}`,
       unit: "ms",
       meaning: "replication lag of the region that is furthest behind",
-      of: ({ regions }) => largest(regions.map(({ replicationLagMs }) => replicationLagMs?.[percentile] ?? null)),
+      of: ({ regions }) =>
+        largest(
+          regions.map(
+            (row) =>
+              row.replicationLagMs &&
+              rangeOf(row, `replicationLagMs.${percentile}`, row.replicationLagMs[percentile])[1],
+          ),
+        ),
     }),
   ),
   {
@@ -69,14 +79,14 @@ export const CLUSTER_METRICS: readonly ClusterMetric[] = [
     name: "atRisk.ageMs",
     heading: "data at risk",
     unit: "ms",
-    meaning: "age of the oldest commit that no other region had confirmed, at the worst moment",
+    meaning: "age of the oldest commit that no other region had on disk, at the worst moment",
     of: (report) => atRisk(report, "ageMs"),
   },
   {
     name: "atRisk.entries",
     heading: "entries at risk",
     unit: "entries",
-    meaning: "log entries that no other region had confirmed, at the worst moment",
+    meaning: "log entries that no other region had on disk, at the worst moment",
     of: (report) => atRisk(report, "entries"),
   },
   {
@@ -96,6 +106,22 @@ export const CLUSTER_METRICS: readonly ClusterMetric[] = [
     meaning: "the longest time without an acknowledged write",
     of: ({ outages }) => OUTAGE_METRICS["outages.rtoMs"](outages),
   },
+  ...(
+    [
+      ["catchUpMs", "catch-up", "ms", "the longest time from the end of a fault until a region had caught up"],
+      ["recovery.peakLagMs", "peak lag", "ms", "the highest lag of any region after a fault"],
+      ["recovery.peakExposure.entries", "peak backlog", "entries", "the most that a region lacked after a fault"],
+      ["recovery.snapshots", "snapshots", "count", "how often a region needed a snapshot after a fault"],
+    ] as const
+  ).map(
+    ([name, heading, unit, meaning]): ClusterMetric => ({
+      name,
+      heading,
+      unit,
+      meaning,
+      of: ({ recoveries = [] }) => RECOVERY_METRICS[name](recoveries),
+    }),
+  ),
 ];
 
 /** Those that the run measured. */
@@ -107,19 +133,18 @@ export function metricsOf(report: Report): readonly RunMetric[] {
         ? PERCENTILES.map((percentile) => ({
             region: row.region,
             name: `${name}.${percentile}`,
-            value: distribution[percentile],
+            value: rangeOf(row, `${name}.${percentile}`, distribution[percentile])[1],
           }))
         : [];
     }),
-    ...(row.staleReads.reads === 0
-      ? []
-      : [{ region: row.region, name: "staleReads.percent", value: REGION_COUNTS["staleReads.percent"](row) }]),
+    ...measured(row.region, "staleReads.percent", REGION_COUNTS["staleReads.percent"](row)),
+    ...measured(row.region, "catchUpMs", row.catchUpMs === null ? Number.POSITIVE_INFINITY : (row.catchUpMs ?? null)),
   ]);
-  const ofCluster = CLUSTER_METRICS.flatMap(({ name, of }) => {
-    const value = of(report);
-    return value === null || !Number.isFinite(value) ? [] : { region: "", name, value };
-  });
-  return [...ofCluster, ...ofRegions];
+  return [...CLUSTER_METRICS.flatMap(({ name, of }) => measured("", name, of(report))), ...ofRegions];
+}
+
+function measured(region: string, name: string, value: number | null): readonly RunMetric[] {
+  return value === null ? [] : [{ region, name, value }];
 }
 
 function weightedLatencyMs({ regions }: Report, percentile: Percentile): number | null {
@@ -133,9 +158,8 @@ function atRisk({ series, phases }: Report, field: "ageMs" | "entries"): number 
   const points = series.exposure
     .flatMap((region) => region.points)
     .filter(({ atMs }) => phases.some(({ recorded, fromMs, toMs }) => recorded && atMs >= fromMs && atMs < toMs));
-  const smallest = [...Map.groupBy(points, ({ atMs }) => atMs).values()].map((moment) => {
-    const known = moment.flatMap((point) => point[field] ?? []);
-    return known.length === 0 ? null : Math.min(...known);
-  });
+  const smallest = [...Map.groupBy(points, ({ atMs }) => atMs).values()].map((moment) =>
+    Math.min(...moment.map((point) => point[field] ?? Number.POSITIVE_INFINITY)),
+  );
   return largest(smallest);
 }

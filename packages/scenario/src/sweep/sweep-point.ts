@@ -24,6 +24,8 @@ export interface SweepPoint {
   /** Why the latencies of a run on processes are unreliable; null if all are reliable. */
   readonly busy: string | null;
   readonly metrics: readonly PointMetric[];
+  /** Metrics without a mean: under some seed they never ended, or are known only from below. */
+  readonly unbounded: readonly Omit<RunMetric, "value">[];
   /** The seed with the median lag. The remaining fields are from its report. */
   readonly seed: number;
   readonly saturation: readonly Saturation[];
@@ -46,6 +48,8 @@ export function summarizePoint(values: Settings, unordered: readonly Report[]): 
   const failed = reports.flatMap((report) =>
     report.checks.filter(({ ok }) => !ok).map((check) => ({ ...check, seed: report.seed })),
   );
+  const byMetric = [...Map.groupBy(reports.flatMap(metricsOf), ({ region, name }) => `${region} ${name}`).values()];
+  const isUnbounded = ({ value }: RunMetric): boolean => !Number.isFinite(value);
   return {
     values,
     saturated,
@@ -57,9 +61,10 @@ export function summarizePoint(values: Settings, unordered: readonly Report[]): 
       seeds: checks.map((check) => check.seed),
     })),
     busy: reports.find(({ busy }) => busy !== undefined)?.busy ?? null,
-    metrics: [...Map.groupBy(reports.flatMap(metricsOf), ({ region, name }) => `${region} ${name}`).values()].map(
-      estimate,
-    ),
+    metrics: byMetric.filter((samples) => !samples.some(isUnbounded)).map(estimate),
+    unbounded: byMetric
+      .flatMap((samples) => samples.find(isUnbounded) ?? [])
+      .map(({ region, name }) => ({ region, name })),
     seed,
     saturation,
     regions,
@@ -69,6 +74,10 @@ export function summarizePoint(values: Settings, unordered: readonly Report[]): 
 
 export function findMetric({ metrics }: SweepPoint, name: string, region = ""): PointMetric | undefined {
   return metrics.find((metric) => metric.name === name && metric.region === region);
+}
+
+export function isUnboundedAt({ unbounded }: SweepPoint, name: string): boolean {
+  return unbounded.some((metric) => metric.name === name && metric.region === "");
 }
 
 function lagMsOf({ regions }: Report): number {

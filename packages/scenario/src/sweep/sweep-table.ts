@@ -1,8 +1,9 @@
 // A sweep with one row per point: a few columns for people, and all metrics as CSV.
+import { escapeControls } from "@kvorum/base";
 import { formatNumber } from "@kvorum/drawing";
 import { isPlacement, outcomeText, type Sweep } from "./sweep.ts";
 import { CLUSTER_METRICS, type ClusterMetric } from "./sweep-metrics.ts";
-import { findMetric, type PointMetric, type SweepPoint } from "./sweep-point.ts";
+import { findMetric, isUnboundedAt, type PointMetric, type SweepPoint } from "./sweep-point.ts";
 
 export interface SweepColumn {
   readonly heading: string;
@@ -14,14 +15,16 @@ export interface SweepColumn {
 
 /** The metrics of the whole cluster that are above zero at some point. */
 export function shownMetrics({ points }: Sweep): readonly ClusterMetric[] {
-  return CLUSTER_METRICS.filter(({ name }) => points.some((point) => (findMetric(point, name)?.mean ?? 0) > 0));
+  return CLUSTER_METRICS.filter(({ name }) =>
+    points.some((point) => (findMetric(point, name)?.mean ?? 0) > 0 || isUnboundedAt(point, name)),
+  );
 }
 
 export function sweepColumns(sweep: Sweep): readonly SweepColumn[] {
   const placement = isPlacement(sweep);
   const omitted = placement
     ? ["replicationLagMs.p99", "link.utilizationPercent"]
-    : ["weightedLatencyMs.p99", "atRisk.entries"];
+    : ["weightedLatencyMs.p99", "atRisk.entries", "recovery.peakExposure.entries"];
   const lastSteps = new Set(sweep.settings.map(({ path }) => path.split(".").at(-1)));
   const settings = sweep.settings.map(
     ({ path }, i): SweepColumn => ({
@@ -39,7 +42,7 @@ export function sweepColumns(sweep: Sweep): readonly SweepColumn[] {
         unit,
         meaning,
         align: "right",
-        cell: (point) => estimateText(findMetric(point, name)),
+        cell: (point) => (isUnboundedAt(point, name) ? "∞" : estimateText(findMetric(point, name))),
       }),
     );
   // Expectations are written for one primary region, and say little about another.
@@ -60,19 +63,22 @@ export function estimateText(metric: PointMetric | undefined): string {
 
 /** RFC 4180. Each metric has three columns: the mean, and the ends of its confidence interval. */
 export function renderSweepCsv({ settings, points }: Sweep): string {
-  const labelOf = ({ region, name }: PointMetric): string => (region === "" ? name : `${region}.${name}`);
-  const labels = [...new Set(points.flatMap(({ metrics }) => metrics.map(labelOf)))];
+  const labelOf = ({ region, name }: Pick<PointMetric, "region" | "name">): string =>
+    region === "" ? name : `${region}.${name}`;
+  const labels = [...new Set(points.flatMap(({ metrics, unbounded }) => [...metrics, ...unbounded].map(labelOf)))];
   const head = [
     ...settings.map(({ path }) => path),
     ...["saturated", "ok", "seeds", "lagGrowthMsPerSecond"],
     ...labels.flatMap((label) => [label, `${label}.low`, `${label}.high`]),
   ];
-  const rows = points.map(({ values, saturated, ok, seeds, saturation, metrics }) => [
+  const rows = points.map(({ values, saturated, ok, seeds, saturation, metrics, unbounded }) => [
     ...settings.map(({ path }) => values[path]),
     ...[saturated, ok, seeds.length, saturation[0]?.lagGrowthMsPerSecond ?? 0],
     ...labels.flatMap((label) => {
       const metric = metrics.find((one) => labelOf(one) === label);
-      return [metric?.mean, metric?.low, metric?.high];
+      return unbounded.some((one) => labelOf(one) === label)
+        ? [Infinity, null, null]
+        : [metric?.mean, metric?.low, metric?.high];
     }),
   ]);
   return [head, ...rows].map((cells) => `${cells.map(csvCell).join(",")}\r\n`).join("");
@@ -83,6 +89,6 @@ function csvCell(value: string | number | boolean | null | undefined): string {
   if (typeof value !== "string") {
     return String(value ?? "");
   }
-  const text = /^[=+\-@\t\r]/.test(value) ? `'${value}` : value;
+  const text = /^[=+\-@\t\r]/.test(value) ? `'${escapeControls(value)}` : escapeControls(value);
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

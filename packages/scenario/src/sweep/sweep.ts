@@ -1,13 +1,14 @@
 // The result of a sweep, as sweep.json has it, and its findings as sentences.
 
-import { formatMs } from "@kvorum/drawing";
+import { formatCount, formatMs } from "@kvorum/drawing";
 import { placeOf } from "@kvorum/wan";
 import { checkTitle } from "../report/check-title.ts";
 import { saturationText } from "../report/summary.ts";
 import { PRIMARY_REGION_PATH, settingsText } from "./apply-settings.ts";
 import type { Boundary } from "./find-boundary.ts";
 import { magnitudeOf, type SettingValue } from "./setting-values.ts";
-import { findMetric, type SweepPoint } from "./sweep-point.ts";
+import { CLUSTER_METRICS } from "./sweep-metrics.ts";
+import { findMetric, isUnboundedAt, type SweepPoint } from "./sweep-point.ts";
 
 export interface Sweep {
   readonly schemaVersion: 1;
@@ -55,6 +56,7 @@ export function findingsOf(sweep: Sweep): readonly string[] {
     ...(isPlacement(sweep) ? placementLines(points) : []),
     ...(boundary === null ? saturationLines(points) : []),
     ...(boundary === null && !isPlacement(sweep) ? failureLines(points) : []),
+    ...unboundedLines(points),
     ...(busy === null ? [] : [`Timings may be inflated: ${busy}.`]),
   ];
 }
@@ -108,6 +110,16 @@ function saturationLines(points: readonly SweepPoint[]): readonly string[] {
   return first?.saturation[0] === undefined
     ? []
     : [`No steady state at ${settingsText(first.values)}: ${saturationText(first.saturation[0])}.${more}`];
+}
+
+function unboundedLines(points: readonly SweepPoint[]): readonly string[] {
+  return CLUSTER_METRICS.flatMap(({ name, heading }) => {
+    const [first, ...others] = points.filter((point) => isUnboundedAt(point, name));
+    const more = others.length === 0 ? "" : ` and ${formatCount(others.length, "more point")}`;
+    return first === undefined
+      ? []
+      : `The ${heading} did not end within the run at ${settingsText(first.values)}${more}; charts omit it.`;
+  });
 }
 
 /** Each check that fails, at the first point where it does. */

@@ -60,6 +60,13 @@ const SINGAPORE_METRICS: RegionMetrics = {
   },
   operations: { succeeded: 297, failed: 3, errors: { deadline_exceeded: 2, unreachable: 1 } },
   probesUnseen: 1,
+  unmeasured: {
+    entries: 0,
+    reads: 0,
+    probes: 1,
+    probesWaitedMsMin: 10_000,
+    bounds: { "timeToVisibleMs.max": [10_000, null] },
+  },
 };
 
 export const VIRGINIA: RegionRow = {

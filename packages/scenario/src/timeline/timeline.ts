@@ -28,6 +28,8 @@ export interface TimelineOptions {
   readonly cluster: Cluster;
   /** A stream of the seed for the timeline alone. */
   readonly random: Prng;
+  /** Awaited before each injection. Must not reject. */
+  readonly beforeFault?: (() => Promise<void>) | undefined;
   /** Called when `active` may have changed. */
   readonly onChange?: (() => void) | undefined;
 }
@@ -224,6 +226,7 @@ export class Timeline {
     action: FaultAction,
     { name, forMs }: { name?: string | undefined; forMs: number | null },
   ): Promise<InjectedFault> {
+    await this.#options.beforeFault?.();
     const atMs = this.#elapsedMs;
     const fault = this.#runner.inject(action, forMs ?? undefined);
     const label = labelFault(action, this.#options.cluster.topology);

@@ -4,12 +4,13 @@ import { createVersionstamp, versionstampToHex } from "@kvorum/keyspace";
 import { DurationHistogram } from "@kvorum/measurements";
 import type { AuditExample, AuditGroupTotals, NodeAudit } from "@kvorum/protocol";
 import { PROBE_KEY_PART, STALE_EXAMPLES_MAX } from "../limits.ts";
-import type { SessionViolations } from "../measurements/region-rows.ts";
 import type { StaleExample, StaleGroup } from "../report/trace-schema.ts";
 
 /** Of the clients in a region. */
-export interface RegionViolations extends SessionViolations {
+export interface RegionViolations {
   readonly region: string;
+  readonly readYourWrites: number;
+  readonly monotonicReads: number;
 }
 
 export interface StaleReadsOptions {

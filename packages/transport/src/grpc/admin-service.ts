@@ -18,6 +18,7 @@ import {
   branchCommandToMessage,
   branchToMessage,
   commitRecordToMessage,
+  journalPageToMessage,
   linkChangeToMessage,
   linkMeasurementToMessage,
   MEASURE_SAMPLES_DEFAULT,
@@ -54,6 +55,7 @@ type ObserverMethods = Pick<
   | "Pause"
   | "MeasureLinks"
   | "TakeFigures"
+  | "ReadJournal"
   | "TraceEntries"
   | "ReadCommits"
 >;
@@ -85,6 +87,7 @@ function observerMethods(admin: AdminHandlers): ObserverMethods {
       return { links: links.map(linkMeasurementToMessage) };
     }),
     TakeFigures: unary(({ reset }) => measurementsToMessage(admin.takeFigures({ reset }))),
+    ReadJournal: unary(({ cursor }) => journalPageToMessage(admin.readJournal(cursor))),
     TraceEntries: unary((request) => tracesToMessage(admin.traceEntries(tracedIndexesFromMessage(request)))),
     ReadCommits: serverStream(
       ({ fromIndex, toIndex }) => admin.readCommits({ fromIndex, toIndex: toIndex === 0 ? null : toIndex }),

@@ -349,6 +349,9 @@ test("gRPC server: discover, ping and admin calls return the node's results", as
   expect(await admin.measureLinks()).toEqual(
     await createFakeServices().admin.measureLinks({ samples: MEASURE_SAMPLES_DEFAULT, timeoutMs: 1 }),
   );
+  for (const cursor of [null, { openedAtMs: 1.5, sequence: 3 }]) {
+    expect(await admin.readJournal(cursor)).toEqual(createFakeServices().admin.readJournal(cursor));
+  }
   expect(await admin.takeFigures({ reset: true })).toEqual(createFakeServices().admin.takeFigures({ reset: true }));
   expect(await admin.traceEntries([7, 9])).toEqual(createFakeServices().admin.traceEntries([7, 9]));
   const tooMany = Array.from({ length: TRACED_INDEXES_MAX + 1 }, (_, i) => i + 1);

@@ -10,6 +10,8 @@ import type {
   CommitRecord,
   EpochTailBatch,
   Fork,
+  JournalCursor,
+  JournalPage,
   LinkMeasurement,
   LogPosition,
   MemberAddress,
@@ -41,6 +43,7 @@ export interface AdminHandlers {
   pause(durationMs: number): void;
   measureLinks(options: { readonly samples: number; readonly timeoutMs: number }): Promise<readonly LinkMeasurement[]>;
   takeFigures(options: { readonly reset: boolean }): NodeMeasurements;
+  readJournal(cursor: JournalCursor | null): JournalPage;
   /** This node's step times for these log entries, in the given order. */
   traceEntries(indexes: readonly number[]): NodeTraces;
   startAudit(plan: AuditPlan): void;

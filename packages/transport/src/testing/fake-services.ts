@@ -243,6 +243,7 @@ function createFakeAdmin(): AdminHandlers {
         { from: DATACENTER, bytes: 4_000, busyMs: 2.5, waitingBytes: 900, bandwidthBytesPerSecond: 400_000 },
       ],
     }),
+    readJournal: (cursor) => ({ ...JOURNAL_PAGE, isContinuous: cursor?.sequence === JOURNAL_PAGE.next.sequence }),
     traceEntries: (indexes) => ({
       datacenter: DATACENTER,
       region: REGION,
@@ -306,6 +307,16 @@ function createFakeReadings(): Pick<
 }
 
 /** For a peer transport: delivers at once. */
+const JOURNAL_PAGE = {
+  next: { openedAtMs: 1.5, sequence: 3 },
+  hasMore: false,
+  asOfMs: 9.5,
+  steps: [{ kind: "applied", epoch: 1, index: 7, atMs: 8.25, isLearner: true }],
+  entries: [{ epoch: 1, index: 7, commitAtMs: Number.NaN, sizeBytes: 90, role: "leader", keys: [Buffer.of(10, 1)] }],
+  reads: [{ atMs: 9.25, fingerprint: 0xffff_fffe }],
+  inboundLinks: [],
+};
+
 export const NO_PEER_WAN: GrpcPeerTransportOptions["emulatedWan"] = {
   receive: ({ deliver }) => deliver(),
   isCut: () => false,

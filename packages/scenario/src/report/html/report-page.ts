@@ -13,6 +13,7 @@ import { failoversSection, outagesSection } from "./outages-section.ts";
 import { overviewSection } from "./overview-section.ts";
 import { type PageSection, sectionMarkup } from "./page-section.ts";
 import { phasesSection } from "./phases-section.ts";
+import { recoveriesSection } from "./recoveries-section.ts";
 import { regionsSection } from "./regions-section.ts";
 import { seriesSection } from "./series-section.ts";
 import { spaceTimeSection } from "./space-time-section.ts";
@@ -107,6 +108,7 @@ ${contents([{ id: "checks", word: "checks" }, ...sections.map(({ section }) => s
 <main id="report" tabindex="-1">
 ${headerSection(report)}
 ${overviewSection(report)}
+${recoveriesSection(report)}
 ${checksSection(report)}
 ${sections.map(({ section, body }) => sectionMarkup(section, body, report))}
 </main>

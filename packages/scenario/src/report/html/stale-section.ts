@@ -16,7 +16,7 @@ export function staleSection({ staleGroups, regions }: Report): Markup | null {
           markup`<p>Clients in ${region} missed their own writes in ${count(`regions[${i}].staleReads.readYourWrites`, staleReads.readYourWrites)} of their reads, and what they had seen before in ${count(`regions[${i}].staleReads.monotonicReads`, staleReads.monotonicReads)}.</p>`,
         ],
   );
-  return markup`<p class="note">Every eventual read is checked against the log. It is stale if a newer version had already been committed, and its staleness is the age of that commit. The table covers the whole load, including unrecorded phases, with the worst example of each kind.</p>
+  return markup`<p class="note">Every eventual read is checked against the log. It is stale if a newer version had already been committed, and its staleness is the age of that commit. The table has the reads that a datacenter could check by itself, which excludes those before a snapshot or a restart, with the worst example of each kind.</p>
 ${ScrollArea({
   name: "Stale reads by keys and region",
   children: markup`<table>

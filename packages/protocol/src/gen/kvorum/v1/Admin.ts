@@ -22,6 +22,7 @@ import type { Figures as _kvorum_v1_Figures, Figures__Output as _kvorum_v1_Figur
 import type { GetStatusRequest as _kvorum_v1_GetStatusRequest, GetStatusRequest__Output as _kvorum_v1_GetStatusRequest__Output } from '../../kvorum/v1/GetStatusRequest.ts';
 import type { InspectQueueRequest as _kvorum_v1_InspectQueueRequest, InspectQueueRequest__Output as _kvorum_v1_InspectQueueRequest__Output } from '../../kvorum/v1/InspectQueueRequest.ts';
 import type { InspectQueueResponse as _kvorum_v1_InspectQueueResponse, InspectQueueResponse__Output as _kvorum_v1_InspectQueueResponse__Output } from '../../kvorum/v1/InspectQueueResponse.ts';
+import type { JournalPage as _kvorum_v1_JournalPage, JournalPage__Output as _kvorum_v1_JournalPage__Output } from '../../kvorum/v1/JournalPage.ts';
 import type { ListBranchesRequest as _kvorum_v1_ListBranchesRequest, ListBranchesRequest__Output as _kvorum_v1_ListBranchesRequest__Output } from '../../kvorum/v1/ListBranchesRequest.ts';
 import type { ListBranchesResponse as _kvorum_v1_ListBranchesResponse, ListBranchesResponse__Output as _kvorum_v1_ListBranchesResponse__Output } from '../../kvorum/v1/ListBranchesResponse.ts';
 import type { MeasureLinksRequest as _kvorum_v1_MeasureLinksRequest, MeasureLinksRequest__Output as _kvorum_v1_MeasureLinksRequest__Output } from '../../kvorum/v1/MeasureLinksRequest.ts';
@@ -32,6 +33,7 @@ import type { PauseResponse as _kvorum_v1_PauseResponse, PauseResponse__Output a
 import type { ReadBranchRequest as _kvorum_v1_ReadBranchRequest, ReadBranchRequest__Output as _kvorum_v1_ReadBranchRequest__Output } from '../../kvorum/v1/ReadBranchRequest.ts';
 import type { ReadCommitsRequest as _kvorum_v1_ReadCommitsRequest, ReadCommitsRequest__Output as _kvorum_v1_ReadCommitsRequest__Output } from '../../kvorum/v1/ReadCommitsRequest.ts';
 import type { ReadEpochTailRequest as _kvorum_v1_ReadEpochTailRequest, ReadEpochTailRequest__Output as _kvorum_v1_ReadEpochTailRequest__Output } from '../../kvorum/v1/ReadEpochTailRequest.ts';
+import type { ReadJournalRequest as _kvorum_v1_ReadJournalRequest, ReadJournalRequest__Output as _kvorum_v1_ReadJournalRequest__Output } from '../../kvorum/v1/ReadJournalRequest.ts';
 import type { ReadStateRequest as _kvorum_v1_ReadStateRequest, ReadStateRequest__Output as _kvorum_v1_ReadStateRequest__Output } from '../../kvorum/v1/ReadStateRequest.ts';
 import type { RemoveMemberRequest as _kvorum_v1_RemoveMemberRequest, RemoveMemberRequest__Output as _kvorum_v1_RemoveMemberRequest__Output } from '../../kvorum/v1/RemoveMemberRequest.ts';
 import type { RemoveMemberResponse as _kvorum_v1_RemoveMemberResponse, RemoveMemberResponse__Output as _kvorum_v1_RemoveMemberResponse__Output } from '../../kvorum/v1/RemoveMemberResponse.ts';
@@ -166,6 +168,15 @@ export interface AdminClient extends grpc.Client {
   readEpochTail(argument: _kvorum_v1_ReadEpochTailRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_EpochTailBatch__Output>;
   readEpochTail(argument: _kvorum_v1_ReadEpochTailRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_EpochTailBatch__Output>;
   
+  ReadJournal(argument: _kvorum_v1_ReadJournalRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_JournalPage__Output>): grpc.ClientUnaryCall;
+  ReadJournal(argument: _kvorum_v1_ReadJournalRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_kvorum_v1_JournalPage__Output>): grpc.ClientUnaryCall;
+  ReadJournal(argument: _kvorum_v1_ReadJournalRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_JournalPage__Output>): grpc.ClientUnaryCall;
+  ReadJournal(argument: _kvorum_v1_ReadJournalRequest, callback: grpc.requestCallback<_kvorum_v1_JournalPage__Output>): grpc.ClientUnaryCall;
+  readJournal(argument: _kvorum_v1_ReadJournalRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_JournalPage__Output>): grpc.ClientUnaryCall;
+  readJournal(argument: _kvorum_v1_ReadJournalRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_kvorum_v1_JournalPage__Output>): grpc.ClientUnaryCall;
+  readJournal(argument: _kvorum_v1_ReadJournalRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_kvorum_v1_JournalPage__Output>): grpc.ClientUnaryCall;
+  readJournal(argument: _kvorum_v1_ReadJournalRequest, callback: grpc.requestCallback<_kvorum_v1_JournalPage__Output>): grpc.ClientUnaryCall;
+  
   ReadState(argument: _kvorum_v1_ReadStateRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_StateChunk__Output>;
   ReadState(argument: _kvorum_v1_ReadStateRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_StateChunk__Output>;
   readState(argument: _kvorum_v1_ReadStateRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_kvorum_v1_StateChunk__Output>;
@@ -267,6 +278,8 @@ export interface AdminHandlers extends grpc.UntypedServiceImplementation {
   
   ReadEpochTail: grpc.handleServerStreamingCall<_kvorum_v1_ReadEpochTailRequest__Output, _kvorum_v1_EpochTailBatch>;
   
+  ReadJournal: grpc.handleUnaryCall<_kvorum_v1_ReadJournalRequest__Output, _kvorum_v1_JournalPage>;
+  
   ReadState: grpc.handleServerStreamingCall<_kvorum_v1_ReadStateRequest__Output, _kvorum_v1_StateChunk>;
   
   RemoveMember: grpc.handleUnaryCall<_kvorum_v1_RemoveMemberRequest__Output, _kvorum_v1_RemoveMemberResponse>;
@@ -301,6 +314,7 @@ export interface AdminDefinition extends grpc.ServiceDefinition {
   ReadBranch: MethodDefinition<_kvorum_v1_ReadBranchRequest, _kvorum_v1_BranchBatch, _kvorum_v1_ReadBranchRequest__Output, _kvorum_v1_BranchBatch__Output>
   ReadCommits: MethodDefinition<_kvorum_v1_ReadCommitsRequest, _kvorum_v1_CommitBatch, _kvorum_v1_ReadCommitsRequest__Output, _kvorum_v1_CommitBatch__Output>
   ReadEpochTail: MethodDefinition<_kvorum_v1_ReadEpochTailRequest, _kvorum_v1_EpochTailBatch, _kvorum_v1_ReadEpochTailRequest__Output, _kvorum_v1_EpochTailBatch__Output>
+  ReadJournal: MethodDefinition<_kvorum_v1_ReadJournalRequest, _kvorum_v1_JournalPage, _kvorum_v1_ReadJournalRequest__Output, _kvorum_v1_JournalPage__Output>
   ReadState: MethodDefinition<_kvorum_v1_ReadStateRequest, _kvorum_v1_StateChunk, _kvorum_v1_ReadStateRequest__Output, _kvorum_v1_StateChunk__Output>
   RemoveMember: MethodDefinition<_kvorum_v1_RemoveMemberRequest, _kvorum_v1_RemoveMemberResponse, _kvorum_v1_RemoveMemberRequest__Output, _kvorum_v1_RemoveMemberResponse__Output>
   StartAudit: MethodDefinition<_kvorum_v1_StartAuditRequest, _kvorum_v1_StartAuditResponse, _kvorum_v1_StartAuditRequest__Output, _kvorum_v1_StartAuditResponse__Output>

@@ -1,0 +1,85 @@
+// Finds the versions that a read missed: those of the keys it covered that were committed before it, and not in the state it saw.
+import { journalKeyOf } from "@kvorum/measurements";
+import { MISSED_VERSIONS_MAX } from "../limits.ts";
+import { type EventualRead, keyTextOf } from "../recording/eventual-reads.ts";
+import type { CommitBound, CommitHistory, Span } from "./commit-history.ts";
+import { countBefore } from "./count-before.ts";
+
+export interface Missed {
+  /** At most MISSED_VERSIONS_MAX. */
+  readonly versions: number;
+  /** Since the commit of the first; 0 if there is none. */
+  readonly stalenessMs: number;
+}
+
+export class MissedVersions {
+  readonly #history: CommitHistory;
+  /** Positions in the history, ascending. */
+  readonly #writesByKey = new Map<string, number[]>();
+  /** Those of the commits whose keys are unknown. */
+  readonly #unknown: number[] = [];
+  #sortedKeys: readonly string[] | null = null;
+
+  constructor(history: CommitHistory) {
+    this.#history = history;
+    for (const [at, { logged }] of history.commits.entries()) {
+      if (logged?.keys == null) {
+        this.#unknown.push(at);
+      }
+      for (const key of logged?.keys ?? []) {
+        const writes = this.#writesByKey.get(key) ?? [];
+        writes.push(at);
+        this.#writesByKey.set(key, writes);
+      }
+    }
+  }
+
+  /** What it is certain to have missed, if it was served no earlier than this. */
+  atLeast(read: EventualRead, servedAtMs: number): Missed {
+    return this.#find(read, servedAtMs, "latestMs");
+  }
+
+  /** What it can have missed, if it was served no later than this. */
+  atMost(read: EventualRead, servedAtMs: number): Missed {
+    const missed = this.#find(read, servedAtMs, "earliestMs");
+    return read.index < this.#history.base.index
+      ? { versions: Math.max(1, missed.versions), stalenessMs: Infinity }
+      : missed;
+  }
+
+  #find(read: EventualRead, servedAtMs: number, bound: CommitBound): Missed {
+    let [versions, first] = [0, Infinity];
+    for (const span of this.#history.missedBy(read, servedAtMs, bound)) {
+      const dropped = keyTextOf(journalKeyOf(read.database, new Uint8Array(0)));
+      const keys = new Set([
+        dropped,
+        ...read.covered.flatMap((it) => (typeof it === "string" ? it : this.#keysIn(it, span))),
+      ]);
+      const lists = [...keys].map((key) => this.#writesByKey.get(key) ?? []);
+      for (const writes of bound === "earliestMs" ? [...lists, this.#unknown] : lists) {
+        const from = countBefore(writes, (at) => at < span.from);
+        const count = countBefore(writes, (at) => at < span.to, from) - from;
+        versions += count;
+        first = count > 0 ? Math.min(first, writes[from] ?? first) : first;
+      }
+    }
+    const stalenessMs = servedAtMs - (this.#history.commits[first]?.[bound] ?? servedAtMs);
+    return { versions: Math.min(versions, MISSED_VERSIONS_MAX), stalenessMs };
+  }
+
+  /** Includes the range's keys that the span wrote. Looks at whichever is shorter, the span or the range. */
+  #keysIn([start, end]: readonly [string, string], { from, to }: Span): readonly string[] {
+    this.#sortedKeys ??= [...this.#writesByKey.keys()].sort();
+    const [first = 0, last = 0] = [start, end].map((limit) =>
+      countBefore(this.#sortedKeys ?? [], (key) => key < limit),
+    );
+    if (last - first <= to - from) {
+      return this.#sortedKeys.slice(first, last);
+    }
+    const found: string[] = [];
+    for (let at = from; at < to && found.length < MISSED_VERSIONS_MAX; at++) {
+      found.push(...(this.#history.commits[at]?.logged?.keys ?? []).filter((key) => start <= key && key < end));
+    }
+    return found;
+  }
+}

@@ -1,0 +1,56 @@
+// What each fault cost each region: how long it took to catch up, and how far it was behind until then.
+import type { Region } from "@kvorum/base";
+import { CAUGHT_UP_MARGIN_MS } from "../limits.ts";
+import type { FaultRow, Recovery } from "../report/trace-schema.ts";
+import { peakExposureOf, roundMs } from "./exposure.ts";
+import type { ReplicaRecord } from "./replica-record.ts";
+import type { RunRecord } from "./run-record.ts";
+
+/** @param rttMs the configured round trip between two regions */
+export function recoveriesOf(
+  record: RunRecord,
+  faults: readonly FaultRow[],
+  rttMs: (a: Region, b: Region) => number,
+): readonly Recovery[] {
+  const { history, originAtMs, loadEndMs, endMs } = record;
+  const byRegion = [...Map.groupBy(record.replicas, ({ region }) => region)];
+  return [...faults.entries()]
+    .filter(([, { failure }]) => failure === null)
+    .flatMap(([fault, { name, atMs, endedAtMs }]) =>
+      byRegion.map(([region, replicas]): Recovery => {
+        const fromMs = originAtMs + atMs;
+        const healedAtMs = Math.min(originAtMs + (endedAtMs ?? Infinity), endMs);
+        const normalMs = rttMs(history.primaryRegionAt(healedAtMs), region) + CAUGHT_UP_MARGIN_MS;
+        const caughtUpAtMs = Math.max(
+          ...replicas.map((replica) => findCaughtUp(record, replica, healedAtMs, normalMs)),
+        );
+        const toMs = Math.min(caughtUpAtMs, endMs);
+        return {
+          fault,
+          name,
+          region,
+          // Without the load a backlog drains faster, so a time that ends after it would be too short.
+          catchUpMs: caughtUpAtMs <= Math.max(healedAtMs, loadEndMs) ? roundMs(caughtUpAtMs - healedAtMs) : null,
+          peakLagMs: roundMs(Math.max(...replicas.map((replica) => peakLagMsOf(record, replica, fromMs, toMs)))),
+          peakExposure: peakExposureOf(record, region, fromMs, toMs),
+          neededSnapshot: replicas.some((replica) => replica.stepsBetween("snapshot", fromMs, toMs).length > 0),
+        };
+      }),
+    );
+}
+
+/** The first time from `fromMs` on at which the oldest entry that it lacks is no older than `normalMs`; Infinity if there is none. */
+function findCaughtUp({ history, endMs }: RunRecord, replica: ReplicaRecord, fromMs: number, normalMs: number): number {
+  if (history.backlogOf(replica.positionBefore("applied", fromMs), fromMs).ageMs <= normalMs) {
+    return fromMs;
+  }
+  const steps = replica.stepsBetween("applied", fromMs, endMs);
+  return steps.find((step) => history.backlogOf(step, step.atMs).ageMs <= normalMs)?.atMs ?? Infinity;
+}
+
+function peakLagMsOf({ history }: RunRecord, replica: ReplicaRecord, fromMs: number, toMs: number): number {
+  const lagBeforeMs = (atMs: number): number => history.backlogOf(replica.positionBefore("furthest", atMs), atMs).ageMs;
+  return replica
+    .stepsBetween("furthest", fromMs, toMs)
+    .reduce((peakMs, { atMs }) => Math.max(peakMs, lagBeforeMs(atMs)), lagBeforeMs(toMs));
+}

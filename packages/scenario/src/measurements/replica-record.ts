@@ -1,0 +1,108 @@
+// What one datacenter's journal has told: how far the replica was at any time, and when it served reads.
+import type { DatacenterId, Region } from "@kvorum/base";
+import type { JournalPage, JournalStep } from "@kvorum/protocol";
+import { countBefore } from "./count-before.ts";
+
+export interface Position {
+  readonly epoch: number;
+  readonly index: number;
+}
+
+/** A time for which the journal was lost, with a process or because it was full. */
+export interface Gap {
+  readonly fromMs: number;
+  /** The most that the replica can have had by its end. */
+  readonly through: Position;
+}
+
+type StepList = "received" | "flushed" | "applied" | "furthest" | "snapshot";
+
+const NOTHING: Position = { epoch: 0, index: 0 };
+const EVERYTHING: Position = { epoch: Number.POSITIVE_INFINITY, index: Number.POSITIVE_INFINITY };
+
+export function isBefore(a: Position, b: Position): boolean {
+  return (a.epoch - b.epoch || a.index - b.index) < 0;
+}
+
+export class ReplicaRecord {
+  readonly datacenter: DatacenterId;
+  readonly region: Region;
+  /** Each in the order of time. What is flushed was received too. `furthest`: applied, without what is applied again. */
+  readonly steps: Readonly<Record<StepList, JournalStep[]>> = {
+    received: [],
+    flushed: [],
+    applied: [],
+    furthest: [],
+    snapshot: [],
+  };
+  readonly #gaps: Gap[] = [];
+  #asOfMs = Number.NEGATIVE_INFINITY;
+  /** The times of the reads, by fingerprint. */
+  readonly #reads = new Map<number, { readonly atMs: number[]; readonly isTaken: boolean[] }>();
+
+  constructor({ datacenter, region }: Pick<ReplicaRecord, "datacenter" | "region">) {
+    this.datacenter = datacenter;
+    this.region = region;
+  }
+
+  /** Whether the journal is known up to this time. */
+  reaches(atMs: number): boolean {
+    return this.#asOfMs >= atMs;
+  }
+
+  /** Those up to this time, including the time since the last page. */
+  gapsUntil(atMs: number): readonly Gap[] {
+    return this.reaches(atMs) ? this.#gaps : [...this.#gaps, { fromMs: this.#asOfMs, through: EVERYTHING }];
+  }
+
+  add({ isContinuous, hasMore, asOfMs, steps, reads }: JournalPage): void {
+    if (!isContinuous) {
+      const through = steps.find(({ kind }) => kind === "flushed") ?? steps[0] ?? NOTHING;
+      this.#gaps.push({ fromMs: this.#asOfMs, through });
+    }
+    this.#asOfMs = hasMore ? (steps.at(-1)?.atMs ?? this.#asOfMs) : asOfMs;
+    for (const step of steps) {
+      if (step.kind === "received" || step.kind === "flushed") {
+        this.steps.received.push(step);
+      }
+      if (step.kind === "flushed" || step.kind === "applied" || step.kind === "snapshot") {
+        this.steps[step.kind].push(step);
+      }
+      if (step.kind === "applied" && !isBefore(step, this.steps.furthest.at(-1) ?? NOTHING)) {
+        this.steps.furthest.push(step);
+      }
+    }
+    for (const { fingerprint, atMs } of reads) {
+      const known = this.#reads.get(fingerprint) ?? { atMs: [], isTaken: [] };
+      known.atMs.push(atMs);
+      known.isTaken.push(false);
+      this.#reads.set(fingerprint, known);
+    }
+  }
+
+  /** Where it was just before this time. */
+  positionBefore(kind: StepList, atMs: number): Position {
+    const steps = this.steps[kind];
+    return steps[countBefore(steps, (step) => step.atMs < atMs) - 1] ?? steps[0] ?? NOTHING;
+  }
+
+  /** The steps after `fromMs`, up to and including `toMs`. */
+  stepsBetween(kind: StepList, fromMs: number, toMs: number): readonly JournalStep[] {
+    const steps = this.steps[kind];
+    return steps.slice(...[fromMs, toMs].map((limitMs) => countBefore(steps, ({ atMs }) => atMs <= limitMs)));
+  }
+
+  /** When it served a read that a client had in flight during this time; each read is found once. */
+  takeRead(fingerprint: number, fromMs: number, toMs: number): number | undefined {
+    const { atMs = [], isTaken = [] } = this.#reads.get(fingerprint) ?? {};
+    const i = isTaken.indexOf(
+      false,
+      countBefore(atMs, (servedAtMs) => servedAtMs < fromMs),
+    );
+    if (!((atMs[i] ?? Number.NaN) <= toMs)) {
+      return undefined;
+    }
+    isTaken[i] = true;
+    return atMs[i];
+  }
+}

@@ -1,0 +1,73 @@
+// The eventual reads of a run's clients: what each covered, and which state it saw.
+import type { DatacenterId, Region } from "@kvorum/base";
+import type { ClusterClock } from "@kvorum/cluster";
+import { isSingleKeyRange, partsOfVersionstamp } from "@kvorum/keyspace";
+import type { Operation, Outcome } from "@kvorum/kv";
+import { journalKeyOf, readFingerprintOf } from "@kvorum/measurements";
+import { coveredRange } from "@kvorum/replica";
+import type { KvObserver } from "@kvorum/sdk";
+
+export interface EventualRead {
+  readonly region: Region;
+  readonly datacenter: DatacenterId;
+  readonly sentAtMs: number;
+  readonly answeredAtMs: number;
+  readonly epoch: number;
+  readonly index: number;
+  readonly fingerprint: number;
+  readonly database: string;
+  /** A key, or a range without its end, as keyTextOf gives them. */
+  readonly covered: readonly (string | readonly [start: string, end: string])[];
+}
+
+export class EventualReads {
+  /** In the order of their responses. */
+  readonly all: EventualRead[] = [];
+  readonly #clock: ClusterClock;
+
+  constructor(clock: ClusterClock) {
+    this.#clock = clock;
+  }
+
+  /** The observer, which now records its client's reads too. */
+  recording(region: Region, observer: KvObserver): KvObserver {
+    return {
+      ...observer,
+      roundTrip: (operation, call, send) =>
+        observer.roundTrip(operation, call, async (sent) => {
+          const sentAtMs = this.#clock.nowMs();
+          const outcome = await send(sent);
+          this.#add(operation, outcome, { region, sentAtMs });
+          return outcome;
+        }),
+    };
+  }
+
+  #add(operation: Operation, outcome: Outcome, { region, sentAtMs }: Pick<EventualRead, "region" | "sentAtMs">): void {
+    if (operation.kind !== "read" || operation.consistency.level !== "eventual" || outcome.kind !== "read") {
+      return;
+    }
+    const { database = "" } = operation;
+    const { epoch, index } = partsOfVersionstamp(outcome.provenance.versionstamp);
+    const ranges = operation.ranges.map((range, i) => coveredRange(range, outcome.ranges[i] ?? []));
+    const textOf = (key: Uint8Array): string => keyTextOf(journalKeyOf(database, key));
+    this.all.push({
+      region,
+      datacenter: outcome.provenance.datacenter,
+      sentAtMs,
+      answeredAtMs: this.#clock.nowMs(),
+      epoch,
+      index,
+      fingerprint: readFingerprintOf({ clientRegion: region, position: { epoch, index }, ranges }),
+      database,
+      covered: ranges.map((range) =>
+        isSingleKeyRange(range) ? textOf(range.start) : [textOf(range.start), textOf(range.end)],
+      ),
+    });
+  }
+}
+
+/** A key of a journal with one character per byte, so that texts compare as the keys do. */
+export function keyTextOf(key: Uint8Array): string {
+  return Buffer.from(key.buffer, key.byteOffset, key.length).toString("latin1");
+}
