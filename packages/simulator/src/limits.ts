@@ -27,3 +27,24 @@ export const SHRINK_RUNS_MAX = 600;
 
 /** Flushes take half to one and a half times their usual time, so that they complete in varying order. */
 export const FLUSH_JITTER_SHARE = 0.5;
+
+/** The check of the catch-up rate. It takes 16 s of virtual time, so only one seed in `seeds` has it. */
+export const CATCH_UP = {
+  seeds: 2,
+  valueBytes: 10_000,
+  capacityBytesPerSecond: 100_000,
+  demandBytesPerSecond: 25_000,
+  /** Written while the region is cut off, in less than the shortest region lease; more than the link carries during the check. */
+  backlogWrites: 100,
+  burstEveryMs: 10,
+  /** Long enough for the learners to give up their sources. */
+  cutMs: 2_000,
+  /** Until the learners are back with their relay, and what they pulled from other sources meanwhile has arrived. */
+  reconnectMs: 5_000,
+  measuredMs: 8_000,
+  inFlightEntriesMax: 2,
+  /** Of the expected rate. Entries arrive in batches, and the link also carries heartbeats. */
+  shareMin: 0.8,
+  /** A smaller log would be compacted meanwhile, and the region would fetch a snapshot. */
+  logBytesMin: 16 * 1024 * 1024,
+} as const;

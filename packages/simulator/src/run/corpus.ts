@@ -3,6 +3,7 @@
 /** Rare situations that a corpus must cover: the simulator's probes, and the replica's events. */
 export const CORPUS_PROBES: readonly string[] = [
   "branch_quarantined",
+  "catch_up_rate_checked",
   "change_voter_done",
   "check_failed",
   "commit_retried",

@@ -11,7 +11,7 @@ export function describeFailure(result: RunResult): string | null {
     case "ok":
       return null;
     case "stuck":
-      return `stuck: ${when}: ${STUCK[phase]}`;
+      return `stuck: ${when}: ${violations[0]?.message ?? STUCK[phase]}`;
     case "wrong":
     case "crashed": {
       const { judge, message } = mustExist(violations[0], "violation of a failed run");

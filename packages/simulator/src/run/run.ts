@@ -6,6 +6,7 @@ import { isHealthy, toleratesDiskLoss } from "@kvorum/cluster";
 import type { EmulatedDatacenter } from "@kvorum/cluster/emulated";
 import type { StateStore } from "@kvorum/replica";
 import { isAbandoned } from "@kvorum/scenario/workloads";
+import { checkCatchUpRate } from "../checkers/catch-up-rate.ts";
 import { checkRun, type FinalLog } from "../checkers/check-run.ts";
 import { CommittedLog } from "../checkers/committed-log.ts";
 import { DigestChecker } from "../checkers/digest-checker.ts";
@@ -16,7 +17,7 @@ import { hasPendingWork } from "../checkers/pending-work.ts";
 import { replay } from "../checkers/replay.ts";
 import { FaultSchedule } from "../faults/fault-schedule.ts";
 import { findForcedFailovers } from "../faults/forced-failovers.ts";
-import { INSPECTION_INTERVAL_MS, LIVENESS_MS_MAX, RESTART_PAUSE_MS } from "../limits.ts";
+import { CATCH_UP, INSPECTION_INTERVAL_MS, LIVENESS_MS_MAX, RESTART_PAUSE_MS } from "../limits.ts";
 import type { TraceEvent } from "../trace/trace.ts";
 import type { Violation } from "../trace/violation.ts";
 import { WorkloadRunner } from "../workloads/workload-runner.ts";
@@ -24,7 +25,7 @@ import { World } from "../world/world.ts";
 import type { RunPlan } from "./run-plan.ts";
 
 /**
- * `wrong`: a safety violation. `stuck`: no violation, but the healed cluster made no progress. `crashed`: an assertion
+ * `wrong`: a safety violation. `stuck`: no violation, but the healed cluster made no progress, or too little. `crashed`: an assertion
  * or an exception stopped a replica or the run.
  */
 export type RunOutcome = "ok" | "wrong" | "stuck" | "crashed";
@@ -131,7 +132,20 @@ class Run {
     if (this.#violations.length > 0) {
       return "wrong";
     }
-    return isLive ? "ok" : "stuck";
+    return isLive ? await this.#checkCatchUp() : "stuck";
+  }
+
+  async #checkCatchUp(): Promise<RunOutcome> {
+    const { seed, settings } = this.#plan;
+    if (seed % CATCH_UP.seeds !== 0 || settings.logKeptBytesMax < CATCH_UP.logBytesMin) {
+      return "ok";
+    }
+    const slow = await checkCatchUpRate(this.#world);
+    if (this.#isOver) {
+      return this.#crashes.length > 0 ? "crashed" : "wrong";
+    }
+    this.#violations.push(...slow);
+    return slow.length > 0 ? "stuck" : "ok";
   }
 
   /** Runs a task concurrently; its failure crashes the run. @returns whether it has succeeded by now */

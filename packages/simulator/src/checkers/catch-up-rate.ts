@@ -1,0 +1,72 @@
+// Liveness under load: once a link's capacity exceeds the demand, the backlog behind it shrinks at about their difference. The
+// faults of a run leave backlogs that drain in a round trip, so this builds one behind a thin link.
+import { mustExist } from "@kvorum/base";
+import { encodeKey } from "@kvorum/keyspace";
+import type { Operation } from "@kvorum/kv";
+import type { Replica } from "@kvorum/replica";
+import { CATCH_UP } from "../limits.ts";
+import type { Violation } from "../trace/violation.ts";
+import type { World } from "../world/world.ts";
+
+const WRITE: Operation = {
+  kind: "commit",
+  timeoutMs: CATCH_UP.measuredMs,
+  write: {
+    commitId: null,
+    checks: [],
+    mutations: [
+      {
+        kind: "set",
+        key: encodeKey(["catch-up"]),
+        value: { encoding: "bytes", data: new Uint8Array(CATCH_UP.valueBytes) },
+      },
+    ],
+  },
+};
+
+/** Precondition: the replicas agree, and the log has space for the backlog. Its writes are in no history. */
+export async function checkCatchUpRate({ cluster, time, timeline, probes }: World): Promise<readonly Violation[]> {
+  const leader = mustExist(
+    cluster.replicas.find(({ status }) => status.role === "leader"),
+    "a leader",
+  );
+  // A voter gets its backlog from Raft, in one append.
+  const byRegion = Map.groupBy(cluster.replicas, ({ status }) => status.region);
+  const [region, behind = []] =
+    [...byRegion].find(([, own]) => own.every(({ status }) => status.role === "learner")) ?? [];
+  if (region === undefined) {
+    return [];
+  }
+  const writeFor = async (durationMs: number, everyMs: number): Promise<void> => {
+    for (let sinceMs = 0; sinceMs < durationMs; sinceMs += everyMs) {
+      leader.submit(WRITE, { clientRegion: leader.status.region }, () => undefined);
+      await time.runUntil(timeline.nowMs + everyMs);
+    }
+  };
+  const link = { from: region, to: null, bothWays: true };
+  const everyMs = (1e3 * CATCH_UP.valueBytes) / CATCH_UP.demandBytesPerSecond;
+  cluster.network.change({ changes: [{ ...link, partitioned: true }] });
+  await writeFor(CATCH_UP.backlogWrites * CATCH_UP.burstEveryMs, CATCH_UP.burstEveryMs);
+  await writeFor(CATCH_UP.cutMs, everyMs);
+  cluster.network.change({
+    healAll: true,
+    changes: [{ ...link, bandwidthBytesPerSecond: CATCH_UP.capacityBytesPerSecond }],
+  });
+  await writeFor(CATCH_UP.reconnectMs, everyMs);
+  const before = { backlog: backlogOf(behind, leader), commitIndex: leader.status.commitIndex };
+  await writeFor(CATCH_UP.measuredMs, everyMs);
+  const shrunk = before.backlog - backlogOf(behind, leader);
+  const carried = (CATCH_UP.capacityBytesPerSecond * CATCH_UP.measuredMs) / 1e3 / CATCH_UP.valueBytes;
+  const expected = Math.min(
+    before.backlog - CATCH_UP.inFlightEntriesMax,
+    carried - (leader.status.commitIndex - before.commitIndex),
+  );
+  probes.hit("catch_up_rate_checked");
+  const message = `behind a link of ${CATCH_UP.capacityBytesPerSecond} B/s, the backlog of ${region} shrank by ${shrunk} of ${before.backlog} entries in ${CATCH_UP.measuredMs} ms, instead of about ${expected}`;
+  return shrunk >= CATCH_UP.shareMin * expected ? [] : [{ judge: "catch-up-rate", message }];
+}
+
+/** Of the slowest, in entries. */
+function backlogOf(replicas: readonly Replica[], leader: Replica): number {
+  return leader.status.commitIndex - Math.min(...replicas.map(({ status }) => status.appliedIndex));
+}

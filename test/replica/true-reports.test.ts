@@ -1,0 +1,72 @@
+// Reports agree with what really happened, and with arithmetic. test/simulation/generated-runs.test.ts has many more scenarios.
+import { expect, test } from "vitest";
+import { expectFluidQueue, expectReportToBeTrue, runOnThinLink } from "../support/generated-runs.ts";
+import { twoRegions } from "../support/link-use.ts";
+import { runWithTruth } from "../support/true-run.ts";
+
+test.for([1, 2])("report: agrees with the true record of scenario %i", async (seed) => {
+  await expectReportToBeTrue(seed);
+});
+
+test.for([1, 2])("report: agrees with the fluid queue of scenario %i", (seed) => expectFluidQueue(seed));
+
+const WRITERS = {
+  clientRegion: "near",
+  arrivals: "fixed",
+  mix: { write: 100 },
+  keys: { count: 5 },
+  valueSizeBytes: 10_000,
+};
+
+test("report: entries that a snapshot skips have their lag, and the reads that missed them were stale", async () => {
+  const scenario = {
+    name: "snapshot",
+    duration: "24s",
+    workloads: [
+      { ...WRITERS, ratePerSecond: 20 },
+      { clientRegion: "far", ratePerSecond: 10, mix: { eventualRead: 100 }, keys: WRITERS.keys },
+    ],
+    timeline: [{ at: "1s", for: "20s", fault: { kind: "partition", a: "far" } }],
+    expectations: [{ metric: "replicationLagMs", region: "far", percentile: "max", below: 5_000 }],
+  };
+  const settings = { logKeptBytesMax: 64 * 1024, checkpointIntervalMsMin: 0 };
+  const { report, truth } = await runWithTruth(scenario, {
+    topology: twoRegions({ bytesPerSecond: 1e7 }),
+    seed: 1,
+    settings,
+  });
+  const far = report.regions.find(({ region }) => region === "far");
+  expect(report.recoveries).toMatchObject([
+    { region: "near", catchUpMs: 0 },
+    { region: "far", neededSnapshot: true },
+  ]);
+  expect(far?.replicationLagMs?.max).toBeGreaterThan(20_000);
+  expect(far?.staleReads.stale).toBe(truth.stalenessesMs("far", 24_000).filter((ms) => ms > 0).length);
+  expect(report.checks[0]?.ok).toBe(false);
+});
+
+test("report: a peak inside a ramp is saturation, with its time", async () => {
+  const ramp = [5, 15, 5, 1].map((ratePerSecond, i) => ({ at: `${20 * i}s`, ratePerSecond }));
+  const { saturation } = await runOnThinLink(1, 100_000, { duration: "70s", workloads: [{ ...WRITERS, ramp }] });
+  // Demand exceeds the 9.8 writes a second that the link carries from 9.6 s to 30.4 s.
+  expect(saturation).toMatchObject([{ from: "near-a", to: "far-a" }]);
+  expect(Math.abs((saturation?.[0]?.fromMs ?? 0) - 9_600)).toBeLessThan(2_500);
+  expect(Math.abs((saturation?.[0]?.toMs ?? 0) - 30_400)).toBeLessThan(2_500);
+});
+
+test("report: clients that overload their link are saturation too", async () => {
+  const workloads = [{ ...WRITERS, clientRegion: "far", ratePerSecond: 20 }];
+  const { saturation } = await runOnThinLink(1, 100_000, { duration: "10s", workloads });
+  expect(saturation).toContainEqual(expect.objectContaining({ to: "near-a" }));
+});
+
+test("report: a region that the load never lets catch up has no time to catch up, and fails a bound on it", async () => {
+  const report = await runOnThinLink(1, 100_000, {
+    duration: "10s",
+    workloads: [{ ...WRITERS, ratePerSecond: 12 }],
+    timeline: [{ at: "1s", for: "2s", fault: { kind: "partition", a: "far" } }],
+    expectations: [{ metric: "catchUpMs", region: "far", below: 3_600_000 }],
+  });
+  expect(report.regions.find(({ region }) => region === "far")?.catchUpMs).toBeNull();
+  expect(report.checks[0]).toMatchObject({ ok: false, detail: expect.stringContaining("never") });
+});
